@@ -62,8 +62,8 @@ export const CLUSTER_PLANTS = [
 /** A bug that needs a failing disk: the cluster does not hear that a log hangs or is damaged. */
 export const DISK_PLANTS = ['unwatched-disk'] as const
 
-/** Bugs that need an outage of etcd: a follower gives no promise, keeps it too briefly, or forgets it in a restart. */
-export const ETCD_PLANTS = ['no-promises', 'broken-promises', 'forgotten-promises'] as const
+/** Bugs that need an outage of etcd: a follower gives no promise, or forgets it in a restart. */
+export const ETCD_PLANTS = ['no-promises', 'forgotten-promises'] as const
 
 /**
  * Bugs that appear when a broker is reset to an earlier state. A client does not check which log it reads. A restored

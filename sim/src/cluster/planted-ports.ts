@@ -69,10 +69,6 @@ export function plantedTransport(transport: Transport, planted: Planted): Transp
     return changedTransport(transport, (message) =>
       message.kind === 'welcome' ? { ...message, canPromise: false } : message,
     )
-  if (plant === 'broken-promises')
-    return changedTransport(transport, (message) =>
-      message.kind === 'promise' ? { ...message, forMs: 2 * message.forMs } : message,
-    )
   return transport
 }
 

@@ -69,6 +69,8 @@ function lead() {
     log,
     leadership,
     take,
+    promise: (copy: typeof a, askedMs: number, nowMs: number) =>
+      leadership.handleMessage(links.get(copy.id)!, { kind: 'promise', askedMs, forMs: 5000 }, nowMs),
     /** Opens the link of a follower that has everything up to `end`. */
     follow(copy: typeof a, end: number) {
       const link = links.get(copy.id)!
@@ -261,4 +263,14 @@ describe('a link that closes while its snapshot is being opened', () => {
     leadership.handleLinkClosed(link)
     expect(take('closeSnapshot')).toEqual([{ kind: 'closeSnapshot', link }])
   })
+})
+
+it('[R29] a promise counts from its request, less a margin, and a joining copy must give one too', () => {
+  const { leadership, promise } = lead()
+  promise(b, 6000, 8000)
+  expect([leadership.isSafe(9999), leadership.isSafe(10_000)]).toEqual([true, false])
+  leadership.inSync.handleAsked([a, b, c], 1)
+  expect(leadership.isSafe(9000)).toBe(false)
+  leadership.inSync.handleKey({ ...view.inSync!, members: [a], modRevision: 21 })
+  expect(leadership.isSafe(9000)).toBe(false)
 })
