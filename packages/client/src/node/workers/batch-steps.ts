@@ -1,6 +1,6 @@
 /**
- * Measures the steps between the checkpoints of one call of a batch handler. Nothing else tells a closing worker for how
- * long the steps of the other jobs may still run, or whether they run at all.
+ * Measures the steps between the checkpoints of one call of a batch handler. Nothing else tells a closing worker for
+ * how long the steps of the other jobs may still run, or whether they run at all.
  */
 export class BatchSteps {
   /** Milliseconds of the longest step so far. */
