@@ -37,6 +37,9 @@ const EXPORTED = join(tmpdir(), `gomq-exported-${process.pid}.jsonl`)
 /** A password file of Mosquitto. */
 const PASSWORDS = join(tmpdir(), `gomq-passwords-${process.pid}`)
 
+/** The weak user sees the refusals of its earlier commands, and no client of root. */
+const OWN_ROWS = expect.stringMatching(/^(.*\tweak\n)+$/)
+
 /** A command line for each command that needs a right. Everything that it names belongs to root. */
 const SAMPLES: { readonly [command: string]: Sample } = {
   pub: { line: '-t a -q 1 pub m' },
@@ -80,9 +83,9 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'topics erasures': { line: 'topics erasures' },
   disk: { line: 'disk', before: published, shown: '' },
   archive: { line: 'archive' },
-  clients: { line: 'clients', shown: '' },
-  'clients history': { line: 'clients history', shown: '' },
-  'clients subscriptions': { line: 'clients subscriptions c' },
+  clients: { line: 'clients', shown: OWN_ROWS },
+  'clients history': { line: 'clients history', shown: OWN_ROWS },
+  'clients subscriptions': { line: 'clients subscriptions c', shown: '' },
   sessions: { line: 'sessions', shown: '' },
   'sessions delete': { line: 'sessions delete c' },
   subscriptions: { line: 'subscriptions', shown: '' },
