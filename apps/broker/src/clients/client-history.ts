@@ -1,5 +1,6 @@
 import type { ClientEvent } from '@gomq/api/internal'
 import { CLIENT_HISTORY_ENTRIES_MAX, CLIENT_HISTORY_TEXT_LENGTH_MAX } from '../limits.js'
+import { FairMap } from './fair-map.js'
 
 /** An entry of the history. */
 export interface HistoryEntry {
@@ -11,14 +12,14 @@ export interface HistoryEntry {
 }
 
 /**
- * Recent disconnects and refusals. Repetitions share one entry, and a full history forgets the entry that has not
- * changed for the longest time.
+ * Recent disconnects and refusals. Repetitions share one entry, and a full history makes room at the cost of the
+ * user or host that has filled it.
  */
 export class ClientHistory {
-  readonly #parts: Record<keyof typeof CLIENT_HISTORY_ENTRIES_MAX, Map<string, HistoryEntry>> = {
-    troubled: new Map(),
-    unauthenticated: new Map(),
-    closed: new Map(),
+  readonly #parts = {
+    troubled: new FairMap(CLIENT_HISTORY_ENTRIES_MAX.troubled, ownerOf),
+    unauthenticated: new FairMap(CLIENT_HISTORY_ENTRIES_MAX.unauthenticated, ownerOf),
+    closed: new FairMap(CLIENT_HISTORY_ENTRIES_MAX.closed, ownerOf),
   }
   #sequence = 0
 
@@ -28,14 +29,12 @@ export class ClientHistory {
     const entries = this.#parts[part]
     const clientId = shortened(given.clientId)
     // Only their hosts distinguish clients without an id.
-    const host = clientId === '' ? remote.slice(0, remote.lastIndexOf(':')) : ''
+    const host = clientId === '' ? hostOf(remote) : ''
     const key = [user, host, kind, code, clientId].join('\0')
     const { count = 0, firstAt = nowMs } = entries.get(key)?.event ?? {}
     const event = { ...given, clientId, message: shortened(given.message), count: count + 1, firstAt, lastAt: nowMs }
-    entries.delete(key)
     const rank = ++this.#sequence + (part === 'closed' ? Number.MIN_SAFE_INTEGER : 0)
     entries.set(key, { rank, isAuthenticated, event })
-    if (entries.size > CLIENT_HISTORY_ENTRIES_MAX[part]) entries.delete(entries.keys().next().value!)
   }
 
   /** All entries, the greatest rank first. */
@@ -43,6 +42,14 @@ export class ClientHistory {
     const { troubled, unauthenticated, closed } = this.#parts
     return [...troubled.values(), ...unauthenticated.values(), ...closed.values()].sort((a, b) => b.rank - a.rank)
   }
+}
+
+function ownerOf({ event }: HistoryEntry): string {
+  return event.user ?? hostOf(event.remote)
+}
+
+function hostOf(remote: string): string {
+  return remote.slice(0, remote.lastIndexOf(':'))
 }
 
 /** Copies the characters, because a slice would keep the whole text in memory. */

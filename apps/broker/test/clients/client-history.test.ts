@@ -39,6 +39,25 @@ test('a full history forgets the stalest entry; strangers and normal disconnects
   expect([ids.length, ...ids.slice(11_998, 12_001)]).toEqual([14_000, 'device-1', 'till', 'script-9999'])
 })
 
+test.each([
+  ['drops of a user', true, { user: 'ann' }, { user: 'bob' }, 10_000],
+  ['failed logins of a user', false, { user: 'ann' }, { user: 'bob' }, 2000],
+  ['failed logins from a host', false, { remote: 'a:1' }, { remote: 'b:1' }, 2000],
+])('the %s push out only their own', (_, isAuthenticated, quiet, noisy, room) => {
+  const history = new ClientHistory()
+  for (let i = 0; i < 200; i++) history.add({ ...LOST, ...quiet, clientId: `quiet-${i}` }, isAuthenticated, 0)
+  for (let i = 0; i < room; i++) history.add({ ...LOST, ...noisy, clientId: `noisy-${i}` }, isAuthenticated, 1)
+  const ids = eventsOf(history).map(({ clientId }) => clientId)
+  expect([ids.length, ids.at(-201), ids.at(-1)]).toEqual([room, 'noisy-200', 'quiet-0'])
+})
+
+test('among users with few entries, the stalest entry goes', () => {
+  const history = new ClientHistory()
+  for (let i = 0; i < 2000; i++) history.add({ ...LOST, user: `u${i}` }, false, 0)
+  history.add({ ...LOST, user: 'u9', clientId: 'second' }, false, 1)
+  expect(eventsOf(history).at(-1)).toMatchObject({ user: 'u1' })
+})
+
 test('long texts are cut between characters', () => {
   const history = new ClientHistory()
   const [long, short] = [`a${'😀'.repeat(9000)}`, `a${'😀'.repeat(127)}…`]
