@@ -1,6 +1,7 @@
 import { topicMatches } from '@gomq/protocol'
 import type { Identity } from './authorizer.js'
 import type { Subscription } from './delivery/subscription.js'
+import { earlierWaitMsOf } from './delivery/unacked-wait.js'
 import type { EngineContext } from './engine-context.js'
 import type { DurableSubscription } from './state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from './state/sessions/session-key.js'
@@ -21,6 +22,8 @@ export interface SubscriptionProgress {
   readonly unacked: readonly number[]
   /** Since when a connection has had it, ms since 1970; undefined: none has it. */
   readonly attachedMs: number | undefined
+  /** How long its oldest unacknowledged message has waited on earlier connections. */
+  readonly earlierWaitMs?: number
   /** Whether a filter matches the topic, and the client may read it. */
   wants(topic: string): boolean
 }
@@ -93,6 +96,7 @@ export class Routing {
       lag: delivery.lagFrom(position),
       unacked: live.unacked.toArray(),
       attachedMs,
+      earlierWaitMs: earlierWaitMsOf(live),
       // `live.wants` would cache each topic in each subscription.
       wants: (topic) => isFor(topic, readable.filters) && !isFor(topic, readable.denied),
     }

@@ -4,6 +4,7 @@ import { SHORT_CREDIT_SHARE } from '../limits.js'
 import type { Floors, ThinnedBounds } from '../state/retention/policies.js'
 import { BackpressureBudget } from './backpressure-budget.js'
 import type { Subscriber } from './subscriber.js'
+import type { UnackedWait } from './unacked-wait.js'
 
 /**
  * State of a subscription:
@@ -64,6 +65,8 @@ export class Subscription {
   readToken: number = 0
   /** When its deliveries began, ms since 1970. @internal */
   attachedMs = 0
+  /** What the previous connection has handed on. @internal */
+  earlierWait: UnackedWait | undefined
   /** Whether its last read had small batches. @internal */
   readsSmallBatches = false
   /** Whether the cursor has changed since its last record, committed or pending. */

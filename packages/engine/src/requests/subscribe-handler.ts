@@ -13,6 +13,7 @@ import { Principal } from '../access/principal.js'
 import type { Readable } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import { Subscription } from '../delivery/subscription.js'
+import { type UnackedWait, waitAtEnd } from '../delivery/unacked-wait.js'
 import type { EngineContext } from '../engine-context.js'
 import { answerErrors } from '../late-errors.js'
 import {
@@ -61,6 +62,8 @@ export class SubscribeHandler {
   readonly #reads: LogReads
   /** Durable subscriptions that a connection uses, by client id and name. */
   readonly #attached = new Map<string, Subscription>()
+  /** Kept between two connections, so that a subscriber cannot hide that it is stuck by reconnecting. */
+  readonly #waits = new WeakMap<DurableSubscription, UnackedWait | undefined>()
   readonly #timeSearches = new Map<number, TimeSearch>()
   #nextSearch = 1
 
@@ -153,7 +156,11 @@ export class SubscribeHandler {
       this.#detach(connection, subscription, subscriptions.length > ENDED_PER_TURN)
       if (subscription.name === null) continue
       if (wasWaiting) this.#acknowledging.drop(subscription)
-      else kept.push(subscription)
+      else {
+        kept.push(subscription)
+        const durable = this.#context.state.durables.get(connection.clientId, subscription.name)
+        if (durable !== undefined) this.#waits.set(durable, waitAtEnd(subscription, nowMs))
+      }
     }
     if (kept.length > 0) this.#acknowledging.keep(kept, nowMs)
   }
@@ -300,6 +307,7 @@ export class SubscribeHandler {
       getsRetained: known === undefined && packet.retained,
       floorsAtStart: known === undefined && from.kind === 'earliest' ? this.#context.state.policies.floors : undefined,
     })
+    subscription.earlierWait = known && this.#waits.get(known)
     connection.subscriptions.set(subscription.id, subscription)
     connection.filterCount += subscription.asked.length
     this.#count(connection, subscription.asked, 1)

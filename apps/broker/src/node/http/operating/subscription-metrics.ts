@@ -19,7 +19,7 @@ export const SUBSCRIPTION_METRICS: readonly SubscriptionMetric[] = [
   },
   {
     name: 'gomq_subscription_wait_seconds_max',
-    help: 'Longest time that a message has waited for a durable subscription to get and acknowledge it, on its present connection.',
+    help: 'Longest time that a message has waited for a durable subscription to get and acknowledge it, while its client was connected.',
     samplesOf: ({ waitSecMax }) => [{ value: waitSecMax }],
   },
   {

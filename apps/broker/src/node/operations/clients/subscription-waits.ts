@@ -12,8 +12,8 @@ export interface SubscriptionWait extends Pick<SubscriptionProgress, 'clientId' 
   readonly name: string
   readonly unacked: number
   /**
-   * How long a message has waited for its delivery or acknowledgement. Time before the subscription was attached does
-   * not count, so a device that wakes up has time to catch up.
+   * How long a message has waited for its delivery or acknowledgement. Time without a connection does not count,
+   * so a device that wakes up has time to catch up.
    */
   readonly waitSec: number
 }
@@ -33,11 +33,14 @@ export async function subscriptionWaits(broker: Broker): Promise<SubscriptionWai
   const waits = { behind: [] as SubscriptionWait[], waitSecMax: 0, unacked: 0 }
   for (const progress of routingOf(broker.listing).attached()) {
     if (work.isPauseDue) await work.pause()
-    const { clientId, user, name, filters, wants, lag, attachedMs } = progress
+    const { clientId, user, name, filters, wants, lag, attachedMs, earlierWaitMs = 0 } = progress
     const [position, unacked] = [progress.position as Offset, countOf(progress.unacked)]
     if (name === null || unacked + lag === 0) continue
     waits.unacked += unacked
-    const sinceMs = Math.max(attachedMs!, broker.timeBefore((progress.unacked[0] ?? position) as Offset))
+    const sinceMs = Math.max(
+      attachedMs! - earlierWaitMs,
+      broker.timeBefore((progress.unacked[0] ?? position) as Offset),
+    )
     const boundSec = Math.floor((broker.nowMs() - sinceMs) / 1000)
     // The log is searched only if the result can matter.
     if (boundSec <= Math.min(waits.waitSecMax, BEHIND_SEC)) continue

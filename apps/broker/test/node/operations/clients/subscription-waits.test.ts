@@ -48,6 +48,26 @@ test('a device raises no alert while it sleeps, or just after it wakes up', asyn
   expect(await get('/v1/troubles')).toMatchObject({ count: 1 })
 })
 
+test('the waits of a message add up over connections, without the time between them or before the message', async () => {
+  const { scheduler, get, publish, subscribe, leave } = await subscriberScene()
+  let client = await subscribe('meter', AUDIT)
+  scheduler.move(HOUR_MS)
+  const offset = await publish('orders')
+  await publish('orders')
+  await client.values(2)
+  for (const count of [0, 0, 1]) {
+    await leave(client)
+    scheduler.move(HOUR_MS)
+    client = await subscribe('meter', AUDIT)
+    await client.values(2)
+    scheduler.move(110_000)
+    expect(await get('/v1/troubles')).toMatchObject({ count })
+  }
+  client.send({ type: PacketType.ACK, requestId: 9, subscriptionId: 1, ranges: [offset, offset + 1] })
+  await client.queue.take(PacketType.ACKED)
+  expect(await get('/v1/troubles')).toMatchObject({ count: 0 })
+})
+
 test('a message of a topic that the subscription has left raises no alert', async () => {
   const { scheduler, get, publish, subscribe, leave } = await subscriberScene()
   const client = await subscribe('c', AUDIT)
