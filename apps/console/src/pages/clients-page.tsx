@@ -78,7 +78,7 @@ const SUBSCRIPTION_COLUMNS: readonly Column<SubscriptionInfo>[] = [
   { head: 'Name', cell: ({ name }) => name },
   TOPICS,
   LAG,
-  { head: 'Unacknowledged', isNumber: true, cell: ({ unacked }) => countText(unacked) },
+  { head: 'Unacked', isNumber: true, cell: ({ unacked }) => countText(unacked) },
   OLDEST,
   { head: 'Connected', cell: ({ attached }) => (attached ? 'yes' : 'no') },
 ]

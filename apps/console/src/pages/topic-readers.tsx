@@ -26,7 +26,7 @@ const READER_COLUMNS: readonly Column<TopicReader>[] = [
   FILTER,
   { head: 'State', cell: (reader) => readerStateText(reader, AMOUNT_WORDS) },
   LAG,
-  { head: 'Unacknowledged', isNumber: true, cell: ({ unacked }) => (unacked === null ? '–' : countText(unacked)) },
+  { head: 'Unacked', isNumber: true, cell: ({ unacked }) => (unacked === null ? '–' : countText(unacked)) },
   OLDEST,
 ]
 
