@@ -12,6 +12,7 @@ import { Subscriber, type SubscriberPlan } from './clients/subscriber.js'
 import { UnitWriter } from './clients/unit-writer.js'
 import { Cluster, clusterAddresses } from './cluster/cluster.js'
 import { loseEtcd } from './cluster/etcd-outage.js'
+import { eraseBesideDamage } from './cluster/damaged-erasure.js'
 import { failDisk } from './cluster/failing-disk.js'
 import { LongAbsence } from './cluster/long-absence.js'
 import { Upgrade } from './cluster/upgrade.js'
@@ -37,7 +38,7 @@ import { isRun } from './schedules/run-name.js'
 import type { Site } from './site.js'
 import { Tally } from './tally.js'
 import { Trace } from './trace.js'
-import type { World } from './world.js'
+import type { Run, World } from './world.js'
 
 /** Duration of one step in virtual time. */
 const STEP_MS = 25
@@ -319,10 +320,9 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   }
   if (site instanceof Cluster && isGoverned && (plant === null || plant === 'forgotten-tombstones'))
     await new LongAbsence(world, site, run).play()
+  if (site instanceof Cluster && options.hasFailingDisk && isGoverned) await eraseBesideDamage(world, site, run)
   return result()
 }
-
-type Run = (durationMs: number, isDone?: () => boolean) => Promise<boolean>
 
 /** Reads everything from the start, and lets all subscribers get their remaining messages. */
 async function drain(world: World, site: Site, { subscribers }: FaultTargets, run: Run): Promise<void> {

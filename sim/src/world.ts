@@ -48,3 +48,6 @@ export interface World {
   /** Reports a broken promise. */
   report(invariant: string, detail: string): void
 }
+
+/** Runs events for `durationMs` of virtual time, or until `isDone`. Returns the last result of `isDone`. */
+export type Run = (durationMs: number, isDone?: () => boolean) => Promise<boolean>

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { Subscriber } from '../clients/subscriber.js'
-import type { World } from '../world.js'
+import type { Run, World } from '../world.js'
 import type { Cluster } from './cluster.js'
 import type { ClusterMachine } from './cluster-machine.js'
 
@@ -11,8 +11,6 @@ const HEAL_MS = 60_000
 const ROT_INTERVAL_MS = 2_000
 /** Writes that were at the disk when it failed have ended by then. */
 const IN_FLIGHT_MS = 100
-
-type Run = (durationMs: number, isDone?: () => boolean) => Promise<boolean>
 
 /**
  * Makes one disk of a calm cluster hang or rot while clients go on, and checks liveness. Nothing restarts the broker,
@@ -85,7 +83,8 @@ function rot(world: World, machine: ClusterMachine, random: SeededRandom): () =>
   return () => void (isOver = true)
 }
 
-async function isMended(world: World, machine: ClusterMachine, run: Run): Promise<boolean> {
+/** Whether the whole log of a machine can be read again in time. */
+export async function isMended(world: World, machine: ClusterMachine, run: Run): Promise<boolean> {
   for (const untilMs = world.clock.nowMs() + HEAL_MS; world.clock.nowMs() < untilMs; ) {
     let isWhole = false
     void isReadable(machine).then((result) => {

@@ -1,19 +1,14 @@
-import type { Broker } from '@gomq/broker'
-import { DeliveredRecords, isControl, RETENTION_DEFAULTS, topicOf } from '@gomq/protocol'
+import { RETENTION_DEFAULTS } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
-import { messageBatch } from '../clients/message-batch.js'
-import type { World } from '../world.js'
+import type { Run, World } from '../world.js'
 import type { Cluster } from './cluster.js'
 import type { ClusterMachine } from './cluster-machine.js'
+import { KeyedTopic } from './keyed-topic.js'
 
 const TOPIC = 'table'
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f']
-/** Virtual time within which the cluster must complete each step. */
-const STEP_MS_MAX = 60_000
 const AWAY_MS = 3_600_000
 const FROZEN_MS = 30_000
-
-type Run = (durationMs: number, isDone?: () => boolean) => Promise<boolean>
 
 /**
  * Keeps a broker away while the others delete keys of a compacted topic and remove the tombstones. Leaders fail
@@ -23,6 +18,7 @@ export class LongAbsence {
   readonly #world: World
   readonly #cluster: Cluster
   readonly #run: Run
+  readonly #topic: KeyedTopic
   /** The last value of each key; empty if it is deleted. */
   readonly #table = new Map<string, string>()
 
@@ -30,6 +26,7 @@ export class LongAbsence {
     this.#world = world
     this.#cluster = cluster
     this.#run = run
+    this.#topic = new KeyedTopic(TOPIC, world, cluster, run)
   }
 
   async play(): Promise<void> {
@@ -42,12 +39,14 @@ export class LongAbsence {
       tombstoneMs: random.pick([0, 500, 2_000]),
     }
     const compact = (isCompacted: boolean) =>
-      this.#call((broker) => broker.command(({ policies }, nowMs) => policies.put({ ...policy, isCompacted }, nowMs)))
+      this.#topic.call((broker) =>
+        broker.command(({ policies }, nowMs) => policies.put({ ...policy, isCompacted }, nowMs)),
+      )
     await compact(random.chance(0.7))
     // This raises the feature level for scrubs, which needs all brokers.
-    await this.#call((broker) => broker.scrub())
+    await this.#topic.call((broker) => broker.scrub())
     await this.#write(10, 0.1)
-    await this.#until('not all brokers are in sync', () => this.#cluster.isWell)
+    await this.#topic.until('not all brokers are in sync', () => this.#cluster.isWell)
     const away = random.pick(machines)
     const hasTombstones = random.chance(0.3)
     if (hasTombstones) await this.#write(4, 0.6)
@@ -61,7 +60,7 @@ export class LongAbsence {
     if (!hasTombstones) await this.#write(4, 0.6)
     // The first scrub removes the values, and the second their tombstones.
     for (const waitMs of [2_000 + policy.tombstoneMs, 1_500]) {
-      await this.#call((broker) => broker.scrub())
+      await this.#topic.call((broker) => broker.scrub())
       await this.#run(waitMs)
     }
     if (hasTombstones && random.chance(0.5)) await compact(false)
@@ -74,21 +73,21 @@ export class LongAbsence {
     await this.#write(1, 0.5)
     const end = this.#cluster.serving?.highWatermark ?? 0
     const hasAll = () => machines.every(({ broker }) => broker !== undefined && broker.highWatermark >= end)
-    if (!(await this.#until(`${away.id} does not catch up`, () => this.#cluster.isWell && hasAll()))) return
+    if (!(await this.#topic.until(`${away.id} does not catch up`, () => this.#cluster.isWell && hasAll()))) return
     // If a broker is down, the call rejects and is repeated.
-    for (const machine of machines) await this.#call(async () => this.#compare(machine.id, machine.life!.log!))
+    for (const machine of machines) await this.#topic.call(async () => this.#compare(machine.id, machine.life!.log!))
   }
 
   /** Once the broker may lead, it must have no value whose deletion the next leader could not deliver. */
   async #checkReturn(away: ClusterMachine): Promise<void> {
     // On a quick disk its own scrub ends before it could join anyway.
     away.pace.syncMsMax = 300
-    if (!(await this.#until(`${away.id} does not catch up`, () => this.#cluster.isWell))) return
-    await this.#call(async () => {
-      const own = await this.#recordsOf(away.life!.log!)
-      const known = new Map(await this.#recordsOf(this.#cluster.leader!.life!.log!))
-      for (const [key, value] of own)
-        if (value !== '' && !known.has(key))
+    if (!(await this.#topic.until(`${away.id} does not catch up`, () => this.#cluster.isWell))) return
+    await this.#topic.call(async () => {
+      const own = await this.#topic.recordsOf(away.life!.log!)
+      const known = await this.#topic.recordsOf(this.#cluster.leader!.life!.log!)
+      for (const { key, value } of own)
+        if (value !== '' && !known.some((record) => record.key === key))
           this.#world.report('no reader misses a deletion', `${away.id} is in sync with the deleted ${key}`)
     })
   }
@@ -97,54 +96,15 @@ export class LongAbsence {
     const { random, clock } = this.#world
     for (let i = 0; i < count; i++) {
       const [key, value] = [random.pick(KEYS), random.chance(tombstoneShare) ? '' : `${clock.events}`]
-      const batch = () => messageBatch(this.#world, TOPIC, [value], { keys: [key] })
-      await this.#call((broker) =>
-        broker.command(({ publishing }, nowMs) => publishing.publishTogether([batch()], nowMs)),
-      )
+      await this.#topic.publish(key, value)
       this.#table.set(key, value)
     }
   }
 
-  /** The keys and values in a log, oldest first. */
-  async #recordsOf(log: Log): Promise<[unknown, string][]> {
-    const found: [unknown, string][] = []
-    for (let from = log.logStartOffset; from < log.highWatermark; ) {
-      const { batches, nextOffset } = await log.read({ from, bytesMax: 64 * 1024 })
-      for (const batch of batches.filter((each) => !isControl(each) && topicOf(each) === TOPIC)) {
-        const { key, value } = DeliveredRecords.ofBatch(batch, this.#world.crc32).record(0)
-        found.push([key, String.fromCharCode(...value)])
-      }
-      from = nextOffset
-    }
-    return found
-  }
-
   async #compare(id: string, log: Log): Promise<void> {
-    const found = new Map(await this.#recordsOf(log))
+    const found = new Map((await this.#topic.recordsOf(log)).map(({ key, value }) => [key, value]))
     for (const [key, value] of this.#table)
       if ((found.get(key) ?? '') !== value)
         this.#world.report('all brokers agree on each key', `${id} has ${key} as '${found.get(key)}', not '${value}'`)
-  }
-
-  /** Repeats a call until it succeeds, each time on the broker that serves then. */
-  async #call(call: (broker: Broker) => Promise<unknown>): Promise<void> {
-    let asked: Broker | undefined
-    let isDone = false
-    await this.#until('a call gets no answer', () => {
-      const { serving } = this.#cluster
-      if (isDone || serving === undefined || serving === asked) return isDone
-      asked = serving
-      call(serving).then(
-        () => (isDone = true),
-        () => (asked = undefined),
-      )
-      return false
-    })
-  }
-
-  async #until(problem: string, isDone: () => boolean): Promise<boolean> {
-    const isInTime = await this.#run(STEP_MS_MAX, isDone)
-    if (!isInTime) this.#world.report('service resumes', `${problem}, around a long absence`)
-    return isInTime
   }
 }

@@ -128,6 +128,8 @@ export class LogCleaner implements Cleaner {
   #tombstones = new TombstoneHistory()
   /** Number of erased messages that the log's history covers. */
   #erasedCount = 0
+  /** The damaged files that were skipped when the log was compacted for those messages. */
+  #skippedFiles: readonly string[] = []
 
   /** @param segmentBytes  largest size of a merged segment */
   constructor(work: CleaningWork, segmentBytes: number) {
@@ -213,13 +215,19 @@ export class LogCleaner implements Cleaner {
     const end = cycle.segments.at(-1)?.endOffset ?? 0
     let count = 0
     for (let i = 0; erased[i]! < end; i += 2) count += Math.min(erased[i + 1]!, end) - erased[i]!
-    if (count === this.#erasedCount) return
+    const damaged = await this.#damagedFiles()
+    if (count === this.#erasedCount && this.#skippedFiles.every((file) => damaged.includes(file))) return
     const to = await this.#work.findErasedKeys({ segments: cycle.segments })
     if (to !== undefined) {
       while (await this.#compact(cycle, to));
       await cycle.announce({ tombstonesTo: to })
     }
     this.#erasedCount = count
+    this.#skippedFiles = await this.#damagedFiles()
+  }
+
+  async #damagedFiles(): Promise<string[]> {
+    return (await this.#work.damages()).map(({ file }) => file)
   }
 
   /** @returns whether a pass was due */

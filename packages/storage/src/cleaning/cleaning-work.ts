@@ -120,7 +120,7 @@ export class LocalCleaningWork implements CleaningWork {
   #openOffset = 0 as Offset
   #pass: CompactionPass | undefined
   #examined: Living | undefined
-  /** Everything below this offset was compacted with the filters in {@link #compactedFilters}. */
+  /** The undamaged segments below this offset were compacted with the filters in {@link #compactedFilters}. */
   #compactedTo = 0 as Offset
   #compactedFilters = ''
   /** From then on a scrub compacts even without new data, to remove tombstones; ms since 1970. */
@@ -146,11 +146,11 @@ export class LocalCleaningWork implements CleaningWork {
     this.#book = new RuleBook(rules)
     this.#segments = segments
     this.#ledger.begin(segments, this.#book)
-    this.#damaged.keep(segments)
+    const isRepaired = this.#damaged.keep(segments)
     const filters = JSON.stringify(
       rules.rules.map(({ policy }) => [policy.filter, policy.isCompacted, policy.isCompactedByTopic]),
     )
-    if (filters !== this.#compactedFilters || (this.#book.isScrub && this.#hasLeftovers)) {
+    if (isRepaired || filters !== this.#compactedFilters || (this.#book.isScrub && this.#hasLeftovers)) {
       this.#compactedTo = 0 as Offset
       this.#hasLeftovers = false
     }
@@ -223,7 +223,13 @@ export class LocalCleaningWork implements CleaningWork {
 
   async plan({ segments, budgetBytes, segmentBytes }: Parameters<CleaningWork['plan']>[0]): Promise<CleaningPlan> {
     const weighed: WeighedSegment[] = []
-    for (const segment of segments) weighed.push({ ...(await this.#weigh(segment)), isDiskLow: this.#book.isDiskLow })
+    let isAfterDamage = false
+    for (const segment of segments) {
+      // A damaged segment may have older values of an erased key, and only the erased message still names that key.
+      const isHeld = isAfterDamage && (await this.findErasedKeys({ segments: [segment] })) !== undefined
+      weighed.push({ ...(isHeld ? untouchable(segment) : await this.#weigh(segment)), isDiskLow: this.#book.isDiskLow })
+      isAfterDamage ||= this.#damaged.has(segment)
+    }
     return planCleaning(weighed, budgetBytes, segmentBytes)
   }
 
@@ -316,7 +322,7 @@ export class LocalCleaningWork implements CleaningWork {
   async #weigh(segment: SegmentView): Promise<WeighedSegment> {
     const weighed = await this.#damaged.until(() => this.#ledger.weigh(segment, this.#book))
     if (weighed !== undefined && (weighed.liveBytes === 0 || !this.#damaged.has(segment))) return weighed
-    return { segment, batchBytes: segment.bytes, liveBytes: segment.bytes, isFresh: false, isDamaged: true }
+    return untouchable(segment)
   }
 
   /**
@@ -360,4 +366,9 @@ export class LocalCleaningWork implements CleaningWork {
     if (!book.isScrub) return dirty > 0 && dirty >= clean
     return dirty > 0 || (this.#nextTombstoneMs <= book.nowMs && this.#passesToEnd < 2)
   }
+}
+
+/** A segment that the plan must leave unchanged because of damage. */
+function untouchable(segment: SegmentView): WeighedSegment {
+  return { segment, batchBytes: segment.bytes, liveBytes: segment.bytes, isFresh: false, isDamaged: true }
 }

@@ -48,10 +48,12 @@ export class DamagedSegments {
     return this.#byPath.has(path)
   }
 
-  /** Forgets segments that are no longer in the list, or were repaired. */
-  keep(segments: readonly SegmentView[]): void {
+  /** Forgets segments that are no longer in the list, or were repaired. Returns whether there were any. */
+  keep(segments: readonly SegmentView[]): boolean {
+    const known = this.#byPath.size
     for (const [path, { segment }] of this.#byPath)
       if (!segments.some((now) => now.path === path && now.mendings === segment.mendings)) this.#byPath.delete(path)
+    return this.#byPath.size < known
   }
 
   /** Runs `work`. If it finds damage, remembers the segment and returns undefined. */

@@ -2,7 +2,7 @@ import { baseOffsetOf, HEADER_BYTES, offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { createCleaner } from '../../src/cleaning/cleaner.js'
-import { many, type Put, SEGMENT_BYTES, start, upTo } from '../support/cleanable-log.js'
+import { many, offsetsOf, type Put, SEGMENT_BYTES, start, upTo } from '../support/cleanable-log.js'
 import { faultyFiles, systemError } from '../support/faulty-files.js'
 
 /** Position of the value in a batch that holds the default message of `start`. */
@@ -111,5 +111,32 @@ describe('a damaged segment', () => {
     expect(offsets.size, 'older values before it').toBe(0)
     await add(hurt.endOffset, 80)
     expect([...offsets].filter((at) => at >= 40)).toEqual(upTo(80).slice(40))
+  })
+})
+
+describe.each([
+  ['the older value', 0],
+  ['the newer value', 2],
+])('after the repair of the segment with %s of a key', (_, index) => {
+  const [OLDER, NEWER] = [3, 40]
+  const erased = Float64Array.of(NEWER, NEWER + 1)
+
+  test.each([
+    ['a scrub removes the older value', {}, {}, [NEWER]],
+    ['a new erasure removes both', {}, { erased }, []],
+    ['an erasure from before the repair removes both', { erased }, { erased }, []],
+  ])('%s', async (_, before, after, left) => {
+    const puts = many(100, (i) => ({ key: `k${i === NEWER ? OLDER : i}` }))
+    const { disk, log, rules, hurt, cleaner } = await damaged(puts, index, INTO_BODY)
+    expect([OLDER, NEWER].some((at) => hurt.baseOffset < at && at < hurt.endOffset)).toBe(true)
+    const scrub = (more: object) => cleaner.clean(log, rules({ isCompacted: true }, 0, { ...more, isScrub: true }), 1e9)
+    expect((await scrub(before)).damages).toHaveLength(1)
+    const { version } = log.tombstones.removed
+    expect((await scrub(before)).damages).toHaveLength(1)
+    expect(log.tombstones.removed.version, 'a new version restarts copies').toBe(version)
+    disk.flipBit(hurt.path, INTO_BODY, 0)
+    log.parts.damage.handleMended(log.parts.state.segments.find(({ path }) => path === hurt.path)!)
+    expect((await scrub(after)).damages).toEqual([])
+    expect((await offsetsOf(log)).filter((at) => at === OLDER || at === NEWER)).toEqual(left)
   })
 })
