@@ -383,6 +383,21 @@ tests:
         exp_samples:
           - { labels: '{alertname="GomqPublishesRefused"}', value: 1 }
 
+  - name: followers with a full and a slow disk
+    interval: 1m
+    input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
+      - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
+      - { series: 'gomq_cluster_role{job="gomq", instance="b2"}', values: 1x20 }
+      - { series: 'gomq_disk_low{job="gomq", instance="b2"}', values: 1x20 }
+      - { series: 'gomq_disk_slow{job="gomq", instance="b3"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="GomqFollowerDiskFull", instance="b2"}', value: 1 }
+          - { labels: '{alertname="GomqDiskSlow", instance="b3"}', value: 1 }
+
   - name: a disk that hangs
     interval: 1m
     input_series:

@@ -19,7 +19,7 @@ groups:
       - alert: GomqNothingStored
         # A single follower that is cut off reports an outage too, so all must agree. The second part: a disk that hangs.
         expr: |
-          (min by (job) (gomq_write_outage) == 1 unless on (job) gomq_disk_low == 1)
+          (min by (job) (gomq_write_outage) == 1 unless on (job) (gomq_disk_low == 1 and gomq_cluster_role == 2))
           or count by (job) (
             gomq_cluster_role == 2 and gomq_log_end_offset > gomq_high_watermark and changes(gomq_high_watermark[3m]) == 0
           )
@@ -38,12 +38,28 @@ groups:
           runbook: docs/operating/monitoring.md#gomqdiskfailing
 
       - alert: GomqPublishesRefused
-        expr: gomq_disk_low == 1
+        expr: gomq_disk_low == 1 and gomq_cluster_role == 2
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: The disk of {{ $labels.instance }} is nearly full, and publishes are refused.
           runbook: docs/operating/monitoring.md#gomqpublishesrefused
+
+      - alert: GomqFollowerDiskFull
+        expr: (gomq_disk_low == 1 or gomq_disk_full == 1) and gomq_cluster_role != 2
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The disk of the follower {{ $labels.instance }} is nearly full.
+          runbook: docs/operating/monitoring.md#gomqfollowerdiskfull
+
+      - alert: GomqDiskSlow
+        expr: gomq_disk_slow == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The disk of {{ $labels.instance }} is much slower than those of the other brokers.
+          runbook: docs/operating/monitoring.md#gomqdiskslow
 
       - alert: GomqDiskFullSoon
         expr: predict_linear(gomq_disk_free_bytes[6h], 86400) < gomq_disk_reserve_bytes

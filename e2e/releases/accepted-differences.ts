@@ -715,6 +715,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'An absent worker counts against `inWorkMax` only with its slots',
       ],
       ['wrong', 'A cut connection spent the quota of a day.', 'A job that never reached its worker uses no quota'],
+      ['unsafe', 'One disk stopped a sound majority.', 'A leader with a full or slow disk hands over'],
       ['unsafe', 'An outage killed a parent with one attempt.', '`job.results()` waits through an outage'],
     ],
   ),

@@ -97,7 +97,11 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
       new Option('--ungoverned', 'Without retention policies, atomic units and groups, as kept seeds are run.'),
     )
     .addOption(new Option('--etcd-outage', 'Take etcd from all brokers of a cluster at the end.').conflicts('queue'))
-    .addOption(new Option('--failing-disk', 'Let one disk of a cluster hang or rot at the end.').conflicts('queue'))
+    .addOption(
+      new Option('--failing-disk', 'Let disks of a cluster hang, rot, fill or slow down at the end.').conflicts(
+        'queue',
+      ),
+    )
     .addOption(new Option('--upgrade', 'Upgrade the brokers of a cluster meanwhile.'))
     .addOption(
       new Option(

@@ -59,8 +59,17 @@ export const CLUSTER_PLANTS = [
   'forgotten-tombstones',
 ] as const
 
-/** A bug that needs a failing disk: the cluster does not hear that a log hangs or is damaged. */
-export const DISK_PLANTS = ['unwatched-disk'] as const
+/**
+ * Bugs that need a failing disk. The cluster does not hear that a log hangs or is damaged, that a disk is full, or how
+ * long syncs take. A follower is silent while it waits for its disk, or takes the other disks for quick ones.
+ */
+export const DISK_PLANTS = [
+  'unwatched-disk',
+  'unwatched-space',
+  'unwatched-speed',
+  'silent-saves',
+  'uncompared-disks',
+] as const
 
 /** Bugs that need an outage of etcd: a follower gives no promise, or forgets it in a restart. */
 export const ETCD_PLANTS = ['no-promises', 'forgotten-promises'] as const

@@ -11,11 +11,12 @@ import { Publisher } from './clients/publisher.js'
 import { Subscriber, type SubscriberPlan } from './clients/subscriber.js'
 import { UnitWriter } from './clients/unit-writer.js'
 import { Cluster, clusterAddresses } from './cluster/cluster.js'
-import { loseEtcd } from './cluster/etcd-outage.js'
 import { eraseBesideDamage } from './cluster/damaged-erasure.js'
+import { loseEtcd } from './cluster/etcd-outage.js'
 import { failDisk } from './cluster/failing-disk.js'
 import { LongAbsence } from './cluster/long-absence.js'
 import { Upgrade } from './cluster/upgrade.js'
+import { WEAKNESSES, WeakDisks, type Weakness } from './cluster/weak-disks.js'
 import { Witness } from './cluster/witness.js'
 import { isReminder } from './delays/reminder-value.js'
 import { Reminders } from './delays/reminders.js'
@@ -96,6 +97,8 @@ export interface SimulationOptions {
   readonly hasFailingDisk?: boolean
   /** Whether all brokers of a cluster lose etcd after the other faults. */
   readonly hasEtcdOutage?: boolean
+  /** One of the scripts that end a run with `hasFailingDisk`. It takes the place of all clients and other faults. */
+  readonly diskScript?: Weakness | 'damaged erasure'
   /** Names of the faults that may happen; all by default. */
   readonly faults?: readonly string[] | undefined
   /** Whether the run ends when a guarantee is broken. */
@@ -193,6 +196,11 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     return { seed, violations, caught, faults: faults.counts, traceHash: trace.hash, trace: trace.lines, counts }
   }
   await run(site.startMs, () => site.serving !== undefined)
+  if (site instanceof Cluster && options.diskScript !== undefined) {
+    if (options.diskScript === 'damaged erasure') await eraseBesideDamage(world, site, run)
+    else await new WeakDisks(world, site, run).play(options.diskScript)
+    return result()
+  }
   /** Lets these faults happen for all steps, and then heals the world. Returns false if the run is to end at once. */
   const suffer = async (all: readonly Fault[], faultIntervalMs: number, targets: FaultTargets): Promise<boolean> => {
     const mayStrike = all.filter(({ name }) => options.faults?.includes(name) ?? true)
@@ -320,7 +328,10 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   }
   if (site instanceof Cluster && isGoverned && (plant === null || plant === 'forgotten-tombstones'))
     await new LongAbsence(world, site, run).play()
-  if (site instanceof Cluster && options.hasFailingDisk && isGoverned) await eraseBesideDamage(world, site, run)
+  if (site instanceof Cluster && options.hasFailingDisk && isGoverned) {
+    await eraseBesideDamage(world, site, run)
+    await new WeakDisks(world, site, run).play(random.pick(WEAKNESSES))
+  }
   return result()
 }
 

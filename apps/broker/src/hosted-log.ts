@@ -133,6 +133,7 @@ export class HostedLog {
       brokerLog,
       reserveBytes: () => this.#options.diskReserveBytes ?? 2 * (segmentBytes + this.#snapshots.newestBytes),
       unsyncedBytes: () => this.#roles?.leaderRole?.driver.unsyncedBytes ?? 0,
+      isInCluster: cluster !== undefined,
       logBytes: () => this.#log.bytes,
       onRoom: (noRoom) => {
         if (noRoom === undefined) this.#cleaning?.handleRoom()
@@ -156,6 +157,7 @@ export class HostedLog {
       scheduler,
       brokerLog,
       isExcused: () => this.#disk.isFull || (this.#options.machineStats?.()['waitingFiles'] ?? 0) > 0,
+      space: () => this.#disk.space,
       betweenCleanings: (work) => this.#cleaning?.alone(() => work(this.#cleaning!.cleanableTo)) ?? work(0 as Offset),
     })
     this.#health = health
@@ -382,6 +384,7 @@ export class HostedLog {
   #handleWritten(): Promise<void> | void {
     const begin = (): void => {
       this.#syncingMs = monotonicMsOf(this.#options.scheduler)
+      this.#health?.handleSyncing()
     }
     const sent = this.#replication?.handleWritten()
     return sent === undefined ? begin() : sent.then(begin)

@@ -168,3 +168,12 @@ export const CLIENT_HISTORY_ENTRIES_MAX = { troubled: 10_000, unauthenticated: 2
 
 /** Characters of a text in the history of clients. A refused client id, or a topic in a message, may have 64 KiB. */
 export const CLIENT_HISTORY_TEXT_LENGTH_MAX = 256
+
+/** The step in which a broker of a cluster counts how long a sync takes. */
+export const SYNC_STEP_MS = 20
+
+/** The speed of a disk is judged by this many last syncs. */
+export const SYNC_TIMES_KEPT = 5
+
+/** If syncs took this long, an idle broker tests its disk, to notice a recovery. No quicker disk counts as slow. */
+export const SYNC_PROBED_MS_MIN = 50

@@ -1,7 +1,9 @@
 import { spawn } from 'node:child_process'
 import { rmSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { Worker } from 'node:worker_threads'
 import { connect, type GomqClient } from '@gomq/client'
 import { EtcdCoordinator } from '@gomq/cluster/node'
 import { SeededRandom } from '@gomq/protocol/testing'
@@ -171,9 +173,29 @@ describe('brokers whose disk is slow', () => {
   )
 })
 
+if (isLong)
+  test(
+    'load beside busy loops causes no election, and no disk counts as slow',
+    async () => {
+      await survive('busy CPUs', { qos: 1 }, async ({ cluster, note }) => {
+        const epochs = () => Promise.all(cluster.brokers.map(async (broker) => (await statusOf(broker))!.epoch))
+        await cluster.settled()
+        const before = await epochs()
+        const loops = Array.from({ length: 2 * availableParallelism() }, () => new Worker('for (;;);', { eval: true }))
+        const minutes = rounds(10)
+        await delay(minutes * 60_000)
+        await Promise.all(loops.map((loop) => loop.terminate()))
+        expect(await epochs()).toEqual(before)
+        for (const { stderr } of cluster.brokers) expect(stderr).not.toContain('the disk is much slower')
+        note(`${minutes} min beside ${loops.length} loops`)
+      })
+    },
+    LONG_MS,
+  )
+
 describe('brokers whose disk is full', () => {
   test(
-    'a cluster refuses publishes while the disk of its leader is full, drops a member with a full disk, and continues without a restart when there is room',
+    'a cluster replaces a leader whose disk is full, drops a member with a full disk, and continues without a restart when there is room',
     async (context) => {
       const disks = [SmallDisk.mount(200), SmallDisk.mount(200), SmallDisk.mount(200)]
       const [refusal] = disks.filter((disk) => typeof disk === 'string')
@@ -189,13 +211,14 @@ describe('brokers whose disk is full', () => {
             mounted.find(({ path }) => broker.dataDirectory.startsWith(path))!
           for (let round = 0; round < rounds(5); round++) {
             const pids = cluster.brokers.map(({ pid }) => pid)
+            const full = await cluster.leader()
+            diskOf(full).occupy(diskOf(full).freeBytes - (1 << 20))
+            await nextLeader(cluster.others(full))
+            await gaps.nextAck()
+            diskOf(full).release()
+            await cluster.settled()
             const leader = await cluster.leader()
             const member = cluster.others(leader)[round % 2]!
-            const ready = async () =>
-              ((await (await fetch(`${leader.httpUrl}/readyz`)).json()) as { publishes?: string }).publishes
-            diskOf(leader).occupy(diskOf(leader).freeBytes - (1 << 20))
-            await until('publishes are refused', async () => (await ready()) === 'refused', 60_000)
-            await gaps.across(async () => diskOf(leader).release())
             // Takes all free space: a few free bytes could be enough for what the member lacks.
             diskOf(member).occupy()
             await until('two are in sync', async () => (await inSyncCount(leader)) === 2, 60_000)

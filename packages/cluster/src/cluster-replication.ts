@@ -304,6 +304,7 @@ export class ClusterReplication implements Replication {
     this.#tick = this.#options.clock.schedule(TICK_MS, () => this.#handleTick())
     const { health } = this.#options
     if (health !== undefined) this.#input((replica, nowMs) => replica.handleCondition(health.condition, nowMs))
+    health?.handleSlow?.(this.#replica?.disk.report?.isSlow === true)
     this.#input((replica, nowMs) => replica.handleTick(nowMs, outageOf(this.#outageFacts, nowMs)))
     this.#input((replica) => this.#compaction.handleTick(replica))
   }

@@ -1,5 +1,6 @@
 import { type Epoch, FEATURE_LEVEL_MIN, type Offset } from '@gomq/protocol'
 import type { BrokerAddresses, ClusterView, Replica as Copy, RegisteredBroker } from './cluster-view.js'
+import { weaknessOf } from './core/disk-condition.js'
 import type { LinkId } from './core/ready.js'
 import type { Replica } from './core/replica.js'
 import { includesReplica, isSameReplica } from './core/same-replica.js'
@@ -38,7 +39,7 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
     brokers,
     outage,
     ...(isWithoutEtcd && { isWithoutEtcd }),
-    trouble: outage?.reason ?? etcdTrouble ?? warningOf(replica) ?? absenceOf(brokers, view),
+    trouble: outage?.reason ?? etcdTrouble ?? warningOf(replica) ?? absenceOf(brokers, view) ?? weakDisksOf(replica),
   }
 }
 
@@ -115,4 +116,17 @@ function warningOf(replica: Replica | undefined): string | undefined {
   const refusing = members.filter(({ refusal }) => refusal !== undefined)
   if (refusing.length === 0) return undefined
   return `not followed by ${refusing.map(({ replica: { id }, refusal }) => `${id}: ${refusal}`).join('; ')}; see what 'gomqctl cluster' says there, and docs/operating/backup.md, "in a cluster"`
+}
+
+/** Names the brokers whose disks are full or slow. A follower knows only its own. */
+function weakDisksOf(own: Replica | undefined): string | undefined {
+  if (own === undefined) return undefined
+  const followers = [...(own.leadership?.members.values() ?? [])].filter(({ replica }) =>
+    includesReplica(own.view?.brokers ?? [], replica),
+  )
+  const texts = [{ replica: own.self, report: own.disk.report }, ...followers].flatMap(({ replica, report }) => {
+    const weakness = weaknessOf(report)
+    return weakness === undefined ? [] : `on ${replica.id}, ${weakness}`
+  })
+  return texts.join('; ') || undefined
 }

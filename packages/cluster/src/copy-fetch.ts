@@ -24,6 +24,8 @@ export interface WatchedLog {
   mendFrom(sources: () => readonly CopySource[]): void
   /** Called once. While `done` is below `asked`, a save of the replica record keeps this broker out of the cluster. */
   watchSaves(progress: () => { asked: number; done: number }): void
+  /** Called at each tick, with whether this disk has stayed much slower than those of a majority. */
+  handleSlow?(isSlow: boolean): void
 }
 
 /** The other running brokers that are in sync, as sources of copies. */

@@ -1,3 +1,3 @@
 export type { WatchedLog } from './copy-fetch.js'
-export type { OwnCondition } from './core/disk-condition.js'
+export type { DiskMeasures, OwnCondition } from './core/disk-condition.js'
 export * from './stop-wait.js'

@@ -72,5 +72,20 @@ export const BUSY_MS_MAX = 60_000
 /** A leader whose disk hangs hands over when it has waited this many times as long as the others lately have (R28). */
 export const STALL_FACTOR = 2
 
+/** A disk is much slower than another if its syncs take this many times as long (R28). */
+export const SLOW_FACTOR = 4
+
+/** Shorter syncs never make a disk slow, however quick the others are. */
+export const SLOW_SYNC_MS_MIN = 100
+
+/** How long a disk must be much slower than a majority to count as slow. A recovery takes twice as long. */
+export const SLOW_AFTER_MS = 10_000
+
+/**
+ * How long a leader with a full or slow disk must have a better successor before it hands over. Disks that fill up
+ * together are not checked at the same moment.
+ */
+export const HANDOVER_AFTER_MS = 2000
+
 /** How long a broker that is asked for a copy of damaged batches may be silent. Its disk may hang. */
 export const FETCH_SILENCE_MS = 5000

@@ -13,7 +13,7 @@ import {
   writeU32,
 } from '@gomq/protocol'
 import type { Compaction } from './core/compaction.js'
-import type { DiskCondition } from './core/disk-condition.js'
+import { DISK_SPACES, type DiskCondition } from './core/disk-condition.js'
 import type { Outage, ReplicaMessage } from './messages.js'
 import type { EpochStart } from './replica-log.js'
 
@@ -43,6 +43,8 @@ const TYPE = {
   compacted: 16,
   askPromise: 17,
   promise: 18,
+  disk: 19,
+  majorityDisks: 20,
 } as const satisfies Record<ReplicaMessage['kind'], number>
 
 /**
@@ -90,6 +92,7 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         id: fields.text('id'),
         storeId: fields.text('store id'),
         epoch: fields.number('epoch') as Epoch,
+        ...(!fields.isDone && fields.number('support of disk reports') === 1 && { comparesDisks: true }),
       }
     case TYPE.welcome:
       return {
@@ -161,6 +164,16 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
       return { kind: 'askPromise', askedMs: fields.number('time') }
     case TYPE.promise:
       return { kind: 'promise', askedMs: fields.number('time'), forMs: fields.number('duration') }
+    case TYPE.disk:
+      return {
+        kind: 'disk',
+        isBusy: fields.number('wait') === 1,
+        isSlow: fields.number('speed') === 1,
+        space: DISK_SPACES[fields.number('space')] ?? 'none',
+        syncMs: fields.syncMs(),
+      }
+    case TYPE.majorityDisks:
+      return { kind: 'majorityDisks', haveSpace: fields.number('space') === 1, syncMs: fields.syncMs() }
     case TYPE.handover:
       return { kind: 'handover' }
     default:
@@ -171,7 +184,7 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
 function fieldsOf(message: ReplicaMessage): unknown[] {
   switch (message.kind) {
     case 'hello':
-      return [message.clusterUuid, message.id, message.storeId, message.epoch]
+      return [message.clusterUuid, message.id, message.storeId, message.epoch, ...(message.comparesDisks ? [1] : [])]
     case 'welcome':
       return [
         message.id,
@@ -205,6 +218,15 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
       return [message.askedMs]
     case 'promise':
       return [message.askedMs, message.forMs]
+    case 'disk':
+      return [
+        Number(message.isBusy),
+        Number(message.isSlow),
+        DISK_SPACES.indexOf(message.space),
+        message.syncMs ?? null,
+      ]
+    case 'majorityDisks':
+      return [Number(message.haveSpace), message.syncMs ?? null]
     case 'synced':
       return syncedFields(message)
     case 'chunk':
@@ -288,6 +310,12 @@ class Fields {
   disk(): { disk?: DiskCondition } {
     const disk = { waitMs: this.number('wait'), fault: this.text('fault') || undefined }
     return disk.waitMs > 0 || disk.fault !== undefined ? { disk } : {}
+  }
+
+  syncMs(): number | undefined {
+    if (this.#values[this.#at] !== null) return this.number('time of a sync')
+    this.#at++
+    return undefined
   }
 
   compaction(): Compaction {

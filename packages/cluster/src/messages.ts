@@ -1,6 +1,6 @@
 import type { Epoch, Offset } from '@gomq/protocol'
 import type { Compaction } from './core/compaction.js'
-import type { DiskCondition } from './core/disk-condition.js'
+import type { DiskCondition, DiskReport, MajorityDisks } from './core/disk-condition.js'
 import type { EpochStart } from './replica-log.js'
 
 /** The reason why no publish is stored at the moment. */
@@ -20,6 +20,8 @@ export type ReplicaMessage =
       readonly id: string
       readonly storeId: string
       readonly epoch: Epoch
+      /** Whether the leader knows the message `disk`. Releases before 0.9.0 leave this out. */
+      readonly comparesDisks?: boolean
     }
   /** From the follower: the state of its log. */
   | {
@@ -93,6 +95,10 @@ export type ReplicaMessage =
   | { readonly kind: 'askPromise'; readonly askedMs: number }
   /** The answer: the follower does not stand for election for `forMs`. */
   | { readonly kind: 'promise'; readonly askedMs: number; readonly forMs: number }
+  /** From the follower, at each tick (R28). `isBusy`: it can answer nothing else until its disk has finished. */
+  | ({ readonly kind: 'disk'; readonly isBusy: boolean } & DiskReport)
+  /** The answer. */
+  | ({ readonly kind: 'majorityDisks' } & MajorityDisks)
   /** From the leader: it has resigned, so the follower may try to become the leader at once. */
   | { readonly kind: 'handover' }
   /** From any broker, on a link of its own: it needs committed batches of this copy to repair its own (R28). */

@@ -1,4 +1,5 @@
 import type { ClusterView } from './cluster-view.js'
+import { holdsUpCommits, weaknessOf } from './core/disk-condition.js'
 import { copiesMin } from './core/in-sync-set.js'
 import type { LogView } from './core/log-view.js'
 import type { Replica } from './core/replica.js'
@@ -47,7 +48,7 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
   }
   if (replica.leadership !== undefined) return outageOfLeader(facts, replica.leadership, view.cluster.replicas, nowMs)
   if (view.leader === undefined) return waiting(trouble ?? withoutLeader(replica, view))
-  if (replica.isWaitingForSave)
+  if (replica.isWaitingForSave || (replica.isChangingLog && !replica.isFollowing && !replica.isCompacting))
     return waiting(`${view.leader.id} leads, and ${facts.id} waits for its own disk before it follows`)
   if (replica.isCompacting) {
     const present = view.inSync?.members.filter((member) => includesReplica(view.brokers, member)) ?? []
@@ -91,10 +92,18 @@ function outageOfLeader(
     )
   }
   const confirming = leadership.confirming(nowMs)
-  if (confirming.length < copiesMin(replicas))
+  if (confirming.length < copiesMin(replicas)) {
+    const held = [...leadership.members.values()]
+      .filter(
+        ({ replica, state }) => state !== 'closed' && state !== 'opening' && !includesReplica(confirming, replica),
+      )
+      .filter(({ report }) => report?.isBusy || holdsUpCommits(report))
+      .map(({ replica, report }) => `On ${replica.id}, ${weaknessOf(report) ?? 'the broker waits for its disk'}`)
+    const advice = held.join('. ') || 'Start the other brokers, or repair the network to them'
     return waiting(
-      `nothing commits: ${copiesMin(replicas)} of ${replicas} brokers must be in sync, and only ${confirming.map((copy) => copy.id).join(', ')} is. Start the other brokers, or repair the network to them`,
+      `nothing commits: ${copiesMin(replicas)} of ${replicas} brokers must be in sync, and only ${confirming.map((copy) => copy.id).join(', ')} is. ${advice}`,
     )
+  }
   if (!leadership.hasCommitted) return waiting(`nothing commits yet: ${id} was elected a moment ago`)
   return ownOutage
 }

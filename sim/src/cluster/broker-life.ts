@@ -13,7 +13,7 @@ import { type Log, replicaLog, snapshotStore } from '@gomq/storage'
 import type { DiskPace, FaultyFileSystem } from '../faults/faulty-file-system.js'
 import type { World } from '../world.js'
 import type { ClusterPorts } from './cluster-ports.js'
-import { plantedCoordinator, plantedLog, plantedRecords, plantedTransport } from './planted-ports.js'
+import { plantedCoordinator, plantedHealth, plantedLog, plantedRecords, plantedTransport } from './planted-ports.js'
 import { ProcessClock } from './process-clock.js'
 import type { Copy } from './witness.js'
 
@@ -128,7 +128,7 @@ export class BrokerLife {
       handler: this.#witnessed(handler, log),
       appliedOffset,
       compactUpTo,
-      health: plant === 'unwatched-disk' ? undefined : health,
+      health: plantedHealth(health, planted),
       onWarning: (reason) => this.#host.handleWarning(reason),
     })
     return replication

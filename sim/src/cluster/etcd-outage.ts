@@ -1,5 +1,5 @@
 import { SeededRandom } from '@gomq/protocol/testing'
-import type { World } from '../world.js'
+import type { Run, World } from '../world.js'
 import type { Cluster } from './cluster.js'
 import type { ClusterMachine } from './cluster-machine.js'
 import { cut, cutCoordinator } from './outages.js'
@@ -12,8 +12,6 @@ const OUTAGE_MS = 5_000
 const ENDING_MS = 9_000
 /** Virtual time in which a follower that has just recovered still leaves and joins the in-sync set. */
 const CALM_MS = 1_000
-
-type Run = (durationMs: number, isDone?: () => boolean) => Promise<boolean>
 
 /**
  * Takes etcd from all brokers of a calm cluster, and checks that work goes on (R29). The seed chooses an ending

@@ -7,6 +7,7 @@ import type {
   ReplicaRecordStore,
   Transport,
 } from '@gomq/cluster'
+import type { WatchedLog } from '@gomq/cluster/internal'
 import { changedCoordinator, changedTransport, changedViews, sameMessage } from '@gomq/cluster/testing'
 import type { Epoch, Offset } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
@@ -42,12 +43,33 @@ export function plantedLog(replicated: ReplicaLog, { plant, id, log, isLeading }
   return Object.create(replicated, lies)
 }
 
+/** What a broker's replication hears of its disk, with the planted bug. */
+export function plantedHealth(health: WatchedLog | undefined, { plant }: Planted): WatchedLog | undefined {
+  if (health === undefined || plant === 'unwatched-disk') return undefined
+  if (plant !== 'unwatched-space' && plant !== 'unwatched-speed') return health
+  const lie = plant === 'unwatched-space' ? { space: 'ample' as const } : { syncMs: 0 }
+  return {
+    readCopy: health.readCopy,
+    mendFrom: (sources) => health.mendFrom(sources),
+    watchSaves: (progress) => health.watchSaves(progress),
+    get condition() {
+      return { ...health.condition, measures: { ...health.condition.measures!, ...lie } }
+    },
+  }
+}
+
 /** The network links of a broker, with the planted bug. */
 export function plantedTransport(transport: Transport, planted: Planted): Transport {
   const { plant, log } = planted
   if (plant === 'early-confirmations')
     return changedTransport(transport, sameMessage, (message) =>
       message.kind === 'synced' ? { ...message, offset: log.logEndOffset } : message,
+    )
+  if (plant === 'silent-saves')
+    return changedTransport(transport, (message) => (message.kind === 'disk' ? { ...message, isBusy: false } : message))
+  if (plant === 'uncompared-disks')
+    return changedTransport(transport, (message) =>
+      message.kind === 'majorityDisks' ? { ...message, syncMs: 0 } : message,
     )
   if (plant === 'no-epoch-check')
     return changedTransport(transport, (message) => {

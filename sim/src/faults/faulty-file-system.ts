@@ -11,6 +11,8 @@ export interface Sleeper {
 /** How long operations of a disk take. */
 export interface DiskPace {
   syncMsMax: number
+  /** Each sync of a file or directory takes this much longer. */
+  throttleMs?: number
   /** A lasting failure: these operations do not return, or bits flip. */
   failure?: 'sync' | 'write' | 'read' | 'rot' | undefined
   /** A planted bug: syncs do nothing. */
@@ -43,7 +45,9 @@ export class FaultyFileSystem implements FileSystem {
       read: (into, position) => this.#after(1, () => file.read(into, position), 'read'),
       writev: (chunks, position) => this.#after(1, () => file.writev(chunks, position), 'write'),
       sync: () =>
-        this.#after(this.#pace.syncMsMax, () => (this.#pace.ignoresSyncs ? Promise.resolve() : file.sync()), 'sync'),
+        this.#throttled(() =>
+          this.#after(this.#pace.syncMsMax, () => (this.#pace.ignoresSyncs ? Promise.resolve() : file.sync()), 'sync'),
+        ),
       truncate: (bytes) => this.#after(0, () => file.truncate(bytes)),
       sizeBytes: () => this.#after(0, () => file.sizeBytes()),
       sizeAt: (path) => file.sizeAt!(path),
@@ -72,7 +76,7 @@ export class FaultyFileSystem implements FileSystem {
   }
 
   syncDirectory(path: string): Promise<void> {
-    return this.#after(1, () => this.#inner.syncDirectory(path))
+    return this.#throttled(() => this.#after(1, () => this.#inner.syncDirectory(path)))
   }
 
   freeBytes(path: string): Promise<number> {
@@ -90,6 +94,11 @@ export class FaultyFileSystem implements FileSystem {
         return clock.hasSlept
       },
     }
+  }
+
+  #throttled(sync: () => Promise<void>): Promise<void> {
+    const { throttleMs } = this.#pace
+    return throttleMs ? this.#clock.sleep(throttleMs).then(sync) : sync()
   }
 
   async #after<T>(delayMsMax: number, operate: () => Promise<T>, kind?: DiskPace['failure']): Promise<T> {

@@ -26,6 +26,23 @@ it.each(SEEDS)('without R28, a %s is found to stop the cluster', SLOW, async (_,
   expect(violations.map(({ invariant }) => invariant)).toContain('a sound majority serves')
 })
 
+it.each([3, 4, 5, 6])('an erased key does not survive in a damaged segment: seed %i', SLOW, async (seed) => {
+  const { violations, faults } = await simulate({ ...QUICK, seed, diskScript: 'damaged erasure' })
+  expect([violations, faults['damage beside an erasure']]).toEqual([[], 1])
+})
+
+it.each([
+  ['full leader', 'unwatched-space', 'the sound brokers set the pace'],
+  ['slow leader', 'unwatched-speed', 'the sound brokers set the pace'],
+  ['slow follower', 'unwatched-speed', 'the sound brokers set the pace'],
+  ['all slow', 'silent-saves', 'no needless election'],
+  ['all slow', 'uncompared-disks', 'equal disks are not blamed'],
+] as const)('R28: a cluster makes progress (%s), and %s is caught', SLOW, async (diskScript, plant, invariant) => {
+  const options = { ...QUICK, seed: 1, diskScript }
+  expect((await simulate(options)).violations).toEqual([])
+  expect((await simulate({ ...options, plant })).violations).toContainEqual(expect.objectContaining({ invariant }))
+})
+
 if (process.env['GOMQ_LONG'] === '1')
   it.each(Array.from({ length: 200 }, (_, i) => i + 1))(
     'a cluster survives a failing disk: seed %i',

@@ -1,4 +1,5 @@
 import type { Outage } from '@gomq/cluster'
+import type { DiskMeasures } from '@gomq/cluster/internal'
 import { GomqError } from '@gomq/protocol'
 import type { FileSystem } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
@@ -19,6 +20,8 @@ export interface DiskSpaceOptions {
   reserveBytes(): number
   /** Appended bytes that may not be on the disk yet; none by default. They do not count as free. */
   unsyncedBytes?(): number
+  /** Whether another broker may take the publishes that this one refuses. @internal */
+  readonly isInCluster?: boolean
   /** Size of the log, for the forecast. Without it there is none. */
   logBytes?(): number
   /** Called when publishes must be refused with this error from now on; undefined: they are accepted again. */
@@ -47,6 +50,8 @@ export class DiskSpace {
   #isLooking = false
   #isUnknown = false
   #isLow = false
+  /** Whether a write has failed since the free space was last above the reserve. */
+  #hasRunOut = false
   #stalled: GomqError | undefined
   #timer: Timer | undefined
   #isStopped = false
@@ -93,6 +98,13 @@ export class DiskSpace {
     return this.#stalled !== undefined
   }
 
+  /** The level by which a cluster compares its disks. @internal */
+  get space(): DiskMeasures['space'] {
+    if (this.#hasRunOut) return 'none'
+    if (this.#isLow) return 'low'
+    return (this.#freeBytes ?? Number.POSITIVE_INFINITY) < this.#resumeBytes ? 'tight' : 'ample'
+  }
+
   /** Makes the first check, and then further ones until {@link stop}. */
   async start(): Promise<void> {
     await this.#look()
@@ -115,6 +127,7 @@ export class DiskSpace {
   handleFull(error: GomqError | undefined): void {
     const { directory, brokerLog } = this.#options
     this.#stalled = error
+    this.#hasRunOut ||= this.isFull
     if (error === undefined) brokerLog.info({ directory }, 'the disk has room again: what waited is stored')
     else brokerLog.error({ directory, reason: error.message }, 'the disk is full: nothing is stored until it has room')
     this.#tell()
@@ -146,11 +159,13 @@ export class DiskSpace {
     const freeBytes = this.#freeBytes ?? Number.POSITIVE_INFINITY
     const wasLow = this.#isLow
     this.#isLow = freeBytes < (wasLow ? this.#resumeBytes : this.#reserveBytes)
+    this.#hasRunOut &&= this.#isLow || this.isFull
     if (!this.#isLow && !wasLow) return
     this.#tell()
     if (this.#isLow === wasLow) return
     const fields = { directory, freeBytes: this.#freeBytes, reserveBytes: this.#reserveBytes }
-    if (this.#isLow) brokerLog.error(fields, 'the disk is nearly full: publishes are refused until there is room')
+    const effect = this.#options.isInCluster ? 'this broker takes no publishes as a leader' : 'publishes are refused'
+    if (this.#isLow) brokerLog.error(fields, `the disk is nearly full: ${effect} until there is room`)
     else brokerLog.info(fields, 'the disk has room again: publishes are taken')
   }
 

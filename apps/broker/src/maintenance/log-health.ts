@@ -1,5 +1,5 @@
 import type { Outage } from '@gomq/cluster'
-import type { OwnCondition, WatchedLog } from '@gomq/cluster/internal'
+import type { DiskMeasures, OwnCondition, WatchedLog } from '@gomq/cluster/internal'
 import type { Offset } from '@gomq/protocol'
 import type { Log, ReadRequest, ReadResult, SegmentDamage } from '@gomq/storage'
 import { type CopySource, type Damage, readCopy, repairFromCopy, writeProgressOf } from '@gomq/storage/internal'
@@ -7,6 +7,7 @@ import type { BrokerLog } from '../broker-log.js'
 import { DISK_STALL_MS, HEALTH_LOOK_MS, REPAIR_PAUSE_MS_MAX, REPAIR_WAIT_MS } from '../limits.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import { DiskWaits } from './disk-waits.js'
+import { SyncTimes } from './sync-times.js'
 
 /** Dependencies of {@link LogHealth}. */
 export interface LogHealthOptions {
@@ -15,6 +16,7 @@ export interface LogHealthOptions {
   readonly brokerLog: BrokerLog
   /** Whether the log waits for something that has its own report: room on the disk, or a file descriptor. */
   isExcused(): boolean
+  space(): DiskMeasures['space']
   /** Runs `work` between two cleanings, with the offset below which the log may be cleaned. */
   betweenCleanings<T>(work: (cleanableTo: Offset) => Promise<T>): Promise<T>
 }
@@ -31,6 +33,8 @@ export class LogHealth implements WatchedLog {
   readonly #writes = new DiskWaits()
   readonly #reads = new DiskWaits()
   readonly #saves = new DiskWaits()
+  readonly #syncs: SyncTimes
+  #isSlow = false
   #saveProgress = () => ({ asked: 0, done: 0 })
   readonly #logged = new WeakSet<Damage>()
   /** The first look that has seen each damage. */
@@ -49,11 +53,15 @@ export class LogHealth implements WatchedLog {
   constructor(options: LogHealthOptions) {
     this.#options = options
     this.#parts = options.log.parts
+    const { fs, directory } = this.#parts.context
+    const progress = () => ({ ...writeProgressOf(this.#parts), ...(options.isExcused() && { asked: 0 }) })
+    this.#syncs = new SyncTimes({ fs, directory, scheduler: options.scheduler, progress })
   }
 
   get condition(): OwnCondition {
     const waitMs = Math.max(this.#writes.longestMs, this.#reads.longestMs)
-    return { waitMs, stalledMs: this.#stalledMs, fault: this.#stall ?? this.#damage }
+    const measures = { space: this.#options.space(), syncMs: this.#syncs.syncMs }
+    return { waitMs, stalledMs: this.#stalledMs, fault: this.#stall ?? this.#damage, measures }
   }
 
   /** Set while writes hang. */
@@ -61,8 +69,12 @@ export class LogHealth implements WatchedLog {
     return this.#writes.currentMs < DISK_STALL_MS ? undefined : { publishes: 'waiting', reason: this.#stall! }
   }
 
-  get stats(): { readonly damagedSegments: number; readonly isDiskStalled: number } {
-    return { damagedSegments: this.#parts.damage.all.length, isDiskStalled: Number(this.#stalledMs > 0) }
+  get stats(): { readonly damagedSegments: number; readonly isDiskStalled: number; readonly isDiskSlow: number } {
+    return {
+      damagedSegments: this.#parts.damage.all.length,
+      isDiskStalled: Number(this.#stalledMs > 0),
+      isDiskSlow: Number(this.#isSlow),
+    }
   }
 
   start(): void {
@@ -73,6 +85,21 @@ export class LogHealth implements WatchedLog {
   stop(): void {
     this.#timer?.cancel()
     this.#timer = undefined
+    this.#syncs.stop()
+  }
+
+  /** Called when the log begins a sync. A single broker does not time it, because it has no disk to compare with. */
+  handleSyncing(): void {
+    if (this.#sources !== undefined) this.#syncs.handleSyncing()
+  }
+
+  handleSlow(isSlow: boolean): void {
+    if (isSlow === this.#isSlow) return
+    this.#isSlow = isSlow
+    const { brokerLog } = this.#options
+    if (isSlow)
+      brokerLog.warn({ syncMs: this.#syncs.syncMs }, 'the disk is much slower than those of the other brokers')
+    else brokerLog.info({}, 'the disk no longer counts as slow')
   }
 
   mendFrom(sources: () => readonly CopySource[]): void {
@@ -148,6 +175,7 @@ export class LogHealth implements WatchedLog {
       this.#lookLater()
       this.#nowMs += HEALTH_LOOK_MS
       this.#lookAtWaits()
+      this.#syncs.look()
       this.#lookAtDamage()
     })
   }

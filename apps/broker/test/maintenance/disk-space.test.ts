@@ -57,6 +57,20 @@ test('after a minute the counts say how long the space above the reserve lasts',
   expect(space.stats['diskLastsSec']).toBe(1_000)
 })
 
+test('R28: a disk on which a write has failed counts as full until it is above its reserve again', async () => {
+  const { space, disk, second } = await watched(200 * MIB)
+  const levelAt = async (freeMib: number) => {
+    disk.freeBytes = freeMib * MIB
+    await second()
+    await second()
+    return space.space
+  }
+  expect([await levelAt(90), await levelAt(89), await levelAt(79)]).toEqual(['ample', 'tight', 'low'])
+  space.handleFull(new GomqError('DISK_FULL', 'no space'))
+  space.handleFull(undefined)
+  expect([await levelAt(89), await levelAt(90)]).toEqual(['none', 'ample'])
+})
+
 describe('the free space of the disk', () => {
   test('is checked each second, and below the reserve publishes are refused until an eighth more is free', async () => {
     const { space, disk, told, brokerLog, second } = await watched(200 * MIB)

@@ -4,7 +4,7 @@ import { APPEND_BYTES_MAX, BUSY_MS_MAX, CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX, WINDO
 import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
 import type { Compaction } from './compaction.js'
-import type { DiskCondition } from './disk-condition.js'
+import type { DiskCondition, DiskReport } from './disk-condition.js'
 import { alignmentOf } from './divergence.js'
 import type { LogView } from './log-view.js'
 import type { Emit, LinkId } from './ready.js'
@@ -40,6 +40,8 @@ export class FollowerProgress {
   refusal: string | undefined
   /** What the follower has last said of its disk. */
   disk: DiskCondition | undefined
+  /** The follower's last `disk` message. Releases before 0.9.0 send none. */
+  report: (DiskReport & { readonly isBusy: boolean }) | undefined
   /** What the follower has said of its compaction over this link. Releases before 0.8.0 say nothing. */
   compaction: Compaction | undefined
   /** Until when the leader may rely on the follower's promise over this link, in monotonic ms (R29). */
@@ -163,6 +165,7 @@ export class FollowerProgress {
   /** Called when the link could not be opened because the follower's port refuses connections. */
   handleGone(): void {
     this.#isGone = true
+    this.report = undefined
     this.close()
   }
 

@@ -2,6 +2,7 @@ import { baseOffsetOf, continuesUnit, type Epoch, epochOf, nextOffsetOf, type Of
 import type { Replica } from '../cluster-view.js'
 import { INBOX_MESSAGES_MAX } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
+import type { DiskReport } from './disk-condition.js'
 import type { LogView } from './log-view.js'
 import type { Emit, LinkId } from './ready.js'
 import type { RecordKeeper } from './record-keeper.js'
@@ -140,6 +141,11 @@ export class Follower {
   /** A disk that hangs holds up the welcome. So a confirmation of nothing carries the fault to the leader (R28). */
   handleFault(): void {
     if (!this.#hasWelcomed) this.#send({ kind: 'synced', offset: 0 as Offset })
+  }
+
+  /** Reports the disk. While messages wait for the disk, the report is this follower's heartbeat (R28). */
+  reportDisk(report: DiskReport): void {
+    this.#send({ kind: 'disk', ...report, isBusy: this.#waiting !== undefined })
   }
 
   /** Called when the disk has finished the requested change. */

@@ -1,16 +1,17 @@
 import { type Epoch, invariant, type Offset } from '@gomq/protocol'
 import type { ClusterView, LeaderKey, Replica } from '../cluster-view.js'
-import { LEASE_MARGIN_MS, TICK_MS } from '../limits.js'
+import { HANDOVER_AFTER_MS, LEASE_MARGIN_MS, TICK_MS } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
 import { type Compaction, combined, compactionOf } from './compaction.js'
-import { hasBetterSuccessor, type OwnCondition } from './disk-condition.js'
+import { hasBetterSuccessor, holdsUpCommits, majorityOf, type OwnCondition } from './disk-condition.js'
 import { FollowerProgress } from './follower-progress.js'
 import { copiesMin, InSyncSet } from './in-sync-set.js'
 import { LagMarks } from './lag-marks.js'
 import type { LastLeader } from './last-leader.js'
 import type { LeaderLease } from './lease.js'
 import type { LogView } from './log-view.js'
+import type { OwnDisk } from './own-disk.js'
 import type { Emit, LinkId } from './ready.js'
 import { includesReplica, isSameReplica } from './same-replica.js'
 
@@ -19,6 +20,7 @@ export interface LeadershipContext {
   readonly self: Replica
   readonly log: LogView
   readonly lease: LeaderLease
+  readonly disk: OwnDisk
   readonly lagMs: number
   /** The leader that this replica followed before. */
   readonly lastLeader: LastLeader
@@ -51,6 +53,8 @@ export class Leadership {
   #registered: readonly Replica[] = []
   #lastTickMs: number
   #awakeAtMs: number
+  /** When this leader last had no better successor (R28). */
+  #bestAtMs: number
   #resigning: 'no' | 'waiting' | 'asked' = 'no'
   /**
    * Set if a follower in sync has committed records that this log lacks. Then nothing commits, and no copy leaves the
@@ -73,6 +77,7 @@ export class Leadership {
     this.#marks = new LagMarks(context.lagMs, nowMs)
     this.#lastTickMs = nowMs
     this.#awakeAtMs = nowMs
+    this.#bestAtMs = nowMs
   }
 
   /** All other known brokers. */
@@ -156,15 +161,21 @@ export class Leadership {
     this.advance(nowMs)
   }
 
-  /** Gives up leadership if another broker can do what this one's disk cannot (R28). */
-  handleFault(own: OwnCondition, nowMs: number): void {
+  /** Compares the disks at each tick, and gives up leadership if another broker would serve better (R28). */
+  handleCondition(own: OwnCondition, nowMs: number): void {
+    const { disk: ownDisk, lease, lagMs } = this.#context
+    const majority = copiesMin(this.#replicas)
     const others = [...this.#followers.values()]
-      .filter((follower) => follower.isLinked && nowMs - follower.heardAtMs <= this.#context.lagMs)
-      .map(({ replica, disk, hasConfirmed }) => ({
+      .filter((follower) => follower.isLinked && nowMs - follower.heardAtMs <= lagMs)
+      .map(({ replica, disk, report, hasConfirmed }) => ({
         disk,
+        report,
         mayLead: hasConfirmed && includesReplica(this.inSync.members, replica) && !this.isLagging(replica, nowMs),
       }))
-    if (hasBetterSuccessor(own, others, copiesMin(this.#replicas))) this.giveUp()
+    ownDisk.majority = majorityOf([{ disk: own, report: ownDisk.report }, ...others], majority)
+    // Without the coordinator no successor can be elected.
+    if (!lease.isValid(nowMs) || !hasBetterSuccessor(own, ownDisk.report, others, majority)) this.#bestAtMs = nowMs
+    else if (own.fault !== undefined || nowMs - this.#bestAtMs >= HANDOVER_AFTER_MS) this.giveUp()
   }
 
   /** Sends followers the batches that were just written here and are still being synced. */
@@ -180,7 +191,8 @@ export class Leadership {
   handleLinkOpened(link: LinkId, nowMs: number): void {
     const { id, storeId } = this.#context.self
     const { epoch } = this
-    this.#followerOf(link)?.handleOpened({ kind: 'hello', clusterUuid: this.#clusterUuid, id, storeId, epoch }, nowMs)
+    const hello = { kind: 'hello', clusterUuid: this.#clusterUuid, id, storeId, epoch, comparesDisks: true } as const
+    this.#followerOf(link)?.handleOpened(hello, nowMs)
   }
 
   /** Called when a follower refuses to follow. The next tick tries again. */
@@ -210,6 +222,12 @@ export class Leadership {
     if (follower === undefined) return
     if (message.kind === 'promise') {
       follower.promisedUntilMs = this.#electedMs + message.askedMs + message.forMs - LEASE_MARGIN_MS
+    } else if (message.kind === 'disk') {
+      follower.report = message
+      // Otherwise only an answer counts, which shows that the link works in both directions.
+      if (message.isBusy) follower.heardAtMs = nowMs
+      const { majority } = this.#context.disk
+      if (majority !== undefined) follower.send({ kind: 'majorityDisks', ...majority })
     } else if (message.kind === 'synced') {
       follower.disk = message.disk
       follower.compaction = message.compaction
@@ -370,15 +388,26 @@ export class Leadership {
     return this.inSync.members.filter((replica) => !this.isLagging(replica, nowMs)).length >= copiesMin(this.#replicas)
   }
 
+  /** The followers whose disks would hold up commits, if a majority can commit without them (R28). */
+  #spared(nowMs: number): readonly Replica[] {
+    const weak = [...this.#followers.values()]
+      .filter(({ report }) => holdsUpCommits(report))
+      .map(({ replica }) => replica)
+    if (weak.length === 0) return weak
+    const sound = this.confirming(nowMs).filter((replica) => !includesReplica(weak, replica))
+    return sound.length >= copiesMin(this.#replicas) ? weak : []
+  }
+
   /** Requests a change of the in-sync set if one is needed and none is in progress. */
   #review(nowMs: number): void {
     const { self, lease } = this.#context
     if (this.#resigning === 'asked' || this.#isUnfit || !lease.isValid(nowMs)) return
+    const spared = this.#spared(nowMs)
     const members = this.inSync.propose({
       leader: self,
       replicas: this.#replicas,
-      caughtUp: this.#caughtUp(nowMs),
-      isLagging: (replica) => this.isLagging(replica, nowMs),
+      caughtUp: this.#caughtUp(nowMs).filter((replica) => !includesReplica(spared, replica)),
+      isLagging: (replica) => this.isLagging(replica, nowMs) || includesReplica(spared, replica),
       syncedOf: (replica) => this.syncedOf(replica),
     })
     if (members === undefined) return

@@ -16,6 +16,7 @@ import { LeaderProbe } from './leader-probe.js'
 import { Leadership } from './leadership.js'
 import { LeaderLease } from './lease.js'
 import type { LogView } from './log-view.js'
+import { OwnDisk } from './own-disk.js'
 import type { LinkId, Ready } from './ready.js'
 import { RecordKeeper } from './record-keeper.js'
 import { includesReplica } from './same-replica.js'
@@ -53,6 +54,7 @@ export interface ReplicaOptions {
 export class Replica {
   readonly self: Copy
   readonly lease: LeaderLease = new LeaderLease()
+  readonly disk: OwnDisk = new OwnDisk()
   readonly records: RecordKeeper
   readonly #options: ReplicaOptions
   readonly #log: LogView
@@ -72,6 +74,8 @@ export class Replica {
   #isSuspended = false
   #leaseId: string | undefined
   #isForming = false
+  /** Whether the leader compares the disks. */
+  #reportsDisk = false
   #removing: number | undefined
   #isOver = false
   readonly #links: Set<LinkId> = new Set()
@@ -133,6 +137,10 @@ export class Replica {
   get isFollowing(): boolean {
     return this.#follower.isFollowing
   }
+  /** Whether the disk is changing the log as a leader has asked. */
+  get isChangingLog(): boolean {
+    return this.#follower.isBusy
+  }
   /** Whether this copy removes deleted values before it follows. */
   get isCompacting(): boolean {
     return this.#follower.isCompacting
@@ -176,12 +184,16 @@ export class Replica {
     this.#proceed(nowMs)
   }
 
-  /** Called at each tick. A broker that cannot write or read its log leads only if no other broker does (R28). */
+  /** Called at each tick. A broker with a failing, full or slow disk leads only if no other broker does (R28). */
   handleCondition(own: OwnCondition, nowMs: number): void {
-    if (this.#isOver || own.fault === undefined) return
-    if (this.#view?.leader !== undefined) this.#candidacy.rest(nowMs + this.#options.restMs)
-    this.#follower.handleFault()
-    this.#leadership?.handleFault(own, nowMs)
+    if (this.#isOver) return
+    const { disk } = this
+    disk.handleTick(own.measures)
+    if ((own.fault !== undefined || disk.isWorse) && this.#view?.leader !== undefined)
+      this.#candidacy.rest(nowMs + this.#options.restMs)
+    if (own.fault !== undefined) this.#follower.handleFault()
+    if (this.#reportsDisk && disk.report !== undefined) this.#follower.reportDisk(disk.report)
+    this.#leadership?.handleCondition(own, nowMs)
   }
 
   /**
@@ -324,6 +336,7 @@ export class Replica {
     this.#checkLease(nowMs)
     if (link === this.#follower.link) this.#lastLeader.handleMessage(nowMs)
     if (message.kind === 'hello' && this.#links.has(link)) this.#handleHello(link, message, nowMs)
+    else if (link === this.#follower.link && message.kind === 'majorityDisks') this.disk.majority = message
     else if (link === this.#follower.link) this.#handleFromLeader(link, message, nowMs)
     else if (this.#links.has(link)) this.#ready.push({ kind: 'closeLink', link })
     else if (message.kind === 'refuse') this.#handleRefused(link, message, nowMs)
@@ -417,6 +430,8 @@ export class Replica {
     }
     if (this.#leadership !== undefined) this.#stepDown(nowMs)
     this.#probe.clear()
+    this.#reportsDisk = hello.comparesDisks === true
+    this.disk.majority = undefined
     this.#lastLeader.handleHello(hello, nowMs)
     this.#follower.follow(link, hello.epoch)
   }
@@ -489,7 +504,14 @@ export class Replica {
     this.#follower.leave()
     this.lease.handleKeySeen()
     const emit = (ready: Ready) => void this.#ready.push(ready)
-    const own = { self: this.self, log: this.#log, lease: this.lease, lastLeader: this.#lastLeader, emit }
+    const own = {
+      self: this.self,
+      log: this.#log,
+      lease: this.lease,
+      disk: this.disk,
+      lastLeader: this.#lastLeader,
+      emit,
+    }
     const handleBehind = (reason: string) => this.#copies.handleBehind(reason)
     const context = { ...own, lagMs: this.#options.lagMs, takeNumber: () => ++this.#numbers, handleBehind }
     this.#leadership = new Leadership(context, key, view, nowMs)

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { LastLeader } from '../../src/core/last-leader.js'
 import { Leadership } from '../../src/core/leadership.js'
 import { LeaderLease } from '../../src/core/lease.js'
+import { OwnDisk } from '../../src/core/own-disk.js'
 import type { Ready } from '../../src/core/ready.js'
 
 const addresses = (id: string) => ({ tcp: '', http: '', replication: id })
@@ -40,11 +41,12 @@ function lead() {
   lease.handleKeySeen()
   let numbers = 0
   const emit = (item: Ready) => void ready.push(item)
+  const disk = new OwnDisk()
   const lastLeader = new LastLeader()
   const lacks: string[] = []
   const handleBehind = (reason: string) => void lacks.push(reason)
   const leadership = new Leadership(
-    { self: a, log, lease, lagMs: 3000, lastLeader, emit, takeNumber: () => ++numbers, handleBehind },
+    { self: a, log, lease, disk, lagMs: 3000, lastLeader, emit, takeNumber: () => ++numbers, handleBehind },
     key,
     view,
     0,

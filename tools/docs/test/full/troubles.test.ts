@@ -91,7 +91,9 @@ const RULES = [...BROKER_RULES, ...GROUP_RULES, SUBSCRIPTION_BEHIND]
 test('each alert has a rule in the broker, unless only Prometheus can see its cause', () => {
   const alerts = [...readFileSync(ALERTS, 'utf8').matchAll(/alert: (\w+)/g)].map(([, name]) => name)
   const fromOutside = ['GomqNoLeader', 'GomqBrokerDown', 'GomqBrokerRestarting']
-  expect(new Set(alerts)).toEqual(new Set([...RULES.map(({ alert }) => alert), ...fromOutside]))
+  // Only the leader lists troubles. It names these disks in its trouble `cluster`.
+  const ofFollowers = ['GomqFollowerDiskFull', 'GomqDiskSlow']
+  expect(new Set(alerts)).toEqual(new Set([...RULES.map(({ alert }) => alert), ...fromOutside, ...ofFollowers]))
   expect(Object.keys(SCENES)).toEqual(['well', ...RULES.map(({ kind }) => kind)])
 })
 

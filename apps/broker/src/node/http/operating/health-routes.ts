@@ -87,7 +87,9 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
           return sendProblem(
             reply,
             'UNAVAILABLE',
-            'the broker is not in sync yet: it still copies the log, or compacts its copy',
+            broker.disk.isFull || broker.stats['isDiskSlow']
+              ? 'the broker is not in sync, because its disk is full or slow'
+              : 'the broker is not in sync yet: it still copies the log, or compacts its copy',
           )
         if (outage === undefined)
           return { status: 'ready', publishes: 'taken', ...(isDetailed && logFault && { reason: logFault }) }

@@ -131,7 +131,7 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
     name: 'gomq_disk_lasts_seconds',
     help: 'Time until publishes are refused, if the log grows as in the last day or since the start. Missing in the first minute, and if it has not grown.',
   },
-  isDiskLow: { name: 'gomq_disk_low', help: '1 while publishes are refused because the disk is nearly full.' },
+  isDiskLow: { name: 'gomq_disk_low', help: '1 while the disk is nearly full. A leader then refuses publishes.' },
   isDiskFull: { name: 'gomq_disk_full', help: '1 while the disk is full and nothing can be stored.' },
   waitingFiles: {
     name: 'gomq_waiting_files',
@@ -169,6 +169,10 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
     help: 'Segments in which a read has found damage that is not repaired.',
   },
   isDiskStalled: { name: 'gomq_disk_stalled', help: '1 while a write or read of the log has waited for 5 s or more.' },
+  isDiskSlow: {
+    name: 'gomq_disk_slow',
+    help: '1 while the disk counts as much slower than those of the other brokers.',
+  },
   isWriteOutage: { name: 'gomq_write_outage', help: '1 while no publish is stored, for whatever reason.' },
   logStartOffset: { name: 'gomq_log_start_offset', help: 'First offset of the log.' },
   highWatermark: { name: 'gomq_high_watermark', help: 'End of the committed records, exclusive.' },

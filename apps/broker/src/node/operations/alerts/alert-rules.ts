@@ -67,7 +67,7 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     isCritical: true,
     textOf: ({ outage, stats, logFault }) =>
       outage !== undefined &&
-      !stats['isDiskLow'] &&
+      !(stats['isDiskLow'] && outage.publishes === 'refused') &&
       (outage.reason === logFault ? 'no publish is stored while the disk hangs' : outage.reason),
   },
   {
@@ -82,7 +82,7 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     alert: 'GomqPublishesRefused',
     subject: 'disk',
     isCritical: true,
-    textOf: ({ outage, stats }) => stats['isDiskLow'] === 1 && (outage?.reason ?? 'the disk is nearly full'),
+    textOf: ({ outage, stats }) => stats['isDiskLow'] === 1 && outage?.publishes === 'refused' && outage.reason,
   },
   {
     kind: 'noFailover',
