@@ -35,7 +35,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'unsynced-leader': {
     faults: ['power fails behind a member', 'crash', 'kill', 'stop'],
     invariant: /committed is on f\+1 disks/,
-    seed: 3,
+    seed: 6,
   },
   // The member that follows two leaders learns from one of them that it has lost records that it had confirmed.
   'no-epoch-check': {
@@ -44,7 +44,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   },
   // A candidate without records that the others have marked as committed takes its own log for an older copy.
   'stale-in-sync-set': { faults: LEFT_BEHIND, invariant: /only older copies|who leads has all that committed/ },
-  'small-in-sync-set': { faults: ['kill', 'crash'], invariant: /committed is on f\+1 disks/, seed: 3 },
+  'small-in-sync-set': { faults: ['kill', 'crash'], invariant: /committed is on f\+1 disks/ },
   'kept-identity': {
     faults: ['wipe'],
     invariant: /only older copies|who leads has all that committed|committed is on f\+1 disks/,

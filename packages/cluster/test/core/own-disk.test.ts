@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { DiskMeasures } from '../../src/core/disk-condition.js'
 import { cluster } from '../support/small-cluster.js'
 
@@ -120,7 +120,9 @@ test('R28: a full leader goes on serving while no successor can be elected', asy
   const { clock, brokers, set, leader } = await withDisks(SOUND, SOUND, SOUND)
   for (const { client } of brokers) client.faults.isUnreachable = true
   await clock.run(6000)
+  const removeLeader = vi.spyOn(leader.client, 'removeLeader')
   set(0, LOW)
   await clock.run(5000)
   expect(leader.node.isServing).toBe(true)
+  expect(removeLeader).not.toHaveBeenCalled()
 })
