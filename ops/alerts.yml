@@ -19,7 +19,7 @@ groups:
       - alert: GomqNothingStored
         # A single follower that is cut off reports an outage too, so all must agree. The second part: a disk that hangs.
         expr: |
-          (min by (job) (gomq_write_outage) == 1 unless on (job) (gomq_disk_low == 1 and gomq_cluster_role == 2))
+          (min by (job) (gomq_write_outage) == 1 unless on (job) (gomq_disk_low == 1 unless on (job, instance) gomq_cluster_role != 2))
           or count by (job) (
             gomq_cluster_role == 2 and gomq_log_end_offset > gomq_high_watermark and changes(gomq_high_watermark[3m]) == 0
           )
@@ -38,7 +38,7 @@ groups:
           runbook: docs/operating/monitoring.md#gomqdiskfailing
 
       - alert: GomqPublishesRefused
-        expr: gomq_disk_low == 1 and gomq_cluster_role == 2
+        expr: gomq_disk_low == 1 unless on (job, instance) gomq_cluster_role != 2
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -46,7 +46,7 @@ groups:
           runbook: docs/operating/monitoring.md#gomqpublishesrefused
 
       - alert: GomqFollowerDiskFull
-        expr: (gomq_disk_low == 1 or gomq_disk_full == 1) and gomq_cluster_role != 2
+        expr: (gomq_disk_low == 1 or gomq_disk_full == 1) and on (job, instance) gomq_cluster_role != 2
         for: 1m
         labels: { severity: critical }
         annotations:
