@@ -32,6 +32,13 @@ const OTHER_WORDS = 'Error and log texts are reworded'
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'wrong',
+    reason: 'The manual promised to refuse an unverified address, and to admit people without one by another claim.',
+    line: 'An unverified address gets no role, even if only userinfo says so.',
+    releases: ['0.8.0'],
+    shownBy: [],
+  },
+  {
     ground: 'restored',
     reason: 'An SQS application of 0.7.0 no longer started beside a worker.',
     line: '`maxReceiveCount` and `maxAttempts` no longer overwrite each other',

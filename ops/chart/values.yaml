@@ -31,7 +31,7 @@ oidc:
   clientId: ""
   # A Secret with the key client-secret. Empty: a public client.
   existingSecret: ""
-  # Groups and their roles, such as [sre=operator, developers=monitor].
+  # Groups and their roles, such as [sre=monitor, developers=monitor]. Add other roles first.
   roles: []
   scopes: openid email profile
   nameClaim: email

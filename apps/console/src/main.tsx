@@ -6,7 +6,7 @@ import { Notice, OldNotice } from './notice.js'
 import { NewPassword } from './pages/new-password.js'
 import { OverviewPage } from './pages/overview-page.js'
 import { SignInPage, signInError } from './pages/sign-in-page.js'
-import { signInState } from './session.js'
+import { signedInUser, signInState } from './session.js'
 import { finishSingleSignOn, isBackFromProvider } from './single-sign-on.js'
 import { useShared } from './use-shared.js'
 import { showDirectionControls } from './visible-controls.js'
@@ -67,6 +67,10 @@ const show = () => render(<Console />, document.body)
 if (isBackFromProvider()) {
   render(<main class="sign-in">Signing in…</main>, document.body)
   void finishSingleSignOn()
-    .catch((error) => signInError.set(error))
+    .catch((error) => {
+      signInError.set(error)
+      // The user `anonymous` would get the overview, and not the reason.
+      if (signedInUser() === undefined) signInState.set('needed')
+    })
     .then(show)
 } else show()

@@ -1,7 +1,10 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { signedInUser } from './session.js'
+import { ask } from './broker.js'
+import { signInError } from './pages/sign-in-page.js'
+import { signedInUser, signInState } from './session.js'
 import { signOut } from './sign-in.js'
+import { OFFER } from './single-sign-on.js'
 import { pageUrl, partsOfUrl, placeOf } from './words.js'
 
 /** The address of a page begins with its name in lower case. */
@@ -37,16 +40,39 @@ export function Navigation({ hash }: { readonly hash: string }): JSX.Element {
             {labels.map((label) => link(label))}
           </div>
         ))}
-        {user !== undefined && (
+        {user === undefined ? (
+          <SignInOffer page={current} />
+        ) : (
           <p>
             {user}{' '}
-            <button type="button" class="plain" onClick={() => void signOut()}>
+            <button type="button" class="plain" onClick={() => signOut().catch((error) => signInError.set(error))}>
               Sign out
             </button>
           </p>
         )}
       </div>
     </nav>
+  )
+}
+
+/** A broker with the user `anonymous` never asks for a sign-in. Users may be added later, so each page asks again. */
+function SignInOffer({ page }: { readonly page: string }): JSX.Element | null {
+  const [hasUsers, setHasUsers] = useState(false)
+  useEffect(
+    () =>
+      void ask(OFFER).then(
+        (offer) => setHasUsers(offer.hasUsers !== false),
+        () => undefined,
+      ),
+    [page],
+  )
+  if (!hasUsers) return null
+  return (
+    <p>
+      <button type="button" class="plain" onClick={() => signInState.set('needed')}>
+        Sign in
+      </button>
+    </p>
   )
 }
 

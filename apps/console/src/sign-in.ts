@@ -1,4 +1,5 @@
 import { ask, call } from './broker.js'
+import { RequestError } from './request-error.js'
 import { keepSession, passwordHeader, tokenName } from './session.js'
 
 /** How long a sign-in lasts. */
@@ -13,10 +14,19 @@ export async function signIn(user: string, password: string): Promise<void> {
   keepSession({ user, name, token: token! })
 }
 
-/** Forgets the user, and revokes the token. */
+/** Forgets the user, and revokes the token. @throws RequestError  the token may still be valid */
 export async function signOut(): Promise<void> {
   const name = tokenName()
   if (name === undefined) return
-  await ask(call('revokeToken', { name })).catch(() => undefined)
-  keepSession(undefined)
+  try {
+    await ask(call('revokeToken', { name }))
+  } catch (error) {
+    const { status, message } = error as RequestError
+    if (status !== 401)
+      throw new RequestError(
+        `This tab is signed out, but its token "${name}" could not be revoked, and may work for up to twelve hours. Revoke it on the page Users. ${message}`,
+      )
+  } finally {
+    keepSession(undefined)
+  }
 }

@@ -21,8 +21,11 @@ interface Pending {
 
 const consoleAddress = (): string => location.origin + location.pathname
 
-/** The request for whether the broker has an OpenID provider. */
-export const OFFER: Call<{ readonly hasProvider: boolean }> = requestOf(SIGN_IN_ENDPOINT, {})
+/** The request for whether the broker has users, and an OpenID provider. */
+export const OFFER: Call<{ readonly hasProvider: boolean; readonly hasUsers?: boolean }> = requestOf(
+  SIGN_IN_ENDPOINT,
+  {},
+)
 
 /** Sends the browser to the provider. @throws RequestError */
 export async function startSingleSignOn(): Promise<void> {

@@ -57,6 +57,13 @@ test('the values of oidc reach the brokers, with the client secret from a Secret
   expect(rendered).toMatch(/GOMQ_OIDC_CLIENT_SECRET\s+valueFrom:\s+secretKeyRef:\s+key: client-secret\s+name: sso/)
 })
 
+test('groups with commas reach the brokers as a JSON list', async () => {
+  const oidc = { issuer: 'https://login.example', clientId: '7', roles: ['cn=a,ou=b=monitor', 'c=d'] }
+  expect(await helm(['template', 'ops/chart', '--values=-'], { oidc, existingSecret: 's' })).toContain(
+    JSON.stringify(oidc.roles),
+  )
+})
+
 test.each([
   [{ oidc: { issuer: 'https://login.example', clientId: 'gomq' } }, 'roles'],
   [{ replicas: 2 }, 'replicas'],

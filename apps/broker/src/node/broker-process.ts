@@ -40,6 +40,7 @@ import { DeclaredUsers } from './users/declared-users.js'
 import { makeFirstAdministrator } from './users/first-administrator.js'
 import { PasswordAuthentication } from './users/password-authentication.js'
 import { NEEDS_ADMINISTRATOR, SingleSignOn } from './users/sign-on/single-sign-on.js'
+import { unknownRoles, warnOfUnknownRoles } from './users/sign-on/unknown-roles.js'
 import { GOMQ_VERSION } from './version.js'
 
 /** Mode of new data files with `--group-read`. */
@@ -73,6 +74,7 @@ export class BrokerProcess {
   readonly #status: StatusTopics
   /** Cancels the pending creation of the first administrator. */
   #stopMaking: () => void = () => undefined
+  #stopRoleWarning: () => void = () => undefined
 
   private constructor(
     broker: Broker,
@@ -282,6 +284,8 @@ export class BrokerProcess {
       // If the configuration creates users, a member of a cluster may not have them yet. It serves no client until it
       // has them, so there is nothing to warn about.
       tellWhoIsServed(configuration, expectsUsers() ? undefined : broker.users?.count, log)
+      const undeclared = unknownRoles(configuration, (role) => declared?.hasRole(role) === true)
+      started.#stopRoleWarning = warnOfUnknownRoles(undeclared, broker, log)
       await clients.listen()
       broker.handleListening()
       const [mqttAt] = clients.endpoints('mqtt')
@@ -373,6 +377,7 @@ export class BrokerProcess {
     this.#status.close()
     this.#charts.close()
     this.#stopMaking()
+    this.#stopRoleWarning()
     this.#declared?.close()
   }
 

@@ -4,6 +4,7 @@ import { BrokerProcess } from './broker-process.js'
 import type { Configuration } from './configuration/configuration.js'
 import type { LoadedConfiguration } from './configuration/load-configuration.js'
 import { configureProcess } from './configuration/process-configuration.js'
+import { sharedPorts } from './configuration/shared-ports.js'
 import { DiagnosticOutput } from './logging/diagnostic-output.js'
 import { firstScreen } from './logging/first-screen.js'
 import { createStderrLogger, type StderrLogger } from './logging/logger.js'
@@ -40,6 +41,7 @@ async function run(
       'environment variables begin with GOMQ_ and are not options; they are ignored',
     )
   }
+  for (const warning of sharedPorts(configuration)) log.warn({}, warning)
   if (isCheck) return check(configuration, stderr)
   const readyFile = new ReadyFile(configuration.readyFile, log)
   process.on('exit', () => readyFile.remove())

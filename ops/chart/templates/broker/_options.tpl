@@ -49,7 +49,8 @@
 {{- if (.Values.oidc).issuer }}
 - { name: GOMQ_OIDC_ISSUER, value: {{ quote .Values.oidc.issuer }} }
 - { name: GOMQ_OIDC_CLIENT_ID, value: {{ quote .Values.oidc.clientId }} }
-- { name: GOMQ_OIDC_ROLES, value: {{ join "," .Values.oidc.roles | quote }} }
+{{- $hasComma := contains "," (join "" .Values.oidc.roles) }}
+- { name: GOMQ_OIDC_ROLES, value: {{ ternary (toJson .Values.oidc.roles) (join "," .Values.oidc.roles) $hasComma | quote }} }
 - { name: GOMQ_OIDC_SCOPES, value: {{ quote .Values.oidc.scopes }} }
 - { name: GOMQ_OIDC_NAME_CLAIM, value: {{ quote .Values.oidc.nameClaim }} }
 - { name: GOMQ_OIDC_GROUPS_CLAIM, value: {{ quote .Values.oidc.groupsClaim }} }

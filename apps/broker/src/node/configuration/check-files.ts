@@ -7,6 +7,7 @@ import { archiveAt } from '../archive.js'
 import { etcdCertificatesOf } from '../cluster-ports.js'
 import { certificatesOf } from '../tls/server-certificates.js'
 import { passwordIn } from '../users/password-file.js'
+import { unknownRoles } from '../users/sign-on/unknown-roles.js'
 import { administratorsIn, readUsersFile, type UsersFile } from '../users/users-file.js'
 import type { Configuration } from './configuration.js'
 
@@ -21,8 +22,13 @@ export async function checkFiles(configuration: Configuration, log: BrokerLog): 
   await etcdCertificatesOf(configuration, log)
   if (archive !== undefined) await archiveAt(archive, configuration)
   if (adminPasswordFile !== undefined) await passwordIn(adminPasswordFile)
-  if (usersFile === undefined) return
-  const { roles, users } = await readUsersFile(usersFile)
+  const { roles, users } = usersFile === undefined ? { roles: [], users: [] } : await readUsersFile(usersFile)
+  const unknown = unknownRoles(configuration, (role) => roles.some(({ name }) => name === role))
+  if (unknown.length > 0)
+    log.warn(
+      { roles: unknown },
+      'these roles of --oidc-roles are not in --users-file, so sign-ins fail unless they exist',
+    )
   try {
     for (const role of roles) checkRole(role)
     for (const user of users) checkUser({ ...user, secret: null })

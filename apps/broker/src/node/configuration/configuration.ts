@@ -104,6 +104,8 @@ export interface Configuration {
   readonly oidcClientId: string | undefined
   /** Empty: a public client. */
   readonly oidcClientSecret: string
+  /** Undefined: the broker connects to the provider directly. */
+  readonly oidcProxy: string | undefined
   readonly oidcRoles: readonly GroupRole[]
   readonly oidcScopes: readonly string[]
   readonly oidcNameClaim: string

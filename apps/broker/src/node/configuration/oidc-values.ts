@@ -1,5 +1,5 @@
 import { isLoopback } from './loopback.js'
-import { entriesOf, refuse, type Schema } from './option-parsers.js'
+import { entriesOf, password, refuse, type Schema } from './option-parsers.js'
 
 /** The members of a group at the OpenID provider get a role. */
 export interface GroupRole {
@@ -21,12 +21,21 @@ export const issuerOrNone: Schema<string | undefined> = (value) => {
   return text
 }
 
-/** Pairs `group=role`: an array, or a comma-separated string. The name of a group may contain `=`. */
+/** The URL of an HTTP proxy, which may have a user and a password; or `@file`, or an empty string. */
+export const proxyOrNone: Schema<string | undefined> = (value) => {
+  const text = password(value).trim()
+  if (text === '') return undefined
+  return /^https?:\/\/[^/?#]+\/?$/i.test(text) && URL.canParse(text) && !/%(?![\da-f]{2})/i.test(text)
+    ? text
+    : refuse("is not the URL of a proxy; write it as in 'http://proxy.example:3128', and percent-encode a password")
+}
+
+/** Pairs `group=role`: an array, also as JSON, or a comma-separated string. The name of a group may contain `=`. */
 export const groupRoles: Schema<readonly GroupRole[]> = (value) =>
-  entriesOf(value).map((pair) => {
+  entriesOf(jsonListIn(value) ?? value).map((pair) => {
     const [, group, role] = /^(.+)=([^=]+)$/.exec(pair) ?? []
     if (group === undefined || role === undefined)
-      return refuse("is not a list of groups with their roles; write it as in 'sre=operator,developers=monitor'")
+      return refuse("is not a list of groups with their roles; write it as in 'sre=monitor,developers=monitor'")
     return { group: group.trim(), role: role.trim() }
   })
 
@@ -34,4 +43,13 @@ export const groupRoles: Schema<readonly GroupRole[]> = (value) =>
 export const scopes: Schema<readonly string[]> = (value) => {
   const given = entriesOf(value).flatMap((entry) => entry.split(/\s+/))
   return given.includes('openid') ? given : refuse("lacks the scope openid; write it as in 'openid email groups'")
+}
+
+function jsonListIn(value: unknown): unknown[] | undefined {
+  try {
+    const parsed: unknown = JSON.parse(String(value))
+    return Array.isArray(parsed) ? parsed : undefined
+  } catch {
+    return undefined
+  }
 }

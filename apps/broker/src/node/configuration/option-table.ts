@@ -4,7 +4,7 @@ import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, MESSAGE_BYTES_LIMIT } from '@gomq
 import { DEDUPE_IDS_LIMIT, HTTP_CONNECTIONS_MAX, SCRUB_WITHIN_MS_DEFAULT } from '../../limits.js'
 import { MEMORY_BYTES_MIN, type MemoryPlan } from '../../memory-plan.js'
 import type { Configuration } from './configuration.js'
-import { groupRoles, issuerOrNone, scopes } from './oidc-values.js'
+import { groupRoles, issuerOrNone, proxyOrNone, scopes } from './oidc-values.js'
 import {
   boolean,
   durationMs,
@@ -509,10 +509,15 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     description: 'Secret of that client, unless it is a public one.',
     schema: password,
   },
+  oidcProxy: {
+    placeholder: 'url|@file',
+    description: 'HTTP proxy through which the broker reaches that provider, and nothing else.',
+    schema: proxyOrNone,
+  },
   oidcRoles: {
     placeholder: 'pairs',
     description:
-      "The roles that the provider's groups get, such as sre=operator,developers=monitor. Nobody else can sign in. Required with --oidc-issuer.",
+      "The roles that the provider's groups get, such as sre=monitor,developers=monitor. Add other roles first. Nobody else can sign in. Required with --oidc-issuer.",
     schema: groupRoles,
   },
   oidcScopes: {
@@ -530,7 +535,8 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   oidcGroupsClaim: {
     placeholder: 'claim',
     fallback: 'groups',
-    description: 'Claim with a group or a list of groups. For a provider without groups, use email or hd.',
+    description:
+      'Claim with a group or a list of groups, or a path such as realm_access.roles. For a provider without groups, use email or hd.',
     schema: name,
   },
   insecure: {
@@ -561,4 +567,5 @@ export const SECRETS: readonly (keyof Configuration)[] = [
   'etcdPassword',
   'sqsSecret',
   'oidcClientSecret',
+  'oidcProxy',
 ]

@@ -243,7 +243,7 @@ export function httpRoutes(
     ...healthRoutes(broker, uncertified, troubles),
     metricsRoute(broker, certificates, troubles),
     consoleRoute(),
-    ...signInRoutes(options.signOn, options.log),
+    ...signInRoutes(options.signOn, () => options.broker.users?.count !== 0, options.log),
   ].map(withChangeKey)
   return [...routes, openApiRoute(routes)]
 }

@@ -69,6 +69,11 @@ export class DeclaredUsers {
     return this.#declaration.users.some((user) => user.name === name)
   }
 
+  /** Whether the file declares this role, which may not have been created yet. */
+  hasRole(name: string): boolean {
+    return this.#declaration.roles.some((role) => role.name === name)
+  }
+
   /** Reads and applies the file again. Errors are logged. If the file cannot be parsed, nothing changes. */
   async renew(): Promise<void> {
     try {

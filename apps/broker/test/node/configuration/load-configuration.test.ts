@@ -7,6 +7,7 @@ import { parseCommandLine } from '../../../src/node/configuration/command-line.j
 import type { Configuration } from '../../../src/node/configuration/configuration.js'
 import { loadConfiguration } from '../../../src/node/configuration/load-configuration.js'
 import { flagOf, OPTION_KEYS, OPTIONS } from '../../../src/node/configuration/option-table.js'
+import { sharedPorts } from '../../../src/node/configuration/shared-ports.js'
 import { temporaryDirectory } from '../../harness/broker-process.js'
 
 interface Sources {
@@ -360,4 +361,26 @@ describe('single sign-on', () => {
   test('treats the client secret as a secret', () => {
     expect(refusal({ file, args: ['--oidc-client-secret', '@missing'] })).toContain('oidc-client-secret = ... ')
   })
+})
+
+test('--oidc-roles takes a JSON list, whose groups may have commas', () => {
+  const groupsOf = (text: string) => load({ args: ['--oidc-roles', text] }).oidcRoles.map(({ group }) => group)
+  expect(['["cn=a,ou=b=monitor"]', '[eu] a=monitor,b=monitor'].map(groupsOf)).toEqual([['cn=a,ou=b'], ['[eu] a', 'b']])
+})
+
+test.each(['u:secret@proxy:3128', 'http://u:secret%@proxy'])(
+  'the proxy %s is refused without its password',
+  (proxy) => {
+    expect(() => load({ args: ['--oidc-proxy', proxy] })).toThrow(/^(?!.*secret).*not the URL of a proxy/)
+  },
+)
+
+test.each([
+  ['127.0.0.1:7', '127.0.0.1:7', 1],
+  ['127.0.0.1:7', '0.0.0.0:7', 1],
+  ['[::]:7', '127.0.0.1:7', 1],
+  ['127.0.0.1:7', '127.0.0.2:7', 0],
+  ['127.0.0.1:0', '127.0.0.1:0', 0],
+])('--tcp %s and --http %s get %i warnings', (tcp, http, count) => {
+  expect(sharedPorts(load({ args: ['--tcp', tcp, '--http', http, '--replication', tcp] }))).toHaveLength(count)
 })

@@ -39,7 +39,7 @@ const FINISH = {
 }
 
 /** The routes of the console's single sign-on. @param signOn  undefined: there is no provider */
-export function signInRoutes(signOn: SingleSignOn | undefined, log: BrokerLog): Route[] {
+export function signInRoutes(signOn: SingleSignOn | undefined, hasUsers: () => boolean, log: BrokerLog): Route[] {
   const outages = pacedLog(log, () => performance.now())
   const attempt = <T>(request: FastifyRequest, step: (signOn: SingleSignOn) => Promise<T>): Promise<T> => {
     if (signOn === undefined)
@@ -57,14 +57,14 @@ export function signInRoutes(signOn: SingleSignOn | undefined, log: BrokerLog): 
       method: SIGN_IN_ENDPOINT.method,
       paths: [SIGN_IN_ENDPOINT.path],
       right: 'open',
-      summary: 'Whether the console offers single sign-on.',
+      summary: 'Whether the console offers to sign in, and how.',
       answers: {
         200: {
-          description: 'Whether there is an OpenID provider.',
-          schema: objectSchema({ hasProvider: { type: 'boolean' } }),
+          description: 'Whether there is an OpenID provider, and whether the broker has users.',
+          schema: objectSchema({ hasProvider: { type: 'boolean' }, hasUsers: { type: 'boolean' } }),
         },
       },
-      handle: () => ({ hasProvider: signOn !== undefined }),
+      handle: () => ({ hasProvider: signOn !== undefined, hasUsers: hasUsers() }),
     },
     {
       method: SIGN_IN_START_ENDPOINT.method,

@@ -4,6 +4,8 @@ import { errorMessage } from '@gomq/protocol/internal'
 import * as client from 'openid-client'
 import { OIDC_EXCHANGES_MAX, OIDC_TIMEOUT_SEC } from '../../../limits.js'
 import { printable } from '../../../printable.js'
+import { type ClaimRules, type Claims, needsUserInfo, withUserInfo } from './claims.js'
+import { fetchThrough } from './proxy-fetch.js'
 
 /** A provider, and the console's registration there. */
 export interface ProviderOptions {
@@ -12,14 +14,12 @@ export interface ProviderOptions {
   /** Empty: a public client. */
   readonly clientSecret: string
   readonly scopes: readonly string[]
+  /** Undefined: the broker connects directly. */
+  readonly proxy: string | undefined
 }
 
-/** What the provider says about a person. */
-export interface Claims {
-  readonly iss: string
-  readonly sub: string
-  readonly [name: string]: unknown
-}
+/** OpenSSL's codes for a certificate whose authority is not trusted. */
+const UNKNOWN_AUTHORITY = /SELF_SIGNED_CERT|^UNABLE_TO_(GET_ISSUER_CERT|VERIFY_LEAF)|^CERT_UNTRUSTED/
 
 /** The library's codes for an answer that is late, cut off, or the error page of a proxy. */
 const OUTAGE_CODES: readonly unknown[] = [
@@ -56,16 +56,16 @@ export class OpenIdProvider {
       })
       return { url: url.href, state, nonce, verifier }
     } catch (error) {
-      throw this.#unavailable(reasonOf(error), adviceOn(error))
+      throw this.#unavailable(reasonOf(error), adviceOn(error) ?? this.#adviceOnConnection(error))
     }
   }
 
   /**
    * Exchanges the code in `url` for the claims of the person.
-   * @param needed  if the ID token lacks one of these claims, the userinfo endpoint is asked too
+   * @param rules  if the ID token lacks a claim that these need, the userinfo endpoint is asked too
    * @throws GomqError AUTH_FAILED, UNAVAILABLE
    */
-  async finish({ url, state, nonce, verifier }: StartedSignIn, needed: readonly string[]): Promise<Claims> {
+  async finish({ url, state, nonce, verifier }: StartedSignIn, rules: ClaimRules): Promise<Claims> {
     if (this.#exchanges >= OIDC_EXCHANGES_MAX) throw this.#unavailable(`${OIDC_EXCHANGES_MAX} sign-ins wait for it`)
     this.#exchanges++
     try {
@@ -73,11 +73,11 @@ export class OpenIdProvider {
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true }
       const tokens = await client.authorizationCodeGrant(provider, new URL(url), checks)
       const claims = tokens.claims()!
-      if (needed.every((name) => name in claims) || !provider.serverMetadata().userinfo_endpoint) return claims
-      return { ...(await client.fetchUserInfo(provider, tokens.access_token, claims.sub)), ...claims }
+      if (!needsUserInfo(claims, rules) || !provider.serverMetadata().userinfo_endpoint) return claims
+      return withUserInfo(claims, await client.fetchUserInfo(provider, tokens.access_token, claims.sub))
     } catch (error) {
       // The error is not kept as the cause, because it may hold the provider's tokens.
-      if (isOutage(error)) throw this.#unavailable(reasonOf(error))
+      if (isOutage(error)) throw this.#unavailable(reasonOf(error), this.#adviceOnConnection(error))
       const advice = adviceOn(error) ?? 'try again, or ask an administrator'
       throw new GomqError(
         'AUTH_FAILED',
@@ -90,15 +90,29 @@ export class OpenIdProvider {
 
   /** Concurrent calls share one request. The result is not kept, because it caches keys that may be rotated. */
   #discover(): Promise<client.Configuration> {
-    const { issuer, clientId, clientSecret } = this.#options
+    const { issuer, clientId, clientSecret, proxy } = this.#options
     const url = new URL(issuer)
     // By default the library trusts TLS, and does not check the signature of the ID token.
     const execute = [client.enableNonRepudiationChecks]
     if (url.protocol === 'http:') execute.push(client.allowInsecureRequests)
+    const options: client.DiscoveryRequestOptions = { execute, timeout: OIDC_TIMEOUT_SEC }
+    if (proxy !== undefined)
+      options[client.customFetch] = (target, request) => fetchThrough(new URL(proxy), new URL(target), request)
     this.#discovering ??= client
-      .discovery(url, clientId, undefined, authenticationWith(clientSecret), { execute, timeout: OIDC_TIMEOUT_SEC })
+      .discovery(url, clientId, undefined, authenticationWith(clientSecret), options)
       .finally(() => (this.#discovering = undefined))
     return this.#discovering
+  }
+
+  /** The setting that helps if a company's network is in the way. */
+  #adviceOnConnection(error: unknown): string | undefined {
+    if (!isOutage(error)) return undefined
+    const { code } = ((error as Error).cause ?? {}) as { code?: unknown }
+    if (UNKNOWN_AUTHORITY.test(String(code)))
+      return "set the broker's variable NODE_EXTRA_CA_CERTS to a file with your company's CA certificate"
+    return this.#options.proxy === undefined
+      ? 'set --oidc-proxy if the broker needs a proxy to reach it; otherwise try again'
+      : 'check --oidc-proxy and try again'
   }
 
   #unavailable(reason: string, advice = 'try again'): GomqError {

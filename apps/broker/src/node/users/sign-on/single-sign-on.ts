@@ -3,11 +3,11 @@ import type { FinishedSignIn, StartedSignIn } from '@gomq/api/internal'
 import { CONSOLE_TOKEN_PREFIX, fitName, nameTaken } from '@gomq/engine/internal'
 import { type ErrorCode, GomqError } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
-import { printable } from '../../../printable.js'
 import type { Configuration } from '../../configuration/configuration.js'
 import { FailedAttempts } from '../failed-attempts.js'
 import { generatedToken, secretOfSubject, secretOfToken } from '../secrets.js'
-import type { Claims, OpenIdProvider } from './openid-provider.js'
+import { admissionOf, type Claims } from './claims.js'
+import type { OpenIdProvider } from './openid-provider.js'
 
 /** As long as a session that begins with a password. */
 const SESSION_MS = 12 * 3_600_000
@@ -48,11 +48,10 @@ export class SingleSignOn {
    * @throws GomqError AUTH_FAILED, UNAVAILABLE, or an error of `Broker.command`
    */
   async finish(returned: StartedSignIn, remote: string): Promise<FinishedSignIn> {
-    const { oidcNameClaim, oidcGroupsClaim } = this.#configuration
     const provider = await this.#provider()
     await this.#failures.turn(remote, 'failed sign-ins')
     try {
-      return await this.#admit(await provider.finish(returned, [oidcNameClaim, oidcGroupsClaim]))
+      return await this.#admit(await provider.finish(returned, this.#configuration))
     } catch (error) {
       if (!(error instanceof GomqError && REFUSALS.includes(error.code))) throw error
       this.#failures.add(remote)
@@ -61,23 +60,12 @@ export class SingleSignOn {
   }
 
   async #admit(claims: Claims): Promise<FinishedSignIn> {
-    const { oidcNameClaim, oidcGroupsClaim, oidcRoles } = this.#configuration
     const secret = secretOfSubject(claims.iss, claims.sub)
-    const name = claims[oidcNameClaim]
-    const who = `"${printable(typeof name === 'string' ? name : claims.sub)}"`
-    const groups = claims[oidcGroupsClaim] ?? []
-    const roles = rolesOfClaim(groups, oidcRoles)
-    if (roles.length === 0) {
+    const admission = admissionOf(claims, this.#configuration)
+    if ('name' in admission) return this.#addSession(fitName(admission.name), secret, admission.roles)
+    if (admission.hasNoRole)
       await this.#broker.command(({ users }, nowMs) => users.change({ kind: 'revokeTokens', secret }, nowMs))
-      const lack = [groups].flat().length === 0 ? 'is missing or empty' : 'has no group of --oidc-roles'
-      refuse(`${who} has no role, because the claim "${oidcGroupsClaim}" ${lack}; ask an administrator`)
-    }
-    // Some providers send this claim as text.
-    if (String(claims['email_verified']).toLowerCase() === 'false')
-      refuse(`the email address of ${who} is not verified; verify it at the provider`)
-    if (typeof name !== 'string')
-      refuse(`the provider gives no name in the claim "${oidcNameClaim}"; check --oidc-name-claim and --oidc-scopes`)
-    return this.#addSession(fitName(name), secret, roles)
+    return refuse(admission.refusal)
   }
 
   #addSession(claimedName: string, secret: string, roles: readonly string[]): Promise<FinishedSignIn> {
@@ -105,17 +93,17 @@ export class SingleSignOn {
   /** Loads the library at the first sign-in. */
   async #provider(): Promise<OpenIdProvider> {
     if (this.#broker.users?.count === 0) refuse(NEEDS_ADMINISTRATOR)
-    const { oidcIssuer, oidcClientId, oidcClientSecret: clientSecret, oidcScopes: scopes } = this.#configuration
+    const {
+      oidcIssuer,
+      oidcClientId,
+      oidcClientSecret: clientSecret,
+      oidcScopes: scopes,
+      oidcProxy: proxy,
+    } = this.#configuration
     const { OpenIdProvider } = await import('./openid-provider.js')
-    this.#loaded ??= new OpenIdProvider({ issuer: oidcIssuer!, clientId: oidcClientId!, clientSecret, scopes })
+    this.#loaded ??= new OpenIdProvider({ issuer: oidcIssuer!, clientId: oidcClientId!, clientSecret, scopes, proxy })
     return this.#loaded
   }
-}
-
-/** The roles that a claim gives, each once. The claim has the exact name of a group, or a list of such names. */
-export function rolesOfClaim(claim: unknown, groupRoles: Configuration['oidcRoles']): string[] {
-  const groups = [claim].flat()
-  return [...new Set(groupRoles.filter(({ group }) => groups.includes(group)).map(({ role }) => role))]
 }
 
 function refuse(message: string): never {
