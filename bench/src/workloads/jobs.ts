@@ -70,11 +70,15 @@ export const nacks: Workload = {
     'as `add` with 1,000 callers, but each job calls `nack({ delayMs: 0 })` once: 10 and 100 at a time, and in batches of 100',
   by: 'rate',
   systems: ['gomq'],
-  run: async (system, context) => [
-    await adding(system, context, 'nacks 10', { callers: 1000, concurrency: 10, variant: 'nacks' }),
-    await adding(system, context, 'nacks 100', { callers: 1000, concurrency: 100, variant: 'nacks' }),
-    await adding(system, context, 'nacks batch', { callers: 1000, concurrency: 100, variant: 'batchNacks' }),
-  ],
+  run: async (system, given) => {
+    // The callers are far quicker than this worker, which would not finish their warm-up within the time limit.
+    const context = { ...given, messages: Math.min(given.messages, 8000) }
+    return [
+      await adding(system, context, 'nacks 10', { callers: 1000, concurrency: 10, variant: 'nacks' }),
+      await adding(system, context, 'nacks 100', { callers: 1000, concurrency: 100, variant: 'nacks' }),
+      await adding(system, context, 'nacks batch', { callers: 1000, concurrency: 100, variant: 'batchNacks' }),
+    ]
+  },
 }
 
 /** Callers that wait for the results of their jobs. */
