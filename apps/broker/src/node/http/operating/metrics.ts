@@ -1,6 +1,7 @@
+import { readdir } from 'node:fs/promises'
 import type { Trouble } from '@gomq/api/internal'
 import type { RunOutcome } from '@gomq/protocol/internal'
-import { collectDefaultMetrics, Registry } from 'prom-client'
+import { collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import type { ClientMeasures } from '../../../measuring/client-measures.js'
 import type { Histogram } from '../../../measuring/histogram.js'
 import type { TopicCount } from '../../../measuring/topic-counts.js'
@@ -310,6 +311,20 @@ export class Metrics {
 
   constructor() {
     collectDefaultMetrics({ register: this.#process })
+    const name = 'process_open_fds'
+    if (this.#process.getSingleMetric(name) === undefined) return
+    // The library lists the descriptors synchronously, which holds a broker with thousands of clients.
+    this.#process.removeSingleMetric(name)
+    new Gauge({
+      name,
+      help: 'Number of open file descriptors.',
+      registers: [this.#process],
+      async collect() {
+        const open = await readdir('/proc/self/fd').catch(() => undefined)
+        // The list has the descriptor that reads it.
+        if (open !== undefined) this.set(open.length - 1)
+      },
+    })
   }
 
   /**
