@@ -35,6 +35,8 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
   const view = replica?.view
   // While the coordinator refuses writes, no cluster can be formed and no leader elected.
   const trouble = coordinatorErrorOf(facts)
+  if (view === undefined && replica?.isFollowing && trouble !== undefined)
+    return waiting(`${facts.id} follows a leader, but takes no clients until it reaches etcd: ${trouble}`)
   if (replica === undefined || view === undefined) return waiting(facts.bootstrapWait ?? trouble ?? NO_ANSWER)
   if (view.cluster === undefined) {
     const { bootstrapId } = facts
@@ -48,6 +50,9 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
   }
   if (replica.leadership !== undefined) return outageOfLeader(facts, replica.leadership, view.cluster.replicas, nowMs)
   if (view.leader === undefined) return waiting(trouble ?? withoutLeader(replica, view))
+  // This comes before the disk, because each attempt to set a mark saves the replica record.
+  if (!replica.isFollowing && !replica.isChangingLog && !replica.isCompacting && trouble !== undefined)
+    return waiting(`${facts.id} does not hear from ${view.leader.id}, and an election needs etcd: ${trouble}`)
   if (replica.isWaitingForSave || (replica.isChangingLog && !replica.isFollowing && !replica.isCompacting))
     return waiting(`${view.leader.id} leads, and ${facts.id} waits for its own disk before it follows`)
   if (replica.isCompacting) {

@@ -135,7 +135,7 @@ async function warnOfAlerts(
     const { troubles, count, isLimited, isEtcdUnknown } = answer
     if (isStrict && isEtcdUnknown) reporter.warn('no member of etcd has told the broker its state; check etcd')
     for (const { kind, text } of troubles.slice(0, ALERTS_MAX))
-      if (kind !== 'cluster' || trouble === null) reporter.warn(printable(text))
+      if ((kind !== 'cluster' && kind !== 'noFailover') || trouble === null) reporter.warn(printable(text))
     if (count > ALERTS_MAX) reporter.warn(`and ${count - ALERTS_MAX} more; the console lists them`)
     return !isLimited && !isEtcdUnknown && !troubles.some(({ subject }) => subject === 'cluster')
   } catch (error) {

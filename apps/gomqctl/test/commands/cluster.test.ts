@@ -62,9 +62,9 @@ test('the command succeeds if the cluster has a leader, even with trouble, which
   })
 })
 
-test('each trouble goes to stderr once', async () => {
+test.each(['cluster', 'noFailover'])('a trouble of the kind %s goes to stderr once', async (kind) => {
   const troubles = [
-    { kind: 'cluster', text: 'B2 is missing.' },
+    { kind, text: 'B2 is missing.' },
     { kind: 'noWorker', text: 'The queue a has no worker.' },
   ]
   const answers = [

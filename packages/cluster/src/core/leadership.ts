@@ -458,8 +458,9 @@ export class Leadership {
    * be alive (it is registered, and its port does not refuse connections). That copy may reach more brokers.
    */
   #isOutOfTouch(nowMs: number): boolean {
-    const { self, lagMs } = this.#context
-    if (nowMs - this.#awakeAtMs <= lagMs) return false
+    const { self, lease, lagMs } = this.#context
+    // Without the coordinator it would resign only when that returns, perhaps long after the followers have.
+    if (!lease.isValid(nowMs) || nowMs - this.#awakeAtMs <= lagMs) return false
     // Copies that are not in sync count, too: they may soon replace one that does not answer.
     const inTouch = [...this.#followers.values()].filter(({ heardAtMs }) => nowMs - heardAtMs <= lagMs)
     if (1 + inTouch.length >= copiesMin(this.#replicas)) return false

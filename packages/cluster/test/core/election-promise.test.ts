@@ -67,8 +67,10 @@ it('[R29] the leader stops while a follower is away, and goes on when that has r
   expect(leader.node.replication.status.outage?.reason).toContain(`lacks that of ${id}`)
   const end = leader.node.append(99, 1)
   await clock.run(6000)
-  setEtcd([start(id, disk)], 'away')
+  const restarted = start(id, disk)
+  setEtcd([restarted], 'away')
   await clock.run(2000)
+  expect(restarted.node.replication.status.trouble).toContain(`${id} follows a leader, but takes no clients`)
   expect(leader.node.replication.status).toMatchObject({ role: 'leader', highWatermark: end })
 })
 
@@ -123,4 +125,24 @@ it('[R29] a follower of an older release is not asked, and the leader stops', as
   await clock.run(5000)
   expect(brokers.map(({ node }) => node.replication.role).sort()).toEqual(['member', 'member', 'suspended'])
   expect(kinds).not.toContain('askPromise')
+})
+
+it('[R29] a leader that was cut off for a while without etcd does not resign when etcd returns', async () => {
+  const { clock, network, brokers, leader, others, isolate } = await withoutEtcd()
+  const { epoch } = leader.node.replication.status
+  others.forEach(isolate)
+  await clock.run(5000)
+  network.healAll()
+  await clock.run(5000)
+  expect(leader.node.replication.mayAcknowledge()).toBe(true)
+  setEtcd(brokers, 'back')
+  await clock.run(3500)
+  expect(leader.node.replication.status).toMatchObject({ role: 'leader', epoch: epoch + 1 })
+})
+
+it('[R29] followers that have lost both their leader and etcd blame etcd, not the network', async () => {
+  const { clock, leader, others } = await withoutEtcd()
+  leader.crash()
+  await clock.run(1000)
+  for (const { node } of others) expect(node.replication.status.trouble).toMatch(/an election needs etcd: .*answer/)
 })

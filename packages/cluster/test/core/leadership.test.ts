@@ -68,6 +68,7 @@ function lead() {
     leadership.handleSynced(0)
   }
   return {
+    lease,
     log,
     leadership,
     take,
@@ -185,8 +186,15 @@ describe('a leader without answers from its members', () => {
     for (let nowMs = fromMs; nowMs <= toMs; nowMs += 250) leadership.handleTick(nowMs)
   }
 
-  it('steps down after the lag limit if other brokers in sync are alive', () => {
+  const leadWithLongLease = () => {
     const led = lead()
+    led.lease.handleRenewed(0, 60_000)
+    led.lease.handleKeySeen()
+    return led
+  }
+
+  it('steps down after the lag limit if other brokers in sync are alive', () => {
+    const led = leadWithLongLease()
     led.follow(b, 30)
     tick(led, 250, 3000)
     expect(led.take('removeLeader')).toEqual([])
@@ -195,13 +203,13 @@ describe('a leader without answers from its members', () => {
   })
 
   it('continues if one member answers, or if there are no other brokers', () => {
-    const led = lead()
+    const led = leadWithLongLease()
     led.follow(b, 30)
     for (let nowMs = 250; nowMs <= 9000; nowMs += 250) {
       led.confirm(b, 30, nowMs)
       led.leadership.handleTick(nowMs)
     }
-    const alone = lead()
+    const alone = leadWithLongLease()
     alone.follow(b, 30)
     alone.leadership.handleView({ ...view, brokers: [broker(a)] }, 0)
     tick(alone, 250, 9000)
@@ -209,7 +217,7 @@ describe('a leader without answers from its members', () => {
   })
 
   it('continues if a member answers that is not in sync but is catching up', () => {
-    const led = lead()
+    const led = leadWithLongLease()
     led.follow(b, 30)
     led.follow(c, 10)
     for (let nowMs = 250; nowMs <= 9000; nowMs += 250) {
@@ -220,7 +228,7 @@ describe('a leader without answers from its members', () => {
   })
 
   it('gives the members the whole limit again after it was suspended itself', () => {
-    const led = lead()
+    const led = leadWithLongLease()
     led.follow(b, 30)
     tick(led, 250, 2000)
     tick(led, 9000, 12_000)
