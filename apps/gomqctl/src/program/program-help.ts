@@ -1,9 +1,18 @@
 import type { Command, Help, Option } from 'commander'
 
 /** The options that the short help shows. */
-const MAIN_OPTIONS: readonly (string | undefined)[] = ['--connect', '--topic', '--qos', '--json']
+const MAIN_OPTIONS: readonly (string | undefined)[] = ['--connect', '--qos', '--json']
+
+/** The commands under each heading. The short help only names those that are in no group. */
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  'Topics:': ['pub', 'sub', 'list', 'search', 'why', 'topics', 'delayed', 'groups', 'subscriptions', 'policy'],
+  'Queues:': ['queues', 'jobs', 'work', 'schedules'],
+  'Clients and access:': ['clients', 'sessions', 'users', 'roles', 'tokens'],
+  'The broker:': ['cluster', 'disk', 'archive', 'log'],
+}
 
 const EXAMPLES = `Examples:
+  gomqctl jobs list --queue emails
   gomqctl pub orders/eu hello --qos 1
   gomqctl sub 'orders/#' --from earliest
 `
@@ -33,9 +42,21 @@ export function setProgramHelp(program: Command, length: 'short' | 'full'): void
         .visibleOptions(program)
         .filter(isShown)
         .map((each) => [help.optionTerm(each), help.optionDescription(each)] as const)
+      const width = widthOf(commands)
+      const groups = Object.entries(GROUPS).map(([heading, names]) =>
+        section(
+          heading,
+          commands.filter(([name]) => names.includes(name)),
+          help,
+          width,
+        ),
+      )
+      const others = commands.filter(([name]) => !Object.values(GROUPS).flat().includes(name))
       return [
         `Usage: ${help.commandUsage(program)}\n`,
-        section('Commands:', commands, help),
+        length === 'full'
+          ? [...groups, section('Other:', others, help, width)].join('\n')
+          : `${groups.join('')}Other: ${others.map(([name]) => name).join(', ')}\n`,
         section('Options:', options, help),
         length === 'full' ? `${EXAMPLES}\n${FULL_END}` : EXAMPLES + SHORT_END,
       ].join('\n')
@@ -43,7 +64,12 @@ export function setProgramHelp(program: Command, length: 'short' | 'full'): void
   })
 }
 
-function section(heading: string, items: readonly (readonly [term: string, text: string])[], help: Help): string {
-  const width = Math.max(...items.map(([term]) => term.length))
+type Items = readonly (readonly [term: string, text: string])[]
+
+function widthOf(items: Items): number {
+  return Math.max(...items.map(([term]) => term.length))
+}
+
+function section(heading: string, items: Items, help: Help, width = widthOf(items)): string {
   return `${heading}\n${items.map(([term, text]) => `${help.formatItem(term, width, text, help)}\n`).join('')}`
 }

@@ -335,7 +335,9 @@ describe('help', () => {
 
   test('--help is short, and has the commands first', async () => {
     const { stdout } = await run(['--help'])
-    expect(stdout).toMatch(/^Usage: .*\n\nCommands:\n {2}pub /)
+    expect(stdout).toMatch(/^Usage: .*\n\nTopics:\n {2}pub /)
+    for (const command of buildProgram().commands)
+      expect(stdout).toMatch(new RegExp(`^( |Other:.*) ${command.name()}\\b`, 'm'))
     expect(stdout.split('\n').length).toBeLessThan(46)
   })
 

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
-import { Command, CommanderError } from 'commander'
-import { helpText } from './help-text.js'
+import { Command, CommanderError, Help } from 'commander'
+import { helpText, SHORT_HELP } from './help-text.js'
 import { flagOf, OPTION_KEYS, OPTIONS } from './option-table.js'
 
 /** Result of reading the command line: run the broker, or print a text and exit. */
@@ -26,16 +26,18 @@ const NAMES_IN_GOMQCTL: Readonly<Record<string, string>> = {
  * Parses the arguments after `gomq`. Values stay text, and are checked together with those of the other sources.
  * @throws GomqError CONFIG_INVALID  an option does not exist, or has no value
  */
-export function parseCommandLine(args: readonly string[], version: string): CommandLine {
+export function parseCommandLine(args: readonly string[], version: string, isTerminal = false): CommandLine {
+  const fullHelp = () => helpText((text, width) => new Help().boxWrap(text, width))
   let printed = ''
   const command = new Command('gomq')
     .version(`gomq ${version}`, '-v, --version')
     .option('--config <file>')
     .option('--check')
+    .option('--help-all')
     .allowExcessArguments(false)
     .exitOverride()
     .configureOutput({ writeOut: (text) => (printed += text), writeErr: () => undefined })
-    .configureHelp({ formatHelp: (_, help) => helpText((text, width) => help.boxWrap(text, width)) })
+    .configureHelp({ formatHelp: () => (isTerminal ? SHORT_HELP : fullHelp()) })
   for (const key of OPTION_KEYS) {
     const { placeholder } = OPTIONS[key]
     command.option(placeholder === undefined ? `--${flagOf(key)}` : `--${flagOf(key)} <${placeholder}>`)
@@ -47,10 +49,11 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
     if (cause.exitCode === 0) return { kind: 'print', text: printed }
     const problem = cause.message.replace(/^error: |\.$/g, '')
     const meant = NAMES_IN_GOMQCTL[/^unknown option '(--[^=']*)/.exec(problem)?.[1] ?? '']
-    const advice = meant === undefined ? "'gomq --help' shows every option" : `the broker's option is ${meant}`
+    const advice = meant === undefined ? "'gomq --help-all' shows every option" : `the broker's option is ${meant}`
     throw new GomqError('CONFIG_INVALID', `${problem}; ${advice}`, { cause })
   }
   const given = command.opts<Record<string, string | boolean | undefined>>()
+  if (given['helpAll'] === true) return { kind: 'print', text: fullHelp() }
   const values = new Map<string, string>()
   for (const key of OPTION_KEYS) {
     const value = given[key]

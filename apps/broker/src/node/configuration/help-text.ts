@@ -29,13 +29,36 @@ one line on stdout when it is ready, and logs to stderr.
                    [GOMQ_CONFIG]
   --check          Check the options, certificates and users file, and exit.
   -v, --version    Print the version.
-  -h, --help       Print this help.
+  -h, --help       Print this help, or its short form on a terminal.
+  --help-all       Print this help.
 
 A flag overrides the environment, which overrides the file, which overrides the
 default.
 `
 
-/** What `gomq --help` prints. */
+/** What `gomq --help` prints on a terminal. */
+export const SHORT_HELP = `Usage: gomq [options]
+
+The GoMQ message broker and job queue. It needs no option to start.
+
+  --data-dir <path>    Where messages and jobs are stored.
+  --tcp <host:port>    Address for Node.js clients and gomqctl.
+  --http <host:port>   Address for the console and the HTTP API, or off.
+  --mqtt <host:port>   Address for MQTT clients, or off.
+  --users-file <file>  Users and their permissions.
+  --config <file>      TOML file with options as keys, without the dashes.
+  --check              Check the options, certificates and users file, and exit.
+  -v, --version        Print the version.
+
+Examples:
+  gomq --data-dir /var/lib/gomq --mqtt off
+  gomq --tcp 0.0.0.0:9000 --users-file users.json
+  gomq --config gomq.toml --check
+
+'gomq --help-all' shows every option, with its default and its variable.
+`
+
+/** What `gomq --help-all` prints, and `gomq --help` into a pipe. */
 export function helpText(wrap: Wrap): string {
   const sections = SECTIONS.flatMap((section) => {
     const keys = OPTION_KEYS.filter((key) => SECTIONS.find(([, flags]) => flags.test(flagOf(key))) === section)

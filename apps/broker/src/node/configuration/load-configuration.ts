@@ -156,7 +156,7 @@ function adviceOn(flag: string, value: unknown, flags: ReadonlySet<string>): str
   if (flags.has(name)) return `write ${name}`
   return typeof value === 'object' && !Array.isArray(value)
     ? `options do not belong in a table: leave out [${flag}] and '${flag}.'`
-    : "'gomq --help' shows every option"
+    : "'gomq --help-all' shows every option"
 }
 
 function checkOidc({ oidcClientId, oidcRoles }: Configuration): void {

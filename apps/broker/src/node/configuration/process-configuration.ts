@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { isatty } from 'node:tty'
 import { decodeFileText, GomqError } from '@gomq/protocol'
 import { unmarkVariables } from '@gomq/protocol/internal'
 import { hideSecretArguments } from '@gomq/protocol/node'
@@ -13,7 +14,7 @@ import { environmentName, flagOf, SECRETS } from './option-table.js'
 /** Loads this process's options. Returns undefined after printing help, the version or a configuration error. */
 export function configureProcess(): (LoadedConfiguration & { readonly isCheck: boolean }) | undefined {
   try {
-    const commandLine = parseCommandLine(process.argv.slice(2), GOMQ_VERSION)
+    const commandLine = parseCommandLine(process.argv.slice(2), GOMQ_VERSION, isatty(1))
     if (commandLine.kind === 'run') {
       unmarkVariables(process.env)
       const environment = { ...process.env }

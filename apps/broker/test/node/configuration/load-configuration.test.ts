@@ -120,7 +120,7 @@ describe('configuration', () => {
 
   test('refuses unknown options, and reports unknown variables and a file without options', () => {
     expect(refusal({ args: ['--no-such-option', '1'] })).toContain('--no-such-option')
-    expect(refusal({ args: ['stray'] })).toContain("'gomq --help'")
+    expect(refusal({ args: ['stray'] })).toContain("'gomq --help-all'")
     for (const name of ['segment_bytes', 'segmentBytes', '--segment-bytes', 'Segment-Bytes', 'GOMQ_SEGMENT_BYTES'])
       expect(refusal({ file: `${name} = 1` })).toContain(
         `'${name}' (file gomq.toml) is not an option; write segment-bytes`,
@@ -383,4 +383,13 @@ test.each([
   ['127.0.0.1:0', '127.0.0.1:0', 0],
 ])('--tcp %s and --http %s get %i warnings', (tcp, http, count) => {
   expect(sharedPorts(load({ args: ['--tcp', tcp, '--http', http, '--replication', tcp] }))).toHaveLength(count)
+})
+
+test('on a terminal the help has one screen with valid examples, and --help-all has the rest', () => {
+  const help = parseCommandLine(['--help'], '1', true)
+  const lines = help.kind === 'print' ? help.text.split('\n') : []
+  expect(lines.length).toBeLessThan(24)
+  const examples = lines.filter((line) => line.startsWith('  gomq ')).map((line) => line.split(' ').slice(3))
+  expect(examples.map((args) => load({ args }).tcp.port)).toEqual([9000, 9000, 9000])
+  expect(parseCommandLine(['--help-all'], '1', true)).toEqual(parseCommandLine(['--help'], '1'))
 })
