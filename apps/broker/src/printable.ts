@@ -7,15 +7,15 @@ const CONTROLS = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu
 
 /**
  * Makes text from outside safe for a log line or a terminal. Escapes characters that control a terminal, break lines or
- * change the direction of text, and cuts text after 256 bytes.
+ * change the direction of text, and cuts text after `bytesMax` bytes.
  */
-export function printable(text: string): string {
+export function printable(text: string, bytesMax: number = BYTES_MAX): string {
   let safe = ''
   let bytes = 0
   for (const character of text) {
     const shown = withoutControls(character)
     bytes += encodeUtf8(shown).byteLength
-    if (bytes > BYTES_MAX) return `${safe}…`
+    if (bytes > bytesMax) return `${safe}…`
     safe += shown
   }
   return safe

@@ -1,6 +1,11 @@
+import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { CertificateAuthority, pem } from '../support/clients/certificates.js'
 import {
   type Answer,
   AS_ROOT,
@@ -12,8 +17,9 @@ import {
   person,
   start,
 } from '../support/clients/sign-on.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
 import { CLIENT_SECRET, TestProvider } from '../support/processes/test-provider.js'
+import { startTunnelProxy } from '../support/processes/tunnel-proxy.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const DISCOVERY = '/.well-known/openid-configuration'
@@ -213,4 +219,82 @@ test('the users file and a sign-in do not take over each other', async () => {
 
   expect((await ask(own, 'DELETE /v1/users?name=device', AS_ROOT)).status).toBe(200)
   expect(await signIn(person('eve', { email: 'device' }), own)).toMatchObject(refusal('name "device"'))
+})
+
+test('the log has the groups of a refusal in full', async () => {
+  const groups = Array.from({ length: 20 }, (_, i) => `cn=team ${i},ou=groups,dc=example,dc=com`)
+  await using own = await BrokerProcess.start({ env: provider.env })
+  provider.register([own.httpUrl])
+  await addRootAndRole(own)
+  expect(await signIn(person('eve', { groups }), own)).toMatchObject(refusal(groups.at(-1)!))
+  await expect.poll(() => own.stderr).toContain(groups.at(-1))
+})
+
+test('every call to the provider goes through --oidc-proxy, whose password stays secret', async () => {
+  provider.faults[DISCOVERY] = ({ socket }) => socket.destroy()
+  expect((await start(broker))['detail']).toContain('set --oidc-proxy')
+
+  using proxy = await startTunnelProxy()
+  await using own = await BrokerProcess.start({ env: { ...provider.env, GOMQ_OIDC_PROXY: proxy.url } })
+  provider.register([own.httpUrl])
+  await addRootAndRole(own)
+  expect((await signIn(person('ann'), own)).status).toBe(200)
+  // Discovery twice, the token, the keys and userinfo.
+  expect(proxy.tunnels).toBe(5)
+
+  proxy.login = 'gomq:changed'
+  const { detail } = await start(own)
+  expect(detail).toMatch(/status 407.*check --oidc-proxy/)
+  await expect.poll(() => own.stderr).toContain('status 407')
+  expect(detail + own.stderr).not.toContain('sesame')
+})
+
+test.each(['directly', 'through a proxy'])('the advice on an unknown CA works %s', async (way) => {
+  using authority = new CertificateAuthority()
+  using proxy = await startTunnelProxy()
+  const certificateOf = (host: string) => {
+    const { cert, key } = authority.issue('provider', { hosts: [host] })
+    return { cert: pem(cert), key: pem(key) }
+  }
+  const server = createServer(certificateOf('127.0.0.1')).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const issuer = `https://127.0.0.1:${(server.address() as AddressInfo).port}`
+  server.on('request', (_, response) =>
+    response
+      .writeHead(200, { 'content-type': 'application/json', connection: 'close' })
+      .end(JSON.stringify({ issuer, authorization_endpoint: `${issuer}/auth` })),
+  )
+  const env = { ...provider.env, GOMQ_OIDC_ISSUER: issuer, GOMQ_OIDC_PROXY: way === 'directly' ? '' : proxy.url }
+  await using own = await BrokerProcess.start({ env })
+  await addRootAndRole(own)
+  expect((await start(own))['detail']).toContain('NODE_EXTRA_CA_CERTS')
+
+  await own.restart({ env: { ...env, NODE_EXTRA_CA_CERTS: authority.ca } })
+  expect((await start(own)).url).toContain(`${issuer}/auth`)
+  server.setSecureContext(certificateOf('other.example'))
+  expect((await start(own))['detail']).toMatch(/does not match.*check the certificate/)
+})
+
+test('--check warns of roles that the users file lacks, and of a port that is given twice', () => {
+  const file = join(temporaryDirectory(), 'users.json')
+  writeFileSync(file, JSON.stringify({ roles: [{ name: 'operator' }], users: [] }))
+  const args = ['--check', '--users-file', file, '--tcp', broker.tcp, '--http', broker.tcp]
+  const { status, stderr } = spawnSync(process.execPath, [BROKER_MAIN, ...args], {
+    env: { ...process.env, ...provider.env },
+    encoding: 'utf8',
+  })
+  expect(stderr).toMatch(/"roles":\["misspelt"\].*not in --users-file/)
+  expect(stderr).toContain('--tcp and --http both have port')
+  expect(status).toBe(0)
+})
+
+test('the start warns of the roles that do not exist, and of a port that is given twice', async () => {
+  await using own = await BrokerProcess.start({ env: provider.env })
+  await expect.poll(() => own.stderr).toMatch(/"roles":\["operator","misspelt"\].*do not exist/)
+  await addRootAndRole(own)
+  await own.restart()
+  await expect.poll(() => own.stderr).toMatch(/"roles":\["misspelt"\].*do not exist/)
+  await expect(own.restart({ args: ['--mqtt', own.tcp] })).rejects.toThrow('before it was ready')
+  await expect.poll(() => own.stderr).toContain('--tcp and --mqtt both have port')
 })

@@ -113,3 +113,15 @@ test('the page shows refusals, and takes a password while the provider hangs', a
   await click(page, 'Sign in')
   await page.getByLabel('Your own password').waitFor()
 })
+
+test('a sign-out that cannot revoke its token names that token', async () => {
+  const page = await expectSignIn(broker.httpUrl)
+  await page.route(/\/v1\/tokens/, (route) =>
+    route.request().method() === 'DELETE' ? route.abort() : route.continue(),
+  )
+  await click(page, 'Sign out')
+  const warning = await page.getByRole('alert').filter({ hasText: 'could not be revoked' }).textContent()
+  const { items } = await ask(broker, 'GET /v1/tokens', AS_ROOT)
+  expect(items!.filter(({ name }) => warning!.includes(`"${name}"`))).toHaveLength(1)
+  expect(await page.evaluate("sessionStorage.getItem('gomq-session')")).toBeNull()
+})

@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http'
 import { performance } from 'node:perf_hooks'
-import { type JsonSchema, objectSchema } from '@gomq/api/internal'
+import { type JsonSchema, objectSchema, SIGN_IN_FINISH_ENDPOINT } from '@gomq/api/internal'
 import { ERROR_TABLE, type ErrorCode, GomqError, InvariantError } from '@gomq/protocol'
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
 import type { BrokerLog } from '../../broker-log.js'
@@ -14,6 +14,9 @@ export const PROBLEM_TYPE = 'application/problem+json'
 
 /** Seconds after which a client should try again. An election does not take longer. */
 const RETRY_AFTER_SEC = 1
+
+/** The refusal of a sign-in lists groups, which the operator needs in full. */
+const SIGN_IN_REASON_BYTES_MAX = 8192
 
 /** Schema of a problem document. */
 export const PROBLEM_SCHEMA: JsonSchema = objectSchema({
@@ -81,7 +84,7 @@ export function errorHandler(log: BrokerLog, onRefused: (code: ErrorCode) => voi
     if (!request.raw.complete) reply.header('connection', 'close')
     if (error.code === 'AUTH_FAILED' || error.code === 'NOT_AUTHORIZED')
       refusals.info(
-        { audit: 'refused', ...auditOf(request), code: error.code, reason: printable(error.message) },
+        { audit: 'refused', ...auditOf(request), code: error.code, reason: reasonOf(error, request) },
         'a request was refused',
       )
     if (error instanceof GomqError) {
@@ -97,6 +100,10 @@ export function errorHandler(log: BrokerLog, onRefused: (code: ErrorCode) => voi
     log.error({ err: error, method: request.method, url: shownUrl(request.url) }, 'an HTTP request failed')
     return sendProblem(reply, 'INTERNAL', 'the request failed inside the broker; its log says why')
   }
+}
+
+function reasonOf({ message }: Error, { routeOptions }: FastifyRequest): string {
+  return printable(message, routeOptions.url === SIGN_IN_FINISH_ENDPOINT.path ? SIGN_IN_REASON_BYTES_MAX : undefined)
 }
 
 /** The detail for an error of the framework, with what to send instead. */

@@ -28,8 +28,10 @@ export function admissionOf(claims: Claims, rules: ClaimRules): Admission {
     return { refusal: `${who} has no role, because ${whyNoRole(claims, rules.oidcGroupsClaim)}`, hasNoRole: true }
   // Some providers send this claim as text.
   const isUnverified = String(claims['email_verified']).toLowerCase() === 'false'
-  if (isUnverified && (isAddress(name, claims) || hasRoleByAddress(claims, rules)))
-    return { refusal: `the email address of ${who} is not verified; verify it at the provider` }
+  const refusal = `the email address of ${who} is not verified; verify it at the provider`
+  if (isUnverified && hasRoleByAddress(claims, rules)) return { refusal }
+  if (isUnverified && isAddress(name, claims))
+    return { refusal: `${refusal}, or set --oidc-name-claim to a claim that is not the address` }
   if (typeof name === 'string') return { name, roles }
   return {
     refusal: `the provider gives no name in the claim "${rules.oidcNameClaim}"; check --oidc-name-claim and --oidc-scopes`,

@@ -21,6 +21,9 @@ export interface ProviderOptions {
 /** OpenSSL's codes for a certificate whose authority is not trusted. */
 const UNKNOWN_AUTHORITY = /SELF_SIGNED_CERT|^UNABLE_TO_(GET_ISSUER_CERT|VERIFY_LEAF)|^CERT_UNTRUSTED/
 
+/** The codes for a certificate of another host or another time. */
+const INVALID_CERTIFICATE = /^ERR_TLS_CERT_ALTNAME_INVALID|^CERT_(HAS_EXPIRED|NOT_YET_VALID)/
+
 /** The library's codes for an answer that is late, cut off, or the error page of a proxy. */
 const OUTAGE_CODES: readonly unknown[] = [
   'OAUTH_TIMEOUT',
@@ -110,6 +113,7 @@ export class OpenIdProvider {
     const { code } = ((error as Error).cause ?? {}) as { code?: unknown }
     if (UNKNOWN_AUTHORITY.test(String(code)))
       return "set the broker's variable NODE_EXTRA_CA_CERTS to a file with your company's CA certificate"
+    if (INVALID_CERTIFICATE.test(String(code))) return 'check the certificate of the provider or the proxy'
     return this.#options.proxy === undefined
       ? 'set --oidc-proxy if the broker needs a proxy to reach it; otherwise try again'
       : 'check --oidc-proxy and try again'

@@ -52,7 +52,7 @@ test.for<Row>([
 
 test.for<Row>([
   ['an address that only userinfo doubts', by('email'), { email }, UNVERIFIED, 'not verified'],
-  ['an unverified name', by('groups'), { email, email_verified: 'False', groups: 'ops' }, null, 'not verified'],
+  ['an unverified name', by('groups'), { email, email_verified: 'False', groups: 'ops' }, null, '--oidc-name-claim'],
   [
     'an unverified login',
     BY_LOGIN,
