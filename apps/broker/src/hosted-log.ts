@@ -328,7 +328,7 @@ export class HostedLog {
       onFeatureLevel: (featureLevel, release) => {
         if (featureLevel <= this.#loggedLevel) return
         this.#loggedLevel = featureLevel
-        this.#options.log.info({ featureLevel, release }, `brokers older than ${release} cannot read the log`)
+        this.#options.log.info({ featureLevel, release }, `the log has feature level ${featureLevel}`)
         if (featureLevel > this.#featureLevelAllowed)
           this.#options.log.warn(
             { featureLevel, featureLevelHeld: this.#featureLevelAllowed },

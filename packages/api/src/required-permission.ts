@@ -25,7 +25,7 @@ export type RequiredPermission =
 /** Descriptions of the permissions for the documentation. */
 export const PERMISSION_WORDS: Readonly<Record<RequiredPermission, string>> = {
   open: 'none; no login is needed',
-  user: 'any user; shows and changes only your own data',
+  user: 'any user; limited to what you may see or change',
   publish: 'publish to the topic',
   subscribe: 'subscribe to the topics',
   manage: 'administer the topics',

@@ -36,7 +36,7 @@ test('a single broker raises the feature level when it first needs to, and befor
   const newer = await openBroker({ disk, log })
   await newer.command((commands, nowMs) => commands.needFeatureLevel(2, 'a delayed message', nowMs))
   expect([newer.featureLevel, newer.featureLevelMax]).toEqual([2, FEATURE_LEVEL_MAX])
-  expect(told).toEqual([{ featureLevel: 2, release: '0.2.0', message: 'brokers older than 0.2.0 cannot read the log' }])
+  expect(told).toEqual([{ featureLevel: 2, release: '0.2.0', message: 'the log has feature level 2' }])
   await newer.shutdown()
   await expect(openBroker({ disk, featureLevelMax: 1 })).rejects.toMatchObject(TOO_OLD)
   // The process of the older release has ended, which releases its lock.

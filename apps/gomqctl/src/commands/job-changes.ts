@@ -13,6 +13,8 @@ const TIMEOUT_MS = 600_000
 
 const EITHER = 'name either jobs, or the states of the jobs with --state'
 
+const CHANGE_PERMISSION = 'administer the queue, or publish to it for jobs that you enqueued'
+
 const CHANGES = [
   {
     verb: 'retry',
@@ -63,6 +65,7 @@ export function addJobChanges(jobs: Command): void {
     const { verb, one, all, field, aliases, description, examples } = change
     const command = addAdminCommand(jobs, verb, {
       operation: all,
+      permissionRemark: CHANGE_PERMISSION,
       question: verb === 'remove' ? (named: string[]) => named.length === 0 && 'Remove all matching jobs?' : undefined,
       topicOption: 'refused',
       aliases,
@@ -100,6 +103,7 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
 function addCancel(jobs: Command): void {
   const command: Command = addAdminCommand(jobs, 'cancel', {
     operation: 'cancelJob',
+    permissionRemark: CHANGE_PERMISSION,
     question: (job: string | undefined) => job === undefined && 'Cancel all matching jobs?',
     description: 'cancel a job or all that match, even running ones',
     help: `

@@ -103,7 +103,7 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   readonly idleExpirySec?: number
   /**
    * What happens to a message that an MQTT 5 consumer of the group answers with an error. `'discard'`, the default,
-   * counts it as done; `'retry'` fails the attempt, and needs broker 0.4.0.
+   * counts it as done; `'retry'` fails the attempt.
    */
   readonly mqttErrors?: 'discard' | 'retry'
   /**

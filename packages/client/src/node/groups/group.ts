@@ -139,7 +139,6 @@ export class Group {
    * @param topic  one that the group reads
    * @throws GomqError NO_SUCH_JOB          `after` names a job that the broker does not have
    * @throws GomqError LIMIT_EXCEEDED       `after` is too long, or the broker has too many open jobs
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.4.0
    * @throws GomqError  as `client.publish`
    */
   add<Result = unknown, Progress = unknown>(
@@ -194,7 +193,6 @@ export class Group {
    * The exact number of the group's jobs in each state. Plain messages do not count.
    *
    * @throws GomqError NO_SUCH_GROUP        no group and no job has this name
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.5.0
    */
   counts<_None extends never = never>(filter?: JobFilter): Promise<JobCounts>
   counts(filter: JobFilter = {}): Promise<JobCounts> {

@@ -280,7 +280,6 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    * Asks the broker for all that it knows of the job, in any state: its value, times, worker, error and result.
    *
    * @throws GomqError NO_SUCH_JOB          the job is unknown, or no longer kept
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.5.0
    */
   async get(): Promise<JobDetails<Value, Result, Progress>> {
     return detailsOf((await this.#do('get')).jobs[0]!)

@@ -12,7 +12,7 @@ import type { Message } from '../subscribing/message.js'
 import type { Subscription } from '../subscribing/subscription.js'
 import { FAIL_FAST_HEADER, FAILED_REQUEST_HEADER } from './request-failure.js'
 
-/** Options of `request`. */
+/** Options of `request`. With `qos: 0`, a worker gets the request only if its group has `storeQos0`. */
 export interface RequestOptions extends Pick<PublishOptions, 'qos' | 'key' | 'headers' | 'signal'> {
   /**
    * Milliseconds to wait for an answer, 1 to 2,147,483,647; `requestTimeoutMs` by default. After that the broker no

@@ -67,6 +67,11 @@ export class QueueJob<
     return this.jobId ?? ''
   }
 
+  /** @deprecated Use {@link id}. */
+  override get jobId(): string | undefined {
+    return super.jobId
+  }
+
   /** The name of the job's queue. */
   get queue(): string {
     return queueOf(this.topic)!
@@ -105,8 +110,6 @@ export class QueueJob<
   /**
    * Adds a line to the job's log, formatted as by `console.log`. `queue.job(id).logs()` reads it. A job keeps its
    * newest 200 lines, cut to 1,000 characters. Does nothing once the job is settled or lost.
-   *
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.6.0
    */
   log(...parts: unknown[]): void {
     if (!this[internal.traits].canLog) throw unsupported('jobCommands')
@@ -126,7 +129,6 @@ export class QueueJob<
    * @param checkpoint  any value that can be published, of up to 64 KiB. No schema checks or converts it
    * @throws GomqError ABORTED  the worker is closing. The checkpoint is stored, and another worker goes on from it
    * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has an outcome, or this worker has lost the job
-   * @throws GomqError UNSUPPORTED_FEATURE  a broker is older than @gomq/broker 0.9.0
    * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, NO_SUCH_JOB
    */
   saveCheckpoint(checkpoint: State): Promise<void> {
@@ -145,7 +147,6 @@ export class QueueJob<
    *
    * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  this worker no longer has the job, so the handler should end
    * @throws GomqError INVALID_ARGUMENT     the schema refuses a changed field, or would convert it again
-   * @throws GomqError UNSUPPORTED_FEATURE  a broker is older than @gomq/broker 0.7.0
    * @throws GomqError MESSAGE_TOO_LARGE, NO_SUCH_JOB
    */
   update(change: { readonly value: T }): Promise<void> {

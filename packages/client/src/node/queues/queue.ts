@@ -118,7 +118,6 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    *
    * @throws GomqError INVALID_ARGUMENT     an option is wrong, or the value does not match the schema
    * @throws GomqError LIMIT_EXCEEDED       the broker has too many jobs, or too many queues and groups
-   * @throws GomqError UNSUPPORTED_FEATURE  a broker is older than @gomq/broker 0.5.0
    * @throws GomqError  as `group.add`
    */
   add(value: Input, options: QueueJobOptions = {}): Promise<Job<Result, unknown, Input>> {
@@ -224,7 +223,6 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    *     for await (const { type, id } of await emails.events()) console.log(type, id)
    *
    * @throws GomqError NOT_AUTHORIZED       the user may not list all jobs of the queue
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.7.0
    * @throws GomqError  as `client.subscribe`
    */
   events<Progress = unknown>(options: QueueEventsOptions = {}): Promise<QueueEvents<Progress>> {
@@ -320,7 +318,6 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    *     await emails.set({ inWorkMax: 5, rate: false })
    *
    * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.7.0, or than 0.8.0 for `pin`
    */
   async set(
     change: Omit<QueueOptions, 'schema' | 'kinds' | 'strictCheckpoints'> & { readonly pin?: boolean },
@@ -344,7 +341,6 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    *     await emails.unpin(['inWorkMax'])
    *
    * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED, NO_SUCH_GROUP
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.8.0
    */
   async unpin(
     settings?: readonly Exclude<keyof QueueOptions, 'schema' | 'kinds' | 'strictCheckpoints'>[],
