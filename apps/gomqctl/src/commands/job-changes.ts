@@ -13,7 +13,7 @@ const TIMEOUT_MS = 600_000
 
 const EITHER = 'name either jobs, or the states of the jobs with --state'
 
-const CHANGE_PERMISSION = 'administer the queue, or publish to it for jobs that you enqueued'
+const CHANGE_PERMISSION = 'administer the queue, or publish to it for your own jobs'
 
 const CHANGES = [
   {

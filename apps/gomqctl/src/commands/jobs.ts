@@ -220,7 +220,7 @@ Then it enqueues up to 1,000 in each call.
 function addUpdate(jobs: Command): void {
   const update = addAdminCommand(jobs, 'update', {
     operation: 'updateJob',
-    permissionRemark: 'as for jobs retry, and publish to the queue to change a payload',
+    permissionRemark: 'as for jobs retry, and publish to change a payload',
     description: 'change the payload, due time or priority of a waiting or dead job',
     help: `
 Examples:
