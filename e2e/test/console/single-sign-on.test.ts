@@ -27,11 +27,11 @@ afterAll(async () => {
 })
 
 /** Opens a link into the console, in a tab without cookies. */
-async function open(url: string): Promise<Page> {
+async function open(url: string, link = 'users'): Promise<Page> {
   provider.register([url])
   const page = await browser.newPage()
   onTestFinished(() => page.close())
-  await page.goto(`${url}/#/users`)
+  await page.goto(`${url}/#/${link}`)
   return page
 }
 
@@ -112,6 +112,19 @@ test('the page shows refusals, and takes a password while the provider hangs', a
   expect(await page.getByRole('button', { name: 'Sign in' }).isEnabled()).toBe(true)
   await click(page, 'Sign in')
   await page.getByLabel('Your own password').waitFor()
+})
+
+test('beside the user anonymous the console offers to sign in, and shows a refusal', async () => {
+  await using own = await BrokerProcess.start({ env: provider.env })
+  await addRootAndRole(own, { keepAnonymous: true })
+  const page = await open(own.httpUrl, '')
+  await page.getByRole('navigation').getByRole('button', { name: 'Sign in' }).click()
+  provider.person = 'denied'
+  await click(page)
+  await page.getByRole('alert').filter({ hasText: 'access_denied' }).waitFor()
+  provider.person = person('ann')
+  await click(page)
+  await page.getByRole('navigation').getByText('ann@example.com').waitFor()
 })
 
 test('a sign-out that cannot revoke its token names that token', async () => {

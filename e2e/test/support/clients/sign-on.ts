@@ -36,8 +36,8 @@ export async function ask(
 }
 
 /** Adds {@link ROOT}, and the role `operator`, which makes an administrator. */
-export async function addRootAndRole(broker: BrokerProcess): Promise<void> {
-  await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
+export async function addRootAndRole(broker: BrokerProcess, more: object = {}): Promise<void> {
+  await addUser(broker.httpUrl, { ...ROOT, ...more, administer: ['#'] })
   await ask(broker, 'PUT /v1/roles', AS_ROOT, { name: 'operator', administer: ['#'] })
 }
 
