@@ -146,3 +146,12 @@ it('[R29] followers that have lost both their leader and etcd blame etcd, not th
   await clock.run(1000)
   for (const { node } of others) expect(node.replication.status.trouble).toMatch(/an election needs etcd: .*answer/)
 })
+
+it('[R29] the leader reports an outage beside a follower that answers, but syncs nothing', async () => {
+  const { clock, leader, others } = await withoutEtcd()
+  const { log, id } = others[0]!.node
+  Object.defineProperty(log, 'syncedOffset', { value: log.syncedOffset })
+  leader.node.append(99, 1)
+  await clock.run(9000)
+  expect(leader.node.replication.status.outage?.reason).toContain(`lacks that of ${id}`)
+})
