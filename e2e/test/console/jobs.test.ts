@@ -283,6 +283,7 @@ test('the page of a queue asks for one page of jobs, shows their text as text, a
     '/v1/troubles',
     '/v1/jobs/counts',
     '/v1/jobs/list',
+    '/v1/sign-in',
     '/v1/users/rights',
   ]).toEqual(expect.arrayContaining(lists))
 })
