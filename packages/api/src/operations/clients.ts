@@ -26,9 +26,9 @@ export interface ClientInfo extends ClientOwner {
   readonly connectedAt: number
   /** Number of its subscriptions, without consumer groups. */
   readonly subscriptions: number
-  /** Number of its consumers in groups, such as workers. Brokers before 0.4.0 do not send this field. */
+  /** Number of its consumers in groups, such as workers. */
   readonly consumers?: number
-  /** `native`, `mqtt`, or `websocket` for MQTT over WebSocket. Brokers before 0.9.0 do not send this field. */
+  /** `native`, `mqtt`, or `websocket` for MQTT over WebSocket. */
   readonly protocol?: string
 }
 
@@ -196,9 +196,9 @@ export interface SubscriptionInfo extends ClientOwner {
   /** Number of messages of its topics from the position on; an upper bound if `isLagExact` is false. */
   readonly lag: number
   readonly isLagExact: boolean
-  /** Age of the oldest message in `lag`. Brokers before 0.9.0 do not send this field. */
+  /** Age of the oldest message in `lag`. */
   readonly lagSec?: number
-  /** Age of the oldest message in `unacked`. Brokers before 0.9.0 do not send this field. */
+  /** Age of the oldest message in `unacked`. */
   readonly unackedSec?: number
   /** Whether a connection has it. */
   readonly attached: boolean

@@ -298,7 +298,7 @@ export const cancelRetries: Operation<MessageSelection, CancelResult> = messageC
 export interface PurgeResult extends MessageCount<'purged'> {
   /** False: counting takes too long, and `purged` is an upper bound. */
   readonly isExact: boolean
-  /** The purged work by queue, with how much was running; empty if it is 0. Brokers before 0.5.0 do not say. */
+  /** The purged work by queue, with how much was running; empty if it is 0. */
   readonly unfinished?: readonly Unfinished[]
 }
 

@@ -82,7 +82,7 @@ export interface ConsumerInfo extends WorkerProcess {
   readonly inWork: number
   /** When it last got or finished a message, in ms since 1970. Missing: not yet. */
   readonly activeAt?: number
-  /** How many messages it can run at a time. Missing: it is no worker, or its client is older than 0.8.0. */
+  /** How many messages it can run at a time. Only Node.js workers report this. */
   readonly slots?: number
   /** With `slots`: how many of its messages it has started. */
   readonly slotsInUse?: number
@@ -147,7 +147,7 @@ const GROUP = object<GroupInfo>({
         remote: string('Remote address.'),
         ...PROCESS_SHAPES,
         inWork: count('Its running messages.'),
-        slots: optional(count('How many messages it can run at a time. Only workers of the client since 0.8.0 tell.')),
+        slots: optional(count('How many messages it can run at a time. Only Node.js workers report this.')),
         slotsInUse: optional(count('With `slots`: how many of its messages it has started.')),
         activeAt: optional(count('When it last got or finished a message, ms since 1970.')),
       }),

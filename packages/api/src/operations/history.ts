@@ -19,7 +19,7 @@ export interface MessageHistory {
   readonly deliverAt: number | null
   /**
    * Why a delayed message no longer waits; null for other messages. `cancelled` includes the deletion of its topic.
-   * `unknown`: the broker cannot tell. Brokers before 0.4.0 do not send this field.
+   * `unknown`: the broker cannot tell.
    */
   readonly delayOutcome?: 'delivered' | 'cancelled' | 'replaced' | 'unknown' | null
   /** The offset that a delayed message has since it was delivered. */

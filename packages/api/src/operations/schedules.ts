@@ -38,7 +38,7 @@ export interface ScheduleDetails extends ScheduleSettings {
   readonly lastRunAt: number | null
   /** Offset of the message of the last run. */
   readonly lastOffset: number | null
-  /** Its last ten runs, the newest first. Brokers before 0.5.0 leave them out. */
+  /** Its last ten runs, the newest first. */
   readonly lastRuns?: readonly ScheduleRunInfo[]
   /** Warns of an outdated `version`, a setting without effect, or fields that a replacement has dropped. */
   readonly warning: string | null

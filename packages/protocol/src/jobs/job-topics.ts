@@ -31,10 +31,7 @@ export interface JobTraits {
   readonly maxAttempts?: number | undefined
   /** Replaces the `retry` of the queue for this job. */
   readonly retry?: RetryDelays | undefined
-  /**
-   * Milliseconds after which an attempt of this job fails: up to a day. Replaces the `timeoutMs` of its worker. Needs
-   * broker and workers of 0.6.0.
-   */
+  /** Milliseconds after which an attempt of this job fails: up to a day. Replaces the `timeoutMs` of its worker. */
   readonly attemptTimeoutMs?: number | undefined
 }
 

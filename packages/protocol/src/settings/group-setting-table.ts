@@ -52,7 +52,6 @@ export interface GroupSettings {
   readonly idleExpirySec: number
   /**
    * What a PUBACK with an error does. `discard`: the message is done, as MQTT 5 says. `retry`: the attempt has failed.
-   * Brokers before 0.4.0 do not have this setting.
    */
   readonly mqttErrors?: 'discard' | 'retry'
   /** The long form of `ratePerSec`, for any period. A group has at most one of the two. Missing: none. */

@@ -22,7 +22,7 @@ const TOPIC_LEVEL_MAX = 64
 export interface Rate {
   /** 1 to 1,000,000. */
   readonly count: number
-  /** 1 to 2,678,400,000, which is 31 days. More than an hour needs @gomq/broker 0.7.0. */
+  /** 1 to 2,678,400,000, which is 31 days. */
   readonly perMs: number
   /**
    * How many deliveries may follow each other at once, up to `count`. What is not used is saved up for the next burst.

@@ -89,7 +89,7 @@ const RULES: RulesOf<AdminOptions> = {
  *     await admin('gomq://127.0.0.1:9000').policies.set('jobs/#', { maxAgeMs: '7d' })
  *
  * @param broker  a client; or `gomq://`, `gomqs://`, `http://` or `https://` with host and port, for a cluster one for
- *   each broker. A broker before 0.4.0 needs its HTTP address
+ *   each broker
  * @throws GomqError INVALID_ARGUMENT  an address or an option is invalid; the error names it
  */
 export function admin(broker: GomqClient | string | readonly string[], options?: AdminOptions): Admin {

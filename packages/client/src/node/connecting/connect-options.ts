@@ -92,8 +92,8 @@ export interface ConnectOptions {
   readonly cleanSession?: boolean | undefined
   /**
    * Seconds for which the broker keeps durable subscriptions after the connection has ended, 0 to 4,294,967,295.
-   * `Infinity`: until somebody deletes them. Time in which no broker runs does not count. Brokers before 0.4.0 allow 7
-   * days at most. By default 604,800 (7 days) with a `clientId`, and 0 without one or with `cleanSession: true`.
+   * `Infinity`: until somebody deletes them. Time in which no broker runs does not count. By default 604,800 (7 days)
+   * with a `clientId`, and 0 without one or with `cleanSession: true`.
    */
   readonly sessionExpirySec?: number | undefined
   /** A message that the broker publishes if this client is lost. None by default. */

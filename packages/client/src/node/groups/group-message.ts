@@ -461,8 +461,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *
    * @throws GomqError MESSAGE_REASSIGNED   see {@link ack}
    * @throws GomqError INVALID_ARGUMENT     `ms` is not a number from 0 up to 366 days, or the group has no tenants
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than 0.3.0, or for a pause 0.4.0; the message is not
-   *   settled
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is too old; the message is not settled
    */
   postpone<_None extends never = never>(ms: number, options?: PostponeOptions): Promise<void>
   postpone(ms: number, options: PostponeOptions = {}): Promise<void> {

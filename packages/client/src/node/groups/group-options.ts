@@ -79,12 +79,12 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   readonly deadLetterTopic?: string
   /**
    * `'key'`: messages with the same key are delivered one after the other, in order, even when a message is retried.
-   * `'keyOrTopic'`: so are the messages of one topic that have no key; it needs broker 0.9.0. `'none'` by default.
+   * `'keyOrTopic'`: so are the messages of one topic that have no key. `'none'` by default.
    */
   readonly orderBy?: GroupOrder
   /**
-   * Whether the broker stores the QoS 0 messages of the group's topics, wills included; it needs broker 0.9.0. By
-   * default the consumer misses them, and warns once. With `false` it misses them without a warning.
+   * Whether the broker stores the QoS 0 messages of the group's topics, wills included. By default the consumer
+   * misses them, and warns once. With `false` it misses them without a warning.
    */
   readonly storeQos0?: boolean
   /**

@@ -41,7 +41,7 @@ export interface JobDetails<Value = unknown, Result = unknown, Progress = unknow
   readonly priority: number
   /** The number of the running or last attempt; 0 before the first. */
   readonly attempt: number
-  /** The option `maxAttempts` of `add`, or else the queue's setting. Missing with a broker before 0.6.0. */
+  /** The option `maxAttempts` of `add`, or else the queue's setting. */
   readonly maxAttempts?: number
   /** The name of its queue. Missing for the job of a group. */
   readonly queue?: string
@@ -55,7 +55,7 @@ export interface JobDetails<Value = unknown, Result = unknown, Progress = unknow
   readonly endedAt: Date | null
   /** The client id of that attempt's worker. Null before the first, or if your user may not administer the job. */
   readonly worker: string | null
-  /** The machine or container of that worker. Missing also with a worker or a broker before 0.6.0. */
+  /** The machine or container of that worker. */
   readonly host?: string
   /** The id of its process there. */
   readonly pid?: number

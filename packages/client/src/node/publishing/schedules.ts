@@ -247,7 +247,7 @@ export class Schedules {
 
   /**
    * Publishes the message now, even if the schedule is paused; the next run does not change.
-   * @throws GomqError OUTCOME_UNKNOWN  the connection to a broker before 0.4.0 was lost; the message may be published
+   * @throws GomqError OUTCOME_UNKNOWN  the connection to an old broker was lost; the message may be published
    * @throws GomqError  or as {@link pause}
    */
   run(name: string): Promise<Schedule> {

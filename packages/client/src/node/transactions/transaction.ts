@@ -42,8 +42,7 @@ type NotInferred<T> = [T][T extends unknown ? 0 : never]
 export interface TransactionAck {
   /**
    * Offset of the first message of each stored batch. Consecutive messages to one topic share a batch. For a duplicate
-   * it is the offset of the earlier message. An offset is -1 if a broker before 0.4.0 could not report it, because the
-   * connection was lost.
+   * it is the offset of the earlier message.
    */
   readonly baseOffsets: readonly Offset[]
   /** Epoch of the broker that answered. */
