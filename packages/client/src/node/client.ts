@@ -413,6 +413,7 @@ export class GomqClient {
   /**
    * Calls a function with each message of a consumer group. When the function returns, the message is done. When it
    * throws, the message is tried again later, and after `maxAttempts` it becomes a dead letter.
+   * This consumes topics. To run the jobs of a queue, use `mq.queue(name).work()`.
    *
    *     const billing = mq.worker('orders/#', { group: 'billing', from: 'earliest' }, ({ value }) => bill(value))
    *     billing.on('dead', ({ message, error }) => console.error(message.offset, error))
@@ -526,7 +527,7 @@ export class GomqClient {
 
   /**
    * Returns an object to add jobs to a consumer group, and to list and control its messages. This client need not be
-   * in the group.
+   * in the group. To consume its messages, use `mq.worker()`. For ordinary jobs, use `mq.queue()`.
    *
    *     for (const { offset, error } of await mq.group('mailer').waiting()) console.log(offset, error)
    *

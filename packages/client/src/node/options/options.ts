@@ -88,7 +88,10 @@ export interface PublishOptions {
   readonly timestamp?: number | Date | undefined
   /** Aborts the call with ABORTED. The message may still be sent and stored. */
   readonly signal?: AbortSignal | undefined
-  /** Milliseconds to wait for the answer, instead of `publishTimeoutMs`. `Infinity` means no limit. */
+  /**
+   * Milliseconds to wait for the broker's answer, instead of `publishTimeoutMs`. `Infinity` means no limit. It does
+   * not limit how long a handler runs.
+   */
   readonly timeoutMs?: number | undefined
 }
 

@@ -336,7 +336,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
 
   /**
    * Unpins these settings, by default all. Each returns to what a worker last declared, or else to the value that it
-   * would have without the pin.
+   * would have without the pin. To pin settings, pass `pin: true` to `set`.
    *
    *     await emails.unpin(['inWorkMax'])
    *
