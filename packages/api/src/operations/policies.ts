@@ -96,7 +96,7 @@ export const setPolicy: Operation<
       "a duration such as '7d' or '12h', or milliseconds",
       'Messages are removed once they are acknowledged and also this old. Implies `isAckedRemoved`.',
     ),
-    isCompacted: oneOf([true, false], 'Whether only the last message of each topic and key is kept.', false),
+    isCompacted: oneOf([true, false], 'Whether a message with a key replaces older ones of its topic and key.', false),
     isCompactedByTopic: oneOf(
       [true, false],
       'Whether the topic stands for a missing key. Otherwise compaction keeps all messages without a key. Implies `isCompacted`.',

@@ -35,7 +35,7 @@ export interface RetentionPolicy {
    * 1. Missing: it is removed at once.
    */
   readonly keepAckedMs?: number
-  /** Whether only the last message of each topic and key is kept. */
+  /** Whether a message with a key replaces older ones of its topic and key. */
   readonly isCompacted: boolean
   /** With `isCompacted`: whether the topic stands for a missing key. Missing: messages without a key are all kept. */
   readonly isCompactedByTopic?: boolean
