@@ -699,6 +699,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['wrong', 'A failed request looked like an unanswered one.', 'names the last error of its handler'],
       ['wrong', 'Valid readings of devices became dead letters.', 'A typed topic accepts text whose JSON fits'],
       ['wrong', 'Orders were paid before they were created.', 'Publishes with the same key keep their order'],
+      ['words', 'A terminal showed only the end of the help.', 'On a terminal, `gomq --help` shows one screen'],
     ],
   ),
   ...withoutCalls(
