@@ -8,22 +8,16 @@ import { ExampleProcess } from '../support/installing/example-process.js'
 import { LinkedProject } from '../support/installing/linked-project.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
+const PROGRAMS = blocksOf(readPage('docs/guides/topics/browser.md'))
+  .map(({ text }) => text)
+  .filter((text) => text.includes('createServer'))
+
 test("the guide's page shows each notice of its user once, across restarts of server and broker", async ({ skip }) => {
   skip(browserMissing !== undefined, browserMissing)
   await using broker = await BrokerProcess.start()
   await using browser = await launchBrowser()
   await using mq = await connect(broker.url)
-  using project = new LinkedProject()
-  const port = await freePort()
-  const program = blocksOf(readPage('docs/guides/topics/browser.md'))[0]!
-    .text.replace('3000', String(port))
-    .replace('gomq://127.0.0.1:9000', broker.url)
-  const serve = async () => {
-    const server = new ExampleProcess([process.execPath, '--input-type=module', '-e', program], project.directory, {})
-    onTestFinished(() => server.signal('SIGKILL'))
-    await server.untilPrinted(['listening'], 30_000)
-    return server
-  }
+  const { origin, serve } = await serverOf(PROGRAMS[0]!, broker)
   const page = await browser.newPage()
   const sent: string[] = []
   const notify = (text: string, qos: 0 | 1 = 1) => {
@@ -33,10 +27,10 @@ test("the guide's page shows each notice of its user once, across restarts of se
   const expectAllShown = () => expect.poll(() => page.locator('li').allTextContents()).toEqual(sent)
 
   const first = await serve()
-  expect((await fetch(`http://127.0.0.1:${port}/events`)).status).toBe(401)
+  expect((await fetch(`${origin}/events`)).status).toBe(401)
   await mq.publish('notices/bob', 'private')
   await notify('<b>two\n\nlines</b>')
-  await page.goto(`http://127.0.0.1:${port}/login`)
+  await page.goto(`${origin}/login`)
   await expectAllShown()
   await notify('not stored', 0)
   await expectAllShown()
@@ -51,3 +45,55 @@ test("the guide's page shows each notice of its user once, across restarts of se
   await notify('after the restart of the broker')
   await expectAllShown()
 })
+
+test("the guide's page follows only its user's job, across restarts of broker and server", async ({ skip }) => {
+  skip(browserMissing !== undefined, browserMissing)
+  await using broker = await BrokerProcess.start()
+  await using browser = await launchBrowser()
+  await using mq = await connect(broker.url)
+  const videos = mq.queue('videos')
+  // The handler takes each step when the page has shown the last one.
+  const stepwise = PROGRAMS[1]!.replace('setTimeout(200)', "EventEmitter.once(process, 'SIGUSR2')")
+  const { origin, serve } = await serverOf(stepwise, broker)
+  const first = await serve()
+  const page = await browser.newPage()
+  const expectProgress = (percent: number) =>
+    expect.poll(() => page.locator('progress').getAttribute('value')).toBe(String(percent))
+  const expectEnd = (type: string) => expect.poll(() => page.locator('output').textContent()).toBe(type)
+
+  await page.goto(`${origin}/login`)
+  const bobs = await videos.add('private.mov', { tenant: 'bob', delayMs: 3_600_000 })
+  expect((await fetch(`${origin}/jobs/${bobs.id}`)).status).toBe(401)
+  for (const id of [bobs.id, 'unknown']) expect((await page.request.get(`${origin}/jobs/${id}`)).status()).toBe(404)
+
+  await page.getByRole('button').click()
+  for (let percent = 10; percent <= 100; percent += 10) {
+    await expectProgress(percent)
+    if (percent === 100) await broker.kill()
+    first.signal('SIGUSR2')
+  }
+  await broker.restart()
+  await expectEnd('completed')
+
+  const [added] = await Promise.all([page.waitForResponse(`${origin}/jobs`), page.getByRole('button').click()])
+  await expectProgress(10)
+  await first.outcome(0)
+  await videos.job(await added.text()).cancel()
+  await serve()
+  await expectEnd('cancelled')
+})
+
+/** Prepares a program of the guide for this broker and a free port. Each call of `serve` starts it. */
+async function serverOf(text: string, broker: BrokerProcess) {
+  const project = new LinkedProject()
+  onTestFinished(() => project[Symbol.dispose]())
+  const port = await freePort()
+  const program = text.replace('3000', String(port)).replace('gomq://127.0.0.1:9000', broker.url)
+  const serve = async () => {
+    const server = new ExampleProcess([process.execPath, '--input-type=module', '-e', program], project.directory, {})
+    onTestFinished(() => server.signal('SIGKILL'))
+    await server.untilPrinted(['listening'], 30_000)
+    return server
+  }
+  return { origin: `http://127.0.0.1:${port}`, serve }
+}
