@@ -19,8 +19,6 @@ export interface Case {
   /** What a program does in this case, for readers who do not know the harness. */
   readonly title: string
   readonly metric: Metric
-  /** Whether the README shows it too. */
-  readonly isHeadline?: boolean
   /** File name of its chart, if it has one. */
   readonly chart?: string
 }
@@ -46,9 +44,9 @@ function metricOf(unit: string, isMoreBetter: boolean, runsOf: Metric['runsOf'])
 /** All published cases, in order. The list is fixed before measuring, so that it shows the losses too. */
 const CASES: readonly Case[] = [
   { name: 'mix', title: 'mixed workload, 1,000 producers', metric: JOBS },
-  { name: 'add 1000', title: '1,000 concurrent producers', metric: JOBS, isHeadline: true },
-  { name: 'everyday ten', title: '10 producers and a worker in one process', metric: JOBS, isHeadline: true },
-  { name: 'everyday warm', title: 'one producer and a worker in one process', metric: JOBS, isHeadline: true },
+  { name: 'add 1000', title: '1,000 concurrent producers', metric: JOBS },
+  { name: 'everyday ten', title: '10 producers and a worker in one process', metric: JOBS },
+  { name: 'everyday warm', title: 'one producer and a worker in one process', metric: JOBS },
   { name: 'everyday new', title: 'one producer, after a cold start', metric: JOBS },
   { name: 'everyday results', title: 'one producer that awaits each result', metric: JOBS },
   { name: 'results 100', title: '100 producers that await each result', metric: JOBS },
@@ -75,6 +73,7 @@ const CASES: readonly Case[] = [
 export const REPORTED_TABLES: Readonly<Record<string, readonly number[]>> = {
   network: [0],
   recovery: [0],
+  'cold-backlog': [20_000],
   outbox: [10_000],
   sqs: [100_000],
   'waiting-memory': [100_000, 1_000_000],

@@ -1,4 +1,4 @@
-import { bestBy, labelOf, measuredCases, rangeOf, roughly, syncs } from './cases.js'
+import { labelOf, measuredCases, rangeOf, roughly, syncs } from './cases.js'
 import type { Results } from './results.js'
 import { markdownTable } from './table.js'
 
@@ -6,11 +6,30 @@ import { markdownTable } from './table.js'
 const BEGIN = '<!-- begin: npm run bench -- --reprint -->'
 const END = '<!-- end -->'
 
-const RIVAL = 'bullmq-always'
+/** What a row of the table shows. */
+interface Measured {
+  /** The median rate of each system, by its name. Keys that name no system are ignored. */
+  readonly rates: Readonly<Record<string, unknown>>
+  /** GoMQ's lowest and highest run, if the workload keeps them. */
+  readonly range?: string
+}
+
+type Reader = (results: Results) => Measured
+
+/** The rows, by title. The list is fixed before measuring, so that it shows the losses too. */
+const HEADLINES: Readonly<Record<string, Reader>> = {
+  'jobs: 1,000 concurrent producers': ofCase('add 1000'),
+  'jobs: 10 producers and a worker in one process': ofCase('everyday ten'),
+  'jobs: one producer and a worker in one process': ofCase('everyday warm'),
+  'jobs: 10 producers over a simulated network': overNetwork('ten producers'),
+  'jobs: run a backlog after a restart': afterRestart('plain jobs'),
+  'messages: publish many at a time': ofCase('publish'),
+  'messages: replay a backlog after a restart': afterRestart('replay of a topic'),
+}
 
 /**
- * Returns the README with an updated table: a row for each headline case, and a column for GoMQ and for each other
- * broker. A cell has only what was measured in that case with that broker.
+ * Returns the README with an updated table. Each row has GoMQ beside the fastest other broker that syncs, and the
+ * fastest that does not. A row in which GoMQ was not measured is left out.
  *
  * @throws Error  if the README has no markers for the table
  */
@@ -18,51 +37,56 @@ export function withHeadlines(readme: string, results: Results): string {
   const [before, rest] = readme.split(BEGIN)
   const after = rest?.split(END)[1]
   if (after === undefined) throw new Error(`the README has no line '${BEGIN}' with '${END}' below it`)
-  const cases = measuredCases(results).filter(({ isHeadline }) => isHeadline)
-  const peers = results.systems
-    .filter(({ name, role }) => role === 'peer' && cases.some(({ figures }) => figures.some(isOf(name))))
-    .toSorted((a, b) => Number(syncs(b)) - Number(syncs(a)))
-  const heads = ['GoMQ', ...peers.map((peer) => `${labelOf(peer.name)}${syncs(peer) ? '' : ' †'}`)]
-  const rows = cases.map(({ title, metric, figures, own }) => {
-    const shown = [own, ...peers.map(({ name }) => figures.find(isOf(name)))]
-    const best = bestBy(
-      metric,
-      shown.filter((figure) => figure !== undefined),
-    )
-    const cells = shown.map((figure, i) => {
-      const text = figure === undefined ? '-' : roughly(metric.of(figure))
-      return [heads[i], figure === best ? `**${text}**` : text]
-    })
-    const spread = ['range', rangeOf(metric, own)]
-    return { case: `${title} (${metric.unit})`, ...Object.fromEntries(cells.toSpliced(1, 0, spread)) }
-  })
-  const empty = Object.fromEntries(Object.keys(rows[0]!).map((head) => [head, '-']))
-  rows.push(...duelsIn(results).map((row) => ({ ...empty, ...row })))
-  const { runs, machine } = cases[0]!.comparison.run
-  const method = `Each figure is the median of ${runs} short runs, on ${machine.cores} cores (${machine.cpu}, Node.js ${machine.node}), which broker and clients share. The best figure of a row is bold; \`-\` has no result. † acknowledges before the message is on disk; the others sync first.`
+  const rows = Object.entries(HEADLINES)
+    .map(([title, read]) => rowOf(title, read(results), results))
+    .filter((row) => row !== undefined)
+  const { runs, machine } = results.comparisons[0]!.run
+  const method = `Each figure is the median of ${runs} short runs, on ${machine.cores} cores (${machine.cpu}, Node.js ${machine.node}), which broker and clients share. The best figure of a row is bold; \`-\` has no result.`
   return `${before}${BEGIN}\n\n${markdownTable(rows)}\n\n${method}\n\n${END}${after}`
 }
 
-/** The rows on network and recovery, in which only BullMQ on a Redis that syncs runs beside GoMQ. */
-function duelsIn({ tables }: Results): Record<string, string>[] {
-  const overNetwork = (work: string) => (system: string) =>
-    tables['network']?.find((row) => row['work'] === work)?.[system]
-  const recovery = (system: string) =>
-    tables['recovery']?.find((row) => row['killed'] === 'worker' && row['system'] === system)?.['seconds']
-  const duels = [
-    ['simulated network: 10 producers (jobs/s)', overNetwork('ten producers'), Math.max],
-    ['simulated network: one worker, jobs of 2 ms (jobs/s)', overNetwork('one slot, handlers of 2 ms'), Math.max],
-    ['a killed worker is back at full speed (seconds)', recovery, Math.min],
-  ] as const
-  return duels.flatMap(([title, figureOf, bestOf]) => {
-    const [ours, theirs] = [figureOf('gomq'), figureOf(RIVAL)]
-    if (typeof ours !== 'number' || typeof theirs !== 'number') return []
-    const best = roughly(bestOf(ours, theirs))
-    const cell = (figure: number) => (roughly(figure) === best ? `**${roughly(figure)}**` : roughly(figure))
-    return { case: title, GoMQ: cell(ours), [labelOf(RIVAL)]: cell(theirs) }
-  })
+function rowOf(title: string, { rates, range = '-' }: Measured, results: Results): Record<string, string> | undefined {
+  const own = rates['gomq']
+  if (typeof own !== 'number') return undefined
+  const peers = results.systems
+    .filter(({ name, role }) => role === 'peer' && name in rates)
+    .map((peer) => ({ ...peer, rate: Number(rates[peer.name]) }))
+    .toSorted((a, b) => b.rate - a.rate)
+  const best = roughly(Math.max(own, ...peers.map(({ rate }) => rate)))
+  const cell = (rate: number) => (roughly(rate) === best ? `**${best}**` : roughly(rate))
+  const fastest = (isSynced: boolean) => {
+    const peer = peers.find((each) => syncs(each) === isSynced)
+    return peer === undefined ? '-' : `${cell(peer.rate)} ${labelOf(peer.name)}`
+  }
+  return {
+    'per second': title,
+    GoMQ: cell(own),
+    range,
+    'best other that syncs': fastest(true),
+    'best other that does not': fastest(false),
+  }
 }
 
-function isOf(name: string): (figure: { readonly system: string }) => boolean {
-  return ({ system }) => system === name
+function ofCase(name: string): Reader {
+  return (results) => {
+    const found = measuredCases(results).find((each) => each.name === name)
+    if (found === undefined) return { rates: {} }
+    const { figures, metric, own } = found
+    const rates = Object.fromEntries(figures.map((figure) => [figure.system, metric.of(figure)]))
+    return { rates, range: rangeOf(metric, own) }
+  }
+}
+
+/** The table `network` has a column for each system. */
+function overNetwork(work: string): Reader {
+  return ({ tables }) => ({ rates: tables['network']?.find((row) => row['work'] === work) ?? {} })
+}
+
+/** The table `cold-backlog` has a row for each peer. */
+function afterRestart(work: string): Reader {
+  return ({ tables }) => {
+    const rows = tables['cold-backlog']?.filter((row) => row['work'] === work) ?? []
+    const peers = Object.fromEntries(rows.map(({ beside, theirs }) => [beside, theirs]))
+    return { rates: { ...peers, gomq: rows[0]?.['gomq'] } }
+  }
 }

@@ -51,6 +51,11 @@ export function renderPage(results: Results): Map<string, string> {
       tables['recovery'],
     ),
     ...sectionOf(
+      'A backlog after a restart',
+      'Each job and message of 450 bytes was stored by itself, between those of other topics, and is read by a restarted broker. The others have [an easier task](../../bench/README.md#a-cold-backlog): they hold only that backlog, and are not restarted. BullMQ runs plain jobs on a Redis that syncs. The last row is a time, so a lower ratio is better.',
+      tables['cold-backlog'],
+    ),
+    ...sectionOf(
       'SQS',
       'Callers send, receive and delete messages of 500 bytes in batches of ten, on a broker without users. The SDK shares the cores with the broker, so its rows include what the SDK itself costs.',
       tables['sqs'],

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { withHeadlines } from '../../src/report/headlines.js'
+import type { Results } from '../../src/report/results.js'
 import { comparisonOf, figureOf, resultsOf } from '../support/figures.js'
 import { rowsOf } from '../support/table-rows.js'
 
@@ -19,11 +20,11 @@ test('the best figure of a row is bold also if GoMQ loses, and a broker without 
     ]),
   ])
   const after = withHeadlines(README, results)
-  expect(after).toMatch(/^A\n[\s\S]*\| +slow \| +fast † \|[\s\S]*median of 3 short runs[\s\S]*\nB\n$/)
+  expect(after).toMatch(/^A\n[\s\S]*that syncs \| best other that does not[\s\S]*median of 3 short runs[\s\S]*\nB\n$/)
   expect(after).not.toContain('stale')
-  expect(rowsOf(after.match(/^\|.*$/gm)!.join('\n'))).toEqual([
-    ['1,000 concurrent producers (jobs/s)', '**1,200,000**', '1,200,000 to 1,200,000', '46,000', '99,000'],
-    ['one producer and a worker in one process (jobs/s)', '2,000', '1,500 to 2,100', '-', '**8,000**'],
+  expect(tableOf(results)).toEqual([
+    ['jobs: 1,000 concurrent producers', '**1,200,000**', '1,200,000 to 1,200,000', '46,000 slow', '99,000 fast'],
+    ['jobs: one producer and a worker in one process', '2,000', '1,500 to 2,100', '-', '**8,000** fast'],
   ])
 })
 
@@ -31,20 +32,35 @@ test('a README without the markers is refused', () => {
   expect(() => withHeadlines('A', resultsOf([]))).toThrow('the README has no line')
 })
 
-test('over a network the higher rate is bold, and in recovery the shorter time', () => {
-  const results = resultsOf([comparisonOf('rate', [figureOf('gomq', 9, { workload: 'add 1000' })])])
+test('a row names the fastest peer of each kind, and never the relay', () => {
+  const figures = [figureOf('floor', 90), figureOf('gomq', 50), figureOf('slow', 10), figureOf('quick', 20)]
+  const results = resultsOf([comparisonOf('rate', figures)])
+  const quick = { ...results.systems.find(({ name }) => name === 'slow')!, name: 'quick' }
+  expect(tableOf({ ...results, systems: [...results.systems, quick] })).toEqual([
+    ['messages: publish many at a time', '**50**', '50 to 50', '20 quick', '-'],
+  ])
+})
+
+test('the rows on network and restart come from their own tables, and a tie is bold twice', () => {
   const tables = {
-    network: [{ work: 'ten producers', gomq: 900, 'bullmq-always': 1200 }],
-    recovery: [
-      { killed: 'broker', system: 'gomq', seconds: 1 },
-      { killed: 'worker', system: 'gomq', seconds: 0.3 },
-      { killed: 'worker', system: 'bullmq-always', seconds: 0.6 },
+    network: [
+      { work: 'one producer', gomq: 1, slow: 2 },
+      { work: 'ten producers', gomq: 1190, slow: 1210 },
+    ],
+    'cold-backlog': [
+      { work: 'replay of a topic', gomq: 60, beside: 'slow', theirs: 400 },
+      { work: 'replay of a topic', gomq: 60, beside: 'fast', theirs: 170 },
+      { work: 'plain jobs', gomq: 18 },
     ],
   }
-  const rows = rowsOf(
-    withHeadlines(README, { ...results, tables })
-      .match(/^\|.*$/gm)!
-      .join('\n'),
-  )
-  expect(rows.slice(1).map(([, own]) => own)).toEqual(['900', '**0.3**'])
+  expect(tableOf({ ...resultsOf([comparisonOf('rate', [])]), tables })).toEqual([
+    ['jobs: 10 producers over a simulated network', '**1,200**', '-', '**1,200** slow', '-'],
+    ['jobs: run a backlog after a restart', '**18**', '-', '-', '-'],
+    ['messages: replay a backlog after a restart', '60', '-', '**400** slow', '170 fast'],
+  ])
 })
+
+function tableOf(results: Results): string[][] {
+  const lines = withHeadlines(README, results).match(/^\|.*$/gm)!
+  return rowsOf(lines.join('\n'))
+}
