@@ -361,7 +361,8 @@ export class MqttTranslator {
     }
     this.#state = 'over'
     const code = reasonCode === ReasonCode.SUCCESS ? null : 'UNSPECIFIED'
-    this.#requests.push({ type: PacketType.DISCONNECT, code, message: '' })
+    const asksForWill = reasonCode === ReasonCode.DISCONNECT_WITH_WILL
+    this.#requests.push({ type: PacketType.DISCONNECT, code, message: '', ...(asksForWill && { asksForWill }) })
   }
 
   #handleAnswer(packet: EngineAnswer): void {

@@ -1,5 +1,5 @@
 import type { ClientEvent } from '@gomq/api/internal'
-import { type DisconnectPacket, type ErrorCode, type ErrorPacket, PacketType } from '@gomq/protocol'
+import { type DisconnectPacket, type EngineRequest, type ErrorCode, type ErrorPacket, PacketType } from '@gomq/protocol'
 import { ClientHistory } from './client-history.js'
 import type { Peer } from './peer.js'
 
@@ -48,9 +48,10 @@ export class HistoryRecorder {
   }
 
   /** The client has sent DISCONNECT. */
-  handleDisconnect(peer: Peer, { code }: DisconnectPacket): void {
+  handleDisconnect(peer: Peer, { code, asksForWill }: Extract<EngineRequest, DisconnectPacket>): void {
     if (!peer.isEstablished) return
-    if (code !== null) this.#add(peer, 'disconnected', 'error', code, `the client has sent DISCONNECT with ${code}`)
+    if (code !== null && !asksForWill)
+      this.#add(peer, 'disconnected', 'error', code, `the client has sent DISCONNECT with ${code}`)
     else if (this.#clients.get(peer)?.clientId)
       this.#add(peer, 'disconnected', 'closed', null, 'the client has sent DISCONNECT')
     this.#clients.delete(peer)

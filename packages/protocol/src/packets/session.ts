@@ -1,4 +1,5 @@
 import type { Offset } from '../numbers.js'
+import type { DisconnectPacket } from './connection.js'
 import type { PubidPacket } from './dedupe.js'
 import type { JoinPacket } from './group.js'
 import type { Packet } from './packet.js'
@@ -134,9 +135,16 @@ export interface SetExpiryPacket {
   readonly sessionExpirySec: number
 }
 
+/** DISCONNECT with what only MQTT can say. */
+interface SessionDisconnectPacket extends DisconnectPacket {
+  /** The client ends without an error, and has a `code` only so that its will is published. */
+  readonly asksForWill?: boolean
+}
+
 /** Any request from a translator to the engine. */
 export type EngineRequest =
-  | Exclude<Packet, PublishPacket | SubscribePacket | JoinPacket>
+  | Exclude<Packet, PublishPacket | SubscribePacket | JoinPacket | DisconnectPacket>
+  | SessionDisconnectPacket
   | SessionPublishPacket
   | SessionSubscribePacket
   | SessionJoinPacket

@@ -3,6 +3,7 @@ import { connectPacket } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { allItems, basic, call, itemsOf } from '../../../harness/http-client.js'
+import { MqttTestClient } from '../../../harness/mqtt-client.js'
 import { subscribePacket } from '../../../harness/packets.js'
 import { TcpClient } from '../../../harness/tcp-client.js'
 
@@ -21,6 +22,16 @@ test('each end of a connection is listed once, with its reason; health checks an
       .map(({ clientId, reason, count }) => `${clientId} ${reason} ${count}`)
       .sort()
   await expect.poll(lines).toEqual(['gone lost 1', 'polite closed 1', 'silent keep-alive 1', 'twin same-id 2'])
+})
+
+test.each([
+  [0x04, 'closed'],
+  [0x80, 'error'],
+])('an MQTT 5 DISCONNECT with reason code %i is listed as %s', async (reasonCode, reason) => {
+  const broker = await startBroker(['--mqtt', '127.0.0.1:0'])
+  const { client } = await MqttTestClient.connect(broker, { clientId: 'lamp', protocolVersion: 5 })
+  await client.endAsync(false, { reasonCode })
+  await expect.poll(() => itemsOf(broker, '/v1/clients/history')).toMatchObject([{ clientId: 'lamp', reason }])
 })
 
 test.each(['clients', 'sessions', 'subscriptions'])('the list of %s has pages and filters', async (list) => {
