@@ -6,7 +6,7 @@ const HIDDEN = 'you have no permission to see it'
 
 const REASONS: Readonly<Record<string, string>> = {
   case: 'the letter case differs',
-  slash: 'a leading slash differs',
+  slash: 'a leading or trailing slash differs',
   wildcard: '* and > are plain characters, so use + and #',
   permission: 'its user may not subscribe to this topic',
   queue: 'a queue gets jobs, not published messages',

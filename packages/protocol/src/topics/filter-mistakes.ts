@@ -1,6 +1,6 @@
 import { topicMatches } from './topic-name.js'
 
-/** Why a filter misses a topic that it probably means: letter case, a leading slash, or another broker's wildcard. */
+/** Why a filter misses a topic that it probably means: letter case, an outer slash, or another broker's wildcard. */
 export type FilterMistake = 'case' | 'slash' | 'wildcard'
 
 /** Every combination of mistakes, the smallest first. */
@@ -18,7 +18,7 @@ const COMBINATIONS: readonly (readonly FilterMistake[])[] = [
 export function mistakesOf(filter: string, topic: string): readonly FilterMistake[] | undefined {
   const matchesDespite = (mistakes: readonly FilterMistake[]) => {
     const plain = (text: string) => {
-      const rest = mistakes.includes('slash') && text.startsWith('/') ? text.slice(1) : text
+      const rest = mistakes.includes('slash') ? text.replace(/^\/|\/$/g, '') : text
       return mistakes.includes('case') ? rest.toLowerCase() : rest
     }
     if (!mistakes.includes('wildcard')) return topicMatches(plain(filter), plain(topic))

@@ -6,6 +6,8 @@ test.each([
   ['orders/#', 'ORDERS/eu', ['case']],
   ['/orders/#', 'orders/eu', ['slash']],
   ['orders/eu', '/orders/eu', ['slash']],
+  ['orders/+', 'orders/eu/', ['slash']],
+  ['orders/eu/', 'orders/eu', ['slash']],
   ['orders/*/paid', 'orders/eu/paid', ['wildcard']],
   ['orders/>', 'orders/eu/paid', ['wildcard']],
   ['orders.*', 'orders.eu', ['wildcard']],
