@@ -36,13 +36,23 @@ test("the guide's page shows each notice of its user once, across restarts of se
   await expectAllShown()
 
   expect(await first.outcome(0)).toMatchObject({ stderr: '' })
+  await mq.publish('notices/ann', 2n ** 60n)
   await notify('while the server was down')
-  await serve()
+  const second = await serve()
   await expectAllShown()
+  await expect.poll(() => second.stderr).toContain('skipped a message')
 
   await broker.kill()
   await broker.restart()
   await notify('after the restart of the broker')
+  await expectAllShown()
+
+  await second.outcome(0)
+  await using empty = await BrokerProcess.start()
+  await using other = await connect(empty.url)
+  sent.push('from a shorter log')
+  await other.publish('notices/ann', sent.at(-1))
+  await serve(empty)
   await expectAllShown()
 })
 
@@ -88,8 +98,8 @@ async function serverOf(text: string, broker: BrokerProcess) {
   const project = new LinkedProject()
   onTestFinished(() => project[Symbol.dispose]())
   const port = await freePort()
-  const program = text.replace('3000', String(port)).replace('gomq://127.0.0.1:9000', broker.url)
-  const serve = async () => {
+  const serve = async ({ url } = broker) => {
+    const program = text.replace('3000', String(port)).replace('gomq://127.0.0.1:9000', url)
     const server = new ExampleProcess([process.execPath, '--input-type=module', '-e', program], project.directory, {})
     onTestFinished(() => server.signal('SIGKILL'))
     await server.untilPrinted(['listening'], 30_000)
