@@ -152,12 +152,7 @@ export class ReadyQueue {
 
   /** Removes the redeliveries in [from, to). @returns those that were here, as half-open ranges */
   removeAgain(from: number, to: number): number[] {
-    const removed = this.#levels.flatMap(({ redeliveries }) => {
-      if (redeliveries.count > 0) redeliveries.release()
-      const ranges = redeliveries.unread.within(from, to)
-      redeliveries.unread.remove(from, to)
-      return ranges
-    })
+    const removed = this.#levels.flatMap(({ redeliveries }) => redeliveries.remove(from, to))
     return [...removed, ...(this.#tenantQueues?.removeAgain(from, to) ?? [])]
   }
 

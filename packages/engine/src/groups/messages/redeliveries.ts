@@ -20,6 +20,8 @@ export class Redeliveries {
   count: number = 0
   /** Offsets that are not read yet. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
+  /** The offsets of the slices, and of messages that were taken from them since they were last empty. */
+  #read: ScatteredOffsets | undefined
   readonly #earlier: EarlierDeliveries
 
   constructor(earlier: EarlierDeliveries) {
@@ -39,7 +41,21 @@ export class Redeliveries {
     this.unread.add(from, to)
   }
 
+  /**
+   * Removes the messages in [from, to). The buffer stays if it has none of them: otherwise a caller that tries after
+   * each read would make the group read for ever.
+   * @returns those that were here, as half-open ranges
+   * @internal
+   */
+  remove(from: number, to: number): number[] {
+    if (this.#read?.within(from, to).length) this.release()
+    const ranges = this.unread.within(from, to)
+    this.unread.remove(from, to)
+    return ranges
+  }
+
   handleRead(found: readonly FoundAgain[]): void {
+    if (this.count === 0) this.#read = undefined
     for (const { batch, topic, positions } of found)
       for (const [from, to] of pairsOf(positions)) this.#push(batch, topic, baseOffsetOf(batch), from, to)
   }
@@ -64,6 +80,8 @@ export class Redeliveries {
   /** Adds one slice for each run of messages whose earlier deliveries went alike. */
   #push(batch: Uint8Array, topic: string, base: number, from: number, to: number): void {
     const earlier = this.#earlier
+    this.#read ??= new ScatteredOffsets()
+    this.#read.add(base + from, base + to)
     for (let start = from; start < to; ) {
       const failures = earlier.failuresOf(base + start)
       const hint = earlier.crashHintOf(base + start)

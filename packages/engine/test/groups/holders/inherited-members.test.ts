@@ -232,6 +232,22 @@ test.each([1, 3_000])('a job that one worker gives up after %i ms may be with an
   expect([bench.within(25_000, 1), bench.within(6_000, 1)]).toEqual([[], [1]])
 })
 
+test('a given-up job that its worker has not reported yet does not stop the retry of another job', () => {
+  const bench = new Bench({}, queueJob(1))
+  bench.worker(3, { messages: 0 })
+  const givenUp = bench.fetch(1, 1)
+  bench.crash()
+  bench.worker(1, { claims: [], givenUp, messages: 0 })
+  bench.pass(3_000)
+  bench.worker(2, { messages: 0 })
+  bench.add(queueJob(2))
+  bench.settle(2, bench.fetch(2, 1), 'retry', { delayMs: 0 })
+  bench.pass(100)
+  bench.credit(2, 1)
+  for (let reads = 0; reads < 10 && bench.reads.length > 0; reads++) bench.answerRead()
+  expect(bench.takeHanded(2).map(numberOf)).toEqual([2])
+})
+
 test.each(['cut off', 'silent'])(
   'a worker that was %s and has lost its job does not win it by returning first',
   (how) => {
