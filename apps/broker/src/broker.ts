@@ -91,6 +91,11 @@ export class Broker extends ReleasedCommands {
     return this.#replication.status
   }
 
+  /** The highest feature level that all brokers are known to allow. @internal */
+  get readableLevel(): number {
+    return this.#replication.readableLevel.level
+  }
+
   /**
    * Changes the number of brokers that keep the log.
    * @throws GomqError  the errors of {@link Replication.resize}
