@@ -78,6 +78,8 @@ const STOPPING_MS = 1_000
 
 /** Milliseconds that handlers have to end after the timeout of `close` or a checkpoint has stopped them. */
 const ABORTING_MS = 1_000
+/** A short timeout asks for a quick end, so it shortens that time, down to what a last step and its save need. */
+const ABORTING_MS_MIN = 400
 
 const YIELDED = 'the worker is closing; another worker goes on from the checkpoint'
 
@@ -267,7 +269,7 @@ export class Worker<T = unknown> {
   /**
    * Stops taking messages, gives back those that no handler has started, and waits for the running handlers. A job goes
    * back at its next `saveCheckpoint`. After `timeoutMs`, `message.signal` aborts. When their handlers have ended, or
-   * one second later, the messages go to other workers without counting the attempt. They become dead letters with
+   * within a second, the messages go to other workers without counting the attempt. They become dead letters with
    * `maxInterruptions: 0`, or with `maxAttempts: 1` alone. Waits without a limit by default. If it is called several
    * times, the earliest deadline applies. If no broker can be reached, it waits for `ackTimeoutMs`, but at least 30
    * seconds; then the unconfirmed messages come again.
@@ -279,9 +281,10 @@ export class Worker<T = unknown> {
     this.#stop()
     if (typeof timeoutMs === 'number' && timeoutMs !== Number.POSITIVE_INFINITY) {
       const reason = `the worker was closed, and its handler did not end within ${timeoutMs} ms`
+      const abortingMs = Math.min(ABORTING_MS, Math.max(ABORTING_MS_MIN, timeoutMs))
       let stopTimer = after(timeoutMs, () => {
         this.#interrupt(reason)
-        stopTimer = after(this.#running.some(Boolean) ? ABORTING_MS : 0, () => this.#leaveNow(reason))
+        stopTimer = after(this.#running.some(Boolean) ? abortingMs : 0, () => this.#leaveNow(reason))
       })
       const stop = () => stopTimer()
       this.done.then(stop, stop)
