@@ -7,6 +7,7 @@ import {
   GomqError,
   InvariantError,
   invariant,
+  LOG_RUNS_MAX,
   type LogRun,
   lastOffsetDeltaOf,
   type Offset,
@@ -104,7 +105,7 @@ export class Log {
   }
   /** The newest runs of the log, oldest first. Opening the log begins a new run, unless the disk is full. */
   get runs(): readonly LogRun[] {
-    return this.#parts.context.runs
+    return this.#state.runs
   }
   /**
    * The staging directory through which this owner changes files, for a cleaner in another thread. Undefined if changes
@@ -266,16 +267,18 @@ export class Log {
   }
 
   /**
-   * Writes the checkpoint after recovery. On a full disk the old one stays, or the call fails if `isNeeded`.
+   * Begins `run` and writes the checkpoint after recovery. On a full disk the old checkpoint stays, or the call fails
+   * if `isNeeded`.
    * @unstable
    */
-  async start(isNeeded: boolean): Promise<void> {
+  async start(run: LogRun, isNeeded: boolean): Promise<void> {
+    const previous = this.#state.runs
+    this.#state.runs = [...previous, run].slice(-LOG_RUNS_MAX)
     if (isNeeded) return this.#writer.checkpoint()
     if (await this.#writer.checkpointIfRoom()) return
     // The new run is not on disk, so the next start would not know it. A client that had seen this run would then
     // conclude that the log was rolled back. So the previous run continues.
-    const { context } = this.#parts
-    context.runs = context.runs.slice(0, -1)
+    this.#state.runs = previous
   }
 
   /** Called when another process has taken over the directory. Nothing is acknowledged from now on. @unstable */

@@ -453,12 +453,12 @@ export class LogWriter {
   }
 
   async #writeCheckpoint(announced: Partial<Checkpoint>): Promise<void> {
-    const { fs, directory, crc32, storeId, runs } = this.#context
+    const { fs, directory, crc32, storeId } = this.#context
     const { syncedOffset, epochs, promisedStartOffset: logStartOffset, promisedSnapshotNeed } = this.#state
     this.#bytesSinceCheckpoint = 0
     const checkpoint = {
       storeId,
-      runs,
+      runs: this.#state.runs,
       syncedOffset,
       epoch: epochs.last,
       logStartOffset,

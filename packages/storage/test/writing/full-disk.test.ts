@@ -120,6 +120,22 @@ describe('a log on a disk that fills', () => {
     expect(partingOffset(seen, next.runs)).toBeGreaterThanOrEqual(12)
   })
 
+  test('when it is opened, writes only the runs that clients see to later checkpoints', async () => {
+    const random = new SeededRandom(2)
+    const { log: first } = await openSimLog(disk, { random })
+    await storeBatches(first, 3)
+    disk.crash()
+    fill(disk)
+    const { log } = await openSimLog(disk, { random })
+    const seen = log.runs
+    expect(seen, 'the previous run continues').toEqual(first.runs)
+    fill(disk, 100_000)
+    await storeBatches(log, 3)
+    await log.close()
+    const { log: next } = await openSimLog(disk, { random })
+    expect(partingOffset(seen, next.runs)).toBe(12)
+  })
+
   test('treats a quota like a full disk', async () => {
     const { fs, fault } = failingFiles(disk, 'EDQUOT', (call, path) => call === 'writev' && path.endsWith('.log'))
     const { log, synced, events, pass } = await openWaiting(disk, { fs })
