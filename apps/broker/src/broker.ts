@@ -91,7 +91,7 @@ export class Broker extends ReleasedCommands {
     return this.#replication.status
   }
 
-  /** The highest feature level that all brokers are known to allow. @internal */
+  /** The highest feature level that all brokers are known to allow. */
   get readableLevel(): number {
     return this.#replication.readableLevel.level
   }
