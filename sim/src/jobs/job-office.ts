@@ -48,8 +48,13 @@ export class JobOffice implements Employer {
     this.#actLater()
   }
 
-  get isConnected(): boolean {
-    return !this.#workers.some(({ process }) => process.isCutOff)
+  /** Whether no living worker is cut off or blocked. */
+  get isResponsive(): boolean {
+    return !this.#workers.some(({ process }) => process.isCutOff || process.isPaused)
+  }
+
+  get hasDeadWorker(): boolean {
+    return this.#hired > WORKERS
   }
 
   get isIdle(): boolean {

@@ -38,18 +38,30 @@ export async function endQueue(
   await complete('the first census', takeCensus(world, client, history))
   await complete('the call of resume', client.insist('resume'))
   // A cancelled job is kept while its worker may still run it.
-  await wait('the work', () => office.isIdle && office.isConnected)
+  await wait('the work', () => office.isIdle && office.isResponsive)
   site.changeHands()
   await complete(
     'the change of leaders',
     client.insist('pause').then(() => client.sleep(KEEP_WAIT_MS)),
   )
-  const census = takeCensus(world, client, history).then((all) => checkLeft(world, history, all))
-  await complete('the last census', census)
+  await complete('the last census', takeLastCensus(world, office))
   office.end()
   await complete('reading the logs', site.verify())
   checkEnds(history, world.report)
   checkRuns(history, world.report)
+}
+
+/**
+ * Checks the jobs that are left. A dead worker may hold cancelled jobs, which count for `keep` only when the broker has
+ * noticed the silence and the grace period has ended. Each of the two takes about `ackTimeoutMs`.
+ */
+async function takeLastCensus(world: World, { client, history, hasDeadWorker }: JobOffice): Promise<void> {
+  const all = await takeCensus(world, client, history)
+  const released = all.filter(({ job }) => !hasDeadWorker || job.state !== 'cancelled')
+  checkLeft(world, history, released)
+  if (released.length === all.length) return
+  await client.sleep(2 * history.plan.settings.ackTimeoutMs)
+  checkLeft(world, history, await takeCensus(world, client, history))
 }
 
 /** Checks that only ended jobs are left, and no more than `keep` allows. A dead parent keeps its children. */
