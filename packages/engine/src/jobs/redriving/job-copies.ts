@@ -105,7 +105,9 @@ export class JobCopies {
 
   /** The copy that a job got when it died; undefined: there is none, or it is forgotten. */
   copyOf(dead: Job): JobRow | undefined {
-    return this.#context.jobs.withId(this.#copyIdOf(dead))
+    const found = this.#context.jobs.withId(this.#copyIdOf(dead))
+    // A client may have chosen this id. No queue is its own dead-letter queue.
+    return found?.kind.group === dead.kind.group ? undefined : found
   }
 
   /** See {@link JobPort.cancelCopies}. A redrive may come when the original is forgotten, and would run it again. */

@@ -49,3 +49,17 @@ test('a checkpoint follows its job into the dead-letter queue, and into the new 
   bench.pass(1_000)
   expect(bench.takeHanded(1)).toMatchObject([{ checkpoint: 'row 7' }])
 })
+
+test('the retry of a job cancels no other job of its queue, even if their ids are serial numbers', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {} }, QUEUE)
+  bench.add(queueJob(0))
+  bench.settle(1, bench.takeHanded(1), 'dead')
+  bench.pass(1_000)
+  bench.leave(1)
+  bench.add(...Array.from({ length: 50 }, (_, i) => queueJob(i + 1)))
+  expect(bench.change('retry', 0)).toMatchObject([{ count: 1 }])
+  bench.work(2, { settings: {} }, QUEUE)
+  bench.pass(1_000)
+  expect(bench.takeHanded(2)).toHaveLength(51)
+})
