@@ -1,4 +1,4 @@
-import { type Crc32, type GomqError, invariant, type Offset, type Random } from '@gomq/protocol'
+import { type Crc32, type GomqError, invariant, type LogRun, type Offset, type Random } from '@gomq/protocol'
 import type { FileSystem } from './file-system.js'
 import {
   INDEX_CACHE_BYTES_DEFAULT,
@@ -80,7 +80,7 @@ export interface LogOptions {
   onFailure(error: GomqError): void
 }
 
-/** The options with defaults filled in, for the parts of the log. Never changes, so a part may copy it. @unstable */
+/** The options with defaults filled in, for the parts of the log. @unstable */
 export interface LogContext {
   readonly fs: FileSystem
   readonly directory: string
@@ -88,6 +88,8 @@ export interface LogContext {
   readonly folder: string
   readonly crc32: Crc32
   readonly storeId: string
+  /** The newest runs of the log, as in the checkpoint. Changes only while the log is being opened. */
+  runs: readonly LogRun[]
   readonly segmentBytes: number
   readonly tailCacheBytes: number
   readonly indexCacheBytes: number
@@ -104,7 +106,7 @@ export interface LogContext {
 }
 
 /** Fills in the defaults. @unstable */
-export function contextOf(options: LogOptions, storeId: string): LogContext {
+export function contextOf(options: LogOptions, storeId: string, runs: readonly LogRun[]): LogContext {
   const segmentBytes = options.segmentBytes ?? SEGMENT_BYTES_DEFAULT
   invariant(
     segmentBytes >= 1 && segmentBytes <= SEGMENT_BYTES_LIMIT,
@@ -116,6 +118,7 @@ export function contextOf(options: LogOptions, storeId: string): LogContext {
     folder: `${options.directory}/log`,
     crc32: options.crc32,
     storeId,
+    runs,
     segmentBytes,
     tailCacheBytes: options.tailCacheBytes ?? TAIL_CACHE_BYTES_DEFAULT,
     indexCacheBytes: options.indexCacheBytes ?? INDEX_CACHE_BYTES_DEFAULT,

@@ -1,12 +1,4 @@
-import {
-  appendTimeMsOf,
-  baseOffsetOf,
-  epochOf,
-  invariant,
-  type LogRun,
-  nextOffsetOf,
-  type Offset,
-} from '@gomq/protocol'
+import { appendTimeMsOf, baseOffsetOf, epochOf, invariant, nextOffsetOf, type Offset } from '@gomq/protocol'
 import type { Checkpoint } from './checkpoint.js'
 import { TombstoneHistory } from './cleaning/tombstone-history.js'
 import { EpochStarts } from './epoch-starts.js'
@@ -32,8 +24,6 @@ interface Offsets {
 export class LogState {
   #segments: readonly Segment[]
   readonly epochs: EpochStarts = new EpochStarts()
-  /** The newest runs of the log, as in the checkpoint. Changes only while the log is being opened. */
-  runs: readonly LogRun[]
   #highWatermark: Offset
   #syncedOffset: Offset
   #writtenOffset: Offset
@@ -50,10 +40,9 @@ export class LogState {
    */
   constructor(
     segments: readonly Segment[],
-    checkpoint?: Pick<Checkpoint, 'epoch' | 'snapshotNeededFrom' | 'receivingTo' | 'runs' | 'tombstones'>,
+    checkpoint?: Pick<Checkpoint, 'epoch' | 'snapshotNeededFrom' | 'receivingTo' | 'tombstones'>,
   ) {
     this.#segments = segments
-    this.runs = checkpoint?.runs ?? []
     this.#promisedStartOffset = this.logStartOffset
     // If the checkpoint has no `snapshotNeededFrom`, assume the worst: control records may be missing below the end of
     // the last cleaned segment. A repair also makes cleaned segments but removes no control records, so it always sets

@@ -7,7 +7,6 @@ import {
   GomqError,
   InvariantError,
   invariant,
-  LOG_RUNS_MAX,
   type LogRun,
   lastOffsetDeltaOf,
   type Offset,
@@ -105,7 +104,7 @@ export class Log {
   }
   /** The newest runs of the log, oldest first. Opening the log begins a new run, unless the disk is full. */
   get runs(): readonly LogRun[] {
-    return this.#state.runs
+    return this.#parts.context.runs
   }
   /**
    * The staging directory through which this owner changes files, for a cleaner in another thread. Undefined if changes
@@ -267,18 +266,16 @@ export class Log {
   }
 
   /**
-   * Begins `run` and writes the checkpoint after recovery. On a full disk the old checkpoint stays, or the call fails
-   * if `isNeeded`.
+   * Writes the checkpoint after recovery. On a full disk the old one stays, or the call fails if `isNeeded`.
    * @unstable
    */
-  async start(run: LogRun, isNeeded: boolean): Promise<void> {
-    const previous = this.#state.runs
-    this.#state.runs = [...previous, run].slice(-LOG_RUNS_MAX)
+  async start(isNeeded: boolean): Promise<void> {
     if (isNeeded) return this.#writer.checkpoint()
     if (await this.#writer.checkpointIfRoom()) return
     // The new run is not on disk, so the next start would not know it. A client that had seen this run would then
     // conclude that the log was rolled back. So the previous run continues.
-    this.#state.runs = previous
+    const { context } = this.#parts
+    context.runs = context.runs.slice(0, -1)
   }
 
   /** Called when another process has taken over the directory. Nothing is acknowledged from now on. @unstable */

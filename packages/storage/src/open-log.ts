@@ -1,4 +1,4 @@
-import { GomqError, randomIdentity } from '@gomq/protocol'
+import { GomqError, LOG_RUNS_MAX, randomIdentity } from '@gomq/protocol'
 import { RESTORING, readCheckpoint } from './checkpoint.js'
 import { Log } from './log.js'
 import { contextOf, type LogOptions } from './log-options.js'
@@ -40,8 +40,9 @@ export async function openLog(options: LogOptions): Promise<Log> {
     options.onRecovered?.('active')
     const storeId = checkpoint?.storeId ?? randomIdentity(random).toString(36)
     const run = { id: randomIdentity(random).toString(36), startOffset: recovered.segments.at(-1)!.endOffset }
-    log = new Log(contextOf(options, storeId), lock, recovered, checkpoint)
-    await log.start(run, checkpoint === undefined || checkpoint.isEmptying === true)
+    const runs = [...(checkpoint?.runs ?? []), run].slice(-LOG_RUNS_MAX)
+    log = new Log(contextOf(options, storeId, runs), lock, recovered, checkpoint)
+    await log.start(checkpoint === undefined || checkpoint.isEmptying === true)
     if (lost !== undefined) throw lost
     return log
   } catch (error) {

@@ -46,6 +46,8 @@ import { ZeroedAhead } from './zeroed-ahead.js'
  */
 export class LogWriter {
   readonly #context: LogContext
+  /** A start on a full disk drops its run after the context was copied, so this reads the original. */
+  readonly #runs: () => LogContext['runs']
   readonly #lock: DirectoryLock
   readonly #state: LogState
   readonly #tail: TailCache
@@ -87,6 +89,7 @@ export class LogWriter {
     const count = () => this.#operationCount++
     const watch = (operation: Promise<unknown>) => void operation.then(count, count)
     this.#context = { ...context, fs: watched(context.fs, watch) }
+    this.#runs = () => context.runs
     this.#lock = lock
     this.#state = state
     this.#tail = tail
@@ -458,7 +461,7 @@ export class LogWriter {
     this.#bytesSinceCheckpoint = 0
     const checkpoint = {
       storeId,
-      runs: this.#state.runs,
+      runs: this.#runs(),
       syncedOffset,
       epoch: epochs.last,
       logStartOffset,
