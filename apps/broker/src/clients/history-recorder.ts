@@ -1,5 +1,5 @@
 import type { ClientEvent } from '@gomq/api/internal'
-import { type DisconnectPacket, type EngineRequest, type ErrorCode, type ErrorPacket, PacketType } from '@gomq/protocol'
+import { type DisconnectPacket, type ErrorCode, type ErrorPacket, PacketType } from '@gomq/protocol'
 import { ClientHistory } from './client-history.js'
 import type { Peer } from './peer.js'
 
@@ -48,7 +48,7 @@ export class HistoryRecorder {
   }
 
   /** The client has sent DISCONNECT. */
-  handleDisconnect(peer: Peer, { code, asksForWill }: Extract<EngineRequest, DisconnectPacket>): void {
+  handleDisconnect(peer: Peer, { code, asksForWill }: DisconnectPacket & { readonly asksForWill?: boolean }): void {
     if (!peer.isEstablished) return
     if (code !== null && !asksForWill)
       this.#add(peer, 'disconnected', 'error', code, `the client has sent DISCONNECT with ${code}`)

@@ -143,7 +143,7 @@ interface SessionDisconnectPacket extends DisconnectPacket {
 
 /** Any request from a translator to the engine. */
 export type EngineRequest =
-  | Exclude<Packet, PublishPacket | SubscribePacket | JoinPacket | DisconnectPacket>
+  | Exclude<Packet, PublishPacket | SubscribePacket | JoinPacket>
   | SessionDisconnectPacket
   | SessionPublishPacket
   | SessionSubscribePacket
