@@ -5,7 +5,18 @@ export const FEATURE_LEVEL_MIN = 1
  * For each feature level from 1 on: the first release that can read such logs. A release raises the level by one if it
  * adds any kinds of control records, batch attributes or packets between brokers (docs/decisions/0031).
  */
-const RELEASES: readonly string[] = ['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0']
+const RELEASES: readonly string[] = [
+  '0.1.0',
+  '0.2.0',
+  '0.3.0',
+  '0.4.0',
+  '0.5.0',
+  '0.6.0',
+  '0.7.0',
+  '0.8.0',
+  '0.9.0',
+  '0.10.0',
+]
 
 /** The highest feature level that this version can read. */
 export const FEATURE_LEVEL_MAX: number = RELEASES.length
