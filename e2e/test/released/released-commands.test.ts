@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { gomqctl, gomqctlProcess } from '../support/clients/gomqctl.js'
 import { SQS_ARGS } from '../support/clients/sqs.js'
@@ -54,6 +55,13 @@ const SCRIPTS: Readonly<Record<number, string>> = {
     jobs list; jobs list --payload parcel; jobs counts; jobs retry --all-queues --state dead --payload parcel
     jobs cancel --all-queues --state queued --dry-run; jobs cancel --queue post --state queued --payload card --yes
     jobs remove --all-queues --state cancelled --yes; queues purge post --yes; queues delete post --yes`,
+  9: `
+    groups set meters m/+ --store-qos0 on --order-by keyOrTopic; policy set m/+ --compact-by-topic
+    pub -t m/a --client-id meter -q 1 old; pub -t m/b --client-id meter -q 1 new; list m/+ --last 1
+    groups show meters; policy get m/+; topics why m/a; topics why M/a --top 1
+    clients --contains till-7; clients history meter; clients subscriptions till-7
+    queues set scans --max-attempts 1; jobs add --queue scans page --unique one; work --queue scans -n 1 -- false
+    jobs retry --queue scans one --clear-checkpoint`,
 }
 
 const FILES = {
@@ -95,6 +103,7 @@ async function transcriptOf(lines: readonly string[], release?: Release): Promis
   const options = { ...(release && { main: release.gomqctl }), cwd, env, input: ROOT.password }
   let transcript = ''
   for (const line of lines) {
+    await using _ = line.includes('till-7') ? await connectTill(broker) : undefined
     // `work` passes its own standard output on.
     const run = line.startsWith('work') ? gomqctlProcess : gomqctl
     const { code, stdout, stderr } = await run(broker, line.split(' '), options)
@@ -102,6 +111,13 @@ async function transcriptOf(lines: readonly string[], release?: Release): Promis
     transcript += `$ ${line}\n${steady(stdout.replaceAll(cwd, '.'))}`
   }
   return transcript
+}
+
+/** Connects the client that the lines with `till-7` ask about. */
+async function connectTill({ url }: BrokerProcess): Promise<AsyncDisposable> {
+  const mq = await connect(url, { clientId: 'till-7', username: ROOT.name, password: ROOT.password })
+  await mq.subscribe('prices/+')
+  return mq
 }
 
 /** Hides what differs between two runs: ids, secrets, builds, numbers and durations. */

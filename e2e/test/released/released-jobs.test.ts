@@ -9,6 +9,8 @@ import { gomqctl } from '../support/clients/gomqctl.js'
 import { SQS_ARGS } from '../support/clients/sqs.js'
 import { ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { expectCheckpoints, leaveCheckpoints } from '../support/released/checkpoint-uses.js'
+import { DEVICES_ARGS, expectDevices, leaveDevices } from '../support/released/device-uses.js'
 import { expectJobRows, leaveJobRows } from '../support/released/job-row-uses.js'
 import { expectJobs, leaveJobs } from '../support/released/job-uses.js'
 import { EVERYTHING_ARGS, soonAfter } from '../support/released/one-of-everything.js'
@@ -101,13 +103,31 @@ const USES: readonly Uses[] = [
     leave: leaveTombstones,
     check: expectTombstones,
   },
+  {
+    level: 9,
+    directory: 'checkpoints',
+    archive: 'checkpoints-archive',
+    args: [...QUEUES_ARGS, ...SQS_ARGS],
+    checkArgs: SQS_ARGS,
+    leave: leaveCheckpoints,
+    check: expectCheckpoints,
+  },
+  {
+    level: 9,
+    directory: 'devices',
+    archive: 'devices-archive',
+    args: [...QUEUES_ARGS, ...DEVICES_ARGS],
+    checkArgs: DEVICES_ARGS,
+    leave: leaveDevices,
+    check: expectDevices,
+  },
 ]
 
 /** Writes the data directory and the archive of one run of the release. */
 async function write(version: string, uses: Uses): Promise<void> {
   using release = new Release(version)
   const archive = temporaryDirectory()
-  const args = [...uses.args, '--mqtt', 'off', '--archive', archive, '--archive-interval-ms', '200']
+  const args = ['--mqtt', 'off', ...uses.args, '--archive', archive, '--archive-interval-ms', '200']
   await using broker = await BrokerProcess.start({ main: release.broker, args })
   const left = await uses.leave(broker, (await release.client()).connect, async () => {
     const nowMs = Date.now()

@@ -31,6 +31,15 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
     ...['mistaken-calls', 'pinned-settings', 'property-names', 'queue-errors', 'saved-places'],
     ...['sqs-beside-node', 'sqs-rules', 'startable-jobs'],
   ],
+  '0.9.0': [
+    'checkpoints',
+    'device-messages',
+    'held-job-calls',
+    'misspelt-filters',
+    'requests',
+    'saved-places',
+    'typed-topics',
+  ],
 }
 
 /** Matches the examples of old pages that are not about publishing and consuming. The others always run. */

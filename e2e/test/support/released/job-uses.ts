@@ -68,7 +68,7 @@ export async function leaveJobs(
     await add('delayed', { delayMs: HOUR_MS })
     await (await add('cancelled')).cancel()
     await work('running', () => new Promise(() => {}))
-    await work('failed', () => Promise.reject(new Error('busy')))
+    await work('failed', () => Promise.reject(Object.assign(new Error('busy'), { stack: 'at dial' })))
     await work('postponed', (message) => message.postpone(HOUR_MS))
     await work('dead', (message) => message.fail('no such customer'))
     await add('parent', { after: [await work('done', () => ({ pages: 3 })), queued] })

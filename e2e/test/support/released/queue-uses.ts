@@ -134,7 +134,8 @@ export async function describeQueues({ httpUrl }: BrokerProcess, mq: GomqClient)
   type Listed = { items: { name: string; isPaused: boolean; [setting: string]: unknown }[] }
   const headers = { authorization: authorizationOf(ROOT) }
   const { items } = (await (await fetch(`${httpUrl}/v1/groups`, { headers })).json()) as Listed
-  const described = items.map(async ({ name: group, isPaused, ...fields }) => {
+  const queues = items.filter(({ name }) => name.startsWith('$queues/'))
+  const described = queues.map(async ({ name: group, isPaused, ...fields }) => {
     const settings = Object.fromEntries([...Object.keys(SETTINGS), 'maxInterruptions'].map((key) => [key, fields[key]]))
     const name = group.replace('$queues/', '')
     const queue = mq.queue(name)

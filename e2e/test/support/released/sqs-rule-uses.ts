@@ -18,7 +18,8 @@ const TYPED = {
 }
 
 const arnOf = (name: string) => `arn:aws:sqs:us-east-1:000000000000:${name}`
-const redriveTo = (name: string, maxReceiveCount = 1) => ({
+/** The attributes of a queue whose dead-letter queue has this name. */
+export const redriveTo = (name: string, maxReceiveCount = 1): Record<string, string> => ({
   RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arnOf(name), maxReceiveCount }),
 })
 
