@@ -9,24 +9,16 @@ import {
   type OnApplicationShutdown,
   Optional,
 } from '@nestjs/common'
-import { DiscoveryModule } from '@nestjs/core'
-import { GomqHealthIndicator } from './gomq-health.js'
 import type { GomqModuleExtras, GomqModuleOptions, GomqQueueOptions } from './module-options.js'
+import { GomqSharedModule } from './shared-module.js'
 import { getGomqQueueToken, getGomqToken, optionsToken, queueOptionsToken, TEST_URL } from './tokens.js'
 import { CloseTime } from './workers/close-time.js'
 import { GomqWorkers } from './workers/gomq-workers.js'
+import { GomqWorkerHooksModule } from './workers/worker-hooks.js'
 
 /** Injection tokens within one module. */
 const OPTIONS = 'options of this GomqModule'
 const CLIENT = 'client of this GomqModule'
-
-/** The providers that exist only once, whatever the number of clients. */
-@Module({
-  imports: [DiscoveryModule],
-  providers: [GomqWorkers, GomqHealthIndicator],
-  exports: [GomqWorkers, GomqHealthIndicator],
-})
-class GomqSharedModule {}
 
 const Configurable: ConfigurableModuleCls<GomqModuleOptions, 'forRoot', 'createGomqOptions', GomqModuleExtras> =
   new ConfigurableModuleBuilder<GomqModuleOptions>({ optionsInjectionToken: OPTIONS })
@@ -41,7 +33,7 @@ function define(definition: DynamicModule, { name }: GomqModuleExtras): DynamicM
   return {
     ...definition,
     global: true,
-    imports: [...(definition.imports ?? []), GomqSharedModule],
+    imports: [...(definition.imports ?? []), GomqSharedModule, GomqWorkerHooksModule],
     providers: [
       ...(definition.providers ?? []),
       { provide: CLIENT, inject: [OPTIONS, { token: TEST_URL, optional: true }], useFactory: open },

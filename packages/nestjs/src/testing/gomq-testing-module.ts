@@ -23,7 +23,7 @@ export class GomqTestingModule implements OnApplicationShutdown {
   /** @unstable */
   constructor(@Inject(TestBroker) broker: TestBroker, @Inject(ModulesContainer) modules: ModulesContainer) {
     this.#broker = broker
-    // The broker must stop after the clients. See GomqWorkers for how the distance sets this order.
+    // The broker must stop after the clients. See GomqWorkerHooksModule for how the distance sets this order.
     for (const module of modules.values()) if (module.metatype === GomqTestingModule) module.distance = Infinity
   }
 

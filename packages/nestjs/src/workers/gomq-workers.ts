@@ -53,6 +53,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   /** The jobs that have not started. */
   #waiting: Job[] = []
   #running: { readonly owner: JobOwner | undefined; readonly worker: Worker; readonly module: GomqModuleOptions }[] = []
+  #isBootstrapDeferred = false
   #isInitialised = false
   #isStartedByHand = false
 
@@ -68,10 +69,8 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     this.#scanner = scanner
     this.#scopes = new Scopes(contexts, moduleRef)
     this.#moduleRef = moduleRef
-    // Nest starts modules in the order of their distance from the root, the farthest first, and ends them in the
-    // reverse order. With distance -1 this module starts last and ends first, so handlers run only while everything
-    // that they use is running.
-    for (const module of modules.values()) if (module.providers.has(GomqWorkers)) module.distance = -1
+    // Nest 10 ends the farthest module first, so `GomqWorkerHooksModule` comes too late there.
+    for (const module of modules.values()) if (module.providers.has(GomqWorkers)) module.distance = Infinity
   }
 
   /** @unstable */
@@ -81,6 +80,16 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
 
   /** @unstable */
   async onApplicationBootstrap(): Promise<void> {
+    if (!this.#isBootstrapDeferred) await this.bootstrap()
+  }
+
+  /** Leaves {@link bootstrap} to the caller, because Nest calls this provider's hook too early. @internal */
+  deferBootstrap(): void {
+    this.#isBootstrapDeferred = true
+  }
+
+  /** Starts the workers, except those of modules with `startWorkers: false`. @internal */
+  async bootstrap(): Promise<void> {
     this.#finding ??= this.#find()
     await this.#finding
     this.#isInitialised = true
