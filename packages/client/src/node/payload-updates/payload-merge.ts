@@ -22,7 +22,8 @@ type ChoiceKind = 'added' | 'converted' | 'hidden' | 'doubtful'
  *     payload   { euros: '12.50', trace: 7, size: 100, step: 1 }
  *
  * Content cannot tell one record from another. So hidden fields stay only at the top level, in unchanged top-level
- * fields, and in the very objects that the handler has received and not changed, wherever it has put them.
+ * fields, and in the very objects that the handler has received, wherever it has put them and whatever it has
+ * changed in them.
  */
 export class PayloadMerge {
   readonly payload: unknown
@@ -82,7 +83,7 @@ export class PayloadMerge {
         return merged === undefined ? item : merged
       })
     if (!isObject(wanted)) return wanted
-    const merged = this.#object(wanted, origin, path, isSame)
+    const merged = this.#object(wanted, origin, path, isSame, known !== undefined)
     return isEqual && origin.input === undefined && Object.keys(merged).length === 0 ? undefined : merged
   }
 
@@ -95,18 +96,29 @@ export class PayloadMerge {
     return isKept ? part.input : part.output
   }
 
-  #object(wanted: Record<string, unknown>, origin: Part | undefined, path: Path, isSame: boolean): object {
-    const isDoubtful = !isSame && path.length > 0
+  /** @param isReceived  whether it is the very object that the handler has received as `origin` */
+  #object(
+    wanted: Record<string, unknown>,
+    origin: Part | undefined,
+    path: Path,
+    isSame: boolean,
+    isReceived: boolean,
+  ): object {
+    const isChanged = !isSame && path.length > 0
+    const isDoubtful = isChanged && !isReceived
     const input = isObject(origin?.input) && isObject(origin.output) ? origin.input : {}
     const fields = new Map<string, unknown>(Object.keys(input).map((name) => [name, undefined]))
-    const renamed = isDoubtful ? this.#received.renamedAt(path) : undefined
+    const renamed = isChanged ? this.#received.renamedAt(path) : undefined
     let hasBorrowed = false
     for (const name of [...fields.keys(), ...(renamed?.keys() ?? [])]) {
       if (Object.hasOwn(wanted, name) || origin?.children.has(name)) continue
-      if (this.#isUnusual(isDoubtful ? 'doubtful' : 'hidden', [...path, name], isSame) !== isDoubtful) continue
+      const isUnusual = (kind: ChoiceKind) => this.#isUnusual(kind, [...path, name], isSame)
       const shownAs = renamed?.get(name)
-      fields.set(name, shownAs === undefined ? input[name] : fieldOf(wanted, shownAs))
-      hasBorrowed ||= isDoubtful && shownAs === undefined
+      if (shownAs !== undefined && isUnusual('doubtful')) fields.set(name, fieldOf(wanted, shownAs))
+      else if (isDoubtful ? isUnusual('doubtful') : !isUnusual('hidden')) {
+        fields.set(name, input[name])
+        hasBorrowed ||= isDoubtful
+      }
     }
     // If the borrowed fields are another item's, the schema's output must show that as a difference.
     for (const [name, field] of Object.entries(wanted))

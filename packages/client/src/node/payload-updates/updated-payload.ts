@@ -7,7 +7,8 @@ import { InvalidValueError } from '../typed/typed-message.js'
 import { familyOf, PayloadMerge } from './payload-merge.js'
 import { columnOf, fieldOf, isObject, keyOf, type Parsed, type Path, typeOf } from './payload-parts.js'
 import { ReceivedParts } from './received-parts.js'
-import { type Origin, snapshotOf } from './value-history.js'
+import { snapshotOf } from './value-copy.js'
+import type { Origin } from './value-history.js'
 
 const WAY_OUT = 'keep the checkpoint in a field that the schema does not convert'
 
@@ -175,7 +176,7 @@ function* run({ queue, isInThread }: CheckpointRequest, payload: unknown): Parsi
     const result = yield payload
     if (result.issues === undefined) {
       const { value } = result
-      return { payload, value, output: snapshotOf(isInThread ? structuredClone(value) : value)() }
+      return { payload, value, output: snapshotOf(isInThread ? structuredClone(value) : value) }
     }
     const error = new InvalidValueError(queue, result.issues)
     error.message += `; nothing was saved; ${WAY_OUT}, and that it accepts`

@@ -1,5 +1,6 @@
-import { type DecodedRecord, packValue, unpackValue } from '@gomq/protocol'
-import { isObject, type Parsed, type Path } from './payload-parts.js'
+import type { DecodedRecord } from '@gomq/protocol'
+import type { Parsed, Path } from './payload-parts.js'
+import { isPublishedByField, snapshotOf, ValueCopy } from './value-copy.js'
 
 /** Says that the object at `to` in a handler's value is the very one that it had at `from` in a version. */
 export type Origin = readonly [to: Path, version: number, from: Path]
@@ -14,8 +15,9 @@ interface Version {
   readonly record: DecodedRecord
   readonly value: unknown
   /** The value as it was then, because the handler may change it in place. */
-  readonly snapshot: () => unknown
-  readonly objects: Objects
+  readonly unchanged: unknown
+  /** Where the handler's object was in the value; undefined if it was not there. */
+  pathOf(object: object): Path | undefined
 }
 
 /** The values from which a handler may make its next save: its first, the one that it last gave, and its newest. */
@@ -23,16 +25,25 @@ export class ValueHistory {
   readonly #versions: Version[] = []
   #count = 0
 
-  add(record: DecodedRecord, value: unknown, objects: Objects = objectsIn(value)): void {
-    const version = { number: this.#count++, record, value, snapshot: snapshotOf(value), objects }
-    if (this.#versions.push(version) > 3) this.#versions.splice(1, 1)
+  /** Adds a value that the handler is about to get. */
+  addReceived(record: DecodedRecord, value: unknown): void {
+    const copy = new ValueCopy(value)
+    let paths: ReadonlyMap<unknown, Path> | undefined
+    const pathOf = (object: object) => (paths ??= new Map(objectsIn(copy.value, new Set()))).get(copy.of(object))
+    this.#add({ number: this.#count, record, value, unchanged: copy.value, pathOf })
+  }
+
+  /** Adds a value that the handler has saved: a decoded copy of it, and the objects of the original. */
+  addSaved(record: DecodedRecord, value: unknown, objects: Objects): void {
+    const paths = new Map(objects)
+    this.#add({ number: this.#count, record, value, unchanged: value, pathOf: (object) => paths.get(object) })
   }
 
   originsOf(objects: Objects): Origin[] {
-    const known = new Map<object, [number, Path]>()
-    for (const version of this.#versions)
-      for (const [object, path] of version.objects) known.set(object, [version.number, path])
-    return objects.filter(([object]) => known.has(object)).map(([object, path]) => [path, ...known.get(object)!])
+    return objects.flatMap(([object, path]): Origin[] => {
+      const version = this.#versions.findLast((each) => each.pathOf(object) !== undefined)
+      return version === undefined ? [] : [[path, version.number, version.pathOf(object)!]]
+    })
   }
 
   /**
@@ -41,22 +52,29 @@ export class ValueHistory {
    */
   versions(decode: (record: DecodedRecord) => unknown, isInThread: boolean): Map<number, Parsed> {
     return new Map(
-      this.#versions.map(({ number, record, value, snapshot }) => [
+      this.#versions.map(({ number, record, value, unchanged }) => [
         number,
-        { input: decode(record), output: (isInThread ? snapshotOf(structuredClone(value)) : snapshot)() },
+        { input: decode(record), output: snapshotOf(isInThread ? structuredClone(value) : unchanged) },
       ]),
     )
   }
+
+  #add(version: Version): void {
+    this.#count++
+    if (this.#versions.push(version) > 3) this.#versions.splice(1, 1)
+  }
 }
 
-/** Looks only into arrays and plain objects, because an instance may lead to a whole application. */
-export function objectsIn(value: unknown): Objects {
+/**
+ * Looks into the lists and objects that are published field by field. These must have no cycle.
+ * @param searched  if given, a shared object is searched only once
+ */
+export function objectsIn(value: unknown, searched?: Set<object>): Objects {
   const found: [object, Path][] = []
-  const parents: object[] = []
   const search = (parent: object, path: Path) => {
     const isList = Array.isArray(parent)
-    if (parents.includes(parent) || !(isList || (parent.constructor?.name ?? 'Object') === 'Object')) return
-    parents.push(parent)
+    if (searched?.has(parent) || !(isList || isPublishedByField(parent))) return
+    searched?.add(parent)
     for (const name of isList ? parent.keys() : Object.keys(parent)) {
       const child: unknown = Object.getOwnPropertyDescriptor(parent, name)?.value
       if (typeof child !== 'object' || child === null) continue
@@ -64,20 +82,7 @@ export function objectsIn(value: unknown): Objects {
       found.push([child, inner])
       search(child, inner)
     }
-    parents.pop()
   }
   if (typeof value === 'object' && value !== null) search(value, [])
   return found
-}
-
-/** Copies a value now, and decodes the copy on demand. Fields of it that cannot be published are left out. */
-export function snapshotOf(value: unknown, isField = false): () => unknown {
-  try {
-    const bytes = packValue(value)
-    return () => unpackValue(bytes)
-  } catch {
-    if (isField || !isObject(value)) return () => undefined
-    const fields = Object.entries(Object.getOwnPropertyDescriptors(value))
-    return snapshotOf(Object.fromEntries(fields.map(([name, field]) => [name, snapshotOf(field.value, true)()])), true)
-  }
 }

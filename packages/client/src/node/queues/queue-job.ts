@@ -168,7 +168,7 @@ export class QueueJob<
       const checked =
         (await this[internal.sendUpdate](isCheckedElsewhere ? save : update)) ?? (found && { value: found.value })
       this.#handleSaved(updatedRecord(before, update.value!))
-      this.#history?.add(this[internal.record], wanted, objects)
+      this.#history?.addSaved(this[internal.record], wanted, objects)
       if (checked !== undefined) this[internal.withValue](checked.value)
       return checked
     }
@@ -196,7 +196,7 @@ export class QueueJob<
   [internal.withValue](value: unknown): this {
     // The schema of `jobKind()` returns its input.
     if (this.#schema?.['~standard'].vendor !== 'gomq') this.#history ??= new ValueHistory()
-    this.#history?.add(this[internal.record], value)
+    this.#history?.addReceived(this[internal.record], value)
     return Object.defineProperty(this, 'value', { value, configurable: true })
   }
 

@@ -22,7 +22,7 @@ const parse = async (schema: StandardSchema, payload: unknown) =>
 async function save(schema: StandardSchema, input: unknown, wanted: unknown, isStrict = false) {
   const value = await parse(schema, input)
   const history = new ValueHistory()
-  history.add(undefined as never, value)
+  history.addReceived(undefined as never, value)
   const given = typeof wanted === 'function' ? wanted(value) : wanted
   return updatedPayloadOf(schema, {
     // Each warning is printed once for a queue.
@@ -97,6 +97,17 @@ const pick =
   (...all: (number | object)[]) =>
   (received: object[]) =>
     all.map((each) => (typeof each === 'number' ? received[each] : each))
+/** A handler that changes the received object at `path` in place. */
+const edit =
+  (change: object, ...path: (string | number)[]) =>
+  (value: object) => {
+    Object.assign(
+      path.reduce((part, name) => Reflect.get(part, name), value),
+      change,
+    )
+    return value
+  }
+class Entity {}
 const payNext = ({ later: [next, ...later] }: { later: object[] }) => ({ next, later })
 const prices = z.array(
   z
@@ -112,6 +123,41 @@ const renamed = z.array(
 
 test.for<[string, z.ZodType, unknown, unknown, unknown]>([
   ['drops an item', items, [a, b, c], pick(1, 2), [b, c]],
+  [
+    'edits a record in place',
+    payouts,
+    { next: a, later: [b] },
+    edit({ paid: true }, 'next'),
+    { next: { ...a, paid: true }, later: [b] },
+  ],
+  [
+    'edits an item in place, and moves it',
+    items,
+    [a, likeA],
+    (all: object[]) => edit({ paid: true }, 0)(all.reverse()),
+    [{ ...likeA, paid: true }, a],
+  ],
+  [
+    'edits a renamed field in place',
+    renamed,
+    [{ to_name: 'a', ref: 1 }],
+    edit({ to: 'b' }, 0),
+    [{ to_name: 'b', to: 'b', ref: 1 }],
+  ],
+  [
+    'edits a field in place that happens to equal a stripped one',
+    z.array(z.object({ status: z.string() })),
+    [{ status: 'new', first: 'new' }],
+    edit({ status: 'paid' }, 0),
+    [{ status: 'paid', first: 'new' }],
+  ],
+  [
+    'edits a record inside an instance in place',
+    payouts.transform((value) => Object.assign(new Entity(), value)),
+    { next: a, later: [] },
+    edit({ paid: true }, 'next'),
+    { next: { ...a, paid: true }, later: [] },
+  ],
   ['moves items', items, [a, b, c], pick(2, 0, 1), [c, a, b]],
   [
     'drops an item, and edits one with a renamed field',
@@ -226,10 +272,10 @@ test.for<[string, z.ZodType, unknown, unknown, unknown]>([
   ['moves an item and edits it', items, [a, b], pick(1, paid(100)), [b, paid(1)]],
   ['keeps a copy of one of two items that look alike', items, [a, likeA], [seenA], [{ amount: 1 }]],
   [
-    'edits a record in place',
+    'edits a copy of a record',
     payouts,
     { next: { amount: 0, ref: 0 }, later: [] },
-    (value: { next: object }) => Object.assign(value.next, { paid: true }) && value,
+    (value: { next: object }) => ({ ...value, next: { ...value.next, paid: true } }),
     { next: paid(0), later: [] },
   ],
   [
@@ -283,6 +329,7 @@ test('the next attempt gets the saved value, under defaults, unions, and compute
     () => ({ step: 'receipt' }),
     ({ size }) => ({ size: size + 1 }),
     ({ later }) => ({ later: later.toReversed() }),
+    edit({ country: 'FR' }, 'next', 'bank'),
     ({ next, later }) => ({ next: later[0] ?? next, later: later.slice(1) }),
     ({ next }) => ({ next: { ...next, id: next.id + 100, bank: { country: 'DE' } } }),
     ({ later }) => ({ later: later.slice(1).map((each, i) => (i > 0 ? each : { ...each, tries: each.tries + 1 })) }),
