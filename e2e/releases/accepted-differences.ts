@@ -734,6 +734,14 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     releases: ['0.8.0'],
     shownBy: ['public objects have only these property names, also in a thread'],
   },
+  ...withoutCalls(
+    ['0.9.0'],
+    [
+      ['restored', 'A failed sensor read as 0.', 'A typed topic no longer coerces the text `null`'],
+      ['restored', 'A job died at its save.', 'An object that a handler edits in place keeps the fields'],
+      ['restored', 'An upload timed out.', 'The default timeout of publishes is extended while the broker stores'],
+    ],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

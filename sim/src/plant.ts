@@ -90,11 +90,14 @@ export type Plant =
 
 /** The packet that a client with the planted bug sends instead of `packet`. */
 export function plantedPacket(plant: Plant | null, packet: Packet, crc32: Crc32): Packet {
-  if (plant === 'no-dedupe' && packet.type === PacketType.PUBLISH) {
-    const batch = packet.batch.slice()
+  const withoutProducer = <T extends { readonly batch: Uint8Array }>(publish: T): T => {
+    const batch = publish.batch.slice()
     stampProducer(batch, NO_PRODUCER, crc32)
-    return { ...packet, batch }
+    return { ...publish, batch }
   }
+  if (plant === 'no-dedupe' && packet.type === PacketType.PUBLISH) return withoutProducer(packet)
+  if (plant === 'no-dedupe' && packet.type === PacketType.PUBLIST)
+    return { ...packet, publishes: packet.publishes.map(withoutProducer) }
   if (plant === 'skipped-offset' && packet.type === PacketType.SUBSCRIBE && packet.from.kind === 'offset')
     return { ...packet, from: { kind: 'offset', offset: (packet.from.offset + 1) as Offset } }
   if (plant === 'lost-acks' && packet.type === PacketType.ACK) return { ...packet, ranges: [2 ** 40, 2 ** 40 + 1] }

@@ -429,13 +429,11 @@ export class Engine extends DeprecatedEngineMethods {
     if (connection === undefined) return
     this.#step(nowMs, () => {
       connection.lastHeardMs = nowMs
-      try {
-        if (connection.state === 'established') this.#dispatch(connection, packet, nowMs)
-        else this.#connect(connection, packet, nowMs)
-      } catch (error) {
-        if (!(error instanceof GomqError)) throw error
-        this.#refuse(connection, packet, error, nowMs)
-      }
+      this.#handle(connection, packet, nowMs)
+      // Only after the last batch of a list, so that its batches have consecutive offsets.
+      const isPublish = packet.type === PacketType.PUBLISH || packet.type === PacketType.PUBLIST
+      if (isPublish && this.#role === 'leading' && !this.#context.queue.isEmpty)
+        this.#consumerGroups.records.flushPutOff(nowMs)
     })
   }
 
@@ -670,6 +668,16 @@ export class Engine extends DeprecatedEngineMethods {
     }
   }
 
+  #handle(connection: Connection, packet: EngineRequest, nowMs: number): void {
+    try {
+      if (connection.state === 'established') this.#dispatch(connection, packet, nowMs)
+      else this.#connect(connection, packet, nowMs)
+    } catch (error) {
+      if (!(error instanceof GomqError)) throw error
+      this.#refuse(connection, packet, error, nowMs)
+    }
+  }
+
   #connect(connection: Connection, packet: EngineRequest, nowMs: number): void {
     const isAsked = connection.asking !== undefined
     if (isAsked && packet.type === PacketType.PINGRESP) {
@@ -696,8 +704,13 @@ export class Engine extends DeprecatedEngineMethods {
   #dispatch(connection: Connection, packet: EngineRequest, nowMs: number): void {
     switch (packet.type) {
       case PacketType.PUBLISH:
-        this.#publishing.publish(connection, packet, nowMs)
-        return this.#context.queue.isEmpty ? undefined : this.#consumerGroups.records.flushPutOff(nowMs)
+        return this.#publishing.publish(connection, packet, nowMs)
+      case PacketType.PUBLIST:
+        for (const { requestId, batch } of packet.publishes) {
+          this.#handle(connection, { type: PacketType.PUBLISH, requestId, batch }, nowMs)
+          if (this.#context.connections.get(connection.id) === undefined) break
+        }
+        return
       case PacketType.SUBSCRIBE:
         return this.#subscribing.subscribe(connection, packet, nowMs)
       case PacketType.JOIN:

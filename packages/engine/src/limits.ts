@@ -1,6 +1,9 @@
 /** Limits of the engine. Each comment names the unit, and the attack or problem that the limit prevents. */
 
-/** Number of unacknowledged batches that a producer may have. As many are remembered to find duplicates. */
+/**
+ * Number of unacknowledged batches that a producer may have; a PUBLIST counts as one. As many ranges of offsets are
+ * remembered, to answer duplicates.
+ */
 export const PRODUCER_WINDOW_BATCHES = 256
 
 /** How long the answers to the calls of a caller are remembered after its last call, in ms: a day. */

@@ -66,6 +66,7 @@ export {
 export { stateNamed, stateWord } from './jobs/state-words.js'
 export {
   BLOCKED_DUE_MS,
+  PUBLIST_BATCHES_MAX,
   RECEIPT_LENGTH_MAX,
   START_PERMIT_MS,
   TAKE_BYTES_MAX,
@@ -126,6 +127,7 @@ export {
   TRANSACTION_JOBS_MAX,
 } from './packets/job.js'
 export { encodeAroundPayload } from './packets/packet.js'
+export { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 export type { DeathreqPacket, DeathsPacket, JobHolder, JobUpdate, ListedWorker, LoggedLine } from './packets/queue.js'
 export {
   type DescribedJob,

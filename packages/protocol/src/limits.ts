@@ -234,3 +234,6 @@ export const TAKE_WAIT_MS_MAX = 20_000
 
 /** Longer than any receipt. */
 export const RECEIPT_LENGTH_MAX = 1_024
+
+/** Number of batches in a PUBLIST. Bounds the work for one packet, and the batches that a producer has in flight. */
+export const PUBLIST_BATCHES_MAX = 32

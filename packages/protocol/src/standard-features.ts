@@ -17,6 +17,7 @@ import { CREDIT_RESET_FEATURE, GROUPS_FEATURE } from './packets/group.js'
 import { GROUP_MESSAGES_FEATURE } from './packets/group-messages.js'
 import { INTEREST_FEATURE } from './packets/interest.js'
 import { JOBS_FEATURE } from './packets/job.js'
+import { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 import { QUEUES_FEATURE } from './packets/queue.js'
 import { SCHEDULES_FEATURE } from './packets/schedule.js'
 import { TENANTS_FEATURE } from './packets/tenant.js'
@@ -44,4 +45,5 @@ export const STANDARD_FEATURES: readonly string[] = [
   HOLD_LISTS_FEATURE,
   CHECKPOINTS_FEATURE,
   DEVICES_FEATURE,
+  PUBLISH_LISTS_FEATURE,
 ]

@@ -733,6 +733,13 @@ export const samplePackets: [name: string, packet: Packet][] = [
     },
   ],
   ['fenceresp', { type: PacketType.FENCERESP, requestId: 44, logEndOffset: 900, skipped: [10, 800], denied: ['b'] }],
+  [
+    'publist',
+    {
+      type: PacketType.PUBLIST,
+      publishes: [46, 47].map((requestId) => ({ requestId, batch: new Uint8Array([1, 2, 3]) })),
+    },
+  ],
   ['interestreq', { type: PacketType.INTERESTREQ, requestId: 45, topic: 'a/b' }],
   ['interestresp', { type: PacketType.INTERESTRESP, requestId: 45, hasListener: true }],
   ['deathreq', { type: PacketType.DEATHREQ, subscriptionId: 4, isListening: true }],

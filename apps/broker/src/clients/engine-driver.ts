@@ -381,7 +381,9 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   #handle(peer: Peer, packet: EngineRequest, nowMs: number): void {
     const { refusingAnswers } = this.measures
     this.engine.handlePacket(peer.connectionId, packet, nowMs)
-    peer.traffic.handleRequest(packet, this.measures.refusingAnswers > refusingAnswers)
+    const refusalCount = this.measures.refusingAnswers - refusingAnswers
+    peer.traffic.handleRequest(packet, refusalCount > 0)
+    if (packet.type === PacketType.PUBLIST) peer.traffic.handleList(packet.publishes, refusalCount)
   }
 
   #handleStepsSuspended(): void {

@@ -53,6 +53,11 @@ export class Traffic {
     else if (type === PacketType.TRANSACT) for (const batch of packet.batches) this.handlePublished(batch)
   }
 
+  /** Counts the stored batches of a PUBLIST. A refusal leaves a gap in the sequence, so they come first. @internal */
+  handleList(publishes: readonly { readonly batch: Uint8Array }[], refusalCount: number): void {
+    for (let i = 0; i < publishes.length - refusalCount; i++) this.handlePublished(publishes[i]!.batch)
+  }
+
   /** Counts a packet to a client, and returns the number of messages in it. */
   handleAnswer(packet: EngineAnswer): number {
     this.#sentPackets++

@@ -14,6 +14,7 @@ import {
   partingOffset,
   randomIdentity,
 } from '@gomq/protocol'
+import { PUBLISH_LISTS_FEATURE } from '@gomq/protocol/internal'
 import { ConnectRequest, type ConnectRequestOptions } from './connect-request.js'
 import type { HoldRequest } from './groups/hold-requests.js'
 import { Membership, type MembershipListener, type MembershipRequest } from './groups/membership.js'
@@ -156,6 +157,7 @@ export class ClientSession {
       inflate: options.inflate,
       bufferBytesMax: options.bufferBytesMax,
       keepsOrder: options.keepsOrder === true,
+      takesLists: () => hasFeature(PUBLISH_LISTS_FEATURE),
       patientTimeoutMs: options.patientTimeoutMs,
       wallMs: this.#wallMs,
       nextRequestId: this.#nextRequestId,

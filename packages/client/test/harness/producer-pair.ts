@@ -9,6 +9,8 @@ import { ModelBroker } from './model-broker.js'
 /** A producer with a window of four batches, and a model of its broker. The test carries the packets between them. */
 export function producerPair(bufferBytesMax: number = 1024 * 1024, port: Partial<ProducerPort> = {}) {
   const sent: PublishPacket[] = []
+  /** The number of batches in each packet so far. `sent` has the batches of a list one by one. */
+  const packetSizes: number[] = []
   const line = { isOpen: true, nowMs: 1000 }
   let id = 0
   const producer = new Producer({
@@ -18,7 +20,11 @@ export function producerPair(bufferBytesMax: number = 1024 * 1024, port: Partial
     patientTimeoutMs: 30_000,
     wallMs: (nowMs) => nowMs,
     nextRequestId: () => ++id,
-    send: (packet: Packet) => void sent.push({ ...(packet as PublishPacket) }),
+    send: (packet: Packet) => {
+      const publishes = packet.type === PacketType.PUBLIST ? packet.publishes : [packet as PublishPacket]
+      packetSizes.push(publishes.length)
+      for (const each of publishes) sent.push({ type: PacketType.PUBLISH, ...each })
+    },
     isWritable: () => line.isOpen,
     ...port,
   })
@@ -40,5 +46,5 @@ export function producerPair(bufferBytesMax: number = 1024 * 1024, port: Partial
     return outcome
   }
   producer.handleConnected(4)
-  return { producer, sent, line, broker, answer, answerAll, reply, publish }
+  return { producer, sent, packetSizes, line, broker, answer, answerAll, reply, publish }
 }

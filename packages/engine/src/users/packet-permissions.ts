@@ -61,6 +61,7 @@ export const PACKET_PERMISSIONS: Readonly<
   QUEUEREQ: 'subscribe',
   SCHEDULE: 'publish',
   SCHEDREQ: 'publish',
+  PUBLIST: 'publish',
   PUBID: 'publish',
   PUBIDS: 'publish',
   INTERESTREQ: 'publish',

@@ -60,6 +60,16 @@ describe('the end of a job that nobody waits for', () => {
     expect(answers()).toBe(1)
   })
 
+  test('commits with a list of batches, and does not come between them', () => {
+    const { bench, end, answers } = running()
+    end(1, true)
+    const from = bench.logEnd
+    const publishes = ['a', 'b'].map((topic) => ({ requestId: bench.requestId(), batch: batchOf(topic, ['m']) }))
+    bench.packet(CALLER, { type: PacketType.PUBLIST, publishes })
+    expect(bench.answerTo(publishes[1]!.requestId)).toMatchObject({ baseOffset: from + 1 })
+    expect(answers()).toBe(1)
+  })
+
   test('is stored before a transaction that leaves no room for its result', () => {
     const { bench, handed, answers } = running({ messageBytesMax: ATOMIC_UNIT_BYTES_MAX })
     bench.sendDone(WORKER, handed[0]!, 'r'.repeat(2000), true)

@@ -170,7 +170,10 @@ describe('a batch that is sent again', () => {
   test('that is older than the window is not acknowledged before the original has committed', () => {
     const bench = withPublisher()
     const count = PRODUCER_WINDOW_BATCHES + 10
-    for (let i = 0; i < count; i++) bench.sendPublish(1, 'a', ['m'], { id: 7, sequence: i })
+    for (let i = 0; i < count; i++) {
+      bench.sendPublish(1, 'a', ['m'], { id: 7, sequence: i })
+      bench.sendPublish(1, 'a', ['of no producer'])
+    }
     const again = bench.sendPublish(1, 'a', ['m'], { id: 7, sequence: 0 })
     expect(acks(bench)).toEqual([])
     bench.commitAll()
@@ -179,7 +182,7 @@ describe('a batch that is sent again', () => {
     acks(bench)
     const later = bench.sendPublish(1, 'a', ['m'], { id: 7, sequence: 0 })
     expect(acks(bench)).toEqual([[later, NO_OFFSET]])
-    expect(bench.dataBatches()).toHaveLength(count + 1)
+    expect(bench.dataBatches()).toHaveLength(2 * count + 1)
   })
 })
 
@@ -425,4 +428,49 @@ test('a will with an old sequence number counts as published', () => {
   expect(bench.takeConnack(1)).toBeDefined()
   expect(() => bench.cut(1)).not.toThrow(GomqError)
   expect(bench.dataBatches()).toEqual([])
+})
+
+describe('a list of batches', () => {
+  const listOf = (first: number, topics: readonly string[]) => ({
+    type: PacketType.PUBLIST,
+    publishes: topics.map((topic, i) => ({
+      requestId: 1000 + first + i,
+      batch: batchOf(topic, ['m'], { id: 7, sequence: first + i }),
+    })),
+  })
+
+  test.for(['log', 'snapshot'])('takes one place in the window, also after a start from the %s', (source) => {
+    const bench = withPublisher()
+    const sendWindow = () => {
+      for (let place = 0; place < PRODUCER_WINDOW_BATCHES; place++) {
+        bench.request(1, listOf(3 * place, ['a', 'b', 'c']))
+        bench.publishFrom('other', ['between'])
+      }
+      return acks(bench)
+    }
+    const answers = sendWindow()
+    expect(answers).toHaveLength(3 * PRODUCER_WINDOW_BATCHES)
+    if (source === 'snapshot') bench.snapshot()
+    bench.crash()
+    bench.connect(1, 'p')
+    expect(sendWindow()).toEqual(answers)
+  })
+
+  test('is stored up to a refused batch, and each batch gets its own answer', () => {
+    const bench = withPublisher()
+    bench.request(1, listOf(0, ['a', '$forbidden', 'c']))
+    bench.commitAll()
+    expect(bench.take(1)).toMatchObject([
+      { requestId: 1001, code: 'NOT_AUTHORIZED' },
+      { requestId: 1002, code: 'OUT_OF_SEQUENCE' },
+      { requestId: 1000, type: PacketType.PUBACK },
+    ])
+  })
+
+  test('ends at a batch that closes the connection', () => {
+    const bench = withPublisher()
+    const { type, publishes } = listOf(0, ['a'])
+    bench.request(1, { type, publishes: [{ requestId: 0, batch: batchOf('$forbidden', ['m']) }, ...publishes] })
+    expect(bench.dataBatches()).toEqual([])
+  })
 })

@@ -34,6 +34,7 @@ const SAMPLES: { readonly [name: string]: Packet } = {
     creditMessages: 1,
     creditBytes: 1,
   },
+  PUBLIST: { type: PacketType.PUBLIST, publishes: [{ requestId: 7, batch: batchOf('a', ['m']) }] },
   PUBID: {
     ...{
       type: PacketType.PUBID,

@@ -53,4 +53,5 @@ export const PacketType = {
   DEATHS: 53,
   INTERESTREQ: 54,
   INTERESTRESP: 55,
+  PUBLIST: 56,
 } as const

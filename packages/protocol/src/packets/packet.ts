@@ -76,7 +76,7 @@ import {
 } from './job.js'
 import type { PacketTable } from './packet-table.js'
 import { PacketType } from './packet-type.js'
-import { PUBACK, PUBLISH, type PubackPacket, type PublishPacket } from './publish.js'
+import { PUBACK, PUBLISH, PUBLIST, type PubackPacket, type PublishPacket, type PublistPacket } from './publish.js'
 import {
   DEATHREQ,
   DEATHS,
@@ -113,6 +113,7 @@ export type Packet =
   | ConnectPacket
   | ConnackPacket
   | PublishPacket
+  | PublistPacket
   | PubackPacket
   | SubscribePacket
   | SubackPacket
@@ -168,6 +169,7 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.CONNECT]: CONNECT,
   [PacketType.CONNACK]: CONNACK,
   [PacketType.PUBLISH]: PUBLISH,
+  [PacketType.PUBLIST]: PUBLIST,
   [PacketType.PUBACK]: PUBACK,
   [PacketType.SUBSCRIBE]: SUBSCRIBE,
   [PacketType.SUBACK]: SUBACK,

@@ -1,8 +1,13 @@
+import { PUBLIST_BATCHES_MAX } from '../limits.js'
 import type { Epoch, Offset } from '../numbers.js'
 import { duplicatesField } from './batch-ids.js'
-import { addedLater, bytes, type Field, integer, offsetField, oneOf, u32 } from './field.js'
+import { addedLater, bytes, type Field, integer, list, offsetField, oneOf, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
+import { tuple } from './tuple.js'
+
+/** The feature of a broker that knows PUBLIST. */
+export const PUBLISH_LISTS_FEATURE = 'publish-lists'
 
 /** How safe a message was when its publish was acknowledged. */
 export type Durability = 'written' | 'synced' | 'replicated'
@@ -13,6 +18,16 @@ export interface PublishPacket {
   /** 0 for QoS 0: there is no answer. */
   readonly requestId: number
   readonly batch: Uint8Array
+}
+
+/**
+ * Publishes several batches of one producer, which take one place in its window. Each is stored or refused, and
+ * answered, as if it had its own PUBLISH.
+ */
+export interface PublistPacket {
+  readonly type: typeof PacketType.PUBLIST
+  /** In the order of their sequence numbers. */
+  readonly publishes: Pick<PublishPacket, 'requestId' | 'batch'>[]
 }
 
 /** The batch is safe. Sent in the order of offsets. */
@@ -35,6 +50,12 @@ export const durability: Field<Durability> = oneOf('written', 'synced', 'replica
 
 /** Fields of PUBLISH, in their order on the wire. */
 export const PUBLISH: PacketTable<PublishPacket> = { name: 'PUBLISH', fields: { requestId: u32, batch: bytes } }
+
+/** Fields of PUBLIST, in their order on the wire. */
+export const PUBLIST: PacketTable<PublistPacket> = {
+  name: 'PUBLIST',
+  fields: { publishes: list(tuple({ requestId: u32, batch: bytes }), PUBLIST_BATCHES_MAX) },
+}
 
 /** Fields of PUBACK, in their order on the wire. */
 export const PUBACK: PacketTable<PubackPacket> = {

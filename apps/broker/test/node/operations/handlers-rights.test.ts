@@ -322,7 +322,7 @@ test('each operation gives the same outcome over HTTP and in packets, and shows 
 
 /** Packets without an admin operation: they publish, consume, or belong to their connection. */
 const WITHOUT_TWIN = [
-  ...['CONNECT', 'DISCONNECT', 'PINGREQ', 'PINGRESP', 'FENCEREQ', 'PUBLISH', 'PUBID', 'PUBIDS', 'TRANSACT'],
+  ...['CONNECT', 'DISCONNECT', 'PINGREQ', 'PINGRESP', 'FENCEREQ', 'PUBLISH', 'PUBLIST', 'PUBID', 'PUBIDS', 'TRANSACT'],
   ...['SUBSCRIBE', 'UNSUBSCRIBE', 'ACK', 'CREDIT', 'LAGREQ', 'BEGIN', 'SETTLE', 'PROGRESS', 'DEATHREQ', 'INTERESTREQ'],
 ]
 

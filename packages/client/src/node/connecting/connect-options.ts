@@ -115,7 +115,8 @@ export interface ConnectOptions {
   readonly requestTimeoutMs?: number | undefined
   /**
    * Milliseconds that a publish may take, reconnecting included; 30,000 by default. The default timeout is extended
-   * while a large message is being sent or received; a timeout that you set is not.
+   * while a large message is being sent or received, and while the broker stores earlier messages whose key keeps
+   * changing its topic. A timeout that you set is not.
    */
   readonly publishTimeoutMs?: number | undefined
   /**

@@ -35,6 +35,7 @@ import { ParkedPublishes } from './parked-publishes.js'
 import { type BatchTail, type PublishAck, PublishBatch } from './publish-batch.js'
 import { type PublishRequest, withOwnBytes } from './publish-request.js'
 import type { SingleMessages } from './single-messages.js'
+import { mayShare, placeCountOf, placesOf } from './window-places.js'
 
 /** What the producer needs from its session. */
 export interface ProducerPort {
@@ -46,8 +47,8 @@ export interface ProducerPort {
   /** If this many bytes of records have no answer, further publishes wait. */
   readonly bufferBytesMax: number
   /**
-   * The default timeout of publishes. It is extended while a large packet is being sent or received. Undefined if the
-   * program has set the timeout.
+   * The default timeout of publishes. It is extended while a large packet is being sent or received, and while the
+   * order of keys slows publishes down. Undefined if the program has set the timeout.
    */
   readonly patientTimeoutMs?: number | undefined
   /**
@@ -57,6 +58,8 @@ export interface ProducerPort {
   readonly keepsOrder?: boolean
   /** The time `nowMs` in milliseconds since 1970. Without it, `nowMs` itself counts from 1970. */
   wallMs?(nowMs: number): number
+  /** Whether the broker knows PUBLIST. @internal */
+  takesLists?(): boolean
   nextRequestId(): number
   send(packet: Packet): void
   /** Whether the connection accepts packets: it is established, not stale, and its output is not blocked. */
@@ -120,6 +123,7 @@ export class Producer {
    * waits for them.
    */
   #timedOutBytes = 0
+  /** Number of places in the broker's window. */
   #window = 1
   /** Set while the broker accepts compressed batches. */
   #deflate: Deflate | undefined
@@ -277,10 +281,8 @@ export class Producer {
     if (this.#diskFullWait.retryAtMs !== undefined) this.#sendUnlogged()
     while (this.#queue.length > 0 && this.#port.isWritable() && this.#diskFullWait.retryAtMs === undefined) {
       const batch = this.#queue.first!
-      if (this.#holds.size > 0 && isAmong(batch, this.#holds)) return
-      if (this.#ordered.some(({ topics, turn }) => turn <= batch.turn && isAmong(batch, topics))) return
-      if (!batch.isUnlogged && this.#inflight.length >= (this.#diskFullWait.refusal === undefined ? this.#window : 1))
-        return
+      const window = this.#diskFullWait.refusal === undefined ? this.#window : 1
+      if (this.#isHeld(batch) || (!batch.isUnlogged && placeCountOf(this.#inflight) >= window)) return
       const singles = this.#singlesFor(batch)
       // Single messages have no sequence number, so they would pass an earlier batch that is refused and sent again.
       if (singles !== undefined && (singles.isFull || this.#inflight.length > 0)) return
@@ -324,7 +326,7 @@ export class Producer {
       batch.isSurvivor = true
       this.#isRecovering = true
     }
-    for (const batch of this.#inflight) if (!batch.isSurvivor) this.#send(batch)
+    for (const place of placesOf(this.#inflight.filter((batch) => !batch.isSurvivor))) this.#send(place)
     this.#recoverIfAnswered()
     this.flush()
   }
@@ -337,6 +339,9 @@ export class Producer {
     // If the producer is recovering from a refusal, this batch was sent before the refused one, and its sync only took
     // longer. So its answer does not prove that the disk has space.
     if (!this.#isRecovering) this.#diskFullWait.handleStored()
+    // Time that the order of keys costs must not fail the publishes behind, as long as the broker stores them.
+    const isPatient = batch.isCutByKey && batch.timeoutMs === this.#port.patientTimeoutMs && !batch.isSettled
+    if (isPatient && this.#nowMs() > batch.deadlineMs - batch.timeoutMs / 2) this.handleWaiting(this.#nowMs())
     batch.resolve(packet.baseOffset, packet.epoch, packet.durability, packet.duplicates)
     this.#recoverIfAnswered()
   }
@@ -435,6 +440,12 @@ export class Producer {
     this.#ordered.push(request)
   }
 
+  /** Whether the batch must wait for an ordered request. */
+  #isHeld(batch: PublishBatch): boolean {
+    if (this.#holds.size > 0 && isAmong(batch, this.#holds)) return true
+    return this.#ordered.some(({ topics, turn }) => turn <= batch.turn && isAmong(batch, topics))
+  }
+
   #mustWait({ topics, turn, holds }: OrderedRequest): boolean {
     if (!holds && [...topics].some((topic) => this.#holds.has(topic))) return true
     const isBefore = (batch: PublishBatch) => batch.turn < turn && isAmong(batch, topics)
@@ -455,10 +466,9 @@ export class Producer {
   #batchFor(request: PublishRequest, timeoutMs: number, nowMs: number, turn: number): PublishBatch {
     let batch = this.#openByTopic.get(request.topic)
     const { key } = request
+    if (batch !== undefined && key !== null) batch.isCutByKey = !this.#keyOrder.allows(key, batch.number)
     const mayGrow =
-      (this.#port.keepsOrder !== true || batch === this.#queue.last) &&
-      batch?.turn === turn &&
-      (key === null || this.#keyOrder.allows(key, batch.number))
+      (this.#port.keepsOrder !== true || batch === this.#queue.last) && batch?.turn === turn && !batch.isCutByKey
     if (batch === undefined || !mayGrow || !batch.takes(request, timeoutMs, recordBytesBound(request), nowMs)) {
       // The earlier batch is sent first, so that messages of a topic keep their order.
       if (batch !== undefined) this.#seal(batch)
@@ -505,10 +515,19 @@ export class Producer {
       this.#port.send({ type: PacketType.PUBLISH, requestId: 0, batch: batch.bytes })
       this.#release(batch)
       batch.resolve(NO_OFFSET, 0 as Epoch, 'written')
-    } else {
-      this.#inflight.push(batch)
-      this.#stampAndSend(batch)
+    } else this.#stampAndSend(this.#fillPlace(batch))
+  }
+
+  /** Takes the batches from the queue that can share the place of `first`. A full disk is tried with one batch. */
+  #fillPlace(first: PublishBatch): PublishBatch[] {
+    const place = [first]
+    if (this.#diskFullWait.refusal !== undefined) return place
+    for (let next = this.#queue.first; next !== undefined; next = this.#queue.first) {
+      if (!mayShare(place, next) || this.#isHeld(next) || !this.#port.takesLists?.()) break
+      place.push(next)
+      this.#queue.shift()
     }
+    return place
   }
 
   /** Undefined if the batch can be sent as a whole. */
@@ -533,22 +552,35 @@ export class Producer {
     for (const batch of this.#queue.take((each) => each.isUnlogged)) this.#sendNew(batch)
   }
 
-  #stampAndSend(batch: PublishBatch): void {
-    batch.requestId = this.#port.nextRequestId()
-    batch.firstSequence = this.#nextSequence
-    this.#nextSequence = (this.#nextSequence + batch.recordCount) >>> 0
-    const stamp = {
-      producerId: this.#producerId,
-      producerEpoch: this.#producerEpoch,
-      firstSequence: batch.firstSequence,
+  /** Gives the batches the next place in the window, and the next sequence numbers. */
+  #stampAndSend(place: readonly PublishBatch[]): void {
+    const number = (this.#inflight.at(-1)?.place ?? 0) + 1
+    for (const batch of place) {
+      batch.place = number
+      batch.requestId = this.#port.nextRequestId()
+      batch.firstSequence = this.#nextSequence
+      this.#nextSequence = (this.#nextSequence + batch.recordCount) >>> 0
+      const stamp = {
+        producerId: this.#producerId,
+        producerEpoch: this.#producerEpoch,
+        firstSequence: batch.firstSequence,
+      }
+      stampProducer(batch.bytes, stamp, this.#port.crc32)
+      batch.sends = 0
+      this.#inflight.push(batch)
     }
-    stampProducer(batch.bytes, stamp, this.#port.crc32)
-    batch.sends = 0
-    this.#send(batch)
+    this.#send(place)
   }
 
-  #send(batch: PublishBatch): void {
-    batch.sends++
+  #send(place: readonly PublishBatch[]): void {
+    for (const batch of place) batch.sends++
+    if (place.length > 1 && this.#port.takesLists?.()) {
+      const publishes = place.map(({ requestId, bytes }) => ({ requestId, batch: bytes }))
+      this.#port.send({ type: PacketType.PUBLIST, publishes })
+    } else for (const batch of place) this.#sendAlone(batch)
+  }
+
+  #sendAlone(batch: PublishBatch): void {
     const { requestId, ids, bytes } = batch
     if (ids === undefined) return this.#port.send({ type: PacketType.PUBLISH, requestId, batch: bytes })
     batch.call ??= this.#calls.open()
@@ -607,12 +639,10 @@ export class Producer {
     for (const batch of waited) batch.isSurvivor = false
     const hasSingles = waited.some((batch) => this.#singlesFor(batch) !== undefined)
     if (this.#diskFullWait.refusal !== undefined || hasSingles) this.#queue.unshift(waited)
-    else
-      for (const batch of waited) {
-        batch.restamps++
-        this.#inflight.push(batch)
-        this.#stampAndSend(batch)
-      }
+    else {
+      for (const batch of waited) batch.restamps++
+      for (const place of placesOf(waited)) this.#stampAndSend(place)
+    }
   }
 
   /** @param isSent  whether the batch was sent with its present sequence number, and was not refused */

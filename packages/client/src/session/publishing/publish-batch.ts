@@ -82,6 +82,10 @@ export class PublishBatch {
   number = 0
   /** Undefined if its messages have no keys. @internal */
   keys: BatchKeys | undefined
+  /** Whether it was closed only to keep the order of a key. @internal */
+  isCutByKey = false
+  /** Number of its place in the window, from when it is sent. Batches of one place go in one packet. @internal */
+  place = 0
   /** 0 until the batch is sent. */
   requestId = 0
   firstSequence = 0
@@ -143,6 +147,11 @@ export class PublishBatch {
   /** Whether the messages are not stored (QoS 0, neither retained nor delayed): sent once, without an answer. */
   get isUnlogged(): boolean {
     return (this.attributes & (Attribute.QOS_MASK | Attribute.RETAIN | Attribute.DELAYED)) === 0
+  }
+
+  /** Whether {@link seal} was called. @internal */
+  get isSealed(): boolean {
+    return this.#builder === null
   }
 
   /** Whether no publisher waits any more. */

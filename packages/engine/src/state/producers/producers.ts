@@ -64,7 +64,6 @@ interface Producer {
   /** Never empty. */
   window: ProducerWindow
   lastSeenMs: number
-  lastOffset: number
 }
 
 /** Control record that forgets producers which have been idle for a long time. */
@@ -194,9 +193,8 @@ export class Producers implements Feature {
       )
     }
     const { window } = producer
-    const known = window.indexOf(first)
-    if (known >= 0)
-      return { kind: 'duplicate', baseOffset: window.baseOffset(known), endOffset: window.endOffset(known) }
+    const baseOffset = window.offsetOf(first, count)
+    if (baseOffset !== undefined) return { kind: 'duplicate', baseOffset, endOffset: baseOffset + count }
     // The batch is older than the window, or was split in another way than before.
     const age = (window.firstSequence(0) - first) >>> 0
     const isOlder = age >= count && age < 0x8000_0000
@@ -226,11 +224,10 @@ export class Producers implements Feature {
         nextSequence: 0,
         window: new ProducerWindow(),
         lastSeenMs: 0,
-        lastOffset: -1,
       }
       this.#add(id, producer)
     }
-    if (baseOffset <= producer.lastOffset) return
+    if (producer.window.length > 0 && baseOffset < producer.window.endOffset(-1)) return
     const [before, bytesBefore] = [this.#usageOf(producer), extraBytesOf(producer)]
     if (epoch !== producer.epoch) {
       producer.epoch = epoch
@@ -240,7 +237,6 @@ export class Producers implements Feature {
     producer.window.push(firstSequenceOf(batch), baseOffset, baseOffset + count)
     producer.window.trim(highWatermark)
     producer.lastSeenMs = appendTimeMsOf(batch)
-    producer.lastOffset = baseOffset
     producer.table = table ?? tableOf(id, producer)
     if (before === this.#usageOf(producer) && bytesBefore === extraBytesOf(producer)) return
     before.add(producer.user, -1, -bytesBefore)
@@ -314,7 +310,7 @@ export class Producers implements Feature {
       if (producer.lastSeenMs > seenMs || producer.window.endOffset(-1) > highWatermark) continue
       if (!among.includes(this.#usageOf(producer))) continue
       idle.push(id)
-      offsets.push(producer.lastOffset)
+      offsets.push(producer.window.endOffset(-1))
     }
     const end = new Float64Array(offsets).sort()[count] ?? Number.POSITIVE_INFINITY
     return idle.filter((_, i) => offsets[i]! < end)
@@ -324,14 +320,11 @@ export class Producers implements Feature {
   truncate(toOffset: number): void {
     this.#wills.truncate(toOffset)
     for (const [id, producer] of this.#producers) {
-      if (producer.lastOffset < toOffset) continue
       const { window } = producer
+      if (window.endOffset(-1) <= toOffset) continue
       window.truncate(toOffset)
       if (window.length === 0) this.#delete(id)
-      else {
-        producer.nextSequence = window.nextSequence
-        producer.lastOffset = window.baseOffset(-1)
-      }
+      else producer.nextSequence = window.nextSequence
     }
   }
 
@@ -340,7 +333,7 @@ export class Producers implements Feature {
     if (record.kind !== 'forgetProducers') return
     for (const id of record.producerIds) {
       const producer = this.#producers.get(id)
-      if (producer === undefined || producer.lastOffset >= offset) continue
+      if (producer === undefined || producer.window.endOffset(-1) > offset) continue
       this.#forgottenSeenMs = Math.max(this.#forgottenSeenMs, producer.lastSeenMs)
       this.#delete(id)
     }
@@ -372,13 +365,13 @@ export class Producers implements Feature {
     const lastOffset = rows.number()
     const length = rows.number() / 3
     const window = new ProducerWindow(length)
-    while (window.length < length) window.push(rows.number(), rows.number(), rows.number())
+    for (let i = 0; i < length; i++) window.push(rows.number(), rows.number(), rows.number())
     if (id === 0) this.#forgottenSeenMs = Math.max(this.#forgottenSeenMs, lastSeenMs)
     else if (epoch === WILL_PRODUCER_EPOCH) this.#wills.add(id, lastOffset)
     else {
       const user = this.#ownerOf(id) ?? null
       const table = tableOf(id, { user, epoch, window })
-      this.#add(id, { table, user, epoch, nextSequence, window, lastSeenMs, lastOffset })
+      this.#add(id, { table, user, epoch, nextSequence, window, lastSeenMs })
     }
   }
 

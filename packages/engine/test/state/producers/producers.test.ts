@@ -64,9 +64,9 @@ describe('a batch of a producer is', () => {
 
   test('a duplicate without an offset if it is older than the window, and committed when the window begins', () => {
     const bench = new Bench()
-    for (let i = 0; i <= PRODUCER_WINDOW_BATCHES + 5; i++) bench.append(7, i)
-    expect(bench.judge(7, 6)).toMatchObject({ baseOffset: 6 })
-    expect(bench.judge(7, 5)).toEqual({ kind: 'duplicate', baseOffset: NO_OFFSET, endOffset: 6 })
+    for (let i = 0; i <= PRODUCER_WINDOW_BATCHES + 5; i++, bench.logEnd++) bench.append(7, i)
+    expect(bench.judge(7, 6)).toMatchObject({ baseOffset: 12 })
+    expect(bench.judge(7, 5)).toEqual({ kind: 'duplicate', baseOffset: NO_OFFSET, endOffset: 12 })
   })
 
   test('out of sequence if an earlier one is missing', () => {
@@ -250,8 +250,8 @@ describe('a snapshot', () => {
     const bench = new Bench()
     bench.highWatermark = 0
     const count = 3 * PRODUCER_WINDOW_BATCHES
-    for (let i = 0; i < count; i++) bench.append(7, i)
-    const [entry] = [...bench.producers.entries(count)]
+    for (let i = 0; i < count; i++, bench.logEnd++) bench.append(7, i)
+    const [entry] = [...bench.producers.entries(bench.logEnd)]
     expect((entry![5] as number[]).length).toBe(3 * PRODUCER_WINDOW_BATCHES)
   })
 })
