@@ -1,9 +1,11 @@
-import { existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs'
-import { join, sep } from 'node:path'
+import { existsSync, readFileSync, statfsSync } from 'node:fs'
+import { join } from 'node:path'
 import { defineConfig, type Plugin } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { partOf, runningPart } from './tools/test-support/src/parts.js'
 import { PROGRAMS_PATH } from './tools/test-support/src/programs.js'
 import { summaryReporter } from './tools/test-support/src/summary-reporter.js'
+import { packagesOf, pathsIn, testFilesOf } from './tools/test-support/src/test-files.js'
 import { runsInMode, TIERS } from './tools/test-support/src/tiers.js'
 
 // The mode selects the files: see `runsInMode`. Outside a tier, unit and contract tests run from source.
@@ -78,18 +80,12 @@ const shared = {
   server: { deps: { external: [/\/dist\//] } },
 }
 
-const pathsIn = (folder: string, recursive: boolean) =>
-  existsSync(join(import.meta.dirname, folder))
-    ? readdirSync(join(import.meta.dirname, folder), { recursive, encoding: 'utf8' }).map(
-        (path) => `${folder}/${path.replaceAll(sep, '/')}`,
-      )
-    : []
-
-const PACKAGES = ['packages', 'apps', 'tools'].flatMap((parent) => pathsIn(parent, false))
+const ROOT = import.meta.dirname
+const PACKAGES = packagesOf(ROOT)
 
 /** Maps each entry point of the package in `folder` to its source file. */
 function sourceAliases(folder: string) {
-  const manifest = join(import.meta.dirname, folder, 'package.json')
+  const manifest = join(ROOT, folder, 'package.json')
   if (!existsSync(manifest)) return []
   const { name, exports = {} } = JSON.parse(readFileSync(manifest, 'utf8'))
   return Object.entries<{ '@gomq/source'?: string }>(exports).flatMap(([entry, { '@gomq/source': file }]) =>
@@ -127,14 +123,13 @@ const quickOptions = {
 export default defineConfig(({ mode }) => {
   const tier = TIERS.find((each) => each === mode)
   const isQuick = tier === 'quick'
+  const part = runningPart()
   const testsOf = (...homes: string[]) =>
-    homes
-      .flatMap((home) => pathsIn(`${home}/test`, true))
-      .filter((path) => path.endsWith('.test.ts') && runsInMode(path, mode))
+    testFilesOf(ROOT, homes).filter((path) => runsInMode(path, mode) && (part === undefined || partOf(path) === part))
   /** Patterns in place of a list let watch mode find new files. */
   const filesOf = (include: string[], folders: string[]) => {
     if (tier !== undefined) return { include }
-    const present = folders.flatMap((folder) => pathsIn(folder, true))
+    const present = folders.flatMap((folder) => pathsIn(ROOT, folder, true))
     return {
       include: folders.map((folder) => `${folder}/**/*.test.ts`),
       exclude: present.filter((path) => path.endsWith('.test.ts') && !include.includes(path)),
@@ -148,7 +143,9 @@ export default defineConfig(({ mode }) => {
       experimental,
       // Many tests wait for other processes most of the time. `freePort` has a range of ports for each worker.
       // Turbo already tests several packages at once.
-      maxWorkers: process.env['TURBO_HASH'] !== undefined ? 1 : isQuick ? 5 : 4,
+      maxWorkers: tier === undefined && process.env['TURBO_HASH'] !== undefined ? 1 : isQuick ? 5 : 4,
+      // Some parts have only tests that need Linux.
+      passWithNoTests: part !== undefined && !isLinux,
       sequence: { sequencer: LongFirst },
       reporters: ['default', summaryReporter(isLinux && tier !== undefined && tier !== 'quick')],
       projects: [

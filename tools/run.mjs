@@ -133,7 +133,22 @@ const commands = {
     const files = args.length > 0 ? args : ['--mode=package', '--changed']
     become([fileOf('vitest'), 'watch', '--project=unit', '--project=contract', ...files], env)
   },
-  'test:full': () => runTier('full', ['knip']),
+  'test:full': async () => {
+    build([])
+    const { PartRunner } = await import(new URL('test-support/dist/part-runner.js', import.meta.url))
+    try {
+      const { lines, hasPassed } = new PartRunner(root, env, args).run()
+      for (const line of lines) process.stdout.write(`gomq: ${line}\n`)
+      if (!hasPassed) process.exitCode = 1
+    } catch (error) {
+      fail(error.message)
+    }
+  },
+  'test:part': () => {
+    if (env.TEST_PART === undefined) fail("only turbo runs 'test:part'; use 'npm run test:full -- --part NAME'")
+    process.stdout.write(`gomq: part ${env.TEST_PART}\n`)
+    return runTier('full', env.TEST_PART === 'types' ? Object.keys(CHECKS) : [])
+  },
   'test:nightly': () => runTier('nightly', []),
   bench: () => {
     build([])
@@ -294,6 +309,7 @@ function prepareNamedTests() {
 }
 
 async function runTier(tier, checks) {
+  // Each part builds too: turbo has just hashed the sources, which may have changed while an earlier part ran.
   build([])
   await Promise.all([check(checks), installPrograms(tier)])
   await runTests([`--mode=${tier}`], [])
