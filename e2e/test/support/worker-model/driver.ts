@@ -32,8 +32,6 @@ class Driver {
   readonly #workers = new Map<number, RealWorker>()
   /** The model's id for each of the broker. */
   readonly #ids = new Map<string, number>()
-  /** The pauses that time does not end. */
-  readonly #lastingPauses = new Set<string | undefined>()
   readonly #story: string[] = []
 
   constructor(broker: TestBroker, mq: GomqClient, program: Program) {
@@ -82,6 +80,9 @@ class Driver {
         return this.#add(step.jobs)
       case 'deploy':
         return this.#deploy(step.place, step.plan)
+      case 'redeploy':
+        await this.#compare()
+        return this.#deploy(step.place, this.#workers.get(step.place)?.plan)
       case 'cut':
         this.#referee.handleDisturbed()
         return this.#workers.get(step.place)?.cut()
@@ -145,7 +146,6 @@ class Driver {
     for (const worker of silent) worker.setSilent(true)
     await (tenant === undefined ? this.#queue.pause() : this.#queue.setTenant(tenant, { isPaused: true }))
     this.#referee.model.pause(true, tenant)
-    this.#lastingPauses.add(tenant)
     for (const worker of silent) worker.setSilent(false)
   }
 
@@ -155,14 +155,13 @@ class Driver {
     const job = [...worker.held.keys()][0]!
     if (whole !== undefined) this.#referee.handleDisturbed()
     await worker.postpone(job, HOUR_MS, whole === undefined ? {} : { [whole]: true })
-    if (whole !== undefined) this.#referee.model.pause(true, whole === 'wholeTenant' ? job.tenant : undefined)
+    if (whole !== undefined) this.#referee.model.pauseFor(HOUR_MS, whole === 'wholeTenant' ? job.tenant : undefined)
     worker.release()
   }
 
   async #resume(): Promise<void> {
     const { model } = this.#referee
-    this.#lastingPauses.clear()
-    for (const tenant of model.paused) {
+    for (const tenant of model.paused.keys()) {
       model.pause(false, tenant)
       await (tenant === undefined ? this.#queue.resume() : this.#queue.setTenant(tenant, { isPaused: false }))
     }
@@ -175,8 +174,6 @@ class Driver {
 
   /** Ends what handlers have postponed and the wait for a killed worker, and renews the rate. */
   #moveClock(): void {
-    const { model } = this.#referee
-    for (const tenant of model.paused) model.pause(this.#lastingPauses.has(tenant), tenant)
     this.#referee.pass(2 * HOUR_MS)
     this.#broker.moveClock(2 * HOUR_MS)
   }

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
-import { connect, type GomqClient, jobKind, type QueueJob } from '@gomq/client'
+import { connect, type GomqClient, GomqError, jobKind, type QueueJob } from '@gomq/client'
 import type { Outcome } from '@gomq/engine/testing/internal'
 import { BLACK_HOLE, FaultProxy } from '../faults/fault-proxy.js'
 import type { Player, Referee } from './referee.js'
@@ -25,12 +25,15 @@ export class RealWorker implements Player {
   readonly #referee: Referee
   /** The jobs that have started, and have no outcome yet. */
   readonly #running = new Set<QueueJob<Task>>()
+  /** The jobs that a closing worker has stopped at a checkpoint. */
+  readonly #aborted = new Set<QueueJob<Task>>()
   #proxy!: FaultProxy
   #mq!: GomqClient
   #worker!: { readonly ready: Promise<unknown>; close(): Promise<void> }
   #calls = 0
   #sleeping = 0
   #mayHold = true
+  #isClosing = false
 
   constructor(name: string, plan: WorkerPlan, referee: Referee) {
     this.name = name
@@ -108,6 +111,7 @@ export class RealWorker implements Player {
   async close(): Promise<void> {
     // A worker that closes without a connection loses its last outcomes, and those jobs run again.
     await this.#mq.queue(QUEUE).counts()
+    this.#isClosing = true
     const closing = this.#worker.close()
     this.stopHolding()
     await closing
@@ -124,11 +128,16 @@ export class RealWorker implements Player {
     if (!this.isFree) this.#referee.faults.push(`${this.name} exceeds its concurrency`)
     this.#calls++
     for (const job of jobs) this.#running.add(job)
-    for (const { id, saves } of jobs.map(({ value }) => value))
-      if (saves !== (this.#referee.saves.get(id) ?? 0)) this.#referee.faults.push(`job ${id} has lost a save`)
+    const { saves, checkpoints, faults } = this.#referee
+    for (const { value, checkpoint } of jobs) {
+      if (value.saves !== (saves.get(value.id) ?? 0)) faults.push(`job ${value.id} has lost a save`)
+      if (checkpoint !== checkpoints.get(value.id)) faults.push(`job ${value.id} has lost a checkpoint`)
+    }
     const firstRuns = jobs.filter(({ value, attempt }) => this.#referee.handleStart(this, value.id, attempt))
     await Promise.all(firstRuns.map((job) => this.#work(job)))
-    for (const job of jobs) this.#end(job, { is: 'done', result: null })
+    // The other jobs of a batch go back too.
+    const isHandedOver = jobs.some((job) => this.#aborted.has(job))
+    for (const job of jobs) this.#end(job, isHandedOver ? { is: 'handedOver' } : { is: 'done', result: null })
     this.#calls--
   }
 
@@ -137,10 +146,10 @@ export class RealWorker implements Player {
     if (work === 'fails') {
       this.#end(job, { is: 'retry', error: 'no', delayMs: null })
       void job.nack({ reason: 'no' })
-    } else if (work === 'holds') {
+    } else if (work === 'holds' || work === 'checkpoints') {
       if (this.#mayHold) await new Promise<void>((goOn) => this.held.set(job, goOn))
       // By now the job may be postponed, or its worker closing.
-      await this.#save(job)
+      await (work === 'holds' ? this.#save(job) : this.#saveCheckpoint(job))
     } else if (work === 'overruns') {
       this.#sleeping++
       await once(job.signal, 'abort')
@@ -166,6 +175,22 @@ export class RealWorker implements Player {
     await job
       .update({ value: { ...job.value, saves: saves.get(id)! } })
       .catch((error) => faults.push(`job ${id} cannot save: ${error}`))
+    this.#sleeping--
+  }
+
+  async #saveCheckpoint(job: QueueJob<Task>): Promise<void> {
+    const { checkpoints, faults } = this.#referee
+    const { id } = job.value
+    const checkpoint = (checkpoints.get(id) ?? 0) + 1
+    this.#sleeping++
+    const answer = await job.saveCheckpoint(checkpoint).then(
+      () => 'stored',
+      (error) => (error instanceof GomqError ? error.code : String(error)),
+    )
+    const expected = !this.#running.has(job) ? 'MESSAGE_REASSIGNED' : this.#isClosing ? 'ABORTED' : 'stored'
+    if (answer !== expected) faults.push(`the checkpoint of job ${id} is ${answer}, and not ${expected}`)
+    if (answer === 'ABORTED') this.#aborted.add(job)
+    if (this.#running.has(job)) checkpoints.set(id, checkpoint)
     this.#sleeping--
   }
 

@@ -1,5 +1,5 @@
 import type { JobInfo } from '@gomq/client/admin'
-import { isOpen, ModelQueue, type Row, type Settings } from '@gomq/engine/testing/internal'
+import { isOpen, KNOWN_FAULTS, ModelQueue, type Row, type Settings } from '@gomq/engine/testing/internal'
 
 /** What the referee must know of a worker. */
 export interface Player {
@@ -20,6 +20,8 @@ export class Referee {
   readonly faults: string[] = []
   /** By job: how often its handlers have saved. Its next run must get that number. */
   readonly saves: Map<number, number> = new Map()
+  /** By job: its last checkpoint, which its next run must get. */
+  readonly checkpoints: Map<number, number> = new Map()
   starts = 0
   readonly #ratePerHour: number
   /** Jobs that more than one worker could have fetched. Later ones may pass them. */
@@ -34,16 +36,16 @@ export class Referee {
     this.#ratePerHour = ratePerHour || Number.POSITIVE_INFINITY
   }
 
-  /** @returns whether this is the job's first run, or its first after a kill */
+  /** @returns whether this is the job's first run, or its first after a kill or a hand-over */
   handleStart(worker: Player, id: number, attempt: number): boolean {
     const row = this.#row(id)
-    const { hasRun } = row
+    const { hasRun, backBy } = row
     const fault = this.#faultOfStart(worker, row, attempt)
     if (fault !== undefined) this.faults.push(`${worker.name} started job ${id} ${fault}`)
     this.model.start(id)
     this.starts++
     this.#hour.starts++
-    return this.#interrupted.delete(id) || !hasRun
+    return this.#interrupted.delete(id) || !hasRun || backBy === 'handOver'
   }
 
   handleClosed(worker: Player): void {
@@ -108,6 +110,11 @@ export class Referee {
     if (this.#hour.starts >= this.#ratePerHour + this.#hour.carried) return 'beyond the rate'
     const isOwn = (other: Row) =>
       worker.kinds.includes(other.kind!) && this.#workersOf(other).length === 1 && !this.#shared.has(other)
+    // A job of another priority or tenant may have taken the turn of a key.
+    const breach = this.model
+      .placesTakenBy(row, (other) => isOwn(other) && this.model.mayStart(other) && other.key === undefined)
+      .find(({ rule }) => !(rule in KNOWN_FAULTS))
+    if (breach !== undefined) return `against the rule: ${breach.rule} (${breach.text})`
     const passed = this.model.aheadOf(row).find(isOwn)
     return passed && `(${row.kind}) before job ${passed.id} (${passed.kind})`
   }

@@ -16,10 +16,13 @@ export interface Program {
   readonly steps: readonly Step[]
 }
 
-/** What a handler does with a job: it takes so many ms, fails, exceeds its time limit, or runs until a step ends it. */
-export type Work = number | 'fails' | 'overruns' | 'holds'
+/**
+ * What a handler does with a job: it takes so many ms, fails, exceeds its time limit, or runs until a step ends it.
+ * Then `holds` updates the payload, and `checkpoints` saves a checkpoint, at which a closing worker hands the job over.
+ */
+export type Work = number | 'fails' | 'overruns' | 'holds' | 'checkpoints'
 
-/** A job of a program. Only its first run does its `work`, and the run after a kill; the others are quick. */
+/** A job of a program. Only its first run does its `work`, and the run after a kill or a hand-over. */
 export type PlannedJob = Pick<NewJob, 'id' | 'priority' | 'tenant' | 'key'> & {
   readonly kind: string
   readonly work: Work
@@ -39,6 +42,8 @@ export type Step =
   | { readonly is: 'add'; readonly jobs: readonly PlannedJob[] }
   /** Closes the worker in this place, and starts the planned one. */
   | { readonly is: 'deploy'; readonly place: number; readonly plan?: WorkerPlan }
+  /** Closes the worker in this place at rest, and starts the same again. */
+  | { readonly is: 'redeploy'; readonly place: number }
   | { readonly is: 'cut'; readonly place: number }
   /** Kills the worker in this place at rest, and starts the same again. */
   | { readonly is: 'kill'; readonly place: number }
@@ -64,7 +69,7 @@ export function programOf(seed: number): Program {
     kind: random.pick(KINDS),
     work: random.chance(0.93)
       ? usualMs
-      : random.pick<Work>([0, 5, hasTimeLimits ? 'overruns' : 20, 350, 'fails', 'holds', 'holds']),
+      : random.pick<Work>([0, 5, hasTimeLimits ? 'overruns' : 20, 350, 'fails', 'holds', 'holds', 'checkpoints']),
     ...(hasTenants && { tenant: random.pick(TENANTS) }),
     ...(hasPriorities && random.chance(0.3) && { priority: 5 }),
     ...(hasKeys && random.chance(0.2) && { key: random.pick(['a', 'b', 'c']) }),
@@ -97,6 +102,10 @@ export function programOf(seed: number): Program {
     { is: 'kill', place },
     { is: 'compare' },
   ]
+  const redeploy = (place = random.below(places)): Step[] => [
+    { is: 'add', jobs: [{ ...job(), work: 'checkpoints' }, job(), job(), job()] },
+    ...Array.from({ length: random.pick([1, 4]) }, () => ({ is: 'redeploy', place }) as const),
+  ]
   const weighted: [number, () => Step[]][] = [
     [2, () => [add(), run()]],
     [4, () => [{ is: 'release' }, run()]],
@@ -107,6 +116,7 @@ export function programOf(seed: number): Program {
     [1, () => [{ is: 'deploy', place: random.below(places + 1) }]],
     [2, () => [{ is: 'cut', place: random.below(places) }]],
     [1, kill],
+    [2, redeploy],
     [2, () => [{ is: 'compare' }]],
     [ratePerHour > 0 ? 6 : 1, () => [{ is: 'passHours' }, run()]],
   ]

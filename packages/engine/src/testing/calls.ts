@@ -33,12 +33,16 @@ export interface NewJob extends JobTraits {
   readonly onChildFailure?: StoppingRule
 }
 
-/** How a handler ends its attempt: it returns, throws, calls `fail`, or releases or postpones the job. */
+/**
+ * How an attempt ends. The handler returns, throws, calls `fail`, or releases or postpones the job, perhaps with a
+ * pause of its queue or tenant. Or a closing worker hands the job over.
+ */
 export type Outcome =
   | { readonly is: 'done'; readonly result: string | null }
   | { readonly is: 'retry'; readonly error: string; readonly delayMs: number | null }
   | { readonly is: 'dead'; readonly error: string }
-  | { readonly is: 'returned'; readonly delayMs: number | null }
+  | { readonly is: 'returned'; readonly delayMs: number | null; readonly pauses?: 'group' | 'tenant' }
+  | { readonly is: 'handedOver' }
 
 /** Chooses jobs. No states: all. `error` is a part of the last error. */
 export interface Filter {
@@ -75,6 +79,7 @@ export interface Status {
 export interface Details extends Status {
   readonly unique: string | null
   readonly progress: string | null
+  readonly checkpoint: string | null
   readonly hasRun: boolean
 }
 
@@ -89,6 +94,8 @@ export interface QueueCalls {
   add(jobs: readonly NewJob[]): (number | null)[]
   cancel(id: number, withChildren?: boolean): boolean
   change(action: Action, id: number, withChildren?: boolean): void
+  /** Retries a dead job without its checkpoint. */
+  startOver(id: number): void
   /** @returns the number of changed jobs */
   changeAll(action: Action | 'cancel', filter: Filter): number
   update(id: number, update: Update): void
@@ -104,6 +111,8 @@ export interface QueueCalls {
   log(id: number, text: string): void
   /** The worker of the job's latest attempt updates its value, even if that attempt has ended. */
   save(id: number, value: string): void
+  /** The same worker saves a checkpoint. */
+  saveCheckpoint(id: number, checkpoint: string): void
   settle(id: number, outcome: Outcome): void
 
   status(id: number): Status

@@ -11,6 +11,8 @@ import { CAUSES } from '../groups/failures/causes.js'
 import type { CancelReason } from '../state/jobs/job.js'
 import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
+import type { Breach } from './rules.js'
+import { checkPlace, countPass, noteOutcome } from './turns.js'
 
 /** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
 export type Choice = (id: number) => BrokerJob | undefined
@@ -25,17 +27,16 @@ interface BrokerJob {
 
 const NEVER = Number.POSITIVE_INFINITY
 
-/** How often a job may start while another waits: three times from its own place, and once from the back. */
-const STARTS_PER_TURN = 4
-
 /** The specification of a queue: an array of rows. Crashes, snapshots and cleaning change nothing here. */
 export class ModelQueue implements QueueCalls {
   /** In the order in which the jobs were added. */
   rows: Row[] = []
   settings: Settings
   now: Moment = { ms: 0, turn: 0 }
-  /** The paused tenants; undefined stands for the whole queue. */
-  readonly paused: Set<string | undefined> = new Set()
+  /** By paused tenant, when its pause ends; undefined stands for the whole queue. */
+  readonly paused: Map<string | undefined, number> = new Map()
+  /** What the broker has done wrong so far. The model has followed it. */
+  readonly breaches: Breach[] = []
   /** By `dedupeId`: its job, and the end of `dedupeMs` or `maxWaitMs`. */
   readonly #ids = new Map<string | undefined, { readonly row: Row; readonly untilMs: number }>()
   /** The tenant of each start under a quota; undefined stands for the queue's own. */
@@ -121,20 +122,26 @@ export class ModelQueue implements QueueCalls {
     return fair.filter((row) => !inLine.includes(row) || !inLine.some((other) => passes(row, other)))
   }
 
-  /**
-   * Counts a start against the other jobs of its priority and tenant that could have had the slot.
-   * @returns those that have now seen more starts than the jobs of their line were owed when their wait began
-   */
-  passOver(chosen: number, beside: readonly number[]): Row[] {
+  /** Judges a start by the other jobs of its priority and tenant that could have had the slot. */
+  passOver(chosen: number, beside: readonly number[]): void {
     const started = this.#row(chosen)
     const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
+    const isPassed = (row: Row) =>
+      row !== started && this.mayStart(row) && !this.mayIsolate(row, beside) && !this.#hasRival(row)
     // After half of its time to live a job keeps its place, so only that time bounds its starts.
-    const cost = this.hasExpired({ ...started, ttlMs: (started.ttlMs ?? NEVER) / 2 }) ? 0 : 1
-    for (const row of line) {
-      const isPassed = row !== started && this.mayStart(row) && !this.mayIsolate(row, beside) && !this.#hasRival(row)
-      row.passesLeft = isPassed ? (row.passesLeft ?? STARTS_PER_TURN * line.length) - cost : undefined
-    }
-    return line.filter(({ passesLeft = 0 }) => passesLeft < 0)
+    const isUrgent = this.hasExpired({ ...started, ttlMs: (started.ttlMs ?? NEVER) / 2 })
+    for (const row of line)
+      if (!isPassed(row)) row.passes = undefined
+      else if (!isUrgent) this.breaches.push(...countPass(row, started, line.length))
+    this.breaches.push(...this.placesTakenBy(started, isPassed))
+  }
+
+  /** The breaches if this job starts before jobs that have kept their places. */
+  placesTakenBy(started: Row, couldStart: (row: Row) => boolean): Breach[] {
+    if (started.hasRun) return []
+    return this.rows
+      .filter((row) => row.backBy && couldStart(row) && this.#shareLine(row, started) && this.#isBefore(row, started))
+      .flatMap((row) => checkPlace(row, started))
   }
 
   /** Whether a job with the same key waits with another priority or tenant. */
@@ -162,7 +169,8 @@ export class ModelQueue implements QueueCalls {
   /** Whether the job needs nothing but a worker. */
   mayStart(row: Row): boolean {
     const { inWorkMax, tenants } = this.settings
-    if (!isWaiting(row) || row.dueMs > this.now.ms || this.hasExpired(row) || this.#waitsForChild(row)) return false
+    if (!isWaiting(row) || row.dueMs > this.now.ms || this.#waitsForChild(row)) return false
+    if (this.hasExpired(row) && row.backBy !== 'handOver') return false
     if (this.paused.has(undefined) || this.#running().length >= (inWorkMax || NEVER)) return false
     if (tenants && this.paused.has(row.tenant ?? '')) return false
     if (tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)) return false
@@ -204,6 +212,7 @@ export class ModelQueue implements QueueCalls {
       isRunning: true,
       hasRun: true,
       isReceived,
+      backBy: undefined,
       movedMs: this.now.ms,
     })
     return row.attempt
@@ -219,8 +228,14 @@ export class ModelQueue implements QueueCalls {
   }
 
   save(id: number): void {
-    const { state } = this.#row(id)
-    if (state !== 'inWork') refuse(state === 'cancelled' ? 'JOB_CANCELLED' : 'MESSAGE_REASSIGNED')
+    const { state, isRunning } = this.#row(id)
+    if (state === 'cancelled') refuse('JOB_CANCELLED')
+    if (!isRunning) refuse('MESSAGE_REASSIGNED')
+  }
+
+  saveCheckpoint(id: number, checkpoint: string): void {
+    this.save(id)
+    this.#row(id).checkpoint = checkpoint
   }
 
   settle(id: number, outcome: Outcome): void {
@@ -229,14 +244,22 @@ export class ModelQueue implements QueueCalls {
     this.#lastStep = this.now
     if (!isOpen(row)) return
     if (outcome.is === 'done') return this.#end(row, 'done', { result: outcome.result })
-    if (outcome.is === 'returned' && !outcome.delayMs) row.returnedMs = this.now.ms
-    if (outcome.is === 'returned') return this.#wait(row, outcome.delayMs ?? 0, row.attempt - 1)
+    noteOutcome(row, outcome)
+    if (outcome.is === 'handedOver') return this.#giveBack(row, 0)
+    if (outcome.is === 'returned') return this.#giveBack(row, outcome.delayMs ?? 0, outcome.pauses)
     const { maxAttempts, retry } = { ...this.settings, ...row }
     row.error = outcome.error
     const failures = row.attempt - (row.interruptions ?? 0)
     if (outcome.is === 'dead' || failures >= maxAttempts!) return this.#end(row, 'dead')
     this.#publish('failed', row)
     this.#wait(row, outcome.delayMs ?? delayOf(retry!, failures))
+  }
+
+  /** The attempt does not count. */
+  #giveBack(row: Row, delayMs: number, pauses?: 'group' | 'tenant'): void {
+    if (delayMs === 0) row.returnedMs = this.now.ms
+    this.#wait(row, delayMs, row.attempt - 1)
+    if (pauses) this.pauseFor(delayMs, pauses === 'tenant' ? (row.tenant ?? '') : undefined)
   }
 
   /** An SQS worker deletes a job with the receipt of an earlier attempt. Another worker may go on for a while. */
@@ -303,6 +326,11 @@ export class ModelQueue implements QueueCalls {
     this.#forgetRemoved()
   }
 
+  startOver(id: number): void {
+    this.change('retry', id)
+    this.#row(id).checkpoint = undefined
+  }
+
   #forgetRemoved(): void {
     for (const row of this.rows.toReversed())
       if (row.isRemoved && this.#allows('remove', row)) this.#change('remove', row)
@@ -326,6 +354,7 @@ export class ModelQueue implements QueueCalls {
     const leftMs = Math.max(0, row.dueMs - this.now.ms)
     if (hasOtherPriority) Object.assign(row, { priority })
     const hasOtherTime = delayMs !== undefined && delayMs + leftMs > 0
+    if (hasOtherTime || hasOtherPriority) row.backBy = undefined
     if (row.state === 'retrying') return this.#wait(row, hasOtherTime ? delayMs : undefined)
     if (row.state === 'dead' ? delayMs !== undefined : hasOtherPriority || hasOtherTime)
       this.#requeue(row, delayMs ?? leftMs)
@@ -371,14 +400,24 @@ export class ModelQueue implements QueueCalls {
   configure(settings: Settings): void {
     if (this.settings.tenants) for (const row of this.rows) row.hadFairShare = row.queued !== undefined
     // The tenants' lines become one, so each job has others before it.
-    if (this.settings.tenants && !settings.tenants) for (const row of this.rows) row.passesLeft = undefined
+    if (this.settings.tenants && !settings.tenants) for (const row of this.rows) row.passes = undefined
     this.settings = settings
   }
 
   pause(isPaused: boolean, tenant?: string): void {
     if (tenant !== undefined && !this.settings.tenants) refuse('INVALID_ARGUMENT')
-    if (isPaused) this.paused.add(tenant)
-    else this.paused.delete(tenant)
+    if (isPaused) return this.pauseFor(NEVER, tenant)
+    if (!this.paused.delete(tenant)) return
+    // A job whose delay outlasts its pause is merely postponed.
+    for (const row of this.rows)
+      if (row.dueMs <= this.now.ms) row.hasSeenLaterPause = true
+      else if (tenant === undefined || tenant === (row.tenant ?? '')) row.backBy = undefined
+  }
+
+  /** Of two pauses the later end counts. */
+  pauseFor(ms: number, tenant: string | undefined): void {
+    for (const row of this.rows) if (row.dueMs <= this.now.ms) row.hasSeenLaterPause = true
+    this.paused.set(tenant, Math.max(this.paused.get(tenant) ?? 0, this.now.ms + ms))
   }
 
   purge(): void {
@@ -396,6 +435,7 @@ export class ModelQueue implements QueueCalls {
   /** Lets time pass, and begins a new turn. */
   pass(ms: number): void {
     this.now = { ms: this.now.ms + ms, turn: this.now.turn }
+    for (const [tenant, untilMs] of this.paused) if (untilMs <= this.now.ms) this.paused.delete(tenant)
     this.catchUp()
     this.now = { ms: this.now.ms, turn: this.now.turn + 1 }
   }
@@ -466,6 +506,8 @@ export class ModelQueue implements QueueCalls {
   #expire(row: Row): void {
     const { state = 'cancelled' } = this.#choice(row.id) ?? {}
     if (!isInLine(row) && !isJobEnd(state)) return
+    if (row.backBy === 'handOver')
+      this.breaches.push({ rule: 'a hand-over does not make a job expire', text: `job ${row.id} is ${state}` })
     if (row.attempt > 0 || (row.hasRun && state === 'dead'))
       this.#end(row, 'dead', { error: CAUSES.expired, isUnheard: true })
     else this.#cancel(row, 'expired')
@@ -533,8 +575,8 @@ export class ModelQueue implements QueueCalls {
   }
 
   get(id: number): Details {
-    const { unique = null, progress = null, hasRun = false, hadRun } = this.#row(id)
-    return { ...this.status(id), unique, progress, hasRun: hadRun || hasRun }
+    const { unique = null, progress = null, checkpoint = null, hasRun = false, hadRun } = this.#row(id)
+    return { ...this.status(id), unique, progress, checkpoint, hasRun: hadRun || hasRun }
   }
 
   find(unique: string): Status {
@@ -592,7 +634,7 @@ export class ModelQueue implements QueueCalls {
   }
 
   #end(row: Row, state: JobState, more: Partial<Row> = {}): void {
-    Object.assign(row, { state, ended: { ...this.now, number: ++this.#ends } }, more)
+    Object.assign(row, { state, backBy: undefined, ended: { ...this.now, number: ++this.#ends } }, more)
     this.#publish(state === 'done' ? 'completed' : state, row)
     this.#lastStep = this.now
   }

@@ -24,8 +24,19 @@ export interface Row extends NewJob {
   /** Whether a handler runs. It may still do so after the job was cancelled. */
   isRunning?: boolean
   hasRun?: boolean
-  /** How many more starts of other jobs it may have to wait for; undefined: none has passed it. */
-  passesLeft?: number | undefined
+  /**
+   * Set while other jobs pass it. `left`: how many more starts it may have to wait for. `pausers`: the jobs that have
+   * passed it although their pauses had sent them to the back.
+   */
+  passes?: { left: number; readonly pausers: number[] } | undefined
+  /** How it came back from its last attempt, if that may keep its place. Set only until it starts or is moved. */
+  backBy?: 'release' | 'pause' | 'handOver' | undefined
+  /** The number of its failures, postponements and releases. */
+  returns?: number
+  handOvers?: number
+  pausesInRow?: number
+  /** Whether another pause has begun or was lifted since its own ended. */
+  hasSeenLaterPause?: boolean
   /** Whether an SQS worker has its running or last attempt. */
   isReceived?: boolean
   /** Whether it had run before an update gave it a new place. */
@@ -47,6 +58,7 @@ export interface Row extends NewJob {
   result?: string | null
   error?: string
   progress?: string
+  checkpoint?: string | undefined
 }
 
 /** A time, and a number that orders what happens at that time. */

@@ -1,3 +1,3 @@
 import { testSeeds } from '../queue-model/seeds.js'
 
-testSeeds(5, 12)
+testSeeds(4, 13)

@@ -3,9 +3,10 @@ import { inspect } from 'node:util'
 import { GomqError } from '@gomq/protocol'
 import { groupOfQueue } from '@gomq/protocol/internal'
 import { GROUP_AWAY_MS } from '../../src/limits.js'
-import type { Call, Filter, NewJob, Update } from '../../src/testing/calls.js'
+import type { Call, Filter, NewJob, Outcome, Update } from '../../src/testing/calls.js'
 import { ModelQueue } from '../../src/testing/model-queue.js'
 import { isOpen, isWaiting, type Row } from '../../src/testing/row.js'
+import { type Breach, KNOWN_FAULTS } from '../../src/testing/rules.js'
 import { EngineQueue, type Limits } from './engine-queue.js'
 import { type JobPlan, NAMES, type Program, ROUND_MS, type Step } from './steps.js'
 
@@ -17,9 +18,6 @@ const TINY_LIMITS: Limits = {
 const DELETED = { is: 'done', result: null } as const
 const RELEASED = { is: 'retry', error: 'visible again', delayMs: 0 } as const
 
-/** Enough starts to show that one of a few jobs starves. */
-const CHURN_ROUNDS = 24
-
 /** The steps in which time passes, in ms. */
 const TICK_MS = 500
 /** How late the engine's timers may be, in ms. */
@@ -27,13 +25,15 @@ const LATE_MS = 350
 
 /**
  * Runs a program on the model and on the engine.
+ * @param tolerated  the rules whose breaches are returned, and not thrown
  * @throws  if the two differ, with all calls until then
  */
-export function compare(program: Program): void {
-  const comparison = new Comparison(program)
+export function compare(program: Program, tolerated: readonly string[] = Object.keys(KNOWN_FAULTS)): Breach[] {
+  const comparison = new Comparison(program, tolerated)
   try {
     for (const step of program.steps) comparison.take(step)
     comparison.finish()
+    return comparison.checkRules()
   } catch (error) {
     const { steps: _, ...queue } = program
     throw new Error([shown(queue), ...comparison.calls.map((call) => call.map(shown).join(' '))].join('\n'), {
@@ -48,8 +48,10 @@ class Comparison {
   readonly #model: ModelQueue
   readonly #engine: EngineQueue
   readonly #added: NewJob[] = []
+  readonly #tolerated: readonly string[]
 
-  constructor({ settings, hasTinyLimits }: Program) {
+  constructor({ settings, hasTinyLimits }: Program, tolerated: readonly string[]) {
+    this.#tolerated = tolerated
     this.#engine = new EngineQueue(settings, hasTinyLimits ? TINY_LIMITS : {})
     this.#model = new ModelQueue(settings, (id) => {
       const job = answerOf(() => this.#engine.listed(id))
@@ -70,6 +72,13 @@ class Comparison {
     if (step.ending === 'hurry' && this.#mayHurry()) return void this.calls.push(['hurry'])
     this.#rest()
     if (step.ending === 'compare') this.#compareAll()
+  }
+
+  /** @returns the tolerated breaches so far. @throws  if there is another */
+  checkRules(): Breach[] {
+    const { breaches } = this.#model
+    for (const { rule, text } of breaches) assert(this.#tolerated.includes(rule), `${text}, against the rule: ${rule}`)
+    return breaches
   }
 
   /** Whether a job has expired, and ends whenever the engine next looks at it. */
@@ -109,7 +118,7 @@ class Comparison {
     this.#hearDeaths()
     // A change of the rate would wait for a worker that has just fetched a job.
     this.#engine.stopIdleWorker()
-    for (const tenant of [...model.paused]) this.#both('pause', false, tenant)
+    for (const tenant of [...model.paused.keys()]) this.#both('pause', false, tenant)
     const { rate, tenants } = model.settings
     if (rate || (tenants !== false && tenants.rate))
       this.#both('configure', { ...model.settings, rate: false, tenants: tenants && { inWorkMax: tenants.inWorkMax } })
@@ -174,6 +183,11 @@ class Comparison {
           this.#anyJob(step.job, ({ state }) => states.includes(state)),
         )
       }
+      case 'startOver':
+        return this.#both(
+          'startOver',
+          this.#anyJob(step.job, ({ state }) => state === 'dead'),
+        )
       case 'changeAll':
         // It takes several turns, in which a worker could get a job.
         engine.stopIdleWorker()
@@ -209,7 +223,7 @@ class Comparison {
       case 'work':
       case 'settle':
         if (step.does === 'work') this.#startWorker()
-        return this.#withJob(step.job, isRunning, (id) => this.#both('settle', id, step.outcome))
+        return this.#withJob(step.job, isRunning, (id) => this.#settle(id, step.outcome))
       case 'churn':
         return this.#churn(step)
       case 'log':
@@ -218,11 +232,12 @@ class Comparison {
           this.#both(step.does as 'log' | 'progress', id, `step ${step.job}`),
         )
       case 'save':
+      case 'saveCheckpoint':
         this.#startWorker()
         return this.#withJob(
           step.job,
           (row) => (step.job < 45 ? row.isRunning : row.hasRun && !this.#mayExpire),
-          (id) => this.#both('save', id, `place ${step.job}`),
+          (id) => this.#both(step.does as 'save' | 'saveCheckpoint', id, `place ${step.job}`),
         )
       case 'receive':
         return this.#receive()
@@ -298,6 +313,7 @@ class Comparison {
     const [model, engine] = [this.#model, this.#engine]
     engine.rest()
     model.pass(0)
+    this.checkRules()
     if (!engine.hasIdleWorker) return
     const beside = engine.jobsOfIdleWorker
     this.#start(engine.begin(), beside, false)
@@ -309,8 +325,9 @@ class Comparison {
     if (job === undefined) return assert(next.length === 0, `the worker gets no job, and next are [${next}]`)
     this.calls.push(['begins', job])
     assert(next.includes(job.id), `the worker gets job ${job.id}, and next are [${next}]`)
-    const starved = model.passOver(job.id, beside).map(({ id }) => id)
-    assert(starved.length === 0, `the jobs [${starved}] do not get their turn`)
+    model.passOver(job.id, beside)
+    this.checkRules()
+    if (!isReceived) assert.equal(job.checkpoint ?? null, model.get(job.id).checkpoint)
     assert.equal(job.attempt, model.start(job.id, isReceived))
   }
 
@@ -321,14 +338,31 @@ class Comparison {
     this.#rest()
   }
 
+  /** Ends an attempt as far as the client allows that outcome. */
+  #settle(id: number, outcome: Outcome): void {
+    const { rows, settings } = this.#model
+    const row = rows.find((each) => each.id === id)!
+    if (outcome.is === 'handedOver') {
+      const { maxAttempts, maxInterruptions = false } = { ...settings, ...row }
+      this.#both('saveCheckpoint', id, `call ${this.calls.length}`)
+      // A job that runs at most once runs on.
+      if (maxInterruptions === false ? maxAttempts === 1 : maxInterruptions === 0) return
+    } else if (outcome.is === 'returned' && outcome.pauses) {
+      if (!isOpen(row)) outcome = { is: 'returned', delayMs: null }
+      else if (!settings.tenants) outcome = { ...outcome, pauses: 'group' }
+    }
+    this.#both('settle', id, outcome)
+  }
+
   /** The open jobs keep coming back. Jobs that are added meanwhile succeed. */
-  #churn({ outcome, newJob }: Extract<Step, { does: 'churn' }>): void {
+  #churn({ rounds, outcome, newJob }: Extract<Step, { does: 'churn' }>): void {
     const lastOld = this.#added.length
-    for (let round = 0; round < CHURN_ROUNDS; round++) {
+    for (let round = 0; round < rounds; round++) {
       if (newJob !== undefined) this.#both('add', this.#jobsOf([newJob]))
       this.#startWorker()
-      this.#withJob(round, isRunning, (id) => this.#both('settle', id, id > lastOld ? DELETED : outcome))
+      this.#withJob(round, isRunning, (id) => this.#settle(id, id > lastOld ? DELETED : outcome))
       this.#rest()
+      if ([...this.#model.paused.values()].some(Number.isFinite)) this.#wait()
     }
     this.#wait()
   }

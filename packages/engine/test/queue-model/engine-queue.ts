@@ -50,6 +50,7 @@ import { itemsOf } from '../support/taking-bench.js'
 
 const FEATURES = ['jobs', 'queues', 'calls', 'tenants']
 const SQS_WORKER = { principal: OPERATOR, remote: 'sqs' }
+const HANDED_OVER = 'the worker is closing; another worker goes on from the checkpoint'
 const PAGE_JOBS = 3
 /** Far below the default, so that a crash takes next to no time. */
 const RETURN_MS = 5
@@ -165,6 +166,20 @@ export class EngineQueue implements QueueCalls {
     this.#askQueue(action, { id: idOf(id), withChildren })
   }
 
+  startOver(id: number): void {
+    this.#askQueue('retry', { id: idOf(id), clearsCheckpoint: true })
+  }
+
+  saveCheckpoint(id: number, checkpoint: string): void {
+    const update = { value: null, delay: null, priority: null, checkpoint: utf8(checkpoint) }
+    const holder = this.#holders.get(id)!
+    // The broker knows a worker that has left only by its client id.
+    const hasLeft = holder.member !== this.#idle && this.#jobsOf(holder.member).length === 0
+    const from = hasLeft ? this.#nextConnection++ : CALLER
+    if (hasLeft) this.bench.connect(from, `c${holder.member}`, { features: FEATURES })
+    this.#askQueue('update', { id: idOf(id), update, holder }, from)
+  }
+
   save(id: number, value: string): void {
     this.update(id, { value }, this.#holders.get(id))
   }
@@ -270,7 +285,7 @@ export class EngineQueue implements QueueCalls {
   }
 
   /** Lets the idle worker begin the job that it has got; undefined: it has none. */
-  begin(): { readonly id: number; readonly attempt: number } | undefined {
+  begin(): { readonly id: number; readonly attempt: number; readonly checkpoint?: string | undefined } | undefined {
     const connection = this.#idle!
     const [job, ...more] = this.bench.takeHanded(connection)
     if (job === undefined) return undefined
@@ -282,7 +297,7 @@ export class EngineQueue implements QueueCalls {
     this.#holders.set(id, { member: connection, handout: job.handout })
     this.bench.sendBegin(connection, [job], 'stored')
     assert.equal(this.#until(() => this.bench.takeSettled(connection)[0]).late, null)
-    return { id, attempt: job.attempt }
+    return { id, attempt: job.attempt, checkpoint: job.checkpoint }
   }
 
   progress(id: number, text: string): void {
@@ -326,8 +341,7 @@ export class EngineQueue implements QueueCalls {
   }
 
   #settleReceipt(receipt: string, outcome: Outcome): GomqError | undefined {
-    const { is, error, delayMs } = { error: null, delayMs: null, ...outcome }
-    const item = { receipt, outcome: is, delayMs, reason: error, result: null, mayBeLate: true }
+    const item = { receipt, ...reportOf(outcome), result: null, mayBeLate: true }
     return this.#command<ReceiptErrors>(({ taking }, reply) =>
       taking.settle(SQS_WORKER, [item], this.bench.nowMs, reply),
     )[0]
@@ -337,11 +351,12 @@ export class EngineQueue implements QueueCalls {
     if (!this.#workers.has(id)) return void this.#settleReceipt(this.receipts.get(id)![0]!.receipt, outcome)
     const { connection, job } = this.#workers.get(id)!
     const { handout, offset } = job
-    const { is, result, error, delayMs } = { result: null, error: null, delayMs: null, ...outcome }
+    const result = outcome.is === 'done' ? outcome.result : null
     this.#workers.delete(id)
     this.bench.packet(connection, {
       ...{ type: PacketType.SETTLE, requestId: this.bench.requestId(), subscriptionId: 1 },
-      ...{ outcome: is, messages: [handout, offset, offset + 1], delayMs, reason: error },
+      ...reportOf(outcome),
+      messages: [handout, offset, offset + 1],
       results: result === null ? null : [{ offset, value: utf8(result), code: null, error: null }],
     })
     this.#until(() => this.bench.takeSettled(connection)[0])
@@ -476,12 +491,18 @@ export class EngineQueue implements QueueCalls {
     const status = statusOf(job)
     const added = this.#added.get(status.id)!
     assert(message !== null, `the value of job ${status.id} is gone`)
-    const { value, key } = storedRecord(message, 0)
+    const { value, key, checkpoint } = storedRecord(message, 0)
     assert.deepEqual(
       [decodeUtf8(value), key ?? undefined, job.topic, job.children],
       [valueOfJob(added), added.key, jobTopicOf(QUEUE, added), added.after?.length ?? 0],
     )
-    return { ...status, unique: name, progress: job.progress && decodeUtf8(job.progress), hasRun: begunMs !== null }
+    return {
+      ...status,
+      unique: name,
+      progress: job.progress && decodeUtf8(job.progress),
+      checkpoint: checkpoint ? decodeUtf8(checkpoint) : null,
+      hasRun: begunMs !== null,
+    }
   }
 
   // The broker
@@ -593,28 +614,34 @@ export class EngineQueue implements QueueCalls {
     return this.#request(PacketType.JOBRESP, action === 'cancel', () => ({ ...usual, action, ...fields }))
   }
 
-  #askQueue(action: QueuereqPacket['action'], fields: Partial<QueuereqPacket> = {}) {
+  #askQueue(action: QueuereqPacket['action'], fields: Partial<QueuereqPacket> = {}, from = CALLER) {
     const usual = { type: PacketType.QUEUEREQ, group: QUEUE, id: null, selection: null, settings: null }
     const isChange = !['counts', 'list', 'get', 'logs'].includes(action)
-    return this.#request(PacketType.QUEUERESP, isChange, () => ({ ...usual, action, ...fields }))
+    return this.#request(PacketType.QUEUERESP, isChange, () => ({ ...usual, action, ...fields }), from)
   }
 
-  #request<Type extends Packet['type']>(type: Type, isChange: boolean, make: () => object): Packet & { type: Type } {
+  #request<Type extends Packet['type']>(
+    type: Type,
+    isChange: boolean,
+    make: () => object,
+    from = CALLER,
+  ): Packet & { type: Type } {
     const { bench } = this
     const [requestId, sentMs] = [bench.requestId(), bench.nowMs]
     const send = () => {
       const call = isChange ? { caller: 1, number: requestId, floor: requestId, heldMs: bench.nowMs - sentMs } : null
-      bench.packet(CALLER, { ...make(), requestId, call } as Packet)
+      bench.packet(from, { ...make(), requestId, call } as Packet)
     }
     send()
     if (isChange && this.crashesAfter !== undefined) {
       for (let left = this.crashesAfter; left > 0; left--) this.#turn()
       this.crashesAfter = undefined
       this.crash()
+      from = CALLER
       send()
     }
     const answer = this.#until(() =>
-      bench.take(CALLER).find((each) => 'requestId' in each && each.requestId === requestId),
+      bench.take(from).find((each) => 'requestId' in each && each.requestId === requestId),
     )
     if (answer.type === PacketType.ERROR) throw new GomqError(answer.code, answer.message)
     assert.equal(answer.type, type)
@@ -626,6 +653,13 @@ const HEADERS = { from: 'the model' }
 const valueOfJob = ({ id, value }: NewJob & Pick<Update, 'value'>) =>
   `job ${id}${value === undefined ? '' : ` ${value}`}`
 const utf8 = (text: string) => new TextEncoder().encode(text)
+
+/** The fields of SETTLE with which the client reports an outcome. */
+function reportOf(outcome: Outcome) {
+  if (outcome.is === 'handedOver') return { outcome: 'returned', delayMs: null, reason: HANDED_OVER } as const
+  const { is, delayMs, error, pauses } = { delayMs: null, error: null, pauses: null, ...outcome }
+  return { outcome: is, delayMs, reason: error, pauses }
+}
 
 function groupSettingsOf({ tenants, ...settings }: Settings) {
   const by = { topicLevel: tenantLevelOf(QUEUE) }

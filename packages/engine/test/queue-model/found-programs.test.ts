@@ -1,18 +1,11 @@
 import { test } from 'vitest'
 import type { Outcome, Settings } from '../../src/testing/calls.js'
 import { compare } from './comparison.js'
-import { type Deed, type JobPlan, KEEP_ALL, ROUND_MS } from './steps.js'
+import { type Deed, type JobPlan, KEEP_ALL, programOf, ROUND_MS } from './steps.js'
 
 // Programs that random steps have found, and find too seldom. A `job` of 0 is the first that fits.
 
-function run(settings: Partial<Settings>, ...deeds: Deed[]): void {
-  const usual = { maxAttempts: 2, retry: { delaysMs: [1_000] }, inWorkMax: 0, tenants: false } as const
-  compare({
-    settings: { ...usual, keep: { done: KEEP_ALL, dead: KEEP_ALL }, ...settings },
-    hasTinyLimits: false,
-    steps: deeds.map((deed) => ({ ending: 'rest', crashesAfter: undefined, ...deed })),
-  })
-}
+const run = (settings: Partial<Settings>, ...deeds: Deed[]): void => void compare(programOf(settings, deeds))
 
 const add = (...jobs: JobPlan[]): Deed => ({ does: 'add', jobs })
 const work = (outcome: Outcome): Deed => ({ does: 'work', job: 0, outcome })
@@ -202,6 +195,7 @@ test.for<Deed>([{ does: 'cancel', job: 0 }, giveUp])(
 test('an updated retry gets its turn among workers that take one job and leave (seed 139)', () =>
   run({}, add({}), fail, { does: 'update', job: 0, update: { value: 'b' } }, wait, {
     does: 'churn',
+    rounds: 24,
     outcome: { is: 'done', result: null },
     newJob: {},
   }))

@@ -20,12 +20,13 @@ export type Deed =
   | { readonly does: 'cancel' | 'erase' | 'log' | 'progress' | 'save' | 'killWorker'; readonly job: number }
   | { readonly does: 'cancelFlow' | 'removeFlow' | 'removeChild' | 'addSlots' | 'replaceWorker'; readonly job: number }
   | { readonly does: 'receive' | 'release' | 'delete' | 'deleteLate'; readonly job: number }
+  | { readonly does: 'saveCheckpoint' | 'startOver'; readonly job: number }
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
   | { readonly does: 'changeAll'; readonly action: Action | 'cancel'; readonly filter: Filter }
   | { readonly does: 'list'; readonly filter: Filter; readonly isNewestFirst: boolean; readonly skip?: number }
   | { readonly does: 'settle' | 'work'; readonly job: number; readonly outcome: Outcome }
-  | { readonly does: 'churn'; readonly outcome: Outcome; readonly newJob: JobPlan | undefined }
+  | { readonly does: 'churn'; readonly rounds: number; readonly outcome: Outcome; readonly newJob: JobPlan | undefined }
   | { readonly does: 'configure'; readonly settings: Partial<Settings> }
   | { readonly does: 'pause'; readonly isPaused: boolean; readonly tenant: string | undefined }
   | {
@@ -53,6 +54,16 @@ export interface Program {
   readonly settings: Settings
   readonly hasTinyLimits: boolean
   readonly steps: readonly Step[]
+}
+
+/** A program that rests after each of these deeds. */
+export function programOf(settings: Partial<Settings>, deeds: readonly Deed[]): Program {
+  const usual = { maxAttempts: 2, retry: { delaysMs: [1_000] }, inWorkMax: 0, tenants: false } as const
+  return {
+    settings: { ...usual, keep: { done: KEEP_ALL, dead: KEEP_ALL }, ...settings },
+    hasTinyLimits: false,
+    steps: deeds.map((deed) => ({ ending: 'rest', crashesAfter: undefined, ...deed })),
+  }
 }
 
 /** The `unique` names, keys, kinds, tenants and `dedupeId`s. There are few, so that jobs meet. */
@@ -121,11 +132,16 @@ const OPTIONS: fc.Arbitrary<JobPlan>[] = [
 ]
 
 const error = of('error x', 'error y')
+const handOver = of<Outcome[]>({ is: 'handedOver' })
+const pauseOf = (delayMs: fc.Arbitrary<number>): fc.Arbitrary<Outcome> =>
+  record({ is: of('returned'), delayMs, pauses: of('group', 'tenant') })
 const outcome = weighted<Outcome>(
   [3, record({ is: of('done'), result: of(null, 'result x', 'result y') })],
   [4, record({ is: of('retry'), error, delayMs: weighted<number | null>([3, of(null, 0)], [1, ms]) })],
   [2, record({ is: of('dead'), error })],
   [1, record({ is: of('returned'), delayMs: fc.option<number, null>(ms, { freq: 2 }) })],
+  [1, handOver],
+  [1, pauseOf(weighted([3, of(1_000)], [1, ms]))],
 )
 
 const filter = fc
@@ -173,7 +189,9 @@ const step = weighted(
   [6, stepOf('settle', { job, outcome })],
   [2, stepOf('progress', { job })],
   [2, stepOf('log', { job })],
-  [6, stepOf('save', { job })],
+  [4, stepOf('save', { job })],
+  [5, stepOf('saveCheckpoint', { job })],
+  [2, stepOf('startOver', { job })],
   [6, stepOf('update', { job, update })],
   [4, stepOf('update', { job, update: record({ value: name }) })],
   [4, stepOf('killWorker', { job })],
@@ -284,6 +302,8 @@ const returningJob = someOf<JobPlan>(4, [
 ])
 const addReturning = stepOf('add', { jobs: fc.array(returningJob, { minLength: 2, maxLength: 4 }) })
 const churn = stepOf('churn', {
+  // Enough starts to show that one of a few jobs starves.
+  rounds: of(24),
   outcome: of<Outcome[]>(
     { is: 'retry', error: 'error x', delayMs: 0 },
     { is: 'returned', delayMs: 0 },
@@ -299,5 +319,43 @@ const fewSteps = fc.array(weighted([3, step], [1, stepOf('crash')], [1, stepOf('
 export const churnPrograms: fc.Arbitrary<Program> = record<Program>({
   steps: fc.tuple(addReturning, churn, fewSteps, churn, fewSteps).map((steps) => steps.flat()),
   settings: record<Settings>({ ...SETTINGS, maxAttempts: of(99), keep: of({ done: KEEP_ALL, dead: KEEP_ALL }) }),
+  hasTinyLimits: fc.boolean(),
+})
+
+const longJob = someOf<JobPlan>(3, [
+  returningJob,
+  record({ tenant: name }),
+  record({ key: name }),
+  record({ ttlMs: fc.oneof(ms, of(8 * ROUND_MS + 1_000)) }),
+])
+const addLong = stepOf('add', { jobs: fc.array(longJob, { minLength: 2, maxLength: 4 }) })
+const longJobStep = weighted(
+  [6, step],
+  [2, addLong],
+  [4, stepOf('wait')],
+  [3, stepOf('saveCheckpoint', { job })],
+  [8, stepOf('work', { job, outcome: fc.oneof(handOver, pauseOf(ms), outcome) })],
+  [3, stepOf('settle', { job, outcome: pauseOf(ms) })],
+  [3, stepOf('work', { job, outcome: record({ is: of('dead'), error }) })],
+  [1, stepOf('addSlots', { job })],
+  [3, fc.oneof(stepOf('startOver', { job }), stepOf('change', { action: of('retry'), job }))],
+  [1, stepOf('pause', { isPaused: of(false), tenant: of(undefined, ...NAMES) })],
+  [3, fc.oneof(stepOf('crash'), stepOf('snapshot'), stepOf('clean'))],
+)
+const longJobSteps = (maxLength: number) => fc.array(longJobStep, { maxLength, size: 'max' })
+const longChurn = fc.oneof(
+  stepOf('churn', { rounds: of(2, 5), outcome: handOver, newJob: fc.oneof(of(undefined), longJob) }),
+  stepOf('churn', { rounds: of(3, 16, 16), outcome: pauseOf(of(1_000)), newJob: of(undefined) }),
+)
+
+/** Random programs whose jobs save checkpoints, are handed over, and pause their queue or tenant. */
+export const longJobPrograms: fc.Arbitrary<Program> = record<Program>({
+  steps: fc.tuple(addLong, longJobSteps(8), addLong, longChurn, longJobSteps(20)).map((steps) => steps.flat()),
+  settings: record<Settings>({
+    ...SETTINGS,
+    maxAttempts: of(2, 9),
+    rate: of<NonNullable<Settings['rate']>[]>(false, false, quotaOf(9), quotaOf(30)),
+    keep: of({ done: KEEP_ALL, dead: KEEP_ALL }),
+  }),
   hasTinyLimits: fc.boolean(),
 })
