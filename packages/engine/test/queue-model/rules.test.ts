@@ -32,6 +32,7 @@ beforeAll(() => {
 
 for (const rule of RULES) {
   const check = () => expect(breachOf(rule)?.text).toBeUndefined()
+  // The broker still breaks these rules, for the reasons in the table.
   if (rule in KNOWN_FAULTS) test.fails(`${rule} (known fault: ${KNOWN_FAULTS[rule]})`, check)
   else test(rule, check)
 }
