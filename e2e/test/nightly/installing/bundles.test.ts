@@ -111,7 +111,7 @@ let count = 0
 
 beforeAll(async () => {
   tools = new PackedProject()
-  await tools.installQuickly(['esbuild@0.28', 'webpack@5'])
+  await tools.installQuickly(['esbuild@latest', 'webpack@latest'])
   project = new LinkedProject()
   // Only the files that an install from the git address has.
   const gomq = join(project.directory, 'node_modules/gomq')

@@ -1,14 +1,11 @@
-import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test, vi } from 'vitest'
 import { gomqctlProcess } from '../../support/clients/gomqctl.js'
 import { finish } from '../../support/installing/packed-project.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
-import { nodeOfVersion } from '../../support/processes/node-program.js'
+import { NODE_LTS, nodeOfVersion } from '../../support/processes/node-program.js'
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
-/** The current LTS version, which the container image uses. */
-const [, LTS] = /^FROM node:(\d+)/m.exec(readFileSync(fileOf('../../../../apps/broker/Dockerfile'), 'utf8'))!
 /** The oldest supported version of a maintained release line, as README.md names it. */
 const OLDEST = '22.2.0'
 
@@ -23,7 +20,7 @@ await mq.close()
 console.log(process.version, JSON.stringify(job.value))
 `
 
-test.each([OLDEST, LTS!])(
+test.each([OLDEST, NODE_LTS])(
   'broker, client and gomqctl work on Node.js %s',
   async (version) => {
     const node = nodeOfVersion(version)
