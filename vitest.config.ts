@@ -122,6 +122,7 @@ const quickOptions = {
 
 export default defineConfig(({ mode }) => {
   const tier = TIERS.find((each) => each === mode)
+  process.env['TEST_TIER'] = tier ?? ''
   const isQuick = tier === 'quick'
   const part = runningPart()
   const testsOf = (...homes: string[]) =>

@@ -2,7 +2,6 @@ import { type ConnectOptions, connect, type GomqClient, type GomqError, sharedCl
 import { expect, onTestFinished, test } from 'vitest'
 import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
-import { RELEASED, Release } from '../support/released/release.js'
 
 async function join(url: string, options: ConnectOptions = {}): Promise<GomqClient> {
   const client = await connect(url, options)
@@ -69,16 +68,4 @@ test('a client that sends requests reads only its own replies, and a client that
   expect(value).toBe(42)
   await expect(answering.subscribe(topic)).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })
   await expect(shop.subscribe(topic, { group: 'g' })).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })
-})
-
-test.each(RELEASED)('a client of release %s learns that it needs a user, and does not hang', async (version) => {
-  using release = new Release(version)
-  const released = await release.client()
-  await using broker = await BrokerProcess.start()
-  await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
-  // A client that tried again until this timeout would hang.
-  await expect(released.connect(broker.url, { connectTimeoutMs: 3_600_000 })).rejects.toMatchObject({
-    code: 'AUTH_FAILED',
-    message: expect.stringContaining('connect with a user name and its password'),
-  })
 })

@@ -7,7 +7,7 @@ import { freePort } from '@gomq/test-support'
 import { afterAll, beforeAll, describe, test } from 'vitest'
 import { BROKER_MAIN } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
-import { RELEASED, Release } from '../support/released/release.js'
+import { Release, TESTED } from '../support/released/release.js'
 
 /** One start of a broker: arguments, environment variables, and the file for `--config`. */
 interface Start {
@@ -85,7 +85,7 @@ async function outcomeOf(main: string, { args = '', env = {}, toml, isWhole = fa
 /** The outcomes of this version, which are the same for the comparison with every release. */
 const today = new Map<string, Promise<unknown>>()
 
-describe.each(RELEASED)('release %s', (version) => {
+describe.each(TESTED)('release %s', (version) => {
   let release: Release
   beforeAll(() => {
     release = new Release(version)

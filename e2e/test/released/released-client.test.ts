@@ -6,7 +6,7 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
 import { CARELESS_CALLS } from '../support/released/careless-calls.js'
 import { CLIENT_USES, type ClientModule } from '../support/released/client-uses.js'
-import { levelOf, RELEASED, Release } from '../support/released/release.js'
+import { levelOf, Release, TESTED } from '../support/released/release.js'
 
 /** Runs one use case with the client of one release and the broker of another. */
 async function use(name: string, client: ClientModule, broker: BrokerProcess): Promise<unknown> {
@@ -42,7 +42,7 @@ async function outcomes(client: ClientModule, { url }: BrokerProcess): Promise<R
  */
 const BY_CHANCE: ReadonlySet<string> = new Set(['0.1.0 publish: timeoutMs: NaN', '0.1.0 publish: timeoutMs: 0'])
 
-describe.each(RELEASED)('release %s', (version) => {
+describe.each(TESTED)('release %s', (version) => {
   let release: Release
   let released: ClientModule
   /** Each pair of versions has its own broker, because a use case can use its topics only once. */

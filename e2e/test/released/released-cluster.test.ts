@@ -7,7 +7,7 @@ import { type Surviving, survive } from '../support/loads/survival.js'
 import { BROKER_MAIN, type BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
-import { levelOf, RELEASED, Release } from '../support/released/release.js'
+import { RELEASED, Release, TESTED } from '../support/released/release.js'
 
 /** Switches the brokers to another program as the manual says: one by one when all are in sync, and the leader last. */
 async function bringTo(
@@ -48,7 +48,7 @@ const CASES = isLong
 
 skipWithoutEtcd()
 
-test.each(CASES)(
+test.each(CASES.filter(([from]) => TESTED.includes(from)))(
   'a cluster of release %s can be upgraded broker by broker, and downgraded to %s, under load of QoS %i',
   async (from, to, qos) => {
     using first = new Release(from)
@@ -68,64 +68,65 @@ test.each(CASES)(
   },
 )
 
-test('programs of 0.3.0 and 0.4.0 share a group while their cluster is upgraded and rolled back', async () => {
-  using older = new Release('0.3.0')
-  using newer = new Release('0.4.0')
-  await using cluster = await ClusterProcesses.start({ main: older.broker, args: ['--mqtt', 'off'] })
-  await using a = await (await older.client()).connect(cluster.urls, PATIENT)
-  await using b = await (await newer.client()).connect(cluster.urls, PATIENT)
-  const owed = new Set<string>()
-  const done: string[] = []
-  const publish = async (text: string) => {
-    for (const [mq, topic] of [
-      [a, 'mail/b'],
-      [b, 'mail/a'],
-      [b, 'mail/both'],
-    ] as const) {
-      await mq.publish(topic, `${text} ${topic}`, { qos: 2 })
-      owed.add(`${text} ${topic}`)
+if (TESTED.includes('0.3.0'))
+  test('programs of 0.3.0 and 0.4.0 share a group while their cluster is upgraded and rolled back', async () => {
+    using older = new Release('0.3.0')
+    using newer = new Release('0.4.0')
+    await using cluster = await ClusterProcesses.start({ main: older.broker, args: ['--mqtt', 'off'] })
+    await using a = await (await older.client()).connect(cluster.urls, PATIENT)
+    await using b = await (await newer.client()).connect(cluster.urls, PATIENT)
+    const owed = new Set<string>()
+    const done: string[] = []
+    const publish = async (text: string) => {
+      for (const [mq, topic] of [
+        [a, 'mail/b'],
+        [b, 'mail/a'],
+        [b, 'mail/both'],
+      ] as const) {
+        await mq.publish(topic, `${text} ${topic}`, { qos: 2 })
+        owed.add(`${text} ${topic}`)
+      }
     }
-  }
-  const start = async (mq: GomqClient): Promise<Worker> => {
-    const options = { group: 'mailer', concurrency: 4, maxAttempts: 100, retry: { delaysMs: [50] } }
-    const worker = mq.worker([mq === a ? 'mail/a' : 'mail/b', 'mail/both'], options, ({ text, attempt }) => {
-      if (attempt === 1 && text.includes('3')) throw new Error('busy')
-      done.push(text)
-    })
-    await worker.ready
-    return worker
-  }
-  const isDone = (part = '') =>
-    expect.poll(() => [...owed].filter((text) => text.includes(part) && !done.includes(text))).toEqual([])
+    const start = async (mq: GomqClient): Promise<Worker> => {
+      const options = { group: 'mailer', concurrency: 4, maxAttempts: 100, retry: { delaysMs: [50] } }
+      const worker = mq.worker([mq === a ? 'mail/a' : 'mail/b', 'mail/both'], options, ({ text, attempt }) => {
+        if (attempt === 1 && text.includes('3')) throw new Error('busy')
+        done.push(text)
+      })
+      await worker.ready
+      return worker
+    }
+    const isDone = (part = '') =>
+      expect.poll(() => [...owed].filter((text) => text.includes(part) && !done.includes(text))).toEqual([])
 
-  const workers = [await start(a), await start(b)]
-  let stop = keepOn((n) => publish(`upgrade ${n}`))
-  await bringTo(BROKER_MAIN, { cluster })
-  await stop()
-  await isDone()
+    const workers = [await start(a), await start(b)]
+    let stop = keepOn((n) => publish(`upgrade ${n}`))
+    await bringTo(BROKER_MAIN, { cluster })
+    await stop()
+    await isDone()
 
-  // A deployment: the first program drops the topic of the second, which then returns with its backlog.
-  for (const worker of workers) await worker.close()
-  for (let n = 0; n < 10; n++) await publish(`deployment ${n}`)
-  workers[0] = await start(a)
-  await isDone('mail/a')
-  workers[1] = await start(b)
-  await isDone()
-  for (const worker of workers) await worker.close()
-  for (const mq of [a, b]) await start(mq)
+    // A deployment: the first program drops the topic of the second, which then returns with its backlog.
+    for (const worker of workers) await worker.close()
+    for (let n = 0; n < 10; n++) await publish(`deployment ${n}`)
+    workers[0] = await start(a)
+    await isDone('mail/a')
+    workers[1] = await start(b)
+    await isDone()
+    for (const worker of workers) await worker.close()
+    for (const mq of [a, b]) await start(mq)
 
-  stop = keepOn((n) => publish(`rollback ${n}`))
-  await bringTo(older.broker, { cluster })
-  await stop()
-  await publish('last')
-  await isDone()
-  expect(
-    done.filter((text) => text.startsWith('deployment')),
-    'none came twice',
-  ).toHaveLength(30)
-})
+    stop = keepOn((n) => publish(`rollback ${n}`))
+    await bringTo(older.broker, { cluster })
+    await stop()
+    await publish('last')
+    await isDone()
+    expect(
+      done.filter((text) => text.startsWith('deployment')),
+      'none came twice',
+    ).toHaveLength(30)
+  })
 
-test.each(RELEASED.filter((version) => levelOf(version) >= 4).slice(-1))(
+test.each(TESTED.filter((version) => version === RELEASED.at(-1)))(
   'jobs run in a cluster with brokers of release %s and of this version, whichever leads',
   async (version) => {
     using release = new Release(version)
@@ -176,58 +177,59 @@ test.each(RELEASED.filter((version) => levelOf(version) >= 4).slice(-1))(
   },
 )
 
-test('producers and workers of 0.5.0 and of this version share a queue during and after an upgrade', async () => {
-  using release = new Release('0.5.0')
-  await using cluster = await ClusterProcesses.start({ main: release.broker, args: ['--mqtt', 'off'] })
-  const level = async () => (await statusOf(await cluster.leader()))?.featureLevel
-  const queueOf = (mq: GomqClient) => mq.queue('q', { tenants: true })
-  const add = (mq: GomqClient) =>
-    queueOf(mq).addAll(
-      [0, 1, 2, 3].map((i) => ({ value: i, kind: `k${i}`, tenant: `t${i % 2}`, key: 'k', delayMs: i < 2 ? 0 : i })),
-    )
-  const work = async (mq: GomqClient, jobs: Job[]) => {
-    await using _ = queueOf(mq).work(({ topic }) => topic, { concurrency: 4 })
-    expect(await Promise.all(jobs.map((job) => job.result()))).toEqual(
-      jobs.map((_, i) => `$queues/q/$0/t${i % 2}/k${i % 4}`),
-    )
-  }
-  await using old = await (await release.client()).connect(cluster.urls, PATIENT)
-  const workTogether = async (hasLevel6: boolean) => {
-    await using today = await connect(cluster.urls, PATIENT)
-    for (const worker of [old, today]) await work(worker, [...(await add(today)), ...(await add(old))])
-    const other = today.queue('other')
-    const calls = [
-      other.add(1),
-      other.add(2, { attemptTimeoutMs: 5 }),
-      other.schedule('s', { everyMs: 60_000 }, 3, { attemptTimeoutMs: 5 }),
-    ]
-    const ofLimits = hasLevel6 ? 'ok' : 'UNSUPPORTED_FEATURE'
-    expect(
-      await Promise.all(
-        calls.map((call) =>
-          call.then(
-            () => 'ok',
-            ({ code }) => code,
+if (TESTED.includes('0.5.0'))
+  test('producers and workers of 0.5.0 and of this version share a queue during and after an upgrade', async () => {
+    using release = new Release('0.5.0')
+    await using cluster = await ClusterProcesses.start({ main: release.broker, args: ['--mqtt', 'off'] })
+    const level = async () => (await statusOf(await cluster.leader()))?.featureLevel
+    const queueOf = (mq: GomqClient) => mq.queue('q', { tenants: true })
+    const add = (mq: GomqClient) =>
+      queueOf(mq).addAll(
+        [0, 1, 2, 3].map((i) => ({ value: i, kind: `k${i}`, tenant: `t${i % 2}`, key: 'k', delayMs: i < 2 ? 0 : i })),
+      )
+    const work = async (mq: GomqClient, jobs: Job[]) => {
+      await using _ = queueOf(mq).work(({ topic }) => topic, { concurrency: 4 })
+      expect(await Promise.all(jobs.map((job) => job.result()))).toEqual(
+        jobs.map((_, i) => `$queues/q/$0/t${i % 2}/k${i % 4}`),
+      )
+    }
+    await using old = await (await release.client()).connect(cluster.urls, PATIENT)
+    const workTogether = async (hasLevel6: boolean) => {
+      await using today = await connect(cluster.urls, PATIENT)
+      for (const worker of [old, today]) await work(worker, [...(await add(today)), ...(await add(old))])
+      const other = today.queue('other')
+      const calls = [
+        other.add(1),
+        other.add(2, { attemptTimeoutMs: 5 }),
+        other.schedule('s', { everyMs: 60_000 }, 3, { attemptTimeoutMs: 5 }),
+      ]
+      const ofLimits = hasLevel6 ? 'ok' : 'UNSUPPORTED_FEATURE'
+      expect(
+        await Promise.all(
+          calls.map((call) =>
+            call.then(
+              () => 'ok',
+              ({ code }) => code,
+            ),
           ),
         ),
-      ),
-    ).toEqual(['ok', ofLimits, ofLimits])
-    expect(await level()).toBe(hasLevel6 ? 6 : 5)
-  }
-  const restart = async (broker: BrokerProcess, main: string) => {
-    await broker.stop()
-    await broker.restart({ main })
-    await cluster.settled()
-  }
-  await workTogether(false)
-  const last = await cluster.leader()
-  for (const member of cluster.others(last)) await restart(member, BROKER_MAIN)
-  const stored = await add(old)
-  await restart(last, release.broker)
-  expect(await cluster.leader()).not.toBe(last)
-  await workTogether(false)
-  await restart(last, BROKER_MAIN)
-  await work(old, [...stored, ...(await add(old))])
-  expect(await level(), 'clients of 0.5.0 do not raise it').toBe(5)
-  await workTogether(true)
-})
+      ).toEqual(['ok', ofLimits, ofLimits])
+      expect(await level()).toBe(hasLevel6 ? 6 : 5)
+    }
+    const restart = async (broker: BrokerProcess, main: string) => {
+      await broker.stop()
+      await broker.restart({ main })
+      await cluster.settled()
+    }
+    await workTogether(false)
+    const last = await cluster.leader()
+    for (const member of cluster.others(last)) await restart(member, BROKER_MAIN)
+    const stored = await add(old)
+    await restart(last, release.broker)
+    expect(await cluster.leader()).not.toBe(last)
+    await workTogether(false)
+    await restart(last, BROKER_MAIN)
+    await work(old, [...stored, ...(await add(old))])
+    expect(await level(), 'clients of 0.5.0 do not raise it').toBe(5)
+    await workTogether(true)
+  })

@@ -6,7 +6,7 @@ import { gomqctl, gomqctlProcess } from '../support/clients/gomqctl.js'
 import { SQS_ARGS } from '../support/clients/sqs.js'
 import { ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
-import { levelOf, RELEASED, Release, unpack } from '../support/released/release.js'
+import { levelOf, Release, TESTED, unpack } from '../support/released/release.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 /** A script with every command, by the feature level of the first release that runs it. */
@@ -69,7 +69,7 @@ const FILES = {
   passwords: `moved:$7$101$c2FsdA==$${'A'.repeat(86)}==\n`,
 }
 
-test.each(RELEASED.filter((version) => levelOf(version) >= 7))(
+test.each(TESTED.filter((version) => levelOf(version) >= 7))(
   'every command of release %s prints the same into a pipe after the broker and gomqctl are upgraded',
   async (version) => {
     const lines = Object.entries(SCRIPTS)

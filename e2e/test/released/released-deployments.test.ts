@@ -3,12 +3,13 @@ import { once } from 'node:events'
 import { connect } from '@gomq/client'
 import { missing } from '@gomq/test-support/node'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { addUser, ROOT } from '../support/clients/users.js'
 import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
-import { levelOf, RELEASED, Release } from '../support/released/release.js'
+import { levelOf, Release, TESTED } from '../support/released/release.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
-describe.each(RELEASED.filter((version) => levelOf(version) >= 8))('after an upgrade from release %s', (version) => {
+describe.each(TESTED.filter((version) => levelOf(version) >= 8))('after an upgrade from release %s', (version) => {
   test('a job does not wait for a worker that died with its embedded broker', async () => {
     using release = new Release(version)
     const dataDirectory = temporaryDirectory()
@@ -55,5 +56,17 @@ describe.each(RELEASED.filter((version) => levelOf(version) >= 8))('after an upg
     mq.on('missed', ({ to }) => heard.push(to))
     for await (const { text } of await mq.subscribe('orders', { from: { offset: 0 }, untilEnd: true })) heard.push(text)
     expect(heard).toEqual(['alone', 'in a cluster'])
+  })
+})
+
+test.each(TESTED)('a client of release %s learns that it needs a user, and does not hang', async (version) => {
+  using release = new Release(version)
+  const released = await release.client()
+  await using broker = await BrokerProcess.start()
+  await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
+  // A client that tried again until this timeout would hang.
+  await expect(released.connect(broker.url, { connectTimeoutMs: 3_600_000 })).rejects.toMatchObject({
+    code: 'AUTH_FAILED',
+    message: expect.stringContaining('connect with a user name and its password'),
   })
 })

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
-import { levelOf, RELEASED, Release } from '../support/released/release.js'
+import { levelOf, Release, TESTED } from '../support/released/release.js'
 
 /**
  * One call: its arguments, separated by spaces. DATA stands for the broker's data directory, and OWN for a folder of
@@ -90,7 +90,7 @@ const CARELESS_CALLS: readonly Call[] = [
   ),
 ]
 
-describe.each(RELEASED)('release %s', (version) => {
+describe.each(TESTED)('release %s', (version) => {
   const own = mkdtempSync(join(tmpdir(), 'gomq-gomqctl-'))
   let release: Release
   beforeAll(() => {

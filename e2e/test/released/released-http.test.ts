@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
-import { RELEASED, Release } from '../support/released/release.js'
+import { Release, TESTED } from '../support/released/release.js'
 
 /** Method, path, JSON body and additional headers. */
 type Request = readonly [method: string, path: string, body?: unknown, headers?: Readonly<Record<string, string>>]
@@ -77,7 +77,7 @@ const REQUESTS: readonly Request[] = [
 const MOMENT =
   /^(jobsMax|connections|offset|retainedOffset|next|position|lag|timestamp|closedAt|before|epoch|highWatermark|storeId|startedAtMs|logEndOffset|version|featureLevelMax|gomq|gomqctl|title|detail|.*Bytes|memoryFill|scrubbedAsOfSeconds|disk.*|log.*)$/
 
-test.each(RELEASED)('every route answers as in release %s, except for additional fields', async (version) => {
+test.each(TESTED)('every route answers as in release %s, except for additional fields', async (version) => {
   using release = new Release(version)
   await using itsOwn = await BrokerProcess.start({ main: release.broker })
   await using ours = await BrokerProcess.start()

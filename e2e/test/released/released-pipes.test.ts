@@ -4,7 +4,7 @@ import { gomqctl } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { isAccepted } from '../support/released/accepted-differences.js'
 import { HOUR_MS } from '../support/released/queue-jobs.js'
-import { levelOf, RELEASED, Release } from '../support/released/release.js'
+import { levelOf, Release, TESTED } from '../support/released/release.js'
 import { until } from '../support/until.js'
 
 const SETTINGS = { retry: { delaysMs: [HOUR_MS] }, ackTimeoutMs: HOUR_MS, inWorkMax: 1 }
@@ -44,17 +44,19 @@ afterAll(async () => {
   await mq.close({ timeoutMs: 1 }).catch(() => {})
 })
 
-test.each(['list orders', 'search parcel', 'delayed list orders', 'groups dead billing', 'groups show billing'])(
-  "%s has the ids of a group's jobs with --job-ids, in JSON and on a terminal",
-  async (line) => {
-    const anyId = jobsOfGroup.map(({ id }) => id).join('|')
-    expect(await printed(`${line} --job-ids`)).toMatch(new RegExp(`\t(${anyId})`))
-    expect(await printed(`${line} --json`)).toMatch(new RegExp(anyId))
-    expect(await printed(line, { isTerminal: true })).toMatch(new RegExp(anyId))
-  },
-)
+// These need no release, so only one tier runs them.
+if (TESTED.includes('0.1.0'))
+  test.each(['list orders', 'search parcel', 'delayed list orders', 'groups dead billing', 'groups show billing'])(
+    "%s has the ids of a group's jobs with --job-ids, in JSON and on a terminal",
+    async (line) => {
+      const anyId = jobsOfGroup.map(({ id }) => id).join('|')
+      expect(await printed(`${line} --job-ids`)).toMatch(new RegExp(`\t(${anyId})`))
+      expect(await printed(`${line} --json`)).toMatch(new RegExp(anyId))
+      expect(await printed(line, { isTerminal: true })).toMatch(new RegExp(anyId))
+    },
+  )
 
-test.each(RELEASED.filter((version) => levelOf(version) < 5))('a pipe gets what it got from release %s', compare)
+test.each(TESTED.filter((version) => levelOf(version) < 5))('a pipe gets what it got from release %s', compare)
 
 describe('with a queue', () => {
   beforeAll(async () => {
@@ -63,7 +65,7 @@ describe('with a queue', () => {
     await leaveJobs((options) => queue.add('letter', options))
   })
 
-  test.each(RELEASED.filter((version) => levelOf(version) >= 5))('a pipe gets what it got from release %s', compare)
+  test.each(TESTED.filter((version) => levelOf(version) >= 5))('a pipe gets what it got from release %s', compare)
 })
 
 async function compare(version: string): Promise<void> {

@@ -3,7 +3,6 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
@@ -21,12 +20,7 @@ import { ReachableMembers } from './reachable-members.js'
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const stored = join(root, 'e2e/releases')
 
-/** The names of the stored releases, oldest first. */
-export const RELEASES: readonly string[] = readdirSync(stored)
-  .filter((name) => /^\d/.test(name))
-  .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
-
-/** The declared types of the built checkout and of all stored releases, in one run of the compiler. */
+/** The declared types of the built checkout and of stored releases, in one run of the compiler. */
 export class DeclaredTypes {
   readonly #directory = realpathSync(mkdtempSync(join(tmpdir(), 'gomq-types-')))
   readonly #today = entryPointsOf(packagesOfCheckout(root))
@@ -35,9 +29,12 @@ export class DeclaredTypes {
   readonly #project: Project
   readonly #checker: Checker
 
-  /** @param edit  changes a file as the compiler reads it, to plant a fault */
-  constructor(edit?: (path: string, text: string) => string) {
-    for (const release of RELEASES) {
+  /**
+   * @param releases  oldest first
+   * @param edit      changes a file as the compiler reads it, to plant a fault
+   */
+  constructor(releases: readonly string[], edit?: (path: string, text: string) => string) {
+    for (const release of releases) {
       const cwd = join(this.#directory, release)
       mkdirSync(cwd)
       execFileSync('tar', ['-xzf', '-'], { cwd, input: readFileSync(join(stored, release, 'types.tgz')) })
@@ -68,7 +65,7 @@ export class DeclaredTypes {
     return comparison.breaks
   }
 
-  /** The exports that no release has, by entry point. */
+  /** The exports that none of the releases has, by entry point. */
   newExports(): Record<string, string[]> {
     const namesOf = (file: string | undefined) =>
       file === undefined ? [] : this.#project.checker.getExportsOfModule(this.#moduleOf(file)!).map(({ name }) => name)
@@ -94,7 +91,7 @@ export class DeclaredTypes {
       [...entries]
         .filter(([entry]) => (only ? entry === only : entry.startsWith('@')))
         .map(([, file]) => this.#moduleOf(file)!)
-    const released = new ReachableMembers(this.#checker, modulesOf(this.#released.get(RELEASES.at(-1)!)!))
+    const released = new ReachableMembers(this.#checker, modulesOf([...this.#released.values()].at(-1)!))
     // A renamed type may lead to another.
     for (let oldNames = new Map<string, string>(); ; ) {
       const today = new ReachableMembers(this.#checker, modulesOf(this.#today), oldNames)

@@ -14,6 +14,9 @@ const FOLDERS: readonly (readonly [RegExp, Tier])[] = [
   [/^(e2e|packages\/postgres)\//, 'full'],
 ]
 
+/** Files of the full tier that the nightly tier runs too, for other releases: see `e2e/releases/versions.ts`. */
+const BY_RELEASE = /^e2e\/test\/released\/[^/]+$|^tools\/api\/test\/full\/(declared-types|wrapper-programs)/
+
 /** @param path  of a test file, from the root of the repository */
 export function tierOf(path: string): Tier {
   return SLOW_FILES.includes(path) ? 'full' : tierOfFolder(path)
@@ -24,6 +27,7 @@ export function tierOf(path: string): Tier {
  * the slow files, and any other mode has all files.
  */
 export function runsInMode(path: string, mode: string): boolean {
+  if (mode === 'nightly' && BY_RELEASE.test(path)) return true
   if (mode === 'package') return tierOfFolder(path) === 'quick'
   return tierOf(path) === mode || !TIERS.some((tier) => tier === mode)
 }

@@ -1,21 +1,16 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { FEATURE_LEVEL_MAX, releaseOfLevel } from '@gomq/protocol'
+import { byAge } from '../../../releases/versions.js'
+
+export { RELEASED, TESTED } from '../../../releases/versions.js'
 
 const RELEASES = new URL('../../../releases/', import.meta.url)
 const BROKER = new URL('../../../../apps/broker/package.json', import.meta.url)
-
-const byAge = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
-
-/** Every release with which this version must stay compatible, oldest first. */
-export const RELEASED: readonly string[] = readdirSync(RELEASES, { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
-  .map(({ name }) => name)
-  .sort(byAge)
 
 /** The release whose missing archives the tests write: `GOMQ_WRITE_RELEASE=0.4.0`. */
 export const WRITTEN: string | undefined = process.env['GOMQ_WRITE_RELEASE']

@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/processes/broker-process.js'
-import { statusOf } from '../support/processes/cluster-processes.js'
-import { type Database, startDatabase } from '../support/processes/database.js'
-import { soonAfter } from '../support/released/one-of-everything.js'
+import { BrokerProcess } from '../../support/processes/broker-process.js'
+import { statusOf } from '../../support/processes/cluster-processes.js'
+import { type Database, startDatabase } from '../../support/processes/database.js'
+import { soonAfter } from '../../support/released/one-of-everything.js'
 import {
   type AddJob,
   echo,
@@ -17,9 +17,9 @@ import {
   SETTINGS,
   VARIANTS,
   workOffWaitingJobs,
-} from '../support/released/queue-jobs.js'
-import { hasArchive, levelOf, pack, RELEASED, Release, unpack, WRITTEN } from '../support/released/release.js'
-import { temporaryDirectory } from '../support/temporary-directory.js'
+} from '../../support/released/queue-jobs.js'
+import { hasArchive, levelOf, pack, RELEASED, Release, unpack, WRITTEN } from '../../support/released/release.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const [ARCHIVE, FACTS] = ['queues-outbox', 'everything.json']
 /** Too large for the broker that gets it first. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { reaches } from '../support/clients/job-world.js'
-import { addUser, ROOT } from '../support/clients/users.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
-import { Release } from '../support/released/release.js'
+import { reaches } from '../../support/clients/job-world.js'
+import { addUser, ROOT } from '../../support/clients/users.js'
+import { BrokerProcess } from '../../support/processes/broker-process.js'
+import { Release } from '../../support/released/release.js'
 
 const HOUR_MS = 3_600_000
 

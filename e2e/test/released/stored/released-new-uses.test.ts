@@ -3,14 +3,19 @@ import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { expect, test } from 'vitest'
-import { isLong } from '../support/campaign.js'
-import { gomqctl } from '../support/clients/gomqctl.js'
-import { addUser, ROOT } from '../support/clients/users.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
-import { AS_ROOT, finishNewUses, newUsesOf, useGroup, useMqtt } from '../support/released/new-uses.js'
-import { EVERYTHING_ARGS, type Everything, expectEverything, soonAfter } from '../support/released/one-of-everything.js'
-import { RELEASED, unpack } from '../support/released/release.js'
-import { temporaryDirectory } from '../support/temporary-directory.js'
+import { isLong } from '../../support/campaign.js'
+import { gomqctl } from '../../support/clients/gomqctl.js'
+import { addUser, ROOT } from '../../support/clients/users.js'
+import { BrokerProcess } from '../../support/processes/broker-process.js'
+import { AS_ROOT, finishNewUses, newUsesOf, useGroup, useMqtt } from '../../support/released/new-uses.js'
+import {
+  EVERYTHING_ARGS,
+  type Everything,
+  expectEverything,
+  soonAfter,
+} from '../../support/released/one-of-everything.js'
+import { RELEASED, unpack } from '../../support/released/release.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const PADDING = '.'.repeat(200)
 
