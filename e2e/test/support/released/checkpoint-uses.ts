@@ -39,7 +39,7 @@ export async function leaveCheckpoints(
 
     const limited = mq.queue(`${half}/limited`, { inWorkMax: 2, ackTimeoutMs: HOUR_MS })
     await limited.addAll(Array.from({ length: 20 }, (_, value) => ({ value })))
-    limited.work(never, { concurrency: 1, prefetch: 1 })
+    limited.work(never, { concurrency: 1 })
     await expect.poll(() => limited.counts()).toMatchObject({ inWork: 1 })
 
     await sqs.createQueue({ QueueName: `${half}-equal`, Attributes: redriveTo('dead', 3) })
