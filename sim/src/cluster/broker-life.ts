@@ -142,7 +142,7 @@ export class BrokerLife {
   }
 
   #witnessed(handler: ReplicationHandler, log: Log): ReplicationHandler {
-    const { trace, witness } = this.#world
+    const { trace, witness, plant } = this.#world
     const { id } = this.#host
     return {
       handleLeading: (epoch) => {
@@ -176,7 +176,10 @@ export class BrokerLife {
             highWatermark,
             hasLostTime: this.clock.hasLostTime,
           })
-        handler.handleCommitted(highWatermark)
+        // With the plant `unsynced-leader` the log's high watermark is lower, and the engine would read for ever.
+        handler.handleCommitted(
+          plant === 'unsynced-leader' ? (Math.min(highWatermark, log.highWatermark) as Offset) : highWatermark,
+        )
         void this.#compare()
       },
       handleSuspended: (isSuspended) => {
