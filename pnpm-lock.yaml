@@ -620,6 +620,10 @@ importers:
       commander:
         specifier: ^14.0.3
         version: 14.0.3
+    devDependencies:
+      '@gomq/test-support':
+        specifier: ^0.0.0
+        version: link:../tools/test-support
 
   tools/test-support:
     devDependencies:

@@ -1,5 +1,6 @@
 import { crc32 } from '@gomq/protocol/node'
 import { expect, it } from 'vitest'
+import { WEAKNESSES } from '../../src/cluster/weak-disks.js'
 import { settle } from '../../src/node/settle.js'
 import { simulate } from '../../src/simulation.js'
 
@@ -31,15 +32,18 @@ it.each([3, 4, 5, 6])('an erased key does not survive in a damaged segment: seed
   expect([violations, faults['damage beside an erasure']]).toEqual([[], 1])
 })
 
+it.each(WEAKNESSES)('R28: a cluster makes progress (%s)', SLOW, async (diskScript) => {
+  expect((await simulate({ ...QUICK, seed: 1, diskScript })).violations).toEqual([])
+})
+
 it.each([
   ['full leader', 'unwatched-space', 'the sound brokers set the pace'],
   ['slow leader', 'unwatched-speed', 'the sound brokers set the pace'],
   ['slow follower', 'unwatched-speed', 'the sound brokers set the pace'],
   ['all slow', 'silent-saves', 'no needless election'],
   ['all slow', 'uncompared-disks', 'equal disks are not blamed'],
-] as const)('R28: a cluster makes progress (%s), and %s is caught', SLOW, async (diskScript, plant, invariant) => {
+] as const)('with weak disks (%s), the bug %s is found', SLOW, async (diskScript, plant, invariant) => {
   const options = { ...QUICK, seed: 1, diskScript }
-  expect((await simulate(options)).violations).toEqual([])
   expect((await simulate({ ...options, plant })).violations).toContainEqual(expect.objectContaining({ invariant }))
 })
 

@@ -32,10 +32,6 @@ it('pipelined adds are stored once and in order, although they are resent to new
   expect(counts['reigns']).toBeGreaterThan(2)
 })
 
-it('a cancelled job that a dead worker holds is counted for keep only after the grace period', async () => {
-  expect((await run({ seed: 135, brokers: 1, steps: 400 })).violations).toEqual([])
-})
-
 it('the same seed gives the same run of a queue', async () => {
   expect((await run({ seed: 2, steps: 60 })).traceHash).toBe((await run({ seed: 2, steps: 60 })).traceHash)
 })

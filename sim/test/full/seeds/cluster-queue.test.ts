@@ -1,0 +1,3 @@
+import { fixedSeeds, testSeeds } from '../../support/test-seeds.js'
+
+testSeeds({ brokers: 3, hasQueue: true }, fixedSeeds(15))
