@@ -5,6 +5,7 @@ import { type FileSystem, fencedFileSystem } from '@gomq/storage'
 import { SimDisk } from '@gomq/storage/testing'
 import { brokerParts } from './broker-parts.js'
 import { ProcessClock } from './cluster/process-clock.js'
+import { usedBytesOf } from './faults/disk-usage.js'
 import { CLIENT_FAULTS, done, type Fault } from './faults/fault-schedule.js'
 import { type DiskPace, FaultyFileSystem } from './faults/faulty-file-system.js'
 import { plantedFiles } from './plant.js'
@@ -247,9 +248,8 @@ function faultsOf(machine: BrokerMachine): readonly Fault[] {
       weight: 1,
       strike: ({ random, clock }) => {
         const { faults } = machine.disk
-        faults.bytesMax = Number.MAX_SAFE_INTEGER
         // Leaves so little space that the log's writes fail, or enough that the broker refuses publishes before that.
-        faults.bytesMax -= machine.disk.freeBytes() - random.below(random.chance(0.5) ? 2_000 : 60_000)
+        faults.bytesMax = usedBytesOf(machine.disk) + random.below(random.chance(0.5) ? 2_000 : 60_000)
         clock.schedule(500 + random.below(4_000), () => (faults.bytesMax = undefined))
         return true
       },

@@ -1,4 +1,5 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
+import { DRILLS, type DrillName } from './drills/drill-table.js'
 import { CLUSTER_PLANTS, DISK_PLANTS, ETCD_PLANTS, PLANTS, type Plant, RESTORE_PLANTS } from './plant.js'
 
 /** Options of `npm run sim`. */
@@ -19,6 +20,7 @@ export interface RunOptions {
   readonly hasQueue: boolean
   readonly hasFailingDisk?: boolean
   readonly hasEtcdOutage?: boolean
+  readonly drill: DrillName | undefined
   /** Names of the faults that may happen; undefined means all. */
   readonly faults: readonly string[] | undefined
   readonly plant: Plant | null
@@ -46,6 +48,7 @@ interface Values {
   readonly queue?: boolean
   readonly failingDisk?: boolean
   readonly etcdOutage?: boolean
+  readonly drill?: DrillName
   readonly faults?: readonly string[]
   readonly plant?: Plant
   readonly plants?: boolean
@@ -102,6 +105,11 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
         'queue',
       ),
     )
+    .addOption(
+      new Option('--drill <name>', 'Add this situation to the faults of a cluster, and repeat it at the end.')
+        .choices(Object.keys(DRILLS))
+        .conflicts('upgrade'),
+    )
     .addOption(new Option('--upgrade', 'Upgrade the brokers of a cluster meanwhile.'))
     .addOption(
       new Option(
@@ -135,13 +143,15 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     .addHelpText('after', EXAMPLES)
   try {
     command.parse(args, { from: 'user' })
+    const { drill, brokers } = command.opts<Values>()
+    if (drill !== undefined && brokers === 1) command.error('a drill needs --brokers 3 or 5')
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
     if (error.exitCode === 0) return { kind: 'print', text: printed, exitCode: 0 }
     const problem = error.message.replace(/^error: /, '').replaceAll('\n', ' ')
     return { kind: 'print', text: `sim: ${problem}; 'npm run sim -- --help' shows every option\n`, exitCode: 64 }
   }
-  const { seed, seeds, from, brokers, steps, faults, plant } = command.opts<Values>()
+  const { seed, seeds, from, brokers, steps, drill, faults, plant } = command.opts<Values>()
   const { ungoverned = false, upgrade = false, restore = false, plants = false, trace = false } = command.opts<Values>()
   const options: RunOptions = {
     seed: seed ?? from,
@@ -155,6 +165,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     hasQueue: command.opts<Values>().queue ?? false,
     ...(command.opts<Values>().failingDisk && { hasFailingDisk: true }),
     ...(command.opts<Values>().etcdOutage && { hasEtcdOutage: true }),
+    drill,
     faults,
     plant: plant ?? null,
     printsPlants: plants,

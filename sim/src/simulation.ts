@@ -20,6 +20,8 @@ import { WEAKNESSES, WeakDisks, type Weakness } from './cluster/weak-disks.js'
 import { Witness } from './cluster/witness.js'
 import { isReminder } from './delays/reminder-value.js'
 import { Reminders } from './delays/reminders.js'
+import { playDrill } from './drills/drill.js'
+import { DRILLS, type DrillName } from './drills/drill-table.js'
 import { type Fault, type FaultTargets, scheduleFaults } from './faults/fault-schedule.js'
 import { Network } from './faults/network.js'
 import { Crew } from './groups/crew.js'
@@ -97,6 +99,8 @@ export interface SimulationOptions {
   readonly hasFailingDisk?: boolean
   /** Whether all brokers of a cluster lose etcd after the other faults. */
   readonly hasEtcdOutage?: boolean
+  /** A situation that a cluster meets among the other faults, and again at the end. Not with `isUpgraded`. */
+  readonly drill?: DrillName | undefined
   /** One of the scripts that end a run with `hasFailingDisk`. It takes the place of all clients and other faults. */
   readonly diskScript?: Weakness | 'damaged erasure'
   /** Names of the faults that may happen; all by default. */
@@ -201,9 +205,15 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     else await new WeakDisks(world, site, run).play(options.diskScript)
     return result()
   }
+  const drill = options.drill && DRILLS[options.drill]
+  const drillFaults = drill && site instanceof Cluster ? [drill.fault(site)] : []
+  const endWithDrill = async () => {
+    if (drill && site instanceof Cluster) await playDrill(drill, world, site, run)
+    return result()
+  }
   /** Lets these faults happen for all steps, and then heals the world. Returns false if the run is to end at once. */
   const suffer = async (all: readonly Fault[], faultIntervalMs: number, targets: FaultTargets): Promise<boolean> => {
-    const mayStrike = all.filter(({ name }) => options.faults?.includes(name) ?? true)
+    const mayStrike = [...all, ...drillFaults].filter(({ name }) => options.faults?.includes(name) ?? true)
     scheduleFaults(world, { faults: mayStrike, faultIntervalMs }, targets)
     faultsFromMs = clock.nowMs()
     if (await run(steps * STEP_MS, () => stopsWhenCaught && caught !== undefined)) return false
@@ -216,9 +226,10 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     office = new JobOffice(world, site, new SeededRandom(seed + 11_000_027), queuePlan(seed))
     // A cluster has about three times as many faults of its own.
     const ofWorkers = office.faults.map((fault) => ({ ...fault, weight: fault.weight * (brokers > 1 ? 3 : 1) }))
-    if (await suffer([...site.faults, ...ofWorkers], QUEUE_FAULT_MS, { publishers: [], subscribers: [] }))
-      await endQueue(world, site, office, (isDone) => run(HEAL_MS, isDone))
-    return result()
+    if (!(await suffer([...site.faults, ...ofWorkers], QUEUE_FAULT_MS, { publishers: [], subscribers: [] })))
+      return result()
+    await endQueue(world, site, office, (isDone) => run(HEAL_MS, isDone))
+    return endWithDrill()
   }
   const publishers = Array.from({ length: 2 + random.below(3) }, (_, i) => new Publisher(`p${i}`, world))
   const subscribers = planSubscribers(world).map((plan) => new Subscriber(plan, world))
@@ -332,7 +343,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     await eraseBesideDamage(world, site, run)
     await new WeakDisks(world, site, run).play(random.pick(WEAKNESSES))
   }
-  return result()
+  return endWithDrill()
 }
 
 /** Reads everything from the start, and lets all subscribers get their remaining messages. */

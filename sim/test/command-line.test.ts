@@ -48,6 +48,7 @@ test('the options name one seed, or several consecutive ones', () => {
   })
   expect(optionsOf('--seed', '42', '--seeds', '9')).toMatchObject({ seed: 42, count: 1 })
   expect(optionsOf('--seeds', '9', '--from', '5')).toMatchObject({ seed: 5, count: 9 })
+  expect(optionsOf('--brokers', '3', '--drill', 'first-use')).toMatchObject({ drill: 'first-use' })
   expect(
     optionsOf('--faults', 'crash,one-way partition', '--plant', 'no-dedupe', '--ungoverned', '--upgrade'),
   ).toMatchObject({
@@ -63,6 +64,7 @@ test('an invalid command line gets an error of one line, and exit code 64', () =
     [['--seed', 'x'], 'no whole number from 0 on'],
     [['--brokers', '2'], 'Allowed are 1, 3, 5'],
     [['--plant', 'unheard-of'], 'Allowed choices are unsynced-acks'],
+    [['--drill', 'first-use'], 'a drill needs --brokers 3 or 5'],
     [['--sede', '1'], "unknown option '--sede'"],
     [['1'], 'too many arguments'],
   ] as const) {

@@ -161,6 +161,7 @@ export class ClusterMachine {
   /** Ends ongoing faults, and starts the machine if it is down. */
   heal(): void {
     this.disk.faults.syncsUntilError = undefined
+    this.disk.faults.bytesMax = undefined
     this.pace.syncMsMax = 5
     this.#life?.clock.resume()
     if (this.#life === undefined) this.start()
@@ -245,7 +246,9 @@ export class ClusterMachine {
     if (this.#life !== life) return
     this.#world.trace.add(this.id, `failed: ${String(error)}`)
     const code = error instanceof GomqError ? error.code : undefined
-    const isDisk = code === 'STORAGE_FAILED' || /EIO/.test(String(error))
+    // A broker needs free space to start and to stop, but must keep running without any.
+    const needsSpace = code === 'DISK_FULL' && (life.broker === undefined || life.isStopping)
+    const isDisk = needsSpace || code === 'STORAGE_FAILED' || /EIO/.test(String(error))
     if (error instanceof InvariantError || !isDisk)
       this.#world.report('the broker goes on', `${this.id}: ${error instanceof Error ? error.stack : String(error)}`)
     this.#world.clock.schedule(0, () => {

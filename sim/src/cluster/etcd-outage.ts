@@ -2,7 +2,7 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import type { Run, World } from '../world.js'
 import type { Cluster } from './cluster.js'
 import type { ClusterMachine } from './cluster-machine.js'
-import { cut, cutCoordinator } from './outages.js'
+import { cutCoordinator, isolate } from './outages.js'
 
 /** Virtual time within which the cluster must be whole, before the outage. */
 const HEAL_MS = 60_000
@@ -19,19 +19,12 @@ const CALM_MS = 1_000
  */
 export async function loseEtcd(world: World, cluster: Cluster, seed: number, run: Run): Promise<void> {
   const random = new SeededRandom(seed + 29_000_039)
-  const isolate = (leader: ClusterMachine) => {
-    cutCoordinator(world, leader, ENDING_MS)
-    for (const { id } of cluster.machines.filter((other) => other !== leader)) {
-      cut(world, cluster.network, leader.id, id, ENDING_MS)
-      cut(world, cluster.network, id, leader.id, ENDING_MS)
-    }
-  }
   const endings: Record<string, (leader: ClusterMachine) => void> = {
     'for all': () => undefined,
     'only for the followers': (leader) => cutCoordinator(world, leader, ENDING_MS),
-    'while the leader is isolated': isolate,
+    'while the leader is isolated': (leader) => isolate(world, cluster, leader, ENDING_MS),
     'while a follower restarts': (leader) => {
-      isolate(leader)
+      isolate(world, cluster, leader, ENDING_MS)
       random.pick(cluster.machines.filter((other) => other !== leader)).crash(random.below(500))
     },
   }

@@ -35,6 +35,18 @@ export class KeyedTopic {
     )
   }
 
+  /** Publishes a few messages a second. Returns how long the slowest took, in ms. */
+  async publishFor(durationMs: number): Promise<number> {
+    const { clock } = this.#world
+    let longestMs = 0
+    for (const untilMs = clock.nowMs() + durationMs; clock.nowMs() < untilMs; await this.#run(200)) {
+      const startMs = clock.nowMs()
+      await this.publish('key', 'value')
+      longestMs = Math.max(longestMs, clock.nowMs() - startMs)
+    }
+    return longestMs
+  }
+
   /** The keys and values in a log, oldest first. */
   async recordsOf(log: Log): Promise<KeyedRecord[]> {
     const found: KeyedRecord[] = []

@@ -1,11 +1,21 @@
 import type { MemoryNetwork } from '@gomq/cluster/testing'
 import type { World } from '../world.js'
 import type { ClusterMachine } from './cluster-machine.js'
+import type { Vulnerable } from './vulnerable.js'
 
 /** Blocks the network from one broker to another for a while. */
 export function cut(world: World, network: MemoryNetwork, from: string, to: string, durationMs: number): void {
   network.cut(from, to)
   world.clock.schedule(durationMs, () => network.heal(from, to))
+}
+
+/** Cuts a broker off from the coordinator and from all other brokers for a while. */
+export function isolate(world: World, cluster: Vulnerable, machine: ClusterMachine, durationMs: number): void {
+  cutCoordinator(world, machine, durationMs)
+  for (const { id } of cluster.machines.filter((other) => other !== machine)) {
+    cut(world, cluster.network, machine.id, id, durationMs)
+    cut(world, cluster.network, id, machine.id, durationMs)
+  }
 }
 
 /**

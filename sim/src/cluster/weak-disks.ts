@@ -1,3 +1,4 @@
+import { usedBytesOf } from '../faults/disk-usage.js'
 import type { Run, World } from '../world.js'
 import type { Cluster } from './cluster.js'
 import type { ClusterMachine } from './cluster-machine.js'
@@ -54,16 +55,15 @@ export class WeakDisks {
 
   async #fill(leader: ClusterMachine): Promise<void> {
     const { disk } = leader
-    disk.faults.bytesMax = Number.MAX_SAFE_INTEGER
     // Either no write succeeds, or a part of the reserve is left.
-    disk.faults.bytesMax = this.#world.random.chance(0.5) ? 0 : Number.MAX_SAFE_INTEGER - disk.freeBytes() + 10_000
+    disk.faults.bytesMax = this.#world.random.chance(0.5) ? 0 : usedBytesOf(disk) + 10_000
     if (await this.#run(HANDOVER_MS, () => (this.#cluster.leader ?? leader) !== leader)) await this.#checkSpeed(leader)
     else this.#world.report('the sound brokers set the pace', `${leader.id} leads with a full disk`)
   }
 
   async #throttle(slow: ClusterMachine): Promise<void> {
     slow.pace.throttleMs = this.#world.random.pick([PUBLISH_MS, 1_000, 3_000])
-    await this.#publishFor(SPEED_MS)
+    await this.#topic.publishFor(SPEED_MS)
     const { modRevision } = this.#inSync
     await this.#checkSpeed(slow)
     // An idle follower catches up, however slow its disk is.
@@ -75,31 +75,19 @@ export class WeakDisks {
     const { machines } = this.#cluster
     // The two syncs that save an epoch then take clearly longer than the lag limit.
     for (const { pace } of machines) pace.throttleMs = 2_000
-    await this.#publishFor(STEADY_MS)
+    await this.#topic.publishFor(STEADY_MS)
     for (const { id, broker } of machines)
       if (broker?.stats['isDiskSlow']) this.#world.report('equal disks are not blamed', id)
     leader.kill(3_600_000)
-    await this.#publishFor(STEADY_MS)
+    await this.#topic.publishFor(STEADY_MS)
     leader.start()
   }
 
   async #checkSpeed({ id }: ClusterMachine): Promise<void> {
-    const longestMs = await this.#publishFor(3_000)
+    const longestMs = await this.#topic.publishFor(3_000)
     if (longestMs >= PUBLISH_MS) this.#world.report('the sound brokers set the pace', `a publish takes ${longestMs} ms`)
     const trouble = this.#cluster.serving?.cluster.trouble
     if (!trouble?.includes(`on ${id}, the disk`)) this.#world.report('an alert names the disk', `${id}: ${trouble}`)
-  }
-
-  /** @returns how long the slowest publish took, in ms */
-  async #publishFor(durationMs: number): Promise<number> {
-    const { clock } = this.#world
-    let longestMs = 0
-    for (const untilMs = clock.nowMs() + durationMs; clock.nowMs() < untilMs; await this.#run(200)) {
-      const startMs = clock.nowMs()
-      await this.#topic.publish('key', 'value')
-      longestMs = Math.max(longestMs, clock.nowMs() - startMs)
-    }
-    return longestMs
   }
 
   get #inSync() {
