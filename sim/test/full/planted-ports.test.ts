@@ -35,7 +35,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'unsynced-leader': {
     faults: ['power fails behind a member', 'crash', 'kill', 'stop'],
     invariant: /committed is on f\+1 disks/,
-    seed: 6,
+    seed: 4,
   },
   // The member that follows two leaders learns from one of them that it has lost records that it had confirmed.
   'no-epoch-check': {
