@@ -8,6 +8,7 @@ import {
   QUEUE_NOUNS,
 } from '@gomq/protocol/internal'
 import { CAUSES } from '../groups/failures/causes.js'
+import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import type { CancelReason } from '../state/jobs/job.js'
 import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
@@ -43,10 +44,13 @@ export class ModelQueue implements QueueCalls {
   readonly #spent: (string | undefined)[] = []
   readonly #events: Record<number, string[]> = {}
   readonly #choice: Choice
+  readonly #perStep: number
   #ends = 0
   #lastStep = this.now
 
-  constructor(settings: Settings, choice: Choice) {
+  /** @param perStep  how many new jobs the broker sorts by tenant in one step */
+  constructor(settings: Settings, choice: Choice, perStep: number = GROUP_MESSAGES_PER_TURN) {
+    this.#perStep = perStep
     this.settings = settings
     this.#choice = choice
   }
@@ -116,7 +120,12 @@ export class ModelQueue implements QueueCalls {
     const mayWait = (row: Row) => (isStoring && !isInLine(row)) || this.mayIsolate(row, beside) || this.#hasRival(row)
     const ready = this.rows.filter((row) => this.mayStart(row) && (row.id === chosen || !mayWait(row)))
     const urgent = withLeast(ready, (row) => -(row.priority ?? 0))
-    const fair = withLeast(urgent, (row) => this.#running(row).length)
+    // Workers do not stand idle until all of a large add is sorted by tenant.
+    const added = this.rows.filter((row) => row.queued?.turn === this.now.turn - 1)
+    const unsorted = added.toSorted((a, b) => (b.priority ?? 0) - (a.priority ?? 0)).slice(this.#perStep)
+    const own = urgent.find(({ id }) => id === chosen)
+    const known = urgent.filter((row) => own === undefined || this.#shareTenant(row, own) || !unsorted.includes(row))
+    const fair = withLeast(known, (row) => this.#running(row).length)
     const inLine = fair.filter(isInLine)
     const passes = (row: Row, other: Row) => this.#shareTenant(row, other) && this.#isBefore(other, row)
     return fair.filter((row) => !inLine.includes(row) || !inLine.some((other) => passes(row, other)))

@@ -52,11 +52,16 @@ class Comparison {
 
   constructor({ settings, hasTinyLimits }: Program, tolerated: readonly string[]) {
     this.#tolerated = tolerated
-    this.#engine = new EngineQueue(settings, hasTinyLimits ? TINY_LIMITS : {})
-    this.#model = new ModelQueue(settings, (id) => {
-      const job = answerOf(() => this.#engine.listed(id))
-      return typeof job === 'string' ? undefined : { ...job, letterOffset: this.#engine.letterOffsetOf(job) }
-    })
+    const limits = hasTinyLimits ? TINY_LIMITS : {}
+    this.#engine = new EngineQueue(settings, limits)
+    this.#model = new ModelQueue(
+      settings,
+      (id) => {
+        const job = answerOf(() => this.#engine.listed(id))
+        return typeof job === 'string' ? undefined : { ...job, letterOffset: this.#engine.letterOffsetOf(job) }
+      },
+      limits.groupMessagesPerTurn,
+    )
   }
 
   take(step: Step): void {
