@@ -120,12 +120,11 @@ const commands = {
       prepareNamedTests()
       return runTests([], [])
     }
-    // This build leaves out the types that `tsconfig.tests.json` checks.
     build([], 'build:quick')
-    await Promise.all([check(['biome', 'tsc']), installPrograms('quick')])
+    await Promise.all([check(['biome']), installPrograms('quick')])
     await runTests(
       ['--mode=quick'],
-      ['passed: style, types', "not run: 'npm run test:full' and 'npm run test:nightly'"],
+      ['passed: style', "not run: 'npm run test:full', which checks the types too, and 'npm run test:nightly'"],
     )
   },
   'test:watch': () => {
