@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePort } from '@gomq/test-support'
 import { afterAll, beforeAll, describe, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { BROKER_MAIN } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
-import { Release, TESTED } from '../support/released/release.js'
+import { Release } from '../support/released/release.js'
 
 /** One start of a broker: arguments, environment variables, and the file for `--config`. */
 interface Start {

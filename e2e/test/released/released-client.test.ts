@@ -2,11 +2,12 @@ import { randomUUID } from 'node:crypto'
 import * as today from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
 import { CARELESS_CALLS } from '../support/released/careless-calls.js'
 import { CLIENT_USES, type ClientModule } from '../support/released/client-uses.js'
-import { levelOf, Release, TESTED } from '../support/released/release.js'
+import { levelOf, Release } from '../support/released/release.js'
 
 /** Runs one use case with the client of one release and the broker of another. */
 async function use(name: string, client: ClientModule, broker: BrokerProcess): Promise<unknown> {

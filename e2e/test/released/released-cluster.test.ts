@@ -2,12 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, type GomqClient, type Job, type Worker } from '@gomq/client'
 import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { expect, test } from 'vitest'
+import { RELEASED, TESTED } from '../../releases/versions.js'
 import { isLong } from '../support/campaign.js'
 import { type Surviving, survive } from '../support/loads/survival.js'
 import { BROKER_MAIN, type BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
-import { RELEASED, Release, TESTED } from '../support/released/release.js'
+import { Release } from '../support/released/release.js'
 
 /** Switches the brokers to another program as the manual says: one by one when all are in sync, and the leader last. */
 async function bringTo(

@@ -2,11 +2,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { gomqctl, gomqctlProcess } from '../support/clients/gomqctl.js'
 import { SQS_ARGS } from '../support/clients/sqs.js'
 import { ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
-import { levelOf, Release, TESTED, unpack } from '../support/released/release.js'
+import { levelOf, Release, unpack } from '../support/released/release.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 /** A script with every command, by the feature level of the first release that runs it. */

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { readAll } from '../support/clients/read-all.js'
 import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
 import {
@@ -14,7 +15,7 @@ import {
   soonAfter,
 } from '../support/released/one-of-everything.js'
 import { raiseFeatureLevel } from '../support/released/raised-level.js'
-import { levelOf, Release, TESTED } from '../support/released/release.js'
+import { levelOf, Release } from '../support/released/release.js'
 import { until } from '../support/until.js'
 
 /** A stopped broker of this version, and the content of its data directory. Each release gets a copy. */

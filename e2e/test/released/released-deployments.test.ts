@@ -3,10 +3,11 @@ import { once } from 'node:events'
 import { connect } from '@gomq/client'
 import { missing } from '@gomq/test-support/node'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { addUser, ROOT } from '../support/clients/users.js'
 import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
-import { levelOf, Release, TESTED } from '../support/released/release.js'
+import { levelOf, Release } from '../support/released/release.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 describe.each(TESTED.filter((version) => levelOf(version) >= 8))('after an upgrade from release %s', (version) => {

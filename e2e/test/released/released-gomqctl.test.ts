@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
-import { levelOf, Release, TESTED } from '../support/released/release.js'
+import { levelOf, Release } from '../support/released/release.js'
 
 /**
  * One call: its arguments, separated by spaces. DATA stands for the broker's data directory, and OWN for a folder of

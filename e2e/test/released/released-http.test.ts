@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
-import { Release, TESTED } from '../support/released/release.js'
+import { Release } from '../support/released/release.js'
 
 /** Method, path, JSON body and additional headers. */
 type Request = readonly [method: string, path: string, body?: unknown, headers?: Readonly<Record<string, string>>]

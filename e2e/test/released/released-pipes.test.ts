@@ -1,10 +1,11 @@
 import { connect, type GomqClient, type GroupMessage, type Job, type JobOptions } from '@gomq/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { isAccepted } from '../support/released/accepted-differences.js'
 import { HOUR_MS } from '../support/released/queue-jobs.js'
-import { levelOf, Release, TESTED } from '../support/released/release.js'
+import { levelOf, Release } from '../support/released/release.js'
 import { until } from '../support/until.js'
 
 const SETTINGS = { retry: { delaysMs: [HOUR_MS] }, ackTimeoutMs: HOUR_MS, inWorkMax: 1 }

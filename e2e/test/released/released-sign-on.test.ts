@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { AS_ROOT, addRootAndRole, ask, authorize, bearer, finish, person, start } from '../support/clients/sign-on.js'
 import { authorizationOf } from '../support/clients/users.js'
 import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
@@ -7,7 +8,7 @@ import type { ClusterAnswer } from '../support/processes/cluster-processes.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 import { TestProvider } from '../support/processes/test-provider.js'
-import { levelOf, Release, TESTED } from '../support/released/release.js'
+import { levelOf, Release } from '../support/released/release.js'
 import { until } from '../support/until.js'
 
 skipWithoutEtcd()

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
+import { TESTED } from '../../releases/versions.js'
 import { SQS_ARGS, sqsClient } from '../support/clients/sqs.js'
 import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
 import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
-import { Release, TESTED } from '../support/released/release.js'
+import { Release } from '../support/released/release.js'
 
 /** The releases that kept the two limits of a queue in another way. */
 const VERSIONS = ['0.7.0', '0.8.0'].filter((version) => TESTED.includes(version))

@@ -5,9 +5,10 @@ import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { ACCEPTED_DIFFERENCES } from '../../../releases/accepted-differences.js'
+import { RELEASED } from '../../../releases/versions.js'
 import { isLong } from '../../support/campaign.js'
 import { acceptedNames, isAccepted } from '../../support/released/accepted-differences.js'
-import { RELEASED, unpack } from '../../support/released/release.js'
+import { unpack } from '../../support/released/release.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))

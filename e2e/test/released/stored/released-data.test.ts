@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { describe, expect, test } from 'vitest'
+import { RELEASED } from '../../../releases/versions.js'
 import { gomqctl } from '../../support/clients/gomqctl.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { expectUses, type LeftUses, leaveUses } from '../../support/released/new-uses.js'
@@ -14,7 +15,7 @@ import {
   leaveEverything,
   soonAfter,
 } from '../../support/released/one-of-everything.js'
-import { hasArchive, pack, RELEASED, Release, unpack, WRITTEN } from '../../support/released/release.js'
+import { hasArchive, pack, Release, unpack, WRITTEN } from '../../support/released/release.js'
 import { expectTimedUses, type LeftTimedUses, leaveTimedUses } from '../../support/released/timed-uses.js'
 
 const ENDS = ['stopped', 'killed'] as const

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { expect, test } from 'vitest'
+import { RELEASED } from '../../../releases/versions.js'
 import { isLong } from '../../support/campaign.js'
 import { gomqctl } from '../../support/clients/gomqctl.js'
 import { addUser, ROOT } from '../../support/clients/users.js'
@@ -14,7 +15,7 @@ import {
   expectEverything,
   soonAfter,
 } from '../../support/released/one-of-everything.js'
-import { RELEASED, unpack } from '../../support/released/release.js'
+import { unpack } from '../../support/released/release.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const PADDING = '.'.repeat(200)

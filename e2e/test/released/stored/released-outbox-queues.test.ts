@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
 import { expect, test } from 'vitest'
+import { RELEASED } from '../../../releases/versions.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { statusOf } from '../../support/processes/cluster-processes.js'
 import { type Database, startDatabase } from '../../support/processes/database.js'
@@ -18,7 +19,7 @@ import {
   VARIANTS,
   workOffWaitingJobs,
 } from '../../support/released/queue-jobs.js'
-import { hasArchive, levelOf, pack, RELEASED, Release, unpack, WRITTEN } from '../../support/released/release.js'
+import { hasArchive, levelOf, pack, Release, unpack, WRITTEN } from '../../support/released/release.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const [ARCHIVE, FACTS] = ['queues-outbox', 'everything.json']

@@ -7,8 +7,6 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { FEATURE_LEVEL_MAX, releaseOfLevel } from '@gomq/protocol'
 import { byAge } from '../../../releases/versions.js'
 
-export { RELEASED, TESTED } from '../../../releases/versions.js'
-
 const RELEASES = new URL('../../../releases/', import.meta.url)
 const BROKER = new URL('../../../../apps/broker/package.json', import.meta.url)
 
