@@ -8,8 +8,14 @@ const GROWTH = 4
 const GROWTH_STEP = PRODUCER_WINDOW_BATCHES / 4
 
 /**
- * Where a producer's records are in the log: its last {@link PRODUCER_WINDOW_BATCHES} committed ranges, and all pending
- * ones, oldest first. Batches that directly follow each other in the log form one range, as those of a PUBLIST do.
+ * Where a producer's records are in the log, as ranges of offsets, oldest first.
+ *
+ * Each pending batch and each of the last {@link PRODUCER_WINDOW_BATCHES} committed ones is a range of its own, because
+ * a broker before 0.10.0 finds no batch inside a range of a snapshot. A batch that directly follows another in the log
+ * may have shared its place in a PUBLIST. For each such batch the window keeps one older range, and joins these:
+ *
+ *     older              recent            pending
+ *     [0..31] [40..69]   [70] [71] [80]    [81] [90]
  *
  * Ranges are stored as plain numbers, which take 24 bytes. Objects would take four times as much, and every producer
  * that has published for a while may have a full window.
@@ -19,6 +25,10 @@ export class ProducerWindow {
   /** Index of the oldest range. */
   #start = 0
   #length = 0
+  /** Number of ranges before the recent batches. */
+  #olderCount = 0
+  /** Number of recent batches that directly follow another; undefined until {@link trim} has counted them. */
+  #followingCount: number | undefined
 
   /** @param capacity  initial capacity in ranges */
   constructor(capacity = 1) {
@@ -69,42 +79,59 @@ export class ProducerWindow {
     this.#values[at] = firstSequence
     this.#values[at + 1] = baseOffset
     this.#values[at + 2] = endOffset
-    // Two ranges always stay, because the second tells a client from an idempotency key.
-    if (this.#length > 2) this.#joinWithNext(this.#length - 2)
-    if (this.#length === 3) this.#joinWithNext(0)
   }
 
-  /** Forgets the oldest committed ranges above the limit. */
+  /** Joins or forgets the oldest committed batches above the limit. */
   trim(highWatermark: number): void {
-    while (this.#length > PRODUCER_WINDOW_BATCHES) {
-      if (this.endOffset(PRODUCER_WINDOW_BATCHES) > highWatermark) return
-      this.#start++
-      this.#length--
+    for (;;) {
+      const first = this.#olderCount
+      const next = first + PRODUCER_WINDOW_BATCHES
+      if (next >= this.#length || this.endOffset(next) > highWatermark) return
+      this.#followingCount ??= this.#countFollowing(first, next)
+      if (this.#follows(next)) this.#followingCount++
+      if (this.#follows(first)) {
+        this.#followingCount--
+        // The older ranges move up, and the last of them gets the end of this batch.
+        this.#values.copyWithin(this.#at(1), this.#at(0), this.#at(first) - 1)
+        this.#dropOldest()
+      } else this.#olderCount++
+      for (; this.#olderCount > this.#followingCount; this.#olderCount--) this.#dropOldest()
     }
   }
 
   /** Forgets the records from `toOffset` on. */
   truncate(toOffset: number): void {
+    this.#olderCount = 0
+    this.#followingCount = undefined
     while (this.#length > 0 && this.baseOffset(-1) >= toOffset) this.#length--
     if (this.#length > 0) this.#values[this.#at(-1) + 2] = Math.min(this.endOffset(-1), toOffset)
   }
 
-  /** The last {@link PRODUCER_WINDOW_BATCHES} ranges of committed records for a snapshot, as three numbers each. */
+  /** The ranges of committed records for a snapshot, as three numbers each. */
   committed(highWatermark: number): number[] {
+    this.trim(highWatermark)
     let end = this.#length
     while (end > 0 && this.baseOffset(end - 1) >= highWatermark) end--
     if (end === 0) return []
-    const from = Math.max(0, end - PRODUCER_WINDOW_BATCHES)
-    const numbers = this.#values.subarray(this.#at(from), this.#at(end - 1) + 2)
+    const numbers = this.#values.subarray(this.#at(0), this.#at(end - 1) + 2)
     return [...numbers, Math.min(this.endOffset(end - 1), highWatermark)]
   }
 
-  /** Makes one range of `i` and the next, if neither their offsets nor their sequences have a gap. */
-  #joinWithNext(i: number): void {
-    const count = (this.firstSequence(i + 1) - this.firstSequence(i)) >>> 0
-    const end = this.endOffset(i)
-    if (end !== this.baseOffset(i + 1) || end !== this.baseOffset(i) + count) return
-    this.#values.copyWithin(this.#at(i) + 2, this.#at(i + 1) + 2, this.#at(this.#length--))
+  /** Whether range `i` continues the one before, both in the log and in the sequence. */
+  #follows(i: number): boolean {
+    if (i === 0 || this.baseOffset(i) !== this.endOffset(i - 1)) return false
+    return (this.firstSequence(i) - this.firstSequence(i - 1)) >>> 0 === this.baseOffset(i) - this.baseOffset(i - 1)
+  }
+
+  #countFollowing(from: number, to: number): number {
+    let count = 0
+    for (let i = from; i < to; i++) if (this.#follows(i)) count++
+    return count
+  }
+
+  #dropOldest(): void {
+    this.#start++
+    this.#length--
   }
 
   #at(i: number): number {

@@ -44,24 +44,26 @@ test('the window gives the same answers as a list of all batches, for random seq
       }
       window.trim(highWatermark)
       if (step % 50 > 0) continue
-      const all = rangesOf(batches)
-      const pending = all.filter(([, , end]) => end > highWatermark)
-      expect(window.length).toBeLessThanOrEqual(PRODUCER_WINDOW_BATCHES + pending.length)
-      const kept = all.slice(-window.length)
+      const committed = batches.filter(([, , end]) => end <= highWatermark)
+      const from = rangesOf(committed).at(-PRODUCER_WINDOW_BATCHES)?.[1] ?? 0
+      const older = rangesOf(committed.slice(0, -PRODUCER_WINDOW_BATCHES).filter(([, base]) => base >= from))
+      const stored = [...older, ...committed.slice(-PRODUCER_WINDOW_BATCHES)]
+      const kept = [...stored, ...batches.slice(committed.length)]
+      expect(window.length).toBe(kept.length)
       expect(kept.map((_, i) => [window.firstSequence(i), window.baseOffset(i), window.endOffset(i)])).toEqual(kept)
       const [first, base, end] = random.pick(batches)
-      expect(window.offsetOf(first, end - base)).toBe(base >= kept[0]![1] ? base : undefined)
+      expect(window.offsetOf(first, end - base)).toBe(base >= from ? base : undefined)
       expect(window.offsetOf((sequence - 1) >>> 0, 2)).toBeUndefined()
-      const committed = rangesOf(batches.filter(([, , end]) => end <= highWatermark))
-      expect(window.committed(highWatermark)).toEqual(committed.slice(-PRODUCER_WINDOW_BATCHES).flat())
+      expect(window.committed(highWatermark)).toEqual(stored.flat())
     }
   }
 })
 
-test('batches with a gap in their sequence stay apart, and so do the only two ranges', () => {
+test('a gap in the sequence ends a range, and so do the end of a snapshot and of the log', () => {
   const window = new ProducerWindow()
-  for (let i = 0; i < 3; i++) window.push(i, 10 + i, 11 + i)
-  expect(window.committed(20)).toEqual([0, 10, 11, 1, 11, 13])
-  window.push(5, 13, 14)
-  expect(window.committed(20)).toEqual([0, 10, 13, 5, 13, 14])
+  for (let i = 0; i < 2 * PRODUCER_WINDOW_BATCHES; i++) window.push(i < 3 ? i : i + 2, 10 + i, 11 + i)
+  window.trim(Number.POSITIVE_INFINITY)
+  expect(window.committed(20)).toEqual([0, 10, 13, 5, 13, 20])
+  window.truncate(15)
+  expect(window.nextSequence).toBe(7)
 })
