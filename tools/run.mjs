@@ -145,6 +145,8 @@ const commands = {
   },
   'test:part': () => {
     if (env.TEST_PART === undefined) fail("only turbo runs 'test:part'; use 'npm run test:full -- --part NAME'")
+    // Turbo starts this script with pnpm. The npm that tests start would warn about these settings of pnpm.
+    for (const name of ['verify_deps_before_run', 'npm_globalconfig', '_jsr_registry']) delete env[`npm_config_${name}`]
     process.stdout.write(`gomq: part ${env.TEST_PART}\n`)
     return runTier('full', env.TEST_PART === 'types' ? Object.keys(CHECKS) : [])
   },

@@ -3,6 +3,7 @@ import { relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import all, { FROM_SOURCE } from '../../vitest.config.js'
+import { SLOW_FILES } from '../test-support/src/slow-files.js'
 
 /** The longest time that each file has taken. For most mutants only some of its tests run. */
 const longestMs = new Map<string, number>()
@@ -18,10 +19,11 @@ class QuickestFirst extends BaseSequencer {
   }
 }
 
-// The unit tests of `npm test`, on the source that Stryker has changed instead of the built code.
+// The unit tests of `npm test` and the slow ones, on the source that Stryker has changed instead of the built code.
 const [unit] = all({ mode: 'quick', command: 'serve' }).test!.projects as [{ test: { include: string[] } }]
 const { tests } = JSON.parse(readFileSync('tools/mutate/dist/stryker.json', 'utf8')) as { tests: string[] }
-const include = unit.test.include.filter((path) => tests.some((part) => path.includes(part)))
+const slow = SLOW_FILES.filter((path) => !path.startsWith('e2e/'))
+const include = [...unit.test.include, ...slow].filter((path) => tests.some((part) => path.includes(part)))
 
 export default defineConfig({
   ...unit,
