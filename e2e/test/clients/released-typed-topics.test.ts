@@ -43,6 +43,7 @@ const SCHEMAS: Readonly<Record<string, readonly [z.ZodType, coerced?: readonly s
       .transform((n) => n ?? 0),
     ['boolean', 'list'],
   ],
+  'coerced date or null': [z.union([z.coerce.date(), z.null()]), ALL],
   'boolean or coerced number': [z.union([z.boolean(), z.coerce.number()]), ['null', 'list']],
 }
 

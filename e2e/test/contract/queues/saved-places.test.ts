@@ -409,3 +409,23 @@ test.for(['function', 'thread'])(
     expect((await job.get()).value).toEqual({ open: [{ cents: 5, iban: 5 }] })
   },
 )
+
+test.for(['function', 'thread'])('a %s edits one item after the other in place, and saves each', async (how) => {
+  const schema = z.array(z.object({ isPaid: z.boolean() }))
+  const queue = (await queueWorld()).mq.queue('q', { schema, strictCheckpoints: true })
+  const path = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(
+    path,
+    `export default async (job) => {
+    job.value.reverse()
+    for (const item of job.value) {
+      item.isPaid = true
+      await job.update({ value: job.value })
+    }
+  }`,
+  )
+  queue.work(how === 'thread' ? path : (await import(path)).default)
+  const job = await queue.add([1, 2, 3].map((iban) => ({ iban, isPaid: false })))
+  await job.result()
+  expect((await job.get()).value).toEqual([3, 2, 1].map((iban) => ({ iban, isPaid: true })))
+})

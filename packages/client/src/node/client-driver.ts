@@ -3,6 +3,7 @@ import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
 import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '@gomq/protocol/node/internal'
 import { ACKS_GATHER_MS, CLUSTER_PATIENCE_MS, PATIENCE_MS_DEFAULT } from '../session/limits.js'
 import type { BrokerAnswer, BrokerRequest } from '../session/pending-requests.js'
+import { extendedUntilMsOf } from '../session/publishing/producer.js'
 import { ClientSession } from '../session/session.js'
 import { abortError, withSignal } from './abort.js'
 import { ClientClock } from './client-clock.js'
@@ -207,9 +208,12 @@ export class ClientDriver {
     this.link.write()
   }
 
-  /** Waits up to `timeoutMs` for pending calls, and disconnects. Calling it again returns the same promise. */
-  close(timeoutMs: number): Promise<void> {
-    return (this.#closing ??= this.#drain(timeoutMs))
+  /**
+   * Waits up to `timeoutMs` for pending calls, and disconnects. Calling it again returns the same promise.
+   * @param isDefault  whether the time is extended with that of the publishes
+   */
+  close(timeoutMs: number, isDefault = false): Promise<void> {
+    return (this.#closing ??= this.#drain(timeoutMs, isDefault))
   }
 
   /** Calls wait for this connection as for any later one. Their timeouts would not tell what is wrong. */
@@ -269,9 +273,16 @@ export class ClientDriver {
     if (this.clock.look()) this.session.handleSlept(nowMs, this.clock.wallMs(nowMs) - wallMs)
   }
 
-  async #drain(timeoutMs: number): Promise<void> {
+  async #drain(timeoutMs: number, isDefault: boolean): Promise<void> {
     let stopTimer!: () => void
-    const timeUp = new Promise<void>((resolve) => (stopTimer = after(timeoutMs, resolve)))
+    const timeUp = new Promise<void>((resolve) => {
+      const endOrExtend = () => {
+        const leftMs = isDefault ? extendedUntilMsOf(this.session.producer) - this.clock.nowMs() : 0
+        if (leftMs > 0) stopTimer = after(leftMs, endOrExtend)
+        else resolve()
+      }
+      stopTimer = after(timeoutMs, endOrExtend)
+    })
     // A job that began now could not finish, and its attempt would count.
     this.session.stopGroups()
     this.#flush(true)

@@ -678,7 +678,7 @@ export class GomqClient {
     try {
       const { timeoutMs } = checkOptions(options, CLOSE_RULES)
       if (!this.#driver.isClosed) this.#adder.sendAll()
-      return this.#driver.close(timeoutMs ?? this.#options.publishTimeoutMs)
+      return this.#driver.close(timeoutMs ?? this.#options.publishTimeoutMs, (timeoutMs ?? undefined) === undefined)
     } catch (error) {
       return Promise.reject(error)
     }

@@ -238,7 +238,11 @@ export class QueueJob<
       refuse('the update of a running job', change, '{ value }; to let the job wait, call postpone')
     const update = updateTo(change.value)
     const objects = this.#history === undefined ? [] : objectsIn(change.value)
+    const isInPlace = Object.hasOwn(this, 'value') && change.value === this.value
     await this[internal.saveWith]({ ...update, origins: this.#history?.originsOf(objects) ?? [] }, false, objects)
+    // A loop over the value's items goes on editing these objects, and the next save must see that.
+    if (isInPlace && isDeepStrictEqual(this.value, change.value))
+      Object.defineProperty(this, 'value', { value: change.value })
   }
 
   #handleSaved(record: DecodedRecord): void {

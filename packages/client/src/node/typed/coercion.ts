@@ -9,7 +9,7 @@ interface JsonSchema {
 
 /** What a library adds to a schema if it implements Standard JSON Schema. */
 interface Described {
-  readonly jsonSchema?: { input(options: { target: string; libraryOptions: object }): JsonSchema }
+  readonly jsonSchema?: Record<'input' | 'output', (options: { target: string; libraryOptions: object }) => JsonSchema>
 }
 
 /**
@@ -29,7 +29,7 @@ export async function isCoerced(schema: StandardSchema, input: unknown, output: 
     },
   }
   const probed = await outputOf(schema, standIn)
-  if (probed === undefined || !isConverted || declaredTypesOf(schema).includes(type)) return false
+  if (probed === undefined || !isConverted || convertsOnPurpose(schema, type)) return false
   // Another output proves nothing if the schema adds a time or a random id.
   return isDeepStrictEqual(probed.value, output) || !isDeepStrictEqual((await outputOf(schema, input))?.value, output)
 }
@@ -44,14 +44,16 @@ async function outputOf(schema: StandardSchema, input: unknown): Promise<{ reado
   }
 }
 
-/** The types of input that a schema names, if it can. A nullable one may turn null into 0 on purpose. */
-function declaredTypesOf(schema: StandardSchema): string[] {
+/** Whether the schema names the type as an input but not as an output, as a nullable one that turns null into 0. */
+function convertsOnPurpose(schema: StandardSchema, name: string): boolean {
   const typesOf = ({ type = [], anyOf = [] }: JsonSchema): string[] => [type, ...anyOf.map(typesOf)].flat()
   // Without this option, zod refuses to describe a schema with a date.
   const options = { target: 'draft-2020-12', libraryOptions: { unrepresentable: 'any' } }
   try {
-    return typesOf((schema['~standard'] as Described).jsonSchema?.input(options) ?? {})
+    const { jsonSchema } = schema['~standard'] as Described
+    const names = (side: 'input' | 'output') => typesOf(jsonSchema?.[side](options) ?? {}).includes(name)
+    return names('input') && !names('output')
   } catch {
-    return []
+    return false
   }
 }

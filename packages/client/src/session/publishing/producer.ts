@@ -98,6 +98,8 @@ interface OrderedRequest {
  * leaves out duplicates. If it is refused at a limit, its messages are sent one by one, because known ids need no room.
  */
 export class Producer {
+  /** See {@link extendedUntilMsOf}. @internal */
+  extendedUntilMs = 0
   readonly #port: ProducerPort
   readonly #calls: OpenCalls
   #producerId: ProducerId
@@ -341,7 +343,10 @@ export class Producer {
     if (!this.#isRecovering) this.#diskFullWait.handleStored()
     // Time that the order of keys costs must not fail the publishes behind, as long as the broker stores them.
     const isPatient = batch.isCutByKey && batch.timeoutMs === this.#port.patientTimeoutMs && !batch.isSettled
-    if (isPatient && this.#nowMs() > batch.deadlineMs - batch.timeoutMs / 2) this.handleWaiting(this.#nowMs())
+    if (isPatient && this.#nowMs() > batch.deadlineMs - batch.timeoutMs / 2) {
+      this.extendedUntilMs = this.#nowMs() + batch.timeoutMs
+      this.handleWaiting(this.#nowMs())
+    }
     batch.resolve(packet.baseOffset, packet.epoch, packet.durability, packet.duplicates)
     this.#recoverIfAnswered()
   }
@@ -650,6 +655,11 @@ export class Producer {
     const isUnknown = isSent || batch.isDoubted
     batch.reject((isUnknown ? undefined : this.#diskFullWait.refusal) ?? timeoutError(batch.timeoutMs, isUnknown))
   }
+}
+
+/** The time to which the order of keys has last extended the default timeout of publishes; 0: it has not. */
+export function extendedUntilMsOf(producer: Producer): number {
+  return producer.extendedUntilMs
 }
 
 /** Whether the topic of the batch, or one of its keys, is in `lanes`. */

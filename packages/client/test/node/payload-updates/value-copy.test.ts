@@ -62,3 +62,11 @@ test('a field with a cycle is left out, and the objects of other fields are stil
   expect(history.versions(() => null, false).get(0)!.output).toEqual({ order: { id: 7 } })
   expect(history.originsOf(objectsIn([value.order, { id: 7 }]))).toEqual([[[0], 0, ['order']]])
 })
+
+test('an object comes from the newest value that had it', () => {
+  const order = { id: 7 }
+  const history = new ValueHistory()
+  history.addReceived(undefined as never, { open: order })
+  history.addSaved(undefined as never, { paid: { ...order } }, objectsIn({ paid: order }))
+  expect(history.originsOf(objectsIn({ sent: order }))).toEqual([[['sent'], 1, ['paid']]])
+})

@@ -14,6 +14,7 @@ test.for<[string, StandardSchema, string[]]>([
   ['a number', z.coerce.number(), ['null', 'true', 'false', '[]', '[5]', '["5"]']],
   ['a number of valibot', toNumber, ['null', 'true', '[5]']],
   ['a date', z.coerce.date(), ['', 'null', 'true']],
+  ['a date that comes before null in a union', z.union([z.coerce.date(), z.null()]), ['', 'null']],
   ['text', z.coerce.string().min(1), ['']],
   ['a number that may be null', z.coerce.number().nullable(), ['true', '[]']],
   ['a number with a time', z.coerce.number().transform(async (n) => ({ n, at: clock++ })), ['null']],

@@ -1,4 +1,5 @@
 import { Attribute } from '@gomq/protocol'
+import { deflate } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import type { ProducerPort } from '../../../src/session/publishing/producer.js'
 import { producerPair } from '../../harness/producer-pair.js'
@@ -12,6 +13,7 @@ function uploading(count: number, initOf: (i: number) => object = () => ({}), po
     nowMs: () => pair.line.nowMs,
     ...port,
   })
+  pair.producer.handleConnected(4, true)
   pair.line.isOpen = false
   const outcomes = Array.from({ length: count }, (_, i) =>
     pair.publish('abc'[i % 3]!, `${i}`, { attributes: KEYED, key: 'meter', timeoutMs: 30_000, ...initOf(i) }),
@@ -42,9 +44,9 @@ test('an open batch takes a place of its own', () => {
   expect(uploading(10).flushed()).toEqual([7, 1, 1, 1])
 })
 
-test('a list is no larger than a full batch', () => {
+test('a list is no larger than a full batch, even when it is decompressed', () => {
   const large = () => ({ value: 'x'.repeat(40_000) })
-  expect(uploading(20, large).flushed()).toEqual([3, 3, 3, 3])
+  expect(uploading(20, large, { deflate }).flushed()).toEqual([3, 3, 3, 3])
 })
 
 test.for<[string, object]>([
@@ -81,6 +83,13 @@ test('lists are sent again as they were, and batch by batch to an older broker',
 
 test('an older broker gets no more batches than its window has', () => {
   expect(uploading(10, undefined, { takesLists: () => false }).flushed()).toEqual([1, 1, 1, 1])
+})
+
+test('lists keep their size when they move to the next producer epoch', () => {
+  const { flushed, answer } = uploading(200)
+  flushed()
+  answer('OUT_OF_SEQUENCE')
+  expect(flushed()).toEqual([32, 32, 32, 32])
 })
 
 test('a full disk is tried with one batch', () => {
