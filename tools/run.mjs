@@ -136,7 +136,7 @@ const commands = {
     build([])
     const { PartRunner } = await import(new URL('test-support/dist/part-runner.js', import.meta.url))
     try {
-      const { lines, hasPassed } = new PartRunner(root, env, args).run()
+      const { lines, hasPassed } = new PartRunner(root, { ...env, NPM_SETTINGS: npmSettings().join() }, args).run()
       for (const line of lines) process.stdout.write(`gomq: ${line}\n`)
       if (!hasPassed) process.exitCode = 1
     } catch (error) {
@@ -145,8 +145,8 @@ const commands = {
   },
   'test:part': () => {
     if (env.TEST_PART === undefined) fail("only turbo runs 'test:part'; use 'npm run test:full -- --part NAME'")
-    // Turbo starts this script with pnpm. The npm that tests start would warn about these settings of pnpm.
-    for (const name of ['verify_deps_before_run', 'npm_globalconfig', '_jsr_registry']) delete env[`npm_config_${name}`]
+    // Turbo starts this script with pnpm, which adds its settings. The npm that tests start would warn about them.
+    for (const name of npmSettings()) if (!env.NPM_SETTINGS?.split(',').includes(name)) delete env[name]
     process.stdout.write(`gomq: part ${env.TEST_PART}\n`)
     return runTier('full', env.TEST_PART === 'types' ? Object.keys(CHECKS) : [])
   },
@@ -377,6 +377,11 @@ function runQuietly(tool, toolArgs, hint) {
   })
   if (result.status !== 0) process.stderr.write(`${result.stdout}${result.stderr}`)
   finish(tool, hint, result)
+}
+
+/** The names of the variables that configure npm. */
+function npmSettings() {
+  return Object.keys(env).filter((name) => name.startsWith('npm_config_'))
 }
 
 function envOf(tool) {
