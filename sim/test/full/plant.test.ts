@@ -19,17 +19,21 @@ interface Expected extends Partial<Pick<SimulationOptions, 'steps' | 'faults' | 
 const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'unsynced-acks': {
     invariant: /no lost write|one value per offset|nothing above what survives/,
-    seed: 4,
-    steps: FEW_STEPS,
+    seed: 1,
+    faults: ['crash'],
   },
   'no-dedupe': { invariant: /no duplicates/, seed: 1, steps: FEW_STEPS },
-  'skipped-offset': { invariant: /no skipped message/, seed: 1, steps: FEW_STEPS },
+  'skipped-offset': { invariant: /no skipped message/, seed: 1, faults: ['cut', 'kill'] },
   'lost-acks': { invariant: /confirmed acks are final/, seed: 1, steps: FEW_STEPS },
   'wide-erasure': { invariant: /no lost write/, seed: 3, steps: FEW_STEPS },
   unpinned: { invariant: /retained is the newest/, seed: 6 },
   'wide-floor': { invariant: /no lost write/, seed: 1, steps: FEW_STEPS },
   'high-floors': { invariant: /no lost write/, seed: 1, steps: FEW_STEPS },
-  'beyond-snapshot': { invariant: /the broker goes on|no duplicates|policies stay|no lost write/, seed: 34 },
+  'beyond-snapshot': {
+    invariant: /the broker goes on|no duplicates|policies stay|no lost write/,
+    seed: 6,
+    faults: ['kill', 'crash'],
+  },
   'parted-units': { invariant: /atomic units are whole/, seed: 3, faults: ['crash'] },
   'shared-file': {
     ...{ invariant: /the broker goes on|no lost write|one value per offset/, seed: 23 },
