@@ -67,10 +67,13 @@ const TYPES: Part = { name: 'types', files: /^tools\/api\//, programs: [], ignor
 
 const SEEDS: Part = {
   name: 'seeds',
-  files: /^sim\/|\/test\/fuzz\//,
+  files: /^sim\/test\/full\/seeds\/|\/test\/fuzz\//,
   programs: [],
   ignores: [...PAGES, 'apps/console/**', 'apps/gomqctl/**', 'bench/**', 'e2e/**', 'examples/**', 'ops/**'],
 }
+
+/** Scripted faults, drills and planted bugs. */
+const SIMULATOR: Part = { ...SEEDS, name: 'simulator', files: /^sim\// }
 
 const RELEASED: Part = {
   name: 'released',
@@ -123,11 +126,22 @@ const PROGRAMS: Part = {
 const SLOW: Part = { name: 'slow', files: /./, programs: [], ignores: PAGES_AND_SIMULATOR }
 
 /** The parts in the order in which they run: the cheapest first, and the one that needs root last. */
-export const PARTS: readonly Part[] = [TYPES, SLOW, MANUAL, RELEASED, CLUSTER, INTEGRATIONS, PROGRAMS, SEEDS, DISKS]
+export const PARTS: readonly Part[] = [
+  TYPES,
+  MANUAL,
+  RELEASED,
+  SLOW,
+  SIMULATOR,
+  SEEDS,
+  CLUSTER,
+  INTEGRATIONS,
+  PROGRAMS,
+  DISKS,
+]
 
 /** @param path  of a test file of the full tier, from the root of the repository */
 export function partOf(path: string): Part {
-  return [MANUAL, DISKS, TYPES, SEEDS, RELEASED, CLUSTER, INTEGRATIONS, PROGRAMS, SLOW].find(({ files }) =>
+  return [MANUAL, DISKS, TYPES, SEEDS, SIMULATOR, RELEASED, CLUSTER, INTEGRATIONS, PROGRAMS, SLOW].find(({ files }) =>
     files.test(path),
   )!
 }

@@ -54,7 +54,7 @@ test('a part runs again only after a change to its inputs', () => {
   for (const [path, ran] of Object.entries({
     'packages/engine/dist/engine.js': '',
     'docs/guides/queues.md': 'manual',
-    'sim/test/full/cluster.test.ts': 'types seeds',
+    'sim/test/full/seeds/cluster.test.ts': 'types seeds',
     'packages/engine/src/engine.ts': 'types manual seeds',
   })) {
     change(path)
