@@ -117,13 +117,13 @@ export class BrokerMachine implements Site {
    * serves. Then the first process continues. Returns false if no broker was serving, or it was stopping.
    */
   sleep(): boolean {
-    const { clock, random, trace } = this.#world
+    const { clock, random, trace, hasGroups, hasGroupJobs, hasQueue } = this.#world
     const sleeper = this.#process
     if (sleeper === undefined || this.serving === undefined || this.#isStopping) return false
     trace.add('broker', 'falls asleep')
-    // With groups the clock never stops. A broker whose clock stopped cannot notice the pause, so it could hand out
-    // messages that are already done.
-    const stopsTime = random.chance(0.5) && !this.#world.hasGroups && !this.#world.hasQueue
+    // With groups or jobs the clock never stops. A broker whose clock stopped cannot notice the pause, so it could
+    // hand out messages that are already done, or report an old state of a job.
+    const stopsTime = random.chance(0.5) && !hasGroups && !hasGroupJobs && !hasQueue
     sleeper.clock.pause(stopsTime)
     this.disk.takeLock('data')
     this.#process = undefined

@@ -154,7 +154,19 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const hasGroups = isGoverned && !hasQueue && seed % CREW_EVERY === 2
   // Tenants need the newest feature level. Planted bugs are looked for with the usual groups.
   const hasTenants = hasGroups && !isUpgraded && plant === null && TENANT_SEEDS.includes(seed % 12)
-  const shared = { addresses, witness, plant, isGoverned, hasGroups, hasTenants, isUpgraded, isFaulty: true, report }
+  const hasGroupJobs = isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1
+  const shared = {
+    addresses,
+    witness,
+    plant,
+    isGoverned,
+    hasGroups,
+    hasGroupJobs,
+    hasTenants,
+    isUpgraded,
+    isFaulty: true,
+    report,
+  }
   const keepMs = seed % 2 === 0 ? ARCHIVE_KEEP_MS : undefined
   const bucket = options.isArchived ? { content: new MemoryStore(), keepMs, awayUntilMs: 0 } : undefined
   const world: World = { ...shared, hasQueue, bucket, clock, random, network, trace, history, faults, crc32 }
@@ -249,8 +261,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     isGoverned && !isUpgraded && ERASER_SEEDS.includes(seed % 6) && (plant === null || plant === 'wide-erasure')
       ? new Eraser(world, site, new SeededRandom(seed + 10_000_019))
       : undefined
-  if (isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1)
-    office = new JobOffice(world, site, new SeededRandom(seed + 11_000_027), OFFICE_PLAN)
+  if (hasGroupJobs) office = new JobOffice(world, site, new SeededRandom(seed + 11_000_027), OFFICE_PLAN)
   crew = hasGroups ? new Crew(world, site) : undefined
   const hurriedWork =
     hasGroups && !hasTenants ? new HurriedWork(world, site, new SeededRandom(seed + 7_000_003)) : undefined

@@ -37,6 +37,8 @@ export interface World {
   /** Whether an operator sets policies. If not, nothing is published to the topics meant for policies. */
   readonly isGoverned: boolean
   readonly hasGroups: boolean
+  /** Whether a group has jobs, unless the run is one of a queue. */
+  readonly hasGroupJobs: boolean
   /** Whether the run has a queue in place of all other clients. */
   readonly hasQueue: boolean
   /** Whether the groups are those with tenants and backlogs. */

@@ -32,7 +32,8 @@ const MACHINE_FAULTS: readonly { readonly name: string; readonly weight: number;
   {
     name: 'pause',
     weight: 5,
-    strike: (world, _, machine) => machine.pause(durationMs(world), world.random.chance(0.2) && !world.hasQueue),
+    strike: (world, _, machine) =>
+      machine.pause(durationMs(world), world.random.chance(0.2) && !world.hasQueue && !world.hasGroupJobs),
   },
   {
     name: 'partition',
