@@ -129,12 +129,12 @@ const SLOW: Part = { name: 'slow', files: /./, programs: [], ignores: PAGES_AND_
 export const PARTS: readonly Part[] = [
   TYPES,
   MANUAL,
-  RELEASED,
-  SLOW,
   SIMULATOR,
   SEEDS,
+  SLOW,
   CLUSTER,
   INTEGRATIONS,
+  RELEASED,
   PROGRAMS,
   DISKS,
 ]
