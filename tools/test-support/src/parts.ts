@@ -131,11 +131,11 @@ export const PARTS: readonly Part[] = [
   MANUAL,
   SIMULATOR,
   SEEDS,
-  SLOW,
   CLUSTER,
-  INTEGRATIONS,
-  RELEASED,
   PROGRAMS,
+  INTEGRATIONS,
+  SLOW,
+  RELEASED,
   DISKS,
 ]
 
