@@ -1,6 +1,6 @@
 import { type StdioOptions, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -32,7 +32,7 @@ export class PartRunner {
     const wanted = part.flatMap((each) => String(each).split(','))
     if (positionals.length + Object.keys(others).length > 0 || wanted.some((name) => !names.includes(name)))
       throw new Error(
-        `'${args.join(' ')}' names no part. Use 'npm run test:full -- [--part NAME] [--force]' with ${names.join(', ')}; or 'npm test -- FILE' for single files`,
+        `usage: 'npm run test:full -- [--part NAME] [--force]', with the '--'. The parts are ${names.join(', ')}. For single files, use 'npm test -- FILE'`,
       )
     this.#root = root
     this.#env = env
@@ -45,36 +45,61 @@ export class PartRunner {
     let hasPassed = true
     const outcomeOf = (part: Part) => {
       if (!hasPassed) return 'not run'
-      if (!this.#isForced && this.#isCached(part)) return 'skipped, because it has passed with the same inputs'
+      const before = this.#taskOf(part)
+      if (!this.#isForced && before?.cache.status === 'HIT')
+        return 'skipped, because it has passed with the same inputs'
+      // An earlier pass must not hide this run's failure.
+      this.#forget(part)
       const startMs = performance.now()
-      hasPassed =
-        this.#turbo(part, ['--force', '--ui=stream', '--log-order=stream', '--log-prefix=none'], stdio).status === 0
+      hasPassed = this.#turbo(part, ['--ui=stream', '--log-order=stream', '--log-prefix=none'], stdio).status === 0
+      // After an edit during the run, it is unknown which content has passed.
+      if (this.#taskOf(part)?.hash !== before?.hash) this.#forget(part)
       return `${hasPassed ? 'passed' : 'FAILED'} in ${Math.round((performance.now() - startMs) / 1000)} s`
     }
     const lines = this.#parts.map((part) => `part ${part.name}: ${outcomeOf(part)}`)
     return { lines, hasPassed }
   }
 
-  #isCached(part: Part): boolean {
+  /** What turbo knows of the part's present inputs; undefined if it fails. */
+  #taskOf(part: Part): { readonly hash: string; readonly cache: { readonly status: string } } | undefined {
     const { status, stdout } = this.#turbo(part, ['--dry=json'], 'pipe')
-    return status === 0 && JSON.parse(stdout).tasks[0].cache.status === 'HIT'
+    return status === 0 ? JSON.parse(stdout).tasks[0] : undefined
+  }
+
+  #forget(part: Part): void {
+    rmSync(this.#folderOf(part), { recursive: true, force: true })
+  }
+
+  /** Turbo's configuration and cache for the part. */
+  #folderOf({ name }: Part): string {
+    return join(this.#root, 'node_modules/.cache/gomq-parts', name)
   }
 
   #turbo(part: Part, args: readonly string[], stdio: StdioOptions) {
-    const file = join(this.#root, `node_modules/.cache/gomq-parts/${part.name}.json`)
+    const file = join(this.#folderOf(part), 'turbo.json')
     const inputs = [
       '$TURBO_DEFAULT$',
       ...[...part.ignores, OUTPUT, '**/test/**/*.test.ts'].map((pattern) => `!${pattern}`),
     ]
     mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, JSON.stringify({ envMode: 'loose', tasks: { [TASK]: { inputs, env: ['GOMQ_*', 'TEST_*'] } } }))
-    return spawnSync(process.execPath, [TURBO, 'run', TASK, '--filter=//', `--root-turbo-json=${file}`, ...args], {
-      cwd: this.#root,
-      env: { ...this.#env, TEST_PART: part.name, TEST_PART_HASH: this.#hashOf(part) },
-      stdio,
-      encoding: 'utf8',
-      maxBuffer: Number.POSITIVE_INFINITY,
-    })
+    writeFileSync(
+      file,
+      JSON.stringify({
+        envMode: 'loose',
+        tasks: { [TASK]: { inputs, env: ['GOMQ_*', 'TEST_*', 'NODE_OPTIONS', 'TZ'] } },
+      }),
+    )
+    return spawnSync(
+      process.execPath,
+      [TURBO, 'run', TASK, '--filter=//', `--root-turbo-json=${file}`, `--cache-dir=${dirname(file)}`, ...args],
+      {
+        cwd: this.#root,
+        env: { ...this.#env, TEST_PART: part.name, TEST_PART_HASH: this.#hashOf(part) },
+        stdio,
+        encoding: 'utf8',
+        maxBuffer: Number.POSITIVE_INFINITY,
+      },
+    )
   }
 
   /** What turbo's patterns cannot name: the runtime, and the part's own tests. The part `types` checks all tests. */

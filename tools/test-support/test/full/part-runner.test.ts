@@ -7,9 +7,10 @@ import { PartRunner } from '../../src/part-runner.js'
 
 const ROOT = join(import.meta.dirname, '../../../..')
 
-/** Notes the part, and fails if it is the one in `BROKEN`. */
-const SCRIPT = `const { TEST_PART, BROKEN } = process.env
+/** Notes the part, and fails if it is the one in `BROKEN`. The one in `EDITING` writes a file. */
+const SCRIPT = `const { TEST_PART, BROKEN, EDITING } = process.env
 require('fs').appendFileSync('node_modules/ran', TEST_PART + ' ')
+if (TEST_PART === EDITING) require('fs').writeFileSync('edited', '')
 process.exit(Number(TEST_PART === BROKEN))`
 
 /** A tiny workspace for the real turbo. */
@@ -32,11 +33,11 @@ function workspace() {
   const run = (variables = {}, ...args: string[]) => {
     writeFileSync(join(root, 'node_modules/ran'), '')
     const PATH = join(ROOT, 'node_modules/.bin') + delimiter + process.env['PATH']
-    const env = { ...process.env, PATH, TURBO_TELEMETRY_DISABLED: '1', TURBO_CACHE_DIR: '.turbo', ...variables }
+    const env = { ...process.env, PATH, TURBO_TELEMETRY_DISABLED: '1', ...variables }
     const summary = new PartRunner(root, env, ['--part', 'seeds,manual', '--part', 'types', ...args]).run('ignore')
     return { ...summary, ran: readFileSync(join(root, 'node_modules/ran'), 'utf8').trim() }
   }
-  return { change, run }
+  return { root, change, run }
 }
 
 test('a run stops at a part that fails, and the next run goes on there', () => {
@@ -45,7 +46,15 @@ test('a run stops at a part that fails, and the next run goes on there', () => {
   expect(lines.join()).toMatch(/^part types: passed in \d+ s,part manual: FAILED in \d+ s,part seeds: not run$/)
   expect(hasPassed).toBe(false)
   expect(run()).toMatchObject({ ran: 'manual seeds', hasPassed: true })
-  expect(run({}, '--force').ran).toBe('types manual seeds')
+  expect(run({ BROKEN: 'manual' }, '--force').ran).toBe('types manual')
+  expect(run().ran).toBe('manual')
+})
+
+test('a part whose inputs change while it runs is not remembered', () => {
+  const { root, run } = workspace()
+  run({ EDITING: 'seeds' })
+  rmSync(join(root, 'edited'))
+  expect(run().ran).toBe('seeds')
 })
 
 test('a part runs again only after a change to its inputs', () => {
@@ -64,5 +73,5 @@ test('a part runs again only after a change to its inputs', () => {
 })
 
 test.for(['--part typos', '--part', 'types', '--parts=types'])('%s is refused with the names of the parts', (line) => {
-  expect(() => new PartRunner(ROOT, {}, line.split(' '))).toThrow(/names no part.* types, /)
+  expect(() => new PartRunner(ROOT, {}, line.split(' '))).toThrow(/The parts are types, /)
 })
