@@ -96,6 +96,9 @@ test('a person signs in through a follower', async ({ skip }) => {
 })
 
 test('the page shows refusals, and takes a password while the provider hangs', async () => {
+  // Until the hanging request times out, later sign-ins at the same broker share it.
+  await using broker = await BrokerProcess.start({ env: provider.env })
+  await addRootAndRole(broker)
   const page = await open(broker.httpUrl)
   const alerted = (hasText: string) => page.getByRole('alert').filter({ hasText }).waitFor()
   provider.person = 'denied'
