@@ -2,6 +2,13 @@
 const [major, minor] = process.versions.node.split('.').map(Number)
 const isSupported = major === 20 ? minor >= 19 : major === 22 ? minor >= 2 : major > 22
 
+// Process 1 of a container ignores a signal that has no listener, and the broker listens only when it has started.
+if (process.pid === 1)
+  for (const [signal, exitCode] of Object.entries({ SIGINT: 130, SIGTERM: 143 }))
+    process.on(signal, () => {
+      if (process.listenerCount(signal) === 1) process.exit(exitCode)
+    })
+
 if (isSupported) {
   const { NODE_FLAGS } = await import('../dist/program/node-flags.js')
   const missing = NODE_FLAGS.filter((flag) => !process.execArgv.includes(flag))
