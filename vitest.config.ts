@@ -47,7 +47,7 @@ const withoutExtraCertificates = {
 }
 
 /** The folders with the longest test files, which would run alone at the end. */
-const LONG = /\/(e2e\/test\/(cluster|released|smoke)|tools\/api|sim\/test)\//
+const LONG = /\/(e2e\/test\/(cluster|released|smoke)|tools\/api|sim\/test|engine\/test\/nightly)\//
 
 /** Sorts as Vitest does, but the {@link LONG} files come first. */
 class LongFirst extends BaseSequencer {
