@@ -292,7 +292,8 @@ export class ModelQueue implements QueueCalls {
     if (maxInterruptions !== false) row.interruptions = (row.interruptions ?? 0) + 1
     const error = CAUSES.notBack(QUEUE_NOUNS)
     // From the third loss on, the broker's halving may have singled the job out.
-    const isSpared = isShared && maxInterruptions && (row.losses < 3 || this.#choice(id)?.state === 'retrying')
+    const wasRetried = (job = this.#choice(id)) => job?.state === 'retrying' || job?.error === CAUSES.expired
+    const isSpared = isShared && maxInterruptions && (row.losses < 3 || wasRetried())
     const isSpent = maxInterruptions !== false && row.interruptions! > maxInterruptions && !isSpared
     this.settle(id, isSpent ? { is: 'dead', error } : { is: 'retry', error, delayMs: 0 })
     row.isUnheard = row.state === 'dead'
@@ -363,7 +364,7 @@ export class ModelQueue implements QueueCalls {
     const leftMs = Math.max(0, row.dueMs - this.now.ms)
     if (hasOtherPriority) Object.assign(row, { priority })
     const hasOtherTime = delayMs !== undefined && delayMs + leftMs > 0
-    if (hasOtherTime || hasOtherPriority) row.backBy = undefined
+    if (hasOtherTime || hasOtherPriority) Object.assign(row, { backBy: undefined, passes: undefined })
     if (row.state === 'retrying') return this.#wait(row, hasOtherTime ? delayMs : undefined)
     if (row.state === 'dead' ? delayMs !== undefined : hasOtherPriority || hasOtherTime)
       this.#requeue(row, delayMs ?? leftMs)

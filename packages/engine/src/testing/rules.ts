@@ -7,6 +7,7 @@ export const RULES = [
   'a job that keeps pausing lets the others run',
   'a hand-over does not cost a job its place',
   'a hand-over does not make a job expire',
+  'a retried child does not wait for the key of its parent',
 ] as const
 
 /** One of {@link RULES}. */
@@ -27,4 +28,6 @@ export const KNOWN_FAULTS: Readonly<Partial<Record<Rule, string>>> = {
   'a hand-over does not cost a job its place': 'it counts as a release, and the third sends the job to the back',
   'a hand-over does not make a job expire': 'ttlMs applies again, as if the job had never started',
   'a later pause does not cost a job its place': 'it deletes the ended pause, from which a new leader infers the place',
+  'a retried child does not wait for the key of its parent':
+    'a queued parent keeps its turn while it waits for that child',
 }

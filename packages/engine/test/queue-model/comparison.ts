@@ -15,6 +15,9 @@ const TINY_LIMITS: Limits = {
   backlogLimits: { groupQueueRangesMax: 2, groupCrowdedRanges: 2 },
 }
 
+/** After this many rounds without a start, at the end of a program, all delays are over. */
+const STUCK_WAITS = 50
+
 const DELETED = { is: 'done', result: null } as const
 const RELEASED = { is: 'retry', error: 'visible again', delayMs: 0 } as const
 
@@ -135,11 +138,25 @@ class Comparison {
       else {
         this.#removeFailedChildren()
         this.#wait()
-        waits++
+        if (++waits >= STUCK_WAITS) this.#endDeadlock()
       }
       this.#rest()
     }
     assert.fail('some jobs never end')
+  }
+
+  /** Notes a parent and a child that wait for each other, and cancels the parent, so that all other jobs can end. */
+  #endDeadlock(): void {
+    const { rows, breaches } = this.#model
+    for (const child of rows.filter((row) => isOpen(row) && row.key !== undefined && row.queued !== undefined)) {
+      const parent = rows.find(
+        (row) => row.state === 'queued' && row.key === child.key && row.after?.includes(child.id),
+      )
+      if (parent === undefined) continue
+      const text = `job ${child.id} and its parent ${parent.id} wait for each other`
+      breaches.push({ rule: 'a retried child does not wait for the key of its parent', text })
+      this.#both('cancel', parent.id)
+    }
   }
 
   #removeFailedChildren(): void {

@@ -8,7 +8,7 @@ import { longJobPrograms, programOf } from './steps.js'
 const SEEDS = { first: 3, least: 6, most: 200 }
 
 const pause = { is: 'returned', delayMs: 1_000, pauses: 'tenant' } as const
-/** Random steps have found this, and find it too seldom. */
+/** Random steps have found these two, and find them too seldom. */
 const laterPause = programOf({ tenants: { inWorkMax: 0 } }, [
   { does: 'add', jobs: [{ tenant: 'a' }, { tenant: 'a' }] },
   { does: 'churn', rounds: 3, outcome: pause, newJob: undefined },
@@ -17,12 +17,19 @@ const laterPause = programOf({ tenants: { inWorkMax: 0 } }, [
   { does: 'crash' },
 ])
 
+const retriedChild = programOf({}, [
+  { does: 'add', jobs: [{ key: 'a' }, { key: 'a', after: [0] }] },
+  { does: 'work', job: 0, outcome: { is: 'dead', error: 'no' } },
+  // Unlike a plain retry, this queues the child behind its parent.
+  { does: 'update', job: 0, update: { delayMs: 1_000 } },
+])
+
 const breaches: Breach[] = []
 const breachOf = (rule: string) => breaches.find((breach) => breach.rule === rule)
 
 // Any other error fails this hook, so `test.fails` cannot take it for a known fault.
 beforeAll(() => {
-  breaches.push(...compare(laterPause, RULES))
+  breaches.push(...compare(laterPause, RULES), ...compare(retriedChild, RULES))
   const isMissing = () => !Object.keys(KNOWN_FAULTS).every(breachOf)
   for (let i = 0; i < (isMissing() ? SEEDS.most : SEEDS.least); i++) {
     const [program] = fc.sample(longJobPrograms, { seed: SEEDS.first + i, numRuns: 1, unbiased: true })
