@@ -89,9 +89,9 @@ export class ClusterReplication implements Replication {
   readonly #links: Map<LinkId, Link> = new Map()
   /** For each link that is still being opened, the function that cancels the attempt. */
   readonly #opening: Map<LinkId, () => void> = new Map()
-  /** Undefined until the {@link ReplicaRecord} is loaded. */
   /** What the member at each link has said of its scrubs. The replica core does not need it. */
   readonly #scrubbedTo: Map<LinkId, number> = new Map()
+  /** Undefined until the {@link ReplicaRecord} is loaded. */
   #replica: Replica | undefined
   #rounds: CoordinatorPoller | undefined
   #tick: ScheduledCall | undefined
@@ -140,7 +140,8 @@ export class ClusterReplication implements Replication {
 
   /** The highest feature level that all known brokers of the cluster can read. */
   get readableLevel(): ReadableLevel {
-    return readableLevelOf(this.status)
+    const { id, version } = this.#options
+    return readableLevelOf(this.#replica?.view, { id, version, ...this.#levels })
   }
 
   /**

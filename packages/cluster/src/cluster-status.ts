@@ -34,12 +34,18 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
     replicas: view?.cluster?.replicas ?? facts.replicas,
     epoch: replica?.epoch ?? (0 as Epoch),
     role: replica?.role ?? 'joining',
-    leaderId: replica?.leadership === undefined ? view?.leader?.id : facts.id,
+    leaderId: replica?.leadership === undefined ? replica?.otherLeader?.id : facts.id,
     highWatermark: log.highWatermark,
     brokers,
     outage,
     ...(isWithoutEtcd && { isWithoutEtcd }),
-    trouble: outage?.reason ?? etcdTrouble ?? warningOf(replica) ?? absenceOf(brokers, view) ?? weakDisksOf(replica),
+    trouble:
+      outage?.reason ??
+      etcdTrouble ??
+      warningOf(replica) ??
+      absenceOf(brokers, view) ??
+      withoutEtcdOf(brokers) ??
+      weakDisksOf(replica),
   }
 }
 
@@ -51,17 +57,19 @@ function brokersOf(facts: StatusFacts, view: ClusterView | undefined): BrokerSta
     if (!includesReplica(known, copy)) known.push({ id: copy.id, storeId: copy.storeId })
   known.push(...lostCopies(known, view))
   const end = facts.log.logEndOffset
+  const leader = replica?.otherLeader
   return known.map((copy) => {
     const isSelf = isSameReplica(copy, self)
     const registered = view?.brokers.find((broker) => isSameReplica(broker, copy))
     const member = replica?.leadership?.members.get(copy.id)
     const confirmed = member !== undefined && isSameReplica(member.replica, copy) && member.hasConfirmed
     const logEndOffset: Offset | undefined = isSelf ? end : confirmed ? member.syncedOffset : undefined
-    const isLeading = view?.leader !== undefined && isSameReplica(view.leader, copy)
-    const hasLeft = registered === undefined && !isSelf
+    const isLeading = leader !== undefined && isSameReplica(leader, copy)
+    const hasLeft = registered === undefined && !(confirmed && member.isLinked)
     const scrubbedTo = confirmed && member.link !== undefined ? facts.scrubbedTo?.get(member.link) : undefined
     return {
-      ...copy,
+      id: copy.id,
+      storeId: copy.storeId,
       ...(scrubbedTo !== undefined && { scrubbedTo }),
       role: isSelf ? (replica?.role ?? 'joining') : isLeading ? 'leader' : hasLeft ? 'gone' : 'member',
       addresses: isSelf ? facts.addresses : registered?.addresses,
@@ -91,6 +99,13 @@ function lostCopies(known: readonly Copy[], view: ClusterView | undefined): Copy
   const marks = view.copies.filter(({ id }) => !ids.has(id)).sort((a, b) => a.modRevision - b.modRevision)
   const lost = new Map(marks.map(({ id, storeId }) => [id, { id, storeId }]))
   return lost.size <= view.cluster.replicas - ids.size ? [...lost.values()] : []
+}
+
+/** Names the followers that answer their leader, and are not registered. A restart would not help them. */
+function withoutEtcdOf(brokers: readonly BrokerStatus[]): string | undefined {
+  const ids = brokers.filter(({ role, addresses }) => role === 'member' && addresses === undefined).map(({ id }) => id)
+  if (ids.length === 0) return undefined
+  return `etcd does not hear from ${ids.join(', ')}, so the cluster cannot fail over there; repair that connection before you restart a broker`
 }
 
 /** Says how many brokers are missing; undefined if as many run as the cluster should have. */

@@ -79,6 +79,13 @@ export interface CopyMark extends Replica {
    * Records below this offset had committed when the mark was set. This copy had them, and so does each in-sync copy.
    */
   readonly highWatermark: Offset
+  /**
+   * The process's address for other brokers, which outlives its lease here. Releases before 0.10.0 set marks without
+   * it.
+   */
+  readonly address?: string | undefined
+  /** As the process has registered it. A broker that goes back to a release before 0.10.0 drops it with its next mark. */
+  readonly featureLevelMax?: number | undefined
   /** Revision of its last change. */
   readonly modRevision: number
 }
@@ -92,7 +99,14 @@ export interface ClusterView {
   /** Revision of the coordinator's whole store. It never decreases (R2). */
   readonly revision: number
   /** Undefined until the cluster has been formed, which happens once. */
-  readonly cluster: { readonly uuid: string; readonly replicas: number } | undefined
+  readonly cluster:
+    | {
+        readonly uuid: string
+        readonly replicas: number
+        /** The feature level that all brokers allowed when the cluster began; undefined if that was before 0.10.0. */
+        readonly foundersLevel?: number | undefined
+      }
+    | undefined
   readonly inSync: InSyncKey | undefined
   readonly leader: LeaderKey | undefined
   readonly brokers: readonly RegisteredBroker[]

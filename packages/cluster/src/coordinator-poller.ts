@@ -4,6 +4,7 @@ import type { Coordinator, Lease, WriteOutcome } from './coordinator.js'
 import type { Ready } from './core/ready.js'
 import type { Replica } from './core/replica.js'
 import { ROUND_MS } from './limits.js'
+import { levelOf } from './readable-level.js'
 
 type Of<K extends Ready['kind']> = Extract<Ready, { kind: K }>
 
@@ -81,7 +82,8 @@ export class CoordinatorPoller {
   }
 
   async form({ replicas, members }: Of<'form'>): Promise<void> {
-    const cluster = { uuid: this.#options.newUuid(), replicas }
+    const { newUuid, replica } = this.#options
+    const cluster = { uuid: newUuid(), replicas, foundersLevel: levelOf(...replica.view!.brokers) }
     const outcome = await this.#write((coordinator) => coordinator.form(cluster, members))
     this.#hear((replica, nowMs) => replica.handleFormOutcome(outcome, nowMs))
   }
@@ -124,7 +126,9 @@ export class CoordinatorPoller {
   }
 
   async markCopy({ mark, revision, gone }: Of<'markCopy'>): Promise<void> {
-    const outcome = await this.#write((coordinator) => coordinator.markCopy({ mark, revision, gone }))
+    const { addresses, featureLevelMax } = this.#options.registration()
+    const request = { mark: { ...mark, address: addresses.replication, featureLevelMax }, revision, gone }
+    const outcome = await this.#write((coordinator) => coordinator.markCopy(request))
     this.#hear((replica, nowMs) => replica.handleMarkOutcome(outcome, nowMs))
   }
 

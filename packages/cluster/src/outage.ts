@@ -49,19 +49,20 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
     )
   }
   if (replica.leadership !== undefined) return outageOfLeader(facts, replica.leadership, view.cluster.replicas, nowMs)
-  if (view.leader === undefined) return waiting(trouble ?? withoutLeader(replica, view))
+  const leader = replica.otherLeader
+  if (leader === undefined) return waiting(trouble ?? withoutLeader(replica, view))
   // This comes before the disk, because each attempt to set a mark saves the replica record.
   if (!replica.isFollowing && !replica.isChangingLog && !replica.isCompacting && trouble !== undefined)
-    return waiting(`${facts.id} does not hear from ${view.leader.id}, and an election needs etcd: ${trouble}`)
+    return waiting(`${facts.id} does not hear from ${leader.id}, and an election needs etcd: ${trouble}`)
   if (replica.isWaitingForSave || (replica.isChangingLog && !replica.isFollowing && !replica.isCompacting))
-    return waiting(`${view.leader.id} leads, and ${facts.id} waits for its own disk before it follows`)
+    return waiting(`${leader.id} leads, and ${facts.id} waits for its own disk before it follows`)
   if (replica.isCompacting) {
     const present = view.inSync?.members.filter((member) => includesReplica(view.brokers, member)) ?? []
     if (present.length >= copiesMin(view.cluster.replicas)) return undefined
-    return waiting(`${view.leader.id} leads, and needs ${facts.id}, which compacts its log before it follows`)
+    return waiting(`${leader.id} leads, and needs ${facts.id}, which compacts its log before it follows`)
   }
   if (!replica.isFollowing)
-    return waiting(`${view.leader.id} leads, and ${facts.id} does not hear from it: check the network between the two`)
+    return waiting(`${leader.id} leads, and ${facts.id} does not hear from it: check the network between the two`)
   return replica.toldOutage
 }
 

@@ -1,19 +1,15 @@
 import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { readableLevelOf } from '../src/readable-level.js'
 import { cluster, world } from './support/small-cluster.js'
 
 test('a cluster can read the feature level that all its brokers can read, which they state in their registration', async () => {
   const { clock, leader, others, start } = await cluster()
-  const readable = () => readableLevelOf(leader.node.replication.status)
+  const readable = () => leader.node.replication.readableLevel
   expect(readable().level).toBe(FEATURE_LEVEL_MAX)
   const [older] = others
   const disk = older!.crash()
   await clock.run(10_000)
-  expect(readable()).toEqual({
-    level: 1,
-    reason: expect.stringMatching(/only 2 of 3 brokers are there|is away|not running or not reachable/),
-  })
+  expect(readable().level).toBe(FEATURE_LEVEL_MAX)
   const back = start(older!.node.id, disk, undefined, 1)
   await clock.run(5000)
   expect(readable()).toEqual({
@@ -23,7 +19,13 @@ test('a cluster can read the feature level that all its brokers can read, which 
   expect(leader.node.replication.status.brokers).toContainEqual(
     expect.objectContaining({ id: back.node.id, featureLevelMax: FEATURE_LEVEL_MAX, featureLevelHeld: 1 }),
   )
-  start(older!.node.id, back.crash())
+  const held = back.crash()
+  await clock.run(10_000)
+  expect(readable()).toEqual({
+    level: 1,
+    reason: `${back.node.id} cannot be asked (not running or not reachable), and has last allowed 1`,
+  })
+  start(older!.node.id, held)
   await clock.run(10_000)
   expect(readable().level).toBe(FEATURE_LEVEL_MAX)
 })
@@ -32,7 +34,7 @@ test('a spare broker counts, because it may have to replace another at any time'
   const { clock, leader, start } = await cluster()
   start('d', undefined, undefined, 1)
   await clock.run(5000)
-  expect(readableLevelOf(leader.node.replication.status)).toMatchObject({ level: 1, reason: /^d / })
+  expect(leader.node.replication.readableLevel).toMatchObject({ level: 1, reason: /^d / })
 })
 
 test('a broker of the first release states no level, and can read level 1', async () => {
@@ -43,8 +45,40 @@ test('a broker of the first release states no level, and can read level 1', asyn
   const addresses = { tcp: 'c', http: '', replication: 'c' }
   void client.register({ id: 'c', storeId: 's', addresses, version: '0.1.0', isEmpty: true }, 5000)
   await clock.run(1500)
-  expect(readableLevelOf(a!.node.replication.status)).toEqual({
+  expect(a!.node.replication.readableLevel).toEqual({
     level: 1,
     reason: 'c (@gomq/broker 0.1.0) reads up to 1, or is held there by --feature-level-max',
   })
+})
+
+test('an absent broker that has last run a release before 0.10.0 counts as one of the first release', async () => {
+  const { clock, coordinator, leader, others } = await cluster()
+  others[0]!.crash()
+  await clock.run(10_000)
+  const last = coordinator.store.view().copies.find(({ id }) => id === others[0]!.node.id)!
+  const { address: _, featureLevelMax: __, modRevision: revision, ...mark } = last
+  coordinator.store.markCopy({ mark, revision, gone: [] })
+  await clock.run(2000)
+  expect(leader.node.replication.readableLevel.level).toBe(1)
+})
+
+test('a retired broker does not count when its replacement is away', async () => {
+  const { clock, leader, others, start } = await cluster()
+  const held = start(others[0]!.node.id, others[0]!.crash(), undefined, 3)
+  await clock.run(10_000)
+  held.crash()
+  const replacement = start('d', undefined, undefined, 5)
+  await clock.run(10_000)
+  replacement.crash()
+  await clock.run(10_000)
+  expect(leader.node.replication.readableLevel.level).toBe(5)
+})
+
+test('a broker that a new cluster has never seen counts at the level of its founders', async () => {
+  const { clock, start } = world()
+  const [a, b] = [start('a'), start('b', undefined, undefined, 5)]
+  await clock.run(4000)
+  start('b', b.crash())
+  await clock.run(10_000)
+  expect(a.node.replication.readableLevel).toEqual({ level: 5, reason: 'only 2 of 3 brokers are there' })
 })

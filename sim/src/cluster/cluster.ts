@@ -76,12 +76,11 @@ export class Cluster implements Site, Vulnerable {
   /** The machine whose broker serves. If several believe that they lead, the one with the newest epoch. */
   get leader(): ClusterMachine | undefined {
     let newest: ClusterMachine | undefined
-    let epoch = -1
     for (const machine of this.machines) {
       const { broker } = machine
-      if (broker?.state !== 'serving' || broker.cluster.epoch <= epoch) continue
-      newest = machine
-      epoch = broker.cluster.epoch
+      if (broker?.state !== 'serving') continue
+      // The status is costly, and this runs after each event.
+      if (newest === undefined || broker.cluster.epoch > newest.broker!.cluster.epoch) newest = machine
     }
     return newest
   }

@@ -15,8 +15,7 @@ const RUNS = [
 
 describe('when etcd returns to a minority', () => {
   const violations = runDrill('etcd-minority', 'connected brokers serve')
-  // The first broker that is back is elected, and links only to brokers whose lease is alive.
-  test.fails('brokers that reach each other go on serving', () => expect(violations).toEqual([]))
+  test('brokers that reach each other go on serving', () => expect(violations).toEqual([]))
 })
 
 describe('when the smaller disks fill', () => {
@@ -27,8 +26,7 @@ describe('when the smaller disks fill', () => {
 
 describe('while a minority is away', () => {
   const violations = runDrill('first-use', 'a majority offers every feature')
-  // An absent broker counts as one of the first release, so the feature level cannot rise.
-  test.fails('a feature can be used for the first time', () => expect(violations).toEqual([]))
+  test('a feature can be used for the first time', () => expect(violations).toEqual([]))
 })
 
 /**

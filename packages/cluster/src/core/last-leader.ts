@@ -1,5 +1,7 @@
-import type { Replica } from '../cluster-view.js'
+import type { Epoch } from '@gomq/protocol'
+import type { ClusterView, Replica } from '../cluster-view.js'
 import { TICK_MS } from '../limits.js'
+import type { KnownLeader } from './ready.js'
 import { isSameReplica } from './same-replica.js'
 
 /**
@@ -8,13 +10,13 @@ import { isSameReplica } from './same-replica.js'
  * sooner.
  */
 export class LastLeader {
-  #leader: Replica | undefined
+  #leader: (Replica & { readonly epoch: Epoch }) | undefined
   #heardAtMs = 0
   #lastTickMs = 0
 
   /** Called when this member begins to follow a leader. */
-  handleHello({ id, storeId }: Replica, nowMs: number): void {
-    this.#leader = { id, storeId }
+  handleHello({ id, storeId, epoch }: Replica & { readonly epoch: Epoch }, nowMs: number): void {
+    this.#leader = { id, storeId, epoch }
     this.#heardAtMs = nowMs
   }
 
@@ -27,6 +29,17 @@ export class LastLeader {
   handleTick(nowMs: number): void {
     if (nowMs - this.#lastTickMs > 4 * TICK_MS) this.#heardAtMs = nowMs
     this.#lastTickMs = nowMs
+  }
+
+  /**
+   * The leader that this member has followed, if it was elected after the view was read. Otherwise the view's. A member
+   * that cannot reach the coordinator learns of an election only from the winner.
+   */
+  newestOf(view: ClusterView): (KnownLeader & Replica) | undefined {
+    const leader = this.#leader
+    if (leader === undefined || leader.epoch <= (view.inSync?.epoch ?? 0)) return view.leader
+    const registered = view.brokers.find((broker) => isSameReplica(broker, leader))
+    return registered && { ...leader, addresses: registered.addresses }
   }
 
   /** When the last message from `replica` arrived; `nowMs` if `replica` was not the leader. */

@@ -11,6 +11,7 @@ import { LagMarks } from './lag-marks.js'
 import type { LastLeader } from './last-leader.js'
 import type { LeaderLease } from './lease.js'
 import type { LogView } from './log-view.js'
+import { absentMembersOf, isTaken } from './members.js'
 import type { OwnDisk } from './own-disk.js'
 import type { Emit, LinkId } from './ready.js'
 import { includesReplica, isSameReplica } from './same-replica.js'
@@ -117,20 +118,7 @@ export class Leadership {
     this.inSync.handleKey(view.inSync!)
     this.#replicas = view.cluster!.replicas
     this.#registered = view.brokers
-    for (const broker of view.brokers) {
-      if (broker.id === this.#context.self.id) continue
-      let follower = this.#followers.get(broker.id)
-      if (follower === undefined || follower.replica.storeId !== broker.storeId) {
-        follower?.close()
-        const replica = { id: broker.id, storeId: broker.storeId }
-        const { log, emit, lastLeader } = this.#context
-        follower = new FollowerProgress(replica, log, emit, lastLeader.heardAtMs(replica, nowMs))
-        this.#followers.set(broker.id, follower)
-      }
-      if (follower.address !== broker.addresses.replication) follower.close()
-      follower.address = broker.addresses.replication
-      this.#openLink(follower)
-    }
+    this.#linkToMembers(view, nowMs)
     if (this.inSync.members.some((replica) => !includesReplica(view.brokers, replica))) this.#review(nowMs)
     this.advance(nowMs)
   }
@@ -346,8 +334,8 @@ export class Leadership {
   isLagging(replica: Replica, nowMs: number): boolean {
     if (isSameReplica(replica, this.#context.self)) return false
     const follower = this.#progressOf(replica)
-    // There is no `follower` if the broker has not been registered since this leader was elected, or has registered
-    // with another disk. Either way, this copy is gone.
+    // There is no `follower` if the broker has no known address, or has registered with another disk. Either way, this
+    // copy is gone.
     if (follower === undefined || follower.isGone || this.#hasLeft(replica)) return true
     if (follower.isBehind && !follower.isCaughtUp(this.#floor)) return true
     return nowMs - this.#sinceOf(follower) > this.#context.lagMs
@@ -439,6 +427,35 @@ export class Leadership {
     if (this.#resigning !== 'waiting') return
     const end = this.#context.log.logEndOffset
     if (this.inSync.commitPoint((replica) => this.syncedOf(replica)) >= end) this.giveUp()
+  }
+
+  #linkToMembers(view: ClusterView, nowMs: number): void {
+    for (const broker of view.brokers) this.#linkTo(broker, broker.addresses.replication, nowMs)
+    // A broker without a lease may only have lost the coordinator.
+    for (const { id, mark } of absentMembersOf(view))
+      if (mark?.address !== undefined && !this.#followers.has(id) && !isTaken(view, mark.address))
+        this.#linkTo(mark, mark.address, nowMs)
+    // A broker at the address of an absent one would get two links, and drop each for the other.
+    for (const [id, follower] of this.#followers)
+      if (!includesReplica(view.brokers, follower.replica) && isTaken(view, follower.address)) {
+        follower.close()
+        this.#followers.delete(id)
+      }
+  }
+
+  #linkTo({ id, storeId }: Replica, address: string, nowMs: number): void {
+    if (id === this.#context.self.id) return
+    const replica = { id, storeId }
+    let follower = this.#followers.get(replica.id)
+    if (follower?.replica.storeId !== replica.storeId) {
+      follower?.close()
+      const { log, emit, lastLeader } = this.#context
+      follower = new FollowerProgress(replica, log, emit, lastLeader.heardAtMs(replica, nowMs))
+      this.#followers.set(replica.id, follower)
+    }
+    if (follower.address !== address) follower.close()
+    follower.address = address
+    this.#openLink(follower)
   }
 
   #openLink(follower: FollowerProgress): void {

@@ -17,9 +17,9 @@ import { Leadership } from './leadership.js'
 import { LeaderLease } from './lease.js'
 import type { LogView } from './log-view.js'
 import { OwnDisk } from './own-disk.js'
-import type { LinkId, Ready } from './ready.js'
+import type { KnownLeader, LinkId, Ready } from './ready.js'
 import { RecordKeeper } from './record-keeper.js'
-import { includesReplica } from './same-replica.js'
+import { includesReplica, isSameReplica } from './same-replica.js'
 import { CopyMarks } from './stale-copy-marks.js'
 import { ToldLeader } from './told-leader.js'
 
@@ -119,6 +119,11 @@ export class Replica {
   /** The newest view of the coordinator; undefined before the first one. */
   get view(): ClusterView | undefined {
     return this.#view
+  }
+  /** The other broker that leads; undefined if none is known. An outdated view may still name this one. */
+  get otherLeader(): (KnownLeader & Copy) | undefined {
+    const leader = this.#view && this.#lastLeader.newestOf(this.#view)
+    return leader === undefined || isSameReplica(leader, this.self) ? undefined : leader
   }
   /** The current leadership; undefined if this broker does not lead. */
   get leadership(): Leadership | undefined {
@@ -548,7 +553,7 @@ export class Replica {
 
   /** Reports the current leader to the broker, if it has changed. */
   #tell(): void {
-    if (this.#leadership === undefined && this.#view?.cluster !== undefined) this.#told.tell(this.#view, this.self)
+    if (this.#leadership === undefined && this.#view?.cluster !== undefined) this.#told.tell(this.otherLeader)
   }
 }
 

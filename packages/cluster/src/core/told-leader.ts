@@ -1,5 +1,4 @@
-import type { ClusterView, Replica } from '../cluster-view.js'
-import { isOwnKey } from './election.js'
+import type { BrokerAddresses } from '../cluster-view.js'
 import type { Emit, KnownLeader } from './ready.js'
 
 /** Remembers which leader was reported to the broker, so that each change is reported once. */
@@ -22,16 +21,17 @@ export class ToldLeader {
     this.#isTold = false
   }
 
-  /**
-   * Reports the leader in this view, if it has changed. If the view wrongly names this broker as the leader, it reports
-   * that there is none.
-   */
-  tell(view: ClusterView, self: Replica): void {
-    const key = isOwnKey(view, self) ? undefined : view.leader
+  /** Reports the leader, if it has changed. */
+  tell(key: KnownLeader | undefined): void {
     const told = this.#told === 'itself' ? undefined : this.#told
-    if (this.#isTold && told?.epoch === key?.epoch) return
+    if (this.#isTold && told?.epoch === key?.epoch && areSameAddresses(told?.addresses, key?.addresses)) return
     this.#isTold = true
     this.#told = key && { id: key.id, addresses: key.addresses, epoch: key.epoch }
     this.#emit({ kind: 'follow', leader: this.#told })
   }
+}
+
+/** An outdated view may have the addresses of the leader's previous process. */
+function areSameAddresses(a: BrokerAddresses | undefined, b: BrokerAddresses | undefined): boolean {
+  return a?.tcp === b?.tcp && a?.tcpInside === b?.tcpInside && a?.http === b?.http && a?.replication === b?.replication
 }

@@ -1,7 +1,8 @@
+import { epoch } from '@gomq/protocol'
 import { describe, expect, it } from 'vitest'
 import { LastLeader } from '../../src/core/last-leader.js'
 
-const a = { id: 'a', storeId: 'a1' }
+const a = { id: 'a', storeId: 'a1', epoch: epoch(1) }
 const other = { id: 'a', storeId: 'a2' }
 
 describe('the last leader that a member has followed', () => {

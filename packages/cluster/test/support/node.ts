@@ -28,6 +28,8 @@ export interface Disk {
 /** Options of a node. */
 export interface NodeOptions {
   readonly id: string
+  /** For other brokers; the id by default. */
+  readonly address?: string
   readonly replicas: number
   readonly clock: ProcessClock
   readonly random: Random
@@ -57,6 +59,8 @@ export class Node implements ReplicationHandler {
   /** Fraction of a sync round after which its records are written and can be sent to followers. */
   writeShare = 0.2
   leadingEpoch: Epoch | undefined
+  /** Where this node would send its clients as a follower. */
+  leaderId: string | undefined
   /** What prevents publishes if this node leads. */
   ownOutage: Outage | undefined
   copySources: Parameters<WatchedLog['mendFrom']>[0] = () => []
@@ -98,7 +102,7 @@ export class Node implements ReplicationHandler {
     this.records.pause = pause
     this.replication = new ClusterReplication({
       id,
-      addresses: { tcp: `${id}:9000`, http: `${id}:8000`, replication: id },
+      addresses: { tcp: `${id}:9000`, http: `${id}:8000`, replication: options.address ?? id },
       version: '0.0.0',
       featureLevelHeld: options.featureLevelHeld,
       replicas: options.replicas,
@@ -167,7 +171,8 @@ export class Node implements ReplicationHandler {
     this.append(0, 1)
   }
 
-  handleFollowing(): void {
+  handleFollowing(leader?: { readonly id: string }): void {
+    this.leaderId = leader?.id
     this.leadingEpoch = undefined
   }
 

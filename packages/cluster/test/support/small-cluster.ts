@@ -26,10 +26,11 @@ export function world(bootstrapId?: string) {
     featureLevelHeld?: number,
     /** Changes the messages that the broker receives. */
     received: MessageChange = sameMessage,
+    address: string = id,
   ) => {
     const own = new ProcessClock(clock)
     const client = coordinator.client(own)
-    const transport = network.transport(id, own)
+    const transport = network.transport(address, own)
     const made = disk ?? { log: { storeId: `store-${id}` }, record: undefined, snapshot: undefined }
     const ports = {
       clock: own,
@@ -37,7 +38,17 @@ export function world(bootstrapId?: string) {
       coordinator: client,
       transport: received === sameMessage ? transport : changedTransport(transport, received),
     }
-    const node = new Node({ id, replicas: 3, ...ports, disk: made, onFailure, recovery, featureLevelHeld, bootstrapId })
+    const node = new Node({
+      id,
+      address,
+      replicas: 3,
+      ...ports,
+      disk: made,
+      onFailure,
+      recovery,
+      featureLevelHeld,
+      bootstrapId,
+    })
     node.replication.start()
     let isOver = false
     const crash = () => {
