@@ -1,4 +1,5 @@
 import { FEATURE_LEVEL_MAX, GomqError, type ReadableLevel } from '@gomq/protocol'
+import { NEEDS_FEATURE_LEVEL } from '@gomq/protocol/internal'
 import type { EngineContext } from './engine-context.js'
 
 type GateContext = Pick<EngineContext, 'queue' | 'options'>
@@ -24,7 +25,7 @@ export function levelRefusal({ queue, options }: GateContext, level: number, wha
   if (readable.level >= level) return undefined
   return new GomqError(
     'UNSUPPORTED_FEATURE',
-    `${what} needs feature level ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
+    `${what} ${NEEDS_FEATURE_LEVEL} ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
   )
 }
 

@@ -158,6 +158,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   #usesCheckpoints = false
   /** The last one that this attempt has stored. */
   #checkpoint: Uint8Array | undefined
+  #unsavedCheckpoint: Uint8Array | undefined
   #onCheckpoint: CheckpointListener | undefined
   /** Set if a running handler has given its job back. */
   #hold: JobHold | undefined
@@ -373,6 +374,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
     await this.#openSaves()
       .save(send)
       .catch((error) => {
+        if (update.checkpoint) this.#unsavedCheckpoint = update.checkpoint
         const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handler === 'running' && !this[internal.isGivenUp]
         if (isLate && this.#loss === undefined) this.#hold?.handleOvertaken(queueOf(this.topic)!)
         throw error
@@ -383,6 +385,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
     }
     if (overrun !== undefined) throw overrun
     return undefined
+  }
+
+  /** The last checkpoint that was refused. @internal */
+  get [internal.unsavedCheckpoint](): Uint8Array | undefined {
+    return this.#unsavedCheckpoint
   }
 
   /** As msgpack. @internal */

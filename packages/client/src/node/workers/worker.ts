@@ -33,6 +33,7 @@ import { type FailedCall, narrowDown } from './batch-narrowing.js'
 import { BatchSteps } from './batch-steps.js'
 import { type Call, HandlerCalls, type Work } from './handler-calls.js'
 import { isLastAttempt, isRetry, runsOnce, waitsForRoom } from './last-attempt.js'
+import { LevelWaits } from './level-waits.js'
 import { UnheardErrors } from './unheard-errors.js'
 import { type BatchOptions, callsFor, checkGathered, gather, prefetchFor } from './worker-batch.js'
 import { type WorkerEvents, WorkerListeners } from './worker-events.js'
@@ -137,6 +138,7 @@ export class Worker<T = unknown> {
   readonly #listeners = new WorkerListeners<T>()
   /** The attempts for which `active` was emitted. The jobs of a divided batch are checked again. */
   readonly #active = new WeakSet<object>()
+  readonly #levelWaits = new LevelWaits()
   readonly #unheard = new UnheardErrors()
   /**
    * For each of the `concurrency` loops, the message that its handler is working on. An array, because with a `Set` a
@@ -195,7 +197,7 @@ export class Worker<T = unknown> {
       handle = (work) => threads.run(work as GroupMessage<T>, hooks?.threadHeaders(work as GroupMessage<T>))
     } else if (!callback.accepts(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
     this.#calls = new HandlerCalls(
-      handle,
+      (work) => (this.#levelWaits.hasCheckpoints ? this.#resume(work, handle) : handle(work)),
       () => this.#subscription!.settings!.ackTimeoutMs,
       this.#threads !== undefined,
     )
@@ -708,6 +710,17 @@ export class Worker<T = unknown> {
     }
   }
 
+  /** Calls the handler without the jobs whose checkpoints still cannot be saved. */
+  async #resume(work: Work<T>, handle: (work: Work<T>) => unknown): Promise<unknown> {
+    const resumed: GroupMessage<T>[] = []
+    for (const job of 'topic' in work ? [work] : work)
+      await this.#levelWaits.saveCheckpoint(job).then(
+        () => resumed.push(job),
+        (error) => this.#handleFailure(job, error),
+      )
+    return resumed.length === 0 ? undefined : handle('topic' in work ? work : resumed)
+  }
+
   /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
   #handleSuccess(message: GroupMessage<T>, result: unknown): void {
     if (message[internal.cancelledBy] !== undefined) return this.#handleCancelled(message)
@@ -745,6 +758,8 @@ export class Worker<T = unknown> {
     if (this.#isCancelled) return message.isSettled ? undefined : this.#abandon(message, error, error)
     if (!message.isSettled && diesOfRefusal(message, error)) message[internal.giveUp]('dead', error)
     else if (!message.isSettled && waitsForRoom(message, error)) message.postpone(ROOM_WAIT_MS).catch(() => {})
+    else if (!message.isSettled && this.#levelWaits.handleThrown(message, error))
+      message.postpone(this.#levelWaits.nextWaitMs(performance.now())).catch(() => {})
     else if (!message.isSettled) message[internal.giveUp]('retry', error)
     // A transaction has the message. If that fails too, the message is with this worker again.
     else message[internal.unheededCall]?.catch(() => message[internal.giveUp]('retry', error))

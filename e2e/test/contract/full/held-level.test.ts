@@ -1,0 +1,60 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { reaches } from '../../support/clients/job-world.js'
+import { queueWorld } from '../../support/clients/queue-world.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
+
+/** A queue on a broker whose feature level is too low for checkpoints, until `lift` is called. */
+async function heldQueue() {
+  const options = { 'feature-level-max': '8' }
+  const { broker, mq } = await queueWorld({ options })
+  const lift = async () => {
+    options['feature-level-max'] = '9'
+    await broker.crash()
+    await broker.start()
+  }
+  return { queue: mq.queue<string>('q', { maxAttempts: 2, retry: { delaysMs: [0] } }), lift }
+}
+
+test.for(['function', 'thread', 'batch'])(
+  'a job whose checkpoint waits for a feature level keeps its attempts and repeats no step, in a %s',
+  async (how) => {
+    const { queue, lift } = await heldQueue()
+    const [path, steps] = ['handler.mjs', 'steps'].map((name) => join(temporaryDirectory(), name)) as [string, string]
+    writeFileSync(
+      path,
+      `import { appendFileSync } from 'node:fs'
+      export default async (job) => {
+        if (job.value === 'short' || job.checkpoint === 'paid') return
+        appendFileSync(${JSON.stringify(steps)}, 'paid;')
+        await job.saveCheckpoint('paid').catch((cause) => Promise.reject(new Error('not saved', { cause })))
+      }`,
+    )
+    const handler = (await import(path)).default
+    const [long, short] = [await queue.add('long'), await queue.add('short')]
+    const worker =
+      how === 'batch'
+        ? queue.work((jobs) => Promise.all(jobs.map(handler)), { batch: { size: 2 } })
+        : queue.work(how === 'thread' ? path : handler)
+    const attempts: number[] = []
+    worker.on('failed', ({ message }) => message.id === long.id && attempts.push(message.attempt))
+    await short.result()
+    await expect.poll(() => attempts.slice(0, 2)).toEqual([1, 1])
+    await lift()
+    await long.result()
+    expect(readFileSync(steps, 'utf8')).toBe('paid;')
+  },
+)
+
+test('a job that runs at most once dies of a refused level, and another error still counts', async () => {
+  const { queue } = await heldQueue()
+  const worker = queue.work(async (job) => {
+    await job
+      .saveCheckpoint(1)
+      .catch((error) => Promise.reject(job.value === 'once' ? error : new Error(error.message)))
+  })
+  worker.on('failed', () => {})
+  await reaches(await queue.add('once', { maxAttempts: 1 }), { state: 'dead' })
+  await reaches(await queue.add('quotes'), { state: 'dead' })
+})
