@@ -32,6 +32,13 @@ const OTHER_WORDS = 'Error and log texts are reworded'
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'unsafe',
+    reason: 'A follower that had used up its reserve could not store the policy that would free it.',
+    line: 'A follower leaves the in-sync set at half of its disk reserve, and no longer when a write fails.',
+    releases: ['0.9.0'],
+    shownBy: [],
+  },
+  {
     ground: 'wrong',
     reason: 'The manual promised to refuse an unverified address, and to admit people without one by another claim.',
     line: 'An unverified address gets no role, even if only userinfo says so.',

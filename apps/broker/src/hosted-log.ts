@@ -157,7 +157,7 @@ export class HostedLog {
       scheduler,
       brokerLog,
       isExcused: () => this.#disk.isFull || (this.#options.machineStats?.()['waitingFiles'] ?? 0) > 0,
-      space: () => this.#disk.space,
+      disk: this.#disk,
       betweenCleanings: (work) => this.#cleaning?.alone(() => work(this.#cleaning!.cleanableTo)) ?? work(0 as Offset),
     })
     this.#health = health

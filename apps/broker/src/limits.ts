@@ -65,8 +65,8 @@ export const OUTAGE_LOOK_INTERVAL_MS = 1_000
 export const DISK_RESUME_SHARE: number = 1 / 8
 
 /**
- * Share of the disk's reserve that delayed messages must leave free when they are due. By default that is one segment
- * and one snapshot, which a cleaning may need.
+ * Share of the disk's reserve that a follower, and delayed messages that are due, must leave free. By default that is
+ * one segment and one snapshot, which a cleaning may need.
  */
 export const DISK_CLEANER_SHARE: number = 1 / 2
 

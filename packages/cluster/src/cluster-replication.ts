@@ -306,6 +306,7 @@ export class ClusterReplication implements Replication {
     const { health } = this.#options
     if (health !== undefined) this.#input((replica, nowMs) => replica.handleCondition(health.condition, nowMs))
     health?.handleSlow?.(this.#replica?.disk.report?.isSlow === true)
+    health?.handleFullFollower?.(this.#replica?.leadership?.fullFollowerId(this.#nowMs()))
     this.#input((replica, nowMs) => replica.handleTick(nowMs, outageOf(this.#outageFacts, nowMs)))
     this.#input((replica) => this.#compaction.handleTick(replica))
   }
@@ -416,9 +417,11 @@ export class ClusterReplication implements Replication {
    * Saves the replica record. On a full disk it retries until there is room, because other actions wait for the save.
    */
   async #save(record: ReplicaRecord): Promise<void> {
+    const { records, health } = this.#options
+    const save = () => records.save(record)
     while (!this.#isOver) {
       try {
-        return await this.#options.records.save(record)
+        return await (this.#replica!.needsSaveToReturn && health?.withIndexSpace ? health.withIndexSpace(save) : save())
       } catch (error) {
         if (!isOutOfSpace(error)) throw error
         await this.#pause()

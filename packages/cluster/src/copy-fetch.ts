@@ -26,6 +26,10 @@ export interface WatchedLog {
   watchSaves(progress: () => { asked: number; done: number }): void
   /** Called at each tick, with whether this disk has stayed much slower than those of a majority. */
   handleSlow?(isSlow: boolean): void
+  /** Called at each tick, with the follower for whose full disk this leader must refuse publishes. */
+  handleFullFollower?(id: string | undefined): void
+  /** Makes a small write. On a full disk, it removes index files until the write fits. */
+  withIndexSpace?(write: () => Promise<void>): Promise<void>
 }
 
 /** The other running brokers that are in sync, as sources of copies. */

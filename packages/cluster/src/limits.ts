@@ -87,5 +87,11 @@ export const SLOW_AFTER_MS = 10_000
  */
 export const HANDOVER_AFTER_MS = 2000
 
+/** A full copy is emptied when the leader's log has fit on its disk for this long. The sizes can be a second old. */
+export const REFILL_AFTER_MS_MIN = 2000
+
+/** That time doubles with each emptying, up to this one. */
+export const REFILL_AFTER_MS_MAX = 600_000
+
 /** How long a broker that is asked for a copy of damaged batches may be silent. Its disk may hang. */
 export const FETCH_SILENCE_MS = 5000

@@ -171,6 +171,7 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         isSlow: fields.number('speed') === 1,
         space: DISK_SPACES[fields.number('space')] ?? 'none',
         syncMs: fields.syncMs(),
+        ...(!fields.isDone && { logBytesMax: fields.number('largest log') }),
       }
     case TYPE.majorityDisks:
       return { kind: 'majorityDisks', haveSpace: fields.number('space') === 1, syncMs: fields.syncMs() }
@@ -224,6 +225,7 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
         Number(message.isSlow),
         DISK_SPACES.indexOf(message.space),
         message.syncMs ?? null,
+        ...(message.logBytesMax === undefined ? [] : [message.logBytesMax]),
       ]
     case 'majorityDisks':
       return [Number(message.haveSpace), message.syncMs ?? null]

@@ -11,3 +11,4 @@ export { type CopySource, readCopy, repairFromCopy } from './replication/segment
 export { streamSnapshot } from './replication/snapshot-stream.js'
 export { offsetWithoutLoss } from './skipped-offsets.js'
 export { readNewestSnapshot, removeRejectedSnapshots } from './snapshot.js'
+export { withIndexSpace } from './writing/index-space.js'

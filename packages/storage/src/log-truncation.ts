@@ -2,6 +2,7 @@ import { invariant, type Offset } from '@gomq/protocol'
 import type { LogParts } from './log-parts.js'
 import { indexName, removeSegments, type Segment } from './segment/segment.js'
 import { unitStartBefore } from './segment/unit-ends.js'
+import { withIndexSpace } from './writing/index-space.js'
 
 /**
  * Truncates the synced part of the log to `to`, where an atomic unit begins. No reads or writes may run meanwhile, and
@@ -17,7 +18,7 @@ export async function truncateLog(parts: LogParts, to: Offset): Promise<void> {
   await checkBoundary(parts, to)
   // A running write of an index file reads the index in memory, so it must end before that index changes.
   await writer.indexWrites
-  await writer.checkpoint({ syncedOffset: to })
+  await withIndexSpace(parts, () => writer.checkpoint({ syncedOffset: to }))
   const wasActive = state.active
   while (state.active.baseOffset > to || (state.active.baseOffset === to && isAppendable(state.segments.at(-2))))
     await dropLast(parts)

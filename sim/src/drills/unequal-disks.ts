@@ -43,6 +43,7 @@ export const UNEQUAL_DISKS: Drill = {
       await topic.publish('key', VALUE)
       await run(random.below(100))
     }
+    for (const machine of small) if (random.chance(0.5)) machine.stop()
     const policy = { ...RETENTION_DEFAULTS, filter: TOPIC, maxCount: 1 }
     await topic.call((broker) => broker.command(({ policies }, nowMs) => policies.put(policy, nowMs)))
     const { highWatermark } = cluster.serving!

@@ -20,8 +20,7 @@ describe('when etcd returns to a minority', () => {
 
 describe('when the smaller disks fill', () => {
   const violations = runDrill('unequal-disks', 'a broker returns once the log fits')
-  // A follower writes through its reserve, and then cannot store the policy that would free it.
-  test.fails('a retention policy brings their brokers back', () => expect(violations).toEqual([]))
+  test('a retention policy brings their brokers back', () => expect(violations).toEqual([]))
 })
 
 describe('while a minority is away', () => {

@@ -22,7 +22,7 @@ export interface DiskSpaceOptions {
   unsyncedBytes?(): number
   /** Whether another broker may take the publishes that this one refuses. @internal */
   readonly isInCluster?: boolean
-  /** Size of the log, for the forecast. Without it there is none. */
+  /** Size of the log, for the forecast and for a cluster. Without it there is no forecast. */
   logBytes?(): number
   /** Called when publishes must be refused with this error from now on; undefined: they are accepted again. */
   onRoom(noRoom: GomqError | undefined): void
@@ -38,7 +38,7 @@ export interface DiskSpaceOptions {
  *                                                                           refused from here              log waits here
  *
  * It checks about once a second, and also as soon as the bytes written since the last check have used up the space
- * above the reserve.
+ * above the reserve, or half of the reserve.
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
@@ -46,13 +46,15 @@ export class DiskSpace {
   /** Free bytes at the last check; undefined before the first check, and if the system does not report them. */
   #freeBytes: number | undefined
   #reserveBytes = 0
+  #logBytes = 0
   #writtenBytes = 0
   #isLooking = false
   #isUnknown = false
   #isLow = false
-  /** Whether a write has failed since the free space was last above the reserve. */
+  /** Whether a write has failed, or only the cleaner's share was free, since the disk was last above its reserve. */
   #hasRunOut = false
   #stalled: GomqError | undefined
+  #fullFollowerId: string | undefined
   #timer: Timer | undefined
   #isStopped = false
 
@@ -75,7 +77,12 @@ export class DiskSpace {
   /** Why publishes are refused; undefined if they are not. */
   get noRoom(): GomqError | undefined {
     if (this.#stalled !== undefined) return new GomqError('DISK_FULL', `the disk of the broker is full; ${WHAT_TO_DO}`)
-    return this.#isLow ? this.#lowError() : undefined
+    if (this.#isLow) return this.#lowError()
+    if (this.#fullFollowerId === undefined) return undefined
+    return new GomqError(
+      'DISK_FULL',
+      `the disk of broker ${this.#fullFollowerId} is full, and the cluster cannot commit without it; ${WHAT_TO_DO}`,
+    )
   }
 
   /**
@@ -83,8 +90,8 @@ export class DiskSpace {
    * they are due, and only then can consumers and the cleaner free their space.
    */
   get spareBytes(): number {
-    if (this.#stalled !== undefined) return 0
-    return Math.max(0, (this.#freeBytes ?? 0) - DISK_CLEANER_SHARE * this.#reserveBytes)
+    if (this.#stalled !== undefined || this.#fullFollowerId !== undefined) return 0
+    return Math.max(0, (this.#freeBytes ?? 0) - this.#cleanerBytes)
   }
 
   /** {@link noRoom} as an outage. */
@@ -105,6 +112,19 @@ export class DiskSpace {
     return (this.#freeBytes ?? Number.POSITIVE_INFINITY) < this.#resumeBytes ? 'tight' : 'ample'
   }
 
+  /** Size of the log at the last check. @internal */
+  get logBytes(): number {
+    return this.#logBytes
+  }
+
+  /** The largest log beside which the space would be ample again; undefined unless it has run out. @internal */
+  get logBytesMax(): number | undefined {
+    if (!this.#hasRunOut) return undefined
+    // A write that fails above the reserve has hit a quota, so the free space is of no use.
+    const freeBytes = this.#isLow ? (this.#freeBytes ?? 0) : 0
+    return Math.max(0, this.#logBytes + freeBytes - this.#resumeBytes)
+  }
+
   /** Makes the first check, and then further ones until {@link stop}. */
   async start(): Promise<void> {
     await this.#look()
@@ -116,11 +136,12 @@ export class DiskSpace {
     this.#timer?.cancel()
   }
 
-  /** Counts appended bytes, and checks the disk at once if they may have used up the space above the reserve. */
+  /** Counts appended bytes, and checks the disk at once if they may have changed the level of its space. */
   handleAppended(bytes: number): void {
     this.#writtenBytes += bytes
-    if (this.#freeBytes === undefined || this.#isLow || this.#isLooking) return
-    if (this.#freeBytes - this.#writtenBytes < this.#reserveBytes) void this.#look()
+    if (this.#freeBytes === undefined || this.#hasRunOut || this.#isLooking) return
+    if (this.#freeBytes - this.#writtenBytes < (this.#isLow ? this.#cleanerBytes : this.#reserveBytes))
+      void this.#look()
   }
 
   /** Called with an error when the log starts to wait for disk space, and with undefined when it continues. */
@@ -132,6 +153,13 @@ export class DiskSpace {
     else brokerLog.error({ directory, reason: error.message }, 'the disk is full: nothing is stored until it has room')
     this.#tell()
     void this.#look()
+  }
+
+  /** Refuses publishes while commits need the follower `id`, whose disk is full. @internal */
+  handleFullFollower(id: string | undefined): void {
+    if (id === this.#fullFollowerId) return
+    this.#fullFollowerId = id
+    this.#tell()
   }
 
   async #look(): Promise<void> {
@@ -151,6 +179,7 @@ export class DiskSpace {
     this.#isLooking = false
     if (this.#isStopped) return
     this.#reserveBytes = reserveBytes()
+    this.#logBytes = this.#options.logBytes?.() ?? 0
     this.#judge()
   }
 
@@ -160,6 +189,7 @@ export class DiskSpace {
     const wasLow = this.#isLow
     this.#isLow = freeBytes < (wasLow ? this.#resumeBytes : this.#reserveBytes)
     this.#hasRunOut &&= this.#isLow || this.isFull
+    this.#hasRunOut ||= freeBytes < this.#cleanerBytes
     if (!this.#isLow && !wasLow) return
     this.#tell()
     if (this.#isLow === wasLow) return
@@ -179,6 +209,10 @@ export class DiskSpace {
    */
   get #resumeBytes(): number {
     return Math.ceil(this.#reserveBytes * (1 + DISK_RESUME_SHARE))
+  }
+
+  get #cleanerBytes(): number {
+    return DISK_CLEANER_SHARE * this.#reserveBytes
   }
 
   #lowError(): GomqError {

@@ -1,11 +1,19 @@
 import type { Outage } from '@gomq/cluster'
-import type { DiskMeasures, OwnCondition, WatchedLog } from '@gomq/cluster/internal'
+import type { OwnCondition, WatchedLog } from '@gomq/cluster/internal'
 import type { Offset } from '@gomq/protocol'
 import type { Log, ReadRequest, ReadResult, SegmentDamage } from '@gomq/storage'
-import { type CopySource, type Damage, readCopy, repairFromCopy, writeProgressOf } from '@gomq/storage/internal'
+import {
+  type CopySource,
+  type Damage,
+  readCopy,
+  repairFromCopy,
+  withIndexSpace,
+  writeProgressOf,
+} from '@gomq/storage/internal'
 import type { BrokerLog } from '../broker-log.js'
 import { DISK_STALL_MS, HEALTH_LOOK_MS, REPAIR_PAUSE_MS_MAX, REPAIR_WAIT_MS } from '../limits.js'
 import type { Scheduler, Timer } from '../scheduler.js'
+import type { DiskSpace } from './disk-space.js'
 import { DiskWaits } from './disk-waits.js'
 import { SyncTimes } from './sync-times.js'
 
@@ -16,7 +24,7 @@ export interface LogHealthOptions {
   readonly brokerLog: BrokerLog
   /** Whether the log waits for something that has its own report: room on the disk, or a file descriptor. */
   isExcused(): boolean
-  space(): DiskMeasures['space']
+  readonly disk: Pick<DiskSpace, 'space' | 'logBytes' | 'logBytesMax' | 'handleFullFollower'>
   /** Runs `work` between two cleanings, with the offset below which the log may be cleaned. */
   betweenCleanings<T>(work: (cleanableTo: Offset) => Promise<T>): Promise<T>
 }
@@ -60,8 +68,9 @@ export class LogHealth implements WatchedLog {
 
   get condition(): OwnCondition {
     const waitMs = Math.max(this.#writes.longestMs, this.#reads.longestMs)
-    const measures = { space: this.#options.space(), syncMs: this.#syncs.syncMs }
-    return { waitMs, stalledMs: this.#stalledMs, fault: this.#stall ?? this.#damage, measures }
+    const { space, logBytes, logBytesMax } = this.#options.disk
+    const measures = { space, logBytesMax, syncMs: this.#syncs.syncMs }
+    return { waitMs, stalledMs: this.#stalledMs, fault: this.#stall ?? this.#damage, measures, logBytes }
   }
 
   /** Set while writes hang. */
@@ -100,6 +109,14 @@ export class LogHealth implements WatchedLog {
     if (isSlow)
       brokerLog.warn({ syncMs: this.#syncs.syncMs }, 'the disk is much slower than those of the other brokers')
     else brokerLog.info({}, 'the disk no longer counts as slow')
+  }
+
+  handleFullFollower(id: string | undefined): void {
+    this.#options.disk.handleFullFollower(id)
+  }
+
+  withIndexSpace(write: () => Promise<void>): Promise<void> {
+    return withIndexSpace(this.#parts, write)
   }
 
   mendFrom(sources: () => readonly CopySource[]): void {

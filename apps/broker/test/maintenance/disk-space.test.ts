@@ -71,6 +71,30 @@ test('R28: a disk on which a write has failed counts as full until it is above i
   expect([await levelAt(89), await levelAt(90)]).toEqual(['none', 'ample'])
 })
 
+test('R28: a disk counts as full as soon as half of its reserve is written, and says which log would fit', async () => {
+  const { space, disk } = await watched(41 * MIB)
+  expect([space.space, space.logBytesMax]).toEqual(['low', undefined])
+  Object.assign(disk, { freeBytes: 39 * MIB, looks: 99 })
+  space.handleAppended(2 * MIB)
+  await Promise.resolve()
+  expect([space.space, space.logBytes, space.logBytesMax]).toEqual(['none', 100 * MIB, (100 + 39 - 90) * MIB])
+})
+
+test('R28: free space beyond a quota does not count as room for a log', async () => {
+  const { space } = await watched(1_000 * MIB)
+  space.handleFull(new GomqError('DISK_FULL', 'over the quota'))
+  expect(space.logBytesMax).toBe(0)
+})
+
+test('R28: publishes are refused while commits need a full follower', async () => {
+  const { space, told } = await watched(200 * MIB)
+  space.handleFullFollower('b2')
+  expect([space.space, space.spareBytes]).toEqual(['ample', 0])
+  space.handleFullFollower('b2')
+  space.handleFullFollower(undefined)
+  expect(told).toEqual([expect.stringContaining('the disk of broker b2 is full'), undefined])
+})
+
 describe('the free space of the disk', () => {
   test('is checked each second, and below the reserve publishes are refused until an eighth more is free', async () => {
     const { space, disk, told, brokerLog, second } = await watched(200 * MIB)

@@ -14,11 +14,13 @@ export interface OwnCondition extends DiskCondition {
   readonly stalledMs: number
   /** Without it, this disk is not compared with the others. */
   readonly measures?: DiskMeasures
+  /** Size of the log. Without it, no full follower is refilled. */
+  readonly logBytes?: number
 }
 
 /**
  * Levels of free space, by their number on the wire. `tight`: just above the reserve. `low`: a leader would refuse
- * publishes. `none`: a write has failed, too.
+ * publishes. `none`: half of the reserve was used up too, or a write has failed.
  */
 export const DISK_SPACES = ['ample', 'tight', 'low', 'none'] as const
 
@@ -27,6 +29,8 @@ export interface DiskMeasures {
   readonly space: (typeof DISK_SPACES)[number]
   /** How long its recent syncs took, in ms; undefined before the first ones. */
   readonly syncMs: number | undefined
+  /** The largest log that would fit in place of its own, while `space` is `none`; since 0.10.0. */
+  readonly logBytesMax?: number | undefined
 }
 
 /** The measures of a disk, and whether it has stayed much slower than a majority. */
@@ -55,9 +59,14 @@ export function isFull(disk: DiskMeasures | undefined): boolean {
   return disk?.space === 'low' || disk?.space === 'none'
 }
 
-/** Whether commits would wait for this disk. One that still writes into its reserve is as quick as any other. */
+/** Whether a follower with this disk needs what is left for its cleaner, and should get no more records. */
+export function isExhausted(disk: DiskMeasures | undefined): boolean {
+  return disk?.space === 'none'
+}
+
+/** Whether commits would wait for this disk. One that has only begun to use its reserve is as quick as any other. */
 export function holdsUpCommits(report: DiskReport | undefined): boolean {
-  return report !== undefined && (report.isSlow || report.space === 'none')
+  return report?.isSlow === true || isExhausted(report)
 }
 
 /** A disk that is slow already needs only half the time, so that one near the limit does not come and go. */
@@ -100,6 +109,8 @@ export function hasBetterSuccessor(
 
 /** What is wrong with a disk that works, as text for the operator; undefined if nothing is. */
 export function weaknessOf(report: DiskReport | undefined): string | undefined {
+  if (report?.logBytesMax !== undefined && report.logBytesMax > 0)
+    return `the disk is full; free some space there, or shrink the log below ${Math.floor((10 * report.logBytesMax) / 2 ** 20) / 10} MiB`
   if (isFull(report)) return `the disk is ${report!.space === 'low' ? 'nearly ' : ''}full; free some space there`
   if (!report?.isSlow) return undefined
   return `the disk has been much slower than the others, and a sync now takes about ${report.syncMs} ms; check its limits, and 'iostat -x'`

@@ -8,6 +8,7 @@ import type { DiskCondition, DiskReport } from './disk-condition.js'
 import { alignmentOf } from './divergence.js'
 import type { LogView } from './log-view.js'
 import type { Emit, LinkId } from './ready.js'
+import { RefillDelay } from './refill-delay.js'
 
 type Welcome = Extract<ReplicaMessage, { kind: 'welcome' }>
 
@@ -54,6 +55,8 @@ export class FollowerProgress {
   #tombstonesVersion: number | undefined
   /** Whether this link only empties the follower's log. */
   #isEmptying = false
+  readonly #refill = new RefillDelay()
+  #isPaused = false
   #next: Offset = 0 as Offset
   #isReading = false
   #inFlight: { readonly end: Offset; readonly bytes: number }[] = []
@@ -208,12 +211,17 @@ export class FollowerProgress {
     const { kind, offset } = alignment
     // A follower that has committed more than `offset` gets the cut, which it refuses (R24).
     const keepsRecords = kind === 'cut' && offset > welcome.logStartOffset && offset >= welcome.highWatermark
-    this.#isEmptying = !counts && keepsRecords && this.#missesTombstones(offset)
+    const refills = !isInSync && this.#refill.isOver
+    if (refills) this.#refill.handleEmptied()
+    this.#isEmptying = !counts && keepsRecords && (refills || this.#missesTombstones(offset))
     if (this.#isEmptying) {
       // No follower empties its log to an offset below its high watermark, unless it is being filled. So the log first
       // moves up, and the next link moves it to the start.
       this.#state = 'aligning'
-      this.send({ kind: 'reset', offset: this.#log.removedTombstones!.to })
+      this.send({
+        kind: 'reset',
+        offset: Math.max(welcome.highWatermark, this.#log.removedTombstones?.to ?? 0) as Offset,
+      })
       return undefined
     }
     this.#tombstonesVersion = this.#log.removedTombstones?.version
@@ -265,6 +273,23 @@ export class FollowerProgress {
     return hasRisen
   }
 
+  /** Sends only heartbeats while `isPaused`, so that the follower keeps space for its cleaner (R28). */
+  setPaused(isPaused: boolean): void {
+    if (isPaused === this.#isPaused) return
+    this.#isPaused = isPaused
+    this.readOn()
+  }
+
+  /**
+   * Called at each tick. Once the leader's log fits on a full follower's disk, closes the link, so that the next one
+   * empties the copy (R28).
+   * @param logBytes  size of the leader's log; undefined if the copy must be kept
+   */
+  refillIfFits(logBytes: number | undefined, nowMs: number): void {
+    this.#refill.handleTick(logBytes !== undefined && logBytes < (this.report?.logBytesMax ?? 0), nowMs)
+    if (this.#refill.isOver && this.#state === 'streaming') this.close()
+  }
+
   /**
    * Reads more of the log for this follower, if more was written and fewer than `WINDOW_BYTES` are unconfirmed. The
    * batches need not be synced here yet: the follower syncs them at the same time (docs/decisions/0026). Calling it
@@ -273,6 +298,8 @@ export class FollowerProgress {
   readOn(): void {
     if (this.#state !== 'streaming' || this.#isReading || this.#bytesInFlight >= WINDOW_BYTES) return
     if (this.#next >= this.#log.writtenOffset) return
+    // A cleaned stretch is sent to its end, because no heartbeat can interrupt it.
+    if (this.#isPaused && this.#cleanedEnd === undefined) return
     this.#isReading = true
     this.#emit({ kind: 'readLog', link: this.#link!, from: this.#next, bytesMax: APPEND_BYTES_MAX })
   }

@@ -4,7 +4,7 @@ import { HANDOVER_AFTER_MS, LEASE_MARGIN_MS, TICK_MS } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
 import { type Compaction, combined, compactionOf } from './compaction.js'
-import { hasBetterSuccessor, holdsUpCommits, majorityOf, type OwnCondition } from './disk-condition.js'
+import { hasBetterSuccessor, holdsUpCommits, isExhausted, majorityOf, type OwnCondition } from './disk-condition.js'
 import { FollowerProgress } from './follower-progress.js'
 import { copiesMin, InSyncSet } from './in-sync-set.js'
 import { LagMarks } from './lag-marks.js'
@@ -164,6 +164,22 @@ export class Leadership {
     // Without the coordinator no successor can be elected.
     if (!lease.isValid(nowMs) || !hasBetterSuccessor(own, ownDisk.report, others, majority)) this.#bestAtMs = nowMs
     else if (own.fault !== undefined || nowMs - this.#bestAtMs >= HANDOVER_AFTER_MS) this.giveUp()
+    const hasCopies = own.fault === undefined && !this.#isUnfit && this.#intactCopies >= majority
+    for (const follower of this.#followers.values()) {
+      const mayEmpty = hasCopies && !this.#counts(follower) && nowMs - follower.heardAtMs <= lagMs
+      follower.refillIfFits(mayEmpty ? own.logBytes : undefined, nowMs)
+    }
+  }
+
+  /**
+   * The id of a full follower that cannot leave the in-sync set. Publishes must then be refused, or it could not store
+   * the policy that frees its disk (R28).
+   */
+  fullFollowerId(nowMs: number): string | undefined {
+    const leaving = this.#context.lease.isValid(nowMs) ? this.#spared(nowMs) : []
+    return [...this.#followers.values()]
+      .filter((follower) => isExhausted(follower.report) && follower.isLinked && this.#counts(follower))
+      .find(({ replica }) => !includesReplica(leaving, replica))?.replica.id
   }
 
   /** Sends followers the batches that were just written here and are still being synced. */
@@ -216,6 +232,7 @@ export class Leadership {
       if (message.isBusy) follower.heardAtMs = nowMs
       const { majority } = this.#context.disk
       if (majority !== undefined) follower.send({ kind: 'majorityDisks', ...majority })
+      if (isExhausted(message)) this.#review(nowMs)
     } else if (message.kind === 'synced') {
       follower.disk = message.disk
       follower.compaction = message.compaction
@@ -376,21 +393,41 @@ export class Leadership {
     return this.inSync.members.filter((replica) => !this.isLagging(replica, nowMs)).length >= copiesMin(this.#replicas)
   }
 
-  /** The followers whose disks would hold up commits, if a majority can commit without them (R28). */
+  /** The followers with full or slow disks, or else only the full ones, if a majority can commit without them (R28). */
   #spared(nowMs: number): readonly Replica[] {
-    const weak = [...this.#followers.values()]
-      .filter(({ report }) => holdsUpCommits(report))
-      .map(({ replica }) => replica)
-    if (weak.length === 0) return weak
-    const sound = this.confirming(nowMs).filter((replica) => !includesReplica(weak, replica))
-    return sound.length >= copiesMin(this.#replicas) ? weak : []
+    for (const isWeak of [holdsUpCommits, isExhausted]) {
+      const weak = [...this.#followers.values()].filter(({ report }) => isWeak(report)).map(({ replica }) => replica)
+      if (weak.length === 0) break
+      const sound = this.confirming(nowMs).filter((replica) => !includesReplica(weak, replica))
+      if (sound.length >= copiesMin(this.#replicas)) return weak
+    }
+    return []
   }
 
-  /** Requests a change of the in-sync set if one is needed and none is in progress. */
+  /** Whether a follower counts for commits (R8). */
+  #counts({ replica }: FollowerProgress): boolean {
+    return includesReplica(this.inSync.union(), replica)
+  }
+
+  /** The number of in-sync copies, running or not, that are not known to be replaced, outdated or damaged. */
+  get #intactCopies(): number {
+    return this.inSync.members.filter((replica) => {
+      const follower = this.#followers.get(replica.id)
+      if (follower === undefined) return true
+      const isOutdated = follower.isBehind && !follower.isCaughtUp(this.#floor)
+      return isSameReplica(follower.replica, replica) && !isOutdated && follower.disk?.fault === undefined
+    }).length
+  }
+
+  /** Pauses full followers, and requests a change of the in-sync set if one is needed and none is in progress. */
   #review(nowMs: number): void {
     const { self, lease } = this.#context
-    if (this.#resigning === 'asked' || this.#isUnfit || !lease.isValid(nowMs)) return
     const spared = this.#spared(nowMs)
+    for (const follower of this.#followers.values())
+      follower.setPaused(
+        isExhausted(follower.report) && includesReplica(spared, follower.replica) && !this.#counts(follower),
+      )
+    if (this.#resigning === 'asked' || this.#isUnfit || !lease.isValid(nowMs)) return
     const members = this.inSync.propose({
       leader: self,
       replicas: this.#replicas,

@@ -7,7 +7,7 @@ import type { ReplicaRecord } from '../replica-log.js'
 import type { ReplicaRole } from '../replication.js'
 import type { LinkFailure } from '../transport.js'
 import { Candidacy } from './candidacy.js'
-import type { OwnCondition } from './disk-condition.js'
+import { isExhausted, type OwnCondition } from './disk-condition.js'
 import { formationOf, isOwnKey, mismatchOf } from './election.js'
 import { ElectionPromise } from './election-promise.js'
 import { Follower } from './follower.js'
@@ -111,6 +111,11 @@ export class Replica {
   /** Whether this broker can neither follow nor lead before its replica record is saved. It writes no log meanwhile. */
   get isWaitingForSave(): boolean {
     return !this.records.isSettled && !this.isFollowing && this.#leadership === undefined
+  }
+  /** Whether this copy is out of sync, and cannot be refilled before its replica record is saved (R28). */
+  get needsSaveToReturn(): boolean {
+    const isOut = this.#view?.inSync !== undefined && !includesReplica(this.#view.inSync.members, this.self)
+    return this.records.current.isFilling || (isOut && this.isWaitingForSave)
   }
   /** The greatest epoch that this broker has accepted, or in which it was elected. */
   get epoch(): Epoch {
@@ -439,6 +444,8 @@ export class Replica {
     this.disk.majority = undefined
     this.#lastLeader.handleHello(hello, nowMs)
     this.#follower.follow(link, hello.epoch)
+    // Otherwise each new leader would send records until the next tick.
+    if (this.#reportsDisk && isExhausted(this.disk.report)) this.#follower.reportDisk(this.disk.report!)
   }
 
   /**

@@ -2,6 +2,7 @@ import type { Epoch, Offset } from '@gomq/protocol'
 import { emptyDirectory } from '../empty-directory.js'
 import type { LogParts } from '../log-parts.js'
 import { createSegment } from '../log-recovery.js'
+import { withIndexSpace } from '../writing/index-space.js'
 
 /**
  * Removes all segments and snapshots. The log then begins and ends at `offset`. No reads or writes may run meanwhile.
@@ -12,19 +13,19 @@ import { createSegment } from '../log-recovery.js'
  * finishes the removal. The second checkpoint must be written before anything is appended, otherwise the next start
  * would remove the new batches.
  */
-export async function resetLog(
-  { context, state, tail, indexes, files, writer }: LogParts,
-  offset: Offset,
-): Promise<void> {
+export async function resetLog(parts: LogParts, offset: Offset): Promise<void> {
+  const { context, state, tail, indexes, files, writer } = parts
   const { fs, directory, folder } = context
-  await writer.checkpoint({
-    syncedOffset: offset,
-    epoch: 0 as Epoch,
-    logStartOffset: offset,
-    snapshotNeededFrom: offset,
-    tombstones: [offset, []],
-    isEmptying: true,
-  })
+  await withIndexSpace(parts, () =>
+    writer.checkpoint({
+      syncedOffset: offset,
+      epoch: 0 as Epoch,
+      logStartOffset: offset,
+      snapshotNeededFrom: offset,
+      tombstones: [offset, []],
+      isEmptying: true,
+    }),
+  )
   await files.close()
   for (const segment of state.segments) indexes.forget(segment)
   await emptyDirectory(fs, directory)

@@ -8,6 +8,11 @@ export function isOutOfSpace(error: unknown): boolean {
   return isSystemError(error, 'ENOSPC') || isSystemError(error, 'EDQUOT')
 }
 
+/** Whether the error is the log's own DISK_FULL. ENOSPC from a sync has no such code and counts as a failed sync. */
+export function isDiskFull(error: unknown): error is GomqError {
+  return error instanceof GomqError && error.code === 'DISK_FULL'
+}
+
 /** The error for a full disk. `state` says what this means for the stored data. */
 export function diskFull(directory: string, state: string, cause: unknown): GomqError {
   return new GomqError('DISK_FULL', `the disk of ${directory} is full; ${state}`, { cause })

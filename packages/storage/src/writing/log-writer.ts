@@ -21,7 +21,7 @@ import { writeIndex } from '../segment/index-file.js'
 import { type Segment, segmentName } from '../segment/segment.js'
 import { watched } from '../watched-files.js'
 import { ActiveFileCheck } from './active-file-check.js'
-import { FullDisk, isOutOfSpace } from './full-disk.js'
+import { FullDisk, isDiskFull, isOutOfSpace } from './full-disk.js'
 import { Mutex } from './mutex.js'
 import { type Round, RoundQueue } from './round-queue.js'
 import { putSyncMarker } from './sync-marker.js'
@@ -514,9 +514,4 @@ export class LogWriter {
       // while the page cache still holds the log's unsynced pages.
     }
   }
-}
-
-/** Whether the error is the log's own DISK_FULL. ENOSPC from a sync has no such code and counts as a failed sync. */
-function isDiskFull(error: unknown): error is GomqError {
-  return error instanceof GomqError && error.code === 'DISK_FULL'
 }
