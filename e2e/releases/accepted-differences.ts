@@ -39,6 +39,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     shownBy: [],
   },
   {
+    ground: 'unsafe',
+    reason: "All brokers printed etcd's epoch, so the manual's steps could choose a log without acknowledged jobs.",
+    line: 'The position that `--recover-at 0` prints',
+    releases: ['0.9.0'],
+    shownBy: [],
+  },
+  {
     ground: 'wrong',
     reason: 'The manual promised to refuse an unverified address, and to admit people without one by another claim.',
     line: 'An unverified address gets no role, even if only userinfo says so.',

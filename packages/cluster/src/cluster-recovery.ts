@@ -7,6 +7,15 @@ import { includesReplica, isSameReplica } from './core/same-replica.js'
 import { ageOf } from './core/stale-copy-marks.js'
 import type { ReplicaRecord, ReplicaRecordStore } from './replica-log.js'
 
+/** The factor of the coordinator's epoch in a position; see {@link RecoveryWord}. */
+const COORDINATOR_EPOCH_WEIGHT = 1_000_000
+
+/**
+ * Epochs that a recovery skips if the coordinator has lost its data. An absent copy may have led in epochs that this
+ * one never heard of. It must not share an epoch with the recovered cluster, or rank above it in a later recovery.
+ */
+const UNKNOWN_EPOCHS = 1_000
+
 /** Options of {@link recoverCluster}. */
 export interface ClusterRecoveryOptions {
   /** Id of this broker. */
@@ -39,8 +48,17 @@ export interface ClusterRecovery {
 
 /**
  * The value of `--recover-at`, with which the operator confirms a recovery. The error of a refused recovery prints it.
- * It has the end of this log, and the epoch of the in-sync set in the coordinator (0: none). Every later leader raises
- * that epoch, so a confirmation can be used only once.
+ * The manual calls it the position of a copy. It has the end of the log, and a number made of two epochs:
+ *
+ * - The epoch of the log's last record ranks the copies. Each leader began with all committed records (R5, R14), so the
+ *   longest log of the highest epoch has them too. A longer log of a lower epoch ends in records that never committed.
+ * - The epoch of the in-sync set in the coordinator is the same for all copies. Every later leader raises it, so a
+ *   confirmation can be used only once.
+ *
+ *       51200@5        the log ends in epoch 5, and the coordinator was wiped
+ *       51200@7000005  the same log, and the coordinator has epoch 7
+ *
+ * Brokers before 0.10.0 printed only the coordinator's epoch, as in `51200@7`. That is accepted too.
  */
 export interface RecoveryWord {
   readonly end: Offset
@@ -84,7 +102,7 @@ export async function recoverCluster(options: ClusterRecoveryOptions): Promise<b
   }
   const reason = others ?? reasonAgainst(options, self, record, view)
   if (reason !== undefined) throw refusal(reason)
-  const appointed = await appointCopy(options, record, view)
+  const appointed = await appointCopy(options, record, view, isKnown ? 0 : UNKNOWN_EPOCHS)
   if (appointed === undefined) throw refusal('the cluster has changed meanwhile')
   await records.save(appointed)
   await options.skipOffsets(appointed.epoch, isOfNone && view.cluster === undefined)
@@ -100,10 +118,12 @@ export async function appointCopy(
   { id, log, coordinator, replicas, newUuid }: Omit<ClusterRecoveryOptions, 'word' | 'skipOffsets'>,
   record: ReplicaRecord | undefined,
   view: ClusterView,
+  skippedEpochs = 0,
 ): Promise<ReplicaRecord | undefined> {
   const self = { id, storeId: log.storeId }
+  const knownEpoch = Math.max(record?.epoch ?? 0, log.epochStarts.at(-1)?.epoch ?? 0, view.inSync?.epoch ?? 0)
   // No broker has led in this epoch, so no other copy has records of it.
-  const epoch = (1 + Math.max(record?.epoch ?? 0, log.epochStarts.at(-1)?.epoch ?? 0, view.inSync?.epoch ?? 0)) as Epoch
+  const epoch = (knownEpoch + skippedEpochs + 1) as Epoch
   const clusterUuid = record?.clusterUuid || (view.cluster?.uuid ?? newUuid())
   const outcome = await coordinator.appoint({
     cluster: { uuid: clusterUuid, replicas: view.cluster?.replicas ?? replicas },
@@ -157,9 +177,13 @@ function reasonAgainst(
   if (record?.isFilling) return 'this copy was being filled again and has no state; recover from another one'
   if (cluster !== undefined && clusterUuid !== '' && cluster.uuid !== clusterUuid)
     return `the coordinator has another cluster of that name, ${cluster.uuid}, and this copy belongs to ${clusterUuid}: choose another --cluster`
+  const logEpoch = log.epochStarts.at(-1)?.epoch ?? 0
+  const coordinatorEpoch = inSync?.epoch ?? 0
+  const epoch = coordinatorEpoch * COORDINATOR_EPOCH_WEIGHT + logEpoch
+  const isCurrent = word.epoch === epoch || word.epoch === coordinatorEpoch
   // If this copy is the only member of the set, an earlier recovery did not finish, and nothing was acknowledged since.
-  if (word.end === log.logEndOffset && (isAlone(view, self) || word.epoch === (inSync?.epoch ?? 0))) return undefined
-  return `this log ends at ${log.logEndOffset} with epoch ${log.epochStarts.at(-1)?.epoch ?? 0}, and everything below ${Math.max(log.highWatermark, record?.highWatermark ?? 0)} was known to be committed; to continue with it, give --recover-at ${log.logEndOffset}@${inSync?.epoch ?? 0}`
+  if (word.end === log.logEndOffset && (isAlone(view, self) || isCurrent)) return undefined
+  return `this log ends at ${log.logEndOffset} with epoch ${logEpoch}, and everything below ${Math.max(log.highWatermark, record?.highWatermark ?? 0)} was known to be committed; to continue with it, give --recover-at ${log.logEndOffset}@${epoch}`
 }
 
 function refusal(reason: string): GomqError {

@@ -1,7 +1,7 @@
 import type { StoredLog } from '@gomq/cluster/testing'
 import type { Offset } from '@gomq/protocol'
 import { describe, expect, it } from 'vitest'
-import { SKIPPED_OFFSETS } from './support/node.js'
+import { type Disk, SKIPPED_OFFSETS } from './support/node.js'
 import { cluster, world } from './support/small-cluster.js'
 
 /** Options that recover the log at this offset, and record whether the recovery was necessary. */
@@ -101,7 +101,7 @@ describe('a cluster that has lost all brokers that were in sync', () => {
     const before = coordinator.store.view().inSync
     start(left.node.id, disk, recoveryAt(end, epoch))
     await clock.run(1000)
-    expect(failures).toEqual([expect.stringContaining(`give --recover-at ${end}@${before!.epoch}`)])
+    expect(failures).toEqual([expect.stringContaining(`give --recover-at ${end}@${before!.epoch}000001;`)])
     expect(before!.epoch).toBeGreaterThan(epoch)
     expect(coordinator.store.view().inSync).toEqual(before)
   })
@@ -163,6 +163,86 @@ describe('a cluster whose coordinator was wiped', () => {
     start(second!.node.id, disks[1], recoveryAt(second!.node.log.logEndOffset))
     await clock.run(1000)
     expect(failures).toEqual([expect.stringContaining(`nothing was changed: ${first!.node.id} leads`)])
+  })
+})
+
+describe('the position of a copy', () => {
+  type World = ReturnType<typeof world>
+  type Stopped = { id: string; disk: Disk }
+  const stop = ({ node, crash }: ReturnType<World['start']>): Stopped => ({ id: node.id, disk: crash() })
+
+  /** Reads the position from the refusal of `--recover-at 0`. */
+  async function positionOf({ start, clock, failures }: World, { id, disk }: Stopped) {
+    const asked = start(id, disk, recoveryAt(0))
+    await clock.run(1000)
+    asked.crash()
+    const [, end, epoch] = /give --recover-at (\d+)@(\d+)/.exec(failures.pop()!)!
+    return { end: Number(end), epoch: Number(epoch) }
+  }
+
+  /** Starts a copy with a position, and stops it when it has had the time to lead. */
+  async function recover({ start, clock }: World, { id, disk }: Stopped, at: { end: number; epoch: number }) {
+    const recovery = recoveryAt(at.end, at.epoch)
+    const broker = start(id, disk, recovery)
+    await clock.run(4000)
+    const stopped = stop(broker)
+    await clock.run(8000)
+    return { ...stopped, isRecovered: recovery.said.includes(true) }
+  }
+
+  /** A stopped cluster. Its first leader has the longest log, but lacks a message that its successor has committed. */
+  async function deposedLeader() {
+    const made = await cluster()
+    const { clock, leader, others, network, leading } = made
+    for (const { node } of others) network.cut(leader.node.id, node.id)
+    leader.node.append(100, 50)
+    await clock.run(500)
+    const deposed = stop(leader)
+    await clock.run(10_000)
+    leading()!.node.append(101, 1)
+    await clock.run(1000)
+    const successor = others.map(stop)[0]!
+    await clock.run(8000)
+    return { ...made, deposed, successor }
+  }
+
+  it('ranks a later leader above a deposed one with a longer log, and recovers only that log', async () => {
+    const made = await deposedLeader()
+    made.coordinator.wipe()
+    const old = await positionOf(made, made.deposed)
+    const best = await positionOf(made, made.successor)
+    expect([old.epoch, best.epoch, old.end > best.end]).toEqual([1, 2, true])
+    expect(await recover(made, made.deposed, { ...old, epoch: best.epoch })).toMatchObject({ isRecovered: false })
+    expect(await recover(made, made.successor, best)).toMatchObject({ isRecovered: true })
+  })
+
+  it('does not rise with an epoch of which the copy has no records', async () => {
+    const made = await deposedLeader()
+    const { id, disk } = made.deposed
+    made.coordinator.wipe()
+    const record = { ...disk.record!, epoch: made.successor.disk.record!.epoch }
+    expect(await positionOf(made, { id, disk: { ...disk, record } })).toMatchObject({ epoch: 1 })
+  })
+
+  it('is refused once another broker has led, also if the log is unchanged', async () => {
+    const made = await deposedLeader()
+    const forgotten = await positionOf(made, made.deposed)
+    // The successor is in sync, and is elected without a recovery.
+    await recover(made, made.successor, forgotten)
+    expect(await recover(made, made.deposed, forgotten)).toMatchObject({ isRecovered: false })
+    const current = await positionOf(made, made.deposed)
+    expect([forgotten.epoch, current.epoch]).toEqual([2_000_001, 3_000_001])
+    expect(await recover(made, made.deposed, current)).toMatchObject({ isRecovered: true })
+  })
+
+  it('ranks a recovered log above a copy that was absent, and had led in later epochs', async () => {
+    const made = await deposedLeader()
+    let absent = made.successor
+    for (let elections = 0; elections < 3; elections++) absent = await recover(made, absent, { end: 0, epoch: 0 })
+    made.coordinator.wipe()
+    const recovered = await recover(made, made.deposed, await positionOf(made, made.deposed))
+    made.coordinator.wipe()
+    expect((await positionOf(made, recovered)).epoch).toBeGreaterThan((await positionOf(made, absent)).epoch)
   })
 })
 

@@ -1,6 +1,7 @@
 import type { Broker } from '@gomq/broker'
 import {
   ClusterReplication,
+  type RecoveryWord,
   type ReplicaLog,
   type ReplicaRecordStore,
   type Replication,
@@ -30,6 +31,7 @@ export interface Host {
   readonly wallOffsetMs: number
   readonly featureLevelMax: number
   readonly pace: DiskPace
+  readonly recoverAt: RecoveryWord | undefined
   storeId: string
   handleWarning(reason: string): void
 }
@@ -86,11 +88,11 @@ export class BrokerLife {
 
   /** Creates the replication in the same way as the real broker program. */
   replicate(
-    { log, handler, appliedOffset, health, compactUpTo, quietly }: Parts,
+    { log, handler, appliedOffset, health, compactUpTo, quietly, skipOffsets }: Parts,
     records: ReplicaRecordStore,
   ): Replication {
     const { crc32, random, plant } = this.#world
-    const { id } = this.#host
+    const { id, recoverAt } = this.#host
     this.log = log
     this.copy = { name: id, marks: log }
     this.#host.storeId = log.storeId
@@ -129,6 +131,7 @@ export class BrokerLife {
       appliedOffset,
       compactUpTo,
       health: plantedHealth(health, planted),
+      recovery: recoverAt && { word: recoverAt, skipOffsets, onDone: () => undefined },
       onWarning: (reason) => this.#host.handleWarning(reason),
     })
     return replication

@@ -1,4 +1,5 @@
 import { Broker } from '@gomq/broker'
+import type { RecoveryWord } from '@gomq/cluster'
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, GomqError, InvariantError } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { replicaRecordStore } from '@gomq/storage'
@@ -31,6 +32,10 @@ export class ClusterMachine {
   storeId = ''
   /** Whether its disk is an older copy that has not caught up yet. */
   isOld = false
+  /** The option `--recover-at`. It stays until the disk is replaced. */
+  recoverAt: RecoveryWord | undefined
+  /** The message with which the broker last refused to recover. */
+  refusal = ''
   /** A copy of the disk, and `#markCount` at the time of the copy. */
   #backup: { readonly disk: SimDisk; readonly count: number } | undefined
   /** Content of the disks that were lost. */
@@ -148,6 +153,14 @@ export class ClusterMachine {
     return true
   }
 
+  /** Restarts the broker with `--recover-at`. If it refuses, it stays down. */
+  recover(word: RecoveryWord): void {
+    this.#world.trace.add(this.id, `is restarted to recover at ${word.end}@${word.epoch ?? 0}`)
+    this.#die()
+    this.recoverAt = word
+    this.start()
+  }
+
   /** Pauses the process for `durationMs`. Returns false if there is no process, or it is already paused. */
   pause(durationMs: number, stopsTime: boolean): boolean {
     const life = this.#life
@@ -207,6 +220,7 @@ export class ClusterMachine {
     if (this.disks > 0) this.#lost.push(this.#left)
     this.disk = new SimDisk(new SeededRandom(this.#world.random.below(0x7fff_ffff)))
     this.disks++
+    this.recoverAt = undefined
     this.isOld = false
     this.#backup = undefined
     this.storeId = ''
@@ -241,7 +255,7 @@ export class ClusterMachine {
     })
   }
 
-  /** Ends the process of a failed broker. Reports every cause except a disk error. */
+  /** Ends the process of a failed broker. Reports every cause except a disk error and a refused recovery. */
   #fail(life: BrokerLife, error: unknown): void {
     if (this.#life !== life) return
     this.#world.trace.add(this.id, `failed: ${String(error)}`)
@@ -249,12 +263,14 @@ export class ClusterMachine {
     // A broker needs free space to start and to stop, but must keep running without any.
     const needsSpace = code === 'DISK_FULL' && (life.broker === undefined || life.isStopping)
     const isDisk = needsSpace || code === 'STORAGE_FAILED' || /EIO/.test(String(error))
-    if (error instanceof InvariantError || !isDisk)
+    const isRefusal = code === 'CONFIG_INVALID' && this.recoverAt !== undefined
+    if (isRefusal) this.refusal = String(error)
+    else if (error instanceof InvariantError || !isDisk)
       this.#world.report('the broker goes on', `${this.id}: ${error instanceof Error ? error.stack : String(error)}`)
     this.#world.clock.schedule(0, () => {
       if (this.#life !== life) return
       this.#die()
-      this.#startLater(150)
+      if (!isRefusal) this.#startLater(150)
     })
   }
 }

@@ -28,6 +28,15 @@ describe('while a minority is away', () => {
   test('a feature can be used for the first time', () => expect(violations).toEqual([]))
 })
 
+describe('when etcd is wiped amid other faults', () => {
+  // In about one run of four, the longest log lacks committed records.
+  const runs = Array.from({ length: 12 }, (_, i) => ({ seed: i + 1, brokers: i < 10 ? 3 : 5 }))
+  test.each(runs)("the manual's steps keep what was acknowledged: seed $seed", async (run) => {
+    const result = await simulate({ ...run, drill: 'wiped-etcd', hasQueue: true, steps: 20, crc32, settle })
+    expect([result.violations, result.faults['drill']]).toEqual([[], 1])
+  })
+})
+
 /**
  * Runs a drill before the tests of a suite, and returns a list that then has the violations of `rule`. An error or a
  * violation of another rule fails the suite, so that `test.fails` cannot hide it.

@@ -82,7 +82,14 @@ test("a cluster whose etcd and first broker lose their volumes is recovered by t
   await logged(/etcd was (wiped|restored)/)
 
   await restartWith('0')
-  const value = await logged(/give --recover-at (\d+@\d+)/)
+  await logged(new RegExp(`${NAME}-0: .*(this data directory is empty)`))
+  const positions = await Promise.all(
+    [1, 2].map(async (ordinal) => {
+      const position = await logged(new RegExp(`${NAME}-${ordinal}: .*give --recover-at (\\d+@\\d+)`))
+      return position.split('@').map(Number) as [offset: number, epoch: number]
+    }),
+  )
+  const value = positions.sort((a, b) => b[1] - a[1] || b[0] - a[0])[0]!.join('@')
   release.kubelet.journal.length = 0
   await restartWith(value)
   const leader = await logged(/"node":"([\w-]+)".*this broker leads/)

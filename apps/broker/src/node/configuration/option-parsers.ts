@@ -92,7 +92,7 @@ export function integer(min: number, max: number): Schema<number> {
   }
 }
 
-/** The value of `--recover-at`: an offset and, after `@`, the epoch of the in-sync set. */
+/** The value of `--recover-at`: a position as `offset@epoch`; see `RecoveryWord`. */
 export interface RecoverAt {
   readonly end: Offset
   readonly epoch: number | undefined
@@ -101,7 +101,7 @@ export interface RecoverAt {
 /** A {@link RecoverAt}, or an empty string. */
 export const recoverAtOrNone: Schema<RecoverAt | undefined> = (value) => {
   if (value === '') return undefined
-  const match = /^(\d{1,15})(?:@(\d{1,9}))?$/.exec(String(value))
+  const match = /^(\d{1,16})(?:@(\d{1,16}))?$/.exec(String(value))
   if (match === null)
     return refuse("is not an offset and an epoch; write them as the refusal shows them, as in '51200@7'")
   return { end: Number(match[1]) as Offset, epoch: match[2] === undefined ? undefined : Number(match[2]) }

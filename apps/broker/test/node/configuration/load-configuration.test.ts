@@ -290,6 +290,7 @@ describe('configuration', () => {
   test('accepts the position for --recover-at in the form that an error shows', () => {
     const word = (text: string) => load({ args: ['--recover-at', text] }).recoverAt
     expect([word('51200@7'), word('0'), load({}).recoverAt]).toEqual([{ end: 51_200, epoch: 7 }, { end: 0 }, undefined])
+    expect(word('2000000000000000@1003001002')).toEqual({ end: 2e15, epoch: 1_003_001_002 })
     for (const text of ['x', '-1@2', '1@', '1@2@3'])
       expect(refusal({ args: ['--recover-at', text] }), text).toContain("as in '51200@7'")
   })
