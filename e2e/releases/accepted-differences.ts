@@ -40,6 +40,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
   {
     ground: 'unsafe',
+    reason: 'It let a broker stop that the cluster needed to work without etcd.',
+    line: '`gomq-pre-stop` waits for etcd',
+    releases: ['0.9.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'unsafe',
     reason: "All brokers printed etcd's epoch, so the manual's steps could choose a log without acknowledged jobs.",
     line: 'The position that `--recover-at 0` prints',
     releases: ['0.9.0'],

@@ -78,7 +78,7 @@ securityContext: {}
 extraVolumes: []
 extraVolumeMounts: []
 
-# How long a broker of a cluster that is told to stop may wait for the others to be in sync.
+# How long a broker of a cluster that is told to stop may wait for etcd, and for the others to be in sync.
 preStopTimeoutSeconds: 300
 
 # The pods of the brokers and the restore Job use it. Annotate it to give them a role of your cloud.

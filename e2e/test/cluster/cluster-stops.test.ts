@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { ClusterNetwork } from '../support/faults/cluster-network.js'
@@ -43,6 +44,18 @@ test('a broker waits for a frozen member that is still listed as in sync, up to 
   const hook = preStop(other)
   await expect.poll(() => hook.stderr).toContain(WAITS)
   process.kill(frozen.pid, 'SIGCONT')
+  expect(await hook.ended).toBe(0)
+})
+
+test('a broker that works without etcd waits until etcd is back', async () => {
+  await using cluster = await ClusterProcesses.start({ args: PATIENT })
+  const leader = await cluster.leader()
+  await cluster.etcd.kill()
+  const hook = preStop(leader, { GOMQ_LEASE_MS: '3000' })
+  await expect.poll(() => hook.stderr).toContain('should not stop yet')
+  // A broker that is not ready would be let go after two leases.
+  await delay(8_000)
+  await cluster.etcd.start()
   expect(await hook.ended).toBe(0)
 })
 

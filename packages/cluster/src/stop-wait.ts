@@ -23,6 +23,8 @@ export interface StopWaitOptions {
   readonly timeoutMs: number
   /** Duration of a leader's lease. */
   readonly leaseMs: number
+  /** Asks the broker whether it is ready for clients; false if it does not answer. */
+  isReady(): Promise<boolean>
   /** Called when the reason for waiting has changed. */
   onWaiting(reason: string): void
 }
@@ -37,8 +39,9 @@ export interface StopVerdict {
  * Waits until the cluster can commit without one broker, or waiting is of no use. It runs beside the broker, in a
  * process of its own. It protects only the flow of publishes: no safety rule relies on it.
  *
- * It gives up after `timeoutMs`, and when the coordinator has been away for two leases. By then no broker commits, and
- * the coordinator may have been removed together with the brokers.
+ * A cluster that works without the coordinator needs every in-sync broker (R29), so the wait goes on. It gives up after
+ * `timeoutMs`, and after two leases in which the coordinator was away and the broker was not ready or not reachable.
+ * The latter ends an uninstall, which removes the coordinator together with the brokers' host names.
  */
 export function waitToStop(options: StopWaitOptions): Promise<StopVerdict> {
   return new StopWait(options).run()
@@ -47,7 +50,7 @@ export function waitToStop(options: StopWaitOptions): Promise<StopVerdict> {
 class StopWait {
   readonly #options: StopWaitOptions
   #lease: Lease | undefined
-  /** When the coordinator last answered, in monotonic ms. */
+  /** When the coordinator last answered, or the broker last worked without it, in monotonic ms. */
   #heardMs: number
   /** Since when every running broker is in the line, in monotonic ms. */
   #allStopSinceMs: number | undefined
@@ -72,7 +75,7 @@ class StopWait {
   }
 
   async #look(): Promise<StopVerdict> {
-    const { id, address, clock } = this.#options
+    const { id, address, clock, isReady } = this.#options
     const own = await this.#probe(address)
     if (own === 'refused') return go(`${id} does not run`)
     let view: ClusterView
@@ -81,6 +84,7 @@ class StopWait {
     } catch (error) {
       if (!(error instanceof GomqError)) throw error
       this.#allStopSinceMs = undefined
+      if (own === 'open' && (await isReady())) this.#heardMs = clock.monotonicMs()
       return wait(error.message)
     }
     this.#heardMs = clock.monotonicMs()

@@ -31,10 +31,10 @@ async function stoppable() {
       return { id: broker.id, ttlMs }
     },
   }
-  const wait = (id: string) => {
+  const wait = (id: string, isReady = async () => false) => {
     const seen: { verdict?: StopVerdict } = {}
     const ports = { coordinator, clock, transport: network.transport(`hook of ${id}`), onWaiting: () => undefined }
-    void waitToStop({ id, address: id, timeoutMs: 60_000, leaseMs: 5000, ...ports }).then((verdict) => {
+    void waitToStop({ id, address: id, timeoutMs: 60_000, leaseMs: 5000, isReady, ...ports }).then((verdict) => {
       seen.verdict = verdict
     })
     return seen
@@ -158,6 +158,26 @@ describe('the wait before a stop', () => {
     const seen = wait(second.node.id)
     await clock.run(200)
     expect(seen.verdict).toMatchObject({ mayStop: true })
+  })
+
+  it('holds a broker that works without etcd until etcd is back', async () => {
+    const { clock, wait, etcd } = await stoppable()
+    etcd.isAway = true
+    const seen = wait('a', async () => true)
+    await clock.run(50_000)
+    expect(seen).toEqual({})
+    etcd.isAway = false
+    await clock.run(1000)
+    expect(seen.verdict).toMatchObject({ mayStop: true })
+  })
+
+  it('does not hold a working broker whose address has gone together with etcd, as in an uninstall', async () => {
+    const { clock, wait, etcd, network } = await stoppable()
+    etcd.isAway = true
+    network.setDown('a', true)
+    const seen = wait('a', async () => true)
+    await clock.run(20_000)
+    expect(seen.verdict).toMatchObject({ mayStop: false })
   })
 
   it('outlasts a short absence of etcd, gives up in a long one, and needs no etcd for a broker that has ended', async () => {

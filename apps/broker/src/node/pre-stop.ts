@@ -1,3 +1,5 @@
+import { get as getPlain } from 'node:http'
+import { get as getTls } from 'node:https'
 import { type StopVerdict, waitToStop } from '@gomq/cluster/internal'
 import { errorMessage } from '@gomq/protocol/internal'
 import type { BrokerLog } from '../broker-log.js'
@@ -43,6 +45,18 @@ async function wait(configuration: Configuration, log: BrokerLog): Promise<StopV
     coordinator: newCoordinator(),
     transport,
     clock,
+    isReady: () => isReady(configuration),
     onWaiting: (reason) => log.info({ reason }, 'the broker should not stop yet'),
+  })
+}
+
+/** Asks the broker's `/readyz`. */
+async function isReady({ http, tlsCert, leaseMs }: Configuration): Promise<boolean> {
+  if (http === undefined) return false
+  const get = tlsCert === undefined ? getPlain : getTls
+  // The request is local and has no secret, and the certificate is for other host names.
+  const options = { ...http, path: '/readyz', rejectUnauthorized: false, signal: AbortSignal.timeout(leaseMs) }
+  return await new Promise((resolve) => {
+    get(options, (response) => resolve(response.resume().statusCode === 200)).on('error', () => resolve(false))
   })
 }

@@ -7,7 +7,7 @@ metadata:
   labels:
     {{- include "gomq.labels" . | nindent 4 }}
 spec:
-  # Without two of its three members, etcd cannot renew the lease of the leading broker.
+  # Without two of its three members, etcd is down, and the brokers cannot fail over.
   maxUnavailable: 1
   selector:
     matchLabels: { app: {{ $name }} }
