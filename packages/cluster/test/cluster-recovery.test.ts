@@ -66,7 +66,7 @@ describe('a cluster that has lost all brokers that were in sync', () => {
     const { clock, start, left, disk, end, coordinator } = await lostInSync()
     const { epoch } = coordinator.store.view().inSync!
     const first = start(left.node.id, disk, recoveryAt(end, epoch))
-    while (first.node.records.saved?.epoch !== epoch + 1) await clock.run(1)
+    for (let ms = 0; ms < 4000 && first.node.records.saved?.epoch !== epoch + 1; ms++) await clock.run(1)
     const crashed = first.crash()
     expect(coordinator.store.view().inSync?.epoch).toBe(epoch + 1)
     const again = recoveryAt(end, epoch)
@@ -122,7 +122,7 @@ describe('a cluster that has lost all brokers that were in sync', () => {
     coordinator.wipe()
     const first = start(left.node.id, disk, recoveryAt(end))
     // Saving the record takes a while. Until then only the coordinator has the new set.
-    while (coordinator.store.view().inSync === undefined) await clock.run(1)
+    for (let ms = 0; ms < 4000 && coordinator.store.view().inSync === undefined; ms++) await clock.run(1)
     const crashed = first.crash()
     expect(crashed.record).toEqual(disk.record)
     const recovery = recoveryAt(end)
