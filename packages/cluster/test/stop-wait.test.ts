@@ -94,7 +94,7 @@ describe('the wait before a stop', () => {
 
   it('ends for all if all brokers stop', async () => {
     const { clock, wait } = await stoppable()
-    const waits = ['a', 'b', 'c'].map(wait)
+    const waits = ['a', 'b', 'c'].map((id) => wait(id))
     await clock.run(4000)
     expect(waits.map(({ verdict }) => verdict?.mayStop)).toEqual([true, true, true])
   })
