@@ -22,6 +22,8 @@ export interface ClusterRecoveryOptions {
   readonly id: string
   /** Number of brokers in the cluster, in case the coordinator has lost the cluster's data. */
   readonly replicas: number
+  /** The feature level that this broker allows, in the same case. */
+  readonly featureLevelMax?: number | undefined
   readonly coordinator: Coordinator
   readonly log: LogView
   readonly records: ReplicaRecordStore
@@ -115,7 +117,7 @@ export async function recoverCluster(options: ClusterRecoveryOptions): Promise<b
  * @throws GomqError COORDINATOR_UNAVAILABLE  the outcome is unknown
  */
 export async function appointCopy(
-  { id, log, coordinator, replicas, newUuid }: Omit<ClusterRecoveryOptions, 'word' | 'skipOffsets'>,
+  { id, log, coordinator, replicas, featureLevelMax, newUuid }: Omit<ClusterRecoveryOptions, 'word' | 'skipOffsets'>,
   record: ReplicaRecord | undefined,
   view: ClusterView,
   skippedEpochs = 0,
@@ -126,7 +128,7 @@ export async function appointCopy(
   const epoch = (knownEpoch + skippedEpochs + 1) as Epoch
   const clusterUuid = record?.clusterUuid || (view.cluster?.uuid ?? newUuid())
   const outcome = await coordinator.appoint({
-    cluster: { uuid: clusterUuid, replicas: view.cluster?.replicas ?? replicas },
+    cluster: { ...(view.cluster ?? { replicas, foundersLevel: featureLevelMax }), uuid: clusterUuid },
     epoch,
     member: self,
     inSyncRevision: view.inSync?.modRevision ?? 0,

@@ -272,13 +272,18 @@ export class ClusterReplication implements Replication {
     if (recovery === undefined) return
     const skipOffsets = recovery.skipOffsets.bind(recovery)
     const newUuid = () => this.#newUuid()
-    recovery.onDone(await recoverCluster({ ...this.#options, word: recovery.word, skipOffsets, newUuid }))
+    recovery.onDone(
+      await recoverCluster({ ...this.#options, ...this.#levels, word: recovery.word, skipOffsets, newUuid }),
+    )
   }
 
   async #bootstrap(): Promise<void> {
     const { bootstrap } = this.#options
     while (bootstrap !== undefined && !this.#isOver) {
-      this.#bootstrapWait = await bootstrapCluster({ ...this.#options, newUuid: () => this.#newUuid() }, bootstrap)
+      this.#bootstrapWait = await bootstrapCluster(
+        { ...this.#options, ...this.#levels, newUuid: () => this.#newUuid() },
+        bootstrap,
+      )
       if (this.#bootstrapWait === undefined) return
       await this.#pause()
     }

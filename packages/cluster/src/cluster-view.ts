@@ -84,7 +84,7 @@ export interface CopyMark extends Replica {
    * it.
    */
   readonly address?: string | undefined
-  /** As the process has registered it. A broker that goes back to a release before 0.10.0 drops it with its next mark. */
+  /** As the process has registered it. After a downgrade below 0.10.0, the broker's next mark drops it. */
   readonly featureLevelMax?: number | undefined
   /** Revision of its last change. */
   readonly modRevision: number

@@ -119,6 +119,7 @@ export const saves: unique symbol = Symbol.for('gomq.member.saves')
 export const saveWith: unique symbol = Symbol.for('gomq.member.saveWith')
 /** A member of `GroupMessage`. */
 export const sendCheckpoint: unique symbol = Symbol.for('gomq.member.sendCheckpoint')
+/** A member of `GroupMessage`. */
 export const unsavedCheckpoint: unique symbol = Symbol.for('gomq.member.unsavedCheckpoint')
 /** A member of `GroupMessage`. */
 export const sendUpdate: unique symbol = Symbol.for('gomq.member.sendUpdate')
