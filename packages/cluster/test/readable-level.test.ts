@@ -82,3 +82,14 @@ test('a broker that a new cluster has never seen counts at the level of its foun
   await clock.run(10_000)
   expect(a.node.replication.readableLevel).toEqual({ level: 5, reason: 'only 2 of 3 brokers are there' })
 })
+
+test('after etcd was wiped, the broker that recovers the cluster is its founder', async () => {
+  const { clock, coordinator, brokers, leader, end, start } = await cluster()
+  const disks = brokers.map((broker) => broker.crash())
+  coordinator.wipe()
+  const recovery = { word: { end, epoch: 0 }, onDone: () => {} }
+  const { node } = start(leader.node.id, disks[brokers.indexOf(leader)], recovery)
+  start('d')
+  await clock.run(8000)
+  expect(node.replication.readableLevel.level).toBe(FEATURE_LEVEL_MAX)
+})

@@ -1,4 +1,7 @@
 import { expect, test } from 'vitest'
+import { LastLeader } from '../../src/core/last-leader.js'
+import { absentMembersOf } from '../../src/core/members.js'
+import { ToldLeader } from '../../src/core/told-leader.js'
 import { cluster } from '../support/small-cluster.js'
 
 /** All brokers have lost etcd, and a follower has it back. */
@@ -45,4 +48,36 @@ test('a new broker at the address of a retired one gets a single link', async ()
   hellos = 0
   await clock.run(5000)
   expect([hellos, inSync().includes('d')]).toEqual([0, true])
+})
+
+test('an absent broker of the in-sync set is a member, even if a spare has filled the cluster', async () => {
+  const view = (await cluster()).coordinator.store.view()
+  const brokers = view.brokers.map((broker) => (broker.id === 'a' ? { ...broker, id: 'd' } : broker))
+  expect(absentMembersOf({ ...view, brokers })).toMatchObject([{ id: 'a', mark: { address: 'a' } }])
+})
+
+test('a follower forgets a leader whose key is gone', async () => {
+  const view = (await cluster()).coordinator.store.view()
+  const last = new LastLeader()
+  last.handleHello(view.leader!, 0)
+  expect(last.newestOf({ ...view, leader: undefined })).toBeUndefined()
+})
+
+test('a restarted leader does not send clients to the key of its previous process', async () => {
+  const { clock, leader, others, start } = await cluster()
+  for (const other of others) other.crash()
+  const { node } = start(leader.node.id, leader.crash())
+  for (let ms = 0; ms < 100; ms++) {
+    await clock.run(1)
+    expect(node.leaderId).toBeUndefined()
+  }
+})
+
+test("the broker hears of its leader again if a newer view corrects that leader's address", async () => {
+  const leader = (await cluster()).coordinator.store.view().leader!
+  const moved = { ...leader, addresses: { ...leader.addresses, http: 'elsewhere:8000' } }
+  const heard: unknown[] = []
+  const told = new ToldLeader((ready) => void heard.push(ready))
+  for (const each of [leader, leader, moved]) told.tell(each)
+  expect(heard).toMatchObject([leader, moved].map(({ addresses }) => ({ leader: { addresses } })))
 })
