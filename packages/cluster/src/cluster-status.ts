@@ -26,6 +26,7 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
   const brokers = brokersOf(facts, view)
   const isWithoutEtcd = replica?.mayAcknowledge(nowMs) === true && !replica.lease.isValid(nowMs)
   const etcdError = coordinatorErrorOf(facts)
+  const absence = [absenceOf(brokers, view), withoutEtcdOf(brokers)].filter(Boolean).join('; ') || undefined
   const etcdTrouble = isWithoutEtcd
     ? `the cluster cannot fail over, and stops if a broker does; repair etcd before you restart one: ${etcdError ?? 'etcd does not renew the lease'}`
     : etcdError
@@ -39,13 +40,7 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
     brokers,
     outage,
     ...(isWithoutEtcd && { isWithoutEtcd }),
-    trouble:
-      outage?.reason ??
-      etcdTrouble ??
-      warningOf(replica) ??
-      absenceOf(brokers, view) ??
-      withoutEtcdOf(brokers) ??
-      weakDisksOf(replica),
+    trouble: outage?.reason ?? etcdTrouble ?? warningOf(replica) ?? absence ?? weakDisksOf(replica),
   }
 }
 

@@ -104,7 +104,12 @@ function outageOfLeader(
         ({ replica, state }) => state !== 'closed' && state !== 'opening' && !includesReplica(confirming, replica),
       )
       .filter(({ report }) => report?.isBusy || holdsUpCommits(report))
-      .map(({ replica, report }) => `On ${replica.id}, ${weaknessOf(report) ?? 'the broker waits for its disk'}`)
+      .map(({ replica, report }) => {
+        // No policy could commit, so shrinking the log is no advice here.
+        const weakness = weaknessOf(report && { ...report, logBytesMax: undefined })
+        return `On ${replica.id}, ${weakness ?? 'the broker waits for its disk'}`
+      })
+    if (held.length > 0 && confirming.length + held.length < replicas) held.push('Bring back the missing brokers too')
     const advice = held.join('. ') || 'Start the other brokers, or repair the network to them'
     return waiting(
       `nothing commits: ${copiesMin(replicas)} of ${replicas} brokers must be in sync, and only ${confirming.map((copy) => copy.id).join(', ')} is. ${advice}`,

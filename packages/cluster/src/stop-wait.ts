@@ -3,6 +3,7 @@ import type { Clock } from './clock.js'
 import type { ClusterView, StoppingBroker } from './cluster-view.js'
 import type { Coordinator, Lease } from './coordinator.js'
 import { copiesMin } from './core/in-sync-set.js'
+import { absentMembersOf, isTaken } from './core/members.js'
 import { canSpareOne, stayingBrokers, stopLine } from './core/stop-order.js'
 import { ROUND_MS, STOP_ANNOUNCED_MS, STOP_POLL_MS } from './limits.js'
 import { probe } from './probe.js'
@@ -94,7 +95,8 @@ class StopWait {
       return go(`a cluster of ${replicas} has no majority without ${id}, however long it waits`)
     if (!stopLine(view).some((broker) => broker.id === id))
       return own === 'open' ? wait(`${id} is not registered in etcd`) : go(`${id} does not run`)
-    if (this.#isEveryoneStopping(view)) return go('every running broker is stopping')
+    if (this.#isEveryoneStopping(view) && !(await this.#runsWithoutLease(view)))
+      return go('every running broker is stopping')
     return view.leader === undefined ? wait('no broker leads') : await this.#countOthers(view, replicas)
   }
 
@@ -117,6 +119,13 @@ class StopWait {
     const isSo = stopLine(view).length === view.brokers.length
     this.#allStopSinceMs = isSo ? (this.#allStopSinceMs ?? this.#heardMs) : undefined
     return this.#allStopSinceMs !== undefined && this.#heardMs - this.#allStopSinceMs >= 2 * ROUND_MS
+  }
+
+  /** Whether a broker runs that cannot reach the coordinator, and so needs another one to lead. */
+  async #runsWithoutLease(view: ClusterView): Promise<boolean> {
+    const addresses = absentMembersOf(view).flatMap(({ mark }) => mark?.address ?? [])
+    const probes = addresses.filter((address) => !isTaken(view, address)).map((address) => this.#probe(address))
+    return (await Promise.all(probes)).includes('open')
   }
 
   /** A broker that hangs is listed as in sync for some seconds more, so each one must also answer. */

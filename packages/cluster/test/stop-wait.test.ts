@@ -160,6 +160,17 @@ describe('the wait before a stop', () => {
     expect(seen.verdict).toMatchObject({ mayStop: true })
   })
 
+  it('holds the only broker that reaches etcd while the others run', async () => {
+    const { clock, wait, etcd, brokers } = await stoppable()
+    etcd.unregistered = ['b', 'c']
+    const seen = wait('a')
+    await clock.run(20_000)
+    expect(seen).toEqual({})
+    for (const other of brokers.slice(1)) other.crash()
+    await clock.run(2000)
+    expect(seen.verdict).toMatchObject({ mayStop: true })
+  })
+
   it('holds a broker that works without etcd until etcd is back', async () => {
     const { clock, wait, etcd } = await stoppable()
     etcd.isAway = true

@@ -158,7 +158,11 @@ export class Leadership {
       .map(({ replica, disk, report, hasConfirmed }) => ({
         disk,
         report,
-        mayLead: hasConfirmed && includesReplica(this.inSync.members, replica) && !this.isLagging(replica, nowMs),
+        mayLead:
+          hasConfirmed &&
+          includesReplica(this.#registered, replica) &&
+          includesReplica(this.inSync.members, replica) &&
+          !this.isLagging(replica, nowMs),
       }))
     ownDisk.majority = majorityOf([{ disk: own, report: ownDisk.report }, ...others], majority)
     // Without the coordinator no successor can be elected.

@@ -27,6 +27,22 @@ test('the first broker that gets etcd back leads the others, which send their cl
   expect(first.node.replication.status.trouble).toMatch(/^etcd does not hear from \w, \w, so /)
 })
 
+test('a leader with a failing disk does not hand over to followers that cannot be elected', async () => {
+  const { clock, first } = await withOneBack()
+  const { epoch } = first.node.replication.status
+  first.node.health.condition = { waitMs: 0, stalledMs: 0, fault: 'the log is damaged' }
+  await clock.run(20_000)
+  expect(first.node.replication.status).toMatchObject({ role: 'leader', epoch })
+})
+
+test('the status tells a dead broker from one that only lacks etcd', async () => {
+  const { clock, leader, first, second } = await withOneBack()
+  second.crash()
+  await clock.run(5000)
+  const texts = `(${second.node.id}); restart or replace it; etcd does not hear from ${leader.node.id},`
+  expect(first.node.replication.status.trouble).toContain(texts)
+})
+
 test('a deposed leader without etcd names its successor, and not itself', async () => {
   const { clock, leader, first } = await withOneBack()
   first.crash()

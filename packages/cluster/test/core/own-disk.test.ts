@@ -100,7 +100,7 @@ test('R28: followers that save an epoch slowly cause one election, and the leade
     troubles += others.map(({ node }) => node.replication.status).find(({ role }) => role === 'leader')?.trouble
   }
   expect(elections()).toBe(1)
-  expect(troubles).toContain('waits for its disk')
+  expect(troubles).toContain('waits for its disk. Bring back the missing brokers too')
   expect(troubles).not.toContain('network')
 })
 
