@@ -761,7 +761,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['restored', 'A failed sensor read as 0.', 'A typed topic no longer coerces the text `null`'],
       ['restored', 'A job died at its save.', 'An object that a handler edits in place keeps the fields'],
       ['restored', 'An upload timed out.', 'The default timeout of publishes is extended while the broker stores'],
-      ['unsafe', 'An upgrade killed sound jobs.', 'A job whose handler throws because a feature level cannot rise yet'],
+      ['unsafe', 'An upgrade killed sound jobs.', 'A job whose save needs a feature level that cannot rise yet'],
       ['wrong', 'A majority must stay available.', 'An absent broker of this release no longer keeps the level'],
     ],
   ),

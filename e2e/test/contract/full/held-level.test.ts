@@ -5,9 +5,9 @@ import { reaches } from '../../support/clients/job-world.js'
 import { queueWorld } from '../../support/clients/queue-world.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
-/** A queue on a broker whose feature level is too low for checkpoints, until `lift` is called. */
+/** A queue on a broker whose feature level is too low for saves, until `lift` is called. */
 async function heldQueue() {
-  const options = { 'feature-level-max': '8' }
+  const options = { 'feature-level-max': '6' }
   const { broker, mq } = await queueWorld({ options })
   const lift = async () => {
     options['feature-level-max'] = '9'
@@ -41,11 +41,31 @@ test.for(['function', 'thread', 'batch'])(
     worker.on('failed', ({ message }) => message.id === long.id && attempts.push(message.attempt))
     await short.result()
     await expect.poll(() => attempts.slice(0, 2)).toEqual([1, 1])
+    expect(JSON.stringify(await long.logs())).toContain('needs feature level 9')
     await lift()
     await long.result()
     expect(readFileSync(steps, 'utf8')).toBe('paid;')
   },
 )
+
+test('a refused update is stored before the handler runs again, unless the payload has changed', async () => {
+  const { queue, lift } = await heldQueue()
+  const seen: string[] = []
+  const worker = queue.work(async (job) => {
+    seen.push(job.value)
+    if (job.value === 'open') await job.update({ value: 'paid' })
+  })
+  worker.on('failed', () => {})
+  const jobs = [await queue.add('open'), await queue.add('open')] as const
+  await reaches(jobs[1], { state: 'delayed' })
+  await queue.pause()
+  await expect.poll(async () => (await queue.counts()).inWork).toBe(0)
+  await jobs[1].update({ value: 'edited' })
+  await lift()
+  await queue.resume()
+  await Promise.all(jobs.map((job) => job.result()))
+  expect(seen.sort()).toEqual(['edited', 'open', 'open', 'paid'])
+})
 
 test('a job that runs at most once dies of a refused level, and another error still counts', async () => {
   const { queue } = await heldQueue()

@@ -120,7 +120,7 @@ export const saveWith: unique symbol = Symbol.for('gomq.member.saveWith')
 /** A member of `GroupMessage`. */
 export const sendCheckpoint: unique symbol = Symbol.for('gomq.member.sendCheckpoint')
 /** A member of `GroupMessage`. */
-export const unsavedCheckpoint: unique symbol = Symbol.for('gomq.member.unsavedCheckpoint')
+export const refusedSave: unique symbol = Symbol.for('gomq.member.refusedSave')
 /** A member of `GroupMessage`. */
 export const sendUpdate: unique symbol = Symbol.for('gomq.member.sendUpdate')
 /** A member of `GroupMessage`. */

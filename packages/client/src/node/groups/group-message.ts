@@ -158,7 +158,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   #usesCheckpoints = false
   /** The last one that this attempt has stored. */
   #checkpoint: Uint8Array | undefined
-  #unsavedCheckpoint: Uint8Array | undefined
+  #refusedSave: JobUpdate | undefined
   #onCheckpoint: CheckpointListener | undefined
   /** Set if a running handler has given its job back. */
   #hold: JobHold | undefined
@@ -374,7 +374,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
     await this.#openSaves()
       .save(send)
       .catch((error) => {
-        if (update.checkpoint) this.#unsavedCheckpoint = update.checkpoint
+        this.#refusedSave = update
         const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handler === 'running' && !this[internal.isGivenUp]
         if (isLate && this.#loss === undefined) this.#hold?.handleOvertaken(queueOf(this.topic)!)
         throw error
@@ -387,9 +387,9 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return undefined
   }
 
-  /** The last checkpoint that was refused. @internal */
-  get [internal.unsavedCheckpoint](): Uint8Array | undefined {
-    return this.#unsavedCheckpoint
+  /** The last save that was refused. @internal */
+  get [internal.refusedSave](): JobUpdate | undefined {
+    return this.#refusedSave
   }
 
   /** As msgpack. @internal */

@@ -1,4 +1,5 @@
-import { NEEDS_FEATURE_LEVEL } from '@gomq/protocol/internal'
+import { isDeepStrictEqual } from 'node:util'
+import { type JobUpdate, logLineOf, NEEDS_FEATURE_LEVEL, updatedRecord } from '@gomq/protocol/internal'
 import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'
 import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
@@ -6,35 +7,44 @@ import { runsOnce } from './last-attempt.js'
 
 const [WAIT_MS_MIN, WAIT_MS_MAX] = [2_000, 300_000]
 
-/** Most memory for refused checkpoints. Beyond it the oldest is forgotten, and its job repeats a step. */
-const BYTES_MAX = 16 * 1024 * 1024
-/** Memory of an entry beside its checkpoint. */
-const ENTRY_BYTES = 256
+/** Most memory for refused saves. Beyond it an attempt fails as with any other error. */
+const BYTES_MAX = 64 * 1024 * 1024
+/** Memory of an entry beside its bytes. */
+const ENTRY_BYTES = 512
+
+interface RefusedSave {
+  readonly update: JobUpdate
+  /** The checkpoint or payload that it was to replace. */
+  readonly before: Uint8Array | undefined
+  readonly bytes: number
+}
 
 /**
- * The jobs of a worker whose handlers need a feature level that not all brokers allow yet. That is not the job's fault,
- * so it is postponed. Its refused checkpoint is saved before the handler runs again, so the step is not repeated.
+ * The jobs of a worker whose saves need a feature level that not all brokers allow yet. That is not the job's fault, so
+ * it is postponed. Its handler runs again only when the save is stored, so this worker does not repeat the step.
  */
 export class LevelWaits {
   /** By the offset of the job. */
-  readonly #checkpoints = new Map<number, Uint8Array>()
+  readonly #saves = new Map<number, RefusedSave>()
   #bytes = 0
   #sinceMs: number | undefined
 
-  get hasCheckpoints(): boolean {
-    return this.#checkpoints.size > 0
+  get isEmpty(): boolean {
+    return this.#saves.size === 0
   }
 
   /** Called with what a handler has thrown. @returns whether the job is to wait, and not to fail */
   handleThrown(job: GroupMessage, thrown: unknown): boolean {
-    if (![thrown, ...causesOf(thrown)].some(isLevelRefusal)) return false
-    if (job.jobId === undefined || runsOnce(job)) return false
-    const checkpoint = job[internal.unsavedCheckpoint]
-    if (checkpoint === undefined) return true
-    this.#take(job.offset)
-    this.#checkpoints.set(job.offset, checkpoint)
-    this.#bytes += ENTRY_BYTES + checkpoint.length
-    while (this.#bytes > BYTES_MAX) this.#take(this.#checkpoints.keys().next().value!)
+    const update = job[internal.refusedSave]
+    const refusal = update && [thrown, ...causesOf(thrown)].find(isLevelRefusal)
+    if (update === undefined || refusal === undefined || runsOnce(job)) return false
+    if (this.#saves.has(job.offset)) return true
+    const before = replacedBy(update, job)
+    const bytes = ENTRY_BYTES + (before?.length ?? 0) + (update.checkpoint ?? update.value!.bytes).length
+    if (this.#bytes + bytes > BYTES_MAX) return false
+    this.#saves.set(job.offset, { update, before, bytes })
+    this.#bytes += bytes
+    job[internal.logWith](logLineOf(`postponed: ${messageOf(refusal)}`))
     return true
   }
 
@@ -44,21 +54,25 @@ export class LevelWaits {
     return Math.min(Math.max(nowMs - this.#sinceMs, WAIT_MS_MIN), WAIT_MS_MAX)
   }
 
-  /** Saves the job's refused checkpoint, if it has one. @throws GomqError  as `job.saveCheckpoint` does */
-  async saveCheckpoint(job: GroupMessage): Promise<void> {
-    const checkpoint = this.#take(job.offset)
+  /** Stores the job's refused save, if it has one. @throws GomqError  as `job.saveCheckpoint` does */
+  async save(job: GroupMessage): Promise<void> {
+    const refused = this.#saves.get(job.offset)
+    if (refused === undefined) return
+    const { update, before, bytes } = refused
     // Another worker may have come further meanwhile.
-    if (checkpoint === undefined || job[internal.checkpoint] !== undefined) return
-    await job[internal.sendCheckpoint](checkpoint)
-    // A thread gets only the record.
-    job[internal.handleUpdated]({ ...job[internal.record], checkpoint })
+    if (isDeepStrictEqual(replacedBy(update, job), before)) {
+      const [record, { checkpoint, value }] = [job[internal.record], update]
+      await (checkpoint ? job[internal.sendCheckpoint](checkpoint) : job[internal.sendUpdate](update))
+      job[internal.handleUpdated](checkpoint ? { ...record, checkpoint } : updatedRecord(record, value!))
+    }
+    if (this.#saves.delete(job.offset)) this.#bytes -= bytes
   }
+}
 
-  #take(offset: number): Uint8Array | undefined {
-    const checkpoint = this.#checkpoints.get(offset)
-    if (this.#checkpoints.delete(offset)) this.#bytes -= ENTRY_BYTES + checkpoint!.length
-    return checkpoint
-  }
+/** A copy of the job's bytes that the update replaces. The originals may be a view of a large buffer. */
+function replacedBy(update: JobUpdate, job: GroupMessage): Uint8Array | undefined {
+  const bytes = update.checkpoint ? job[internal.checkpoint] : job[internal.record].value
+  return bytes && new Uint8Array(bytes)
 }
 
 /** Goes by the fields that an error keeps when it comes from a thread. */

@@ -197,7 +197,7 @@ export class Worker<T = unknown> {
       handle = (work) => threads.run(work as GroupMessage<T>, hooks?.threadHeaders(work as GroupMessage<T>))
     } else if (!callback.accepts(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
     this.#calls = new HandlerCalls(
-      (work) => (this.#levelWaits.hasCheckpoints ? this.#resume(work, handle) : handle(work)),
+      (work) => (this.#levelWaits.isEmpty ? handle(work) : this.#resume(work, handle)),
       () => this.#subscription!.settings!.ackTimeoutMs,
       this.#threads !== undefined,
     )
@@ -710,11 +710,11 @@ export class Worker<T = unknown> {
     }
   }
 
-  /** Calls the handler without the jobs whose checkpoints still cannot be saved. */
+  /** Calls the handler without the jobs whose saves are still refused. */
   async #resume(work: Work<T>, handle: (work: Work<T>) => unknown): Promise<unknown> {
     const resumed: GroupMessage<T>[] = []
     for (const job of 'topic' in work ? [work] : work)
-      await this.#levelWaits.saveCheckpoint(job).then(
+      await this.#levelWaits.save(job).then(
         () => resumed.push(job),
         (error) => this.#handleFailure(job, error),
       )
