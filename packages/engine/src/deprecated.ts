@@ -2,7 +2,7 @@
 import type { Offset, RetentionPolicy } from '@gomq/protocol'
 import type { Commands } from './commands.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
-import type { WantedFloor } from './requests/retention.js'
+import type { WantedFloor } from './retention/retention.js'
 import { type PinnedOffsets, pinnedOffsetsOf } from './state/retention/retention-rules.js'
 import type { UserChange } from './users/user-commands.js'
 

@@ -1,5 +1,5 @@
 import type { Crc32, Durability, Epoch, Inflate, LogRun, Offset, Random, ReadableLevel } from '@gomq/protocol'
-import type { Authorizer } from './authorizer.js'
+import type { Authorizer } from './access/authorizer.js'
 import type { TableLimits } from './memory/tables.js'
 import type { Outbox } from './outbox.js'
 import type { NextRun, ReadCron } from './schedules/run-times.js'

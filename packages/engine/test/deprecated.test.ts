@@ -1,6 +1,6 @@
 import { FEATURE_LEVEL_MAX, type Offset, RETENTION_DEFAULTS } from '@gomq/protocol'
 import { expect, test, vi } from 'vitest'
-import { Connection } from '../src/connection.js'
+import { Connection } from '../src/connections/connection.js'
 import { retainedOffsetsOf } from '../src/index.js'
 import { batchOf } from './support/client-batch.js'
 import { EngineBench } from './support/engine-bench.js'

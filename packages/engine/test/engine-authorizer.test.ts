@@ -1,6 +1,6 @@
 import { GomqError, type GroupSettingsPart, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import type { Authorizer, Credentials } from '../src/authorizer.js'
+import type { Authorizer, Credentials } from '../src/access/authorizer.js'
 import { batchOf } from './support/client-batch.js'
 import { connected, EngineBench } from './support/engine-bench.js'
 import { GroupBench } from './support/group-bench.js'

@@ -75,7 +75,7 @@ export const SLOW_FILES: readonly string[] = [
   'packages/engine/test/jobs/operating/jobs-by-end.test.ts',
   'packages/engine/test/jobs/waiting/queue-wait-reasons.test.ts',
   'packages/engine/test/requests/publish-handler.test.ts',
-  'packages/engine/test/requests/retention.test.ts',
+  'packages/engine/test/retention/retention.test.ts',
   'packages/engine/test/requests/subscribe-handler-retained.test.ts',
   'packages/engine/test/state/committed-state.test.ts',
   'packages/engine/test/state/features.test.ts',

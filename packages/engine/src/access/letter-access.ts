@@ -1,5 +1,5 @@
-import type { Authorizer, Identity } from '../authorizer.js'
 import { mayBeLetters, originsOf } from '../groups/failures/dead-letter.js'
+import type { Authorizer, Identity } from './authorizer.js'
 
 /** Says whether a reader must not get the record with this index. */
 export type HiddenRecords = (index: number) => boolean

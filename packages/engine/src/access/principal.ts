@@ -1,5 +1,5 @@
 import { baseOffsetOf, type GomqError } from '@gomq/protocol'
-import type { Authorizer, Identity } from '../authorizer.js'
+import type { Authorizer, Identity } from './authorizer.js'
 import { hiddenLetters } from './letter-access.js'
 
 /** What a user may do with topics. `monitor` is about the whole broker, so its topic is always `#`. */

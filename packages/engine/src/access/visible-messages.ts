@@ -1,5 +1,5 @@
 import { baseOffsetOf, isHole, nextOffsetOf } from '@gomq/protocol'
-import type { LogReads } from '../log-reads.js'
+import type { LogReads } from '../log/log-reads.js'
 import { maySeeStored } from './group-access.js'
 import type { Principal } from './principal.js'
 

@@ -9,8 +9,8 @@ import {
   PacketType,
 } from '@gomq/protocol'
 import { withheldAnswer } from '../access/withheld-answer.js'
-import { clientNameOf } from '../client-name.js'
-import type { Connection } from '../connection.js'
+import { clientNameOf } from '../connections/client-name.js'
+import type { Connection } from '../connections/connection.js'
 import type { AnswerRecord, CallAnswers } from '../state/calls/call-answers.js'
 import type { Reply } from './reply.js'
 

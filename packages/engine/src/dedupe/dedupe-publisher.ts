@@ -21,7 +21,7 @@ import {
 } from '@gomq/protocol'
 import { publishedTopicOf } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
-import type { Connection } from '../connection.js'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { type PublishHandler, publisherOf } from '../requests/publish-handler.js'
 import type { PublisherRecorder } from '../requests/publisher-recorder.js'

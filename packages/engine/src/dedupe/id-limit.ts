@@ -10,7 +10,7 @@ import {
 } from '../limits.js'
 import type { TableCapacity } from '../memory/table-capacity.js'
 import { HASHED_IDS_LEVEL } from '../state/producers/dedupe-ids.js'
-import type { Timed } from '../timed.js'
+import type { Timed } from '../time/timed.js'
 
 /** Keeps the number of message ids within its limit: removes expired ids in short steps, warns, and refuses. */
 export class IdLimit implements Timed {

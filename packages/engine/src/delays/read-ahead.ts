@@ -1,6 +1,6 @@
 import { baseOffsetOf, type GomqError, isHole, recordCountOf } from '@gomq/protocol'
 import { DELAYED_AHEAD_BYTES_MAX, DELAYED_BYTES_AT_ONCE } from '../limits.js'
-import type { LogReads } from '../log-reads.js'
+import type { LogReads } from '../log/log-reads.js'
 
 /** The functions that {@link ReadAhead} calls. */
 export interface ReadAheadPort {

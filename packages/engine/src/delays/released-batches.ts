@@ -10,8 +10,8 @@ import {
   ttlMsOf,
 } from '@gomq/protocol'
 import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { storedRecord } from '../log/stored-record.js'
 import { publisherNumberOf } from '../state/producers/publisher-names.js'
-import { storedRecord } from '../stored-record.js'
 
 /** A delayed message that is due. */
 export interface DueMessage {

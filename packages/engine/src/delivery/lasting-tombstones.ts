@@ -1,6 +1,6 @@
 import { Compression, compressionOf, isExpired, presentRanges, type RetentionPolicy, topicOf } from '@gomq/protocol'
 import { compactionKeyOf } from '@gomq/protocol/internal'
-import { offsetsOf } from '../flat-ranges.js'
+import { offsetsOf } from '../collections/flat-ranges.js'
 import { recordAt } from '../groups/messages/message-key.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { ReadableBatches } from './readable-batches.js'

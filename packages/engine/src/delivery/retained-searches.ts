@@ -1,6 +1,6 @@
-import type { EventLoopTurns } from '../event-loop-turns.js'
 import { RETAINED_FOUND_AT_ONCE, RETAINED_SEARCH_STEPS } from '../limits.js'
 import type { RetainedMessages } from '../state/retained/retained-messages.js'
+import type { EventLoopTurns } from '../time/event-loop-turns.js'
 import { RetainedSearch } from './retained-search.js'
 import type { Subscription } from './subscription.js'
 

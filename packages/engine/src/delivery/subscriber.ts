@@ -1,4 +1,4 @@
-import type { Identity } from '../authorizer.js'
+import type { Identity } from '../access/authorizer.js'
 
 /** The parts of a connection that a subscription uses. */
 export interface Subscriber {

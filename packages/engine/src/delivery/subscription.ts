@@ -1,5 +1,5 @@
 import { baseOffsetOf, type Offset, OffsetRanges, recordCountOf, topicMatches } from '@gomq/protocol'
-import type { Readable } from '../authorizer.js'
+import type { Readable } from '../access/authorizer.js'
 import { SHORT_CREDIT_SHARE } from '../limits.js'
 import type { Floors, ThinnedBounds } from '../state/retention/policies.js'
 import { BackpressureBudget } from './backpressure-budget.js'

@@ -12,12 +12,12 @@ import { isOfQueue, placeText, TopicCache } from '@gomq/protocol/internal'
 import { mayWorkIn } from '../access/group-access.js'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
-import type { Connection } from '../connection.js'
-import { Deadlines } from '../deadlines.js'
+import { Deadlines } from '../collections/deadlines.js'
+import type { Connection } from '../connections/connection.js'
+import { answerErrors } from '../connections/late-errors.js'
 import { ReadableBatches } from '../delivery/readable-batches.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { EngineContext } from '../engine-context.js'
-import { answerErrors } from '../late-errors.js'
 import {
   ACKED_CURSOR_OFFSETS,
   GROUP_RETURN_MS,
@@ -26,7 +26,7 @@ import {
   READ_BYTES_MAX,
   SPARSE_READ_BYTES_MAX,
 } from '../limits.js'
-import type { LogReads } from '../log-reads.js'
+import type { LogReads } from '../log/log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
 import { SharedLosses } from './failures/shared-losses.js'

@@ -9,10 +9,10 @@ import {
   recordsBytesOf,
 } from '@gomq/protocol'
 import { columnOf, partsByTopic } from '@gomq/protocol/internal'
+import type { Authorizer } from '../access/authorizer.js'
 import { hiddenLetters } from '../access/letter-access.js'
-import type { Authorizer } from '../authorizer.js'
+import { countOf, shifted } from '../collections/flat-ranges.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
-import { countOf, shifted } from '../flat-ranges.js'
 import { ROUND_MESSAGES_MAX } from '../limits.js'
 import { HttpWorker } from './http-workers/http-worker.js'
 import type { JobsOfGroup } from './job-port.js'

@@ -1,11 +1,10 @@
 import { continuesUnit, type GroupSettings, PacketType } from '@gomq/protocol'
 import { bearsNoInterruption, GROUP_NOUNS, isOfQueue, START_PERMIT_MS } from '@gomq/protocol/internal'
-import { mayRead } from '../authorizer.js'
-import type { Connection } from '../connection.js'
+import { mayRead } from '../access/authorizer.js'
+import { countOf, offsetsOf, pairsOf } from '../collections/flat-ranges.js'
+import type { Connection } from '../connections/connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
-import { tryFeatureLevel } from '../feature-gate.js'
-import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
 import {
   GROUP_AWAY_MS,
   GROUP_MESSAGES_PER_TURN,
@@ -15,6 +14,7 @@ import {
   SPARSE_READ_BYTES_MAX,
   SUSPECT_POLL_MS,
 } from '../limits.js'
+import { tryFeatureLevel } from '../log/feature-gate.js'
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group } from '../state/groups/groups.js'

@@ -2,10 +2,10 @@ import type { DecodedRecord, GroupSettingsPart, OffsetRanges } from '@gomq/proto
 import type { JobHolder, JobTraits, JobWaitFacts, ListedWorker, PinChange } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import type { Reply } from '../calls/reply.js'
-import type { Connection } from '../connection.js'
+import type { Connection } from '../connections/connection.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { GroupTopics } from '../state/groups/group-topics.js'
-import type { Timed } from '../timed.js'
+import type { Timed } from '../time/timed.js'
 import type { TakenChanges, WorkerRun } from './job-port.js'
 
 /** All that jobs know of groups. Jobs have the rows, and ask here about their messages. */

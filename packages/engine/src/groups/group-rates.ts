@@ -1,6 +1,6 @@
 import type { GroupSettings } from '@gomq/protocol'
+import { countOf, offsetsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
-import { countOf, offsetsOf } from '../flat-ranges.js'
 import { GROUP_LOST_MEMBERS_MAX } from '../limits.js'
 import type { Group } from '../state/groups/groups.js'
 import type { GroupMemory } from './group-memory.js'

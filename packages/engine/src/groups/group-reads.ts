@@ -7,10 +7,10 @@ import {
   recordCountOf,
   topicOf,
 } from '@gomq/protocol'
-import { offsetsOf, pairsOf, rangesOf, shifted } from '../flat-ranges.js'
+import { offsetsOf, pairsOf, rangesOf, shifted } from '../collections/flat-ranges.js'
+import type { ScatteredOffsets } from '../collections/scattered-offsets.js'
 import { GROUP_MESSAGES_PER_TURN, REREAD_OFFSETS_MAX } from '../limits.js'
 import type { EngineReadResult } from '../outbox.js'
-import type { ScatteredOffsets } from '../scattered-offsets.js'
 
 /** A batch that a read returned, with its topic. */
 export interface TopicBatch {

@@ -10,9 +10,9 @@ import {
   type SettlePacket,
 } from '@gomq/protocol'
 import { nounsOf } from '@gomq/protocol/internal'
-import type { Identity } from '../authorizer.js'
+import type { Identity } from '../access/authorizer.js'
+import { countOf, offsetsOf, pairsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
-import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
 import { leaseMsFor } from '../limits.js'
 import { partsOfSessionKey, workerNameOf } from '../state/sessions/session-key.js'
 import type { Cancellations } from './cancellations.js'

@@ -1,6 +1,6 @@
 import { filtersOverlap, type Offset, PacketType } from '@gomq/protocol'
+import { pairsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
-import { pairsOf } from '../flat-ranges.js'
 import { MISSED_SPANS_MAX } from '../limits.js'
 import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group } from '../state/groups/groups.js'

@@ -1,4 +1,4 @@
-import { offsetsOf } from '../flat-ranges.js'
+import { offsetsOf } from '../collections/flat-ranges.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { Group } from '../state/groups/groups.js'
 import type { ConsumerGroups } from './consumer-groups.js'

@@ -1,5 +1,5 @@
 import type { RunningMessages } from '@gomq/protocol/internal'
-import type { Connection } from '../connection.js'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../limits.js'

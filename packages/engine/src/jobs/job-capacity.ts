@@ -1,7 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { tableFull } from '../connections/fenced-request.js'
 import type { EngineContext } from '../engine-context.js'
-import { tableFull } from '../fenced-request.js'
 import type { GroupPort } from '../groups/group-port.js'
 import { QUEUE_RESERVE, TABLE_RESERVE_SHARE } from '../limits.js'
 import type { TableCapacity } from '../memory/table-capacity.js'

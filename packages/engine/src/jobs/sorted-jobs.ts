@@ -1,5 +1,5 @@
 import { invariant } from '@gomq/protocol'
-import { firstFrom } from '../flat-ranges.js'
+import { firstFrom } from '../collections/flat-ranges.js'
 import type { JobAttributes } from '../state/jobs/job.js'
 
 /** Most jobs in one chunk. Adding or deleting a job moves half as many on average. */

@@ -1,13 +1,13 @@
 import type { Offset, RecordInput } from '@gomq/protocol'
 import { baseOffsetOf, isHole, nextOffsetOf, readableBatch } from '@gomq/protocol'
 import { batchWithRecords, keepOnly } from '@gomq/protocol/internal'
+import { offsetsOf } from '../collections/flat-ranges.js'
 import type { EngineOptions } from '../engine-options.js'
-import { offsetsOf } from '../flat-ranges.js'
 import { READ_BYTES_MAX } from '../limits.js'
-import type { FoundMessages, LogReads } from '../log-reads.js'
+import type { FoundMessages, LogReads } from '../log/log-reads.js'
+import { storedRecord } from '../log/stored-record.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
-import { storedRecord } from '../stored-record.js'
 
 type Read = Exclude<EngineReadResult, { readonly error: unknown }>
 

@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { tableFull } from '../fenced-request.js'
+import { tableFull } from '../connections/fenced-request.js'
 import { TABLE_FLOOR_SHARE, TABLE_RESERVE_SHARE } from '../limits.js'
 import { type SharedUsage, sumOf, type TableUsage, UsageByUser } from '../state/usage-by-user.js'
 import { reserveDepthOf, TableReserve } from './table-reserve.js'

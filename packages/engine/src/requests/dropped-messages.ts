@@ -1,10 +1,10 @@
 import { baseOffsetOf, isExpired, presentRanges, topicMatches, topicOf } from '@gomq/protocol'
-import { type Identity, mayRead } from '../authorizer.js'
+import { type Identity, mayRead } from '../access/authorizer.js'
+import { countOf, pairsOf, shifted } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
-import { countOf, pairsOf, shifted } from '../flat-ranges.js'
 import { rangeSetOf } from '../groups/range-sets.js'
 import { READ_BYTES_MAX } from '../limits.js'
-import type { LogReads } from '../log-reads.js'
+import type { LogReads } from '../log/log-reads.js'
 import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
 
 /** The most reads for one count, because the subscription waits for it. */

@@ -1,6 +1,6 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import { FENCE_RANGES_MAX, type FencereqPacket } from '@gomq/protocol/internal'
-import type { Connection } from '../connection.js'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { FENCES_PER_CONNECTION_MAX } from '../limits.js'
 import type { OutboxLookback } from './outbox-lookback.js'

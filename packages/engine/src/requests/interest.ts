@@ -1,7 +1,7 @@
 import { PacketType, validateTopicName } from '@gomq/protocol'
 import type { InterestreqPacket } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
-import type { Connection } from '../connection.js'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 
 /** Handles INTERESTREQ. @throws GomqError INVALID_TOPIC, NOT_AUTHORIZED */

@@ -1,10 +1,10 @@
 import { baseOffsetOf, DeliveredRecords, GomqError } from '@gomq/protocol'
 import { outboxIdOf } from '@gomq/protocol/internal'
-import type { Connection } from '../connection.js'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { LEADER_CLOCK_AHEAD_MS_MAX, LOOKS_PER_CONNECTION_MAX } from '../limits.js'
-import type { LogReads } from '../log-reads.js'
+import type { LogReads } from '../log/log-reads.js'
 
 /** The fields `agoMs` and `offset` of FENCEREQ. */
 interface Question {

@@ -27,8 +27,7 @@ import {
 import { isOfQueue, nounsOf, publishedTopicOf } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { refusalToAsk } from '../access/reply-access.js'
-import { checkUnitBytes } from '../commit-queue.js'
-import type { Connection } from '../connection.js'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import {
   FOLLOWER_BYTES_MAX,
@@ -39,6 +38,7 @@ import {
   PRODUCERS_LOOK_MS,
   REFUSAL_INTERVAL_MS,
 } from '../limits.js'
+import { checkUnitBytes } from '../log/commit-queue.js'
 import { isClearing } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DELAYS_LEVEL } from '../state/delays/delays.js'

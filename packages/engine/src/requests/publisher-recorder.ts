@@ -7,11 +7,11 @@ import {
   stampProducer,
 } from '@gomq/protocol'
 import { NO_PRODUCER } from '@gomq/protocol/internal'
-import type { Connection } from '../connection.js'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { PUBLISHERS_NAMED_AT_ONCE, PUBLISHERS_NAMED_MS } from '../limits.js'
 import { publisherNumberOf } from '../state/producers/publisher-names.js'
-import type { Timed } from '../timed.js'
+import type { Timed } from '../time/timed.js'
 
 /**
  * Records in the log which clients publish, so that the history of a message can name a publisher that is no longer

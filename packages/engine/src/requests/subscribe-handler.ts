@@ -9,27 +9,27 @@ import {
   validateTopicFilter,
 } from '@gomq/protocol'
 import { ownerOfInbox } from '@gomq/protocol/internal'
+import type { Readable } from '../access/authorizer.js'
 import { Principal } from '../access/principal.js'
-import type { Readable } from '../authorizer.js'
-import type { Connection } from '../connection.js'
+import type { Connection } from '../connections/connection.js'
+import { answerErrors } from '../connections/late-errors.js'
 import { Subscription } from '../delivery/subscription.js'
 import { type UnackedWait, waitAtEnd } from '../delivery/unacked-wait.js'
 import type { EngineContext } from '../engine-context.js'
-import { answerErrors } from '../late-errors.js'
 import {
   ENDED_PER_TURN,
   PENDING_SUBSCRIPTIONS_MAX,
   RETAINED_PER_DURABLE_MAX,
   SUBSCRIPTIONS_PER_CLIENT_MAX,
 } from '../limits.js'
-import type { LogReads } from '../log-reads.js'
+import type { LogReads } from '../log/log-reads.js'
+import type { SessionLifecycle } from '../sessions/session-lifecycle.js'
 import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
 import { bytesOfDurable } from '../state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { bytesOfFilters } from '../state/usage-by-user.js'
 import type { AckHandler } from './ack-handler.js'
 import { countDropped, type Dropped } from './dropped-messages.js'
-import type { SessionLifecycle } from './session-lifecycle.js'
 
 const ENDED_EARLY = 'the subscription was ended before it became active'
 

@@ -1,8 +1,8 @@
 import { frameBytesMaxFor, GomqError, TRANSACTION_BATCHES_MAX, type TransactPacket } from '@gomq/protocol'
 import { BULK_BYTES_MAX, isBulk } from '@gomq/protocol/internal'
-import { checkUnitBytes } from '../commit-queue.js'
 import type { EngineOptions } from '../engine-options.js'
 import { bytesOfResult } from '../jobs/job-results.js'
+import { checkUnitBytes } from '../log/commit-queue.js'
 
 /** The largest bulk as a share of the budget. While it is received and written, it is in memory about three times. */
 const BULK_SHARE = 0.3

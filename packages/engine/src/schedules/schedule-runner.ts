@@ -18,8 +18,8 @@ import {
   validateJobTopic,
 } from '@gomq/protocol/internal'
 import { mappedReply, type Reply, recordsOf } from '../calls/reply.js'
-import type { Connection } from '../connection.js'
-import { Deadlines } from '../deadlines.js'
+import { Deadlines } from '../collections/deadlines.js'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ScheduleChanges } from '../groups/operating/group-commands.js'
 import type { JobEnqueuer } from '../jobs/adding/job-enqueuer.js'

@@ -16,7 +16,7 @@ import {
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { Deadlines } from '../deadlines.js'
+import { Deadlines } from '../collections/deadlines.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import { decodeControlBatch } from './control-record.js'
 import type { ArraysPart, Feature, SnapshotPart } from './feature.js'

@@ -1,4 +1,4 @@
-import { pairsOf } from '../flat-ranges.js'
+import { pairsOf } from '../collections/flat-ranges.js'
 
 /** Number of ranges that are remembered. The oldest are forgotten first. */
 const RANGES_MAX = 16

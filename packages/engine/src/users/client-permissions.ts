@@ -1,6 +1,6 @@
 import { commonFilter, sharedParts } from '@gomq/protocol'
 import { EVENTS_PREFIX, isOfQueue, queueOf, queueOfEvents, TopicCaches } from '@gomq/protocol/internal'
-import type { Readable } from '../authorizer.js'
+import type { Readable } from '../access/authorizer.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { Permissions } from '../state/users/user.js'
 

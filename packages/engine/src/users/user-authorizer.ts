@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { nounsOf, ownerOfInbox, queueOf, queueOfEvents } from '@gomq/protocol/internal'
-import type { Authorizer, Credentials, Identity, Readable } from '../authorizer.js'
+import type { Authorizer, Credentials, Identity, Readable } from '../access/authorizer.js'
 import { ANONYMOUS, MONITOR_ROLE, type User } from '../state/users/user.js'
 import type { Users } from '../state/users/users.js'
 import { ClientPermissions } from './client-permissions.js'

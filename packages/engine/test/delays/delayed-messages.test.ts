@@ -11,10 +11,10 @@ import {
 } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
-import { allowAll } from '../../src/authorizer.js'
+import { allowAll } from '../../src/access/authorizer.js'
 import { DELAYED_REMOVED_MAX } from '../../src/limits.js'
+import { storedRecord } from '../../src/log/stored-record.js'
 import { elementsOf } from '../../src/state/state-rows.js'
-import { storedRecord } from '../../src/stored-record.js'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
 import { EngineBench, restoredFrom } from '../support/engine-bench.js'
 

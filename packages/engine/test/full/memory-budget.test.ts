@@ -1,7 +1,7 @@
 import { type Packet, PacketType, type SessionPublishPacket } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
-import type { Authorizer } from '../../src/authorizer.js'
+import type { Authorizer } from '../../src/access/authorizer.js'
 import { LIMITS_VERSION } from '../../src/limits.js'
 import { CommittedState } from '../../src/state/committed-state.js'
 import { KEY_PRODUCER_EPOCH } from '../../src/state/producers/producers.js'

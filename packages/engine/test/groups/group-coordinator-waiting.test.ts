@@ -1,7 +1,7 @@
 import { type Offset, PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
-import { countOf } from '../../src/flat-ranges.js'
+import { countOf } from '../../src/collections/flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../../src/limits.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
 

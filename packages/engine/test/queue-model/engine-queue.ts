@@ -29,7 +29,7 @@ import type { InternalCommands } from '../../src/commands.js'
 import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../src/jobs/operating/job-queries.js'
-import { storedRecord } from '../../src/stored-record.js'
+import { storedRecord } from '../../src/log/stored-record.js'
 import type {
   Action,
   Details,

@@ -1,6 +1,6 @@
 import { baseOffsetOf, Compression, compressionOf, presentRanges, sealHeader, withHoles } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { offsetsOf } from '../../src/flat-ranges.js'
+import { offsetsOf } from '../../src/collections/flat-ranges.js'
 
 /** Replaces the records at these indexes, in the batch at offset `base`, with holes, as compaction does. */
 export function punch(log: Uint8Array[], base: number, holes: readonly number[]): void {

@@ -7,8 +7,8 @@ import {
   type JobTraits,
   jobTopicOf,
 } from '@gomq/protocol/internal'
+import { allowAll } from '../../src/access/authorizer.js'
 import { Principal } from '../../src/access/principal.js'
-import { allowAll } from '../../src/authorizer.js'
 import type { InternalCommands } from '../../src/commands.js'
 import type { BulkChange } from '../../src/jobs/operating/job-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'

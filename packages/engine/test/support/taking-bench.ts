@@ -1,7 +1,7 @@
 import { DeliveredRecords, GomqError, type SettleOutcome } from '@gomq/protocol'
 import { crc32, inflate } from '@gomq/protocol/node'
+import { allowAll } from '../../src/access/authorizer.js'
 import { Principal } from '../../src/access/principal.js'
-import { allowAll } from '../../src/authorizer.js'
 import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-commands.js'
 import type { Taken } from '../../src/groups/http-workers/long-polls.js'
 import type { GroupChange } from '../../src/groups/operating/group-commands.js'

@@ -1,7 +1,7 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { countOf } from '../../flat-ranges.js'
+import { countOf } from '../../collections/flat-ranges.js'
+import { Ranking } from '../../collections/ranking.js'
 import { BACKLOGS_QUEUED_MAX } from '../../limits.js'
-import { Ranking } from '../../ranking.js'
 import { type BacklogKind, BacklogTable, type StoredBacklog } from '../../state/groups/backlog-table.js'
 
 /** A queue may always have this many ranges, however many backlogs there are. */

@@ -1,5 +1,5 @@
 import { baseOffsetOf } from '@gomq/protocol'
-import { filterRanges } from '../../flat-ranges.js'
+import { filterRanges } from '../../collections/flat-ranges.js'
 import { GROUP_BACKLOGS_MAX, KEY_BACKLOG_NAME_LENGTH_MAX } from '../../limits.js'
 import type { KeyOrder } from '../messages/key-order.js'
 import type { KeyReadAhead } from '../messages/key-read-ahead.js'

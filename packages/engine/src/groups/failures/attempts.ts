@@ -1,5 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { pairsOf } from '../../flat-ranges.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
 import { GROUP_CLAIMED_MAX } from '../../limits.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'

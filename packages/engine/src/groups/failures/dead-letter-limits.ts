@@ -1,11 +1,11 @@
-import { Deadlines } from '../../deadlines.js'
+import { Deadlines } from '../../collections/deadlines.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
-import { pairsOf } from '../../flat-ranges.js'
 import { DEAD_LOOK_MS_MAX, DEAD_LOOK_MS_MIN, GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
 import { deleteOffsets, type Group } from '../../state/groups/groups.js'
-import type { Timed } from '../../timed.js'
+import type { Timed } from '../../time/timed.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 
 /** The dead messages of a group with `keep.dead`. */

@@ -1,6 +1,6 @@
 import { baseOffsetOf, deadLetterTopicOf, type GroupSettings } from '@gomq/protocol'
+import { pairsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
-import { pairsOf } from '../../flat-ranges.js'
 import { SPARSE_READ_BYTES_MAX } from '../../limits.js'
 import { type FoundAgain, type GroupReads, rangesIn } from '../group-reads.js'
 import type { TakenChanges } from '../job-port.js'

@@ -13,8 +13,8 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { isOfQueue, NO_PRODUCER, REFUSED_TOPIC } from '@gomq/protocol/internal'
+import { storedRecord } from '../../log/stored-record.js'
 import { publisherNumberOf } from '../../state/producers/publisher-names.js'
-import { storedRecord } from '../../stored-record.js'
 import type { Cause } from './causes.js'
 
 /** A message that a group has given up. */

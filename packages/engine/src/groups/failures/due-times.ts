@@ -1,6 +1,6 @@
-import { Deadlines } from '../../deadlines.js'
-import { offsetsOf } from '../../flat-ranges.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { Deadlines } from '../../collections/deadlines.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 
 /** Length of a slot in milliseconds. Messages in the same slot are due together. */
 const SLOT_MS = 100

@@ -1,4 +1,4 @@
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { WaitReason } from '../../state/groups/waits.js'
 import type { Cause } from './causes.js'
 import type { Loss } from './shared-losses.js'

@@ -1,4 +1,4 @@
-import type { Connection } from '../../connection.js'
+import type { Connection } from '../../connections/connection.js'
 
 /** What one group was running in a process that is lost. */
 export interface LostWork {

@@ -1,5 +1,5 @@
 import type { OffsetRanges } from '@gomq/protocol'
-import { pairsOf } from '../../flat-ranges.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
 import { unfinished } from '../../state/groups/groups.js'
 import type { HttpLeases } from '../http-workers/http-leases.js'
 import { RecentHttpWorkers } from '../http-workers/recent-http-workers.js'

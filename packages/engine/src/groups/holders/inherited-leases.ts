@@ -1,4 +1,4 @@
-import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 
 /** Messages that no member of this leader holds, and that wait for a member of an earlier leader. */
 export class InheritedLeases {

@@ -1,4 +1,4 @@
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import { GROUP_SILENCE_MS_MIN } from '../../limits.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { RosterEntry, StoredRoster } from '../../state/groups/rosters.js'

@@ -1,5 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import { deleteOffsets } from '../../state/groups/groups.js'
 import { FIXED_DUE_MS, type Wait } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'

@@ -1,5 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { pairsOf } from '../../flat-ranges.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
 
 /**
  * The messages that a seek has taken from their members, and whose handlers may still run. They stay in work, but no

@@ -1,5 +1,5 @@
 import { baseOffsetOf, nextOffsetOf, OffsetRanges } from '@gomq/protocol'
-import { pairsOf } from '../../flat-ranges.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
 import { GROUP_AHEAD_MIN, GROUP_CLAIMED_MAX } from '../../limits.js'
 import {
   ENDS_WITH_BROKER,

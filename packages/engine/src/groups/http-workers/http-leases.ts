@@ -1,8 +1,8 @@
 import { GomqError, randomIdentity, type SettlePacket } from '@gomq/protocol'
 import { nounsOf } from '@gomq/protocol/internal'
-import type { Identity } from '../../authorizer.js'
-import { Deadlines } from '../../deadlines.js'
-import { offsetsOf } from '../../flat-ranges.js'
+import type { Identity } from '../../access/authorizer.js'
+import { Deadlines } from '../../collections/deadlines.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import { TAKE_POLL_MS } from '../../limits.js'
 import {
   keyOfLease,

@@ -1,5 +1,5 @@
 import type { HandoutPacket } from '@gomq/protocol'
-import { Connection } from '../../connection.js'
+import { Connection } from '../../connections/connection.js'
 import { sessionKeyOf } from '../../state/sessions/session-key.js'
 import { Member } from '../members/member.js'
 

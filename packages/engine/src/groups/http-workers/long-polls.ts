@@ -1,7 +1,7 @@
 import { GomqError, type TenantSettings } from '@gomq/protocol'
 import { checkWorksIn, type GuardedGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
-import { Deadlines } from '../../deadlines.js'
+import { Deadlines } from '../../collections/deadlines.js'
 import { TAKE_BUFFER_KEPT_MS, TAKE_GATHER_MS, TAKE_POLL_MS, TAKE_SEARCH_MS } from '../../limits.js'
 import type { Member } from '../members/member.js'
 import type { HttpLeases, TakenMessage } from './http-leases.js'

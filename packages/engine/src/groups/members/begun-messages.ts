@@ -1,5 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { pairsOf } from '../../flat-ranges.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
 
 /** The messages that a member's program has started on, for a member that reports this. */
 export class BegunMessages {

@@ -1,5 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { countOf } from '../../flat-ranges.js'
+import { countOf } from '../../collections/flat-ranges.js'
 
 /** Number of handouts in a page. One map for a million handouts would stop the event loop for 200 ms when it grows. */
 const PAGE_HANDOUTS = 4096

@@ -1,4 +1,4 @@
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import { SUSPECT_TURN_MS_MAX } from '../../limits.js'
 import { ALONE } from '../messages/crash-suspects.js'
 

@@ -1,7 +1,7 @@
 import { invariant, type OffsetRanges } from '@gomq/protocol'
-import type { Connection } from '../../connection.js'
-import { countOf } from '../../flat-ranges.js'
-import { Ranking } from '../../ranking.js'
+import { countOf } from '../../collections/flat-ranges.js'
+import { Ranking } from '../../collections/ranking.js'
+import type { Connection } from '../../connections/connection.js'
 import { HeldSuspects } from './held-suspects.js'
 import type { Member } from './member.js'
 

@@ -1,6 +1,6 @@
 import { OffsetRanges, type SessionJoinPacket, topicMatches } from '@gomq/protocol'
-import type { Connection } from '../../connection.js'
-import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
+import type { Connection } from '../../connections/connection.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'
 import { rangeSetOf } from '../range-sets.js'
 import { BegunMessages } from './begun-messages.js'

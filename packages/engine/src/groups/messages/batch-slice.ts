@@ -7,8 +7,8 @@ import {
   recordsBytesOf,
   recordsWithin,
 } from '@gomq/protocol'
+import { shifted } from '../../collections/flat-ranges.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
-import { shifted } from '../../flat-ranges.js'
 
 /** The messages of one batch that are still to be handed out, in order. The batch is never copied. */
 export class BatchSlice {

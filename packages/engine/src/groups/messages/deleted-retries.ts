@@ -1,6 +1,6 @@
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import { KEYS_READ_BYTES_MAX } from '../../limits.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Group } from '../../state/groups/groups.js'
 import { type GroupReads, IN_ALL_TOPICS, rangesIn, type TopicBatch } from '../group-reads.js'
 

@@ -1,7 +1,7 @@
 import { baseOffsetOf, isExpired, nextOffsetOf } from '@gomq/protocol'
 import { redrivePolicyOf } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
-import { countOf, filterRanges, offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { countOf, filterRanges, offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import { isSpent } from '../../state/groups/waits.js'
 import type { Attempts } from '../failures/attempts.js'
 import { CAUSES, type Cause } from '../failures/causes.js'

@@ -1,7 +1,7 @@
 import { baseOffsetOf, nextOffsetOf } from '@gomq/protocol'
-import { pairsOf } from '../../flat-ranges.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import { SPARSE_READ_BYTES_MAX } from '../../limits.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { GroupTopics } from '../../state/groups/group-topics.js'
 import type { GroupReads } from '../group-reads.js'
 

@@ -1,6 +1,6 @@
 import { baseOffsetOf, OffsetRanges } from '@gomq/protocol'
-import { countOf, filterRanges, offsetsOf } from '../../flat-ranges.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { countOf, filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 
 /** Number of offsets in a page, and so the most keys that the search for a parked message checks. */
 const PAGE_OFFSETS = 256

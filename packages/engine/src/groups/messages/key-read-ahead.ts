@@ -1,5 +1,5 @@
 import type { OffsetRanges } from '@gomq/protocol'
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import { KEYS_AHEAD } from '../../limits.js'
 import type { GroupReads } from '../group-reads.js'
 

@@ -1,6 +1,6 @@
 import { baseOffsetOf, nextOffsetOf, topicOf } from '@gomq/protocol'
+import { filterRanges, offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
-import { filterRanges, offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { KEYS_READ_BYTES_MAX } from '../../limits.js'
 import type { Group } from '../../state/groups/groups.js'
 import { KeyBacklogs } from '../backlogs/key-backlogs.js'

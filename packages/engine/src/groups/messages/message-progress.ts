@@ -1,5 +1,5 @@
+import { countOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
-import { countOf } from '../../flat-ranges.js'
 import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-backlogs.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'

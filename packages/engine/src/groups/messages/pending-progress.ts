@@ -1,5 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { countOf } from '../../flat-ranges.js'
+import { countOf } from '../../collections/flat-ranges.js'
 import type { FailedDelivery } from '../../state/groups/failed-attempts.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
 import { deleteOffsets } from '../../state/groups/groups.js'

@@ -1,5 +1,5 @@
 import { baseOffsetOf, GROUP_PRIORITY_MAX, nextOffsetOf } from '@gomq/protocol'
-import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { countOf, offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import { GROUP_CLAIMED_MAX, READ_BYTES_MAX } from '../../limits.js'
 import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
 import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'

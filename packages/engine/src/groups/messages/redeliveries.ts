@@ -1,6 +1,6 @@
 import { baseOffsetOf, type CrashHint } from '@gomq/protocol'
-import { pairsOf } from '../../flat-ranges.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import type { FoundAgain } from '../group-reads.js'
 import { BatchSlice } from './batch-slice.js'
 

@@ -1,5 +1,5 @@
-import { countOf, pairsOf } from '../../flat-ranges.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { countOf, pairsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import type { JobsOfGroup } from '../job-port.js'
 import type { Need } from './need.js'
 

@@ -1,5 +1,5 @@
-import { pairsOf } from '../../flat-ranges.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import type { Group } from '../../state/groups/groups.js'
 
 /**

@@ -8,7 +8,7 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { compactionKeyOf } from '@gomq/protocol/internal'
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import { PREVIEW_KEY_BYTES_MAX } from '../../limits.js'
 import { orderNameOf, recordAt } from '../messages/message-key.js'
 

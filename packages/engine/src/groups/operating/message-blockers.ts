@@ -1,4 +1,4 @@
-import { firstFrom, pairsOf } from '../../flat-ranges.js'
+import { firstFrom, pairsOf } from '../../collections/flat-ranges.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { Member } from '../members/member.js'
 

@@ -1,5 +1,5 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
-import { isWithin } from '../../flat-ranges.js'
+import { isWithin } from '../../collections/flat-ranges.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import type { JobPort } from '../job-port.js'

@@ -1,5 +1,5 @@
 import type { Offset } from '@gomq/protocol'
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import type { Member } from '../members/member.js'
 import { type GroupNow, type MessageState, messageState } from './message-state.js'

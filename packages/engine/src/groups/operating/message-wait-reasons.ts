@@ -1,6 +1,6 @@
 import type { JobTraits } from '@gomq/protocol/internal'
-import { offsetsOf } from '../../flat-ranges.js'
-import { workerNameOf } from '../../worker-name.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
+import { workerNameOf } from '../../connections/worker-name.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { WaitCause, WaitFacts, Worker } from '../group-port.js'
 import type { JobPort } from '../job-port.js'

@@ -1,6 +1,6 @@
 import type { TenantInfo } from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
-import { countOf } from '../../flat-ranges.js'
+import { countOf } from '../../collections/flat-ranges.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { QueuedOfTopic } from '../job-port.js'

@@ -1,5 +1,5 @@
 import { recordsBytesOf } from '@gomq/protocol'
-import { appendTo } from '../../flat-ranges.js'
+import { appendTo } from '../../collections/flat-ranges.js'
 import type { TopicBatch } from '../group-reads.js'
 
 /** The messages of a {@link Round} that share a packet. */

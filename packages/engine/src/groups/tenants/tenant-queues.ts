@@ -1,6 +1,6 @@
 import { baseOffsetOf, nextOffsetOf, OffsetRanges, recordsBytesOf, topicMatches } from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
-import { offsetsOf, pairsOf, rangesOf } from '../../flat-ranges.js'
+import { offsetsOf, pairsOf, rangesOf } from '../../collections/flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN, TENANT_READS_MAX } from '../../limits.js'
 import type { BacklogReader, BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import type { Backlog, Backlogs } from '../backlogs/backlogs.js'

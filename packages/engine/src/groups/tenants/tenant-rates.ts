@@ -1,6 +1,6 @@
 import type { Rate } from '@gomq/protocol'
 import { isQuota } from '@gomq/protocol/internal'
-import { Deadlines } from '../../deadlines.js'
+import { Deadlines } from '../../collections/deadlines.js'
 import { TENANT_RATES_MAX } from '../../limits.js'
 import type { SpentRate } from '../../state/groups/spent-rates.js'
 import type { MemoryPart } from '../../state/shared-memory.js'

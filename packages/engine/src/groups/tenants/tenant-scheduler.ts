@@ -1,6 +1,6 @@
 import type { GroupSettings, OffsetRanges, Rate, TenantSettings } from '@gomq/protocol'
-import { Deadlines } from '../../deadlines.js'
-import { Ranking } from '../../ranking.js'
+import { Deadlines } from '../../collections/deadlines.js'
+import { Ranking } from '../../collections/ranking.js'
 import { NO_OWN_LIMITS, type OwnLimits } from '../../state/groups/tenant-limits.js'
 import type { Backlog } from '../backlogs/backlogs.js'
 import type { TenantRates } from './tenant-rates.js'

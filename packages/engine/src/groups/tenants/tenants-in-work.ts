@@ -1,7 +1,7 @@
 import { baseOffsetOf } from '@gomq/protocol'
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import { KEYS_READ_BYTES_MAX } from '../../limits.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
 import { type GroupReads, IN_ALL_TOPICS, type TopicBatch } from '../group-reads.js'
 import type { Tenant, TenantScheduler } from './tenant-scheduler.js'
 

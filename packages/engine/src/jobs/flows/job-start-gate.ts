@@ -1,4 +1,4 @@
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { Admission } from '../../groups/job-port.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobTable } from '../job-table.js'

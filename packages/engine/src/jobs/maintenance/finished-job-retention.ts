@@ -1,5 +1,5 @@
 import { JOB_KEEP_MS_MAX, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
-import { Deadlines } from '../../deadlines.js'
+import { Deadlines } from '../../collections/deadlines.js'
 import { JOB_LOOK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
 import type { TableCapacity } from '../../memory/table-capacity.js'
 import type { CommittedState } from '../../state/committed-state.js'

@@ -3,7 +3,7 @@ import { isJobEnd } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import { FETCHED_WAIT_MS, JOB_LOOK_MS } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
-import type { Timed } from '../../timed.js'
+import type { Timed } from '../../time/timed.js'
 import type { JobQueryParts } from './job-queries.js'
 
 /** Lets a command wait until it is known whether workers have its jobs. */

@@ -1,12 +1,12 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import type { DeathreqPacket } from '@gomq/protocol/internal'
 import { Principal } from '../../access/principal.js'
-import type { Connection } from '../../connection.js'
+import type { Connection } from '../../connections/connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort, Worker } from '../../groups/group-port.js'
 import { GROUP_SILENCE_MS_MIN } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
-import type { Timed } from '../../timed.js'
+import type { Timed } from '../../time/timed.js'
 import type { JobReports } from './job-reports.js'
 
 /** Most jobs in one DEATHS. */

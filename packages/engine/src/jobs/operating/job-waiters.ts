@@ -1,9 +1,9 @@
 import { GomqError } from '@gomq/protocol'
 import { isJobEnd, type ListedJob } from '@gomq/protocol/internal'
-import { Deadlines } from '../../deadlines.js'
+import { Deadlines } from '../../collections/deadlines.js'
 import type { EngineContext } from '../../engine-context.js'
 import { JOB_LOOK_MS, READ_BYTES_MAX } from '../../limits.js'
-import type { Timed } from '../../timed.js'
+import type { Timed } from '../../time/timed.js'
 import { noLongerKept } from './job-refusals.js'
 import type { JobReports, Report } from './job-reports.js'
 

@@ -12,7 +12,7 @@ import {
 import { checkManagesGroup, type GuardedGroup, maySeeConsumers } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import { mappedReply, recordsOf } from '../../calls/reply.js'
-import type { Connection } from '../../connection.js'
+import type { Connection } from '../../connections/connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { unappliedIn } from '../../state/groups/setting-authors.js'

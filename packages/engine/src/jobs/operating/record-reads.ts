@@ -1,9 +1,9 @@
 import { baseOffsetOf, type DecodedRecord, GomqError, isHole } from '@gomq/protocol'
 import { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { LogReads } from '../../log-reads.js'
+import type { LogReads } from '../../log/log-reads.js'
+import { storedRecord } from '../../log/stored-record.js'
 import { NO_DETAIL } from '../../state/jobs/job.js'
-import { storedRecord } from '../../stored-record.js'
 
 /** Finds a record that was to be read. Null: it is no longer in the log. Undefined: it was not read. */
 export type Find = (

@@ -1,7 +1,7 @@
 import type { DecodedRecord } from '@gomq/protocol'
 import { READ_BYTES_MAX } from '../../limits.js'
+import { headerOf } from '../../log/stored-record.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
-import { headerOf } from '../../stored-record.js'
 import type { JobTable } from '../job-table.js'
 import { decodedAt, type RecordReads } from '../operating/record-reads.js'
 

@@ -1,9 +1,9 @@
 import { type JobWaitFacts, partsOfProcess, workerText } from '@gomq/protocol/internal'
+import { workerNameOf } from '../../connections/worker-name.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { MessagesOfGroup, WaitFacts, Worker } from '../../groups/group-port.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
-import { workerNameOf } from '../../worker-name.js'
 
 /**
  * Why some open jobs of a queue wait at one moment, and since when. Every view of that comes from {@link of}. It needs

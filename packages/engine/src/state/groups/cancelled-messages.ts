@@ -1,4 +1,4 @@
-import { offsetsOf } from '../../flat-ranges.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import { GROUPS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row, StateRows } from '../state-rows.js'

@@ -1,6 +1,6 @@
-import { countOf, pairsOf } from '../../flat-ranges.js'
+import { countOf, pairsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import { GROUP_CANCELLED_RANGES_MAX, GROUP_MESSAGES_PER_TURN } from '../../limits.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Row, StateRows } from '../state-rows.js'
 
 /** Number of bounds in one row of a snapshot, so that writing a row takes only a small part of a turn. */

@@ -1,4 +1,4 @@
-import { Deadlines } from '../../deadlines.js'
+import { Deadlines } from '../../collections/deadlines.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row } from '../state-rows.js'
 import type { GroupRecord } from './group-records.js'

@@ -1,6 +1,6 @@
 import { decodeMsgpack, encodeMsgpack, type Rate } from '@gomq/protocol'
 import { fromRateField, rateField } from '@gomq/protocol/internal'
-import { Deadlines } from '../../deadlines.js'
+import { Deadlines } from '../../collections/deadlines.js'
 import type { Feature, RecordBody, RecordFormats, SnapshotPart } from '../feature.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
 import { TENANTS_LEVEL } from './group-backlogs.js'

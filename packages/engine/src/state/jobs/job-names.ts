@@ -1,4 +1,4 @@
-import { firstFrom } from '../../flat-ranges.js'
+import { firstFrom } from '../../collections/flat-ranges.js'
 
 /** Finds the jobs of one group by their `unique` names. A name with one job takes one entry. */
 export class JobNames {

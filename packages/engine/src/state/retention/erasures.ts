@@ -1,7 +1,7 @@
 import { baseOffsetOf, type Crc32, type Inflate, nextOffsetOf, readableBatch } from '@gomq/protocol'
 import { keepOnly } from '@gomq/protocol/internal'
-import { countOf, pairsOf } from '../../flat-ranges.js'
-import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { countOf, pairsOf } from '../../collections/flat-ranges.js'
+import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row, StateRows } from '../state-rows.js'
 

@@ -1,5 +1,5 @@
 import { type Crc32, OffsetRanges, releaseOfLevel } from '@gomq/protocol'
-import { pairsOf } from '../../flat-ranges.js'
+import { pairsOf } from '../../collections/flat-ranges.js'
 import type { CommittedState } from '../committed-state.js'
 import { type ControlRecord, encodeControlBatch } from '../control-record.js'
 import { endOfWait } from '../delays/delays.js'

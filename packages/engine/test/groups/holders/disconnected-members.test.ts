@@ -1,7 +1,7 @@
 import { PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import type { Connection } from '../../../src/connection.js'
+import type { Connection } from '../../../src/connections/connection.js'
 import { DisconnectedMembers } from '../../../src/groups/holders/disconnected-members.js'
 import type { Roster } from '../../../src/groups/holders/roster.js'
 import { Member } from '../../../src/groups/members/member.js'

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import type { Connection } from '../../../src/connection.js'
+import type { Connection } from '../../../src/connections/connection.js'
 import { Member } from '../../../src/groups/members/member.js'
 import { MemberSet } from '../../../src/groups/members/member-set.js'
 

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { allowAll } from '../../../src/authorizer.js'
+import { allowAll } from '../../../src/access/authorizer.js'
 import { GroupBench, texts, working } from '../../support/group-bench.js'
 
 /** A group `g` with consumer 1, which has failed once on `a`. The next attempt is in one minute. */

@@ -1,7 +1,7 @@
 import { PacketType } from '@gomq/protocol'
 import { JOB_ROWS_FEATURE } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
-import { allowAll } from '../../../src/authorizer.js'
+import { allowAll } from '../../../src/access/authorizer.js'
 import { ROUND_MESSAGES_MAX } from '../../../src/limits.js'
 import { type JoinOptions, texts } from '../../support/group-bench.js'
 import { JobBench } from '../../support/job-bench.js'

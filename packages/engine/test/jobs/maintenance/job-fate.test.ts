@@ -1,7 +1,7 @@
 import { type Offset, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
+import { allowAll } from '../../../src/access/authorizer.js'
 import { Principal } from '../../../src/access/principal.js'
-import { allowAll } from '../../../src/authorizer.js'
 import { GROUP_TOPIC_AWAY_MS } from '../../../src/limits.js'
 import { restoredFrom } from '../../support/engine-bench.js'
 import { texts } from '../../support/group-bench.js'

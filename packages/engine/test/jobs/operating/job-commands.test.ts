@@ -1,7 +1,7 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { allowAll } from '../../../src/access/authorizer.js'
 import { Principal } from '../../../src/access/principal.js'
-import { allowAll } from '../../../src/authorizer.js'
 import { JobParents } from '../../../src/jobs/flows/job-parents.js'
 import type { BulkChange } from '../../../src/jobs/operating/job-commands.js'
 import { FETCHED_WAIT_MS } from '../../../src/limits.js'

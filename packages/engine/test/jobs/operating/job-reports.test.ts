@@ -1,7 +1,7 @@
 import { isControl } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { resultsIn } from '../../../src/jobs/job-results.js'
-import { storedRecord } from '../../../src/stored-record.js'
+import { storedRecord } from '../../../src/log/stored-record.js'
 import { restoredFrom } from '../../support/engine-bench.js'
 import { CALLER } from '../../support/job-bench.js'
 import { JOB_IN, jobsInEveryState, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'

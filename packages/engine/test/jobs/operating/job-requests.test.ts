@@ -1,6 +1,6 @@
 import { GomqError, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import type { Authorizer } from '../../../src/authorizer.js'
+import type { Authorizer } from '../../../src/access/authorizer.js'
 import { texts } from '../../support/group-bench.js'
 import { CALLER, idOf, JobBench, numberOf, textOf } from '../../support/job-bench.js'
 

@@ -1,8 +1,8 @@
 import { GomqError } from '@gomq/protocol'
 import { groupOfQueue } from '@gomq/protocol/internal'
 import { expect, test, vi } from 'vitest'
+import { allowAll } from '../../../src/access/authorizer.js'
 import { Principal } from '../../../src/access/principal.js'
-import { allowAll } from '../../../src/authorizer.js'
 import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 test('a worker that changes the settings while a move commits keeps the count of that move', () => {

@@ -1,8 +1,0 @@
-import type { Connection } from './connection.js'
-import { partsOfSessionKey } from './state/sessions/session-key.js'
-
-/** Names a client in texts for people. */
-export function clientNameOf({ clientId, remote }: Connection): string {
-  const { user, clientId: id } = partsOfSessionKey(clientId)
-  return `client ${id}${user === null ? '' : ` of ${user}`} at ${remote}`
-}

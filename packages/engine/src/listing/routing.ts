@@ -1,0 +1,127 @@
+import { topicMatches } from '@gomq/protocol'
+import type { Identity } from '../access/authorizer.js'
+import type { Subscription } from '../delivery/subscription.js'
+import { earlierWaitMsOf } from '../delivery/unacked-wait.js'
+import type { EngineContext } from '../engine-context.js'
+import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
+import { partsOfSessionKey } from '../state/sessions/session-key.js'
+
+/** A subscription, durable or not, and how far it has come. */
+export interface SubscriptionProgress {
+  readonly clientId: string
+  readonly user: string | null
+  /** Null: it is not durable. */
+  readonly name: string | null
+  readonly filters: readonly string[]
+  readonly qos: number
+  /** First offset that it has not read. */
+  readonly position: number
+  /** Number of offsets of all topics from `position` on. */
+  readonly lag: number
+  /** Delivered and not acknowledged offsets, as flat half-open ranges. */
+  readonly unacked: readonly number[]
+  /** Since when a connection has had it, ms since 1970; undefined: none has it. */
+  readonly attachedMs: number | undefined
+  /** How long its oldest unacknowledged message has waited on earlier connections. */
+  readonly earlierWaitMs?: number
+  /** Whether a filter matches the topic, and the client may read it. */
+  wants(topic: string): boolean
+}
+
+/** Read-only access to where messages go. Iterators read the state while they are iterated. */
+export class Routing {
+  readonly #context: EngineContext
+
+  constructor(context: EngineContext) {
+    this.#context = context
+  }
+
+  /** Whether publishes that must be stored are refused. */
+  get isDiskFull(): boolean {
+    return this.#context.reserve.noRoom !== undefined
+  }
+
+  /** Whether a group has the topic's QoS 0 messages stored. */
+  storesQos0(topic: string): boolean {
+    return this.#context.storesQos0(topic)
+  }
+
+  /** The filter of the policy that applies to a topic. */
+  policyFilterOf(topic: string): string | undefined {
+    return this.#context.state.policies.for(topic)?.filter
+  }
+
+  /** The durable subscriptions of a session. */
+  *durablesOf(sessionKey: string): Generator<SubscriptionProgress> {
+    const { state, connections } = this.#context
+    const attached = new Map<string | null, Subscription>()
+    for (const live of connections.ofClient(sessionKey)?.subscriptions.values() ?? []) attached.set(live.name, live)
+    for (const durable of state.durables.ofClient(sessionKey)) {
+      const live = attached.get(durable.name)
+      yield live !== undefined && isActive(live) ? this.#ofLive(live) : this.#ofStored(durable)
+    }
+  }
+
+  /** The subscriptions that connections have, durable or not. */
+  *attached(): Generator<SubscriptionProgress> {
+    for (const { subscriptions } of this.#context.connections.values())
+      for (const live of subscriptions.values()) if (isActive(live)) yield this.#ofLive(live)
+  }
+
+  /** All subscriptions, also those that an MQTT client has asked for without the permission. These want nothing. */
+  *subscriptions(): Generator<SubscriptionProgress> {
+    const { state, connections, delivery } = this.#context
+    for (const sessionKey of state.durables.clientIds()) yield* this.durablesOf(sessionKey)
+    for (const { clientId, identity, subscriptions, refused } of connections.values()) {
+      for (const live of subscriptions.values()) if (live.name === null && isActive(live)) yield this.#ofLive(live)
+      for (const [name, { asked: filters }] of refused) {
+        if (state.durables.get(clientId, name) !== undefined) continue
+        const stored = { clientId, name, filters, qos: 0, position: delivery.highWatermark, unacked: [] }
+        yield { ...this.#ofStored(stored), user: identity.user, name: null, wants: () => false }
+      }
+    }
+  }
+
+  #ofLive(live: Subscription): SubscriptionProgress {
+    const { delivery } = this.#context
+    const { connection, name, asked, readable, qos, attachedMs } = live
+    const position = live.cursorPosition(delivery.highWatermark)
+    return {
+      clientId: partsOfSessionKey(connection.clientId).clientId,
+      user: connection.identity.user,
+      name,
+      filters: asked,
+      qos,
+      position,
+      lag: delivery.lagFrom(position),
+      unacked: live.unacked.toArray(),
+      attachedMs,
+      earlierWaitMs: earlierWaitMsOf(live),
+      // `live.wants` would cache each topic in each subscription.
+      wants: (topic) => isFor(topic, readable.filters) && !isFor(topic, readable.denied),
+    }
+  }
+
+  #ofStored(stored: Omit<DurableSubscription, 'options' | 'changedAt'>): SubscriptionProgress {
+    const { authorizer, delivery } = this.#context
+    const { name, filters, qos, position, unacked } = stored
+    const { user, clientId } = partsOfSessionKey(stored.clientId)
+    let owner: Identity | undefined
+    const wants = (topic: string) => {
+      if (!isFor(topic, filters)) return false
+      owner ??= authorizer.ownerOf ? authorizer.ownerOf(user, clientId) : { user }
+      return owner !== undefined && authorizer.maySubscribe(owner, topic) === undefined
+    }
+    const lag = delivery.lagFrom(position)
+    return { clientId, user, name, filters, qos, position, lag, unacked, attachedMs: undefined, wants }
+  }
+}
+
+function isActive({ state }: Subscription): boolean {
+  return state === 'tailing' || state === 'catchingUp'
+}
+
+/** Whether one of the filters matches the topic. */
+export function isFor(topic: string, filters: readonly string[]): boolean {
+  return filters.some((filter) => topicMatches(filter, topic))
+}

@@ -1,0 +1,438 @@
+import {
+  Attribute,
+  BatchBuilder,
+  baseOffsetOf,
+  type Crc32,
+  comparePolicies,
+  filtersOverlap,
+  GomqError,
+  nextOffsetOf,
+  type Offset,
+  RETENTION_DEFAULTS,
+  type RetentionPolicy,
+  validatePolicy,
+} from '@gomq/protocol'
+import { DEVICES_LEVEL, NO_PRODUCER } from '@gomq/protocol/internal'
+import { type Reply, recordsOf } from '../calls/reply.js'
+import type { DelayedMessages } from '../delays/delayed-messages.js'
+import type { EngineContext } from '../engine-context.js'
+import type { BatchesAtRisk } from '../groups/batches-at-risk.js'
+import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import {
+  ACKED_CURSOR_OFFSETS,
+  DELETION_POLICIES_KEPT,
+  DELETION_POLICIES_MAX,
+  GROUP_TOPIC_AWAY_MS,
+  POLICIES_MAX,
+} from '../limits.js'
+import type { AckHandler } from '../requests/ack-handler.js'
+import type { ControlRecord } from '../state/control-record.js'
+import type { Group } from '../state/groups/groups.js'
+import { formerFilters } from '../state/groups/topic-periods.js'
+import type { PolicyEntry } from '../state/retention/policies.js'
+import {
+  atMost,
+  floorFor,
+  isSameFloor,
+  keeping,
+  lowestOf,
+  NO_FLOOR,
+  type PolicyFloor,
+  raise,
+} from '../state/retention/policy-floor.js'
+import { KEEP_ACKED_LEVEL, type PolicyRecord } from '../state/retention/policy-records.js'
+import { type AckedCursor, ackedFloor, type LowestCursors, lowestCursors } from './acked-floors.js'
+
+/** A floor computed by a survey of the log. */
+export interface WantedFloor {
+  readonly filter: string
+  readonly before: Offset
+  /** Whether everything below the floor was already removed from the disk. */
+  readonly isCleaned?: true
+  /** For a policy with `keepAckedMs`: the batches below this offset are older than that. */
+  readonly agedBefore?: Offset
+}
+
+/**
+ * The leader's commands for policies and their floors. Each appends a control record, and takes effect when that has
+ * committed.
+ */
+export class Retention {
+  readonly #context: EngineContext
+  readonly #acknowledging: AckHandler
+  readonly #consumerGroups: ConsumerGroups
+  readonly #delayed: DelayedMessages
+  /** Floors whose records are pending, by filter. */
+  readonly #coming = new Map<string, PolicyFloor>()
+  /** The positions of all subscriptions and groups at the last survey. */
+  #lastCursors: LowestCursors = new Map()
+
+  constructor(
+    context: EngineContext,
+    acknowledging: AckHandler,
+    consumerGroups: ConsumerGroups,
+    delayed: DelayedMessages,
+  ) {
+    this.#context = context
+    this.#delayed = delayed
+    this.#acknowledging = acknowledging
+    this.#consumerGroups = consumerGroups
+  }
+
+  /**
+   * Whether retention has removed the batch, or will when all pending floors have committed. Groups do not hand out
+   * such messages: another broker might remove them before the log records that a consumer has them.
+   */
+  isRemoved(topic: string, batch: Uint8Array): boolean {
+    const { state } = this.#context
+    if (state.isDead(topic, batch)) return true
+    if (this.#coming.size === 0) return false
+    const floor = this.#coming.get(topic) ?? this.#coming.get(state.policies.for(topic)?.filter ?? '') ?? NO_FLOOR
+    return nextOffsetOf(batch) <= floorFor(floor, topic) && state.retained.offsetOf(topic) !== baseOffsetOf(batch)
+  }
+
+  /**
+   * Handles the result of a survey. First records which messages group members work on, so that these are kept. Then
+   * raises floors with one control record, if any is higher than before. Ignores the floors if the policies have
+   * changed since the survey, or are about to, because an operator may have just chosen to keep these messages.
+   * @param doomed  the finished search from {@link doomedBy}. The floors rise only as far as it has read, and what
+   *   groups miss is recorded together with them. Without it nothing is counted
+   * @returns the offset that must commit before anything is removed; undefined: nothing was appended
+   */
+  handleSurvey(
+    wanted: readonly WantedFloor[],
+    version: number,
+    nowMs: number,
+    doomed?: BatchesAtRisk,
+  ): Offset | undefined {
+    const { queue } = this.#context
+    const end = queue.logEndOffset
+    this.#consumerGroups.keepWork(nowMs)
+    const isWorkWritten = queue.logEndOffset > end
+    const records = this.#recordsFor(wanted, version, nowMs, doomed)
+    if (records.length > 0) this.#append(records, nowMs)
+    return isWorkWritten || records.length > 0 ? queue.logEndOffset : undefined
+  }
+
+  /** Begins the search for messages that these floors take from groups. The caller reads the log for it. */
+  doomedBy(wanted: readonly WantedFloor[]): BatchesAtRisk {
+    return this.#consumerGroups.losses.search(wanted)
+  }
+
+  /** Notes the floors that the policies would have with half of their limits. Messages below them are at risk. */
+  handleForecast(floors: readonly WantedFloor[]): void {
+    this.#consumerGroups.losses.forecast = floors
+  }
+
+  #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number, doomed?: BatchesAtRisk): ControlRecord[] {
+    // Consumers may work on messages that an earlier leader handed out without recording it.
+    if (this.#consumerGroups.awaitsMembers(nowMs)) return []
+    const { state, queue, delivery } = this.#context
+    const risen = new Map<string, PolicyFloor>()
+    const cursors: AckedCursor[] = []
+    const comingGroups = new Map<string, readonly string[]>()
+    for (const record of queue.pendingControl()) {
+      if (record.kind === 'policy' || record.kind === 'removePolicy') return []
+      if (record.kind === 'subscription') cursors.push(record)
+      if (record.kind === 'group') {
+        const { filters } = record.settings
+        comingGroups.set(record.name, filters)
+        const known = state.groups.get(record.name)
+        if (known !== undefined) cursors.push({ filters, position: Math.min(...known.positions), unacked: [] })
+      }
+      // Both records can move a group back: a progress record does so after a change of the topics.
+      if (record.kind === 'seekGroup' || (record.kind === 'groupProgress' && comingGroups.has(record.name))) {
+        const filters = comingGroups.get(record.name) ?? state.groups.get(record.name)?.settings.filters ?? []
+        const position = record.kind === 'seekGroup' ? record.position : Math.min(...record.positions)
+        cursors.push({ filters, position, unacked: [] })
+      }
+    }
+    if (version !== state.policies.version) return []
+    const raiseFloor = (filter: string, lowest: number, next?: PolicyFloor) => {
+      const known = risen.get(filter) ?? this.#coming.get(filter) ?? state.policies.get(filter)?.floor
+      if (known === undefined) return
+      const committed = (offset: number) => Math.min(offset, delivery.highWatermark) as Offset
+      const higher = next && keeping(known, { ...next, before: committed(next.before) })
+      const floor = raise(known, committed(lowest), higher)
+      if (!isSameFloor(floor, known)) risen.set(filter, floor)
+    }
+    for (const { filter, before } of wanted) raiseFloor(filter, Math.min(before, doomed?.searchedTo ?? before))
+    const missed = doomed === undefined ? [] : this.#consumerGroups.losses.recordsFor(doomed, wanted, nowMs)
+    // The next survey tries again.
+    if (missed === undefined) risen.clear()
+    for (const [filter, floor] of this.#acked(cursors, wanted, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
+    const tick: ControlRecord[] = risen.size === 0 ? [] : [tickOf(risen)]
+    const spent = this.#spentPolicies(wanted.filter(({ filter }) => !risen.has(filter)))
+    // Records that earlier versions skip come last, so that the others have the same offsets in every version.
+    return [...tick, ...spent, ...(missed ?? [])]
+  }
+
+  /** Removes policies for deleted topics whose messages are gone, if there are many such policies. */
+  #spentPolicies(wanted: readonly WantedFloor[]): ControlRecord[] {
+    const { policies } = this.#context.state
+    const made = [...policies.values()].filter(({ isForDeletion }) => isForDeletion)
+    if (made.length <= 2 * DELETION_POLICIES_KEPT) return []
+    const cleaned = new Set(wanted.filter(({ isCleaned }) => isCleaned).map(({ filter }) => filter))
+    const older = made.sort((a, b) => a.deletedBefore - b.deletedBefore).slice(0, -DELETION_POLICIES_KEPT)
+    const spent = older.filter(({ filter }) => cleaned.has(filter))
+    const removals = spent.map(({ filter }): ControlRecord => ({ kind: 'removePolicy', filter }))
+    // Only this broker is known to have cleaned. No policy is more specific than that of one topic.
+    const former = spent.map(
+      ({ filter, floor, deletedBefore }): ControlRecord => ({
+        kind: 'formerFloor',
+        floor: { filter, rivals: [], ...floor, deletedBefore },
+      }),
+    )
+    return [...removals, ...spent.flatMap((entry) => this.#deletedDelays(entry)), ...former]
+  }
+
+  /**
+   * The records that must go with the removal of a policy. If release 0.3.0 has deleted the topic, only that policy
+   * remembers that its delayed messages must not be published.
+   */
+  #deletedDelays({ filter, deletedBefore }: PolicyEntry): ControlRecord[] {
+    return this.#delayed.deletedTopics.delete(filter, deletedBefore)
+  }
+
+  /** Appends a record without effect, to move the log end offset forward. */
+  moveOn(nowMs: number): void {
+    this.#context.queue.appendControl([{ kind: 'retentionTick', floors: [] }], nowMs)
+  }
+
+  /**
+   * @param onCommitted  called when the policy is in effect
+   * @throws GomqError INVALID_FILTER, INVALID_ARGUMENT  from `validatePolicy`
+   * @throws GomqError LIMIT_EXCEEDED                    there are too many policies
+   * @throws GomqError UNSUPPORTED_FEATURE               a broker of the cluster is too old for the policy
+   */
+  put(policy: RetentionPolicy, nowMs: number, onCommitted?: Reply<undefined>): void {
+    validatePolicy(policy)
+    const filters = this.#filtersToBe()
+    if (filters.get(policy.filter) !== 'set') checkPolicyLimit(filters)
+    if (policy.isCompactedByTopic) this.#context.needFeatureLevel(DEVICES_LEVEL, 'compaction by topic', nowMs)
+    if (policy.keepAckedMs !== undefined)
+      this.#context.needFeatureLevel(KEEP_ACKED_LEVEL, 'a policy that keeps acknowledged messages', nowMs)
+    const losing = filters.has(policy.filter)
+      ? []
+      : [...filters.keys()].filter((other) => overrides(policy.filter, other))
+    const former = losing.flatMap((other) => this.#formerFloor(other, filters))
+    const answer = recordsOf(onCommitted, undefined)
+    this.#context.queue.appendControl([{ kind: 'policy', policy }, ...former, ...answer], nowMs, () =>
+      onCommitted?.(undefined),
+    )
+  }
+
+  /**
+   * @param onCommitted  called when the policy was removed
+   * @throws GomqError NO_SUCH_POLICY
+   */
+  remove(filter: string, nowMs: number, onCommitted?: Reply<undefined>): void {
+    const filters = this.#filtersToBe()
+    if (!filters.has(filter)) throw noSuchPolicy(filter)
+    const known = this.#context.state.policies.get(filter)
+    const delays = known === undefined ? [] : this.#deletedDelays(known)
+    this.#append(
+      [
+        { kind: 'removePolicy', filter },
+        ...delays,
+        ...this.#formerFloor(filter, filters),
+        ...recordsOf(onCommitted, undefined),
+      ],
+      nowMs,
+      () => onCommitted?.(undefined),
+    )
+  }
+
+  /**
+   * Removes all stored messages of a topic, for every reader at once. Clears its retained message, and raises the floor
+   * of its policy to the end of the log. If the topic has no policy of its own, it gets one with the same limits as
+   * before.
+   *
+   * @param onCommitted  called when all messages are removed, with the new floor
+   * @throws GomqError LIMIT_EXCEEDED  the topic needs a policy, and there are too many
+   */
+  deleteTopic(topic: string, nowMs: number, onCommitted?: Reply<number>): void {
+    const { state, queue, options, jobs } = this.#context
+    const records: ControlRecord[] = jobs.droppedBy('topic', topic, onCommitted?.by)
+    const filters = this.#filtersToBe()
+    if (!filters.has(topic)) {
+      checkDeletionLimit(filters)
+      const { policy } = state.policies.for(topic) ?? { policy: RETENTION_DEFAULTS }
+      records.push({ kind: 'policy', policy: { ...policy, filter: topic }, isForDeletion: true })
+    }
+    if (state.retained.offsetOf(topic) !== undefined || queue.hasRetained(topic))
+      queue.append(clearingBatch(topic, nowMs, options.crc32), topic, nowMs, 0, 0)
+    records.push({ kind: 'retentionTick', floors: [[topic, queue.logEndOffset]], isDeletion: true })
+    records.push(...this.#delayed.deletedTopics.delete(topic, queue.logEndOffset))
+    const before = queue.logEndOffset
+    this.#append([...records, ...recordsOf(onCommitted, before)], nowMs, () => onCommitted?.(before))
+  }
+
+  #append(records: readonly ControlRecord[], nowMs: number, onCommitted?: () => void): void {
+    const floors = records.flatMap((record) => (record.kind === 'retentionTick' ? floorsOf(record) : []))
+    for (const [filter, floor] of floors) this.#coming.set(filter, floor)
+    this.#context.queue.appendControl(records, nowMs, () => {
+      for (const [filter, floor] of floors) if (this.#coming.get(filter) === floor) this.#coming.delete(filter)
+      const isDeletion = records.some((record) => record.kind === 'retentionTick' && record.isDeletion)
+      if (floors.length > 0) this.#consumerGroups.handleRemoved(isDeletion ? floors.map(([topic]) => topic) : [])
+      if (records.some(({ kind }) => kind === 'deletedDelays')) this.#delayed.deletedTopics.remove()
+      for (const record of records) if (record.kind === 'missed') this.#consumerGroups.losses.handleCommitted(record)
+      onCommitted?.()
+    })
+  }
+
+  /**
+   * The record that keeps removed what a policy has removed so far, including pending floors; none if it is nothing.
+   */
+  #formerFloor(filter: string, filters: ReadonlyMap<string, unknown>): ControlRecord[] {
+    const { state, queue } = this.#context
+    const known = state.policies.get(filter)
+    const floor = this.#coming.get(filter) ?? known?.floor ?? NO_FLOOR
+    if (floor.before === 0) return []
+    let deletedBefore: number = known?.deletedBefore ?? 0
+    for (const record of queue.pendingControl())
+      if (record.kind === 'retentionTick' && record.isDeletion && record.floors[0]?.[0] === filter)
+        deletedBefore = record.floors[0][1]
+    const rivals = [...filters.keys()].filter((other) => overrides(other, filter))
+    return [{ kind: 'formerFloor', floor: { filter, rivals, ...floor, deletedBefore } }]
+  }
+
+  /** The filters of all policies, including pending changes, and whether a user or a topic deletion created each. */
+  #filtersToBe(): Map<string, 'set' | 'for deletion'> {
+    const { state, queue } = this.#context
+    const filters = new Map<string, 'set' | 'for deletion'>()
+    const add = (filter: string, isForDeletion = false) => filters.set(filter, isForDeletion ? 'for deletion' : 'set')
+    for (const { filter, isForDeletion } of state.policies.values()) add(filter, isForDeletion)
+    for (const record of queue.pendingControl()) {
+      if (record.kind === 'policy') add(record.policy.filter, record.isForDeletion)
+      if (record.kind === 'removePolicy') filters.delete(record.filter)
+    }
+    return filters
+  }
+
+  /**
+   * Floors of the policies that remove acknowledged messages.
+   * @param coming  subscriptions and groups whose records are pending
+   */
+  #acked(
+    coming: readonly AckedCursor[],
+    wanted: readonly WantedFloor[],
+    nowMs: number,
+  ): [filter: string, floor: PolicyFloor][] {
+    const { delivery, state } = this.#context
+    const { durables, groups, policies } = state
+    const acked = [...policies.values()].filter(({ policy }) => policy.isAckedRemoved)
+    if (acked.length === 0) return []
+    this.#keepCursors(nowMs)
+    const cursors = lowestCursors(all(durables.values(), groupCursors(groups.values(), nowMs), coming))
+    const lastCursors = this.#lastCursors
+    this.#lastCursors = cursors
+    const farBehind = delivery.highWatermark - this.#cursorOffsetsMax - 2 * groups.count
+    return acked.flatMap(({ filter, policy, floor: { kept } }) => {
+      const wasKept = new Set(kept.map((topics) => topics.filter))
+      const isResting = (subscribed: string, cursor: number) =>
+        wasKept.has(subscribed) || (cursor < farBehind && lastCursors.get(subscribed) === cursor)
+      const floor = ackedFloor(filter, cursors, isResting)
+      if (floor === undefined) return []
+      if (policy.keepAckedMs === undefined) return [[filter, floor]]
+      const aged = wanted.find((each) => each.filter === filter && each.agedBefore !== undefined)
+      return [[filter, atMost(floor, aged?.agedBefore ?? (0 as Offset))]]
+    })
+  }
+
+  /** How far the stored position of an idle subscription may be behind its real one. */
+  get #cursorOffsetsMax(): number {
+    return ACKED_CURSOR_OFFSETS + 2 * this.#context.state.durables.count
+  }
+
+  /**
+   * Stores the positions that are far out of date, for the next survey. A survey uses only committed positions, and
+   * idle subscriptions rarely store theirs.
+   */
+  #keepCursors(nowMs: number): void {
+    const { connections, delivery } = this.#context
+    for (const connection of connections.values())
+      for (const subscription of connection.subscriptions.values()) {
+        if (subscription.name === null || subscription.state === 'waiting') continue
+        const behind = subscription.cursorPosition(delivery.highWatermark) - subscription.persistedPosition
+        if (subscription.isCursorDirty || behind > this.#cursorOffsetsMax) this.#acknowledging.refresh(subscription)
+      }
+    this.#acknowledging.flush(nowMs)
+  }
+}
+
+/** Whether a policy with `filter` takes topics from one with `other`, because it is more specific. */
+function overrides(filter: string, other: string): boolean {
+  // A filter without wildcards loses no topic. That is quicker to see than an overlap.
+  return (
+    /[+#]/.test(other) &&
+    filter !== other &&
+    filtersOverlap(filter, other) &&
+    comparePolicies({ filter }, { filter: other }) < 0
+  )
+}
+
+/** Checks that another policy may be set. @throws GomqError LIMIT_EXCEEDED */
+function checkPolicyLimit(filters: ReadonlyMap<string, string>): void {
+  if ([...filters.values()].filter((origin) => origin === 'set').length >= POLICIES_MAX)
+    throw new GomqError('LIMIT_EXCEEDED', `there are ${POLICIES_MAX} retention policies, the limit; remove one first`)
+}
+
+/** Checks that another topic without its own policy may be deleted. @throws GomqError LIMIT_EXCEEDED */
+function checkDeletionLimit(filters: ReadonlyMap<string, string>): void {
+  if (filters.size >= POLICIES_MAX + DELETION_POLICIES_MAX)
+    throw new GomqError(
+      'LIMIT_EXCEEDED',
+      `${DELETION_POLICIES_MAX} deleted topics are not removed from the disk yet, the limit; try again later`,
+    )
+}
+
+/** An empty retained message, which clears the topic's retained message [MQTT-3.3.1-10]. */
+function clearingBatch(topic: string, nowMs: number, crc32: Crc32): Uint8Array {
+  const builder = new BatchBuilder(topic, Attribute.RETAIN | 1)
+  builder.append({ timestampDeltaMs: 0, key: null, value: new Uint8Array(), headers: null })
+  return builder.finish({ baseTimestampMs: nowMs, ...NO_PRODUCER }, crc32)
+}
+
+type RetentionTick = Extract<PolicyRecord, { kind: 'retentionTick' }>
+
+/** The record that raises these floors, by filter. */
+function tickOf(floors: ReadonlyMap<string, PolicyFloor>): RetentionTick {
+  const higher = new Map([...floors].filter(([, { kept }]) => kept.length > 0))
+  return {
+    kind: 'retentionTick',
+    floors: [...floors].map(([filter, floor]) => [filter, lowestOf(floor)]),
+    ...(higher.size > 0 && { higher }),
+  }
+}
+
+/** The reverse of {@link tickOf}. */
+function floorsOf({ floors, higher }: RetentionTick): [filter: string, floor: PolicyFloor][] {
+  return floors.map(([filter, before]) => [filter, higher?.get(filter) ?? { before, kept: [] }])
+}
+
+/** The error for a policy that does not exist. */
+function noSuchPolicy(filter: string): GomqError {
+  return new GomqError(
+    'NO_SUCH_POLICY',
+    `no policy has the filter ${JSON.stringify(filter.slice(0, 80))}; see the list of policies`,
+  )
+}
+
+/**
+ * The position up to which each group is done. Messages that wait for a retry or are dead are pinned, so they do not
+ * hold the position back. A topic that has left the group keeps its position for a while, because it may return.
+ */
+function* groupCursors(groups: Iterable<Group>, nowMs: number): Generator<AckedCursor> {
+  for (const { settings, positions, periods, open } of groups) {
+    const { min } = open
+    const unacked = min === undefined ? [] : [min]
+    yield { filters: settings.filters, position: Math.min(...positions), unacked }
+    for (const [filter, { span, period }] of formerFilters(periods))
+      if (nowMs < period.endedAtMs + GROUP_TOPIC_AWAY_MS) yield { filters: [filter], position: span[3], unacked }
+  }
+}
+
+function* all<T>(...lists: readonly Iterable<T>[]): Generator<T> {
+  for (const list of lists) yield* list
+}
