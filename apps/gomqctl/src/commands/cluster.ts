@@ -11,7 +11,7 @@ import { yesOrNo } from '../output/table.js'
 import { roundDurationText } from '../output/units.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
 import { parseAgeMs, parseCount } from '../program/options.js'
-import { addScrub } from './erase.js'
+import { addScrub } from './topics/erase.js'
 
 /** Most troubles that are printed. */
 const ALERTS_MAX = 20

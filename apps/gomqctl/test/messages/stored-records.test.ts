@@ -13,7 +13,7 @@ import {
 } from '@gomq/protocol'
 import { crc32, deflate } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
-import { linesOf } from '../../src/commands/log-dump.js'
+import { linesOf } from '../../src/commands/log/log-dump.js'
 import { controlRecordsOf, messagesOf } from '../../src/messages/stored-records.js'
 
 const PRODUCER = { baseTimestampMs: 1000, producerId: producerId(0), producerEpoch: 0, firstSequence: 0 }

@@ -1,0 +1,166 @@
+import type { DryRunInput } from '@gomq/api/internal'
+import { type Command, Option } from 'commander'
+import { ask } from '../../connecting/admin.js'
+import { usageError } from '../../output/exit.js'
+import { print } from '../../output/output.js'
+import type { Reporter } from '../../output/reporter.js'
+import { addAdminCommand } from '../../program/command.js'
+import type { GlobalOptions } from '../../program/options.js'
+import { addQueryOptions, CHILDREN_HELP, forJob, JOB_HELP, type QueryOptions, queryOf } from './job-choice.js'
+
+/** A change of a million jobs may take longer than the usual limit of a request. */
+const TIMEOUT_MS = 600_000
+
+const EITHER = 'name either jobs, or the states of the jobs with --state'
+
+const CHANGE_PERMISSION = 'administer the queue, or publish to it for your own jobs'
+
+const CHANGES = [
+  {
+    verb: 'retry',
+    one: 'retryJob',
+    all: 'retryJobs',
+    field: 'retried',
+    done: 'queued again',
+    aliases: [],
+    description: 'retry dead jobs, and reset their attempts',
+    examples: ['welcome-ann', '--state dead', '--kind welcome --error timeout --dry-run'],
+  },
+  {
+    verb: 'run',
+    one: 'runJob',
+    all: 'runJobs',
+    field: 'hurried',
+    done: 'due now',
+    aliases: [],
+    description: 'run delayed and retrying jobs now',
+    examples: ['welcome-ann', '--state retrying --tenant acme'],
+  },
+  {
+    verb: 'remove',
+    one: 'removeJob',
+    all: 'removeJobs',
+    field: 'removed',
+    done: 'removed',
+    aliases: ['rm'],
+    description: 'remove jobs with their results; running jobs stay',
+    examples: ['welcome-ann', '--state queued,delayed --kind digest --dry-run', '--state done'],
+  },
+] as const
+
+const CANCEL = { verb: 'cancel', all: 'cancelJobs', field: 'cancelled', done: 'cancelled' } as const
+
+type Change = (typeof CHANGES)[number] | typeof CANCEL
+
+interface ChangeOptions extends QueryOptions, DryRunInput {
+  readonly allQueues?: boolean
+  readonly children?: boolean
+  readonly clearCheckpoint?: boolean
+}
+
+/** Adds `jobs cancel`, `retry`, `run` and `remove`. Each is for the named jobs, or for all that match. */
+export function addJobChanges(jobs: Command): void {
+  addCancel(jobs)
+  for (const change of CHANGES) {
+    const { verb, one, all, field, aliases, description, examples } = change
+    const command = addAdminCommand(jobs, verb, {
+      operation: all,
+      permissionRemark: CHANGE_PERMISSION,
+      question: verb === 'remove' ? (named: string[]) => named.length === 0 && 'Remove all matching jobs?' : undefined,
+      topicOption: 'refused',
+      aliases,
+      description,
+      help: `
+Examples:
+${examples.map((words) => `  gomqctl jobs ${verb} --queue emails ${words}`).join('\n')}
+
+Name jobs, or select them with the options. 'gomqctl jobs list' has the same options.
+`,
+      action: async ({ reporter, globals }, named: string[], options: ChangeOptions) => {
+        if (named.length === 0) return changeMatching(change, options, globals, reporter)
+        refuseSelection(options)
+        const { children, clearCheckpoint } = options
+        const more = { ...(children && { children }), ...(clearCheckpoint && { clearCheckpoint }) }
+        const unique = [...new Set(named)]
+        for (const [i, job] of unique.entries())
+          await forJob(job, options, (choice) => ask(globals, one, { ...choice, ...more })).catch((error) => {
+            if (unique.length > 1)
+              reporter.report(`${changedText(change, i)}; the command has stopped at ${JSON.stringify(job)}`)
+            // The broker's advice names the client's method.
+            if (error.code === 'WRONG_JOB_STATE') error.message = error.message.replace('runNow', "'gomqctl jobs run'")
+            throw error
+          })
+        reporter.report(changedText(change, unique.length))
+        if (globals.json) await print(`${JSON.stringify({ [field]: unique.length })}\n`)
+      },
+    })
+    addSelection(command).argument('[jobs...]', `each by ${JOB_HELP}`)
+    if (verb === 'retry') command.option('--clear-checkpoint', 'start the named jobs from the beginning')
+    if (verb === 'remove') command.option('--children', CHILDREN_HELP)
+  }
+}
+
+function addCancel(jobs: Command): void {
+  const command: Command = addAdminCommand(jobs, 'cancel', {
+    operation: 'cancelJob',
+    permissionRemark: CHANGE_PERMISSION,
+    question: (job: string | undefined) => job === undefined && 'Cancel all matching jobs?',
+    description: 'cancel a job or all that match, even running ones',
+    help: `
+Examples:
+  gomqctl jobs cancel --queue emails welcome-ann
+  gomqctl jobs cancel --all-queues --state queued,running --payload acme.example --dry-run
+`,
+    action: async ({ call, report, globals, reporter }, job: string | undefined, options: ChangeOptions) => {
+      if (job === undefined && command.getOptionValueSourceWithGlobals('topic') === 'cli')
+        throw usageError('--topic does not select jobs; leave it out')
+      if (job === undefined) return changeMatching(CANCEL, options, globals, reporter)
+      refuseSelection(options)
+      const { children } = options
+      const answer = await forJob(job, options, (choice) => call({ ...choice, children }))
+      const what = children ? 'the flow' : 'the job'
+      await report(answer.isCancelled ? `${what} is cancelled` : `${what} had finished before`, answer)
+    },
+  })
+  addSelection(command).argument('[job]', JOB_HELP).option('--children', CHILDREN_HELP)
+}
+
+function addSelection(command: Command): Command {
+  return addQueryOptions(command)
+    .addOption(new Option('--all-queues', 'the matching jobs of all queues').conflicts(['queue', 'group']))
+    .option('--dry-run', 'count the matching jobs, and change nothing')
+}
+
+function isSelected({ state, kind, tenant, since, until, error, errorKind, payload }: ChangeOptions): boolean {
+  return (state ?? kind ?? tenant ?? since ?? until ?? error ?? errorKind ?? payload) !== undefined
+}
+
+/** For a command that names its jobs. */
+function refuseSelection(options: ChangeOptions): void {
+  if (isSelected(options) || options.allQueues) throw usageError(EITHER)
+  if (options.dryRun) throw usageError('--dry-run counts jobs that options select; name no job')
+}
+
+async function changeMatching(
+  change: Change,
+  options: ChangeOptions,
+  globals: GlobalOptions,
+  reporter: Reporter,
+): Promise<void> {
+  const { verb, all, field, done } = change
+  const { queue, group, allQueues, state, dryRun, children } = options
+  if (verb === 'remove' || verb === 'cancel' ? state === undefined : !isSelected(options)) throw usageError(EITHER)
+  if (options.clearCheckpoint) throw usageError('--clear-checkpoint is for named jobs; name them')
+  if (children) throw usageError('--children is for named jobs; name the parents')
+  if ((queue ?? group ?? allQueues) === undefined)
+    throw usageError('name the jobs with --queue or --group, or give --all-queues')
+  const answer = await ask(globals, all, { ...queryOf(options), allQueues, dryRun }, TIMEOUT_MS)
+  const count = (answer as Partial<Record<typeof field, number>>)[field]!
+  const noun = count === 1 ? 'job' : 'jobs'
+  reporter.report(dryRun ? `nothing is changed; ${count} ${noun} would be ${done}` : changedText(change, count))
+  if (globals.json) await print(`${JSON.stringify(answer)}\n`)
+}
+
+function changedText({ done }: Change, count: number): string {
+  return `${count} ${count === 1 ? 'job is' : 'jobs are'} ${done}`
+}

@@ -1,0 +1,118 @@
+import { createReadStream } from 'node:fs'
+import { GomqError } from '@gomq/client'
+import { fenceOf } from '@gomq/client/internal'
+import { decodeUtf8 } from '@gomq/protocol'
+import { selectsStored } from '@gomq/protocol/internal'
+import { ask } from '../../connecting/admin.js'
+import { withBroker } from '../../connecting/connection.js'
+import { storeIdsAt } from '../../connecting/same-broker.js'
+import { importedMessage } from '../../messages/exported-message.js'
+import { JobImporter } from '../../messages/job-importer.js'
+import { splitLines } from '../../messages/lines.js'
+import { TargetLog } from '../../messages/target-log.js'
+import { utf8Of } from '../../messages/text-stream.js'
+import { Exit, ExitCode, usageError } from '../../output/exit.js'
+import { Reporter } from '../../output/reporter.js'
+import { messagesText } from '../../output/units.js'
+import type { GlobalOptions } from '../../program/options.js'
+
+/** Longest line, in bytes: the largest message in base64, with its key and headers. */
+const LINE_BYTES_MAX: number = 128 * 1024 * 1024
+/** Most bytes that may be published and not yet acknowledged. */
+const UNDER_WAY_BYTES_MAX: number = 16 * 1024 * 1024
+/** Most messages that may be published and not yet acknowledged. */
+const UNDER_WAY_MAX = 10_000
+
+/** Options of `log import`. */
+export interface ImportFlags {
+  /** Also add jobs that may have run in this broker since the export. */
+  readonly allJobs?: boolean
+}
+
+/**
+ * Publishes the output of `log export`, in its order. Settles when everything is stored.
+ * @param file  undefined: standard input
+ * @throws GomqError  the first failure, with the line number
+ */
+export async function importMessages(
+  file: string | undefined,
+  { allJobs = false }: ImportFlags,
+  globals: GlobalOptions,
+): Promise<void> {
+  const { topic: topics } = globals
+  const reporter = new Reporter(process.stderr, globals.quiet)
+  const input: AsyncIterable<Uint8Array> = file === undefined ? process.stdin : createReadStream(file)
+  if (file === undefined && process.stdin.isTTY)
+    reporter.hint("lines of 'gomqctl log export' are read from standard input")
+  await withBroker(globals, reporter, async (mq) => {
+    const underWay: { readonly line: number; readonly bytes: number; readonly stored: Promise<unknown> }[] = []
+    let [line, count, expired, bytes] = [0, 0, 0, 0]
+    // Asked before the import makes the log longer.
+    const view = await fenceOf(mq, 'import').look()
+    const log =
+      view &&
+      new TargetLog(view, {
+        storeIds: () => storeIdsAt('connect', globals),
+        history: (topic, offset) => ask({ ...globals, namedBy: 'connect' }, 'getMessageHistory', { topic, offset }),
+        createQueue: (queue) => mq.queue(queue).set({}),
+      })
+    const jobs = new JobImporter(mq, reporter, log, (queue) => allJobs || topics.includes(queue))
+    const settleOldest = async () => {
+      const oldest = underWay.shift()!
+      const outcome = await oldest.stored.catch((error: unknown) => {
+        throw atLine(oldest.line, error)
+      })
+      bytes -= oldest.bytes
+      if (outcome !== false) count++
+    }
+    const publish = (message: ReturnType<typeof importedMessage>, byteLength: number) => {
+      if (message === undefined) return void expired++
+      const { topic, value, job, ...options } = message
+      const stored = job === undefined ? mq.publish(topic, value, options) : jobs.add(job, { topic, value, ...options })
+      // Awaited later, when it is the oldest one.
+      stored.catch(() => undefined)
+      underWay.push({ line, bytes: byteLength, stored })
+      bytes += byteLength
+    }
+    for await (const lines of splitLines(utf8Of(input), LINE_BYTES_MAX))
+      for (const each of lines) {
+        line++
+        let message: ReturnType<typeof importedMessage>
+        try {
+          const text = textOf(each)
+          if (text.trim() === '') continue
+          message = importedMessage(text, Date.now())
+        } catch (error) {
+          while (underWay.length > 0) await settleOldest()
+          throw atLine(line, error)
+        }
+        if (message && topics.length > 0 && !topics.some((filter) => selectsStored(filter, message.topic))) continue
+        // Awaited here, so that the jobs keep their order.
+        if (message?.job && !(await jobs.admits(message.job))) continue
+        // The children may be in other queues, whose jobs the client sends in any order.
+        if (message?.job?.after !== undefined) while (underWay.length > 0) await settleOldest()
+        publish(message, each.byteLength)
+        while (bytes > UNDER_WAY_BYTES_MAX || underWay.length > UNDER_WAY_MAX) await settleOldest()
+      }
+    while (underWay.length > 0) await settleOldest()
+    reporter.report(`${messagesText(count)} stored${expired > 0 ? `, ${expired} had expired` : ''}`)
+    jobs.report()
+    if (!jobs.isComplete) throw new Exit(ExitCode.DATA)
+  })
+}
+
+/** @throws GomqError INVALID_ARGUMENT  the line is not UTF-8 */
+function textOf(line: Uint8Array): string {
+  try {
+    return decodeUtf8(line)
+  } catch (cause) {
+    const reason = 'it is not UTF-8; the file may have been saved in Latin-1 or another code page of Windows'
+    throw usageError(reason, cause)
+  }
+}
+
+function atLine(line: number, failure: unknown): GomqError {
+  const error = GomqError.from(failure)
+  const rest = line > 1 ? `; everything before that line is stored: continue with 'tail -n +${line}'` : ''
+  return new GomqError(error.code, `line ${line}: ${error.message}${rest}`, { cause: error })
+}

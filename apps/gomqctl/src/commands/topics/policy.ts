@@ -1,0 +1,205 @@
+import {
+  durationText,
+  lostWorkText,
+  type PolicyInfo,
+  type PolicyPreview,
+  type PolicySettings,
+  sizeText,
+} from '@gomq/api/internal'
+import { Argument, type Command } from 'commander'
+import { printable } from '../../output/format.js'
+import { type Columns, cellOf, pageText } from '../../output/lists.js'
+import { print } from '../../output/output.js'
+import { yesOrNo } from '../../output/table.js'
+import { durationWords } from '../../output/units.js'
+import { hintAtWildcards } from '../../output/wildcards.js'
+import { addAdminCommand, addCommand, addListCommand } from '../../program/command.js'
+import { parseCount, parseFilter, parseMaxAgeMs, parseSizeBytes, parseTombstoneMs } from '../../program/options.js'
+import { reportsUnits, unitWarningsOf } from '../../program/unit-warnings.js'
+
+/** Options of `policy set`; times are in milliseconds. A limit that is not given does not apply. */
+interface PolicyOptions {
+  readonly maxAge?: number
+  readonly maxBytes?: number
+  readonly maxCount?: number
+  readonly acked?: boolean
+  readonly keepAcked?: number
+  readonly compact?: boolean
+  readonly compactByTopic?: boolean
+  readonly tombstone?: number
+  readonly dryRun?: boolean
+}
+
+const COLUMNS: Columns<PolicyInfo> = [
+  ['FILTER', ({ filter }) => filter],
+  ['AGE', ({ maxAgeMs }) => cellOf(maxAgeMs, durationText)],
+  ['BYTES', ({ maxBytes }) => cellOf(maxBytes, sizeText)],
+  ['COUNT', ({ maxCount }) => maxCount],
+  [
+    'ACKED',
+    ({ isAckedRemoved, keepAckedMs }) =>
+      keepAckedMs === undefined ? yesOrNo(isAckedRemoved) : durationText(keepAckedMs),
+  ],
+  ['COMPACT', ({ isCompacted, isCompactedByTopic }) => (isCompactedByTopic ? 'by topic' : yesOrNo(isCompacted))],
+  ['TOMBSTONE', ({ isCompacted, tombstoneMs }) => (isCompacted ? durationText(tombstoneMs) : undefined)],
+  ['BEFORE', ({ before }) => before],
+]
+
+const PREVIEW_COLUMNS: Columns<PolicyPreview> = [
+  ['REMOVED', ({ deadBytes }, isTable) => (isTable ? sizeText(deadBytes) : deadBytes)],
+  ['KEPT', ({ liveBytes }, isTable) => (isTable ? sizeText(liveBytes) : liveBytes)],
+  ['BEFORE', ({ before }) => before],
+]
+
+const SHOWS_READABLE = 'results are limited to topics that you may read'
+
+/** Adds `policy`. */
+export function addPolicy(program: Command): void {
+  const policy = addCommand(program, 'policy', {
+    description: 'show or set how long the broker keeps messages',
+    needs: null,
+    help: `
+Examples:
+  gomqctl policy list                                     filters, limits and floors
+  gomqctl policy set 'metrics/#' --max-age 7d
+  gomqctl policy set 'jobs/#' --keep-acked 7d
+
+Only the policy with the most specific filter applies to a topic; policies are never combined.
+Without a policy the broker keeps messages forever.
+`,
+  })
+  addListCommand(policy, 'list', {
+    noun: 'policies',
+    operation: 'listPolicies',
+    aliases: ['ls'],
+    description: 'print the policies',
+    permissionRemark: SHOWS_READABLE,
+    help: `
+Examples:
+  gomqctl policy list
+  gomqctl policy list --json | jq -r .filter
+
+BEFORE: the broker has removed the messages of its topics below this offset, except retained ones.
+ACKED: whether acknowledged messages are removed, or from which age on.
+`,
+    columns: COLUMNS,
+    hint: ({ filter, keptFor }) =>
+      keptFor &&
+      `messages of ${filter} are kept for the group ${keptFor}, which has no consumers; if the group is not needed, 'gomqctl groups delete ${keptFor}' releases the messages`,
+  })
+  addAdminCommand(policy, 'get', {
+    operation: 'listPolicies',
+    description: 'print the policy with this filter',
+    permissionRemark: SHOWS_READABLE,
+    help: `
+Example:
+  gomqctl policy get 'metrics/#' --json
+
+Exits with 65 if there is none.
+`,
+    action: async ({ call, globals }, filter: string) =>
+      print(`${pageText(COLUMNS, (await call({ filter })).items, globals.json)}\n`),
+  }).addArgument(filterArgument())
+  addSet(policy)
+  addAdminCommand(policy, 'remove', {
+    operation: 'deletePolicy',
+    aliases: ['rm', 'delete'],
+    description: 'remove the policy with this filter',
+    help: `
+Example:
+  gomqctl policy remove 'metrics/#'
+
+Messages that the broker has removed do not come back. Exits with 65 if there is no such policy.
+`,
+    action: async ({ call, report }, filter: string) => {
+      const text = `the policy of ${filter} is removed; from now on another policy applies to its messages, or they are kept for ever`
+      await report(text, await call({ filter }))
+    },
+  }).addArgument(filterArgument())
+}
+
+function addSet(policy: Command): void {
+  const set: Command = addAdminCommand(policy, 'set', {
+    operation: 'setPolicy',
+    question: (filter: string) => `Set the policy of ${filter}, and remove the messages that it does not keep?`,
+    description: 'create or replace the policy of a filter; without limits, messages are kept forever',
+    help: `
+Examples:
+  gomqctl policy set 'metrics/#' --max-age 7d --max-bytes 1GiB
+  gomqctl policy set 'metrics/#' --max-age 1d --dry-run   what it would remove
+  gomqctl policy set 'jobs/#' --keep-acked 7d             a work queue: finished jobs stay a week
+  gomqctl policy set 'users/+' --compact --tombstone 48h  the last value of each key
+  gomqctl policy set 'state/+' --compact-by-topic         the last value of each device
+  gomqctl policy set 'metrics/kept'                       kept forever, whatever metrics/# says
+
+A dry run prints how many bytes the policy would remove, how many would stay, and the offset.
+It warns of the unfinished messages that groups would lose.
+`,
+    action: async ({ call, report, reporter, globals }, filter: string, options: PolicyOptions) => {
+      const settings: PolicySettings = {
+        maxAgeMs: options.maxAge,
+        maxBytes: options.maxBytes,
+        maxCount: options.maxCount,
+        isAckedRemoved: options.acked,
+        keepAckedMs: options.keepAcked,
+        isCompacted: options.compact,
+        isCompactedByTopic: options.compactByTopic,
+        tombstoneMs: options.tombstone,
+      }
+      const answer = await call({ filter, ...settings, dryRun: options.dryRun })
+      hintAtWildcards([filter], reporter)
+      const isDry = 'dryRun' in answer
+      const text = isDry
+        ? `nothing is changed; the policy would be: ${policyWords(filter, settings)}`
+        : policyWords(filter, answer)
+      // What a policy removes never comes back. So its effect is a part of the warning, which --quiet does not hide.
+      const warnings = unitWarningsOf(set)
+      if (warnings.length > 0) reporter.warn(printable([...warnings, text].join('; ')))
+      else if (isDry) reporter.report(printable(text))
+      else return report(text, answer)
+      const lost = isDry ? lostWorkText(answer) : undefined
+      if (lost !== undefined) reporter.warn(printable(lost))
+      if (isDry) await print(`${pageText(PREVIEW_COLUMNS, [answer], globals.json)}\n`)
+      else if (globals.json) await print(`${JSON.stringify(answer)}\n`)
+    },
+  })
+    .addArgument(filterArgument())
+    .option('--max-age <time>', 'keep messages for this time: 12h, 7d', parseMaxAgeMs)
+    .option('--max-bytes <size>', 'keep this much, in all topics together: 500MiB, 1GiB', parseSizeBytes)
+    .option('--max-count <n>', 'keep this many messages, in all topics together', parseCount)
+    .option('--acked', 'remove messages that every durable subscription and every group is done with')
+    .option('--keep-acked <time>', 'like --acked, but only messages that are at least this old: 7d', parseMaxAgeMs)
+    .option('--compact', 'keep the last message of each topic and key, and all without a key')
+    .option('--compact-by-topic', 'like --compact, but the topic stands for a missing key')
+    .option(
+      '--tombstone <time>',
+      'keep a tombstone (the empty last message of a key) for this time (default: 24h)',
+      parseTombstoneMs,
+    )
+    .option('--dry-run', 'print what it would remove, and change nothing')
+  reportsUnits(set)
+}
+
+function filterArgument(): Argument {
+  return new Argument('<filter>', 'topic filter of the policy').argParser(parseFilter)
+}
+
+/** A sentence that says what a policy does, so that a wrong unit is noticed. */
+function policyWords(filter: string, policy: PolicySettings): string {
+  const { maxAgeMs, maxBytes, maxCount, isAckedRemoved, keepAckedMs, isCompacted, isCompactedByTopic } = policy
+  const aged = typeof keepAckedMs === 'number' ? `both older than ${durationWords(keepAckedMs)} and ` : ''
+  const removed = [
+    ...(typeof maxAgeMs === 'number' ? [`older than ${durationWords(maxAgeMs)}`] : []),
+    ...(typeof maxBytes === 'number' ? [`older than the newest ${sizeText(maxBytes)}`] : []),
+    ...(typeof maxCount === 'number' ? [`older than the newest ${maxCount}`] : []),
+    ...(isAckedRemoved || aged !== '' ? [`${aged}acknowledged by every durable subscription and group`] : []),
+  ]
+  const topics = `messages of ${filter}`
+  const keyless = isCompactedByTopic
+    ? 'of those without a key, the last one of each topic'
+    : 'compaction leaves all messages without a key, unless you give --compact-by-topic'
+  const latest =
+    isCompacted || isCompactedByTopic ? `only the last message of each topic and key is kept; ${keyless}` : undefined
+  if (removed.length === 0) return latest === undefined ? `${topics} are kept for ever` : `${topics}: ${latest}`
+  return `${topics} are removed once they are ${removed.join(', or ')}${latest === undefined ? '' : `; ${latest}`}`
+}

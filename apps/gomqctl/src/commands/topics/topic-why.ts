@@ -1,0 +1,83 @@
+import {
+  type AmountWords,
+  durationText,
+  type NearMatch,
+  nearMatchText,
+  readerStateText,
+  readerText,
+  sizeText,
+  type TopicExplanation,
+  type TopicReader,
+  topicFacts,
+  topicNotes,
+} from '@gomq/api/internal'
+import type { Command } from 'commander'
+import { printable } from '../../output/format.js'
+import { type Columns, lagCell, oldestCell } from '../../output/lists.js'
+import { print } from '../../output/output.js'
+import { filled, tableOf } from '../../output/table.js'
+import { messagesText } from '../../output/units.js'
+import { addAdminCommand } from '../../program/command.js'
+import { parseCount, parseTopicName } from '../../program/options.js'
+
+const WORDS: AmountWords = {
+  spanText: (seconds) => durationText(Math.round(1000 * seconds)),
+  bytesText: sizeText,
+  messagesText,
+}
+
+const READER_COLUMNS: Columns<TopicReader> = [
+  ['READER', readerText],
+  ['FILTER', ({ filter }) => filter],
+  ['STATE', (reader) => readerStateText(reader, WORDS)],
+  ['LAG', lagCell],
+  ['UNACKED', ({ unacked }) => unacked],
+  ['OLDEST', oldestCell],
+]
+
+const NEAR_COLUMNS: Columns<NearMatch> = [
+  ['NEAR MATCH', readerText],
+  ['FILTER', ({ filter }) => filter],
+  ['WHY NOT', nearMatchText],
+]
+
+/** Adds `topics why`. */
+export function addTopicWhy(topics: Command): void {
+  addAdminCommand(topics, 'why', {
+    operation: 'explainTopic',
+    description: 'print who gets the messages of a topic, and what becomes of them',
+    permissionRemark: 'results are limited to what you may read',
+    help: `
+Examples:
+  gomqctl topics why orders/eu
+  gomqctl topics why orders/eu --json                     for scripts
+
+LAG: messages still to come. UNACKED: messages delivered and not yet acknowledged. OLDEST: how long
+the first of all these has waited. The numbers cover all topics of the reader.
+`,
+    action: async ({ call, globals }, topic: string, { top }: { top?: number }) => {
+      const explanation = await call({ topic, top })
+      await print(`${globals.json ? JSON.stringify(explanation) : explanationText(explanation)}\n`)
+    },
+  })
+    .argument('<topic>', 'the topic, no wildcards', parseTopicName)
+    .option('--top <count>', 'number of lines of each list, up to 1000 (default: 20)', parseCount)
+}
+
+function explanationText(explanation: TopicExplanation): string {
+  const facts = topicFacts(explanation, WORDS).map(([name, text]) => printable(`${name}:`.padEnd(14) + text))
+  const parts = [
+    tableText(READER_COLUMNS, explanation.readers),
+    topicNotes(explanation).join('\n'),
+    tableText(NEAR_COLUMNS, explanation.nearMatches),
+    facts.join('\n'),
+  ]
+  return parts.filter(Boolean).join('\n\n')
+}
+
+/** A pipe also gets the headings, because the output has several parts. */
+function tableText<Entry>(columns: Columns<Entry>, entries: readonly Entry[]): string {
+  const head = columns.map(([title]) => title)
+  const rows = entries.map((entry) => columns.map(([, cellOf]) => cellOf(entry, true)))
+  return rows.length === 0 ? '' : tableOf(head, filled(rows))
+}

@@ -1,0 +1,101 @@
+import { lostWorkText, sizeText, type TopicLevel, type TopicNumbers } from '@gomq/api/internal'
+import type { Command } from 'commander'
+import { pagesOf } from '../../connecting/admin.js'
+import { printable } from '../../output/format.js'
+import { bytesCell, type Columns, printPages, timeCell } from '../../output/lists.js'
+import { addAdminCommand, addListedNoun } from '../../program/command.js'
+import { parseTopicName } from '../../program/options.js'
+import { addErase } from './erase.js'
+import { addTopicWhy } from './topic-why.js'
+
+/** A topic, or the topics of a branch. */
+interface TreeRow extends TopicNumbers {
+  /** The name of a topic, or the beginning of the names in a branch, which ends with a slash. */
+  readonly topic: string
+  readonly isBranch: boolean
+}
+
+const TREE_COLUMNS: Columns<TreeRow> = [
+  ['TOPIC', ({ topic }) => topic],
+  ['TOPICS', ({ topics }) => topics],
+  ['MESSAGES', ({ messages, isExact }, isTable) => (isTable && !isExact ? `about ${messages}` : messages)],
+  ['BYTES', ({ bytes }, isTable) => bytesCell(bytes, isTable)],
+  ['PER MINUTE', ({ perMinute }) => perMinute],
+  ['LAST', ({ lastAt }) => timeCell(lastAt)],
+  ['POLICIES', ({ policies }) => policies],
+  ['CONSUMERS', ({ consumers }) => consumers],
+]
+
+async function* treeRows(pages: AsyncIterable<readonly TopicLevel[]>): AsyncGenerator<readonly TreeRow[]> {
+  for await (const levels of pages)
+    yield levels.flatMap(({ topic, own, below }) => [
+      ...(own === undefined ? [] : [{ topic, isBranch: false, ...own }]),
+      ...(below === undefined ? [] : [{ topic: `${topic}/`, isBranch: true, ...below }]),
+    ])
+}
+
+/** Adds `topics`. */
+export function addTopics(program: Command): void {
+  const topics = addListedNoun(program, {
+    noun: 'topics',
+    operation: 'listTopics',
+    description: 'print the topics that the broker knows',
+    summary: 'list, explain or delete topics, or erase single messages',
+    permissionRemark: 'results are limited to what you may read',
+    help: `
+Examples:
+  gomqctl topics                                          topic, offset of its retained message
+  gomqctl topics | cut -f 1 | grep ^orders/
+
+A topic whose messages are all in old files of the log may be missing from the list. A topic may
+stay in the list for a while after its messages were removed.
+`,
+    columns: [
+      ['TOPIC', ({ topic }) => topic],
+      ['RETAINED AT OFFSET', ({ retainedOffset }) => retainedOffset],
+    ],
+  })
+  addAdminCommand(topics, 'tree', {
+    operation: 'listTopicLevels',
+    description: 'print one level of the topics with their messages, bytes and rate, summed for each branch',
+    permissionRemark: 'results are limited to what you may read',
+    help: `
+Examples:
+  gomqctl topics tree                                     the first level
+  gomqctl topics tree orders/                             the level below orders
+
+A name that ends with a slash is a branch. CONSUMERS counts groups and durable subscriptions.
+`,
+    action: ({ globals }, branch: string | undefined) => {
+      const under = branch ? `${branch.replace(/\/#?$/, '')}/` : undefined
+      const pages = treeRows(pagesOf(globals, 'listTopicLevels', { under, numbers: true }))
+      const emptyHint = under === undefined ? 'the broker has no topics' : `no topic begins with ${under}`
+      return printPages(pages, { columns: TREE_COLUMNS, emptyHint }, globals)
+    },
+  }).argument('[branch]', 'a topic prefix, such as orders/')
+  addTopicWhy(topics)
+  addAdminCommand(topics, 'delete', {
+    operation: 'deleteTopic',
+    question: (topic: string) => `Remove all messages of ${topic}?`,
+    aliases: ['rm', 'remove'],
+    description: 'remove all stored messages of a topic, for every reader at once',
+    help: `
+Examples:
+  gomqctl topics delete orders/eu --dry-run               how much it would remove
+  gomqctl topics delete orders/eu
+
+The broker removes all stored messages of the topic permanently, the retained one too. From then on
+the topic has a policy of its own, with the limits that applied to it before.
+`,
+    action: async ({ call, report, reporter }, topic: string, { dryRun }: { dryRun?: boolean }) => {
+      const answer = await call({ topic, dryRun })
+      const would = `nothing is changed; ${sizeText(answer.deadBytes ?? 0)} of ${topic} would be removed`
+      await report(dryRun ? would : `all messages of ${topic} are removed`, answer)
+      const lost = lostWorkText(answer)
+      if (lost !== undefined) reporter.warn(printable(lost))
+    },
+  })
+    .argument('<topic>', 'the topic, no wildcards', parseTopicName)
+    .option('--dry-run', 'print how much it would remove, and change nothing')
+  addErase(topics)
+}

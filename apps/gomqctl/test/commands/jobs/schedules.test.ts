@@ -1,0 +1,67 @@
+import { expect, test } from 'vitest'
+import { against, useCleanEnvironment } from '../../harness/run.js'
+
+useCleanEnvironment()
+
+const NIGHTLY = {
+  ...{ name: 'nightly', topic: 'jobs/report', cron: '0 2 * * *', timeZone: 'Europe/Berlin', everyMs: null },
+  ...{ isPaused: false, nextRunAt: 1_767_229_200_000, lastRunAt: null, lastOffset: null },
+}
+
+test('schedules are listed with their times', async () => {
+  const beat = {
+    ...NIGHTLY,
+    name: 'beat',
+    cron: null,
+    timeZone: null,
+    everyMs: 600_000,
+    isPaused: true,
+    nextRunAt: null,
+  }
+  expect((await against('schedules', [{ items: [NIGHTLY, { ...beat, lastRunAt: 0 }] }])).stdout).toBe(
+    'nightly\tjobs/report\t0 2 * * * Europe/Berlin\t2026-01-01T01:00:00.000Z\t\topen\n' +
+      'beat\tjobs/report\tevery 10m\t\t1970-01-01T00:00:00.000Z\tpaused\n',
+  )
+})
+
+test('a terminal shows how the last runs ended', async () => {
+  const lastRuns = ['open', 'dead', 'dead', 'done', 'dead'].map((outcome) => ({ outcome }))
+  const { stdout } = await against('schedules', [{ items: [{ ...NIGHTLY, lastRuns }] }], true)
+  expect(stdout).toMatch(/LAST RUNS\n.* {2}unfinished, 2 dead, done, dead\n/)
+})
+
+test('the result of an action is described in a sentence', async () => {
+  expect((await against('schedules resume nightly', [NIGHTLY])).stderr).toBe(
+    'nightly: it runs next at 2026-01-01T01:00:00.000Z\n',
+  )
+  expect(
+    (await against('schedules run nightly', [{ ...NIGHTLY, isPaused: true, nextRunAt: null, lastOffset: 7 }])).stderr,
+  ).toBe('nightly has published to jobs/report, at offset 7; it is paused\n')
+})
+
+test.each([
+  ['--every 10 --version 2', { everyMs: 10_000, version: 2 }],
+  [
+    '--every 10m --version=2 -k a -H b=c --ttl 1h',
+    { everyMs: 600_000, version: 2, key: 'a', headers: { b: 'c' }, ttlMs: 3_600_000 },
+  ],
+])('schedules set s t %s', async (line, fields) => {
+  const { requests } = await against(`schedules set s t ${line}`, [NIGHTLY])
+  expect(requests).toEqual([['PUT /v1/schedules', { name: 's', topic: 't', body: '', ...fields }]])
+})
+
+test('a change that the broker has ignored is reported, and so is its warning, also with --quiet', async () => {
+  const said = async (options: string, warning?: string | null) =>
+    (await against(`schedules set nightly t --every 1h --quiet ${options}`, [{ ...NIGHTLY, version: 2, warning }]))
+      .stderr
+  expect(await said('')).toMatch(/^gomqctl: nightly: nothing was changed.*--schedule-version 2\n$/)
+  expect(await said('--version 2', null)).toBe('')
+  expect(await said('--version 2', 'no group')).toMatch(/runs next .*, but no group\n$/)
+})
+
+test('the advice of the broker names options, not fields', async () => {
+  const refusal = { code: 'INVALID_ARGUMENT', detail: 'for a fixed interval, give everyMs: 600000 in place of cron' }
+  expect((await against('schedules set s t --cron x', [refusal])).stderr).toBe(
+    'gomqctl: for a fixed interval, give --every 10m in place of --cron\n',
+  )
+})
