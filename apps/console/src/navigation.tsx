@@ -1,10 +1,10 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { ask } from './broker.js'
-import { signInError } from './pages/sign-in-page.js'
 import { signedInUser, signInState } from './session.js'
 import { signOut } from './sign-in.js'
 import { OFFER } from './single-sign-on.js'
+import { signInError } from './users/sign-in-page.js'
 import { pageUrl, partsOfUrl, placeOf } from './words.js'
 
 /** The address of a page begins with its name in lower case. */

@@ -1,6 +1,6 @@
 import type { DeadLetterInfo } from '@gomq/api/internal'
 import { expect, test } from 'vitest'
-import { historyText } from '../src/pages/message-history.js'
+import { historyText } from '../src/messages/message-history.js'
 import {
   alikeAttempts,
   bytesText,

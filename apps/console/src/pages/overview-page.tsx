@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { call, HEALTH } from '../broker.js'
 import { OverviewCharts, useRecent } from '../charts/overview-charts.js'
+import { GroupTable } from '../groups/group-table.js'
 import { headlineOf } from '../headline.js'
 import { Failure, Heading } from '../parts.js'
 import { usePolled } from '../poll.js'
@@ -14,7 +15,6 @@ import { signedInUser } from '../session.js'
 import { countText, flowText, lastsText, pageUrl } from '../words.js'
 import { AlertCards } from './alert-cards.js'
 import { ArchiveLine } from './archive-line.js'
-import { GroupTable } from './group-table.js'
 
 /** Largest number of rows in the tables of queues and of groups, which list the worst ones first. */
 const LISTED_MAX = 10

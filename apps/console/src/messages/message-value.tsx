@@ -7,9 +7,9 @@ import { bytesIn } from '../jobs/typed-json.js'
 import { Failure, Loaded, TextBlock } from '../parts.js'
 import { usePolled } from '../poll.js'
 import type { RequestError } from '../request-error.js'
+import { PublishForm } from '../topics/publish-form.js'
 import { type Content, countText, momentText, SHOWN_MAX, valueText } from '../words.js'
 import { MessageLink } from './message-link.js'
-import { PublishForm } from './publish-form.js'
 
 /** The value of a message with its headers. Only the beginning of a long value is shown. */
 export function MessageValue({ topic, offset }: { readonly topic: string; readonly offset: number }): JSX.Element {

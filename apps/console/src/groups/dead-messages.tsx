@@ -3,6 +3,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { brokerNowMs } from '../clock.js'
+import { MessageLink } from '../messages/message-link.js'
 import { Change, Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import {
@@ -16,7 +17,6 @@ import {
   redrivenText,
   redriveQuestion,
 } from '../words.js'
-import { MessageLink } from './message-link.js'
 
 interface DeadProps {
   readonly group: GroupInfo

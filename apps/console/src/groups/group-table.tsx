@@ -1,8 +1,8 @@
 import type { GroupInfo } from '@gomq/api/internal'
 import type { JSX } from 'preact'
+import { LAG, TOPICS } from '../pages/columns.js'
 import { Table } from '../parts.js'
 import { countText, pageUrl, spanText } from '../words.js'
-import { LAG, TOPICS } from './columns.js'
 
 /** A table of groups, with the numbers of their waiting, unfinished and failed messages. */
 export function GroupTable({ groups }: { readonly groups: readonly GroupInfo[] }): JSX.Element {

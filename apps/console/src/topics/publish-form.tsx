@@ -3,10 +3,10 @@ import type { JSX } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { ask, onceHeader } from '../broker.js'
 import { CheckField, Field } from '../fields.js'
+import { MessageLink } from '../messages/message-link.js'
 import { Failure } from '../parts.js'
 import { usePermissions } from '../permissions.js'
 import { RequestError } from '../request-error.js'
-import { MessageLink } from './message-link.js'
 
 /**
  * Publishes a test message.

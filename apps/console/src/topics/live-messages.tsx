@@ -2,11 +2,11 @@ import type { MessageJson } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { type Follower, follow, HEALTH } from '../broker.js'
+import { MessageLink } from '../messages/message-link.js'
 import { Failure, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import type { RequestError } from '../request-error.js'
 import { momentText, valueText } from '../words.js'
-import { MessageLink } from './message-link.js'
 
 /** Largest number of characters of a value that the list shows. */
 const SHOWN_MAX = 200

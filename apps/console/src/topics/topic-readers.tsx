@@ -10,11 +10,11 @@ import {
 } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
+import { Facts } from '../messages/message-value.js'
+import { LAG, OLDEST } from '../pages/columns.js'
 import { type Column, Loaded, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { AMOUNT_WORDS, countText, groupUrl, pageUrl } from '../words.js'
-import { LAG, OLDEST } from './columns.js'
-import { Facts } from './message-value.js'
 
 /** Each answer visits all subscriptions of the broker. */
 const INTERVAL_MS = 5000
