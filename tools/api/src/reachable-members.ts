@@ -30,7 +30,7 @@ export class ReachableMembers {
       for (const exported of checker.getExportsOfModule(module)) {
         const symbol = exported.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported
         if (symbol.flags & SymbolFlags.Type) this.#visit(exported.name, checker.getDeclaredTypeOfSymbol(symbol))
-        if (symbol.flags & SymbolFlags.Value) this.#visit(exported.name, checker.getTypeOfSymbol(symbol))
+        if (symbol.flags & SymbolFlags.Value && !this.#isUnobtainable(module, exported)) this.#visit(exported.name, checker.getTypeOfSymbol(symbol))
       }
   }
 
@@ -48,6 +48,15 @@ export class ReachableMembers {
         if (match !== undefined) oldNames.set(name, match)
       }
     return oldNames
+  }
+
+  /**
+   * Whether the engine exports this class or function only as a type, so that no program can call it. Other packages
+   * describe the shapes of HTTP with such exports.
+   */
+  #isUnobtainable(module: Declared, { name }: Declared): boolean {
+    if (!module.name.includes('/engine/dist/')) return false
+    return this.#checker.getPropertyOfType(this.#checker.getTypeOfSymbol(module)!, name) === undefined
   }
 
   #visit(place: string, type: Type | undefined): void {
