@@ -97,17 +97,17 @@ export class Engine extends DeprecatedEngineMethods {
   /** Read-only access to state and connections, for lists that people read. */
   readonly listing: Listing
   readonly #context: EngineContext
-  readonly #naming: PublisherRecorder
-  readonly #publishing: PublishHandler
+  readonly #publisherRecorder: PublisherRecorder
+  readonly #publishHandler: PublishHandler
   readonly #sessions: SessionLifecycle
   readonly #expiry: SessionExpiry
   readonly #uptime: Uptime
-  readonly #acknowledging: AckHandler
-  readonly #subscribing: SubscribeHandler
+  readonly #ackHandler: AckHandler
+  readonly #subscribeHandler: SubscribeHandler
   readonly #retention: Retention
   readonly #consumerGroups: ConsumerGroups
-  readonly #joining: JoinHandler
-  readonly #transacting: TransactionHandler
+  readonly #joinHandler: JoinHandler
+  readonly #transactionHandler: TransactionHandler
   readonly #fences: Fences
   readonly #jobs: JobService
   readonly #httpWorkers: HttpWorkerCommands
@@ -121,10 +121,10 @@ export class Engine extends DeprecatedEngineMethods {
   readonly #delayed: DelayedMessages
   /** The parts that need {@link handleTick} while this broker leads, in this order. */
   readonly #timed: readonly Timed[]
-  readonly #deduplicating: DedupePublisher
+  readonly #dedupePublisher: DedupePublisher
   readonly #idLimit: IdLimit
   readonly #idFilter: IdFilter
-  readonly #scheduling: ScheduleRunner
+  readonly #scheduleRunner: ScheduleRunner
   readonly #scheduleRequests: ScheduleRequests
   #role: 'starting' | 'leading' | 'deposed' = 'starting'
 
@@ -175,7 +175,7 @@ export class Engine extends DeprecatedEngineMethods {
         awaitsEvents: (group) => events.areAwaited(group),
         copyDead: (...given) => this.#jobs.copies.ofDead(...given),
         cancelCopies: (...given) => this.#jobs.copies.cancelOf(...given),
-        notes: jobs,
+        changes: jobs,
       },
       calls: new IdempotentCalls({
         answers: state.answers,
@@ -197,17 +197,17 @@ export class Engine extends DeprecatedEngineMethods {
       shareUnlogged: (batch, topic) => this.#consumerGroups.handleUnlogged(batch, topic),
       disconnect: (connection, code, message, nowMs) => this.#disconnect(connection, code, message, 'lost', nowMs),
     }
-    this.#naming = new PublisherRecorder(this.#context)
-    this.#publishing = new PublishHandler(this.#context, this.#naming)
+    this.#publisherRecorder = new PublisherRecorder(this.#context)
+    this.#publishHandler = new PublishHandler(this.#context, this.#publisherRecorder)
     this.#expiry = new SessionExpiry(this.#context, this.#reads)
-    this.#sessions = new SessionLifecycle(this.#context, this.#publishing, this.#expiry)
-    this.#acknowledging = new AckHandler(this.#context)
-    this.#subscribing = new SubscribeHandler(this.#context, this.#sessions, this.#acknowledging, this.#reads)
+    this.#sessions = new SessionLifecycle(this.#context, this.#publishHandler, this.#expiry)
+    this.#ackHandler = new AckHandler(this.#context)
+    this.#subscribeHandler = new SubscribeHandler(this.#context, this.#sessions, this.#ackHandler, this.#reads)
     this.#consumerGroups = new ConsumerGroups(this.#context, this.#reads)
     this.#uptime = new Uptime(this.#context, this.#expiry, this.#consumerGroups.idling)
-    this.#joining = new JoinHandler(this.#context, this.#consumerGroups)
-    this.#delayed = new DelayedMessages(this.#context, this.#publishing, this.#naming, this.#reads)
-    this.#retention = new Retention(this.#context, this.#acknowledging, this.#consumerGroups, this.#delayed)
+    this.#joinHandler = new JoinHandler(this.#context, this.#consumerGroups)
+    this.#delayed = new DelayedMessages(this.#context, this.#publishHandler, this.#publisherRecorder, this.#reads)
+    this.#retention = new Retention(this.#context, this.#ackHandler, this.#consumerGroups, this.#delayed)
     this.#idLimit = new IdLimit(this.#context)
     this.#idFilter = new IdFilter(this.#context, this.#delayed, this.#idLimit)
     const groups = new GroupCommands(
@@ -215,24 +215,24 @@ export class Engine extends DeprecatedEngineMethods {
       this.#consumerGroups,
       this.#reads,
       (name, then) => this.#jobs.queries.queued(name, then),
-      (group) => this.#scheduling.removeOfQueue(group),
+      (group) => this.#scheduleRunner.removeOfQueue(group),
     )
     this.#groupCommands = groups
     const groupPort = groupsForJobs(this.#context, this.#consumerGroups, groups)
     this.#jobs = new JobService(this.#context, groupPort, this.#delayed, this.#idFilter, this.#reads)
-    this.#transacting = new TransactionHandler(
+    this.#transactionHandler = new TransactionHandler(
       this.#context,
-      this.#publishing,
-      this.#acknowledging,
+      this.#publishHandler,
+      this.#ackHandler,
       this.#consumerGroups,
-      this.#naming,
+      this.#publisherRecorder,
       this.#idFilter,
-      this.#jobs.adding,
+      this.#jobs.enqueuer,
     )
     this.#fences = new Fences(this.#context, new OutboxLookback(this.#context, this.#consumerGroups, this.#reads))
     this.listing = new Listing(
       this.#context,
-      this.#naming,
+      this.#publisherRecorder,
       this.#consumerGroups,
       this.#jobs.queueWaits,
       (name, principal) => this.#jobs.queries.view(name, principal),
@@ -243,24 +243,29 @@ export class Engine extends DeprecatedEngineMethods {
       this.#jobs.handleRightsChanged()
     })
     this.#producerSweep = new ProducerSweep(this.#context)
-    this.#deduplicating = new DedupePublisher(this.#context, this.#publishing, this.#naming, this.#idFilter)
-    this.#sessionStore = new SessionStore(this.#context, this.#sessions, this.#publishing, this.#deduplicating)
-    this.#scheduling = new ScheduleRunner(this.#context, {
-      publishing: this.#publishing,
-      jobs: this.#jobs.adding,
+    this.#dedupePublisher = new DedupePublisher(
+      this.#context,
+      this.#publishHandler,
+      this.#publisherRecorder,
+      this.#idFilter,
+    )
+    this.#sessionStore = new SessionStore(this.#context, this.#sessions, this.#publishHandler, this.#dedupePublisher)
+    this.#scheduleRunner = new ScheduleRunner(this.#context, {
+      publishHandler: this.#publishHandler,
+      jobs: this.#jobs.enqueuer,
       openIn: (name, batch, offsets) => {
         const message = { topic: topicOf(batch), key: this.#consumerGroups.keyAt(batch, 0) }
-        return openIn(state, state.groups.get(name), this.#consumerGroups.workOf(name), message, offsets)
+        return openIn(state, state.groups.get(name), this.#consumerGroups.coordinatorOf(name), message, offsets)
       },
     })
-    this.#scheduleRequests = new ScheduleRequests(this.#context, this.#scheduling)
+    this.#scheduleRequests = new ScheduleRequests(this.#context, this.#scheduleRunner)
     this.#timed = [
       this.#sessions,
       this.#consumerGroups,
       this.#delayed,
       this.#producerSweep,
-      this.#scheduling,
-      this.#naming,
+      this.#scheduleRunner,
+      this.#publisherRecorder,
       this.#idLimit,
       this.#uptime,
       ...this.#jobs.timed,
@@ -275,17 +280,17 @@ export class Engine extends DeprecatedEngineMethods {
       groupQueries: this.#groupQueries,
       taking: this.#httpWorkers,
       sessions: this.#sessions,
-      subscriptions: this.#subscribing,
-      publishing: this.#publishing,
-      naming: this.#naming,
-      schedules: this.#scheduling,
+      subscriptions: this.#subscribeHandler,
+      publishing: this.#publishHandler,
+      naming: this.#publisherRecorder,
+      schedules: this.#scheduleRunner,
       answers: new KeyedAnswers(this.#context),
-      deduplicating: this.#deduplicating,
+      deduplicating: this.#dedupePublisher,
       delayed: this.#delayed,
       checkSettlesDelayed: (...asked) => this.#delayed.checkSettles(...asked),
       listDelayed: (...given) => this.#delayed.listWaiting(...given),
       jobs: {
-        add: (...given) => this.#transacting.addJobs(...given),
+        add: (...given) => this.#transactionHandler.addJobs(...given),
         ask: (...given) => requests.ask(...given),
         cancel: (...given) => requests.cancel(...given),
         idAt: (offset) => requests.idAt(offset),
@@ -297,7 +302,7 @@ export class Engine extends DeprecatedEngineMethods {
       jobMoves: this.#jobs.moves,
       freeKeys: this.#jobs.freeKeys,
       lateFinishes: this.#jobs.lateFinishes,
-      jobUpdating: this.#jobs.updating,
+      jobUpdating: this.#jobs.updater,
       whenJobsReviewed: (then) => this.#jobs.whenSwept(then),
       storeSamples: (samples, nowMs) => {
         if (samples.length > 0 && this.#context.reserve.noRoom === undefined)
@@ -320,10 +325,10 @@ export class Engine extends DeprecatedEngineMethods {
       dedupeIdsMax: budget.rooms.ids.countMax,
       ...budget.stats,
       expiredSubscriptions: this.#expiry.count,
-      droppedMessages: this.#publishing.dropped,
-      deadLetteredMessages: this.#publishing.deadLettered,
-      unretainedMessages: this.#publishing.unretained,
-      refusedForRoom: this.#publishing.refusedForRoom,
+      droppedMessages: this.#publishHandler.dropped,
+      deadLetteredMessages: this.#publishHandler.deadLettered,
+      unretainedMessages: this.#publishHandler.unretained,
+      refusedForRoom: this.#publishHandler.refusedForRoom,
     }
   }
 
@@ -368,7 +373,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#uptime.start(first, nowMs, () => {
       this.#role = 'leading'
       this.#consumerGroups.start(this.#context.delivery.nowMs)
-      this.#scheduling.start(this.#context.delivery.nowMs)
+      this.#scheduleRunner.start(this.#context.delivery.nowMs)
       this.#delayed.deletedTopics.remove()
       this.#jobs.start()
       this.#groupCommands.upgradeQueues(this.#context.delivery.nowMs)
@@ -392,7 +397,7 @@ export class Engine extends DeprecatedEngineMethods {
     reserve.noRoom = noRoom
     reserve.letterBytes = noRoom === undefined ? Number.POSITIVE_INFINITY : spareBytes / 2
     if (didLettersWait && reserve.letterBytes > 0) this.#consumerGroups.handleRoom()
-    if (noRoom === undefined) this.#scheduling.handleRoom()
+    if (noRoom === undefined) this.#scheduleRunner.handleRoom()
   }
 
   /**
@@ -420,7 +425,7 @@ export class Engine extends DeprecatedEngineMethods {
    */
   checksAhead(packet: EngineRequest, nowMs: number): Iterator<void> | undefined {
     if (packet.type !== PacketType.TRANSACT || !needsTurns(packet)) return undefined
-    return checkInTurns(packet, this.#context.options, this.#publishing.checkedAhead, nowMs)
+    return checkInTurns(packet, this.#context.options, this.#publishHandler.checkedAhead, nowMs)
   }
 
   /** A packet has arrived. An error affects only its own connection. */
@@ -465,7 +470,7 @@ export class Engine extends DeprecatedEngineMethods {
 
   /** A publisher was paused for the longest allowed time. */
   handleHoldOver(connectionId: number, nowMs: number): void {
-    this.#context.delivery.holds.handleOver(connectionId, nowMs)
+    this.#context.delivery.backpressure.handleOver(connectionId, nowMs)
   }
 
   /**
@@ -484,7 +489,7 @@ export class Engine extends DeprecatedEngineMethods {
         else {
           delivery.handleCommitted(batch, topic)
           this.#consumerGroups.handleCommitted(batch, topic, nowMs)
-          this.#publishing.acknowledge(pending.connectionId, pending.requestId, baseOffsetOf(batch))
+          this.#publishHandler.acknowledge(pending.connectionId, pending.requestId, baseOffsetOf(batch))
         }
         pending.onCommitted?.()
         for (const run of pending.followers?.splice(0) ?? []) run()
@@ -492,7 +497,7 @@ export class Engine extends DeprecatedEngineMethods {
       queue.runWaiters(highWatermark)
       this.#consumerGroups.answerProducers()
       this.#users.handleCommitted(nowMs)
-      this.#acknowledging.flush(nowMs)
+      this.#ackHandler.flush(nowMs)
       this.#jobs.work(nowMs)
       this.#consumerGroups.records.flushIfUrgent(nowMs)
     })
@@ -508,14 +513,14 @@ export class Engine extends DeprecatedEngineMethods {
     queue.truncate(toOffset)
     state.producers.truncate(toOffset)
     state.dedupeIds.truncate(toOffset)
-    this.#acknowledging.clear()
+    this.#ackHandler.clear()
     this.#httpWorkers.stop(new GomqError('NOT_LEADER', NOT_LEADER))
     this.#consumerGroups.clear()
-    this.#scheduling.clear()
+    this.#scheduleRunner.clear()
     this.#idFilter.clear()
     this.#reads.clear()
     this.#delayed.clear()
-    this.#naming.clear()
+    this.#publisherRecorder.clear()
     this.#jobs.clear()
     for (const connection of [...connections.values()])
       this.#disconnect(connection, 'NOT_LEADER', NOT_LEADER, 'stopped', nowMs)
@@ -529,7 +534,7 @@ export class Engine extends DeprecatedEngineMethods {
       const result = 'error' in read ? read : state.erasures.hiddenIn(read, options)
       if (this.#reads.handleRead(token, result)) return
       const failed = delivery.handleRead(token, result)
-      this.#acknowledging.flushIfIdle(nowMs)
+      this.#ackHandler.flushIfIdle(nowMs)
       if (failed === undefined) return
       const connection = connections.get(failed.subscription.connection.id)
       const error = GomqError.from(failed.error)
@@ -541,7 +546,7 @@ export class Engine extends DeprecatedEngineMethods {
   handleOffset(token: number, result: { readonly offset: Offset } | { readonly error: unknown }, nowMs: number): void {
     this.#step(nowMs, () => {
       if (this.#reads.handleOffset(token, result)) return
-      this.#subscribing.handleOffset(token, result, nowMs)
+      this.#subscribeHandler.handleOffset(token, result, nowMs)
     })
   }
 
@@ -554,7 +559,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#consumerGroups.handleWake(nowMs)
       this.#jobs.queries.scans.handleWake()
       this.#jobs.work(nowMs)
-      if (this.#role === 'leading') this.#scheduling.handleWake(nowMs)
+      if (this.#role === 'leading') this.#scheduleRunner.handleWake(nowMs)
     })
   }
 
@@ -593,7 +598,7 @@ export class Engine extends DeprecatedEngineMethods {
    * @param batch  must have QoS 0 and a topic below `$SYS/`, to which clients cannot publish
    */
   tellStatus(batch: Uint8Array, nowMs: number): void {
-    this.#publishing.tellStatus(batch, nowMs)
+    this.#publishHandler.tellStatus(batch, nowMs)
   }
 
   /** The commands of operators. @throws GomqError NOT_LEADER, NO_LEADER */
@@ -642,7 +647,7 @@ export class Engine extends DeprecatedEngineMethods {
       const message = 'the broker is stopping; connect again later'
       for (const connection of [...this.#context.connections.values()])
         this.#disconnect(connection, 'SHUTTING_DOWN', message, 'stopped', nowMs)
-      this.#acknowledging.flush(nowMs)
+      this.#ackHandler.flush(nowMs)
       this.#jobs.stop(new GomqError('SHUTTING_DOWN', message))
       this.#httpWorkers.stop(new GomqError('SHUTTING_DOWN', message))
       this.#consumerGroups.shutdown(nowMs)
@@ -704,7 +709,7 @@ export class Engine extends DeprecatedEngineMethods {
   #dispatch(connection: Connection, packet: EngineRequest, nowMs: number): void {
     switch (packet.type) {
       case PacketType.PUBLISH:
-        return this.#publishing.publish(connection, packet, nowMs)
+        return this.#publishHandler.publish(connection, packet, nowMs)
       case PacketType.PUBLIST:
         for (const { requestId, batch } of packet.publishes) {
           this.#handle(connection, { type: PacketType.PUBLISH, requestId, batch }, nowMs)
@@ -712,11 +717,11 @@ export class Engine extends DeprecatedEngineMethods {
         }
         return
       case PacketType.SUBSCRIBE:
-        return this.#subscribing.subscribe(connection, packet, nowMs)
+        return this.#subscribeHandler.subscribe(connection, packet, nowMs)
       case PacketType.JOIN:
-        return this.#joining.join(connection, packet, nowMs)
+        return this.#joinHandler.join(connection, packet, nowMs)
       case PacketType.TRANSACT:
-        return this.#transacting.transact(connection, packet, nowMs)
+        return this.#transactionHandler.transact(connection, packet, nowMs)
       case PacketType.FENCEREQ:
         return this.#fences.handle(connection, packet)
       case PacketType.LISTREQ:
@@ -727,9 +732,9 @@ export class Engine extends DeprecatedEngineMethods {
         if (isDelayedTopic(packet.group)) return this.#delayed.change(connection, packet)
         return this.#groupQueries.retry(connection, packet, nowMs)
       case PacketType.PUBIDS:
-        return this.#deduplicating.handleBatch(connection, packet, nowMs)
+        return this.#dedupePublisher.handleBatch(connection, packet, nowMs)
       case PacketType.PUBID:
-        return this.#deduplicating.handle(connection, packet, nowMs)
+        return this.#dedupePublisher.handle(connection, packet, nowMs)
       case PacketType.SCHEDULE:
         return this.#scheduleRequests.put(connection, packet, nowMs)
       case PacketType.SCHEDREQ:
@@ -748,15 +753,15 @@ export class Engine extends DeprecatedEngineMethods {
         return this.#consumerGroups.report(connection, packet, nowMs)
       case PacketType.UNSUBSCRIBE:
         if (this.#consumerGroups.leave(connection, packet, nowMs)) return
-        return this.#subscribing.unsubscribe(connection, packet, nowMs)
+        return this.#subscribeHandler.unsubscribe(connection, packet, nowMs)
       case PacketType.ACK:
-        return this.#acknowledging.ack(this.#subscribing.of(connection, packet.subscriptionId), packet, nowMs)
+        return this.#ackHandler.ack(this.#subscribeHandler.of(connection, packet.subscriptionId), packet, nowMs)
       case PacketType.CREDIT:
         return this.#consumerGroups.credit(connection, packet) ? undefined : this.#credit(connection, packet)
       case PacketType.INTERESTREQ:
         return answerInterest(this.#context, this.#consumerGroups, connection, packet)
       case PacketType.LAGREQ:
-        return this.#subscribing.lag(connection, packet)
+        return this.#subscribeHandler.lag(connection, packet)
       case PacketType.PINGREQ:
         return this.#context.send(connection.id, { type: PacketType.PINGRESP, requestId: packet.requestId })
       case PacketType.DISCONNECT:
@@ -805,7 +810,7 @@ export class Engine extends DeprecatedEngineMethods {
     const isDeposed = this.#role === 'deposed'
     if (isDeposed)
       for (const subscription of connection.subscriptions.values()) this.#context.delivery.detach(subscription)
-    else this.#subscribing.handleClosed(connection, nowMs)
+    else this.#subscribeHandler.handleClosed(connection, nowMs)
     if (!isDeposed) this.#consumerGroups.handleClosed(connection, end, nowMs)
     if (end !== 'stopped') this.#sessions.handleEnded(connection, end === 'left', nowMs)
   }

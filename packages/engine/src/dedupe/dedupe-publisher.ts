@@ -49,14 +49,19 @@ export interface IdentifiedAck {
  */
 export class DedupePublisher {
   readonly #context: EngineContext
-  readonly #publishing: PublishHandler
-  readonly #naming: PublisherRecorder
+  readonly #publishHandler: PublishHandler
+  readonly #publisherRecorder: PublisherRecorder
   readonly #filter: IdFilter
 
-  constructor(context: EngineContext, publishing: PublishHandler, naming: PublisherRecorder, filter: IdFilter) {
+  constructor(
+    context: EngineContext,
+    publishHandler: PublishHandler,
+    publisherRecorder: PublisherRecorder,
+    filter: IdFilter,
+  ) {
     this.#context = context
-    this.#publishing = publishing
-    this.#naming = naming
+    this.#publishHandler = publishHandler
+    this.#publisherRecorder = publisherRecorder
     this.#filter = filter
   }
 
@@ -66,7 +71,7 @@ export class DedupePublisher {
     checkShape(batch)
     if ((attributesOf(batch) & Attribute.QOS_MASK) === 0 || producerIdOf(batch) === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a batch with ids must be stored; give it QoS 1 or 2, and a producer')
-    this.#publishing.publish(connection, { type: PacketType.PUBLISH, requestId, batch }, nowMs, [], {
+    this.#publishHandler.publish(connection, { type: PacketType.PUBLISH, requestId, batch }, nowMs, [], {
       check: (topic) => this.#filter.check([{ batch, topic, ids }], connection.identity.user, nowMs),
       append: (topic) => this.#append(connection, packet, topic, nowMs),
       answerAgain: (baseOffset) => this.#answerAgain(connection, packet, baseOffset),
@@ -107,7 +112,7 @@ export class DedupePublisher {
     const { epoch, durability } = options
     const { batch, dedupeId, dedupeMs, isReplacing, callId, heldMs } = message
     const user = publisherOf(connection, message)
-    const topic = this.#publishing.check(connection, batch, { user, delayedCount: 0 })
+    const topic = this.#publishHandler.check(connection, batch, { user, delayedCount: 0 })
     const given: IdentifiedBatch = { batch, topic, ids: { ids: [dedupeId], dedupeMs, isReplacing, callId } }
     this.#filter.check([given], user, nowMs)
     const known = this.#filter.get(publishedTopicOf(batch, topic), dedupeId)
@@ -118,7 +123,7 @@ export class DedupePublisher {
       if (more.length > 0) queue.appendControl(more, nowMs)
       return { offset: known!.offset as Offset, epoch, durability, isDuplicate: true }
     }
-    if (connection !== undefined) this.#naming.sign(batch, connection, nowMs)
+    if (connection !== undefined) this.#publisherRecorder.sign(batch, connection, nowMs)
     const ack = { offset: baseOffsets[0]!, epoch, durability, isDuplicate: false }
     queue.appendAtomic(batches, [...more, ...records, ...recordsOf(reply, ack)], nowMs, handleCommitted)
     return ack
@@ -179,7 +184,7 @@ export class DedupePublisher {
   #answerAgain(connection: Connection, { requestId, call }: PubidsPacket, baseOffset: Offset): void {
     const answer = this.#context.calls.answerTo(connection, call)
     if (answer !== undefined) return this.#context.send(connection.id, { ...answer, requestId })
-    this.#publishing.acknowledge(
+    this.#publishHandler.acknowledge(
       connection.id,
       requestId,
       this.#context.calls.mayBeForgotten(connection, call) ? NO_OFFSET : baseOffset,

@@ -73,7 +73,7 @@ export class IdFilter {
   readonly #delayed: DelayedMessages
   readonly #limit: IdLimit
   /** The pending ids of delayed messages, by topic and id. */
-  readonly #coming = new Map<string, DedupeRecord>()
+  readonly #pending = new Map<string, DedupeRecord>()
   /** The keys of {@link #coming} that the state does not count yet. */
   readonly #comingNew = new Set<string>()
   /** Offsets of the pending delayed messages with an id. */
@@ -87,8 +87,8 @@ export class IdFilter {
 
   /** The last message with this id, committed or not. Its id may no longer be reserved. */
   get(topic: string, id: string): KnownId | undefined {
-    const coming = this.#coming.size === 0 ? undefined : this.#coming.get(keyOf(topic, id))
-    return coming ?? this.#context.state.dedupeIds.get(topic, id)
+    const pending = this.#pending.size === 0 ? undefined : this.#pending.get(keyOf(topic, id))
+    return pending ?? this.#context.state.dedupeIds.get(topic, id)
   }
 
   /** The offset of the message of which one with this id would be a duplicate. @param sentMs  its first sending */
@@ -214,7 +214,7 @@ export class IdFilter {
 
   /** Forgets the pending ids. Called when this broker is no longer the leader. */
   clear(): void {
-    this.#coming.clear()
+    this.#pending.clear()
     this.#comingNew.clear()
     this.#comingOffsets.clear()
   }
@@ -264,7 +264,7 @@ export class IdFilter {
         isReplacing,
       } as const
       unit.records.push(record)
-      this.#coming.set(keyOf(topic, id), record)
+      this.#pending.set(keyOf(topic, id), record)
       if (known === undefined) this.#comingNew.add(keyOf(topic, id))
       this.#comingOffsets.add(offset)
     }
@@ -334,7 +334,7 @@ export class IdFilter {
   #release(records: readonly DedupeRecord[]): void {
     for (const record of records) {
       const key = keyOf(record.topic, record.id)
-      if (this.#coming.get(key) === record) this.#coming.delete(key)
+      if (this.#pending.get(key) === record) this.#pending.delete(key)
       this.#comingNew.delete(key)
       this.#comingOffsets.delete(record.offset)
     }

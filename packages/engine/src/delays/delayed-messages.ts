@@ -54,8 +54,8 @@ import { type DueMessage, releasedBatches } from './released-batches.js'
 export class DelayedMessages implements Timed {
   readonly deletedTopics: DeletedTopics
   readonly #context: EngineContext
-  readonly #publishing: PublishHandler
-  readonly #naming: PublisherRecorder
+  readonly #publishHandler: PublishHandler
+  readonly #publisherRecorder: PublisherRecorder
   readonly #reads: LogReads
   readonly #ahead: ReadAhead
   readonly #readable: ReadableBatches | undefined
@@ -75,11 +75,16 @@ export class DelayedMessages implements Timed {
   /** When to read ahead next. */
   #readAtMs = 0
 
-  constructor(context: EngineContext, publishing: PublishHandler, naming: PublisherRecorder, reads: LogReads) {
+  constructor(
+    context: EngineContext,
+    publishHandler: PublishHandler,
+    publisherRecorder: PublisherRecorder,
+    reads: LogReads,
+  ) {
     const { outbox, inflate, crc32 } = context.options
     this.#context = context
-    this.#publishing = publishing
-    this.#naming = naming
+    this.#publishHandler = publishHandler
+    this.#publisherRecorder = publisherRecorder
     this.#reads = reads
     this.deletedTopics = new DeletedTopics(context, this.#reads, (offsets) => this.#free(offsets))
     this.#readable = inflate && new ReadableBatches(inflate, crc32)
@@ -402,10 +407,10 @@ export class DelayedMessages implements Timed {
     const retained = new Set<string>()
     for (const { batch, topic, source } of batches) {
       this.#spareBytes -= batch.byteLength
-      if (source !== undefined) this.#naming.signAs(batch, source, nowMs)
+      if (source !== undefined) this.#publisherRecorder.signAs(batch, source, nowMs)
       // An earlier release has promised to retain the message, under its own limit.
       if (source !== undefined && this.#context.state.inheritance.hasOffset(baseOffsetOf(source))) continue
-      if (attributesOf(batch) & Attribute.RETAIN && !this.#publishing.fitsRetainedLimit(batch, topic, retained))
+      if (attributesOf(batch) & Attribute.RETAIN && !this.#publishHandler.fitsRetainedLimit(batch, topic, retained))
         clearRetain(batch, options.crc32)
     }
     // The published messages come last, in the order of their copies, so that `endOfWaitIn` can find each copy.

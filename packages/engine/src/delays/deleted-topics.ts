@@ -15,7 +15,7 @@ export class DeletedTopics {
   readonly #reads: LogReads
   readonly #handleRemoved: (offsets: readonly number[]) => void
   /** Deletions that have not committed: the log end offset at each, by topic. */
-  readonly #coming = new Map<string, number>()
+  readonly #pending = new Map<string, number>()
   #isRemoving = false
   /** Whether a deletion has committed since the current pass over the log began. */
   #hasMore = false
@@ -29,7 +29,7 @@ export class DeletedTopics {
 
   /** Whether `topic` was deleted after the delayed message at `offset` was stored for it, or is being deleted. */
   has(topic: string, offset: number): boolean {
-    return offset < (this.#coming.get(topic) ?? 0) || offset < this.#context.state.delayedDeletedBefore(topic)
+    return offset < (this.#pending.get(topic) ?? 0) || offset < this.#context.state.delayedDeletedBefore(topic)
   }
 
   /**
@@ -39,7 +39,7 @@ export class DeletedTopics {
    */
   delete(topic: string, before: number): DeletedDelaysRecord[] {
     if (!this.#mayWaitBelow(before)) return []
-    this.#coming.set(topic, Math.max(before, this.#coming.get(topic) ?? 0))
+    this.#pending.set(topic, Math.max(before, this.#pending.get(topic) ?? 0))
     return [{ kind: 'deletedDelays', topic, before, isDone: false }]
   }
 
@@ -47,7 +47,7 @@ export class DeletedTopics {
   remove(): void {
     const { delivery, queue, state } = this.#context
     const { delays } = state
-    for (const [topic, before] of this.#coming) if (delays.deleted.get(topic) === before) this.#coming.delete(topic)
+    for (const [topic, before] of this.#pending) if (delays.deleted.get(topic) === before) this.#pending.delete(topic)
     this.#hasMore = this.#isRemoving
     if (this.#isRemoving || delays.deleted.size === 0) return
     this.#isRemoving = true

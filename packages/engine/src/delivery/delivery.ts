@@ -53,7 +53,7 @@ export class Delivery {
   /** Time of the current input. Messages that have expired by then are not delivered. */
   nowMs: number = 0
   readonly searches: RetainedSearches
-  readonly holds: Backpressure
+  readonly backpressure: Backpressure
   readonly #outbox: Outbox
   readonly #authorizer: Authorizer
   readonly #turns: EventLoopTurns
@@ -94,7 +94,7 @@ export class Delivery {
     this.#state = init.state
     this.lasting = new LastingTombstones(init.state, init.readable)
     this.searches = new RetainedSearches(init.turns, init.state.retained)
-    this.holds = new Backpressure(init.outbox)
+    this.backpressure = new Backpressure(init.outbox)
     this.#readable = init.readable
     this.#offsetSkipper = new OffsetSkipper(init.outbox, init.state.policies, init.skipped)
     this.#skipped = init.skipped
@@ -151,7 +151,7 @@ export class Delivery {
     }
     if (subscription.readToken !== 0) this.#reads.delete(subscription.readToken)
     subscription.readToken = 0
-    this.holds.forget(subscription)
+    this.backpressure.forget(subscription)
     subscription.position = subscription.cursorPosition(this.#highWatermark) as Offset
     subscription.state = 'closed'
   }
@@ -193,7 +193,7 @@ export class Delivery {
         subscription.creditBytes -= recordsBytesOf(readable, 0, count)
         this.#send(subscription, null, null, readable)
       }
-      if (subscription.isShort) this.holds.hold(publisherId, subscription, this.nowMs)
+      if (subscription.isShort) this.backpressure.hold(publisherId, subscription, this.nowMs)
     }
   }
 
@@ -215,7 +215,7 @@ export class Delivery {
 
   /** Continues the deliveries to a subscription. Call it after new credit, free output space or a new position. */
   pump(subscription: Subscription): void {
-    this.holds.look(subscription, this.nowMs)
+    this.backpressure.look(subscription, this.nowMs)
     if (subscription.state !== 'catchingUp' || subscription.readToken !== 0 || subscription.isSearching) return
     // First, because this warns: a client with as many gaps grants no more credit.
     const isFull = this.#isFull(subscription)

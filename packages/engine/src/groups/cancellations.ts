@@ -13,11 +13,11 @@ export class Cancellations {
   readonly #context: EngineContext
   readonly #name: string
   readonly #notices: Notices
-  readonly #notes: PendingCancellations
+  readonly #unrecorded: PendingCancellations
   readonly #pending = new ScatteredOffsets()
 
-  constructor(context: EngineContext, name: string, notices: Notices, notes: PendingCancellations) {
-    this.#notes = notes
+  constructor(context: EngineContext, name: string, notices: Notices, unrecorded: PendingCancellations) {
+    this.#unrecorded = unrecorded
     this.#context = context
     this.#name = name
     this.#notices = notices
@@ -32,7 +32,7 @@ export class Cancellations {
   /** Notes messages for the next record. When that has committed, those of `members` that hold one are told. */
   add(offsets: readonly number[], members: ReadonlySet<Member>): void {
     for (const offset of offsets) this.#pending.add(offset, offset + 1)
-    this.#notes.add(this.#name, offsets, () => {
+    this.#unrecorded.add(this.#name, offsets, () => {
       for (const offset of offsets) this.#pending.remove(offset, offset + 1)
       for (const member of members) {
         const held = offsets.flatMap((offset) => (member.has(offset) ? [offset, offset + 1] : []))

@@ -30,7 +30,7 @@ import type { LogReads } from '../log/log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
 import { SharedLosses } from './failures/shared-losses.js'
-import { GroupCoordinator, type GroupWorkPort } from './group-coordinator.js'
+import { GroupCoordinator, type GroupCoordinatorPort } from './group-coordinator.js'
 import type { GroupReadsPort } from './group-reads.js'
 import { GroupRecords } from './group-records.js'
 import type { Takeover } from './holders/inherited-members.js'
@@ -50,7 +50,7 @@ const NO_GROUPS: readonly GroupCoordinator[] = []
 /** A member with the group that it belongs to. */
 export interface Membership {
   readonly member: Member
-  readonly work: GroupCoordinator
+  readonly coordinator: GroupCoordinator
 }
 
 /**
@@ -62,12 +62,12 @@ export class ConsumerGroups {
   readonly losses: RetentionLosses
   readonly idling: Idling
   /** @internal */
-  readonly qos0: Qos0Messages = new Qos0Messages((name) => this.workOf(name))
+  readonly qos0: Qos0Messages = new Qos0Messages((name) => this.coordinatorOf(name))
   /** Number of erasures that have not committed. */
   pendingErasures = 0
   readonly #context: EngineContext
-  readonly #port: GroupWorkPort
-  readonly #works = new Map<string, GroupCoordinator>()
+  readonly #port: GroupCoordinatorPort
+  readonly #coordinators = new Map<string, GroupCoordinator>()
   /** By connection id, then by the subscription id that the client has chosen. */
   readonly #memberships = new Map<number, Map<number, Membership>>()
   /** Groups that have more to do than fits in one turn of the event loop. */
@@ -97,9 +97,9 @@ export class ConsumerGroups {
     this.losses = new RetentionLosses(context, this)
     this.idling = new Idling(context, this)
     // A read for a deleted group may finish after a new group with the same name was created.
-    const isThere = (work: GroupCoordinator) => this.#works.get(work.name) === work
+    const isThere = (coordinator: GroupCoordinator) => this.#coordinators.get(coordinator.name) === coordinator
     const { groupsBufferBytesMax = GROUPS_BUFFER_BYTES_MAX } = context.options.limits
-    const shareOfBuffer = () => groupsBufferBytesMax / this.#works.size
+    const shareOfBuffer = () => groupsBufferBytesMax / this.#coordinators.size
     this.#port = {
       context,
       cancellations: this.records.cancellations,
@@ -110,24 +110,24 @@ export class ConsumerGroups {
         return Math.min(Math.max(shareOfBuffer(), SPARSE_READ_BYTES_MAX), READ_BYTES_MAX)
       },
       sharedLosses: new SharedLosses({
-        names: () => this.#works.keys(),
-        lostWorkOf: (name, connection) => this.#works.get(name)?.lostWorkOf(connection),
-        holdUp: (name, connection, limit) => this.#works.get(name)?.holdUp(connection, limit) ?? false,
+        names: () => this.#coordinators.keys(),
+        lostWorkOf: (name, connection) => this.#coordinators.get(name)?.lostWorkOf(connection),
+        holdUp: (name, connection, limit) => this.#coordinators.get(name)?.holdUp(connection, limit) ?? false,
       }),
       buffers: new RecordBuffers(context.options.limits.tenantsBufferBytesMax ?? groupsBufferBytesMax / 2),
-      handleProgress: (work) => {
-        if (isThere(work)) this.records.dirty.add(work)
+      handleProgress: (coordinator) => {
+        if (isThere(coordinator)) this.records.dirty.add(coordinator)
       },
-      wake: (work) => {
-        this.#turns.add(work)
+      wake: (coordinator) => {
+        this.#turns.add(coordinator)
         context.turns.wake()
       },
-      handOutLater: (work) => this.handOutLater(work),
+      handOutLater: (coordinator) => this.handOutLater(coordinator),
       isErasing: () => this.pendingErasures > 0,
-      isChanging: (work) => this.records.changing.has(work.name) || !isThere(work),
-      schedule: (work, nextMs) => {
-        if (nextMs === Number.POSITIVE_INFINITY || !isThere(work)) this.#deadlines.delete(work)
-        else this.#deadlines.set(work, nextMs)
+      isChanging: (coordinator) => this.records.changing.has(coordinator.name) || !isThere(coordinator),
+      schedule: (coordinator, nextMs) => {
+        if (nextMs === Number.POSITIVE_INFINITY || !isThere(coordinator)) this.#deadlines.delete(coordinator)
+        else this.#deadlines.set(coordinator, nextMs)
       },
       flush: (nowMs) => this.records.flush(nowMs),
       post: (topic, letters, nowMs, copies) =>
@@ -148,43 +148,43 @@ export class ConsumerGroups {
   }
 
   /** The {@link GroupCoordinator} of a group; undefined: this leader has not created it yet, see {@link begin}. */
-  workOf(name: string): GroupCoordinator | undefined {
-    return this.#works.get(name)
+  coordinatorOf(name: string): GroupCoordinator | undefined {
+    return this.#coordinators.get(name)
   }
 
-  /** Creates the {@link GroupCoordinator} of a group that {@link workOf} does not find. */
+  /** Creates the {@link GroupCoordinator} of a group that {@link coordinatorOf} does not find. */
   begin(group: Group, nowMs: number): GroupCoordinator {
-    const work = new GroupCoordinator(
+    const coordinator = new GroupCoordinator(
       this.#port,
       group,
       nowMs,
       this.#inherited.has(group.name) ? this.#takeover : undefined,
     )
-    if (work.holders.absent.isUnsure(nowMs)) this.#unsure.add(work)
-    work.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
-    this.#works.set(group.name, work)
-    work.noteMemory()
-    for (const filter of group.settings.filters) this.#trie.add(filter, work)
+    if (coordinator.holders.inheritedMembers.isUnsure(nowMs)) this.#unsure.add(coordinator)
+    coordinator.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
+    this.#coordinators.set(group.name, coordinator)
+    coordinator.noteMemory()
+    for (const filter of group.settings.filters) this.#trie.add(filter, coordinator)
     this.#matches.clear()
-    return work
+    return coordinator
   }
 
   /**
-   * The group's {@link GroupCoordinator}, if its messages can be changed now; `work` is undefined if there is no such
-   * group. Undefined: a change of the group is pending, or it is loading.
+   * The group's {@link GroupCoordinator}, if its messages can be changed now. `coordinator` is undefined if there is no
+   * such group. Undefined: a change of the group is pending, or it is loading.
    */
-  ifReady(name: string, nowMs: number): { readonly work: GroupCoordinator | undefined } | undefined {
+  ifReady(name: string, nowMs: number): { readonly coordinator: GroupCoordinator | undefined } | undefined {
     if (this.records.changing.has(name)) return undefined
     const group = this.#context.state.groups.get(name)
-    const work = group && (this.#works.get(name) ?? this.begin(group, nowMs))
-    return work?.messages.isLoading ? undefined : { work }
+    const coordinator = group && (this.#coordinators.get(name) ?? this.begin(group, nowMs))
+    return coordinator?.messages.isLoading ? undefined : { coordinator }
   }
 
   /** Calls `run` as soon as the group is {@link ifReady ready}, perhaps at once. */
-  whenReady(name: string, run: (work: GroupCoordinator | undefined) => void): void {
+  whenReady(name: string, run: (coordinator: GroupCoordinator | undefined) => void): void {
     const again = () => this.whenReady(name, run)
     const ready = this.ifReady(name, this.#context.delivery.nowMs)
-    if (ready !== undefined) run(ready.work)
+    if (ready !== undefined) run(ready.coordinator)
     else if (!this.records.defers(name, again)) this.#nextTurn.push(again)
   }
 
@@ -192,9 +192,10 @@ export class ConsumerGroups {
    * Like {@link whenReady}, but the members of an earlier leader first get their time to come back. Only they know
    * which messages they hold and have begun.
    */
-  whenMembersAreKnown(name: string, run: (work: GroupCoordinator | undefined) => void): void {
-    this.whenReady(name, (work) => {
-      if (!work?.waitsForReturn(this.#context.delivery.nowMs, () => this.whenMembersAreKnown(name, run))) run(work)
+  whenMembersAreKnown(name: string, run: (coordinator: GroupCoordinator | undefined) => void): void {
+    this.whenReady(name, (coordinator) => {
+      if (!coordinator?.waitsForReturn(this.#context.delivery.nowMs, () => this.whenMembersAreKnown(name, run)))
+        run(coordinator)
     })
   }
 
@@ -202,21 +203,21 @@ export class ConsumerGroups {
   afterRecall<Result>(name: string, reply: Reply<Result> | undefined): Reply<Result> | undefined {
     if (reply === undefined) return undefined
     const later = (result: Result) => {
-      const work = this.#works.get(name)
-      if (work === undefined) reply(result)
+      const coordinator = this.#coordinators.get(name)
+      if (coordinator === undefined) reply(result)
       else if (this.#context.state.groups.get(name)?.isPaused) this.afterAllRecalls(name, () => reply(result))
-      else work.recalls.whenOver(() => reply(result))
+      else coordinator.recalls.whenOver(() => reply(result))
     }
     return Object.assign(later, reply)
   }
 
   /** For a repeated change, which recalls nothing. An earlier leader may not have finished the first one's recall. */
   afterAllRecalls(name: string, then: () => void): void {
-    const work = this.#works.get(name)
-    if (work === undefined) return then()
-    work.recalls.recall(() => false)
-    work.recalls.whenOver(then)
-    this.handOutLater(work)
+    const coordinator = this.#coordinators.get(name)
+    if (coordinator === undefined) return then()
+    coordinator.recalls.recall(() => false)
+    coordinator.recalls.whenOver(then)
+    this.handOutLater(coordinator)
   }
 
   /** The key of a stored message. */
@@ -225,8 +226,8 @@ export class ConsumerGroups {
   }
 
   /** Lets {@link endStep} serve the group. A command that runs outside a step gets one in the next turn. */
-  handOutLater(work: GroupCoordinator): void {
-    this.#marked.add(work)
+  handOutLater(coordinator: GroupCoordinator): void {
+    this.#marked.add(coordinator)
     if (!this.#isInStep) this.#context.turns.wake()
   }
 
@@ -241,12 +242,12 @@ export class ConsumerGroups {
    */
   endStep(nowMs: number): void {
     // A group that is marked meanwhile is visited again.
-    for (const work of this.#marked) {
-      this.#marked.delete(work)
-      work.handOut(nowMs)
+    for (const coordinator of this.#marked) {
+      this.#marked.delete(coordinator)
+      coordinator.handOut(nowMs)
     }
     this.#isInStep = false
-    if (this.#context.jobPort.notes.isFullWith()) this.records.flush(nowMs)
+    if (this.#context.jobPort.changes.isFullWith()) this.records.flush(nowMs)
     else this.records.flushIfIdle(nowMs)
   }
 
@@ -291,9 +292,9 @@ export class ConsumerGroups {
 
   /** Whether members of an earlier leader may still return, perhaps with messages that no record lists. */
   awaitsMembers(nowMs: number): boolean {
-    for (const work of this.#unsure) {
-      if (work.holders.absent.isUnsure(nowMs)) return true
-      this.#unsure.delete(work)
+    for (const coordinator of this.#unsure) {
+      if (coordinator.holders.inheritedMembers.isUnsure(nowMs)) return true
+      this.#unsure.delete(coordinator)
     }
     return this.#inherited.size > 0 && nowMs < this.#takeover.returnUntilMs
   }
@@ -304,20 +305,20 @@ export class ConsumerGroups {
     if (membership === undefined)
       throw new GomqError('NO_SUCH_SUBSCRIPTION', `the connection has no subscription ${packet.subscriptionId}`)
     const again = () => this.report(connection, packet, this.#context.delivery.nowMs)
-    if (this.#waits(membership.work, connection, packet.requestId, again)) return
-    const { member, work } = membership
-    const canWait = packet.type === PacketType.SETTLE && this.#canWait(work, packet)
-    if (packet.type === PacketType.BEGIN) work.settling.begin(member, packet, nowMs)
+    if (this.#waits(membership.coordinator, connection, packet.requestId, again)) return
+    const { member, coordinator } = membership
+    const canWait = packet.type === PacketType.SETTLE && this.#canWait(coordinator, packet)
+    if (packet.type === PacketType.BEGIN) coordinator.outcomeHandler.begin(member, packet, nowMs)
     else {
-      if (this.#context.jobPort.notes.isFullWith(packet.results)) this.records.flush(nowMs)
-      work.settling.settle(member, packet, nowMs)
+      if (this.#context.jobPort.changes.isFullWith(packet.results)) this.records.flush(nowMs)
+      coordinator.outcomeHandler.settle(member, packet, nowMs)
     }
-    if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
-    if (canWait && !work.messages.places.holdsKeys) this.records.putOff(work)
+    if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(coordinator)
+    if (canWait && !coordinator.messages.locks.holdsKeys) this.records.putOff(coordinator)
     // A slot stands idle until the start is stored. The record can still join the round of the outcome before it.
     if (packet.type === PacketType.BEGIN && packet.isStored) this.records.flush(nowMs)
-    if (packet.type === PacketType.BEGIN) work.review(nowMs)
-    else this.handOutLater(work)
+    if (packet.type === PacketType.BEGIN) coordinator.review(nowMs)
+    else this.handOutLater(coordinator)
   }
 
   /** Handles CREDIT. @returns whether the packet was for a membership */
@@ -325,17 +326,17 @@ export class ConsumerGroups {
     const { subscriptionId, messages, bytes, resetId, recalls, kinds, clockMs, slots } = packet
     const membership = this.membershipOf(connection, subscriptionId)
     if (membership === undefined) return false
-    const { member, work } = membership
+    const { member, coordinator } = membership
     if (resetId != null) {
       member.creditMessages = 0
       this.#context.send(connection.id, { type: PacketType.SETTLED, requestId: resetId, late: null })
     }
     member.recalls.answered += recalls ?? 0
     if (kinds != null) member.kinds = kinds.length === 0 ? undefined : new Set(kinds)
-    if (slots != null) work.holders.handleSlots(member, slots)
+    if (slots != null) coordinator.holders.handleSlots(member, slots)
     if (clockMs != null) member.clock = new ClockEcho(this.#context, clockMs)
     member.addCredit(messages, bytes)
-    work.handleWritable(member)
+    coordinator.handleWritable(member)
     return true
   }
 
@@ -349,9 +350,9 @@ export class ConsumerGroups {
     if (membership === undefined) return false
     // The member's earlier SETTLE packets must be handled first.
     const again = () => void this.leave(connection, packet, this.#context.delivery.nowMs)
-    if (this.#waits(membership.work, connection, requestId, again)) return true
+    if (this.#waits(membership.coordinator, connection, requestId, again)) return true
     this.#memberships.get(connection.id)!.delete(subscriptionId)
-    membership.work.leave(membership.member, 'left', nowMs)
+    membership.coordinator.leave(membership.member, 'left', nowMs)
     this.records.flushIfUrgent(nowMs)
     const answer = () => this.#context.send(connection.id, { type: PacketType.UNSUBACK, requestId })
     // Until the roster has it, a next leader would hold messages back for the member.
@@ -363,27 +364,28 @@ export class ConsumerGroups {
   /** Milliseconds for which a connection may be silent because its client processes messages; 0 if it holds none. */
   silenceMsMax({ id }: Connection): number {
     let silenceMs = 0
-    for (const { member, work } of this.#memberships.get(id)?.values() ?? [])
-      if (member.heldCount > 0 && !member.isSubscriber) silenceMs = Math.max(silenceMs, work.settings.ackTimeoutMs)
+    for (const { member, coordinator } of this.#memberships.get(id)?.values() ?? [])
+      if (member.heldCount > 0 && !member.isSubscriber)
+        silenceMs = Math.max(silenceMs, coordinator.settings.ackTimeoutMs)
     return silenceMs
   }
 
   /** Number of messages that the connection holds for groups with jobs. */
   jobsHeldBy({ id }: Connection): number {
     let count = 0
-    for (const { member, work } of this.#memberships.get(id)?.values() ?? [])
-      if (this.#context.jobPort.of(work.name).counts !== undefined) count += member.heldCount
+    for (const { member, coordinator } of this.#memberships.get(id)?.values() ?? [])
+      if (this.#context.jobPort.of(coordinator.name).counts !== undefined) count += member.heldCount
     return count
   }
 
   /** Topic filters of all groups that the connection is a member of. */
   *filtersOf({ id }: Connection): Generator<string> {
-    for (const { work } of this.#memberships.get(id)?.values() ?? []) yield* work.settings.filters
+    for (const { coordinator } of this.#memberships.get(id)?.values() ?? []) yield* coordinator.settings.filters
   }
 
   /** Called when permissions have changed. Ends the memberships and the waiting takes that have lost their right. */
   handleRightsChanged(nowMs: number): void {
-    for (const work of [...this.#works.values()]) this.#dismiss(work, nowMs)
+    for (const coordinator of [...this.#coordinators.values()]) this.#dismiss(coordinator, nowMs)
   }
 
   /** Must be called when a connection has ended. @param end  see {@link GroupCoordinator.leave} */
@@ -391,63 +393,65 @@ export class ConsumerGroups {
     const memberships = this.#memberships.get(connection.id)
     if (memberships === undefined) return
     this.#memberships.delete(connection.id)
-    for (const { member, work } of memberships.values()) work.leave(member, end, nowMs)
+    for (const { member, coordinator } of memberships.values()) coordinator.leave(member, end, nowMs)
   }
 
   handleWritable(connection: Connection): void {
-    for (const { member, work } of this.#memberships.get(connection.id)?.values() ?? []) work.handleWritable(member)
+    for (const { member, coordinator } of this.#memberships.get(connection.id)?.values() ?? [])
+      coordinator.handleWritable(member)
   }
 
   /** Passes a committed batch to its groups. They hand it out in {@link endStep}. */
   handleCommitted(batch: Uint8Array, topic: string, nowMs: number): void {
-    for (const work of this.#matching(topic)) {
-      work.handleCommitted(batch, topic, nowMs)
-      this.handOutLater(work)
+    for (const coordinator of this.#matching(topic)) {
+      coordinator.handleCommitted(batch, topic, nowMs)
+      this.handOutLater(coordinator)
     }
   }
 
   /** Called when the progress record of the group has committed. The window may have room for new messages now. */
-  handleWritten(work: GroupCoordinator): void {
-    work.rates.bursts.handleWritten(this.#context.delivery.nowMs)
-    work.holders.roster.handleWritten()
-    work.noteMemory()
-    if (work.isWindowFull) this.handOutLater(work)
+  handleWritten(coordinator: GroupCoordinator): void {
+    coordinator.rates.bursts.handleWritten(this.#context.delivery.nowMs)
+    coordinator.holders.roster.handleWritten()
+    coordinator.noteMemory()
+    if (coordinator.isWindowFull) this.handOutLater(coordinator)
   }
 
   /** Called when records that create, change or delete the group have committed. */
   handleChanged(name: string, records: readonly ControlRecord[]): void {
-    const work = this.#works.get(name)
+    const coordinator = this.#coordinators.get(name)
     const { state, delivery } = this.#context
     const { nowMs } = delivery
     const group = state.groups.get(name)
     this.qos0.handleGroup(name, group)
     for (const record of records) if (record.kind === 'formerFloor') this.handleRemoved([record.floor.filter])
     const hasMoved = records.some(({ kind }) => kind === 'seekGroup')
-    if (work === undefined) {
+    if (coordinator === undefined) {
       // Members of an earlier leader may still return and claim messages from before the seek.
       if (group !== undefined && hasMoved && this.#inherited.has(name))
         this.begin(group, nowMs).holders.claims.handleMoved()
       if (group !== undefined) this.#watch(group, nowMs)
       return
     }
-    for (const filter of work.settings.filters) this.#trie.remove(filter, work)
+    for (const filter of coordinator.settings.filters) this.#trie.remove(filter, coordinator)
     if (group === undefined) {
       // Only a group without members can be deleted.
-      this.#works.delete(name)
-      work.memory.release()
+      this.#coordinators.delete(name)
+      coordinator.memory.release()
       this.#inherited.delete(name)
-      this.#unsure.delete(work)
-      this.#deadlines.delete(work)
-      this.records.dirty.delete(work)
+      this.#unsure.delete(coordinator)
+      this.#deadlines.delete(coordinator)
+      this.records.dirty.delete(coordinator)
       // Clients that wait to rejoin get an error, or create the group again.
-      work.holders.claims.runWaiting()
-      work.recalls.review(Number.POSITIVE_INFINITY)
+      coordinator.holders.claims.runWaiting()
+      coordinator.recalls.review(Number.POSITIVE_INFINITY)
     } else {
-      work.handleChanged(group, hasMoved)
-      if (records.some((record) => record.kind === 'seekGroup' && record.isReset)) work.taken.endAllRevoked()
-      work.noteMemory()
-      for (const filter of work.settings.filters) this.#trie.add(filter, work)
-      this.#dismiss(work, nowMs)
+      coordinator.handleChanged(group, hasMoved)
+      if (records.some((record) => record.kind === 'seekGroup' && record.isReset))
+        coordinator.httpLeases.endAllRevoked()
+      coordinator.noteMemory()
+      for (const filter of coordinator.settings.filters) this.#trie.add(filter, coordinator)
+      this.#dismiss(coordinator, nowMs)
       this.losses.tell(name)
     }
     this.#matches.clear()
@@ -455,13 +459,16 @@ export class ConsumerGroups {
 
   /** Called when floors of policies have risen. @param deleted  the topics that were deleted with that */
   handleRemoved(deleted: readonly string[]): void {
-    for (const topic of deleted) for (const work of this.#matching(topic)) work.messages.handleTopicDeleted()
-    for (const work of this.#works.values()) if (work.messages.ready.backlogs.table.size > 0) this.handOutLater(work)
+    for (const topic of deleted)
+      for (const coordinator of this.#matching(topic)) coordinator.messages.handleTopicDeleted()
+    for (const coordinator of this.#coordinators.values())
+      if (coordinator.messages.ready.backlogs.table.size > 0) this.handOutLater(coordinator)
   }
 
   /** Called when the disk has room for dead letters again. */
   handleRoom(): void {
-    for (const work of this.#works.values()) if (work.messages.dying.unread.count > 0) this.#port.wake(work)
+    for (const coordinator of this.#coordinators.values())
+      if (coordinator.messages.dying.unread.count > 0) this.#port.wake(coordinator)
   }
 
   /** Hands out a batch that is not stored. */
@@ -492,20 +499,24 @@ export class ConsumerGroups {
 
   /** Handles retries that are due, silent consumers, and groups that have expired. */
   handleTick(nowMs: number): void {
-    for (let work = this.#deadlines.takeDue(nowMs); work !== undefined; work = this.#deadlines.takeDue(nowMs)) {
+    for (
+      let coordinator = this.#deadlines.takeDue(nowMs);
+      coordinator !== undefined;
+      coordinator = this.#deadlines.takeDue(nowMs)
+    ) {
       // The group sets its next deadline when the change has committed. A deadline that is set now could be due at once
       // again.
-      if (this.records.changing.has(work.name)) continue
-      const { idleExpirySec } = work.settings
-      if (work.isIdle && idleExpirySec > 0 && nowMs >= work.emptySinceMs + 1000 * idleExpirySec)
-        this.records.change(work.name, [{ kind: 'forgetGroup', name: work.name }], nowMs)
-      else work.handleTick(nowMs)
+      if (this.records.changing.has(coordinator.name)) continue
+      const { idleExpirySec } = coordinator.settings
+      if (coordinator.isIdle && idleExpirySec > 0 && nowMs >= coordinator.emptySinceMs + 1000 * idleExpirySec)
+        this.records.change(coordinator.name, [{ kind: 'forgetGroup', name: coordinator.name }], nowMs)
+      else coordinator.handleTick(nowMs)
     }
   }
 
   /** Records all progress, because the broker stops. */
   shutdown(nowMs: number): void {
-    for (const { messages, holders } of this.#works.values()) {
+    for (const { messages, holders } of this.#coordinators.values()) {
       messages.leases.end(0, Number.POSITIVE_INFINITY, nowMs)
       holders.roster.handleStopping()
     }
@@ -515,10 +526,10 @@ export class ConsumerGroups {
   /** Called in another turn of the event loop. Continues the work of one group. */
   handleWake(nowMs: number): void {
     this.#passSome()
-    const [work] = this.#turns
-    if (work === undefined) return
-    this.#turns.delete(work)
-    if (this.#works.get(work.name) === work) work.handleTurn(nowMs)
+    const [coordinator] = this.#turns
+    if (coordinator === undefined) return
+    this.#turns.delete(coordinator)
+    if (this.#coordinators.get(coordinator.name) === coordinator) coordinator.handleTurn(nowMs)
     for (const run of this.#nextTurn.splice(0)) run()
     if (this.#turns.size > 0) this.#context.turns.wake()
   }
@@ -532,13 +543,14 @@ export class ConsumerGroups {
     const offsetsMax = ACKED_CURSOR_OFFSETS + 2 * state.groups.count
     for (const group of state.groups.values()) {
       const position = Math.min(...group.positions)
-      let work = this.#works.get(group.name)
-      if (work === undefined && delivery.highWatermark - position > offsetsMax) work = this.begin(group, nowMs)
-      if (work === undefined) continue
+      let coordinator = this.#coordinators.get(group.name)
+      if (coordinator === undefined && delivery.highWatermark - position > offsetsMax)
+        coordinator = this.begin(group, nowMs)
+      if (coordinator === undefined) continue
       // A group without members still moves past messages that are not for it or are gone.
-      if (work.members.size === 0) this.#passing.add(work)
-      const isFar = Math.min(...work.positions) - position > offsetsMax
-      if (isFar || work.messages.progress.openRanges > 0) this.records.dirty.add(work)
+      if (coordinator.members.size === 0) this.#passing.add(coordinator)
+      const isFar = Math.min(...coordinator.positions) - position > offsetsMax
+      if (isFar || coordinator.messages.progress.openRanges > 0) this.records.dirty.add(coordinator)
     }
     this.#passSome()
     this.records.flush(nowMs)
@@ -546,10 +558,11 @@ export class ConsumerGroups {
 
   #passSome(): void {
     let left = GROUPS_PASSING_PER_TURN
-    for (const work of this.#passing) {
+    for (const coordinator of this.#passing) {
       if (left-- === 0) return this.#context.turns.wake()
-      this.#passing.delete(work)
-      if (work.members.size === 0 && this.#works.get(work.name) === work) work.messages.ready.passGone()
+      this.#passing.delete(coordinator)
+      if (coordinator.members.size === 0 && this.#coordinators.get(coordinator.name) === coordinator)
+        coordinator.messages.ready.passGone()
     }
   }
 
@@ -564,15 +577,15 @@ export class ConsumerGroups {
     nowMs: number,
     onCommitted?: Reply<number>,
   ): void {
-    this.whenReady(group.name, (work) => {
+    this.whenReady(group.name, (coordinator) => {
       const changed = this.#context.state.groups.get(group.name)
       const messages = change === 'revive' || change === 'discard' ? changed?.dead : changed?.waiting
-      const left = offsets.filter((offset) => messages?.has(offset) && !work?.holders.of(offset).isAbsent)
+      const left = offsets.filter((offset) => messages?.has(offset) && !coordinator?.holders.of(offset).isAbsent)
       const atMs = Math.max(nowMs, this.#context.delivery.nowMs)
-      if (work === undefined) return onCommitted?.(0)
-      if (change === 'revive') work.messages.revive(left)
-      else work.messages[change](left, atMs, onCommitted?.by)
-      if (change !== 'discard') this.handOutLater(work)
+      if (coordinator === undefined) return onCommitted?.(0)
+      if (change === 'revive') coordinator.messages.revive(left)
+      else coordinator.messages[change](left, atMs, onCommitted?.by)
+      if (change !== 'discard') this.handOutLater(coordinator)
       const remembered = left.length === 0 ? [] : recordsOf(onCommitted, left.length)
       if (remembered.length > 0) this.records.write([], atMs, undefined, remembered)
       else this.records.flush(atMs)
@@ -585,7 +598,7 @@ export class ConsumerGroups {
     this.records.clear()
     this.#marked.clear()
     this.#memberships.clear()
-    this.#works.clear()
+    this.#coordinators.clear()
     this.#turns.clear()
     this.#passing.clear()
     this.#nextTurn = []
@@ -601,15 +614,15 @@ export class ConsumerGroups {
   }
 
   /** Whether nothing waits for the record of an outcome: no program, no caller of a job, and no other message. */
-  #canWait(work: GroupCoordinator, { canWait, outcome }: SettlePacket): boolean {
-    if (!canWait || outcome !== 'done' || work.isWindowFull) return false
+  #canWait(coordinator: GroupCoordinator, { canWait, outcome }: SettlePacket): boolean {
+    if (!canWait || outcome !== 'done' || coordinator.isWindowFull) return false
     return !this.records.isUrgent && this.#context.budget.waits.count === 0
   }
 
   /** Disconnects the members that may no longer work in the group. */
-  #dismiss({ name, settings, members, takes }: GroupCoordinator, nowMs: number): void {
+  #dismiss({ name, settings, members, longPolls }: GroupCoordinator, nowMs: number): void {
     const { authorizer, disconnect } = this.#context
-    takes.dismiss(nowMs)
+    longPolls.dismiss(nowMs)
     for (const { connection, isRequest } of [...members]) {
       if (isRequest || mayWorkIn(new Principal(authorizer, connection.identity), { name, settings })) continue
       // A retriable error: the client reconnects, and then learns that it may not join.
@@ -628,16 +641,16 @@ export class ConsumerGroups {
     const { idleExpirySec, tenants } = group.settings
     const hasMembers = Boolean(this.#context.state.rosters.of(group.name)?.members.size)
     if (idleExpirySec > 0 || hasLeases || hasMembers || tenants !== undefined)
-      this.handOutLater(this.#works.get(group.name) ?? this.begin(group, nowMs))
+      this.handOutLater(this.#coordinators.get(group.name) ?? this.begin(group, nowMs))
   }
 
   #matching(topic: string): readonly GroupCoordinator[] {
     if (this.#trie.isEmpty) return NO_GROUPS
-    let works = this.#matches.get(topic)
-    if (works === undefined) {
-      works = [...this.#trie.match(topic)].filter((work) => work.wants(topic))
-      this.#matches.add(topic, works)
+    let coordinators = this.#matches.get(topic)
+    if (coordinators === undefined) {
+      coordinators = [...this.#trie.match(topic)].filter((coordinator) => coordinator.wants(topic))
+      this.#matches.add(topic, coordinators)
     }
-    return works
+    return coordinators
   }
 }

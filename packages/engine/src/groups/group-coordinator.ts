@@ -52,7 +52,7 @@ import type { TenantBlock } from './tenants/tenant-scheduler.js'
 import { CROWDED_RANGES, Window } from './window.js'
 
 /** The functions and values that a group needs from its surroundings. */
-export interface GroupWorkPort {
+export interface GroupCoordinatorPort {
   readonly cancellations: PendingCancellations
   readonly context: EngineContext
   readonly readable: ReadableBatches | undefined
@@ -63,23 +63,23 @@ export interface GroupWorkPort {
   readonly buffers: RecordBuffers
   readonly sharedLosses: SharedLosses
   /** Called when the state of some messages has changed, so that the changes are recorded soon. */
-  handleProgress(work: GroupCoordinator): void
+  handleProgress(coordinator: GroupCoordinator): void
   /**
    * Whether a change or the removal of the group has not committed yet. Until then nothing is handed out, and nothing
    * becomes a dead letter.
    */
-  isChanging(work: GroupCoordinator): boolean
+  isChanging(coordinator: GroupCoordinator): boolean
   /** Whether an erasure is pending. Until it has committed, no message is handed out. */
   isErasing(): boolean
   /**
    * Called when there is more to do than fits in this turn of the event loop. `handleTurn` must then be called in
    * another turn.
    */
-  wake(work: GroupCoordinator): void
+  wake(coordinator: GroupCoordinator): void
   /** Asks for a call of `handOut` at the end of this step of the engine. */
-  handOutLater(work: GroupCoordinator): void
+  handOutLater(coordinator: GroupCoordinator): void
   /** Sets the time at which `handleTick` must be called; infinity: never. */
-  schedule(work: GroupCoordinator, nextMs: number): void
+  schedule(coordinator: GroupCoordinator, nextMs: number): void
   /** Records all changes so far. */
   flush(nowMs: number): void
   /** Appends dead letters, and records in the same atomic unit that their messages are dead. */
@@ -127,14 +127,14 @@ export class GroupCoordinator {
   readonly rates: GroupRates
   readonly notices: Notices
   readonly recalls: PrefetchRecalls
-  readonly settling: OutcomeHandler
+  readonly outcomeHandler: OutcomeHandler
   readonly pauses: Pauses
   /** The messages that workers have taken over HTTP. */
-  readonly taken: HttpLeases
+  readonly httpLeases: HttpLeases
   /** The HTTP requests that wait for messages. */
-  readonly takes: LongPolls
+  readonly longPolls: LongPolls
   readonly memory: GroupMemory
-  readonly #port: GroupWorkPort
+  readonly #port: GroupCoordinatorPort
   #group: Group
   #settings: GroupSettings
   #isPaused: boolean
@@ -149,13 +149,13 @@ export class GroupCoordinator {
   readonly #memberSet: MemberSet = new MemberSet((connection, limit) => this.#doSuspectsWait(connection, limit))
   /** When the suspects that another group holds up are offered again. */
   #suspectsPollMs = Number.POSITIVE_INFINITY
-  readonly #choice = new MemberChoice({
+  readonly #memberChoice = new MemberChoice({
     memberSet: this.#memberSet,
     group: () => this.#group,
     topics: () => this.#topics,
   })
-  readonly #watch: MemberWatch
-  readonly #leases: LeaseWatch
+  readonly #memberWatch: MemberWatch
+  readonly #leaseWatch: LeaseWatch
   readonly #dispatcher: Dispatcher
   readonly #deadLetterWriter: DeadLetterWriter
   readonly #window: Window
@@ -163,7 +163,7 @@ export class GroupCoordinator {
   readonly #cancellations: Cancellations
 
   /** @param inherited  undefined: the group had no earlier leader */
-  constructor(port: GroupWorkPort, group: Group, nowMs: number, inherited: Takeover | undefined) {
+  constructor(port: GroupCoordinatorPort, group: Group, nowMs: number, takeover: Takeover | undefined) {
     const { context, readable } = port
     this.#port = port
     this.name = group.name
@@ -174,7 +174,7 @@ export class GroupCoordinator {
     this.#isPaused = group.isPaused
     this.#topics = new GroupTopics(group)
     this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
-    this.inheritedMs = inherited?.atMs ?? Number.NEGATIVE_INFINITY
+    this.inheritedMs = takeover?.atMs ?? Number.NEGATIVE_INFINITY
     const needRecord = () => {
       port.handleProgress(this)
       port.wake(this)
@@ -182,13 +182,13 @@ export class GroupCoordinator {
     this.rates = new GroupRates(context, group, this.inheritedMs, this.memory, needRecord)
     this.#window = new Window(context.options.limits.groupOpenRangesMax)
     this.pauses = new Pauses(context, group.name)
-    this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.holders.hasTakers(atMs))
+    this.#memberWatch = new MemberWatch(context, this.#memberSet, (atMs) => this.holders.hasHttpWorkers(atMs))
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
-    this.#leases = new LeaseWatch(this.#memberSet, perTurn)
+    this.#leaseWatch = new LeaseWatch(this.#memberSet, perTurn)
     const messages = () => this.#messages
     const handOutLater = () => port.handOutLater(this)
-    const parts = { context, memberSet: this.#memberSet, leases: this.#leases, messages, needRecord, handOutLater }
-    this.holders = new Holders({ ...parts, group: () => this.#group, taken: () => this.taken }, inherited)
+    const parts = { context, memberSet: this.#memberSet, leases: this.#leaseWatch, messages, needRecord, handOutLater }
+    this.holders = new Holders({ ...parts, group: () => this.#group, httpLeases: () => this.httpLeases }, takeover)
     this.#dispatcher = new Dispatcher(
       // Unlogged messages have the handout 0, and no rate counts them.
       { send: (to, packet) => context.send(to, packet, packet.handout === 0 ? undefined : this.rates.charge()) },
@@ -203,7 +203,7 @@ export class GroupCoordinator {
       handleTaken: handOutLater,
       handleFailed: (error) => {
         const { code, message } = error
-        this.takes.fail(error, context.delivery.nowMs)
+        this.longPolls.fail(error, context.delivery.nowMs)
         // If this broker no longer leads, the connections are already closed.
         for (const { connection } of [...this.members])
           if (context.connections.get(connection.id) !== undefined)
@@ -215,11 +215,11 @@ export class GroupCoordinator {
     this.recalls = new PrefetchRecalls({
       notices: this.notices,
       members: this.members,
-      away: () => this.holders.away.members,
+      disconnected: () => this.holders.disconnected.members,
       nowMs: () => context.delivery.nowMs,
-      absentUntilMs: () =>
-        this.holders.absent.areAwaited(context.delivery.nowMs) ? this.inheritedMs + START_PERMIT_MS : 0,
-      emptyRequest: (member) => this.takes.empty(member, context.delivery.nowMs),
+      inheritedUntilMs: () =>
+        this.holders.inheritedMembers.areAwaited(context.delivery.nowMs) ? this.inheritedMs + START_PERMIT_MS : 0,
+      emptyRequest: (member) => this.longPolls.empty(member, context.delivery.nowMs),
     })
     this.#cancellations = new Cancellations(context, group.name, this.notices, port.cancellations)
     this.#deadLetterWriter = new DeadLetterWriter({
@@ -230,7 +230,7 @@ export class GroupCoordinator {
       post: port.post,
       handleDead: (count) => {
         this.counts.dead += count
-        this.settling.reviewFailed()
+        this.outcomeHandler.reviewFailed()
       },
     })
     this.#messagesPort = {
@@ -240,7 +240,7 @@ export class GroupCoordinator {
       rates: this.rates.ofTenants,
       pauses: this.pauses,
       roster: this.holders.roster,
-      absent: this.holders.absent,
+      inheritedMembers: this.holders.inheritedMembers,
       inheritedLoss: () => port.sharedLosses.ofInherited(this.name),
       pause: (tenant, untilMs) => this.#pause(tenant, untilMs),
       isChanging: () => port.isChanging(this),
@@ -252,7 +252,7 @@ export class GroupCoordinator {
       mayRead: (topic) =>
         this.wants(topic) ||
         [...this.members].every(({ connection }) => mayRead(context.authorizer, connection.identity, [topic])),
-      inheritedEnd: inherited?.offset ?? 0,
+      inheritedEnd: takeover?.offset ?? 0,
       hasCancelled: (from, to) => this.#cancellations.within(from, to).length > 0,
       isWindowFull: () => this.#checkWindow(),
       bufferBytes: () => this.#bufferBytes,
@@ -261,18 +261,18 @@ export class GroupCoordinator {
     }
     this.#messages = new MessageStates(this.#messagesPort, group)
     const ofMembers = { ...shared, messages, memberSet: this.#memberSet, counts: this.counts }
-    this.settling = new OutcomeHandler({
+    this.outcomeHandler = new OutcomeHandler({
       ...ofMembers,
-      leases: this.#leases,
+      leases: this.#leaseWatch,
       cancellations: this.#cancellations,
       recalls: this.recalls,
       rates: this.rates,
       pauseGroup: (untilMs) => this.#pause(null, untilMs),
       flush: port.flush,
     })
-    const taking: HttpWorkersPort = {
+    const httpPort: HttpWorkersPort = {
       ...ofMembers,
-      settling: this.settling,
+      outcomeHandler: this.outcomeHandler,
       wants: (topic) => this.wants(topic),
       isChanging: () => port.isChanging(this),
       isSearching: (atMs) =>
@@ -280,23 +280,23 @@ export class GroupCoordinator {
         this.#messages.ready.isReadingAhead ||
         this.#messages.isLoading ||
         port.isChanging(this) ||
-        this.holders.absent.isUnsure(atMs),
+        this.holders.inheritedMembers.isUnsure(atMs),
       recordFirst: (offset) => this.holders.roster.recordFirst([offset, offset + 1]),
       handleProgress: () => port.handleProgress(this),
-      handleLeft: (taker, atMs) => {
+      handleLeft: (httpWorker, atMs) => {
         this.emptySinceMs = atMs
-        this.holders.recentTakers.handleLeft(taker, atMs)
+        this.holders.recentHttpWorkers.handleLeft(httpWorker, atMs)
       },
-      hasPlaceFor: (offset) => this.#hasSlotFor(offset, context.delivery.nowMs),
+      hasSlotFor: (offset) => this.#hasSlotFor(offset, context.delivery.nowMs),
       wake: () => port.wake(this),
     }
-    this.taken = new HttpLeases(taking)
-    this.takes = new LongPolls(taking, this.taken)
+    this.httpLeases = new HttpLeases(httpPort)
+    this.longPolls = new LongPolls(httpPort, this.httpLeases)
   }
 
   /** Whether the group has no member, and no worker holds a message that it has taken over HTTP. */
   get isIdle(): boolean {
-    return this.members.size === 0 && this.taken.isEmpty
+    return this.members.size === 0 && this.httpLeases.isEmpty
   }
 
   get settings(): GroupSettings {
@@ -358,22 +358,22 @@ export class GroupCoordinator {
   handleTick(nowMs: number): void {
     const { ackTimeoutMs } = this.#settings
     // Absent members may still claim messages that are due, even after their last attempt.
-    if (!this.holders.absent.isUnsure(nowMs)) this.#messages.takeDue(nowMs)
-    if (nowMs >= this.holders.absent.returnUntilMs) this.taken.lapse(nowMs)
+    if (!this.holders.inheritedMembers.isUnsure(nowMs)) this.#messages.takeDue(nowMs)
+    if (nowMs >= this.holders.inheritedMembers.returnUntilMs) this.httpLeases.lapse(nowMs)
     this.#suspectsPollMs = Number.POSITIVE_INFINITY
     this.rates.ofTenants.handleTick(nowMs)
     this.#backlogsFill()
     this.#messages.ready.tenantQueues?.tenants.handleTick()
     if (nowMs >= this.#keysFreeMs) {
       this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
-      if (this.#messages.places.isOrdered) this.#messages.resumeAll()
+      if (this.#messages.locks.isOrdered) this.#messages.resumeAll()
     }
-    for (const member of this.holders.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
-    this.#watch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
+    for (const member of this.holders.disconnected.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
+    this.#memberWatch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
       this.rates.handleLost(member, this.#messages.ready.tenantQueues?.inWork)
       this.notices.sendRanges(member, 'lost', this.#takeBack(member, silenceCause(silentMs), nowMs))
     })
-    this.#leases.look(ackTimeoutMs, nowMs, (held) => this.#lease(held, leaseMsFor(ackTimeoutMs), nowMs))
+    this.#leaseWatch.look(ackTimeoutMs, nowMs, (held) => this.#lease(held, leaseMsFor(ackTimeoutMs), nowMs))
     this.#port.handOutLater(this)
   }
 
@@ -389,7 +389,7 @@ export class GroupCoordinator {
   }
 
   handleTurn(nowMs: number): void {
-    this.#messages.handleTurn(nowMs, !this.holders.absent.isUnsure(nowMs))
+    this.#messages.handleTurn(nowMs, !this.holders.inheritedMembers.isUnsure(nowMs))
     this.#port.handOutLater(this)
   }
 
@@ -416,12 +416,12 @@ export class GroupCoordinator {
     this.notices.sendRanges(member, 'revoked', this.#messages.revoked.among(member.held))
     this.#cancellations.tell(member, [...member.held, ...member.answered])
     this.#messages.reportHeld(member.heldByStart)
-    if (member.key !== undefined) this.#messages.ready.tenantQueues?.inWork.reviewAbsent()
+    if (member.key !== undefined) this.#messages.ready.tenantQueues?.inWork.reviewInherited()
     member.boundRunning(countOf(member.heldByStart.begun))
     this.holders.roster.add(member)
     this.#memberSet.add(member)
     if (member.reportsStarts) this.#port.sharedLosses.handleJoined(member.connection, member.id, this.name)
-    this.#choice.handleJoined(member)
+    this.#memberChoice.handleJoined(member)
     if (this.#window.isFull) this.#tellWindow(member)
     this.#port.handOutLater(this)
   }
@@ -444,7 +444,7 @@ export class GroupCoordinator {
    */
   leave(member: Member, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
     if (!this.#memberSet.delete(member)) return
-    this.#choice.handleLeft(member)
+    this.#memberChoice.handleLeft(member)
     this.holders.roster.set(member.key, undefined)
     // A member cannot return a handout that was still on its way, or waited for its charge.
     if (end === 'left')
@@ -461,11 +461,11 @@ export class GroupCoordinator {
     const isKept =
       member.key !== undefined && (member.heldCount > 0 || isInDoubt || this.#messages.jobs.waitsFor(member.key))
     if (end === 'lost' && isKept)
-      this.holders.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
+      this.holders.disconnected.add(member, this.#memberWatch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
     else if (end === 'lost') this.#takeBack(member, CAUSES.disconnected, nowMs)
     else if (end === 'stopped' && isKept) {
       this.#lease(member.heldByStart, ackTimeoutMs, nowMs)
-      this.holders.away.keep(member, nowMs + ackTimeoutMs, nowMs)
+      this.holders.disconnected.keep(member, nowMs + ackTimeoutMs, nowMs)
     } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
       this.#takeBack(member, CAUSES.left, nowMs)
     else this.#messages.takeBack(this.#memberSet.releaseAll(member), nowMs)
@@ -517,7 +517,7 @@ export class GroupCoordinator {
     this.#topics = new GroupTopics(group)
     this.#keysFreeMs = Math.min(this.#keysFreeMs, this.#topics.keysFreeMsAfter(this.#port.context.delivery.nowMs))
     this.rates.handleSettings(group.settings)
-    this.#choice.handleChanged()
+    this.#memberChoice.handleChanged()
     for (const member of this.members) member.servedMs = this.#port.context.delivery.nowMs
     const areTold = this.notices.reviewFetching(this.members)
     if (mustRecall) this.recalls.recall()
@@ -534,18 +534,18 @@ export class GroupCoordinator {
   #handleMoved(): void {
     const cancelledOf = (lists: readonly (readonly number[])[]) =>
       rangeSetOf([...pairsOf(lists.flat())].flatMap(([from, to]) => this.#cancellations.within(from, to)))
-    const told = [...this.members, ...this.holders.away.members].filter(({ reportsStarts }) => reportsStarts)
+    const told = [...this.members, ...this.holders.disconnected.members].filter(({ reportsStarts }) => reportsStarts)
     const kept = cancelledOf(told.map(({ heldByStart }) => heldByStart.begun))
     const inherited = cancelledOf([this.#messages.inherited.begun])
     this.holders.claims.handleMoved()
-    const revoked = [this.taken.handleMoved()]
-    for (const member of [...this.members, ...this.holders.away.members]) {
+    const revoked = [this.httpLeases.handleMoved()]
+    for (const member of [...this.members, ...this.holders.disconnected.members]) {
       const { returnsRevoked } = member
       const taken = returnsRevoked ? member.revokeAll(kept) : this.#memberSet.takeBack(member, kept)
       if (returnsRevoked) revoked.push(taken)
       if (this.members.has(member)) this.notices.sendRanges(member, returnsRevoked ? 'revoked' : 'lost', taken)
     }
-    this.takes.handleMoved()
+    this.longPolls.handleMoved()
     this.#reads.forget()
     this.#messages.close()
     this.#messages = new MessageStates(this.#messagesPort, this.#group)
@@ -574,8 +574,8 @@ export class GroupCoordinator {
     // The end of a catch-up is recorded at once, because a broker that knows no floors would repeat it.
     if (this.#topics.isBehind(this.#group.positions) && !this.#topics.isBehind(this.positions))
       this.#port.handleProgress(this)
-    if (this.settling.reviewFailed()) this.#port.handleProgress(this)
-    this.takes.look(nowMs)
+    if (this.outcomeHandler.reviewFailed()) this.#port.handleProgress(this)
+    this.longPolls.look(nowMs)
     this.recalls.review(nowMs)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
   }
@@ -584,23 +584,23 @@ export class GroupCoordinator {
     if (this.#settings.tenants !== undefined) this.#reviewFetched(nowMs)
     const messages = this.#messages
     if (messages.isLoading || this.#port.isChanging(this)) return
-    this.holders.absent.review(this.#group, messages, this.holders.roster, this.#port.context.delivery)
-    if (messages.isLoading || !messages.places.readKeys()) return
+    this.holders.inheritedMembers.review(this.#group, messages, this.holders.roster, this.#port.context.delivery)
+    if (messages.isLoading || !messages.locks.readKeys()) return
     this.holders.claims.runWaiting()
     // A member that has just joined may have changed the group, or claimed messages.
-    if (this.#port.isChanging(this) || messages.isLoading || !messages.places.readKeys()) return
+    if (this.#port.isChanging(this) || messages.isLoading || !messages.locks.readKeys()) return
     messages.readAhead()
-    if (this.holders.absent.isUnsure(nowMs)) return
+    if (this.holders.inheritedMembers.isUnsure(nowMs)) return
     // A pause may end between two ticks, and the message that asked for it goes first.
     const { nextDueMs = Number.POSITIVE_INFINITY } = messages
     if (nextDueMs <= Math.min(nowMs, this.pauses.lastEndMs)) messages.takeDue(nowMs)
     this.#deadLetterWriter.resume(messages)
     if (this.#isPaused || nowMs < this.#resumesMs || this.#port.isErasing()) return
     const wants: Wants = {
-      countOf: (need) => this.#choice.wantedOf(need, nowMs),
-      kinds: (countMax) => this.#choice.readyKinds(countMax),
+      countOf: (need) => this.#memberChoice.wantedOf(need, nowMs),
+      kinds: (countMax) => this.#memberChoice.readyKinds(countMax),
     }
-    const takes = (need: Need) => this.#choice.nextFor(need, nowMs) !== undefined
+    const takes = (need: Need) => this.#memberChoice.nextFor(need, nowMs) !== undefined
     messages.resumeAside(wants)
     // Number of members that have not received their share of the available messages yet.
     let turns = 0
@@ -623,7 +623,7 @@ export class GroupCoordinator {
       const { room } = this.holders.roster
       if (room < 1 || this.holders.roster.waitsForRecord(batch)) return
       const need = needOf(source.slices[0]!, messages.jobs, messages.suspects)
-      const member = this.#choice.nextFor(need, nowMs)
+      const member = this.#memberChoice.nextFor(need, nowMs)
       if (member === undefined) {
         messages.setAside(source, need)
         continue
@@ -636,7 +636,7 @@ export class GroupCoordinator {
       // The number of messages that tenants may get is not known ahead, so several members take turns.
       const wanted = source instanceof TenantTurn ? (readyCount > 1 ? 1 : source.count) : fitting
       const given = this.#dispatcher.give(member, messages, source, Math.min(quota, wanted, room), nowMs)
-      this.#leases.handleServed(member, nowMs)
+      this.#leaseWatch.handleServed(member, nowMs)
       this.counts.handedOut += given
       this.rates.take(given, nowMs)
     }
@@ -649,14 +649,14 @@ export class GroupCoordinator {
   couldHandOut(topic: string, offset: number, nowMs: number): boolean {
     const messages = this.#messages
     const { tenants } = this.#settings
-    if (this.#isPaused || nowMs < this.#resumesMs || this.holders.absent.areAwaited(nowMs)) return false
+    if (this.#isPaused || nowMs < this.#resumesMs || this.holders.inheritedMembers.areAwaited(nowMs)) return false
     if (this.#window.isFull || this.rates.ofGroup.leftAt(nowMs) < 1 || this.#slotsLeft < 1) return false
     // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
-    if (messages.places.isOrdered && (this.holders.inWork > 0 || this.#group.waiting.size > 0)) return false
+    if (messages.locks.isOrdered && (this.holders.inWork > 0 || this.#group.waiting.size > 0)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
     const need = { topic, kind: messages.jobs.kindAt(offset), suspectLimit: messages.suspects.limitOf(offset) }
-    return !messages.places.otherJobOf(offset) && this.#choice.nextFor(need, nowMs) !== undefined
+    return !messages.locks.otherJobOf(offset) && this.#memberChoice.nextFor(need, nowMs) !== undefined
   }
 
   /** Whether the message is a suspect of a crash, and the ready members of its kind have too many others. */
@@ -687,11 +687,11 @@ export class GroupCoordinator {
 
   /** See {@link MemberWatch.isFrozen}. */
   isFrozen(member: Member, nowMs: number): boolean {
-    return this.#watch.isFrozen(member, nowMs)
+    return this.#memberWatch.isFrozen(member, nowMs)
   }
 
   /** The limit or rate of the whole group that lets no message out now. */
-  get hold(): TenantBlock | undefined {
+  get blockingLimit(): TenantBlock | undefined {
     const { nowMs } = this.#port.context.delivery
     if (this.#slotsLeft < 1) return { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
     const untilMs = Math.max(
@@ -704,9 +704,9 @@ export class GroupCoordinator {
   #hasSlotFor(offset: number, nowMs: number): boolean {
     const { inWorkMax, tenants } = this.#settings
     // Members of an earlier leader may still claim any place.
-    if (this.holders.absent.areAwaited(nowMs))
-      return !inWorkMax && tenants === undefined && !this.#messages.places.isOrdered
-    return this.#slotsLeft > 0 && (this.holders.inWork === 0 || this.#messages.places.hasPlaceFor(offset))
+    if (this.holders.inheritedMembers.areAwaited(nowMs))
+      return !inWorkMax && tenants === undefined && !this.#messages.locks.isOrdered
+    return this.#slotsLeft > 0 && (this.holders.inWork === 0 || this.#messages.locks.hasSlotFor(offset))
   }
 
   /** How many more messages `inWorkMax` allows. */
@@ -723,7 +723,7 @@ export class GroupCoordinator {
     this.notices.reviewFetching(this.members)
     if (Math.abs(nowMs - this.#stuckSoughtMs) < GROUP_STUCK_MS) return
     this.#stuckSoughtMs = nowMs
-    const stuck = [...this.members, ...this.holders.away.members].flatMap((each) => [
+    const stuck = [...this.members, ...this.holders.disconnected.members].flatMap((each) => [
       ...each.unbegunSince(nowMs - GROUP_STUCK_MS),
     ])
     this.#messages.ready.tenantQueues?.inWork.setStuck(stuck)
@@ -772,20 +772,23 @@ export class GroupCoordinator {
 
   #nextDeadlineMs(nowMs: number): number {
     let nextMs = Math.min(
-      (this.holders.absent.isUnsure(nowMs) ? undefined : this.#messages.nextDueMs) ?? Number.POSITIVE_INFINITY,
-      this.holders.absent.nextMs(nowMs),
-      this.#watch.nextMs,
-      this.#leases.nextMs,
-      this.takes.nextMs,
+      (this.holders.inheritedMembers.isUnsure(nowMs) ? undefined : this.#messages.nextDueMs) ??
+        Number.POSITIVE_INFINITY,
+      this.holders.inheritedMembers.nextMs(nowMs),
+      this.#memberWatch.nextMs,
+      this.#leaseWatch.nextMs,
+      this.longPolls.nextMs,
       this.recalls.nextMs,
-      Math.max(this.taken.nextMs, this.holders.absent.returnUntilMs),
+      Math.max(this.httpLeases.nextMs, this.holders.inheritedMembers.returnUntilMs),
       this.#keysFreeMs,
       this.#suspectsPollMs,
       this.rates.ofTenants.nextMs ?? Number.POSITIVE_INFINITY,
       this.#messages.ready.tenantQueues?.tenants.nextMs ?? Number.POSITIVE_INFINITY,
       nowMs < this.#resumesMs ? this.#resumesMs : Number.POSITIVE_INFINITY,
-      this.holders.away.nextMs,
-      nowMs < this.holders.absent.returnUntilMs ? this.holders.absent.returnUntilMs : Number.POSITIVE_INFINITY,
+      this.holders.disconnected.nextMs,
+      nowMs < this.holders.inheritedMembers.returnUntilMs
+        ? this.holders.inheritedMembers.returnUntilMs
+        : Number.POSITIVE_INFINITY,
     )
     if (this.members.size > 0 && this.rates.ofGroup.leftAt(nowMs) < 1)
       nextMs = Math.min(nextMs, this.rates.ofGroup.nextMsFrom(nowMs))

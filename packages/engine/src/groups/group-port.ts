@@ -61,7 +61,7 @@ export interface MessagesOfGroup {
   /** Whether the last attempt of the message, which is `run`, had this receipt or was in this worker's process. */
   wasLastRunBy(offset: number, saver: Saver, run: Partial<Pick<WorkerRun, 'worker' | 'process'>>): boolean
   /** Whether the member with this key has lost its connection, and may still return. */
-  isAway(member: number): boolean
+  isDisconnected(member: number): boolean
   workers(): ListedWorker[]
   /** What the group is doing with the message that the log does not show yet. */
   notesOf(offset: number): MessageNotes

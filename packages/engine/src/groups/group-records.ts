@@ -37,7 +37,7 @@ import type { SettleAnswer } from './outcome-handler.js'
 const NO_MESSAGES = { opened: [], done: [], retries: [], dead: [] }
 
 /** A group as it will be when all pending records have committed. */
-export type ComingGroup = KnownGroup & TopicCursors
+export type LatestGroup = KnownGroup & TopicCursors
 
 interface SettingsChange {
   readonly isOperator: boolean
@@ -50,9 +50,9 @@ interface SettingsChange {
 /** What {@link GroupRecords} needs from the groups. */
 export interface GroupRecordsPort {
   /** The {@link GroupCoordinator} of a group; undefined: this leader has not created it yet. */
-  workOf(name: string): GroupCoordinator | undefined
+  coordinatorOf(name: string): GroupCoordinator | undefined
   /** Called when the progress record of the group has committed. */
-  handleWritten(work: GroupCoordinator): void
+  handleWritten(coordinator: GroupCoordinator): void
   /** Called when records that create, change or delete the group have committed. */
   handleChanged(name: string, records: readonly ControlRecord[]): void
 }
@@ -88,7 +88,7 @@ export class GroupRecords {
 
   /** Whether there are changes that should not wait for a later record. */
   get isUrgent(): boolean {
-    if (this.#context.jobPort.notes.hasUrgentNotes || !this.cancellations.isEmpty) return true
+    if (this.#context.jobPort.changes.hasUrgentChanges || !this.cancellations.isEmpty) return true
     for (const { name } of this.dirty) if (!this.changing.has(name)) return true
     return false
   }
@@ -97,11 +97,11 @@ export class GroupRecords {
    * Lets the changes so far, which must all be this group's, wait for the next record of any kind, or for a few
    * milliseconds. So the end of a job needs no sync of its own while more jobs are added.
    */
-  putOff(work: GroupCoordinator): void {
+  putOff(coordinator: GroupCoordinator): void {
     if (this.#context.options.outbox.wakeLater === undefined) return
-    this.dirty.delete(work)
-    this.#putOff.add(work)
-    this.#context.jobPort.notes.putOff()
+    this.dirty.delete(coordinator)
+    this.#putOff.add(coordinator)
+    this.#context.jobPort.changes.putOff()
     if (this.#hasWritten === undefined) this.#wakeLater()
   }
 
@@ -120,7 +120,7 @@ export class GroupRecords {
 
   /** Like {@link flush}, but what was put off may stay, if it fits into one atomic unit with these batches. */
   makeRoomFor(batches: readonly Uint8Array[], nowMs: number): void {
-    const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, this.#context.jobPort.notes.resultBytes)
+    const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, this.#context.jobPort.changes.resultBytes)
     if (this.isUrgent || bytes > ATOMIC_UNIT_BYTES_MAX) this.flush(nowMs)
   }
 
@@ -137,7 +137,7 @@ export class GroupRecords {
   /** Appends the unrecorded progress of all groups as one control batch. Members get their answers when it commits. */
   flush(nowMs: number): void {
     this.#resume()
-    if (this.#context.jobPort.notes.hasNotes || this.isUrgent) this.write([], nowMs)
+    if (this.#context.jobPort.changes.hasChanges || this.isUrgent) this.write([], nowMs)
   }
 
   /** Forgets all unrecorded progress, because this broker no longer leads. */
@@ -161,32 +161,35 @@ export class GroupRecords {
     this.#resume()
     if (this.#hasWritten === false) this.#hasWritten = true
     const answers: SettleAnswer[] = []
-    const written: { readonly work: GroupCoordinator; readonly record: ControlRecord & GroupProgress }[] = []
-    const leases: NonNullable<ReturnType<GroupCoordinator['taken']['takeNotes']>>[] = []
+    const written: { readonly coordinator: GroupCoordinator; readonly record: ControlRecord & GroupProgress }[] = []
+    const leases: NonNullable<ReturnType<GroupCoordinator['httpLeases']['takeChanges']>>[] = []
     const beside: ControlRecord[] = []
     /** These come last, because a version that skips a record miscounts the offsets of those after it. */
     const skippable: ControlRecord[] = []
-    for (const work of this.dirty) {
-      if (this.changing.has(work.name)) continue
-      this.dirty.delete(work)
-      answers.push(...work.settling.takeAnswers())
-      written.push({ work, record: { kind: 'groupProgress', name: work.name, ...work.messages.progress.takeNotes() } })
-      beside.push(...work.messages.progress.takeBacklogs(), ...work.pauses.takeRecords(nowMs))
-      skippable.push(...work.holders.roster.takeRecords(), ...work.rates.bursts.takeRecords())
-      const noted = work.taken.takeNotes()
+    for (const coordinator of this.dirty) {
+      if (this.changing.has(coordinator.name)) continue
+      this.dirty.delete(coordinator)
+      answers.push(...coordinator.outcomeHandler.takeAnswers())
+      written.push({
+        coordinator,
+        record: { kind: 'groupProgress', name: coordinator.name, ...coordinator.messages.progress.takeChanges() },
+      })
+      beside.push(...coordinator.messages.progress.takeBacklogs(), ...coordinator.pauses.takeRecords(nowMs))
+      skippable.push(...coordinator.holders.roster.takeRecords(), ...coordinator.rates.bursts.takeRecords())
+      const noted = coordinator.httpLeases.takeChanges()
       if (noted !== undefined) leases.push(noted)
     }
     const end = batches.reduce((offset: number, { batch }) => offset + recordCountOf(batch), queue.logEndOffset)
-    const jobs = jobPort.notes.take(end)
+    const jobs = jobPort.changes.takeChanges(end)
     const cancelled = this.cancellations.take()
     const answer = () => {
       jobs?.handleCommitted()
-      for (const { work, record } of written) {
-        work.messages.progress.handleWritten(record)
-        this.#port.handleWritten(work)
+      for (const { coordinator, record } of written) {
+        coordinator.messages.progress.handleWritten(record)
+        this.#port.handleWritten(coordinator)
       }
       for (const record of beside)
-        if (record.kind === 'pauses') this.#port.workOf(record.name)?.pauses.handleCommitted(record.pauses)
+        if (record.kind === 'pauses') this.#port.coordinatorOf(record.name)?.pauses.handleCommitted(record.pauses)
       for (const { connectionId, tellCancelled, recalls, ...settled } of answers) {
         const tell = () => {
           tellCancelled?.()
@@ -260,7 +263,7 @@ export class GroupRecords {
 
   /** The record that ends a pause which consumers have asked for, if there is one. @param tenant  null: the group's */
   endOfPause(name: string, tenant: string | null, nowMs: number): TenantRecord[] {
-    const pauses = this.#port.workOf(name)?.pauses
+    const pauses = this.#port.coordinatorOf(name)?.pauses
     const { tenantLimits } = this.#context.state
     const untilMs = pauses?.untilMsOf(tenant) ?? tenantLimits.pausesOf(name).get(tenant) ?? 0
     pauses?.handleEnded(tenant)
@@ -269,9 +272,9 @@ export class GroupRecords {
   }
 
   /** The group with all pending changes, so that a change does not undo the previous one. */
-  coming(name: string): ComingGroup | undefined {
+  latest(name: string): LatestGroup | undefined {
     const { state, queue } = this.#context
-    let group: ComingGroup | undefined = state.groups.get(name)
+    let group: LatestGroup | undefined = state.groups.get(name)
     for (const record of queue.pendingControl()) {
       if (record.kind === 'group' && record.name === name)
         group = { positions: [], periods: [], ...group, ...record, history: record.history ?? group?.history }
@@ -298,15 +301,15 @@ export class GroupRecords {
     onCommitted?: Reply<undefined>,
   ): void {
     const record = { kind: 'group', name, ...changed } as const
-    const known = this.coming(name)!
+    const known = this.latest(name)!
     const { filters, priorities } = changed.settings
-    const backlogs = this.#port.workOf(name)?.backlogPlaces ?? this.#context.state.backlogs.of(name)
+    const backlogs = this.#port.coordinatorOf(name)?.backlogPlaces ?? this.#context.state.backlogs.of(name)
     const closes = backlogs !== undefined && changeBacklogs(known.settings, changed.settings)
     const last = closes ? [...more, { kind: 'backlogsClosed', name, settings: known.settings } as const] : more
     if (differingSetting(known.settings, { filters, priorities }) === undefined)
       return this.change(name, [record, ...last], nowMs, onCommitted)
-    const work = this.changing.has(name) ? undefined : this.#port.workOf(name)
-    const before = { ...known, positions: work?.positions ?? known.positions }
+    const coordinator = this.changing.has(name) ? undefined : this.#port.coordinatorOf(name)
+    const before = { ...known, positions: coordinator?.positions ?? known.positions }
     const end = { endedAtMs: Math.max(1, nowMs), isEndedByOperator: isOperator }
     const from = newFrom ?? (backlogs && Math.max(...backlogs.reach))
     const { positions, periods } = cursorsAfterChange(before, changed.settings, end, from)
@@ -321,13 +324,13 @@ export class GroupRecords {
 
   #resume(): void {
     if (this.#putOff.size === 0) return
-    for (const work of this.#putOff) this.dirty.add(work)
+    for (const coordinator of this.#putOff) this.dirty.add(coordinator)
     this.#putOff.clear()
   }
 
   #checkCapacity(name: string, settings: GroupSettings): void {
     const { state, budget } = this.#context
-    const known = this.changing.has(name) ? this.coming(name) : state.groups.get(name)
+    const known = this.changing.has(name) ? this.latest(name) : state.groups.get(name)
     const extraBytes = extraBytesOfGroup(settings) - extraBytesOfGroup(known?.settings)
     if (extraBytes <= 0) return
     const refusal = budget.rooms.groups.book(null, { count: Number(known === undefined), extraBytes })
@@ -359,8 +362,8 @@ export class GroupRecords {
    */
   #hold(name: string, nowMs: number): (() => void)[] {
     // The progress so far must come before the change in the log.
-    const work = this.#port.workOf(name)
-    if (work !== undefined) this.dirty.add(work)
+    const coordinator = this.#port.coordinatorOf(name)
+    if (coordinator !== undefined) this.dirty.add(coordinator)
     this.flush(nowMs)
     const waiting: (() => void)[] = []
     this.changing.set(name, waiting)

@@ -19,7 +19,7 @@ export function groupsForJobs(context: EngineContext, groups: ConsumerGroups, co
     },
     membershipOf: (connection, id) => {
       const found = groups.membershipOf(connection, id)
-      return found && { group: found.work.name, member: found.member }
+      return found && { group: found.coordinator.name, member: found.member }
     },
     jobsHeldBy: (connection) => groups.jobsHeldBy(connection),
     write: (batches, records, onCommitted) => groups.records.write(batches, delivery.nowMs, onCommitted, records),

@@ -6,7 +6,7 @@ import type { GroupCoordinator } from './group-coordinator.js'
 
 /** What {@link Idling} needs from the groups. */
 export interface IdlingPort {
-  workOf(name: string): GroupCoordinator | undefined
+  coordinatorOf(name: string): GroupCoordinator | undefined
   readonly records: { readonly changing: ReadonlyMap<string, unknown> }
 }
 
@@ -50,9 +50,9 @@ export class Idling {
     const records: ControlRecord[] = []
     for (const group of this.#context.state.groups.values()) {
       const { name, settings } = group
-      const work = settings.idleExpirySec > 0 ? this.#port.workOf(name) : undefined
-      if (work === undefined || !work.isIdle || this.#port.records.changing.has(name)) continue
-      const idleMs = Math.floor(nowMs - work.emptySinceMs)
+      const coordinator = settings.idleExpirySec > 0 ? this.#port.coordinatorOf(name) : undefined
+      if (coordinator === undefined || !coordinator.isIdle || this.#port.records.changing.has(name)) continue
+      const idleMs = Math.floor(nowMs - coordinator.emptySinceMs)
       if (!isWorth(idleMs, 1000 * settings.idleExpirySec - idleMs)) continue
       this.#isRecorded.set(group, true)
       records.push({ kind: 'groupIdle', name, idleMs })

@@ -34,18 +34,18 @@ export interface JobPort {
   /** @internal Must be called just before dead messages run again. The end of their copies joins the next record. */
   cancelCopies(group: string, offsets: readonly number[]): void
   /** What the reports have changed. Groups store it in one atomic unit with their progress. */
-  readonly notes: {
-    readonly hasNotes: boolean
+  readonly changes: {
+    readonly hasChanges: boolean
     /** Whether there are pending changes from after {@link putOff}. */
-    readonly hasUrgentNotes: boolean
-    /** Upper bound for the size of the batches that {@link take} returns. */
+    readonly hasUrgentChanges: boolean
+    /** Upper bound for the size of the batches that {@link takeChanges} returns. */
     readonly resultBytes: number
     /** Whether the pending changes must be stored before these results are noted. */
     isFullWith(results?: readonly JobResult[] | null): boolean
     /** Lets the pending changes so far wait for a later record. */
     putOff(): void
     /** @param offset  where the first of the batches will be */
-    take(offset: number): TakenChanges | undefined
+    takeChanges(offset: number): TakenChanges | undefined
   }
 }
 

@@ -40,7 +40,7 @@ export interface SettleAnswer {
 }
 
 /** What {@link OutcomeHandler} needs from the group. */
-export interface SettlingPort {
+export interface OutcomeHandlerPort {
   readonly context: EngineContext
   readonly name: string
   readonly memberSet: MemberSet
@@ -58,12 +58,12 @@ export interface SettlingPort {
 
 /** Handles the reports of members about their messages: begun, done, failed or given back. */
 export class OutcomeHandler {
-  readonly #port: SettlingPort
+  readonly #port: OutcomeHandlerPort
   readonly #answers: SettleAnswer[] = []
   /** The reports of failures that are noted and not answered, the oldest first. */
   readonly #failed: { readonly triples: readonly number[]; answer(): void }[] = []
 
-  constructor(port: SettlingPort) {
+  constructor(port: OutcomeHandlerPort) {
     this.#port = port
   }
 
@@ -90,7 +90,7 @@ export class OutcomeHandler {
     }
     leases.watch(member)
     if (isStored) {
-      if (this.#port.messages().progress.areNotesFull) flush(nowMs)
+      if (this.#port.messages().progress.isRecordFull) flush(nowMs)
       this.#port.messages().lease(held, nowMs + leaseMsFor(settings().ackTimeoutMs), 'awaited')
     }
     if (requestId === 0) return
@@ -152,12 +152,12 @@ export class OutcomeHandler {
       if (outcome === 'done') {
         const count = countOf(ranges)
         counts.done += count
-        groupMessages.roomWaits.handleDone()
+        groupMessages.capacityWaits.handleDone()
         if (count > 0) counts.failedBeforeDone = counts.failed
         counts.workMs += count * (nowMs - handedMs)
         // An only member tells the next leader of both jobs of a key, or of neither.
         if (memberSet.members.size > Number(memberSet.members.has(member)))
-          groupMessages.places.holdKeysUntilStored(ranges)
+          groupMessages.locks.holdKeysUntilStored(ranges)
         groupMessages.finish(ranges)
       } else if (outcome === 'returned' && !isPostponed) {
         groupMessages.giveBack(ranges, nowMs)

@@ -22,15 +22,15 @@ interface Entry {
  * missed. It knows every group, also those without a {@link GroupCoordinator}.
  */
 export class Qos0Messages {
-  readonly #workOf: (name: string) => GroupCoordinator | undefined
+  readonly #coordinatorOf: (name: string) => GroupCoordinator | undefined
   readonly #entries = new Map<string, Entry>()
   /** Names of the groups with `storeQos0`. */
   readonly #storing = new Set<string>()
   readonly #trie = new TopicTrie<Entry>()
   readonly #matches = new TopicCache<readonly Entry[]>(MATCHES_MAX)
 
-  constructor(workOf: (name: string) => GroupCoordinator | undefined) {
-    this.#workOf = workOf
+  constructor(coordinatorOf: (name: string) => GroupCoordinator | undefined) {
+    this.#coordinatorOf = coordinatorOf
   }
 
   /** Whether a group has the topic's QoS 0 messages stored. */
@@ -63,12 +63,12 @@ export class Qos0Messages {
   /** Hands out a batch that is not stored, and tells the workers that miss it. */
   handleUnlogged(batch: Uint8Array, topic: string): void {
     for (const entry of this.#matching(topic)) {
-      const work = this.#workOf(entry.name)
+      const coordinator = this.#coordinatorOf(entry.name)
       if (!isOfQueue(entry.name)) {
-        if (work?.handleUnlogged(batch) || isLiveOnly(topic)) continue
+        if (coordinator?.handleUnlogged(batch) || isLiveOnly(topic)) continue
         entry.missed += recordCountOf(batch)
       }
-      if (!this.#storing.has(entry.name)) work?.notices.tellMissedQos0(work.members)
+      if (!this.#storing.has(entry.name)) coordinator?.notices.tellMissedQos0(coordinator.members)
     }
   }
 

@@ -19,7 +19,7 @@ interface Floor {
 
 /** What {@link RetentionLosses} needs from the groups. */
 export interface RetentionLossesPort {
-  workOf(name: string): GroupCoordinator | undefined
+  coordinatorOf(name: string): GroupCoordinator | undefined
   keyAt(batch: Uint8Array, index: number): MessageKey
   readonly records: { readonly changing: ReadonlyMap<string, unknown> }
 }
@@ -36,7 +36,7 @@ export class RetentionLosses {
   readonly #context: EngineContext
   readonly #port: RetentionLossesPort
   /** The newest record of each group that has not committed. */
-  readonly #coming = new Map<string, MissedRecord>()
+  readonly #pending = new Map<string, MissedRecord>()
   /** How many messages each of these records adds. */
   readonly #added = new WeakMap<MissedRecord, number>()
   /** The spans of each group that may grow as long as its number of deliveries stays the same. */
@@ -59,7 +59,7 @@ export class RetentionLosses {
       ({ group: { name, settings } }) =>
         settings.tenants || settings.orderBy !== 'none' || state.backlogs.formerOf(name).length > 0,
     )
-    const firstNews = behind.map(({ group }) => firstNewIn(state, group, this.#port.workOf(group.name)))
+    const firstNews = behind.map(({ group }) => firstNewIn(state, group, this.#port.coordinatorOf(group.name)))
     const keys = {
       keyAt: (batch: Uint8Array, index: number) => this.#port.keyAt(batch, index),
       isNew: (topic: string, key: MessageKey, offset: number) => firstNews.some((of) => offset >= of(topic, key)),
@@ -80,18 +80,18 @@ export class RetentionLosses {
    * The records that must be appended together with the floors.
    * @returns undefined if the floors must not rise now, because a group has changed since the search began
    */
-  recordsFor(doomed: BatchesAtRisk, wanted: readonly Floor[], nowMs: number): MissedRecord[] | undefined {
+  recordsFor(atRisk: BatchesAtRisk, wanted: readonly Floor[], nowMs: number): MissedRecord[] | undefined {
     const behind = [...this.#behind(wanted)]
     const isSearched = ({ group, from, to }: (typeof behind)[number]) =>
-      doomed.range.groups.has(group.name) && from >= doomed.range.from && to <= doomed.range.to
+      atRisk.range.groups.has(group.name) && from >= atRisk.range.from && to <= atRisk.range.to
     if (!behind.every(isSearched) || this.#isMoving(behind.map(({ group }) => group.name))) return undefined
-    return behind.flatMap(({ group }) => this.#recordFor(group, doomed, nowMs) ?? [])
+    return behind.flatMap(({ group }) => this.#recordFor(group, atRisk, nowMs) ?? [])
   }
 
   /** Called when a record of {@link recordsFor} has committed. */
   handleCommitted(record: MissedRecord): void {
     const { name, count, untold } = record
-    if (this.#coming.get(name) === record) this.#coming.delete(name)
+    if (this.#pending.get(name) === record) this.#pending.delete(name)
     const messages = this.#added.get(record)
     if (messages === undefined) return
     this.#context.options.outbox.messagesMissed?.(name, { messages, total: count, beforeOffset: untold![1] })
@@ -102,8 +102,8 @@ export class RetentionLosses {
   tell(name: string): void {
     const { state, queue, delivery, send } = this.#context
     const missed = state.missed.get(name)
-    if (missed?.untold == null || this.#coming.has(name) || this.#port.records.changing.has(name)) return
-    const members = [...(this.#port.workOf(name)?.members ?? [])].filter(
+    if (missed?.untold == null || this.#pending.has(name) || this.#port.records.changing.has(name)) return
+    const members = [...(this.#port.coordinatorOf(name)?.members ?? [])].filter(
       (each) => !each.isSubscriber && !each.isRequest,
     )
     if (members.length === 0) return
@@ -139,14 +139,14 @@ export class RetentionLosses {
     return [...this.#context.queue.pendingControl()].some(({ kind }) => kind === 'seekGroup')
   }
 
-  #recordFor(group: Group, doomed: BatchesAtRisk, nowMs: number): MissedRecord | undefined {
+  #recordFor(group: Group, atRisk: BatchesAtRisk, nowMs: number): MissedRecord | undefined {
     const { name } = group
     const { missed, policies } = this.#context.state
     const topics = new GroupTopics(group)
-    const firstNewOf = firstNewIn(this.#context.state, group, this.#port.workOf(name))
+    const firstNewOf = firstNewIn(this.#context.state, group, this.#port.coordinatorOf(name))
     const found = new Map<string, MissedSpan>()
     let count = 0
-    for (const { topic, key, ranges } of doomed.found) {
+    for (const { topic, key, ranges } of atRisk.found) {
       const level = topics.levelOf(topic)
       if (level < 0) continue
       const firstNew = firstNewOf(topic, key)
@@ -162,8 +162,8 @@ export class RetentionLosses {
       found.set(`${level} ${filter}`, [filter, level, Math.min(from, first), Math.max(to, ranges.at(-1)!)])
     }
     if (count === 0) return undefined
-    const known = this.#coming.get(name) ?? missed.get(name)
-    const handedOut = this.#port.workOf(name)?.counts.handedOut ?? 0
+    const known = this.#pending.get(name) ?? missed.get(name)
+    const handedOut = this.#port.coordinatorOf(name)?.counts.handedOut ?? 0
     const last = this.#growing.get(group)
     const keys = last?.handedOut === handedOut ? last.keys : new Set<string>()
     const spans = withSpans(known?.spans ?? [], found.values(), keys)
@@ -177,12 +177,12 @@ export class RetentionLosses {
 
   #expect(missed: Missed): MissedRecord {
     const record = { ...missed, kind: 'missed' } as const
-    this.#coming.set(record.name, record)
+    this.#pending.set(record.name, record)
     return record
   }
 
   #positionsOf(group: Group): readonly number[] {
-    return this.#port.workOf(group.name)?.positions ?? group.positions
+    return this.#port.coordinatorOf(group.name)?.positions ?? group.positions
   }
 }
 

@@ -15,8 +15,8 @@ export function* verifyGroups(
 ): Generator<string> {
   const all = [...state.groups.values()]
   for (const group of all) {
-    const work = groups.workOf(group.name)
-    for (const text of [...verifyStored(group, pinned), ...(work ? verifyWork(work) : [])])
+    const coordinator = groups.coordinatorOf(group.name)
+    for (const text of [...verifyStored(group, pinned), ...(coordinator ? verifyCoordinator(coordinator) : [])])
       yield `group ${group.name}: ${text}`
   }
   if (state.pins.isReleasing) return
@@ -32,7 +32,7 @@ function* verifyStored({ open, waiting, dead, reasons }: Group, pinned: Readonly
   for (const [offset] of reasons) if (!waiting.has(offset)) yield `message ${offset} has a reason, and does not wait`
 }
 
-function* verifyWork({ holders, messages }: GroupCoordinator): Generator<string> {
+function* verifyCoordinator({ holders, messages }: GroupCoordinator): Generator<string> {
   const { all, inWork } = holders
   const held = [
     ...offsetsOf([

@@ -57,21 +57,21 @@ export class FollowUpCapacity {
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #capacity: TableCapacity
-  readonly #coming: TableUsage
+  readonly #pending: TableUsage
   readonly #held: TableUsage
   readonly #marks = new Map<string, Mark>()
   readonly #full: StoredSizes
   readonly #overfull: StoredSizes
 
   /**
-   * @param coming  always the new jobs that have not committed
+   * @param pending  always the new jobs that have not committed
    * @param held  always the ended jobs that are kept for the handlers that added them
    */
-  constructor(context: EngineContext, groups: GroupPort, coming: TableUsage, held: TableUsage) {
+  constructor(context: EngineContext, groups: GroupPort, pending: TableUsage, held: TableUsage) {
     this.#context = context
     this.#groups = groups
     this.#capacity = context.budget.rooms.jobs
-    this.#coming = coming
+    this.#pending = pending
     this.#held = held
     this.#full = new StoredSizes(context, 'full')
     this.#overfull = new StoredSizes(context, 'overfull')
@@ -145,7 +145,7 @@ export class FollowUpCapacity {
   /** Whether all jobs, with the ended ones and these, fit into the last of the memory. */
   #hasMemoryForUrgent(added: TableUsage): boolean {
     const { keptJobs } = this.#context.budget
-    const total = keptJobs.totalWith(sumOf(this.#coming, added))
+    const total = keptJobs.totalWith(sumOf(this.#pending, added))
     // A limit of entries drops no held job, so these would take the room, and the more the faster workers are.
     const counted = Number.isFinite(keptJobs.bytesMax) ? total : restOf(total, this.#held)
     return keptJobs.memoryDepthOf(counted) <= DEPTH_MAX.urgent

@@ -137,7 +137,7 @@ export class GroupReports implements JobsOfGroup {
 
   handleFailed(failed: FailedDelivery): void {
     const job = this.rules.keepsFailures && this.#table.ofMessage(this.#name, failed.offset)
-    if (!job || !this.#table.watcher.admitNotes(job, 1)) return
+    if (!job || !this.#table.watcher.admitHistory(job, 1)) return
     const run = this.#table.runs.of(job.key)
     // The group does not know the worker of an earlier leader.
     const clientId = failed.clientId || (run?.worker ?? '')

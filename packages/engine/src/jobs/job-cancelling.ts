@@ -52,6 +52,6 @@ export class JobCancelling {
       this.#delayed.forgetRead(unpublished)
       onCommitted?.()
     }
-    if (all.length > 0 || jobs.hasUrgentNotes) this.#groups.write(batches, all, handleCommitted)
+    if (all.length > 0 || jobs.hasUrgentChanges) this.#groups.write(batches, all, handleCommitted)
   }
 }

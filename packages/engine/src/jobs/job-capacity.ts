@@ -15,7 +15,7 @@ import { FollowUpCapacity, type JobSender } from './follow-up-capacity.js'
 import { SparedJobs } from './maintenance/spared-jobs.js'
 
 /** How deep into the reserve these may go. */
-const DEPTH_MAX = { notes: 1 / 8, smallerBacklogs: 1 / 2 }
+const DEPTH_MAX = { history: 1 / 8, smallerBacklogs: 1 / 2 }
 
 /** Workers are warned when a backlog that is so many times as large would be refused. */
 const WARNING_GROWTH = 1.25
@@ -43,14 +43,14 @@ export class JobCapacity {
   readonly #reserve: TableReserve
   /** The requests that have not committed, and their sum by backlog. */
   readonly #booked: { readonly offset: number; readonly jobs: JobsToBook }[] = []
-  readonly #coming = new UsageByUser()
+  readonly #pending = new UsageByUser()
   readonly #followUps: FollowUpCapacity
   #refusedMs = Number.NEGATIVE_INFINITY
 
   constructor(context: EngineContext, groups: GroupPort, parents: JobParents) {
     this.#context = context
     this.spared = new SparedJobs(context, groups)
-    this.#followUps = new FollowUpCapacity(context, groups, this.#coming, this.spared.held)
+    this.#followUps = new FollowUpCapacity(context, groups, this.#pending, this.spared.held)
     this.#parents = parents
     this.#capacity = context.budget.rooms.jobs
     this.#reserve = new TableReserve(context.state.jobs.lasting.backlogs, (held) => this.#capacity.fillOf(held))
@@ -123,8 +123,8 @@ export class JobCapacity {
   }
 
   /** Failed attempts and lines of logs cannot be refused. Those of a large backlog must not use up the reserve. */
-  admitNotes(kind: JobAttributes, count: number): boolean {
-    if (reserveDepthOf(this.#capacity.memoryFill) < DEPTH_MAX.notes) return true
+  admitHistory(kind: JobAttributes, count: number): boolean {
+    if (reserveDepthOf(this.#capacity.memoryFill) < DEPTH_MAX.history) return true
     if (this.#isInOwnReserve(kind.group, this.#context.state.jobs.lasting.backlogs.of(backlogOf(kind)))) return true
     this.counts.jobNotesDropped += count
     return false
@@ -136,13 +136,13 @@ export class JobCapacity {
     const withEnded = sumOf(total, this.#protectedOf(this.#endedBeside(backlog), total))
     // Ended jobs stop only the largest backlog, as the very start of the reserve does.
     const depth = Math.max(room.depthOf(total), Math.min(room.depthOf(withEnded), Number.EPSILON))
-    const coming = this.#coming.of(backlog)
+    const pending = this.#pending.of(backlog)
     const stored = this.#context.state.jobs.lasting.backlogs.of(backlog)
     // Each request has booked its kinds, which they mostly share.
-    const size = { count: stored.count + coming.count, extraBytes: stored.extraBytes }
+    const size = { count: stored.count + pending.count, extraBytes: stored.extraBytes }
     if (
       room.admits(user, all, depth) ||
-      this.#reserve.admits(backlog, sumOf(coming, added), depth / DEPTH_MAX.smallerBacklogs) ||
+      this.#reserve.admits(backlog, sumOf(pending, added), depth / DEPTH_MAX.smallerBacklogs) ||
       this.#isInOwnReserve(group, sumOf(size, added))
     )
       return this.#followUps.handleRoom(backlog, sumOf(size, added))
@@ -183,7 +183,7 @@ export class JobCapacity {
   #count({ user, byGroup }: JobsToBook, by: 1 | -1): void {
     for (const [group, { count, extraBytes }] of byGroup) {
       this.#capacity.expect(user, by * count, by * extraBytes)
-      this.#coming.add(backlogOf({ group, user }), by * count, by * extraBytes)
+      this.#pending.add(backlogOf({ group, user }), by * count, by * extraBytes)
     }
   }
 }

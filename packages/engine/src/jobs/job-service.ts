@@ -35,11 +35,11 @@ import { StartableKeys } from './waiting/startable-keys.js'
 
 /** Joins the parts that handle jobs on the leader. */
 export class JobService {
-  readonly adding: JobEnqueuer
+  readonly enqueuer: JobEnqueuer
   readonly requests: JobRequests
   readonly queries: JobQueries
   readonly commands: JobCommands
-  readonly updating: JobUpdater
+  readonly updater: JobUpdater
   readonly queueRequests: QueueRequests
   readonly queueWaits: QueueWaitReasons
   readonly freeKeys: StartableKeys
@@ -72,7 +72,7 @@ export class JobService {
     this.#parts = { groups, reports, errors, payloads: new JobPayloads(context, records), sweep }
     const queries = new JobQueries(context, this.#parts)
     const waits = new CommandWaits(context, this.#parts)
-    const updating = new JobUpdater(context, { groups, delayed, cancelling, waits, reports, room })
+    const updater = new JobUpdater(context, { groups, delayed, cancelling, waits, reports, room })
     const commands = new JobCommands(context, {
       groups,
       delayed,
@@ -84,11 +84,11 @@ export class JobService {
       waits,
     })
     this.#waits = waits
-    this.updating = updating
+    this.updater = updater
     this.#sweep = sweep
     this.#deadLimits = groups.deadLimits
-    this.adding = new JobEnqueuer(context, groups, ids, { parents, room, sweep })
-    this.copies = new JobCopies(context, groups, this.adding, room, records, cancelling)
+    this.enqueuer = new JobEnqueuer(context, groups, ids, { parents, room, sweep })
+    this.copies = new JobCopies(context, groups, this.enqueuer, room, records, cancelling)
     const redriving = { groups, waits, cancelling, copies: this.copies }
     this.moves = new JobMoves(context, redriving, reports)
     this.lateFinishes = new LateFinishes(context, redriving)
@@ -99,7 +99,7 @@ export class JobService {
     this.freeKeys = new StartableKeys(context, records, this.queueWaits)
     const starts = new ComingStarts(context, this.queueWaits, queries.scans)
     const holds = new JobHolds(context, groups, waits)
-    this.queueRequests = new QueueRequests(context, { queries, starts, commands, updating, holds, groups })
+    this.queueRequests = new QueueRequests(context, { queries, starts, commands, updater, holds, groups })
     this.deaths = new DeathNotices(context, groups, reports)
     this.timed = [this.deaths, sweep, waiters, waits, this.#deadLimits]
   }

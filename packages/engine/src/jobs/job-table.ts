@@ -47,19 +47,19 @@ export interface TableWatcher {
   /** Whether a queued job is older than that period. */
   isOutlived(job: Job): boolean
   /** Whether there is memory for more failed attempts of the job, and lines of its log. */
-  admitNotes(job: Job, count: number): boolean
+  admitHistory(job: Job, count: number): boolean
   /** See {@link JobsOfGroup.handlePassed}. */
   handlePassed(group: string, ranges: readonly number[], level: number | undefined): void
 }
 
 /** A job as it will be when its pending records have committed; undefined: it will be forgotten. */
-interface Coming {
+interface PendingJob {
   readonly job: Job | undefined
   /** Only for a job whose adding has not committed. */
   readonly id: string | undefined
   /** For a job that will be forgotten: its last change, if no record has that yet. */
   readonly last: Job | undefined
-  /** The offset of its result, when {@link JobTable.take} has placed that. */
+  /** The offset of its result, when {@link JobTable.takeChanges} has placed that. */
   resultOffset: number
 }
 
@@ -87,12 +87,12 @@ export class JobTable {
   readonly #crc32: Crc32
   readonly #nowMs: () => number
   readonly #outbox: Pick<Outbox, 'jobsMeasured'>
-  readonly #coming = new Map<number, Coming>()
+  readonly #pending = new Map<number, PendingJob>()
   /** The keys of pending new jobs by id, and those of new and retried ones by group and name. */
-  readonly #comingIds = new Map<string, number>()
-  readonly #comingNames = new Map<string, number>()
+  readonly #pendingIds = new Map<string, number>()
+  readonly #pendingNames = new Map<string, number>()
   /** The last change of each job that is in no record yet. */
-  #unwritten = new Map<number, Coming>()
+  #unwritten = new Map<number, PendingJob>()
   /** Those for which {@link blockAgain} was called, as they were before. */
   readonly #blockedAgain: Job[] = []
   #isUrgent = false
@@ -117,11 +117,11 @@ export class JobTable {
   }
 
   get(key: number): JobRow | undefined {
-    const coming = this.#coming.get(key)
-    if (coming === undefined) return this.committed(key)
-    if (coming.job === undefined) return undefined
+    const pending = this.#pending.get(key)
+    if (pending === undefined) return this.committed(key)
+    if (pending.job === undefined) return undefined
     const isStored = this.stored.rows.rowOfKey(key) !== NO_ROW
-    return isStored ? this.#withState(coming.job) : rowOf(coming.job)
+    return isStored ? this.#withState(pending.job) : rowOf(pending.job)
   }
 
   committed(key: number): JobRow | undefined {
@@ -130,17 +130,17 @@ export class JobTable {
   }
 
   idOf(key: number): string | undefined {
-    return this.#coming.get(key)?.id ?? this.stored.idOf(key)
+    return this.#pending.get(key)?.id ?? this.stored.idOf(key)
   }
 
   /** Whether a change of the job has not committed. */
   isPending(key: number): boolean {
-    return this.#coming.has(key)
+    return this.#pending.has(key)
   }
 
   /** Whether the end of the job has committed, and it is not being retried. */
   hasEnded(key: number): boolean {
-    return !isOpen(this.stored.get(key)) && !isOpen(this.#coming.get(key)?.job)
+    return !isOpen(this.stored.get(key)) && !isOpen(this.#pending.get(key)?.job)
   }
 
   /** Whether a delayed message is that of a job which is cancelled or removed, so that it must not be published. */
@@ -150,14 +150,14 @@ export class JobTable {
   }
 
   withId(id: string): JobRow | undefined {
-    const key = this.#comingIds.get(id) ?? this.stored.keyOfId(id)
+    const key = this.#pendingIds.get(id) ?? this.stored.keyOfId(id)
     return key === undefined ? undefined : this.get(key)
   }
 
   /** The open jobs with a name, the newest first, and the newest ended one that is wanted. */
   withName(group: string, name: string, isWanted: (ended: Job) => boolean = () => true): JobRow[] {
-    const coming = this.get(this.#comingNames.get(nameIn(group, name)) ?? -1)
-    const found = coming === undefined ? [] : [coming]
+    const pending = this.get(this.#pendingNames.get(nameIn(group, name)) ?? -1)
+    const found = pending === undefined ? [] : [pending]
     for (const key of this.stored.ofGroup(group)?.names.keysOf(name) ?? []) {
       const job = this.get(key)
       if (job === undefined || (isJobEnd(job.state) && !isWanted(job))) continue
@@ -186,7 +186,7 @@ export class JobTable {
 
   /** Whether a job, committed or pending, may name the group. */
   mayName(group: string): boolean {
-    return this.#comingIds.size > 0 || this.stored.ofGroup(group) !== undefined
+    return this.#pendingIds.size > 0 || this.stored.ofGroup(group) !== undefined
   }
 
   /** Must be called with a record that is about to be appended. @returns a function to call at its commit */
@@ -197,13 +197,13 @@ export class JobTable {
     const added = ids.map((id, i) => {
       const key = first + i
       const step = { stage, offset: key, atMs, attempt: 0, detail: NO_DETAIL }
-      this.#comingIds.set(id, key)
+      this.#pendingIds.set(id, key)
       return this.#expect(key, afterStep({ key, kind: kinds[i]!, name: names?.[i] ?? undefined, wait }, step), id)
     })
     return () => {
-      for (const coming of added) {
-        this.#settle(coming.job!.key, coming)
-        this.#comingIds.delete(coming.id!)
+      for (const pending of added) {
+        this.#settle(pending.job!.key, pending)
+        this.#pendingIds.delete(pending.id!)
       }
     }
   }
@@ -257,20 +257,20 @@ export class JobTable {
   handleAdded(job: Job): void {
     const row = rowOf(job)
     this.states.set(row)
-    this.file(row)
+    this.addToList(row)
   }
 
   /** Puts a {@link committed} job into the list of its state. @returns false if it is being forgotten */
-  file(job: JobRow): boolean {
-    const coming = this.#coming.get(job.key)
-    if (coming !== undefined && coming.job === undefined) return false
+  addToList(job: JobRow): boolean {
+    const pending = this.#pending.get(job.key)
+    if (pending !== undefined && pending.job === undefined) return false
     this.states.file(job, job.state, job.dueMs)
     return true
   }
 
   /** The record that says who drops the jobs of a group or a topic; none if there are no jobs. */
   droppedBy(scope: DropperRecord['scope'], name: string, by: string | undefined): DropperRecord[] {
-    return this.stored.count + this.#comingIds.size > 0 ? [{ kind: 'jobsDroppedBy', scope, name, by: by ?? null }] : []
+    return this.stored.count + this.#pendingIds.size > 0 ? [{ kind: 'jobsDroppedBy', scope, name, by: by ?? null }] : []
   }
 
   /** Forgets a job that has ended, or whose end is noted. */
@@ -282,13 +282,13 @@ export class JobTable {
     this.#isUrgent = true
   }
 
-  // The notes of `JobPort`.
+  // `JobPort.changes`.
 
-  get hasNotes(): boolean {
+  get hasChanges(): boolean {
     return this.#unwritten.size + this.results.bytes > 0 || this.runs.isFull
   }
 
-  get hasUrgentNotes(): boolean {
+  get hasUrgentChanges(): boolean {
     return this.#isUrgent || this.runs.isFull
   }
 
@@ -306,39 +306,39 @@ export class JobTable {
     this.#isUrgent = false
   }
 
-  take(first: number): TakenChanges | undefined {
-    if (!this.hasNotes && !this.runs.hasNotes && !this.events.hasFailures) return undefined
+  takeChanges(first: number): TakenChanges | undefined {
+    if (!this.hasChanges && !this.runs.hasChanges && !this.events.hasFailures) return undefined
     const noted = this.#unwritten
-    const places: Record<'failure' | 'line', KeptLocation[]> = { failure: [], line: [] }
+    const locations: Record<'failure' | 'line', KeptLocation[]> = { failure: [], line: [] }
     let next = first
     const batches = this.results.take(this.#nowMs(), this.#crc32, ({ key, result, is }) => {
-      if (is !== 'result') places[is].push([key, result.offset, next++])
+      if (is !== 'result') locations[is].push([key, result.offset, next++])
       else noted.get(key)!.resultOffset = next++
     })
     this.#isUrgent = false
     this.#unwritten = new Map()
-    const runs = this.runs.hasNotes ? this.runs.take() : undefined
+    const runs = this.runs.hasChanges ? this.runs.take() : undefined
     const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
-    if (places.failure.length > 0) records.push({ kind: 'jobsFailed', failures: places.failure })
-    if (places.line.length > 0) records.push({ kind: 'jobsLogged', lines: places.line })
+    if (locations.failure.length > 0) records.push({ kind: 'jobsFailed', failures: locations.failure })
+    if (locations.line.length > 0) records.push({ kind: 'jobsLogged', lines: locations.line })
     records.push(...this.#takeBlockedAgain(first), ...recordsOfPending(noted))
     const handleCommitted = () => {
       runs?.handleCommitted()
-      noted.forEach((coming, key) => void this.#settle(key, coming))
+      noted.forEach((pending, key) => void this.#settle(key, pending))
     }
     return { batches: [...batches, ...this.events.take()], records, handleCommitted }
   }
 
   /** Called when this broker is no longer the leader. */
   clear(): void {
-    this.take(0)
-    for (const map of [this.#coming, this.#comingIds, this.#comingNames]) map.clear()
+    this.takeChanges(0)
+    for (const map of [this.#pending, this.#pendingIds, this.#pendingNames]) map.clear()
   }
 
   /** These jobs are placed anew, so that a purge before their retry does not drop them. */
   *#takeBlockedAgain(placedAt: number): Generator<ControlRecord> {
     for (const { key, offset } of this.#blockedAgain.splice(0)) {
-      const job = this.#coming.get(key)?.job
+      const job = this.#pending.get(key)?.job
       if (job?.stage !== 'blocked') continue
       const copies = [...this.stored.updates.copiesOf(key), offset].sort((a, b) => a - b).slice(-JOB_COPIES_MAX)
       yield { kind: 'delays', due: [key, key + 1, BLOCKED_DUE_MS] }
@@ -354,47 +354,47 @@ export class JobTable {
   #pass(job: JobRow, event: PassingEvent): JobRow {
     const next = this.after(job, event)
     this.states.set(next)
-    this.file(this.isPending(job.key) ? this.committed(job.key)! : next)
+    this.addToList(this.isPending(job.key) ? this.committed(job.key)! : next)
     // A postponed job is queued again when it is due, also if no worker is free.
     if (next.state === 'delayed' && next.stage === 'queued') this.watcher.lookAt(next.key, next.dueMs)
     return next
   }
 
-  #change(job: JobRow, event: JobEvent): Coming {
+  #change(job: JobRow, event: JobEvent): PendingJob {
     const next = this.after(job, event)
     if (isJobEnd(next.state) && next.state !== job.state) {
       this.#outbox.jobsMeasured?.(job.kind.group, next.state, 1)
       this.events.handleEnded(next)
     } else this.states.set(next)
-    return this.#expect(job.key, next, this.#coming.get(job.key)?.id)
+    return this.#expect(job.key, next, this.#pending.get(job.key)?.id)
   }
 
-  #expect(key: number, job: Job | undefined, id: string | undefined, last?: Job): Coming {
-    const coming = { job, id, last, resultOffset: NO_DETAIL }
-    this.#coming.set(key, coming)
+  #expect(key: number, job: Job | undefined, id: string | undefined, last?: Job): PendingJob {
+    const pending = { job, id, last, resultOffset: NO_DETAIL }
+    this.#pending.set(key, pending)
     if (job?.name !== undefined && isOpen(job) && !isOpen(this.stored.get(key)))
-      this.#comingNames.set(nameIn(job.kind.group, job.name), key)
-    return coming
+      this.#pendingNames.set(nameIn(job.kind.group, job.name), key)
+    return pending
   }
 
-  #settle(key: number, coming: Coming): void {
-    const job = coming.job ?? coming.last
-    if (this.#coming.get(key) === coming) this.#coming.delete(key)
+  #settle(key: number, pending: PendingJob): void {
+    const job = pending.job ?? pending.last
+    if (this.#pending.get(key) === pending) this.#pending.delete(key)
     const name = job?.name && nameIn(job.kind.group, job.name)
-    if (name && this.#comingNames.get(name) === key) this.#comingNames.delete(name)
+    if (name && this.#pendingNames.get(name) === key) this.#pendingNames.delete(name)
   }
 }
 
 /** The last step of each job, with the place of its result, and then the jobs to forget. */
-function* recordsOfPending(noted: ReadonlyMap<number, Coming>): Generator<ControlRecord> {
+function* recordsOfPending(noted: ReadonlyMap<number, PendingJob>): Generator<ControlRecord> {
   const changes: JobChange[] = []
   const keys: number[] = []
-  noted.forEach((coming, key) => {
-    if (coming.job === undefined) keys.push(key)
-    const job = coming.job ?? coming.last
+  noted.forEach((pending, key) => {
+    if (pending.job === undefined) keys.push(key)
+    const job = pending.job ?? pending.last
     if (job === undefined) return
     const { stage, offset, atMs, attempt, finisher } = job
-    const detail = coming.resultOffset
+    const detail = pending.resultOffset
     changes.push(detail === NO_DETAIL ? job : afterStep(job, { stage, offset, atMs, attempt, detail, finisher }))
   })
   if (changes.length > 0) yield { kind: 'jobsChanged', changes }

@@ -28,7 +28,7 @@ export class PendingJobRuns {
   /** Whether the last record had no room for all progress. */
   #hasRest = false
   /** The runs that have not committed, by key. */
-  readonly #coming = new Map<number, JobRun>()
+  readonly #latest = new Map<number, JobRun>()
   readonly #pending: (JobRun & { readonly keys: number[] })[] = []
   readonly #pendingProgress: (readonly [key: number, value: Uint8Array])[] = []
 
@@ -38,7 +38,7 @@ export class PendingJobRuns {
     this.#committed = committed
   }
 
-  get hasNotes(): boolean {
+  get hasChanges(): boolean {
     return this.#pending.length + this.#pendingProgress.length > 0
   }
 
@@ -49,7 +49,7 @@ export class PendingJobRuns {
 
   /** The running or last attempt of a job; undefined before the first. */
   of(key: number): JobRun | undefined {
-    return this.#coming.get(key) ?? this.#committed.of(key)
+    return this.#latest.get(key) ?? this.#committed.of(key)
   }
 
   /** Undefined: the job has told this leader none since its last stored change. */
@@ -99,7 +99,7 @@ export class PendingJobRuns {
         postponements,
         keys: [key],
       })
-    this.#coming.set(key, this.#pending.at(-1)!)
+    this.#latest.set(key, this.#pending.at(-1)!)
   }
 
   /** @param run  counts unless the start of this attempt was reported, which a quick handler leaves out */
@@ -128,7 +128,7 @@ export class PendingJobRuns {
     ]
     this.#hasRest = this.#pendingProgress.length > 0
     const handleCommitted = () => {
-      for (const run of runs) for (const key of run.keys) if (this.#coming.get(key) === run) this.#coming.delete(key)
+      for (const run of runs) for (const key of run.keys) if (this.#latest.get(key) === run) this.#latest.delete(key)
     }
     return { record: { kind: 'jobRuns', runs, progress }, handleCommitted }
   }

@@ -134,8 +134,8 @@ export interface PolicyView {
  */
 export class Listing {
   readonly #context: EngineContext
-  readonly #naming: PublisherRecorder
-  readonly #workOf: (group: string) => GroupCoordinator | undefined
+  readonly #publisherRecorder: PublisherRecorder
+  readonly #coordinatorOf: (group: string) => GroupCoordinator | undefined
   readonly #groups: ConsumerGroups
   /** The jobs that name a group; undefined if it is no queue and has none. @unstable */
   readonly jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined
@@ -146,7 +146,7 @@ export class Listing {
 
   constructor(
     context: EngineContext,
-    naming: PublisherRecorder,
+    publisherRecorder: PublisherRecorder,
     groups: ConsumerGroups,
     waits: QueueWaitReasons,
     jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined = () => undefined,
@@ -155,8 +155,8 @@ export class Listing {
     this.waits = waits
     this.routing = new Routing(context)
     this.#context = context
-    this.#naming = naming
-    this.#workOf = (group) => groups.workOf(group)
+    this.#publisherRecorder = publisherRecorder
+    this.#coordinatorOf = (group) => groups.coordinatorOf(group)
     this.#groups = groups
   }
 
@@ -202,7 +202,7 @@ export class Listing {
   *clients(): Generator<ClientView> {
     const consumers = new Map<number, number>()
     for (const name of this.groupNames())
-      for (const { connection } of this.#workOf(name)?.members ?? [])
+      for (const { connection } of this.#coordinatorOf(name)?.members ?? [])
         consumers.set(connection.id, (consumers.get(connection.id) ?? 0) + 1)
     for (const connection of this.#context.connections.values()) {
       const { state, isOwn, isShared, identity, clientId, remote, openedMs, subscriptions } = connection
@@ -225,7 +225,7 @@ export class Listing {
       for (const [id, { asked, qos, name }] of this.#context.connections.ofClient(sessionKey)?.subscriptions ?? [])
         yield { sessionKey, id, filters: asked, qos, name, group: null }
     for (const group of this.groupNames())
-      for (const { id, connection, filters = this.filtersOf(group)! } of this.#workOf(group)?.members ?? [])
+      for (const { id, connection, filters = this.filtersOf(group)! } of this.#coordinatorOf(group)?.members ?? [])
         if (sessionKeys.has(connection.clientId))
           yield { sessionKey: connection.clientId, id, filters, qos: null, name: null, group }
   }
@@ -284,9 +284,9 @@ export class Listing {
   #idleGroups(): IdleGroup[] {
     const idle: (IdleGroup & { readonly place: number })[] = []
     for (const { name, settings, open } of this.#context.state.groups.values()) {
-      const work = this.#workOf(name)
-      if (work === undefined || !work.isIdle) continue
-      const place = Math.min(...work.positions, open.min ?? Number.POSITIVE_INFINITY)
+      const coordinator = this.#coordinatorOf(name)
+      if (coordinator === undefined || !coordinator.isIdle) continue
+      const place = Math.min(...coordinator.positions, open.min ?? Number.POSITIVE_INFINITY)
       if (place < this.#context.delivery.highWatermark) idle.push({ name, filters: settings.filters, place })
     }
     return idle.sort((a, b) => a.place - b.place)
@@ -386,7 +386,7 @@ export class Listing {
 
   /** The `counts` of {@link group}, without the cost of the rest. Undefined: all are 0. @unstable */
   countsOfGroup(name: string): GroupView['counts'] | undefined {
-    return this.#workOf(name)?.counts
+    return this.#coordinatorOf(name)?.counts
   }
 
   /** Number of erased messages in [from, to). */
@@ -447,7 +447,7 @@ export class Listing {
 
   group(name: string): GroupView | undefined {
     const group = this.#context.state.groups.get(name)
-    return group && groupView(group, this.#workOf(name), this.#context)
+    return group && groupView(group, this.#coordinatorOf(name), this.#context)
   }
 
   /** The settings of a group, without the cost of its view. @unstable */
@@ -467,8 +467,8 @@ export class Listing {
 
   /** Number of the messages of a group that consumers have begun. @unstable */
   runningIn(name: string): number {
-    const work = this.#workOf(name)
-    return work === undefined ? 0 : work.holders.inWork - countOf(work.holders.unbegun.toArray())
+    const coordinator = this.#coordinatorOf(name)
+    return coordinator === undefined ? 0 : coordinator.holders.inWork - countOf(coordinator.holders.unbegun.toArray())
   }
 
   /** Those of `offsets` that are dead messages of the group. */
@@ -526,7 +526,7 @@ export class Listing {
   /** Those of `offsets` that are failed messages of the group which no consumer holds. */
   waitingAmong(name: string, offsets: readonly Offset[]): Offset[] {
     const waiting = this.#context.state.groups.get(name)?.waiting
-    const held = this.#workOf(name)?.holders.heldLookup
+    const held = this.#coordinatorOf(name)?.holders.heldLookup
     return offsets.filter((offset) => waiting?.has(offset) && !held?.has(offset))
   }
 
@@ -544,7 +544,7 @@ export class Listing {
   #groupNow(name: string): GroupNow | undefined {
     const { state, delivery } = this.#context
     const group = state.groups.get(name)
-    return group && { state, group, work: this.#workOf(name), nowMs: delivery.nowMs }
+    return group && { state, group, coordinator: this.#coordinatorOf(name), nowMs: delivery.nowMs }
   }
 
   /** Client ids with a durable subscription to the topic. Visits all of them while it is iterated. */
@@ -574,7 +574,7 @@ export class Listing {
   }
 
   publisherOf(batch: Uint8Array): Publisher {
-    const key = this.#naming.keyOf(batch)
+    const key = this.#publisherRecorder.keyOf(batch)
     const owner = this.#context.state.producerOwners.of(producerIdOf(batch)) ?? null
     if (key === undefined) return { user: owner, clientId: null }
     const { user, clientId } = partsOfSessionKey(key)
@@ -652,17 +652,17 @@ export class Listing {
   /** A group's places, moved back to the oldest message that waits for its key; none if no message does. @unstable */
   placesBehindKeys(name: string): GroupView['places'] {
     const { state } = this.#context
-    const [group, work] = [state.groups.get(name), this.#workOf(name)]
-    const position = work?.messages.places.firstBehindKey() as Offset
+    const [group, coordinator] = [state.groups.get(name), this.#coordinatorOf(name)]
+    const position = coordinator?.messages.locks.firstBehindKey() as Offset
     if (group === undefined || !Number.isFinite(position)) return []
-    return placesOf(state, group, work).map((place) => ({ ...place, position }))
+    return placesOf(state, group, coordinator).map((place) => ({ ...place, position }))
   }
 
   /** Positions and lag of the groups that are not paused and have a lag above 0, without queues. */
   *groupsBehind(): Generator<Pick<GroupView, 'places' | 'lag'>> {
     for (const group of this.#context.state.groups.values()) {
       if (group.isPaused || isOfQueue(group.name)) continue
-      const places = placesOf(this.#context.state, group, this.#workOf(group.name))
+      const places = placesOf(this.#context.state, group, this.#coordinatorOf(group.name))
       const lag = this.#context.delivery.lagFrom(Math.min(...places.map(({ position }) => position)))
       if (lag > 0) yield { places, lag }
     }

@@ -82,9 +82,9 @@ export class UnfinishedTally {
     }
     let from = to
     for (const group of this.#readers) {
-      from = Math.min(from, ...(groups.workOf(group.name) ?? group).positions)
+      from = Math.min(from, ...(groups.coordinatorOf(group.name) ?? group).positions)
       if (of === 'policy') continue
-      const [held = to] = groups.workOf(group.name)?.holders.held.toArray() ?? []
+      const [held = to] = groups.coordinatorOf(group.name)?.holders.held.toArray() ?? []
       // The stored positions are below all that is handed out, and not recorded yet.
       from = Math.min(from, held, ...group.positions, group.open.min ?? to, firstOf(group.waiting.ascendingFrom(0)))
     }
@@ -150,7 +150,8 @@ export class UnfinishedTally {
       if (job?.offset !== base + index || isJobEnd(job.stage) || (of === 'group' && job.kind.group !== name)) continue
       const owner = job.kind.group
       const group = state.groups.get(owner)
-      if (!handedOut.has(owner)) handedOut.set(owner, group && this.#handedOutIn(group, this.#groups.workOf(owner)))
+      if (!handedOut.has(owner))
+        handedOut.set(owner, group && this.#handedOutIn(group, this.#groups.coordinatorOf(owner)))
       const now = handedOut.get(owner)?.(job.offset)
       this.#count(owner, now?.state === 'inWork' && now.isBegun)
     }
@@ -160,14 +161,14 @@ export class UnfinishedTally {
   #visitUnfinished(group: Group, batch: Uint8Array, visit: (index: number, isRunning: boolean) => void): void {
     const { state, delivery, isRemoved } = this.#context
     const { name, settings } = group
-    const [topic, base, work] = [topicOf(batch), baseOffsetOf(batch), this.#groups.workOf(name)]
+    const [topic, base, coordinator] = [topicOf(batch), baseOffsetOf(batch), this.#groups.coordinatorOf(name)]
     const isPolicy = this.#removal.of === 'policy'
     if (isPolicy && state.retained.offsetOf(topic) === base) return
     const mayCome = !isExpired(batch, delivery.nowMs) && !isRemoved(topic, batch)
     const needsKeys = settings.tenants || settings.orderBy !== 'none' || state.backlogs.formerOf(name).length > 0
-    const firstNewOf = firstNewIn(state, group, work)
+    const firstNewOf = firstNewIn(state, group, coordinator)
     const firstNew = firstNewOf(topic, undefined)
-    const [cancelled, handedOut] = [state.cancelled.of(name), this.#handedOutIn(group, work)]
+    const [cancelled, handedOut] = [state.cancelled.of(name), this.#handedOutIn(group, coordinator)]
     for (const index of offsetsOf(presentRanges(batch))) {
       const offset = base + index
       if (state.erasures.has(offset) || cancelled?.has(offset)) continue
@@ -180,11 +181,11 @@ export class UnfinishedTally {
   }
 
   /** Returns {@link messageState} for a group, which asks the members only for the messages that they hold. */
-  #handedOutIn(group: Group, work: GroupCoordinator | undefined): StateAt {
+  #handedOutIn(group: Group, coordinator: GroupCoordinator | undefined): StateAt {
     const { state, delivery } = this.#context
-    const now = { state, group, work, nowMs: delivery.nowMs }
+    const now = { state, group, coordinator, nowMs: delivery.nowMs }
     let held: GroupCoordinator['holders']['held'] | undefined
-    return (offset) => messageState(now, offset, (held ??= work?.holders.held)?.has(offset) ? undefined : null)
+    return (offset) => messageState(now, offset, (held ??= coordinator?.holders.held)?.has(offset) ? undefined : null)
   }
 
   #count(group: string, isRunning: boolean): void {

@@ -33,7 +33,7 @@ export class TableCapacity {
   readonly #used: TableUsage | SharedUsage
   readonly #ownBytes: number
   readonly #port: TableCapacityPort
-  readonly #coming = new UsageByUser()
+  readonly #pending = new UsageByUser()
   #requests: Coming[] = []
   /** Undefined: the table does not know its users. */
   readonly #reserve: TableReserve | undefined
@@ -95,7 +95,7 @@ export class TableCapacity {
 
   /** Whether the user holds so little that it may add these entries at this depth of the reserve. */
   admits(user: string | null, added: TableUsage, depth: number): boolean {
-    return depth <= 0 || this.#reserve?.admits(user, sumOf(this.#coming.of(user), added), depth) === true
+    return depth <= 0 || this.#reserve?.admits(user, sumOf(this.#pending.of(user), added), depth) === true
   }
 
   /** Whether these entries fit without the reserve, so that no user would be refused. */
@@ -111,24 +111,24 @@ export class TableCapacity {
     const refusal = this.refusalOf(user, added, unseen)
     if (refusal !== undefined) return refusal
     this.#requests.push({ user, count: added.count, extraBytes: added.extraBytes, offset: this.#port.logEndOffset() })
-    this.#coming.add(user, added.count, added.extraBytes)
+    this.#pending.add(user, added.count, added.extraBytes)
     return undefined
   }
 
   /** Counts a change that the table does not show yet. The caller takes it back when the table does. */
   expect(user: string | null, count: number, extraBytes: number): void {
-    this.#coming.add(user, count, extraBytes)
+    this.#pending.add(user, count, extraBytes)
   }
 
   /** Whether the table is beyond its limit. */
   get isFull(): boolean {
-    return this.depthOf(sumOf(this.#used, this.#coming)) > 0
+    return this.depthOf(sumOf(this.#used, this.#pending)) > 0
   }
 
   /** The entries with those that are expected, and with these. */
   totalWith(added: TableUsage): TableUsage {
     this.#forgetCommitted()
-    return sumOf(sumOf(this.#used, this.#coming), added)
+    return sumOf(sumOf(this.#used, this.#pending), added)
   }
 
   /** How far these entries reach into the reserve; up to 0: not at all. A nearly empty table ignores the others. */
@@ -155,7 +155,7 @@ export class TableCapacity {
 
   #forgetCommitted(): void {
     const requests = this.#requests
-    const forget = ({ user, count, extraBytes }: Coming) => this.#coming.add(user, -count, -extraBytes)
+    const forget = ({ user, count, extraBytes }: Coming) => this.#pending.add(user, -count, -extraBytes)
     // Nothing was appended for the last one.
     if (requests.at(-1)?.offset === this.#port.logEndOffset()) forget(requests.pop()!)
     const highWatermark = this.#port.highWatermark()

@@ -11,12 +11,12 @@ import type { OutboxLookback } from './outbox-lookback.js'
  */
 export class Fences {
   readonly #context: EngineContext
-  readonly #lookingBack: OutboxLookback
+  readonly #lookback: OutboxLookback
   readonly #holders = new Map<string, { readonly connection: Connection; readonly token: number }>()
 
-  constructor(context: EngineContext, lookingBack: OutboxLookback) {
+  constructor(context: EngineContext, lookback: OutboxLookback) {
     this.#context = context
-    this.#lookingBack = lookingBack
+    this.#lookback = lookback
   }
 
   /** @throws GomqError LIMIT_EXCEEDED, TABLE_FULL */
@@ -31,13 +31,13 @@ export class Fences {
       send(connection.id, { type: PacketType.FENCERESP, requestId, logEndOffset: end, skipped, denied })
     }
     if (agoMs == null) answer(queue.logEndOffset)
-    else this.#lookingBack.ask(connection, { agoMs, offset }, answer)
+    else this.#lookback.ask(connection, { agoMs, offset }, answer)
   }
 
   /** Frees the names of a connection that has ended. */
   handleClosed(connection: Connection): void {
     for (const name of connection.fences?.values() ?? []) this.#holders.delete(name)
-    this.#lookingBack.handleClosed(connection)
+    this.#lookback.handleClosed(connection)
   }
 
   #take(connection: Connection, name: string, token: number): void {

@@ -90,7 +90,7 @@ export class PublishHandler {
   /** The batches of bulks whose form was checked in an earlier turn, each with its topic. */
   readonly checkedAhead: WeakMap<Uint8Array, string> = new WeakMap()
   readonly #context: EngineContext
-  readonly #naming: PublisherRecorder
+  readonly #publisherRecorder: PublisherRecorder
   /**
    * When to search next for producers to forget, if there are too many. Infinite while a record that forgets some is
    * pending.
@@ -101,9 +101,9 @@ export class PublishHandler {
   #deadLettered = 0
   #unretained = 0
 
-  constructor(context: EngineContext, naming: PublisherRecorder) {
+  constructor(context: EngineContext, publisherRecorder: PublisherRecorder) {
     this.#context = context
-    this.#naming = naming
+    this.#publisherRecorder = publisherRecorder
   }
 
   /** Number of refused QoS 0 messages since the start. */
@@ -192,7 +192,7 @@ export class PublishHandler {
     // If the producer was forgotten, its owner must be recorded again.
     if (state.producers.isUnknown(batch)) connection.ownedProducerId = 0
     this.#keepOwner(connection, user, producerOf(batch), nowMs)
-    this.#naming.handleBatch(connection, batch, nowMs)
+    this.#publisherRecorder.handleBatch(connection, batch, nowMs)
     if (storing !== undefined) return this.#remember(storing.append(topic), nowMs, table)
     if (records.length === 0 && !(attributes & Attribute.DELAYED))
       queue.append(batch, topic, nowMs, connection.id, requestId)

@@ -58,7 +58,7 @@ interface Opening {
 export class SubscribeHandler {
   readonly #context: EngineContext
   readonly #sessions: SessionLifecycle
-  readonly #acknowledging: AckHandler
+  readonly #ackHandler: AckHandler
   readonly #reads: LogReads
   /** Durable subscriptions that a connection uses, by client id and name. */
   readonly #attached = new Map<string, Subscription>()
@@ -67,11 +67,11 @@ export class SubscribeHandler {
   readonly #timeSearches = new Map<number, TimeSearch>()
   #nextSearch = 1
 
-  constructor(context: EngineContext, sessions: SessionLifecycle, acknowledging: AckHandler, reads: LogReads) {
+  constructor(context: EngineContext, sessions: SessionLifecycle, ackHandler: AckHandler, reads: LogReads) {
     this.#reads = reads
     this.#context = context
     this.#sessions = sessions
-    this.#acknowledging = acknowledging
+    this.#ackHandler = ackHandler
   }
 
   /** Handles SUBSCRIBE. @throws GomqError  the subscription is refused */
@@ -105,7 +105,7 @@ export class SubscribeHandler {
       return
     }
     this.#detach(connection, subscription)
-    const answerAcks = this.#acknowledging.forget(subscription)
+    const answerAcks = this.#ackHandler.forget(subscription)
     const { clientId } = connection
     queue.appendControl([{ kind: 'forgetSubscription', clientId, name: subscription.name }], nowMs, () => {
       answerAcks()
@@ -155,14 +155,14 @@ export class SubscribeHandler {
       const wasWaiting = subscription.state === 'waiting'
       this.#detach(connection, subscription, subscriptions.length > ENDED_PER_TURN)
       if (subscription.name === null) continue
-      if (wasWaiting) this.#acknowledging.drop(subscription)
+      if (wasWaiting) this.#ackHandler.drop(subscription)
       else {
         kept.push(subscription)
         const durable = this.#context.state.durables.get(connection.clientId, subscription.name)
         if (durable !== undefined) this.#waits.set(durable, waitAtEnd(subscription, nowMs))
       }
     }
-    if (kept.length > 0) this.#acknowledging.keep(kept, nowMs)
+    if (kept.length > 0) this.#ackHandler.keep(kept, nowMs)
   }
 
   /** Ends the subscriptions of a connection that has closed. */

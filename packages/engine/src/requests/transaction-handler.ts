@@ -38,30 +38,30 @@ export type Stored = Pick<TransactedPacket, 'baseOffsets' | 'duplicates' | 'know
  */
 export class TransactionHandler {
   readonly #context: EngineContext
-  readonly #publishing: PublishHandler
-  readonly #acknowledging: AckHandler
+  readonly #publishHandler: PublishHandler
+  readonly #ackHandler: AckHandler
   readonly #consumerGroups: ConsumerGroups
-  readonly #naming: PublisherRecorder
+  readonly #publisherRecorder: PublisherRecorder
   readonly #filter: IdFilter
-  readonly #adding: JobEnqueuer
+  readonly #enqueuer: JobEnqueuer
   readonly #refused: RefusedCalls
 
   constructor(
     context: EngineContext,
-    publishing: PublishHandler,
-    acknowledging: AckHandler,
+    publishHandler: PublishHandler,
+    ackHandler: AckHandler,
     consumerGroups: ConsumerGroups,
-    naming: PublisherRecorder,
+    publisherRecorder: PublisherRecorder,
     filter: IdFilter,
-    adding: JobEnqueuer,
+    enqueuer: JobEnqueuer,
   ) {
-    this.#adding = adding
+    this.#enqueuer = enqueuer
     this.#refused = new RefusedCalls(context)
     this.#context = context
-    this.#publishing = publishing
-    this.#acknowledging = acknowledging
+    this.#publishHandler = publishHandler
+    this.#ackHandler = ackHandler
     this.#consumerGroups = consumerGroups
-    this.#naming = naming
+    this.#publisherRecorder = publisherRecorder
     this.#filter = filter
   }
 
@@ -113,7 +113,7 @@ export class TransactionHandler {
     const { given, checked } = this.#check(principal, undefined, request, nowMs)
     const { records } = this.#consumerGroups
     records.makeRoomFor(request.batches, nowMs)
-    const { batches, baseOffsets, knownJobs, ...filtered } = this.#adding.filter(
+    const { batches, baseOffsets, knownJobs, ...filtered } = this.#enqueuer.filter(
       principal,
       given,
       checked,
@@ -159,7 +159,7 @@ export class TransactionHandler {
         'UNSUPPORTED_FEATURE',
         `a relay sends long topics until the log has feature level ${JOB_ROWS_LEVEL}`,
       )
-    const given = this.#publishing
+    const given = this.#publishHandler
       .checkTogether(connection, batches, nowMs, (i) => jobs?.[i] != null, principal.user ?? null)
       .map(({ batch, topic }, i) => ({
         batch,
@@ -168,12 +168,12 @@ export class TransactionHandler {
         jobs: jobs?.[i] ?? null,
         delays: jobs?.[i]?.columns?.delays,
         isRelayed: fence != null,
-        isFormChecked: this.#publishing.checkedAhead.delete(batch),
+        isFormChecked: this.#publishHandler.checkedAhead.delete(batch),
       }))
     checkTransactionSize(given, { jobs, results }, this.#context.options.limits)
     this.#filter.check(given, principal.user ?? null, nowMs, isBulk(jobs))
     const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0, connection, isFollowUp, isUrgent, addedBy }
-    return { given, checked: this.#adding.check(principal, given, request, nowMs) }
+    return { given, checked: this.#enqueuer.check(principal, given, request, nowMs) }
   }
 
   #store(connection: Connection, packet: TransactPacket, nowMs: number, reply: Reply<Stored>): void {
@@ -189,27 +189,27 @@ export class TransactionHandler {
     }
     if (isRepeated && own.size === 0 && this.#confirm(connection, ofGroups, given.length, reply)) return
     const done = ofGroups.map((ack) => this.#checkHeld(connection, ack))
-    for (const [subscription, ranges] of own) this.#acknowledging.checkTransacted(subscription, ranges)
+    for (const [subscription, ranges] of own) this.#ackHandler.checkTransacted(subscription, ranges)
     this.#refused.storeBefore(connection, packet, nowMs)
-    for (const { batch } of given) this.#naming.sign(batch, connection, nowMs)
+    for (const { batch } of given) this.#publisherRecorder.sign(batch, connection, nowMs)
     const { records } = this.#consumerGroups
     // The records of a large bulk leave no room for others in their control batch.
     if (done.length > 0 || given.length > TRANSACTION_BATCHES_MAX) records.flush(nowMs)
     else records.makeRoomFor(packet.batches, nowMs)
     // If the next message of a key went out before the commit, a crash could let its transaction be stored first.
     const holds = done
-      .filter(({ work }) => work.messages.places.isOrdered)
-      .map(({ work, messages }) => ({
-        work,
-        release: work.messages.places.holdKeys(messages.filter((_, i) => i % 3 > 0)),
+      .filter(({ coordinator }) => coordinator.messages.locks.isOrdered)
+      .map(({ coordinator, messages }) => ({
+        coordinator,
+        release: coordinator.messages.locks.holdKeys(messages.filter((_, i) => i % 3 > 0)),
       }))
-    for (const { work, member, messages } of done) {
+    for (const { coordinator, member, messages } of done) {
       const settled = { outcome: 'done', messages, delayMs: null, reason: null, requestId: 0, results } as const
-      work.settling.settle(member, settled, nowMs)
-      this.#consumerGroups.handOutLater(work)
+      coordinator.outcomeHandler.settle(member, settled, nowMs)
+      this.#consumerGroups.handOutLater(coordinator)
     }
-    const cursors = [...own].map(([subscription, ranges]) => this.#acknowledging.takeTransacted(subscription, ranges))
-    const filtered = this.#adding.filter(principal, given, checked, { heldMs: call?.heldMs ?? 0, addedBy }, nowMs)
+    const cursors = [...own].map(([subscription, ranges]) => this.#ackHandler.takeTransacted(subscription, ranges))
+    const filtered = this.#enqueuer.filter(principal, given, checked, { heldMs: call?.heldMs ?? 0, addedBy }, nowMs)
     const { baseOffsets, duplicates, knownJobs } = filtered
     const stored = {
       baseOffsets,
@@ -223,9 +223,9 @@ export class TransactionHandler {
     const answer = () => {
       filtered.handleCommitted()
       reply(stored)
-      for (const { work, release } of holds) {
+      for (const { coordinator, release } of holds) {
         release()
-        this.#consumerGroups.handOutLater(work)
+        this.#consumerGroups.handOutLater(coordinator)
       }
     }
     records.write(filtered.batches, nowMs, answer, more)
@@ -236,12 +236,12 @@ export class TransactionHandler {
     const later = () => answerErrors(this.#context, connection.id, requestId, again)
     const { state, queue } = this.#context
     return acks.some(({ subscriptionId, messages }) => {
-      const work = this.#consumerGroups.membershipOf(connection, subscriptionId)?.work
-      if (work === undefined) return false
+      const coordinator = this.#consumerGroups.membershipOf(connection, subscriptionId)?.coordinator
+      if (coordinator === undefined) return false
       // A refusal lets the client give the message up, so the cancellation must be safe first.
-      const cancelled = cancelledAmong(work, messages)
-      if (cancelled === undefined || state.cancelled.of(work.name)?.has(cancelled))
-        return this.#consumerGroups.records.defers(work.name, later)
+      const cancelled = cancelledAmong(coordinator, messages)
+      if (cancelled === undefined || state.cancelled.of(coordinator.name)?.has(cancelled))
+        return this.#consumerGroups.records.defers(coordinator.name, later)
       queue.whenCommitted(later)
       return true
     })
@@ -258,8 +258,8 @@ export class TransactionHandler {
         'NO_SUCH_SUBSCRIPTION',
         `subscription ${subscriptionId} of the connection is not one of a group`,
       )
-    const { revoked } = membership.work.messages
-    const { message, consumer } = nounsOf(membership.work.name)
+    const { revoked } = membership.coordinator.messages
+    const { message, consumer } = nounsOf(membership.coordinator.name)
     for (let i = 0; i < messages.length; i += 3)
       if (
         !membership.member.holds(messages[i]!, messages[i + 1]!, messages[i + 2]!) ||
@@ -269,7 +269,7 @@ export class TransactionHandler {
           'MESSAGE_REASSIGNED',
           `the ${message} at offset ${messages[i + 1]} is not with this ${consumer} any more; nothing of the transaction is stored`,
         )
-    const cancelled = cancelledAmong(membership.work, messages)
+    const cancelled = cancelledAmong(membership.coordinator, messages)
     if (cancelled !== undefined)
       throw new GomqError(
         'JOB_CANCELLED',
@@ -291,7 +291,7 @@ export class TransactionHandler {
     for (const { subscriptionId, messages } of acks) {
       const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
       const member = membership?.member
-      group ??= membership?.work.name
+      group ??= membership?.coordinator.name
       for (let i = 0; i < messages.length; i += 3) {
         const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
         if (member === undefined || countOf(member.answeredWithin(handout, from, to)) < to - from) return false
@@ -309,14 +309,14 @@ export class TransactionHandler {
 }
 
 /** The first cancelled message among these triples of handout, first offset and end. */
-function cancelledAmong(work: GroupCoordinator, triples: readonly number[]): number | undefined {
+function cancelledAmong(coordinator: GroupCoordinator, triples: readonly number[]): number | undefined {
   for (let i = 0; i < triples.length; i += 3)
     // A member holds no longer range, so the rest is refused for that reason.
     for (
       let offset = triples[i + 1]!;
-      offset < Math.min(triples[i + 2]!, triples[i + 1]! + work.holders.inWork);
+      offset < Math.min(triples[i + 2]!, triples[i + 1]! + coordinator.holders.inWork);
       offset++
     )
-      if (work.messages.isCancelled(offset)) return offset
+      if (coordinator.messages.isCancelled(offset)) return offset
   return undefined
 }

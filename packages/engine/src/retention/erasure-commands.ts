@@ -59,18 +59,20 @@ export class ErasureCommands {
       for (const release of releases) release()
       this.#delayed.forgetRead(offsets)
       const committedMs = this.#context.delivery.nowMs
-      const works = [...state.groups.values()].flatMap(({ name }) => this.#consumerGroups.workOf(name) ?? [])
+      const coordinators = [...state.groups.values()].flatMap(
+        ({ name }) => this.#consumerGroups.coordinatorOf(name) ?? [],
+      )
       const topics = [
         ...new Set(messages.map(({ topic, offset }) => topic || (state.jobs.kindAt(offset)?.topic ?? ''))),
       ]
-      for (const work of works) {
-        const { ready } = work.messages
+      for (const coordinator of coordinators) {
+        const { ready } = coordinator.messages
         ready.readAnew()
-        if (topics.some((topic) => work.wants(topic))) ready.reader.review(offsets.at(-1)! + 1)
+        if (topics.some((topic) => coordinator.wants(topic))) ready.reader.review(offsets.at(-1)! + 1)
       }
       this.#takeFromGroups(offsets, committedMs)
       this.#consumerGroups.pendingErasures--
-      for (const work of works) this.#consumerGroups.handOutLater(work)
+      for (const coordinator of coordinators) this.#consumerGroups.handOutLater(coordinator)
       onCommitted?.(undefined)
     })
   }

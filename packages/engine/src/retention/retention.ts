@@ -59,23 +59,23 @@ export interface WantedFloor {
  */
 export class Retention {
   readonly #context: EngineContext
-  readonly #acknowledging: AckHandler
+  readonly #ackHandler: AckHandler
   readonly #consumerGroups: ConsumerGroups
   readonly #delayed: DelayedMessages
   /** Floors whose records are pending, by filter. */
-  readonly #coming = new Map<string, PolicyFloor>()
+  readonly #pending = new Map<string, PolicyFloor>()
   /** The positions of all subscriptions and groups at the last survey. */
   #lastCursors: LowestCursors = new Map()
 
   constructor(
     context: EngineContext,
-    acknowledging: AckHandler,
+    ackHandler: AckHandler,
     consumerGroups: ConsumerGroups,
     delayed: DelayedMessages,
   ) {
     this.#context = context
     this.#delayed = delayed
-    this.#acknowledging = acknowledging
+    this.#ackHandler = ackHandler
     this.#consumerGroups = consumerGroups
   }
 
@@ -86,8 +86,8 @@ export class Retention {
   isRemoved(topic: string, batch: Uint8Array): boolean {
     const { state } = this.#context
     if (state.isDead(topic, batch)) return true
-    if (this.#coming.size === 0) return false
-    const floor = this.#coming.get(topic) ?? this.#coming.get(state.policies.for(topic)?.filter ?? '') ?? NO_FLOOR
+    if (this.#pending.size === 0) return false
+    const floor = this.#pending.get(topic) ?? this.#pending.get(state.policies.for(topic)?.filter ?? '') ?? NO_FLOOR
     return nextOffsetOf(batch) <= floorFor(floor, topic) && state.retained.offsetOf(topic) !== baseOffsetOf(batch)
   }
 
@@ -95,7 +95,7 @@ export class Retention {
    * Handles the result of a survey. First records which messages group members work on, so that these are kept. Then
    * raises floors with one control record, if any is higher than before. Ignores the floors if the policies have
    * changed since the survey, or are about to, because an operator may have just chosen to keep these messages.
-   * @param doomed  the finished search from {@link doomedBy}. The floors rise only as far as it has read, and what
+   * @param atRisk  the finished search from {@link doomedBy}. The floors rise only as far as it has read, and what
    *   groups miss is recorded together with them. Without it nothing is counted
    * @returns the offset that must commit before anything is removed; undefined: nothing was appended
    */
@@ -103,13 +103,13 @@ export class Retention {
     wanted: readonly WantedFloor[],
     version: number,
     nowMs: number,
-    doomed?: BatchesAtRisk,
+    atRisk?: BatchesAtRisk,
   ): Offset | undefined {
     const { queue } = this.#context
     const end = queue.logEndOffset
     this.#consumerGroups.keepWork(nowMs)
     const isWorkWritten = queue.logEndOffset > end
-    const records = this.#recordsFor(wanted, version, nowMs, doomed)
+    const records = this.#recordsFor(wanted, version, nowMs, atRisk)
     if (records.length > 0) this.#append(records, nowMs)
     return isWorkWritten || records.length > 0 ? queue.logEndOffset : undefined
   }
@@ -124,7 +124,7 @@ export class Retention {
     this.#consumerGroups.losses.forecast = floors
   }
 
-  #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number, doomed?: BatchesAtRisk): ControlRecord[] {
+  #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number, atRisk?: BatchesAtRisk): ControlRecord[] {
     // Consumers may work on messages that an earlier leader handed out without recording it.
     if (this.#consumerGroups.awaitsMembers(nowMs)) return []
     const { state, queue, delivery } = this.#context
@@ -149,15 +149,15 @@ export class Retention {
     }
     if (version !== state.policies.version) return []
     const raiseFloor = (filter: string, lowest: number, next?: PolicyFloor) => {
-      const known = risen.get(filter) ?? this.#coming.get(filter) ?? state.policies.get(filter)?.floor
+      const known = risen.get(filter) ?? this.#pending.get(filter) ?? state.policies.get(filter)?.floor
       if (known === undefined) return
       const committed = (offset: number) => Math.min(offset, delivery.highWatermark) as Offset
       const higher = next && keeping(known, { ...next, before: committed(next.before) })
       const floor = raise(known, committed(lowest), higher)
       if (!isSameFloor(floor, known)) risen.set(filter, floor)
     }
-    for (const { filter, before } of wanted) raiseFloor(filter, Math.min(before, doomed?.searchedTo ?? before))
-    const missed = doomed === undefined ? [] : this.#consumerGroups.losses.recordsFor(doomed, wanted, nowMs)
+    for (const { filter, before } of wanted) raiseFloor(filter, Math.min(before, atRisk?.searchedTo ?? before))
+    const missed = atRisk === undefined ? [] : this.#consumerGroups.losses.recordsFor(atRisk, wanted, nowMs)
     // The next survey tries again.
     if (missed === undefined) risen.clear()
     for (const [filter, floor] of this.#acked(cursors, wanted, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
@@ -270,9 +270,9 @@ export class Retention {
 
   #append(records: readonly ControlRecord[], nowMs: number, onCommitted?: () => void): void {
     const floors = records.flatMap((record) => (record.kind === 'retentionTick' ? floorsOf(record) : []))
-    for (const [filter, floor] of floors) this.#coming.set(filter, floor)
+    for (const [filter, floor] of floors) this.#pending.set(filter, floor)
     this.#context.queue.appendControl(records, nowMs, () => {
-      for (const [filter, floor] of floors) if (this.#coming.get(filter) === floor) this.#coming.delete(filter)
+      for (const [filter, floor] of floors) if (this.#pending.get(filter) === floor) this.#pending.delete(filter)
       const isDeletion = records.some((record) => record.kind === 'retentionTick' && record.isDeletion)
       if (floors.length > 0) this.#consumerGroups.handleRemoved(isDeletion ? floors.map(([topic]) => topic) : [])
       if (records.some(({ kind }) => kind === 'deletedDelays')) this.#delayed.deletedTopics.remove()
@@ -287,7 +287,7 @@ export class Retention {
   #formerFloor(filter: string, filters: ReadonlyMap<string, unknown>): ControlRecord[] {
     const { state, queue } = this.#context
     const known = state.policies.get(filter)
-    const floor = this.#coming.get(filter) ?? known?.floor ?? NO_FLOOR
+    const floor = this.#pending.get(filter) ?? known?.floor ?? NO_FLOOR
     if (floor.before === 0) return []
     let deletedBefore: number = known?.deletedBefore ?? 0
     for (const record of queue.pendingControl())
@@ -312,10 +312,10 @@ export class Retention {
 
   /**
    * Floors of the policies that remove acknowledged messages.
-   * @param coming  subscriptions and groups whose records are pending
+   * @param pending  subscriptions and groups whose records are pending
    */
   #acked(
-    coming: readonly AckedCursor[],
+    pending: readonly AckedCursor[],
     wanted: readonly WantedFloor[],
     nowMs: number,
   ): [filter: string, floor: PolicyFloor][] {
@@ -324,7 +324,7 @@ export class Retention {
     const acked = [...policies.values()].filter(({ policy }) => policy.isAckedRemoved)
     if (acked.length === 0) return []
     this.#keepCursors(nowMs)
-    const cursors = lowestCursors(all(durables.values(), groupCursors(groups.values(), nowMs), coming))
+    const cursors = lowestCursors(all(durables.values(), groupCursors(groups.values(), nowMs), pending))
     const lastCursors = this.#lastCursors
     this.#lastCursors = cursors
     const farBehind = delivery.highWatermark - this.#cursorOffsetsMax - 2 * groups.count
@@ -355,9 +355,9 @@ export class Retention {
       for (const subscription of connection.subscriptions.values()) {
         if (subscription.name === null || subscription.state === 'waiting') continue
         const behind = subscription.cursorPosition(delivery.highWatermark) - subscription.persistedPosition
-        if (subscription.isCursorDirty || behind > this.#cursorOffsetsMax) this.#acknowledging.refresh(subscription)
+        if (subscription.isCursorDirty || behind > this.#cursorOffsetsMax) this.#ackHandler.refresh(subscription)
       }
-    this.#acknowledging.flush(nowMs)
+    this.#ackHandler.flush(nowMs)
   }
 }
 

@@ -22,18 +22,18 @@ import { type AnsweredSchedule, scheduleWarning } from './schedule-warning.js'
 /** Handles the requests of clients about schedules. */
 export class ScheduleRequests {
   readonly #context: EngineContext
-  readonly #scheduling: ScheduleRunner
+  readonly #scheduleRunner: ScheduleRunner
 
-  constructor(context: EngineContext, scheduling: ScheduleRunner) {
+  constructor(context: EngineContext, scheduleRunner: ScheduleRunner) {
     this.#context = context
-    this.#scheduling = scheduling
+    this.#scheduleRunner = scheduleRunner
   }
 
   /** Handles SCHEDULE. Answers with the errors of `ScheduleRunner.put`. */
   put(connection: Connection, packet: SchedulePacket, nowMs: number): void {
     this.#inOrder(connection, packet, nowMs, (atMs) =>
       this.#once(connection, packet, (reply) =>
-        this.#scheduling.put(
+        this.#scheduleRunner.put(
           { ...packet, user: connection.identity.user ?? undefined },
           connection,
           scheduleGuard(this.#principalOf(connection), packet.name),
@@ -50,7 +50,7 @@ export class ScheduleRequests {
     this.#inOrder(connection, packet, nowMs, (atMs) => {
       if (action === 'list') return this.#context.send(connection.id, this.#pageAfter(connection, requestId, name))
       this.#once(connection, packet, (reply) =>
-        this.#scheduling[action](name, scheduleGuard(this.#principalOf(connection), packet.name), atMs, reply),
+        this.#scheduleRunner[action](name, scheduleGuard(this.#principalOf(connection), packet.name), atMs, reply),
       )
     })
   }
@@ -62,7 +62,7 @@ export class ScheduleRequests {
     nowMs: number,
     run: (atMs: number) => void,
   ): void {
-    this.#scheduling.afterPassedRuns(nowMs, (atMs) => {
+    this.#scheduleRunner.afterPassedRuns(nowMs, (atMs) => {
       try {
         run(atMs)
       } catch (error) {

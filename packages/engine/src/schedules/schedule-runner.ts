@@ -55,7 +55,7 @@ export interface WantedSchedule {
 
 /** What {@link ScheduleRunner} needs in addition to the context. */
 export interface SchedulingPort {
-  readonly publishing: PublishHandler
+  readonly publishHandler: PublishHandler
   readonly jobs: Pick<JobEnqueuer, 'addOwn'>
   /** The offsets among `offsets` whose messages a group has not finished. */
   openIn(group: string, message: Uint8Array, offsets: readonly number[]): number[]
@@ -77,7 +77,7 @@ export class ScheduleRunner {
    * Schedules with pending records, in their future state; undefined: removed. Each record has an entry object of its
    * own, so that two pending removals can be told apart.
    */
-  readonly #coming = new Map<string, { readonly schedule: Schedule | undefined }>()
+  readonly #pending = new Map<string, { readonly schedule: Schedule | undefined }>()
   readonly #catchUp: CatchUp
   /** Schedules whose runs cannot be published at the moment. */
   readonly #failing = new Set<string>()
@@ -151,7 +151,7 @@ export class ScheduleRunner {
         'INVALID_ARGUMENT',
         'the message of a schedule cannot have a delay; choose the time with cron or everyMs',
       )
-    const topic = this.#port.publishing.checkAllowed(connection, batch, undefined, true)
+    const topic = this.#port.publishHandler.checkAllowed(connection, batch, undefined, true)
     if (isOfQueue(topic)) validateJobTopic(laneOf(topic), topic)
     const message = scheduledMessage(batch, options.crc32)
     if (known !== undefined) mayPublish(topicOf(known.message), known.user)
@@ -243,7 +243,7 @@ export class ScheduleRunner {
 
   /** Removes the schedules that add jobs to a queue. The caller must append the records at once. */
   removeOfQueue(group: string): ScheduleChanges {
-    const names = new Set(this.#coming.keys())
+    const names = new Set(this.#pending.keys())
     for (const { name } of this.#context.state.schedules.values()) names.add(name)
     const records = [...names].flatMap((name): ScheduleRecord[] => {
       const schedule = this.#find(name)
@@ -290,7 +290,7 @@ export class ScheduleRunner {
 
   /** Forgets the pending changes. Called when this broker is no longer the leader. */
   clear(): void {
-    this.#coming.clear()
+    this.#pending.clear()
     this.#followers = []
     this.#inherited = []
   }
@@ -298,7 +298,7 @@ export class ScheduleRunner {
   #runDue(name: string, nowMs: number): void {
     const schedule = this.#context.state.schedules.get(name)
     // The next due time is set when the pending record has committed.
-    if (schedule === undefined || this.#coming.has(name)) return
+    if (schedule === undefined || this.#pending.has(name)) return
     const { settings, runCount, nextMs: firstMs } = schedule
     try {
       const isOpen = this.#openRuns(schedule).length > 0
@@ -350,7 +350,7 @@ export class ScheduleRunner {
   #followsPendingRun(nowMs: number): boolean {
     const dueMs = this.#due.nextMs
     if (dueMs === undefined || dueMs > nowMs || !this.#catchUp.isPassed(dueMs)) return false
-    return [...this.#coming.values()].some(
+    return [...this.#pending.values()].some(
       ({ schedule }) => schedule && hasNextRun(schedule) && schedule.nextMs < dueMs,
     )
   }
@@ -371,7 +371,7 @@ export class ScheduleRunner {
     const { options, queue } = this.#context
     const jobId = isOfQueue(topicOf(schedule.message)) ? newJobId(options.random) : undefined
     const batch = messageOfRun(schedule.message, { ...run, jobId }, nowMs, options.crc32)
-    this.#port.publishing.check(undefined, batch, undefined, true)
+    this.#port.publishHandler.check(undefined, batch, undefined, true)
     const job = jobId === undefined ? undefined : this.#port.jobs.addOwn(batch, jobId, nowMs)
     const { name } = schedule
     const progress = progressOf({ ...next, publishedMs: run.dueMs, offset: queue.logEndOffset })
@@ -386,7 +386,7 @@ export class ScheduleRunner {
    */
   #computeAnew(name: string, nowMs: number): void {
     const schedule = this.#context.state.schedules.get(name)
-    if (schedule === undefined || !hasNextRun(schedule) || schedule.nextMs <= nowMs || this.#coming.has(name)) return
+    if (schedule === undefined || !hasNextRun(schedule) || schedule.nextMs <= nowMs || this.#pending.has(name)) return
     const wasWrong = isByWrongClock(schedule.lastMs, nowMs)
     const lastMs = wasWrong ? nowMs : schedule.lastMs
     try {
@@ -429,12 +429,12 @@ export class ScheduleRunner {
     const { name } = change
     this.#failing.delete(name)
     const changed = { runOffsets: [], ...this.#find(name), ...change } as Schedule
-    const coming = { schedule: kind === 'removeSchedule' ? undefined : changed }
-    this.#coming.set(name, coming)
+    const pending = { schedule: kind === 'removeSchedule' ? undefined : changed }
+    this.#pending.set(name, pending)
     this.#due.delete(name)
     const settle = () => {
-      if (this.#coming.get(name) !== coming) return
-      this.#coming.delete(name)
+      if (this.#pending.get(name) !== pending) return
+      this.#pending.delete(name)
       const schedule = this.#context.state.schedules.get(name)
       if (schedule !== undefined && hasNextRun(schedule)) this.#setDue(schedule)
     }
@@ -455,14 +455,14 @@ export class ScheduleRunner {
     const schedule = this.#find(name)!
     // A pending record may remove the schedule.
     const settled = () => run?.(state.schedules.get(name) ?? schedule)
-    if (this.#coming.has(name)) queue.waitFor(queue.logEndOffset, settled)
+    if (this.#pending.has(name)) queue.waitFor(queue.logEndOffset, settled)
     else settled()
   }
 
   /** The schedule as it will be when all pending records have committed. */
   #find(name: string): Schedule | undefined {
-    const coming = this.#coming.get(name)
-    return coming !== undefined ? coming.schedule : this.#context.state.schedules.get(name)
+    const pending = this.#pending.get(name)
+    return pending !== undefined ? pending.schedule : this.#context.state.schedules.get(name)
   }
 
   /** @throws GomqError NO_SUCH_SCHEDULE, NOT_AUTHORIZED */
@@ -494,7 +494,7 @@ export class ScheduleRunner {
     if (count === 0 && extraBytes <= 0) return
     // Schedules whose removal is pending have made room already.
     let leaving = 0
-    for (const [name, { schedule }] of this.#coming)
+    for (const [name, { schedule }] of this.#pending)
       if (schedule === undefined && this.#context.state.schedules.get(name) !== undefined) leaving++
     const refusal = this.#context.budget.rooms.schedules.book(null, { count, extraBytes }, -leaving)
     if (refusal !== undefined) throw refusal

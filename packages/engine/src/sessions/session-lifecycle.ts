@@ -62,7 +62,7 @@ const MQTT_AGENT_START = 'MQTT '
  */
 export class SessionLifecycle {
   readonly #context: EngineContext
-  readonly #publishing: PublishHandler
+  readonly #publishHandler: PublishHandler
   readonly #expiry: SessionExpiry
   /** Client ids of sessions without a connection, by the time when the will is due or the session expires. */
   readonly #deadlines = new Deadlines<string>()
@@ -71,11 +71,11 @@ export class SessionLifecycle {
   /** Earliest time for the wills of clients that were connected to the previous leader. */
   #graceEndsMs = 0
 
-  constructor(context: EngineContext, publishing: PublishHandler, expiry: SessionExpiry) {
+  constructor(context: EngineContext, publishHandler: PublishHandler, expiry: SessionExpiry) {
     this.#expiry = expiry
     this.#instances = new ClientInstances(context.options.limits.budgetBytes)
     this.#context = context
-    this.#publishing = publishing
+    this.#publishHandler = publishHandler
   }
 
   get nextDeadlineMs(): number | undefined {
@@ -353,7 +353,7 @@ export class SessionLifecycle {
       const topic = topicOf(will)
       if (!isBridgeState(topic, clientId) && authorizer.mayPublish(owner, topic) !== undefined) return
     }
-    this.#publishing.publishWill(will, nowMs)
+    this.#publishHandler.publishWill(will, nowMs)
   }
 
   #accept(connection: Connection, packet: ConnectPacket, sessionPresent: boolean): void {
@@ -456,7 +456,7 @@ export class SessionLifecycle {
       const refusal = authorizer.mayPublish(connection.identity, topic)
       if (refusal !== undefined) throw refusal
     }
-    this.#publishing.checkWill(connection, will)
+    this.#publishHandler.checkWill(connection, will)
   }
 
   #inventId(connection: Connection): string {

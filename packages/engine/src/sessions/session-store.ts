@@ -21,19 +21,19 @@ import type { SessionLifecycle } from './session-lifecycle.js'
 export class SessionStore {
   readonly #context: EngineContext
   readonly #sessions: SessionLifecycle
-  readonly #publishing: PublishHandler
-  readonly #deduplicating: DedupePublisher
+  readonly #publishHandler: PublishHandler
+  readonly #dedupePublisher: DedupePublisher
 
   constructor(
     context: EngineContext,
     sessions: SessionLifecycle,
-    publishing: PublishHandler,
-    deduplicating: DedupePublisher,
+    publishHandler: PublishHandler,
+    dedupePublisher: DedupePublisher,
   ) {
     this.#context = context
     this.#sessions = sessions
-    this.#publishing = publishing
-    this.#deduplicating = deduplicating
+    this.#publishHandler = publishHandler
+    this.#dedupePublisher = dedupePublisher
   }
 
   /** Handles a request. @throws GomqError  it is refused */
@@ -75,10 +75,10 @@ export class SessionStore {
     const changes = { received: packetIds, released: [], sending: [], delivered: [], done: [] }
     const records = [{ kind: 'packetIds', clientId, ...changes }] as const
     if (dedupe === undefined)
-      return this.#publishing.publish(connection, { ...packet, type: PacketType.PUBLISH }, nowMs, records)
-    const { offset } = this.#deduplicating.publish({ ...dedupe, batch }, connection, nowMs, records)
+      return this.#publishHandler.publish(connection, { ...packet, type: PacketType.PUBLISH }, nowMs, records)
+    const { offset } = this.#dedupePublisher.publish({ ...dedupe, batch }, connection, nowMs, records)
     const { queue } = this.#context
-    queue.waitFor(queue.logEndOffset, () => this.#publishing.acknowledge(connection.id, requestId, offset))
+    queue.waitFor(queue.logEndOffset, () => this.#publishHandler.acknowledge(connection.id, requestId, offset))
   }
 
   #keepPacketIds(connection: Connection, { requestId, changes }: KeepPacketIdsPacket, nowMs: number): void {

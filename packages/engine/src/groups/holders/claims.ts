@@ -24,8 +24,8 @@ export interface ClaimsPort {
   readonly context: EngineContext
   readonly memberSet: MemberSet
   readonly leases: LeaseWatch
-  readonly away: DisconnectedMembers
-  readonly absent: InheritedMembers
+  readonly disconnected: DisconnectedMembers
+  readonly inheritedMembers: InheritedMembers
   group(): Group
   messages(): MessageStates
 }
@@ -53,7 +53,7 @@ export class Claims {
    */
   knowsClaimed(packet: SessionJoinPacket, again: () => void): boolean {
     const { member, claims, givenUp, done } = packet
-    if (claims == null || this.#port.away.has(member)) return true
+    if (claims == null || this.#port.disconnected.has(member)) return true
     const messages = this.#port.messages()
     const { highWatermark } = this.#port.context.delivery
     const unrecorded = new OffsetRanges()
@@ -64,14 +64,14 @@ export class Claims {
       while (to > from && messages.progress.isNoted(to - 1)) to--
       unrecorded.add(from, to)
     }
-    if (!messages.isLoading && messages.ready.inherit(unrecorded.toArray()) && messages.places.readKeys()) return true
+    if (!messages.isLoading && messages.ready.inherit(unrecorded.toArray()) && messages.locks.readKeys()) return true
     this.#waiting.push(again)
     return false
   }
 
   /** Whether members that joined under an earlier leader may still come back. If so, `again` is called later. */
   waitsForReturn(nowMs: number, again: () => void): boolean {
-    if (nowMs >= this.#port.absent.returnUntilMs && !this.#port.absent.isUnsure(nowMs)) return false
+    if (nowMs >= this.#port.inheritedMembers.returnUntilMs && !this.#port.inheritedMembers.isUnsure(nowMs)) return false
     this.#waiting.push(again)
     return true
   }
@@ -94,16 +94,16 @@ export class Claims {
     packet: SessionJoinPacket,
     nowMs: number,
   ): { readonly member: Member; readonly lost: readonly number[] } {
-    const away = this.#port.away.take(packet.member)
-    if (away !== undefined) {
-      const { free, lost } = this.#port.memberSet.handleReturn(away, connection, packet, nowMs)
+    const disconnected = this.#port.disconnected.take(packet.member)
+    if (disconnected !== undefined) {
+      const { free, lost } = this.#port.memberSet.handleReturn(disconnected, connection, packet, nowMs)
       this.#port.messages().giveBack(free, nowMs)
-      this.#port.leases.watch(away)
-      return { member: away, lost }
+      this.#port.leases.watch(disconnected)
+      return { member: disconnected, lost }
     }
     const member = new Member(connection, packet)
     const lost = this.#restore(member, packet, nowMs)
-    this.#port.absent.handleJoined(member.key)
+    this.#port.inheritedMembers.handleJoined(member.key)
     return { member, lost }
   }
 
@@ -122,8 +122,8 @@ export class Claims {
     const restored: { readonly handout: number; readonly ranges: readonly number[] }[] = []
     const own = new OffsetRanges()
     const begun: Claim[] = []
-    const firstHandout = this.#port.absent.firstHandoutOf(member.key)
-    const hasRivals = this.#port.absent.hasOthersThan(member.key, nowMs)
+    const firstHandout = this.#port.inheritedMembers.firstHandoutOf(member.key)
+    const hasRivals = this.#port.inheritedMembers.hasOthersThan(member.key, nowMs)
     const restore = ([handout, attempt, from, to]: Claim, what: Claimed) => {
       left -= to - from
       if (to > highWatermark || left < 0) {
@@ -138,7 +138,7 @@ export class Claims {
         const outcome = own.has(offset)
           ? 'answered'
           : this.#decide(what, offset, attempt, member, hasRivals && handout < firstHandout)
-        if (outcome === 'held' && what === 'given up') this.#port.absent.handleGivenUp(offset)
+        if (outcome === 'held' && what === 'given up') this.#port.inheritedMembers.handleGivenUp(offset)
         const limit = outcome === 'held' ? messages.suspects.limitOf(offset) : undefined
         if (limit !== undefined && member.separatesSuspects(messages.suspects.isAtLastStart(offset)))
           member.handleSuspects([offset, offset + 1], limit)
@@ -197,7 +197,7 @@ export class Claims {
     const messages = this.#port.messages()
     const state = this.#claimFree(offset, attempt, doneBy)
     if (state !== 'lost') return state
-    for (const other of [...this.#port.memberSet.members, ...this.#port.away.members])
+    for (const other of [...this.#port.memberSet.members, ...this.#port.disconnected.members])
       for (const [handout, otherAttempt, from, to] of other.givenUp) {
         if (offset < from || offset >= to) continue
         const free = this.#port.memberSet.release(other, handout, [offset, offset + 1])
@@ -218,10 +218,10 @@ export class Claims {
    */
   #claimFree(offset: number, attempt: number, doneBy?: Member, isStale = false): 'held' | 'done' | 'lost' {
     const messages = this.#port.messages()
-    const { leases, attempts, places, progress, jobs, ready } = messages
+    const { leases, attempts, locks, progress, jobs, ready } = messages
     leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     // If a record lists the message, then the earlier ones of its key are recorded as finished.
-    if (!attempts.has(offset) && places.mustRepeat(offset)) return 'lost'
+    if (!attempts.has(offset) && locks.mustRepeat(offset)) return 'lost'
     if (!isStale && messages.claim(offset, attempt)) return 'held'
     const { open, dead, cancelled } = this.#port.group()
     // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.

@@ -3,7 +3,7 @@ import type { Member } from '../members/member.js'
 import type { Roster } from './roster.js'
 
 /** A member whose connection has ended. */
-interface AwayMember {
+interface DisconnectedMember {
   readonly member: Member
   /** When its messages may go to others, in ms. */
   readonly untilMs: number
@@ -15,7 +15,7 @@ interface AwayMember {
  */
 export class DisconnectedMembers {
   readonly #roster: Roster
-  readonly #byKey = new Map<number, AwayMember>()
+  readonly #byKey = new Map<number, DisconnectedMember>()
   #nextMs = Number.POSITIVE_INFINITY
 
   constructor(roster: Roster) {
@@ -65,9 +65,9 @@ export class DisconnectedMembers {
 
   /** Takes out the member with this key, unless it was away for too long. */
   take(key: number | null | undefined): Member | undefined {
-    const away = key == null ? undefined : this.#byKey.get(key)
-    if (away !== undefined) this.#byKey.delete(key!)
+    const disconnected = key == null ? undefined : this.#byKey.get(key)
+    if (disconnected !== undefined) this.#byKey.delete(key!)
     if (this.#byKey.size === 0) this.#nextMs = Number.POSITIVE_INFINITY
-    return away?.member
+    return disconnected?.member
   }
 }

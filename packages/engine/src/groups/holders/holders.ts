@@ -14,13 +14,13 @@ import { Roster } from './roster.js'
 export interface Holder {
   /**
    * - `member`: a connected member.
-   * - `away`: a member whose connection has ended, and that may come back.
-   * - `taker`: a worker that has taken it over HTTP.
+   * - `disconnected`: a member whose connection has ended, and that may come back.
+   * - `httpWorker`: a worker that has taken it over HTTP.
    * - `inherited`: a member of an earlier leader, as a lease in the log says.
    * - `heldBack`: perhaps a member of an earlier leader.
    * - `unknown`: the same, but the group has not worked out yet what to hold back.
    */
-  readonly kind: 'member' | 'away' | 'taker' | 'inherited' | 'heldBack' | 'unknown' | 'none'
+  readonly kind: 'member' | 'disconnected' | 'httpWorker' | 'inherited' | 'heldBack' | 'unknown' | 'none'
   /** For the first three kinds. */
   readonly member: Member | undefined
   /** Whether the message takes its locks, which is so for all kinds but the last two. */
@@ -36,8 +36,8 @@ const UNKNOWN: Holder = { ...NONE, kind: 'unknown' }
 const HELD_BACK: Holder = { ...NONE, kind: 'heldBack', isInWork: true, isAbsent: true }
 
 /** What {@link Holders} needs from the group. */
-export interface HoldersPort extends Omit<ClaimsPort, 'away' | 'absent'> {
-  taken(): HttpLeases
+export interface HoldersPort extends Omit<ClaimsPort, 'disconnected' | 'inheritedMembers'> {
+  httpLeases(): HttpLeases
   /** Asks for a progress record. */
   needRecord(): void
   handOutLater(): void
@@ -47,9 +47,9 @@ export interface HoldersPort extends Omit<ClaimsPort, 'away' | 'absent'> {
 export class Holders {
   /** The member that has left last, if it was lost while it had messages. */
   lastLost: { readonly clientId: string; readonly process: string | undefined } | undefined
-  readonly recentTakers: RecentHttpWorkers = new RecentHttpWorkers()
-  readonly away: DisconnectedMembers
-  readonly absent: InheritedMembers
+  readonly recentHttpWorkers: RecentHttpWorkers = new RecentHttpWorkers()
+  readonly disconnected: DisconnectedMembers
+  readonly inheritedMembers: InheritedMembers
   readonly roster: Roster
   readonly claims: Claims
   readonly #port: HoldersPort
@@ -60,21 +60,21 @@ export class Holders {
     const { name, settings } = port.group()
     const stored = context.state.rosters.of(name)
     this.#port = port
-    this.absent = new InheritedMembers(takeover, stored, settings.ackTimeoutMs)
+    this.inheritedMembers = new InheritedMembers(takeover, stored, settings.ackTimeoutMs)
     const rosterPort = {
       name,
       needRecord,
       isLocal: context.options.isLocalMember,
       nowMs: () => context.delivery.nowMs,
-      hasAbsent: () => this.absent.entries.size > 0,
+      hasInheritedMembers: () => this.inheritedMembers.entries.size > 0,
       handleStored: (members: readonly Member[]) => {
         for (const member of members) memberSet.update(member)
         port.handOutLater()
       },
     }
-    this.roster = new Roster(rosterPort, this.absent.entries, stored)
-    this.away = new DisconnectedMembers(this.roster)
-    this.claims = new Claims({ ...port, away: this.away, absent: this.absent })
+    this.roster = new Roster(rosterPort, this.inheritedMembers.entries, stored)
+    this.disconnected = new DisconnectedMembers(this.roster)
+    this.claims = new Claims({ ...port, disconnected: this.disconnected, inheritedMembers: this.inheritedMembers })
   }
 
   /** Who has the message now. */
@@ -84,18 +84,19 @@ export class Holders {
     if (inherited.has(offset)) return { ...HELD_BACK, kind: 'inherited', isBegun: inherited.hasBegun(offset) }
     if (heldBack.has(offset)) return HELD_BACK
     if (memberSet.inWork > 0) {
-      const taker = this.#port.taken().takerOf(offset)
-      if (taker?.has(offset)) return heldBy('taker', taker, offset)
+      const httpWorker = this.#port.httpLeases().httpWorkerOf(offset)
+      if (httpWorker?.has(offset)) return heldBy('httpWorker', httpWorker, offset)
       for (const member of memberSet.members) if (member.has(offset)) return heldBy('member', member, offset)
-      for (const member of this.away.members) if (member.has(offset)) return heldBy('away', member, offset)
+      for (const member of this.disconnected.members)
+        if (member.has(offset)) return heldBy('disconnected', member, offset)
     }
     const { nowMs } = context.delivery
-    return this.absent.isUnsure(nowMs) && (attempts.waitOf(offset)?.dueMs ?? 0) <= nowMs ? UNKNOWN : NONE
+    return this.inheritedMembers.isUnsure(nowMs) && (attempts.waitOf(offset)?.dueMs ?? 0) <= nowMs ? UNKNOWN : NONE
   }
 
   /** All members, including those that are away or answered and still hold their messages. */
   get all(): Member[] {
-    return [...this.#port.memberSet.members, ...this.away.members, ...this.#port.taken().takers]
+    return [...this.#port.memberSet.members, ...this.disconnected.members, ...this.#port.httpLeases().httpWorkers]
   }
 
   /** Number of messages that members hold, also members of an earlier leader that have not returned. */
@@ -106,7 +107,7 @@ export class Holders {
   /** Number of messages that count against `inWorkMax`. @internal */
   get slotsInUse(): number {
     const { inherited, heldBack } = this.#port.messages()
-    return this.#port.memberSet.inWork + this.absent.runningAmong(inherited.count + heldBack.count)
+    return this.#port.memberSet.inWork + this.inheritedMembers.runningAmong(inherited.count + heldBack.count)
   }
 
   /**
@@ -126,8 +127,8 @@ export class Holders {
 
   /** Like {@link held}, to look messages up. It visits no HTTP workers, of which there may be one for each message. */
   get heldLookup(): Pick<OffsetRanges, 'has'> {
-    const others = this.#heldWith([...this.#port.memberSet.members, ...this.away.members])
-    return { has: (offset) => others.has(offset) || this.#port.taken().takerOf(offset)?.has(offset) === true }
+    const others = this.#heldWith([...this.#port.memberSet.members, ...this.disconnected.members])
+    return { has: (offset) => others.has(offset) || this.#port.httpLeases().httpWorkerOf(offset)?.has(offset) === true }
   }
 
   #heldWith(members: readonly Member[]): OffsetRanges {
@@ -163,8 +164,8 @@ export class Holders {
   }
 
   /** Whether workers over HTTP hold messages, or have asked for some of late. A request that waits is a member. */
-  hasTakers(nowMs: number): boolean {
-    return !this.#port.taken().isEmpty || this.recentTakers.hasAny(nowMs)
+  hasHttpWorkers(nowMs: number): boolean {
+    return !this.#port.httpLeases().isEmpty || this.recentHttpWorkers.hasAny(nowMs)
   }
 }
 

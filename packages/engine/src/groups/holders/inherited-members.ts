@@ -122,7 +122,7 @@ export class InheritedMembers {
     roster: Roster,
     clock: { readonly nowMs: number },
   ): Generator<void> {
-    for (const offset of messages.places.parked()) yield void messages.holdBack(offset)
+    for (const offset of messages.locks.parked()) yield void messages.holdBack(offset)
     for (const offset of offsetsOf(messages.ready.again))
       yield void (offset < this.#takeover!.offset && messages.holdBack(offset))
     for (const [offset] of group.waiting)

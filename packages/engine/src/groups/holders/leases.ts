@@ -15,7 +15,7 @@ export type LeaseKind = 'unbegun' | 'begun' | 'awaited'
 /** The parts of a group that {@link Leases} updates. */
 export interface LeasesParts {
   readonly attempts: Attempts
-  readonly notes: PendingProgress
+  readonly pending: PendingProgress
   /** Most leases that one record starts or ends. */
   readonly perRecord: number
   /** Called when the lease of a free message has ended, with the wait that follows it. */
@@ -60,7 +60,7 @@ export class Leases {
   /** Starts or renews the leases of held messages: all that are awaited, else as many as fit into the next record. */
   grant(ranges: readonly number[], untilMs: number, kind: LeaseKind): void {
     if (ranges.length === 0) return
-    const { attempts, notes, perRecord } = this.#parts
+    const { attempts, pending, perRecord } = this.#parts
     for (const offset of offsetsOf(ranges)) {
       if (this.#notedCount >= perRecord && kind !== 'awaited') break
       this.#notedCount++
@@ -68,8 +68,8 @@ export class Leases {
       const [failures, followsCrash] = [attempts.failuresOf(offset), attempts.hasCrashed(offset)]
       const lease = { dueMs: untilMs, followsCrash, interruptions: attempts.interruptionsOf(offset) }
       // The count must not exceed the member's attempt, or the next leader would refuse the member's claim.
-      if (kind === 'unbegun') notes.wait(offset, { reason: 'reserved', failures, ...lease })
-      else notes.wait(offset, { reason: 'running', failures: attempts.attemptOf(offset), ...lease })
+      if (kind === 'unbegun') pending.wait(offset, { reason: 'reserved', failures, ...lease })
+      else pending.wait(offset, { reason: 'running', failures: attempts.attemptOf(offset), ...lease })
       attempts.hold(offset, failures, followsCrash)
     }
     this.#parts.handleProgress()
@@ -81,7 +81,7 @@ export class Leases {
   }
 
   /** Called when the pending changes were taken for a record. */
-  handleNotesTaken(): void {
+  handleChangesTaken(): void {
     this.#notedCount = 0
   }
 
@@ -97,7 +97,7 @@ export class Leases {
 
   /** Ends as many leases of free messages as fit into the next record. */
   endSome(nowMs: number): void {
-    let left = this.#parts.perRecord - this.#parts.notes.retryCount
+    let left = this.#parts.perRecord - this.#parts.pending.retryCount
     for (const [from, to] of pairsOf(this.#released.toArray())) {
       if (left <= 0) break
       this.end(from, Math.min(to, from + left), nowMs)

@@ -19,9 +19,11 @@ export function* holderRecordsAfterOutage(
   // Last, because a version that skips a record miscounts the offsets of those after it.
   for (const { name } of downMs > 0 ? state.groups.values() : []) {
     const roster = state.rosters.of(name)
-    const away = [...(roster?.members ?? [])].filter(([, { untilMs }]) => untilMs > fromMs)
-    if (away.length === 0) continue
-    const members = storedMembers(away.map(([key, entry]) => [key, { ...entry, untilMs: entry.untilMs + downMs }]))
+    const disconnected = [...(roster?.members ?? [])].filter(([, { untilMs }]) => untilMs > fromMs)
+    if (disconnected.length === 0) continue
+    const members = storedMembers(
+      disconnected.map(([key, entry]) => [key, { ...entry, untilMs: entry.untilMs + downMs }]),
+    )
     yield { kind: 'roster', name, isWhole: false, aheadMax: roster!.aheadMax, ...members, left: [] }
   }
 }

@@ -20,7 +20,7 @@ export interface RosterPort {
   /** See `EngineOptions.isLocalMember`. */
   readonly isLocal?: ((key: number) => boolean) | undefined
   /** Whether members of an earlier leader are still awaited. */
-  hasAbsent(): boolean
+  hasInheritedMembers(): boolean
   /** Asks for a progress record. */
   needRecord(): void
   /** Called when more may be handed out, also to these members. */
@@ -119,7 +119,7 @@ export class Roster {
 
   /** Called when the broker stops, so that the next record lists all that members hold. */
   handleStopping(): void {
-    if (this.#isWhole === undefined || this.#port.hasAbsent()) return
+    if (this.#isWhole === undefined || this.#port.hasInheritedMembers()) return
     this.#next.aheadMax = 0
     this.#port.needRecord()
   }
@@ -128,7 +128,11 @@ export class Roster {
   takeRecords(): RosterRecord[] {
     const [last, next, isWhole] = [this.#steps.at(-2)!, this.#next, this.#isWhole]
     const nowMs = this.#port.nowMs()
-    if (next.aheadMax > GROUP_AHEAD_MIN && nowMs - this.#neededMs > LOWER_AFTER_MS && !this.#port.hasAbsent()) {
+    if (
+      next.aheadMax > GROUP_AHEAD_MIN &&
+      nowMs - this.#neededMs > LOWER_AFTER_MS &&
+      !this.#port.hasInheritedMembers()
+    ) {
       next.aheadMax = Math.max(next.aheadMax >> 2, GROUP_AHEAD_MIN)
       this.#neededMs = nowMs
     }

@@ -40,7 +40,7 @@ export interface Holder extends Pick<TakenDelivery, 'user' | 'remote'> {
 interface Lease {
   readonly offset: number
   readonly delivery: TakenDelivery
-  readonly taker: HttpWorker
+  readonly httpWorker: HttpWorker
   readonly handout: number
   /** Its end in ms since 1970. It does not lapse while its record has not committed. */
   untilMs: number
@@ -62,7 +62,7 @@ export class HttpLeases {
   /** The leases that a seek has ended. Each keeps its place until its worker settles it, or its time is over. */
   readonly #revoked = new Map<number, Lease>()
   /** By the number of the delivery. Each holds at least one message. */
-  readonly #workers = new Map<number, { readonly taker: HttpWorker; readonly delivery: TakenDelivery }>()
+  readonly #workers = new Map<number, { readonly httpWorker: HttpWorker; readonly delivery: TakenDelivery }>()
   readonly #deadlines = new Deadlines<Lease>()
   readonly #pending = new PendingLeases()
   #salt: number | undefined
@@ -83,13 +83,13 @@ export class HttpLeases {
   }
 
   /** The answered requests that still hold messages. */
-  get takers(): HttpWorker[] {
-    return [...this.#workers.values()].map(({ taker }) => taker)
+  get httpWorkers(): HttpWorker[] {
+    return [...this.#workers.values()].map(({ httpWorker }) => httpWorker)
   }
 
   /** The answered request that holds the message. */
-  takerOf(offset: number): HttpWorker | undefined {
-    return (this.#leases.get(offset) ?? this.#revoked.get(offset))?.taker
+  httpWorkerOf(offset: number): HttpWorker | undefined {
+    return (this.#leases.get(offset) ?? this.#revoked.get(offset))?.httpWorker
   }
 
   /** The receipt of the message's lease, if it has one. */
@@ -118,24 +118,24 @@ export class HttpLeases {
    * @param then  called when the leases have committed, with the messages by offset
    */
   grant(
-    taker: HttpWorker,
+    httpWorker: HttpWorker,
     handouts: readonly number[],
     leaseMs: number,
     nowMs: number,
     then: (messages: Map<number, TakenMessage>) => void,
   ): void {
     const { context, name: group } = this.#port
-    const { user = '', remote } = taker.connection
+    const { user = '', remote } = httpWorker.connection
     const salt = (this.#salt ??= randomIdentity(context.options.random))
     const delivery = { number: ++this.#lastDelivery, user, remote, sinceMs: Math.floor(nowMs) }
     const leases: Lease[] = []
-    this.#workers.set(delivery.number, { taker, delivery })
+    this.#workers.set(delivery.number, { httpWorker, delivery })
     for (const handout of handouts)
-      for (const offset of offsetsOf(taker.heldWithin(handout, 0, Number.POSITIVE_INFINITY))) {
-        leases.push(this.#add(offset, delivery, taker, handout))
+      for (const offset of offsetsOf(httpWorker.heldWithin(handout, 0, Number.POSITIVE_INFINITY))) {
+        leases.push(this.#add(offset, delivery, httpWorker, handout))
         this.#pending.begin(delivery, offset)
       }
-    this.#port.messages().jobs.handleBegun(taker.held, this.#port.settling.runOf(taker, nowMs))
+    this.#port.messages().jobs.handleBegun(httpWorker.held, this.#port.outcomeHandler.runOf(httpWorker, nowMs))
     this.renew(leases, leaseMs, nowMs)
     this.afterCommit(() => {
       const messages = this.#port.messages()
@@ -170,9 +170,9 @@ export class HttpLeases {
    * must not start beside that worker, and a consumer with a connection ends its message itself.
    */
   #findLate({ offset, delivery }: Receipt, { user, remote }: Holder, nowMs: number): Lease | undefined {
-    const { places, inherited, heldBack } = this.#port.messages()
+    const { locks, inherited, heldBack } = this.#port.messages()
     const lease = this.#leases.get(offset)
-    if (lease !== undefined) return places.mayHaveKey(offset) ? undefined : lease
+    if (lease !== undefined) return locks.mayHaveKey(offset) ? undefined : lease
     if (inherited.has(offset) || heldBack.has(offset)) return undefined
     return this.#claim(offset, { number: delivery, user, remote, sinceMs: Math.floor(nowMs) })
   }
@@ -180,7 +180,7 @@ export class HttpLeases {
   /** The lease of a receipt whose work goes on. So one that has lapsed begins again only if its place is still free. */
   findToExtend(receipt: Receipt, holder: Holder): Lease | undefined {
     const { offset } = receipt
-    return this.#leases.has(offset) || this.#port.hasPlaceFor(offset) ? this.#find(receipt, holder) : undefined
+    return this.#leases.has(offset) || this.#port.hasSlotFor(offset) ? this.#find(receipt, holder) : undefined
   }
 
   /** Records that the leases end `leaseMs` from now. This leader counts from the commit, when their worker is told. */
@@ -230,12 +230,12 @@ export class HttpLeases {
     const isLate = verdict.mayBeLate && verdict.outcome === 'done' && this.#endOf(delivery, offset)?.outcome !== 'lost'
     const lease = this.#find(receipt, holder) ?? (isLate ? this.#findLate(receipt, holder, nowMs) : undefined)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
-      const { taker, handout } = lease
+      const { httpWorker, handout } = lease
       // Its permissions decide whether a dead letter may have the reason.
-      taker.connection.identity = holder.identity
+      httpWorker.connection.identity = holder.identity
       // A spread would take longer than the settling.
       const packet = Object.assign({ requestId: 0, messages: [handout, offset, offset + 1] }, verdict)
-      this.#port.settling.settle(taker, packet, nowMs, onNoted)
+      this.#port.outcomeHandler.settle(httpWorker, packet, nowMs, onNoted)
       this.#end(lease, verdict.outcome, nowMs)
       return undefined
     }
@@ -264,7 +264,7 @@ export class HttpLeases {
   /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */
   lapse(nowMs: number): void {
     while (this.nextMs <= nowMs) {
-      if (this.#port.messages().progress.areNotesFull) {
+      if (this.#port.messages().progress.isRecordFull) {
         this.#pausedUntilMs = nowMs + TAKE_POLL_MS
         return
       }
@@ -275,7 +275,7 @@ export class HttpLeases {
   }
 
   #lapse(lease: Lease, nowMs: number): void {
-    const { taker, handout, offset, untilMs: atMs } = lease
+    const { httpWorker, handout, offset, untilMs: atMs } = lease
     const limitMs = this.#limitMsOf(offset)
     if (atMs >= lease.delivery.sinceMs + limitMs) {
       const verdict: Verdict = {
@@ -283,10 +283,14 @@ export class HttpLeases {
         delayMs: null,
         reason: `the worker did not end within ${limitMs} ms`,
       }
-      this.#port.settling.settle(taker, { ...verdict, requestId: 0, messages: [handout, offset, offset + 1] }, nowMs)
+      this.#port.outcomeHandler.settle(
+        httpWorker,
+        { ...verdict, requestId: 0, messages: [handout, offset, offset + 1] },
+        nowMs,
+      )
       this.#port.messages().abandonDying(offset, offset + 1)
     } else {
-      const { clientId } = partsOfSessionKey(taker.connection.clientId)
+      const { clientId } = partsOfSessionKey(httpWorker.connection.clientId)
       const how = { reason: 'lapsed', isFinal: false, delayMs: 0 } as const
       this.#port.counts.failed++
       const messages = this.#port.messages()
@@ -302,7 +306,7 @@ export class HttpLeases {
   }
 
   /** The record that must follow the group's next progress record, if any. */
-  takeNotes(): { readonly record: LeasesRecord | undefined; handleCommitted(): void } | undefined {
+  takeChanges(): { readonly record: LeasesRecord | undefined; handleCommitted(): void } | undefined {
     const noted = this.#pending.take()
     if (noted === undefined) return undefined
     const { content, handleCommitted } = noted
@@ -321,7 +325,7 @@ export class HttpLeases {
     }
     this.#leases.clear()
     this.#pending.clear()
-    return this.takers.flatMap(({ held }) => held)
+    return this.httpWorkers.flatMap(({ held }) => held)
   }
 
   /** Frees the places of the leases that a purge has ended, without waiting for their workers. */
@@ -353,16 +357,19 @@ export class HttpLeases {
     if (!messages.claim(offset, messages.attempts.failuresOf(offset))) return undefined
     const { number, user, remote, sinceMs } = known
     const origin = { user, remote, process: messages.jobs.processAt(offset) }
-    const { taker, delivery } = this.#workers.get(number) ?? { taker: new HttpWorker(origin, sinceMs), delivery: known }
-    this.#workers.set(number, { taker, delivery })
-    memberSet.restore(taker, RESTORED_HANDOUT, [offset, offset + 1])
-    memberSet.update(taker)
+    const { httpWorker, delivery } = this.#workers.get(number) ?? {
+      httpWorker: new HttpWorker(origin, sinceMs),
+      delivery: known,
+    }
+    this.#workers.set(number, { httpWorker, delivery })
+    memberSet.restore(httpWorker, RESTORED_HANDOUT, [offset, offset + 1])
+    memberSet.update(httpWorker)
     messages.reportHeld({ begun: [offset, offset + 1], unbegun: [] })
-    return this.#add(offset, delivery, taker, RESTORED_HANDOUT)
+    return this.#add(offset, delivery, httpWorker, RESTORED_HANDOUT)
   }
 
-  #add(offset: number, delivery: TakenDelivery, taker: HttpWorker, handout: number): Lease {
-    const lease = { offset, delivery, taker, handout, untilMs: 0, version: 0 }
+  #add(offset: number, delivery: TakenDelivery, httpWorker: HttpWorker, handout: number): Lease {
+    const lease = { offset, delivery, httpWorker, handout, untilMs: 0, version: 0 }
     this.#leases.set(offset, lease)
     return lease
   }
@@ -380,8 +387,8 @@ export class HttpLeases {
     return this.#port.messages().jobs.traitsAt(offset)?.attemptTimeoutMs ?? Number.POSITIVE_INFINITY
   }
 
-  #release({ taker, handout, offset }: Lease): number[] {
-    return this.#port.memberSet.release(taker, handout, [offset, offset + 1])
+  #release({ httpWorker, handout, offset }: Lease): number[] {
+    return this.#port.memberSet.release(httpWorker, handout, [offset, offset + 1])
   }
 
   /** Ends a message that was cancelled or erased. */
@@ -391,23 +398,23 @@ export class HttpLeases {
   }
 
   #endRevoked(lease: Lease): void {
-    const { offset, delivery, taker } = lease
+    const { offset, delivery, httpWorker } = lease
     this.#port.messages().endRevoked(this.#release(lease))
     this.#revoked.delete(offset)
     this.#deadlines.delete(lease)
-    if (taker.heldCount === 0) this.#workers.delete(delivery.number)
+    if (httpWorker.heldCount === 0) this.#workers.delete(delivery.number)
   }
 
   #end(lease: Lease, outcome: LeaseEnd['outcome'], nowMs: number): void {
-    const { offset, delivery, taker, untilMs } = lease
+    const { offset, delivery, httpWorker, untilMs } = lease
     this.#leases.delete(offset)
     this.#deadlines.delete(lease)
-    if (taker.heldCount === 0) this.#workers.delete(delivery.number)
+    if (httpWorker.heldCount === 0) this.#workers.delete(delivery.number)
     if (outcome !== 'done') this.#port.recordFirst(offset)
     const dueMs = outcome === 'lapsed' ? untilMs : 0
     this.#pending.end(delivery, { delivery: delivery.number, offset, outcome, dueMs })
     this.#port.handleProgress()
-    this.#port.handleLeft(taker, nowMs)
+    this.#port.handleLeft(httpWorker, nowMs)
   }
 
   #endOf(delivery: number, offset: number): LeaseEnd | undefined {

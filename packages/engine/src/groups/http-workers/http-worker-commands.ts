@@ -23,14 +23,14 @@ export interface Settlement extends Omit<Verdict, 'results'> {
 export type ReceiptErrors = readonly (GomqError | undefined)[]
 
 /** Keeps what a worker tells of the job at an offset, if the message is a job of the group. */
-interface JobNotes {
+interface JobReporter {
   setProgress(group: string, offset: number, value: Uint8Array): void
   addLines(group: string, offset: number, lines: readonly string[]): void
 }
 
 /** Handles one receipt. Must call `onNoted` when the group's next record has the change. */
 type ReceiptStep = (
-  work: GroupCoordinator,
+  coordinator: GroupCoordinator,
   receipt: Receipt,
   index: number,
   onNoted: () => void,
@@ -46,15 +46,15 @@ const RETURNED = { outcome: 'returned', delayMs: null, reason: null } as const
 export class HttpWorkerCommands {
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
-  readonly #notes: JobNotes
+  readonly #reports: JobReporter
   /** For each request without an answer, the function that ends it with an error. */
   readonly #open = new Set<(error: GomqError) => void>()
   #isStopped = false
 
-  constructor(context: EngineContext, groups: ConsumerGroups, notes: JobNotes) {
+  constructor(context: EngineContext, groups: ConsumerGroups, reports: JobReporter) {
     this.#context = context
     this.#groups = groups
-    this.#notes = notes
+    this.#reports = reports
   }
 
   /**
@@ -80,8 +80,8 @@ export class HttpWorkerCommands {
     const giveBack = () => {
       const receipts = [...(taken?.messages.values() ?? [])].map(({ receipt }) => receipt)
       taken = undefined
-      const step: ReceiptStep = (work, receipt, _, onNoted) =>
-        work.taken.settle(receipt, RETURNED, holderOf(request), delivery.nowMs, onNoted)
+      const step: ReceiptStep = (coordinator, receipt, _, onNoted) =>
+        coordinator.httpLeases.settle(receipt, RETURNED, holderOf(request), delivery.nowMs, onNoted)
       if (receipts.length > 0) this.#forEach(undefined, receipts, step, () => undefined)
     }
     const end = (answer: Taken | GomqError) => {
@@ -91,14 +91,14 @@ export class HttpWorkerCommands {
       then(answer)
     }
     this.#open.add(end)
-    this.#groups.whenReady(name, (work) => {
+    this.#groups.whenReady(name, (coordinator) => {
       if (!this.#open.has(end)) return
-      if (work === undefined) return end(missingGroup(name))
+      if (coordinator === undefined) return end(missingGroup(name))
       this.#groups.idling.handleJoin(name, delivery.nowMs)
       const waitMs = Math.max(0, nowMs + request.waitMs - delivery.nowMs)
-      withdraw = work.takes.add({ ...request, waitMs }, delivery.nowMs, end)
+      withdraw = coordinator.longPolls.add({ ...request, waitMs }, delivery.nowMs, end)
       // A request that does not wait must get the messages that are due, even if the group has only just been loaded.
-      work.handleTick(delivery.nowMs)
+      coordinator.handleTick(delivery.nowMs)
     })
     return (atMs) => {
       // The broker may lead again by now, with another engine.
@@ -126,13 +126,14 @@ export class HttpWorkerCommands {
   ): void {
     const { delivery } = this.#context
     delivery.nowMs = nowMs
-    const step: ReceiptStep = (work, receipt, _, onNoted) => {
-      const lease = work.taken.findToExtend(receipt, holderOf(worker))
-      const error = lease && work.taken.extend(lease, leaseMs, delivery.nowMs)
-      if (lease !== undefined && progress !== undefined) this.#notes.setProgress(work.name, receipt.offset, progress)
-      if (lease !== undefined && log !== undefined) this.#notes.addLines(work.name, receipt.offset, log)
+    const step: ReceiptStep = (coordinator, receipt, _, onNoted) => {
+      const lease = coordinator.httpLeases.findToExtend(receipt, holderOf(worker))
+      const error = lease && coordinator.httpLeases.extend(lease, leaseMs, delivery.nowMs)
+      if (lease !== undefined && progress !== undefined)
+        this.#reports.setProgress(coordinator.name, receipt.offset, progress)
+      if (lease !== undefined && log !== undefined) this.#reports.addLines(coordinator.name, receipt.offset, log)
       onNoted()
-      return lease === undefined ? work.taken.refusalOf(receipt) : error
+      return lease === undefined ? coordinator.httpLeases.refusalOf(receipt) : error
     }
     this.#forEach(worker.principal, receipts, step, then)
   }
@@ -147,21 +148,21 @@ export class HttpWorkerCommands {
     const { delivery, jobPort } = this.#context
     delivery.nowMs = nowMs
     const holder = holderOf(worker)
-    const step: ReceiptStep = (work, receipt, index, onNoted) => {
+    const step: ReceiptStep = (coordinator, receipt, index, onNoted) => {
       const { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, result: value, log } = items[index]!
-      if (pauses === 'tenant' && work.settings.tenants === undefined) {
+      if (pauses === 'tenant' && coordinator.settings.tenants === undefined) {
         onNoted()
         return new GomqError(
           'INVALID_ARGUMENT',
-          `wholeTenant needs a ${nounsOf(work.name).group} with tenants; use wholeGroup`,
+          `wholeTenant needs a ${nounsOf(coordinator.name).group} with tenants; use wholeGroup`,
         )
       }
-      if (log !== undefined && work.taken.findToExtend(receipt, holder))
-        this.#notes.addLines(work.name, receipt.offset, log)
+      if (log !== undefined && coordinator.httpLeases.findToExtend(receipt, holder))
+        this.#reports.addLines(coordinator.name, receipt.offset, log)
       const result = value && { offset: receipt.offset, value, code: null, error: null }
-      if (result && jobPort.notes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
+      if (result && jobPort.changes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
       const verdict = { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, results: result && [result] }
-      return work.taken.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
+      return coordinator.httpLeases.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)
     const pauses = items.some((item) => item.pauses != null)
@@ -195,9 +196,9 @@ export class HttpWorkerCommands {
     const names = new Set(receipts.filter((receipt) => receipt !== undefined).map(({ group }) => group))
     const handleGroupEnded = countdown(names.size + 1, () => end(errors))
     for (const name of names)
-      this.#groups.whenReady(name, (work) => {
+      this.#groups.whenReady(name, (coordinator) => {
         const salt = state.taken.of(name)?.salt
-        const refusal = work && principal && refusalToWork(principal, work)
+        const refusal = coordinator && principal && refusalToWork(principal, coordinator)
         const valid: number[] = []
         for (let index = 0; index < receipts.length; index++) {
           const receipt = receipts[index]
@@ -206,13 +207,13 @@ export class HttpWorkerCommands {
           else if (refusal !== undefined) errors[index] = refusal
           else valid.push(index)
         }
-        if (work === undefined || valid.length === 0) return handleGroupEnded()
-        if (work.messages.progress.areNotesFull) records.flush(delivery.nowMs)
-        const handleStored = pauses ? () => work.recalls.whenOver(handleGroupEnded) : handleGroupEnded
-        const onNoted = countdown(valid.length + 1, () => work.taken.afterCommit(handleStored))
-        for (const index of valid) errors[index] = step(work, receipts[index]!, index, onNoted)
+        if (coordinator === undefined || valid.length === 0) return handleGroupEnded()
+        if (coordinator.messages.progress.isRecordFull) records.flush(delivery.nowMs)
+        const handleStored = pauses ? () => coordinator.recalls.whenOver(handleGroupEnded) : handleGroupEnded
+        const onNoted = countdown(valid.length + 1, () => coordinator.httpLeases.afterCommit(handleStored))
+        for (const index of valid) errors[index] = step(coordinator, receipts[index]!, index, onNoted)
         onNoted()
-        this.#groups.handOutLater(work)
+        this.#groups.handOutLater(coordinator)
       })
     handleGroupEnded()
   }

@@ -10,12 +10,12 @@ export interface HttpWorkersPort {
   readonly context: EngineContext
   readonly name: string
   readonly memberSet: MemberSet
-  readonly settling: OutcomeHandler
+  readonly outcomeHandler: OutcomeHandler
   readonly counts: { failed: number }
   settings(): GroupSettings
   messages(): MessageStates
   /** Whether a free message is known to break neither the order of keys nor a limit if it is in work again. */
-  hasPlaceFor(offset: number): boolean
+  hasSlotFor(offset: number): boolean
   wants(topic: string): boolean
   /** Whether a change of the group is pending. Nothing is recorded meanwhile. */
   isChanging(): boolean
@@ -24,7 +24,7 @@ export interface HttpWorkersPort {
   /** Must be called when there is something to record, or someone waits for the next record. */
   handleProgress(): void
   /** Must be called when a request or a lease has ended. */
-  handleLeft(taker: Member, nowMs: number): void
+  handleLeft(httpWorker: Member, nowMs: number): void
   /** Asks for another turn, in which the group hands out messages, sets its deadline and records its progress. */
   wake(): void
   /** Keeps the message from other members until the end of its lease is stored. */

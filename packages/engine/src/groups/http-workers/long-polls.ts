@@ -44,7 +44,7 @@ export interface Taken {
 
 interface Waiting {
   readonly request: TakeRequest
-  readonly taker: HttpWorker
+  readonly httpWorker: HttpWorker
   readonly parts: TakenPart[]
   /** Until then it waits for a first message. */
   readonly untilMs: number
@@ -87,19 +87,19 @@ export class LongPolls {
       this.#due.add(waiting)
     }
     const origin = { user: principal.user ?? '', remote, process }
-    const taker = new HttpWorker(origin, nowMs, {
+    const httpWorker = new HttpWorker(origin, nowMs, {
       messages,
       bytes,
       kinds: request.kinds?.slice(),
       takes: wants,
       receive,
     })
-    taker.connection.identity = principal.identity
+    httpWorker.connection.identity = principal.identity
     const [untilMs, searchUntilMs] = [nowMs + waitMs, nowMs + TAKE_SEARCH_MS]
-    const waiting: Waiting = { request, taker, parts: [], untilMs, searchUntilMs, then }
+    const waiting: Waiting = { request, httpWorker, parts: [], untilMs, searchUntilMs, then }
     this.#waiting.add(waiting)
     this.#deadlines.set(waiting, untilMs)
-    memberSet.add(taker)
+    memberSet.add(httpWorker)
     return () => this.#withdraw(waiting, context.delivery.nowMs)
   }
 
@@ -110,13 +110,16 @@ export class LongPolls {
     for (let due = this.#deadlines.takeDue(nowMs); due !== undefined; due = this.#deadlines.takeDue(nowMs))
       this.#due.add(due)
     for (const waiting of this.#due) {
-      const { taker, untilMs, searchUntilMs } = waiting
-      const mayGetMore = taker.isReady && nowMs < searchUntilMs && port.isSearching(nowMs)
-      if (taker.heldCount === 0 && nowMs < untilMs) {
+      const { httpWorker, untilMs, searchUntilMs } = waiting
+      const mayGetMore = httpWorker.isReady && nowMs < searchUntilMs && port.isSearching(nowMs)
+      if (httpWorker.heldCount === 0 && nowMs < untilMs) {
         // The group has taken the messages back.
         this.#due.delete(waiting)
         this.#deadlines.set(waiting, untilMs)
-      } else if (mayGetMore || (taker.heldCount > 0 && (port.isChanging() || port.messages().progress.areNotesFull)))
+      } else if (
+        mayGetMore ||
+        (httpWorker.heldCount > 0 && (port.isChanging() || port.messages().progress.isRecordFull))
+      )
         this.#deadlines.set(waiting, nowMs + TAKE_POLL_MS)
       else this.#answer(waiting, nowMs)
     }
@@ -130,7 +133,7 @@ export class LongPolls {
   /** Takes back the messages that a request has gathered. The request goes on waiting. */
   empty(member: Member, nowMs: number): void {
     this.#port.messages().giveBack(this.#port.memberSet.releaseAll(member), nowMs)
-    for (const waiting of this.#due) if (waiting.taker === member) this.#beginAgain(waiting)
+    for (const waiting of this.#due) if (waiting.httpWorker === member) this.#beginAgain(waiting)
   }
 
   /** Ends the requests whose users may no longer work in the group. */
@@ -146,22 +149,22 @@ export class LongPolls {
     }
   }
 
-  #beginAgain({ taker, request, parts }: Waiting): void {
+  #beginAgain({ httpWorker, request, parts }: Waiting): void {
     parts.length = 0
-    taker.creditMessages = request.messagesMax
-    taker.creditBytes = request.bytesMax
-    this.#port.memberSet.update(taker)
+    httpWorker.creditMessages = request.messagesMax
+    httpWorker.creditBytes = request.bytesMax
+    this.#port.memberSet.update(httpWorker)
   }
 
   #answer(waiting: Waiting, nowMs: number): void {
     if (this.#isRefused(waiting, nowMs)) return
-    const { request, taker, parts, then } = waiting
+    const { request, httpWorker, parts, then } = waiting
     const leaseMs = request.leaseMs ?? this.#port.settings().ackTimeoutMs
     this.#remove(waiting, nowMs)
-    if (taker.heldCount === 0) return then({ parts: [], messages: new Map(), leaseMs })
+    if (httpWorker.heldCount === 0) return then({ parts: [], messages: new Map(), leaseMs })
     const { tenants } = this.#port.settings()
     const handouts = parts.map(({ handout }) => handout)
-    this.#leases.grant(taker, handouts, leaseMs, nowMs, (messages) => then({ parts, messages, leaseMs, tenants }))
+    this.#leases.grant(httpWorker, handouts, leaseMs, nowMs, (messages) => then({ parts, messages, leaseMs, tenants }))
     this.#port.wake()
   }
 
@@ -177,7 +180,7 @@ export class LongPolls {
   #withdraw(waiting: Waiting, nowMs: number): void {
     if (!this.#waiting.has(waiting)) return
     this.#remove(waiting, nowMs)
-    this.#port.messages().giveBack(this.#port.memberSet.releaseAll(waiting.taker), nowMs)
+    this.#port.messages().giveBack(this.#port.memberSet.releaseAll(waiting.httpWorker), nowMs)
     this.#port.wake()
   }
 
@@ -185,11 +188,11 @@ export class LongPolls {
     this.#waiting.delete(waiting)
     this.#due.delete(waiting)
     this.#deadlines.delete(waiting)
-    this.#port.memberSet.delete(waiting.taker)
-    waiting.taker.close()
+    this.#port.memberSet.delete(waiting.httpWorker)
+    waiting.httpWorker.close()
     // The worker will ask again soon, and the same messages should not be read for each request.
     this.#forgetMs = nowMs + TAKE_BUFFER_KEPT_MS
-    this.#port.handleLeft(waiting.taker, nowMs)
+    this.#port.handleLeft(waiting.httpWorker, nowMs)
   }
 
   #forgetRead(): void {

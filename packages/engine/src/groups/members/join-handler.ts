@@ -149,15 +149,20 @@ export class JoinHandler {
     checkWorksIn(new Principal(this.#context.authorizer, connection.identity), group)
     if (packet.isSubscriber) checkAgreement(name, settings, packet.settings)
     else if (!progress.isAdopted && this.#adopt(connection, packet, group, nowMs)) return
-    const work = this.#consumerGroups.workOf(name) ?? this.#consumerGroups.begin(group, nowMs)
-    const older = work.connectionOf(packet.member)
+    const coordinator = this.#consumerGroups.coordinatorOf(name) ?? this.#consumerGroups.begin(group, nowMs)
+    const older = coordinator.connectionOf(packet.member)
     if (older !== undefined && older !== connection)
       this.#context.disconnect(older, 'CONNECTION_LOST', 'the client has connected again', nowMs)
-    if (!work.holders.claims.knowsClaimed(packet, this.#later(connection, packet, { ...progress, isAdopted: true })))
+    if (
+      !coordinator.holders.claims.knowsClaimed(
+        packet,
+        this.#later(connection, packet, { ...progress, isAdopted: true }),
+      )
+    )
       return
     this.#consumerGroups.idling.handleJoin(name, nowMs)
-    const { member, lost } = work.holders.claims.admit(connection, packet, nowMs)
-    this.#consumerGroups.enroll(connection, subscriptionId, { member, work })
+    const { member, lost } = coordinator.holders.claims.admit(connection, packet, nowMs)
+    this.#consumerGroups.enroll(connection, subscriptionId, { member, coordinator })
     this.#context.send(connection.id, {
       type: PacketType.JOINED,
       requestId,
@@ -167,10 +172,10 @@ export class JoinHandler {
       expectsBegin: member.reportsStarts || null,
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
       passedOver: (progress.passedOver ?? null) as Offset | null,
-      mayFetchAhead: work.notices.mayFetchAhead,
+      mayFetchAhead: coordinator.notices.mayFetchAhead,
       setByWorkers: group.history?.setBy?.workers.filter((setting) => !isPinned(group, setting)),
     })
-    work.join(member, lost.slice(2 * ACK_RANGES_MAX), packet.lastHandout ?? undefined)
+    coordinator.join(member, lost.slice(2 * ACK_RANGES_MAX), packet.lastHandout ?? undefined)
     this.#consumerGroups.losses.tell(name)
     if (progress.topicsBefore !== undefined) this.#tellPassedOver(member, group, progress.topicsBefore)
   }
@@ -189,7 +194,7 @@ export class JoinHandler {
     this.#findStored(group.name, isAdded, from, end, (offset) => {
       const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
       if (offset !== null && membership?.member === member)
-        membership.work.notices.send(member, { passedOver: offset as Offset })
+        membership.coordinator.notices.send(member, { passedOver: offset as Offset })
     })
   }
 
@@ -200,7 +205,7 @@ export class JoinHandler {
   #adopt(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number): boolean {
     const { name, settings, isPaused } = group
     const { records } = this.#consumerGroups
-    const work = this.#consumerGroups.workOf(name)
+    const coordinator = this.#consumerGroups.coordinatorOf(name)
     const { settings: wanted, pins } = changeUnderPins(name, pinnedSettingsOf(group), (covered) => {
       const own = this.#settingsAfter(packet, { ...group, settings: covered })
       // The topic gets dead letters once its pin is removed.
@@ -217,15 +222,16 @@ export class JoinHandler {
     const history = withMergedLimits(name, group, { settings: wanted, history: signed }, { maxAttempts })
     if (history === undefined) return false
     // A move of jobs writes labels without making JOINs wait.
-    const coming = records.coming(name)!.settings
-    if (JSON.stringify(coming.labels) !== JSON.stringify(settings.labels))
-      return this.#adopt(connection, packet, { ...group, settings: coming }, nowMs)
+    const latest = records.latest(name)!.settings
+    if (JSON.stringify(latest.labels) !== JSON.stringify(settings.labels))
+      return this.#adopt(connection, packet, { ...group, settings: latest }, nowMs)
     this.#checkPermissions(connection, wanted, settings.deadLetterTopic)
     checkKeepsSettings(new Principal(this.#context.authorizer, connection.identity), group, wanted)
     // Members of an earlier leader may return and still need these topics.
     const losesTopics = packet.claims == null && settings.filters.some((filter) => !wanted.filters.includes(filter))
     const again = this.#later(connection, packet, {})
-    if (losesTopics && (work ?? this.#consumerGroups.begin(group, nowMs)).waitsForReturn(nowMs, again)) return true
+    if (losesTopics && (coordinator ?? this.#consumerGroups.begin(group, nowMs)).waitsForReturn(nowMs, again))
+      return true
     const isFirstStart = packet.from.kind === 'earliest' && this.#madeFromEarliest.get(connection)?.has(name)
     const how = { isOperator: false, newFrom: isFirstStart ? this.#context.delivery.logStartOffset : undefined }
     const join = this.#afterChange(connection, packet, { isAdopted: true, topicsBefore: topicsOf(group) })
@@ -236,13 +242,13 @@ export class JoinHandler {
   /** The settings that the group gets when this client joins. */
   #settingsAfter({ settings, filters }: SessionJoinPacket, group: Group): GroupSettings {
     const { options, queue, delivery } = this.#context
-    const work = this.#consumerGroups.workOf(group.name)
+    const coordinator = this.#consumerGroups.coordinatorOf(group.name)
     const said = settings.filters == null ? { ...settings, ...returnedSettings(group, filters ?? []) } : settings
     const level = Math.max(queue.featureLevel, options.readableLevel?.().level ?? TOPIC_FLOORS_LEVEL)
     // Workers over HTTP cannot name topics, so they take all, also between their requests. And while a broker that
     // knows no floors may take the lead, a topic that is dropped might not continue where it was.
-    const keepsAll = work?.holders.hasTakers(delivery.nowMs) || level < TOPIC_FLOORS_LEVEL
-    const others = keepsAll ? [{ filters: undefined }] : [...(work?.members ?? [])]
+    const keepsAll = coordinator?.holders.hasHttpWorkers(delivery.nowMs) || level < TOPIC_FLOORS_LEVEL
+    const others = keepsAll ? [{ filters: undefined }] : [...(coordinator?.members ?? [])]
     // Only an operator sets the owner and the labels.
     return joinedSettings(group.name, group, { ...said, owner: null, labels: null }, others)
   }

@@ -12,10 +12,10 @@ export class MemberWatch {
   #nextLookMs = 0
 
   /** @param hasTakers  whether the group has workers over HTTP, which are no members between their requests */
-  constructor(context: EngineContext, memberSet: MemberSet, hasTakers: (nowMs: number) => boolean) {
+  constructor(context: EngineContext, memberSet: MemberSet, hasHttpWorkers: (nowMs: number) => boolean) {
     this.#context = context
     this.#memberSet = memberSet
-    this.#hasHttpWorkers = hasTakers
+    this.#hasHttpWorkers = hasHttpWorkers
   }
 
   /** When {@link look} must be called; infinity: never, because no member has messages and none is marked as silent. */

@@ -11,10 +11,10 @@ export interface RecallsPort {
   readonly notices: Notices
   /** The connected members. */
   readonly members: ReadonlySet<Member>
-  away(): Iterable<Member>
+  disconnected(): Iterable<Member>
   nowMs(): number
   /** Until when members that have not joined this leader may start messages; not in the future if there are none. */
-  absentUntilMs(): number
+  inheritedUntilMs(): number
   /** Takes back what an HTTP request has gathered and has not answered. */
   emptyRequest(member: Member): void
 }
@@ -53,8 +53,8 @@ export class PrefetchRecalls {
   recall(isAffected?: (offset: number) => boolean): void {
     const port = this.#port
     const nowMs = port.nowMs()
-    const unsure: (() => boolean)[] = [() => port.nowMs() < port.absentUntilMs()]
-    for (const member of [...port.members, ...port.away()]) {
+    const unsure: (() => boolean)[] = [() => port.nowMs() < port.inheritedUntilMs()]
+    for (const member of [...port.members, ...port.disconnected()]) {
       const ranges = isAffected ? filterRanges(member.held, isAffected) : member.held
       if (ranges.length === 0) continue
       if (member.isRequest) port.emptyRequest(member)

@@ -34,16 +34,16 @@ export class DeliveryChecks {
     if (isNew) this.#port.roster.handleTaken(countOf(given))
     const hasCancelled = this.#hasCancelled(batch)
     const ranges = isNew && hasCancelled ? this.withoutAdopted(base, given) : given
-    const taken = isNew ? this.#states.places.divert(found, ranges) : ranges
+    const taken = isNew ? this.#states.locks.divert(found, ranges) : ranges
     for (let i = 0; i < taken.length; i += 2) this.#port.handleTaken(base + taken[i]!, base + taken[i + 1]!, isNew)
     const free = this.#states.revoked.withhold(base, taken)
     const left = hasCancelled ? filterRanges(free, (at) => !this.#states.finishIfCancelled(base + at)) : free
-    const admitted = this.#states.places.admitByKey(
+    const admitted = this.#states.locks.admitByKey(
       batch,
       this.#withoutExpired(batch, isNew ? left : this.#withoutSpent(base, left)),
     )
     const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
-    return this.#states.places.admitByJob(base, inOrder, (offset) => {
+    return this.#states.locks.admitByJob(base, inOrder, (offset) => {
       const cause = this.#states.jobs.childFailureAt(offset)
       if (cause === undefined) this.#states.finish([offset, offset + 1])
       else this.#port.giveUp(offset, cause)
@@ -53,7 +53,7 @@ export class DeliveryChecks {
   /** Whether {@link admit} may leave out messages of the batch. */
   mayLeaveOut(batch: Uint8Array): boolean {
     if (this.#port.expiry.lastingIn(batch, this.#port.context.delivery.nowMs) !== undefined) return true
-    return !this.#states.places.admitsAll(batch) || !this.#states.revoked.isEmpty || this.#hasCancelled(batch)
+    return !this.#states.locks.admitsAll(batch) || !this.#states.revoked.isEmpty || this.#hasCancelled(batch)
   }
 
   /**
@@ -128,7 +128,7 @@ interface States {
   readonly attempts: Attempts
   readonly jobs: JobsOfGroup
   readonly leases: Leases
-  readonly places: MessageLocks
+  readonly locks: MessageLocks
   readonly policy: RetryPolicy
   readonly revoked: RevokedMessages
   isCancelled(offset: number): boolean

@@ -8,7 +8,7 @@ import type { JobsOfGroup } from '../job-port.js'
 export interface MessageExpiryPort {
   readonly context: EngineContext
   readonly roster: Roster
-  readonly absent: { isUnsure(nowMs: number): boolean }
+  readonly inheritedMembers: { isUnsure(nowMs: number): boolean }
   /** Whether every member may read the topic, which is one of the group's current or former topics. */
   mayRead(topic: string): boolean
   handleProgress(): void
@@ -61,7 +61,7 @@ export class MessageExpiry {
   lastingIn(batch: Uint8Array, nowMs: number): ReadonlySet<number> | undefined {
     const lasting = this.#port.context.delivery.lasting.in(batch, nowMs)
     // An absent member may have got the messages before their time to live ended.
-    return lasting === undefined || this.#port.absent.isUnsure(nowMs) ? undefined : lasting
+    return lasting === undefined || this.#port.inheritedMembers.isUnsure(nowMs) ? undefined : lasting
   }
 
   /** A job expires even if it has a key and no payload. */

@@ -191,9 +191,9 @@ export class MessageLocks {
   }
 
   /** Whether it is known that the key and name of a free message are free, and that its tenant is below its limit. */
-  hasPlaceFor(offset: number): boolean {
+  hasSlotFor(offset: number): boolean {
     if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
-    return this.otherJobOf(offset) !== 'name' && (this.#port.ready.tenantQueues?.hasPlaceFor(offset) ?? true)
+    return this.otherJobOf(offset) !== 'name' && (this.#port.ready.tenantQueues?.hasSlotFor(offset) ?? true)
   }
 
   /**

@@ -17,9 +17,9 @@ export interface MessageProgressPort {
   readonly context: EngineContext
   readonly group: Group
   readonly jobs: JobsOfGroup
-  readonly notes: PendingProgress
+  readonly pending: PendingProgress
   readonly ready: ReadyQueue
-  readonly places: MessageLocks
+  readonly locks: MessageLocks
   readonly leases: Leases
   readonly attempts: Attempts
   /** Most messages in one record. */
@@ -50,17 +50,17 @@ export class MessageProgress {
 
   /** Number of separate ranges of messages that were handed out since the last record and are not done. */
   get openRanges(): number {
-    return this.#port.notes.openRanges
+    return this.#port.pending.openRanges
   }
 
   /** Number of messages that were handed out, and that the committed group does not list yet. */
   get openMessages(): number {
-    return this.#port.notes.openMessages + this.#pendingOpened
+    return this.#port.pending.openMessages + this.#pendingOpened
   }
 
   /** Whether the next record has so many entries that it should be written before more are added. */
-  get areNotesFull(): boolean {
-    return this.#port.notes.retryCount >= this.#port.perTurn || this.#port.context.jobPort.notes.isFullWith()
+  get isRecordFull(): boolean {
+    return this.#port.pending.retryCount >= this.#port.perTurn || this.#port.context.jobPort.changes.isFullWith()
   }
 
   /** How far the group has handed out messages above its positions; undefined: it has no backlogs. */
@@ -76,7 +76,7 @@ export class MessageProgress {
 
   /** Whether the message was handed out or redriven, and no record says so yet. */
   isUnrecorded(offset: number): boolean {
-    return this.#port.notes.isOpened(offset) || this.#port.attempts.has(offset)
+    return this.#port.pending.isOpened(offset) || this.#port.attempts.has(offset)
   }
 
   /** Asks for a record if many messages have gone into backlogs. @returns whether that record is still to be taken */
@@ -89,17 +89,18 @@ export class MessageProgress {
   }
 
   /** Returns the changes since the last progress record, as the content of the next record. */
-  takeNotes(): GroupProgress {
+  takeChanges(): GroupProgress {
     if (this.#port.hasFailuresToNote() || this.#port.leases.hasReleased) this.#port.resumeLater()
-    this.#port.leases.handleNotesTaken()
-    this.#port.places.handleRecordTaken()
+    this.#port.leases.handleChangesTaken()
+    this.#port.locks.handleRecordTaken()
     this.obsoleteCount = 0
-    for (const [offset, attempt] of this.#port.notes.retrying.splice(0)) this.#port.jobs.handleRetrying(offset, attempt)
-    this.#pendingOpened += this.#port.notes.openMessages
-    return this.#port.notes.take(this.#port.ready.positions)
+    for (const [offset, attempt] of this.#port.pending.retrying.splice(0))
+      this.#port.jobs.handleRetrying(offset, attempt)
+    this.#pendingOpened += this.#port.pending.openMessages
+    return this.#port.pending.take(this.#port.ready.positions)
   }
 
-  /** The record of the backlogs, if one must follow that of {@link takeNotes}. */
+  /** The record of the backlogs, if one must follow that of {@link takeChanges}. */
   takeBacklogs(): BacklogRecord[] {
     const { name, periods } = this.#port.group
     const { backlogs } = this.#port.ready
@@ -110,9 +111,12 @@ export class MessageProgress {
     if (changed.length === 0 && backlogs.table.size === 0 && former.length === 0) return []
     const position = Math.min(...this.#port.ready.positions)
     // A topic that returns continues below the positions.
-    const away = formerFilters(periods)
+    const leftFilters = formerFilters(periods)
     const dropped = former
-      .filter(({ reach, settings }) => Math.max(...reach) <= position && !settings.filters.some((own) => away.has(own)))
+      .filter(
+        ({ reach, settings }) =>
+          Math.max(...reach) <= position && !settings.filters.some((own) => leftFilters.has(own)),
+      )
       .map(({ id }) => id)
     if (changed.length === 0 && backlogs.table.size === 0 && dropped.length === 0) return []
     return [{ kind: 'backlogs', name, reach: this.#port.ready.reach, changed, dropped }]
@@ -121,7 +125,7 @@ export class MessageProgress {
   /** Must be called when a progress record has committed. */
   handleWritten(record: GroupProgress): void {
     this.#pendingOpened -= countOf(record.opened)
-    this.#port.places.handleWritten()
+    this.#port.locks.handleWritten()
     this.#port.attempts.handleCommitted(record, this.#port.leases)
     const before = this.#written
     this.#written = record.positions

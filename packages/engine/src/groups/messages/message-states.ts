@@ -66,7 +66,7 @@ export interface MessageStatesPort
   readonly readable: ReadableBatches | undefined
   readonly pauses: Pauses
   /** See `InheritedMembers`. */
-  readonly absent: {
+  readonly inheritedMembers: {
     readonly aheadMax: number
     isUnsure(nowMs: number): boolean
     areAwaited(nowMs: number): boolean
@@ -124,12 +124,12 @@ export interface MessageStatesPort
  * A change of settings at most makes parked and set aside messages ready. Only a seek replaces this object.
  */
 export class MessageStates {
-  readonly roomWaits: CapacityWaits = new CapacityWaits()
+  readonly capacityWaits: CapacityWaits = new CapacityWaits()
   readonly ready: ReadyQueue
   readonly dying: PendingDeadLetters
   readonly attempts: Attempts
   readonly jobs: JobsOfGroup
-  readonly places: MessageLocks
+  readonly locks: MessageLocks
   readonly progress: MessageProgress
   readonly policy: RetryPolicy
   readonly leases: Leases
@@ -195,7 +195,7 @@ export class MessageStates {
       port.topics().levelOf(topic) >= 0 || port.topics().isAway(topic, delivery.nowMs)
     this.leases = new Leases({
       attempts: this.attempts,
-      notes: this.#pending,
+      pending: this.#pending,
       perRecord: port.perTurn,
       handleEnded: (offset, wait) => this.#noteWait(offset, wait),
       handleProgress: () => port.handleProgress(),
@@ -228,7 +228,7 @@ export class MessageStates {
         handleRanked: (tenant) => this.#back.handleTenant(tenant),
         open: (batch) => (compressionOf(batch) === Compression.NONE ? batch : (readable?.of(batch) ?? batch)),
         waitsForRecord: () => this.progress.needsRecord(),
-        handleKeyFilled: (name) => this.places.handleBacklogFilled(name),
+        handleKeyFilled: (name) => this.locks.handleBacklogFilled(name),
         handleInherited: (...range) => {
           const open = port.hasCancelled(...range)
             ? filterRanges(this.#checks.withoutAdopted(0, range), (offset) => !this.jobs.isObsolete(offset, true))
@@ -236,16 +236,16 @@ export class MessageStates {
           for (const [from, to] of pairsOf(open)) {
             this.ready.addGivenBack(from, to)
             this.#pending.open(from, to)
-            this.places.lineUp(from, to)
+            this.locks.lineUp(from, to)
           }
           port.roster.recordFirst()
         },
         unrecorded: () => ({
-          count: port.absent.isUnsure(delivery.nowMs) ? port.absent.aheadMax : 0,
+          count: port.inheritedMembers.isUnsure(delivery.nowMs) ? port.inheritedMembers.aheadMax : 0,
           end: port.inheritedEnd,
         }),
         hasUnfinished,
-        isWithAbsent: (offset) => this.#isWithAbsent(offset),
+        isInherited: (offset) => this.#isInherited(offset),
         failuresOf: (offset) => this.attempts.failuresOf(offset),
         interruptionsOf: (offset) => this.attempts.interruptionsOf(offset),
         crashHintOf: (offset) => this.suspects.hintOf(offset),
@@ -261,16 +261,16 @@ export class MessageStates {
       context.state.backlogs.of(group.name),
     )
     const parts = { ...port, group, ready: this.ready, attempts: this.attempts, jobs: this.jobs }
-    this.places = new MessageLocks({
+    this.locks = new MessageLocks({
       ...parts,
       hasUnfinished,
       handleReleased: (offset) => this.#handleReleased(offset),
     })
     this.progress = new MessageProgress({
       ...parts,
-      notes: this.#pending,
+      pending: this.#pending,
       leases: this.leases,
-      places: this.places,
+      locks: this.locks,
       hasFailuresToNote: () => !this.#failed.isEmpty,
       resumeLater: () => this.#resumeLater(),
     })
@@ -326,14 +326,14 @@ export class MessageStates {
     this.ready.restart(this.#group.positions, undefined)
     for (const [from, to] of pairsOf(inWork)) this.ready.tenantQueues?.inWork.start(from, to)
     if (!this.#back.isEmpty) this.load(this.#back.refileAll())
-    if (this.places.isOrdered || this.#port.settings().orderBy !== 'none') this.#setOrder(held)
+    if (this.locks.isOrdered || this.#port.settings().orderBy !== 'none') this.#setOrder(held)
   }
 
   /** Begins or ends the order of keys. The messages of a topic that has returned get their places back. */
   #setOrder(held: readonly number[]): void {
     this.resumeAll()
     // No progress is recorded while a change is pending, so the group still lists what has ended meanwhile.
-    this.#loading.push(...this.places.setOrder(held, this.revoked.among(held), this.#pending.finished))
+    this.#loading.push(...this.locks.setOrder(held, this.revoked.among(held), this.#pending.finished))
     this.#loadMore()
   }
 
@@ -341,11 +341,11 @@ export class MessageStates {
   #handleReleased(offset: number): void {
     this.#port.roster.handleTaken(1)
     this.#pending.open(offset, offset + 1)
-    const { inheritedEnd, absent, context } = this.#port
-    const mayBeHeld = offset < inheritedEnd && absent.areAwaited(context.delivery.nowMs)
+    const { inheritedEnd, inheritedMembers, context } = this.#port
+    const mayBeHeld = offset < inheritedEnd && inheritedMembers.areAwaited(context.delivery.nowMs)
     if (!this.jobs.isObsolete(offset, mayBeHeld)) return this.ready.addAgain(offset, offset + 1)
     if (++this.progress.obsoleteCount >= this.#port.perTurn) {
-      this.places.holdKeysUntilStored([offset, offset + 1])
+      this.locks.holdKeysUntilStored([offset, offset + 1])
       this.#port.wake()
     }
     this.finish([offset, offset + 1])
@@ -363,7 +363,7 @@ export class MessageStates {
       this.#floors = floors
     }
     if (!this.progress.waitsForRecord) this.#deleted.read()
-    const hasReleased = this.places.releaseBacklogs()
+    const hasReleased = this.locks.releaseBacklogs()
     const hasTaken = ready.readAhead()
     this.progress.needsRecord()
     return hasReleased || hasTaken
@@ -436,7 +436,7 @@ export class MessageStates {
     const count = slice.countWhile(
       (offset) => this.jobs.kindAt(offset) === need.kind && this.suspects.limitOf(offset) === need.suspectLimit,
     )
-    if ((this.places.isOrdered || count < slice.count) && this.#port.readable) slice.open(this.#port.readable)
+    if ((this.locks.isOrdered || count < slice.count) && this.#port.readable) slice.open(this.#port.readable)
     const { batch, topic } = slice
     const all = Number.MAX_SAFE_INTEGER
     if (source instanceof TenantTurn) this.ready.tenantQueues!.skip(source)
@@ -451,8 +451,8 @@ export class MessageStates {
     else this.#aside.add(need, ranges)
     const holdsKeys = this.#port.topics().holdsKeys(topic, this.#port.context.delivery.nowMs)
     for (const [from, to] of pairsOf(ranges))
-      if (holdsKeys) this.places.leave(from, to)
-      else this.places.forget(from, to)
+      if (holdsKeys) this.locks.leave(from, to)
+      else this.locks.forget(from, to)
   }
 
   /** Set aside -> ready, when no other redelivery is ready. @returns whether any became ready */
@@ -526,7 +526,7 @@ export class MessageStates {
     if (this.revoked.isEmpty) return ranges
     const others = this.revoked.without(ranges)
     const { reached, unreached } = this.revoked.take(ranges)
-    for (const [from, to] of pairsOf(reached)) this.places.leave(from, to)
+    for (const [from, to] of pairsOf(reached)) this.locks.leave(from, to)
     this.#reportReady([...reached, ...unreached])
     for (const [from, to] of pairsOf(reached)) this.ready.addAgain(from, to)
     for (const [from, to] of pairsOf(unreached)) this.#forget(from, to)
@@ -584,7 +584,7 @@ export class MessageStates {
   fail(given: readonly number[], failure: Failure, onNoted?: () => void): void {
     const ranges = this.endRevoked(given)
     if (!isInterruption(failure.reason)) for (const [from, to] of pairsOf(ranges)) this.suspects.remove(from, to)
-    for (const [from, to] of pairsOf(ranges)) this.places.leave(from, to)
+    for (const [from, to] of pairsOf(ranges)) this.locks.leave(from, to)
     this.#failed.add(ranges, failure, onNoted)
     this.#noteFailed()
   }
@@ -596,7 +596,7 @@ export class MessageStates {
     const due = this.#dueTimes.takeDue(nowMs, this.#port.perTurn)
     for (const offset of due)
       if (!this.inherited.has(offset)) this.#handleDue(offset)
-      else if (this.#port.absent.areAwaited(nowMs)) this.#outlasting.add(offset)
+      else if (this.#port.inheritedMembers.areAwaited(nowMs)) this.#outlasting.add(offset)
       else this.#endInherited(offset)
     if (due.length === this.#port.perTurn) this.#resumeLater()
   }
@@ -604,7 +604,7 @@ export class MessageStates {
   /** Like {@link takeDue}, but before the due time and never at the back. Ignores messages that do not wait. */
   retryNow(offsets: readonly number[], nowMs: number): void {
     for (const offset of offsets) {
-      if (this.#isWithAbsent(offset) || !this.#unschedule(offset)) continue
+      if (this.#isInherited(offset) || !this.#unschedule(offset)) continue
       this.#port.roster.recordFirst([offset, offset + 1])
       const wait = this.attempts.waitOf(offset)!
       this.#noteWait(offset, wait.dueMs > nowMs ? { ...wait, dueMs: nowMs } : wait)
@@ -617,7 +617,7 @@ export class MessageStates {
   /** Waiting, ready, parked or set aside -> waiting, for a message that has failed. @returns false in other states */
   retryAt(offset: number, dueMs: number): boolean {
     const wait = this.attempts.waitOf(offset)
-    if (wait === undefined || this.#isWithAbsent(offset) || !this.#takeOut(offset)) return false
+    if (wait === undefined || this.#isInherited(offset) || !this.#takeOut(offset)) return false
     this.leases.forget(offset, offset + 1)
     this.#port.roster.recordFirst([offset, offset + 1])
     this.#noteWait(offset, { ...wait, reason: isInterruption(wait.reason) ? wait.reason : 'retry', dueMs })
@@ -667,7 +667,7 @@ export class MessageStates {
     // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
     // count of up to `attempt` is accepted.
     if (attempt < 1 || attempts.failuresOf(offset) > attempt || !this.#takeOut(offset)) return false
-    this.places.enter(offset)
+    this.locks.enter(offset)
     if (tenant !== undefined) this.ready.tenantQueues!.inWork.learn(offset, tenant.name)
     this.#givenBack.delete(offset)
     attempts.handleClaimed(offset, attempt)
@@ -687,8 +687,8 @@ export class MessageStates {
     this.revoked.add(revoked)
     for (const [from, to] of pairsOf([...held, ...inherited])) this.#pending.open(from, to)
     for (const offset of offsetsOf([...held, ...inherited, ...revoked])) {
-      this.places.lineUp(offset, offset + 1)
-      this.places.enter(offset)
+      this.locks.lineUp(offset, offset + 1)
+      this.locks.enter(offset)
     }
     for (const offset of offsetsOf(held)) this.attempts.hold(offset, this.jobs.attemptAt(offset) - 1, false)
     this.lease(held, untilMs, 'begun')
@@ -707,9 +707,9 @@ export class MessageStates {
   /** Waiting, ready or parked -> held back. @returns whether the message was free */
   holdBack(offset: number): boolean {
     this.leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
-    if (this.#isWithAbsent(offset) || !this.#takeOut(offset)) return false
+    if (this.#isInherited(offset) || !this.#takeOut(offset)) return false
     this.heldBack.add(offset, false)
-    this.places.enter(offset)
+    this.locks.enter(offset)
     return true
   }
 
@@ -722,7 +722,7 @@ export class MessageStates {
     for (const offset of offsetsOf(this.heldBack.within(0))) {
       if (!this.#unschedule(offset)) continue
       const wait = this.attempts.waitOf(offset)
-      this.places.leave(offset, offset + 1)
+      this.locks.leave(offset, offset + 1)
       if (this.isCancelled(offset)) this.finish([offset, offset + 1])
       else if (wait && (wait.dueMs > this.#port.context.delivery.nowMs || isSpent(wait, this.policy.limitsOf(offset))))
         this.#dueTimes.add(offset, wait.dueMs, this.#keepsPlace(wait))
@@ -743,7 +743,7 @@ export class MessageStates {
   markDead(offset: number, letterOffset: number): void {
     this.jobs.handleDead(offset, this.attempts.failuresOf(offset), letterOffset)
     this.#pending.markDead(offset, letterOffset)
-    this.places.holdKeysUntilStored([offset, offset + 1])
+    this.locks.holdKeysUntilStored([offset, offset + 1])
     this.#forget(offset, offset + 1)
     this.#port.handleProgress()
   }
@@ -762,7 +762,7 @@ export class MessageStates {
       this.#noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, ...NO_CRASHES })
       this.ready.addAgain(offset, offset + 1)
       // It gets its place in its key back before a later message is handed out.
-      this.places.lineUp(offset, offset + 1)
+      this.locks.lineUp(offset, offset + 1)
     }
     this.#port.handleProgress()
   }
@@ -803,7 +803,7 @@ export class MessageStates {
       if (hasCrashed(wait)) this.suspects.add([offset, offset + 1], 'begun')
       if (isLease(reason)) {
         this.inherited.add(offset, reason === 'running')
-        this.places.enter(offset)
+        this.locks.enter(offset)
       }
       if (reason !== 'running' && wait.followsCrash && (reason === 'lost' || wait.interruptions > 1))
         crashedAgain.push(offset)
@@ -821,7 +821,7 @@ export class MessageStates {
   }
 
   /** Whether a member that has not joined this leader has the message, or may have it. */
-  #isWithAbsent(offset: number): boolean {
+  #isInherited(offset: number): boolean {
     return this.inherited.has(offset) || this.heldBack.has(offset)
   }
 
@@ -844,7 +844,7 @@ export class MessageStates {
       this.#inheritedCrash = { ...loss, ...this.suspects.crashOf(offsetsOf(this.inherited.begun), loss.isShared) }
     }
     this.inherited.delete(offset)
-    this.places.leave(offset, offset + 1)
+    this.locks.leave(offset, offset + 1)
     if (this.finishIfCancelled(offset)) return
     const wait: Wait = { ...this.attempts.waitOf(offset)!, reason: isBegun ? 'lost' : 'requeued' }
     const atMs = this.#port.context.delivery.nowMs
@@ -920,12 +920,12 @@ export class MessageStates {
 
   #release(ranges: readonly number[], nowMs: number): void {
     for (const [from, to] of pairsOf(this.endRevoked(ranges))) {
-      this.places.leave(from, to)
+      this.locks.leave(from, to)
       this.ready.addGivenBack(from, to)
       this.leases.release(from, to)
       this.#reportReady([from, to])
       // A cancelled message would keep its key until its turn. It must, while an absent member may still work on it.
-      if (!this.#port.hasCancelled(from, to) || this.#port.absent.areAwaited(nowMs)) continue
+      if (!this.#port.hasCancelled(from, to) || this.#port.inheritedMembers.areAwaited(nowMs)) continue
       for (let offset = from; offset < to; offset++)
         if (this.isCancelled(offset) && this.#takeOut(offset)) this.finish([offset, offset + 1])
     }
@@ -937,7 +937,7 @@ export class MessageStates {
       this.#unschedule(offset) ||
       this.ready.removeAgain(offset, offset + 1).length > 0 ||
       this.#aside.delete(offset) ||
-      this.places.unpark(offset)
+      this.locks.unpark(offset)
     )
   }
 
@@ -958,14 +958,14 @@ export class MessageStates {
     this.attempts.finish(from, to)
     deleteOffsets(this.#releases, from, to)
     this.suspects.remove(from, to)
-    this.places.forget(from, to)
+    this.locks.forget(from, to)
   }
 
   /**
    * Notes as many failures as fit into the next record. The rest are noted after that record is taken.
    */
   #noteFailed(): void {
-    while (!this.progress.areNotesFull) {
+    while (!this.progress.isRecordFull) {
       const next = this.#failed.take()
       if (next === undefined) break
       this.#fail(next.offset, next.failure)
@@ -979,7 +979,7 @@ export class MessageStates {
     if (this.finishIfCancelled(offset)) return
     const [limits, interruptions] = [this.policy.limitsOf(offset), this.attempts.interruptionsOf(offset)]
     const isLast = diesOfFailure({ attempt: this.attempts.failuresOf(offset) + 1, interruptions }, limits)
-    const { cause, details, letterCause, clientId, reason, isFinal, delayMs, atMs } = this.roomWaits.review(
+    const { cause, details, letterCause, clientId, reason, isFinal, delayMs, atMs } = this.capacityWaits.review(
       failure,
       isLast,
     )

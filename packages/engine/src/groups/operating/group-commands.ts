@@ -93,7 +93,7 @@ export class GroupCommands {
     validateGroupName(name)
     const { delivery, needFeatureLevel } = this.#context
     const { records } = this.#consumerGroups
-    const known = records.coming(name)
+    const known = records.latest(name)
     const isPaused = change.isPaused ?? known?.isPaused ?? false
     const { by = 'an operator' } = change
     const { settings, pins } = changeByOperator(name, known, withImpliedLimit(name, known, change), { by, atMs: nowMs })
@@ -144,7 +144,7 @@ export class GroupCommands {
     by: string = settings.isProvisional ? 'a reader of its events' : 'its first job',
   ): void {
     const { records } = this.#consumerGroups
-    const known = records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)
+    const known = records.changing.has(name) ? records.latest(name) : this.#context.state.groups.get(name)
     if (known !== undefined && (!known.history?.isProvisional || settings.isProvisional)) return
     const { deadLetterTopic } = completeGroupSettings(name, settings)
     if (principal !== undefined && deadLetterTopic !== deadLetterTopicOf(name))
@@ -174,7 +174,7 @@ export class GroupCommands {
 
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */
   pause(name: string, isPaused: boolean, nowMs: number, onCommitted?: Reply<undefined>): void {
-    const { settings } = this.#consumerGroups.records.coming(name) ?? this.#of(name)
+    const { settings } = this.#consumerGroups.records.latest(name) ?? this.#of(name)
     const { records } = this.#consumerGroups
     const more = isPaused ? [] : records.endOfPause(name, null, nowMs)
     const reply = this.#consumerGroups.afterRecall(name, onCommitted)
@@ -228,7 +228,7 @@ export class GroupCommands {
 
   /** The check of {@link remove} that no purge can satisfy. @throws GomqError SUBSCRIPTION_IN_USE @unstable */
   checkHasNoMembers(name: string): void {
-    const members = this.#consumerGroups.workOf(name)?.members.size ?? 0
+    const members = this.#consumerGroups.coordinatorOf(name)?.members.size ?? 0
     const { group, consumer } = nounsOf(name)
     if (members > 0)
       throw new GomqError(
@@ -243,10 +243,10 @@ export class GroupCommands {
    */
   remove(name: string, nowMs: number, onCommitted?: Reply<undefined>): void {
     this.#of(name)
-    const work = this.#consumerGroups.workOf(name)
+    const coordinator = this.#consumerGroups.coordinatorOf(name)
     this.checkHasNoMembers(name)
     const nouns = nounsOf(name)
-    if (work?.taken.isEmpty === false || this.#context.state.taken.of(name)?.leases.size)
+    if (coordinator?.httpLeases.isEmpty === false || this.#context.state.taken.of(name)?.leases.size)
       throw new GomqError(
         'SUBSCRIPTION_IN_USE',
         `workers have taken ${nouns.message}s of the ${nouns.group} over HTTP; stop them and wait for their leases to end, or purge the ${nouns.group}, then remove it`,
@@ -308,12 +308,13 @@ export class GroupCommands {
 
   /** Cancels the running jobs that a seek will pass. So their workers hear the same end as their callers. */
   #cancelRunningJobs(name: string, position: number, nowMs: number, by: string | undefined): void {
-    const work = this.#consumerGroups.ifReady(name, nowMs)?.work ?? this.#consumerGroups.workOf(name)
-    const offsets = [...offsetsOf(work?.holders.running ?? [])].filter(
-      (offset) => offset < position && work!.messages.jobs.handleCancelled(offset, 'skipped', by),
+    const coordinator =
+      this.#consumerGroups.ifReady(name, nowMs)?.coordinator ?? this.#consumerGroups.coordinatorOf(name)
+    const offsets = [...offsetsOf(coordinator?.holders.running ?? [])].filter(
+      (offset) => offset < position && coordinator!.messages.jobs.handleCancelled(offset, 'skipped', by),
     )
     if (offsets.length === 0) return
-    work!.cancel(offsets, nowMs)
+    coordinator!.cancel(offsets, nowMs)
     this.#consumerGroups.records.flush(nowMs)
   }
 
@@ -327,7 +328,7 @@ export class GroupCommands {
     const group = this.#of(name)
     const areDead = change === 'revive' || change === 'discard'
     const messages = areDead ? group.dead : group.waiting
-    const passedOver = areDead ? this.#comingBack(name) : this.#consumerGroups.workOf(name)?.holders.held
+    const passedOver = areDead ? this.#comingBack(name) : this.#consumerGroups.coordinatorOf(name)?.holders.held
     const found = [...offsets].filter((offset) => messages.has(offset) && !passedOver?.has(offset))
     this.#consumerGroups.changeMessages(group, change, found, nowMs, onCommitted)
     return found.length

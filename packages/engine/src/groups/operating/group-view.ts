@@ -89,17 +89,17 @@ export interface GroupView {
   readonly counts: GroupCounts
 }
 
-/** The current state of a group. @param work  undefined: this leader has not created it yet */
+/** The current state of a group. @param coordinator  undefined: this leader has not created it yet */
 export function groupView(
   group: Group,
-  work: GroupCoordinator | undefined,
+  coordinator: GroupCoordinator | undefined,
   { connections, delivery, state, jobPort, missedQos0 }: EngineContext,
 ): GroupView {
-  const places = placesOf(state, group, work)
+  const places = placesOf(state, group, coordinator)
   const position = Math.min(...places.map((place) => place.position)) as Offset
-  const waiting = work?.holders.waitingUnheld ?? group.waiting.size
-  const returned = Math.max(0, (work?.holders.unheld ?? unfinished(group)) - waiting)
-  const pausedUntilMs = work?.pauses.untilMsOf(null) ?? state.tenantLimits.pausesOf(group.name).get(null) ?? 0
+  const waiting = coordinator?.holders.waitingUnheld ?? group.waiting.size
+  const returned = Math.max(0, (coordinator?.holders.unheld ?? unfinished(group)) - waiting)
+  const pausedUntilMs = coordinator?.pauses.untilMsOf(null) ?? state.tenantLimits.pausesOf(group.name).get(null) ?? 0
   const { counts, rules } = jobPort.of(group.name)
   return {
     name: group.name,
@@ -108,21 +108,21 @@ export function groupView(
     history: group.history,
     position,
     places,
-    reached: reachedOf(state, group, work),
+    reached: reachedOf(state, group, coordinator),
     pausedUntilMs: pausedUntilMs > delivery.nowMs ? pausedUntilMs : undefined,
     lag: delivery.lagFrom(position) + returned,
-    inWork: work?.holders.inWork ?? 0,
-    inWorkSinceMs: earliest((work?.holders.all ?? []).map((member) => member.heldSinceMs)),
+    inWork: coordinator?.holders.inWork ?? 0,
+    inWorkSinceMs: earliest((coordinator?.holders.all ?? []).map((member) => member.heldSinceMs)),
     waiting,
     returned,
     unpublishedJobs: counts?.unpublished,
-    publishedJobs: rules.ownsMessages ? (counts?.published ?? 0) + cancelledInWork(state, work) : undefined,
+    publishedJobs: rules.ownsMessages ? (counts?.published ?? 0) + cancelledInWork(state, coordinator) : undefined,
     dead: group.dead.size,
     missed: state.missed.get(group.name),
     missedQos0: missedQos0(group.name) || undefined,
-    isWindowFull: work?.isWindowFull ?? false,
-    members: work === undefined ? [] : membersOf(work, connections),
-    counts: { ...(work?.counts ?? NO_COUNTS) },
+    isWindowFull: coordinator?.isWindowFull ?? false,
+    members: coordinator === undefined ? [] : membersOf(coordinator, connections),
+    counts: { ...(coordinator?.counts ?? NO_COUNTS) },
   }
 }
 
@@ -130,7 +130,7 @@ export function groupView(
 export function placesOf(
   { cancelled, erasures }: EngineContext['state'],
   group: Group,
-  work: Pick<GroupCoordinator, 'positions'> | undefined,
+  coordinator: Pick<GroupCoordinator, 'positions'> | undefined,
 ): GroupPlace[] {
   const cancelledWithin = (from: number, to: number) => {
     let count = 0
@@ -139,7 +139,7 @@ export function placesOf(
     return count
   }
   const topics = new GroupTopics(group)
-  const positions = work?.positions ?? group.positions
+  const positions = coordinator?.positions ?? group.positions
   const lowest = Math.min(...positions)
   const bounds = group.periods.flatMap(({ spans }) => spans.flatMap(([, , from, to]) => [from, to]))
   const floors = new Set(bounds.filter((floor) => floor > lowest))
@@ -156,9 +156,9 @@ export function placesOf(
 }
 
 /** All HTTP requests of one user and process count as one consumer, while they wait or hold messages. */
-function membersOf(work: GroupCoordinator, connections: EngineContext['connections']): MemberView[] {
+function membersOf(coordinator: GroupCoordinator, connections: EngineContext['connections']): MemberView[] {
   const views = new Map<object | string, MemberView>()
-  for (const member of [...work.members, ...work.taken.takers]) {
+  for (const member of [...coordinator.members, ...coordinator.httpLeases.httpWorkers]) {
     const { connection, heldCount, isRequest, process, slots } = member
     const remote = isRequest ? connection.remote : (connections.get(connection.id)?.remote ?? '')
     const key = isRequest ? `${connection.clientId} ${remote} ${process}` : member
@@ -179,22 +179,22 @@ function membersOf(work: GroupCoordinator, connections: EngineContext['connectio
 function reachedOf(
   state: EngineContext['state'],
   group: Group,
-  work: GroupCoordinator | undefined,
+  coordinator: GroupCoordinator | undefined,
 ): GroupView['reached'] {
   const { backlogs } = state
-  const current = work === undefined ? backlogs.of(group.name) : work.backlogPlaces
-  const positions = [...(current?.reach ?? work?.positions ?? group.positions)]
+  const current = coordinator === undefined ? backlogs.of(group.name) : coordinator.backlogPlaces
+  const positions = [...(current?.reach ?? coordinator?.positions ?? group.positions)]
   const isExact = backlogs.formerOf(group.name).every(({ reach }) => Math.max(...reach) <= Math.min(...positions))
   if (current === undefined && isExact) return undefined
-  let queued = work?.messages.ready.backlogs.count ?? 0
-  if (work === undefined) for (const { count } of current?.table.values() ?? []) queued += count
+  let queued = coordinator?.messages.ready.backlogs.count ?? 0
+  if (coordinator === undefined) for (const { count } of current?.table.values() ?? []) queued += count
   return { places: placesOf(state, group, { positions }), queued, isExact }
 }
 
-function cancelledInWork({ cancelled }: EngineContext['state'], work: GroupCoordinator | undefined): number {
-  const barred = work && cancelled.of(work.name)
+function cancelledInWork({ cancelled }: EngineContext['state'], coordinator: GroupCoordinator | undefined): number {
+  const barred = coordinator && cancelled.of(coordinator.name)
   let count = 0
-  for (const [from, to] of pairsOf(barred ? work.holders.held.toArray() : []))
+  for (const [from, to] of pairsOf(barred ? coordinator.holders.held.toArray() : []))
     for (const [first, end] of pairsOf(barred!.within(from, to))) count += end - first
   return count
 }

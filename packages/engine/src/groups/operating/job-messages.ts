@@ -44,24 +44,26 @@ export class JobMessages implements MessagesOfGroup {
 
   get topics(): GroupTopics | undefined {
     const [{ records }, name] = [this.#groups, this.#name]
-    const group = records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)
+    const group = records.changing.has(name) ? records.latest(name) : this.#context.state.groups.get(name)
     return group && topicsOf(group)
   }
 
   get pausedUntilMs(): number {
-    return this.#work?.pauses.untilMsOf(null) ?? this.#context.state.tenantLimits.pausesOf(this.#name).get(null) ?? 0
+    return (
+      this.#coordinator?.pauses.untilMsOf(null) ?? this.#context.state.tenantLimits.pausesOf(this.#name).get(null) ?? 0
+    )
   }
 
   get members(): ReadonlySet<Worker> | undefined {
-    return this.#work?.members
+    return this.#coordinator?.members
   }
 
   get inWork(): number {
-    return this.#work?.holders.inWork ?? 0
+    return this.#coordinator?.holders.inWork ?? 0
   }
 
   held(): Pick<OffsetRanges, 'has'> | undefined {
-    return this.#work?.holders.heldLookup
+    return this.#coordinator?.holders.heldLookup
   }
 
   stateOf(offset: number, member?: null): HandedState | undefined {
@@ -70,39 +72,39 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   holderOf(offset: number): MessageHolder {
-    const { kind = 'none', member, isInWork = false, isBegun = false } = this.#work?.holders.of(offset) ?? {}
+    const { kind = 'none', member, isInWork = false, isBegun = false } = this.#coordinator?.holders.of(offset) ?? {}
     return { member, isInWork, mayBeInWork: kind !== 'none', isBegun }
   }
 
   isHeldBy(offset: number, holder: JobHolder | string): boolean | undefined {
     if (!this.prepare()) return undefined
-    if (typeof holder === 'string') return this.#work?.taken.receiptOf(offset) === holder
-    const { member, kind = 'none' } = this.#work?.holders.of(offset) ?? {}
+    if (typeof holder === 'string') return this.#coordinator?.httpLeases.receiptOf(offset) === holder
+    const { member, kind = 'none' } = this.#coordinator?.holders.of(offset) ?? {}
     if (member === undefined) return kind === 'none' ? false : undefined
     return member.key === holder.member && member.heldWithin(holder.handout, offset, offset + 1).length > 0
   }
 
   wasLastRunBy(offset: number, saver: Saver, run: Partial<Pick<WorkerRun, 'worker' | 'process'>>): boolean {
     if (typeof saver === 'string')
-      return run.worker === HTTP_WORKER_CLIENT_ID && this.#work?.taken.wasLast(offset, saver) === true
+      return run.worker === HTTP_WORKER_CLIENT_ID && this.#coordinator?.httpLeases.wasLast(offset, saver) === true
     if (run.worker === saver.worker) return true
     // A client without an id of its own gets a new one with each connection.
-    const member = [...(this.#work?.members ?? [])].find(({ key }) => key === saver.member)
+    const member = [...(this.#coordinator?.members ?? [])].find(({ key }) => key === saver.member)
     return run.process !== undefined && run.process === member?.process
   }
 
-  isAway(member: number): boolean {
-    return this.#work?.holders.away.has(member) === true
+  isDisconnected(member: number): boolean {
+    return this.#coordinator?.holders.disconnected.has(member) === true
   }
 
   workers(): ListedWorker[] {
     const now = this.#at(this.#nowMs)
-    const members = now ? groupView(now.group, now.work, this.#context).members : []
+    const members = now ? groupView(now.group, now.coordinator, this.#context).members : []
     return members.map(({ clientId, host = null, pid = null, inWork }) => ({ clientId, host, pid, inWork }))
   }
 
   notesOf(offset: number): MessageNotes {
-    const messages = this.#work?.messages
+    const messages = this.#coordinator?.messages
     // A message that is set aside keeps its key before any record says so, and no member has it.
     const isAside = messages?.isAside(offset) === true && !messages.attempts.has(offset)
     return {
@@ -114,12 +116,12 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   attemptOf(offset: number): number {
-    return this.#work!.messages.attempts.attemptOf(offset)
+    return this.#coordinator!.messages.attempts.attemptOf(offset)
   }
 
   hasMissed(topic: string, offset: number): boolean {
     const now = this.#at(this.#nowMs)
-    return now !== undefined && this.#standingOf({ ...now, work: undefined }, topic, offset) === 'missed'
+    return now !== undefined && this.#standingOf({ ...now, coordinator: undefined }, topic, offset) === 'missed'
   }
 
   errorIn(letter: DecodedRecord): LetterError | undefined {
@@ -141,7 +143,7 @@ export class JobMessages implements MessagesOfGroup {
     const standing = this.#standingOf(now, topic, offset)
     if (standing === 'inWork' || standing === 'waiting') return undefined
     if (standing !== 'ahead' && standing !== 'returned') return `its message is ${standing}`
-    return now.work?.couldHandOut(topic, offset, nowMs) ? 'a free member does not get it' : undefined
+    return now.coordinator?.couldHandOut(topic, offset, nowMs) ? 'a free member does not get it' : undefined
   }
 
   makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void {
@@ -151,7 +153,7 @@ export class JobMessages implements MessagesOfGroup {
   set(settings: GroupSettingsPart & PinChange, principal: Principal, reply: Reply<undefined>): void {
     const [name, { filters }] = [this.#name, queueTopics(this.#name)]
     const deadLetterTopic = settings.deadLetterTopic ?? undefined
-    checkSetsGroup(principal, name, this.#groups.records.coming(name)?.settings, { deadLetterTopic }, filters)
+    checkSetsGroup(principal, name, this.#groups.records.latest(name)?.settings, { deadLetterTopic }, filters)
     // Labels are set only over HTTP, where the broker checks the permissions that some of them need.
     const change = { ...settings, labels: null, by: reply.by, isByTeam: isTeamOf(principal, filters) }
     this.#commands.put(name, change, undefined, this.#nowMs, reply)
@@ -166,10 +168,10 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   recall(offsets: readonly number[]): void {
-    if (this.#work === undefined || offsets.length === 0) return
+    if (this.#coordinator === undefined || offsets.length === 0) return
     const wanted = new Set(offsets)
-    this.#work.recalls.recall((offset) => wanted.has(offset))
-    this.#groups.handOutLater(this.#work)
+    this.#coordinator.recalls.recall((offset) => wanted.has(offset))
+    this.#groups.handOutLater(this.#coordinator)
   }
 
   prepare(): boolean {
@@ -185,43 +187,43 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   cancel(offsets: readonly number[]): void {
-    if (this.#work === undefined) this.#groups.records.cancellations.add(this.#name, offsets)
-    else this.#work.cancel(offsets, this.#nowMs)
+    if (this.#coordinator === undefined) this.#groups.records.cancellations.add(this.#name, offsets)
+    else this.#coordinator.cancel(offsets, this.#nowMs)
   }
 
   retryNow(offsets: readonly number[]): void {
-    this.#work!.messages.retryNow(offsets, this.#nowMs)
-    this.#groups.handOutLater(this.#work!)
+    this.#coordinator!.messages.retryNow(offsets, this.#nowMs)
+    this.#groups.handOutLater(this.#coordinator!)
   }
 
   retryAt(offset: number, dueMs: number): boolean {
-    return this.#work!.messages.retryAt(offset, dueMs)
+    return this.#coordinator!.messages.retryAt(offset, dueMs)
   }
 
   revive(offsets: readonly number[], isAlone?: boolean): void {
-    this.#work!.messages.revive(offsets, isAlone)
-    this.#groups.handOutLater(this.#work!)
+    this.#coordinator!.messages.revive(offsets, isAlone)
+    this.#groups.handOutLater(this.#coordinator!)
   }
 
   failByChild(offset: number): void {
-    this.#work?.messages.failByChild(offset)
+    this.#coordinator?.messages.failByChild(offset)
   }
 
   discard(offsets: readonly number[]): void {
-    this.#work!.messages.discard(offsets, this.#nowMs)
+    this.#coordinator!.messages.discard(offsets, this.#nowMs)
   }
 
   handleUpdated(offset: number, changed: { readonly priority: boolean; readonly value: boolean }): void {
-    const work = this.#work
-    if (work === undefined) return
-    if (changed.priority) work.messages.handlePriority(offset)
+    const coordinator = this.#coordinator
+    if (coordinator === undefined) return
+    if (changed.priority) coordinator.messages.handlePriority(offset)
     // A message in work is read anew in any case. Frequent saves must not keep its group from reading the others.
-    if (changed.value && !work.holders.of(offset).isInWork) work.messages.ready.readAnew()
-    this.#groups.handOutLater(work)
+    if (changed.value && !coordinator.holders.of(offset).isInWork) coordinator.messages.ready.readAnew()
+    this.#groups.handOutLater(coordinator)
   }
 
-  get #work(): GroupCoordinator | undefined {
-    return this.#groups.workOf(this.#name)
+  get #coordinator(): GroupCoordinator | undefined {
+    return this.#groups.coordinatorOf(this.#name)
   }
 
   get #nowMs(): number {
@@ -231,7 +233,7 @@ export class JobMessages implements MessagesOfGroup {
   #at(nowMs: number): GroupNow | undefined {
     const { state } = this.#context
     const group = state.groups.get(this.#name)
-    return group && { state, group, work: this.#work, nowMs }
+    return group && { state, group, coordinator: this.#coordinator, nowMs }
   }
 
   #standingOf(now: GroupNow, topic: string, offset: number) {

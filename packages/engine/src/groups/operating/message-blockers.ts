@@ -9,16 +9,18 @@ export class MessageBlockers {
   readonly keyHolders: Map<number, number> = new Map()
   readonly #offsets: number[]
 
-  constructor(work: GroupCoordinator | undefined, offsets: readonly number[]) {
+  constructor(coordinator: GroupCoordinator | undefined, offsets: readonly number[]) {
     this.#offsets = offsets.toSorted((a, b) => a - b)
-    if (work === undefined || offsets.length === 0) return
-    for (const member of [...work.members, ...work.holders.away.members]) this.#note(this.members, member.held, member)
+    if (coordinator === undefined || offsets.length === 0) return
+    for (const member of [...coordinator.members, ...coordinator.holders.disconnected.members])
+      this.#note(this.members, member.held, member)
     // There may be an HTTP worker for each message in work.
     for (const offset of offsets) {
-      const taker = work.taken.takerOf(offset)
-      if (taker?.has(offset)) this.members.set(offset, taker)
+      const httpWorker = coordinator.httpLeases.httpWorkerOf(offset)
+      if (httpWorker?.has(offset)) this.members.set(offset, httpWorker)
     }
-    for (const [holder, ranges] of work.messages.places.keyLines(offsets)) this.#note(this.keyHolders, ranges, holder)
+    for (const [holder, ranges] of coordinator.messages.locks.keyLines(offsets))
+      this.#note(this.keyHolders, ranges, holder)
   }
 
   #note<Value>(found: Map<number, Value>, ranges: readonly number[], value: Value): void {

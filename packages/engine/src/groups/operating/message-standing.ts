@@ -47,7 +47,7 @@ export function messageStanding(
   offset: Offset,
   key?: MessageKey,
 ): MessageStanding | undefined {
-  const { state, group, work, nowMs } = now
+  const { state, group, coordinator, nowMs } = now
   const { missed, policies } = state
   if (group.dead.has(offset)) return { state: 'dead' }
   const job = jobs.of(group.name).storedAt(offset)
@@ -58,12 +58,12 @@ export function messageStanding(
     return { state: 'cancelled', atMs: note?.atMs || null } as const
   }
   if (barred?.has(offset)) return cancelled()
-  const waitsFor = key === undefined ? undefined : work?.messages.places.blockerOf(topic, key, offset)
-  const waitsForJob = job && work?.messages.places.otherJobOf(offset)
+  const waitsFor = key === undefined ? undefined : coordinator?.messages.locks.blockerOf(topic, key, offset)
+  const waitsForJob = job && coordinator?.messages.locks.otherJobOf(offset)
   const behindKey = waitsFor !== undefined ? { waitsFor } : waitsForJob && { waitsForJob }
   const unfinished = messageState(now, offset)
   if (unfinished?.state === 'inWork') {
-    const sinceMs = unfinished.member?.heldFrom(offset, 1)[0]?.sinceMs ?? Math.max(0, work?.inheritedMs ?? 0)
+    const sinceMs = unfinished.member?.heldFrom(offset, 1)[0]?.sinceMs ?? Math.max(0, coordinator?.inheritedMs ?? 0)
     return { state: 'inWork', sinceMs: sinceMs || nowMs, ...consumerOf(unfinished) }
   }
   if (unfinished?.state === 'waiting') return { state: 'waiting', ...retryOf(now, offset, unfinished) }
@@ -75,7 +75,7 @@ export function messageStanding(
     if (its !== level || offset >= to || offset < topics.firstNewFrom(topic, from)) return false
     return policies.get(filter) === undefined ? topicMatches(filter, topic) : policies.for(topic)?.filter === filter
   })
-  if (offset >= firstNewIn(state, group, work)(topic, key))
+  if (offset >= firstNewIn(state, group, coordinator)(topic, key))
     return isMissed && offset < policies.floorOf(topic) ? { state: 'missed' } : { state: 'ahead', ...behindKey }
   const hadOtherTopics = group.formerTopics.find(([to]) => offset < to)?.[1].every((each) => !topicMatches(each, topic))
   if (job?.stage === 'dead') return { state: 'dead', isDiscarded: true, attempts: job.attempt, atMs: job.atMs }

@@ -29,13 +29,15 @@ export interface GroupNow {
   readonly state: CommittedState
   readonly group: Group
   /** Undefined: this leader has not created it yet. */
-  readonly work: GroupCoordinator | undefined
+  readonly coordinator: GroupCoordinator | undefined
   readonly nowMs: number
 }
 
 /** The wait of a message, whether or not the leader has loaded its group; undefined: it has none. */
-export function currentWaitOf({ state, group, work, nowMs }: GroupNow, offset: number): Wait | undefined {
-  return work === undefined ? storedWaitOf(state, group, offset, nowMs) : work.messages.attempts.waitOf(offset)
+export function currentWaitOf({ state, group, coordinator, nowMs }: GroupNow, offset: number): Wait | undefined {
+  return coordinator === undefined
+    ? storedWaitOf(state, group, offset, nowMs)
+    : coordinator.messages.attempts.waitOf(offset)
 }
 
 /**
@@ -46,10 +48,10 @@ export function currentWaitOf({ state, group, work, nowMs }: GroupNow, offset: n
 export function messageState(
   now: GroupNow,
   offset: number,
-  member: Member | null = now.work?.holders.of(offset).member ?? null,
+  member: Member | null = now.coordinator?.holders.of(offset).member ?? null,
 ): MessageState | undefined {
-  const { group, work } = now
-  const messages = work?.messages
+  const { group, coordinator } = now
+  const messages = coordinator?.messages
   if (member !== null) {
     const [failures, attempt] = [messages!.attempts.failuresOf(offset), messages!.attempts.attemptOf(offset)]
     return { state: 'inWork', failures, attempt, isBegun: member.hasBegun(offset), member }

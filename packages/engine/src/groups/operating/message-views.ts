@@ -29,17 +29,17 @@ export interface MessageWaiting {
 
 /** Up to `countMax` messages that consumers of a group hold, ordered by offset, from `from` on. */
 export function messagesInWork(now: GroupNow, from: number, countMax: number): MessageInWork[] {
-  const { work } = now
-  if (work === undefined) return []
-  const found = work.holders.all.flatMap((member) =>
+  const { coordinator } = now
+  if (coordinator === undefined) return []
+  const found = coordinator.holders.all.flatMap((member) =>
     member
       .heldFrom(from, countMax)
       .map(({ offset, sinceMs }) => ({ member: member as Member | null, offset, sinceMs })),
   )
   let left = countMax
-  for (const offset of offsetsOf(work.messages.inherited.within(from))) {
+  for (const offset of offsetsOf(coordinator.messages.inherited.within(from))) {
     if (left-- === 0) break
-    found.push({ member: null, offset, sinceMs: work.inheritedMs })
+    found.push({ member: null, offset, sinceMs: coordinator.inheritedMs })
   }
   return found
     .sort((a, b) => a.offset - b.offset)
@@ -61,11 +61,13 @@ export function consumerOf({ attempt, member }: InWork): Pick<MessageInWork, 'at
 /** Up to `countMax` messages of a group that wait for a retry, ordered by offset, from `from` on. */
 export function messagesWaiting(now: GroupNow, from: number, countMax: number): MessageWaiting[] {
   const found: MessageWaiting[] = []
-  const held = now.work?.holders.heldLookup
+  const held = now.coordinator?.holders.heldLookup
   for (const [offset] of now.group.waiting.ascendingFrom(from)) {
     if (found.length === countMax) break
     const state =
-      held?.has(offset) || now.work?.messages.attempts.isFinished(offset) ? undefined : messageState(now, offset, null)
+      held?.has(offset) || now.coordinator?.messages.attempts.isFinished(offset)
+        ? undefined
+        : messageState(now, offset, null)
     if (state?.state === 'waiting') found.push({ offset: offset as Offset, ...retryOf(now, offset, state) })
   }
   return found

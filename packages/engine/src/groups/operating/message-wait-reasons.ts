@@ -17,7 +17,7 @@ export class MessageWaitReasons implements WaitFacts {
   readonly #jobs: JobPort
   readonly #now: GroupNow
   readonly #blockers: MessageBlockers
-  readonly #away: ReadonlySet<Member>
+  readonly #disconnected: ReadonlySet<Member>
   readonly #missingWorkers: WaitCause | undefined
   readonly #workersByKind = new Map<string, KindWorkers>()
   #cancelled: ReadonlyMap<number, Member> | undefined
@@ -26,8 +26,8 @@ export class MessageWaitReasons implements WaitFacts {
   constructor(jobs: JobPort, now: GroupNow, offsets: readonly number[]) {
     this.#jobs = jobs
     this.#now = now
-    this.#blockers = new MessageBlockers(now.work, offsets)
-    this.#away = new Set(now.work?.holders.away.members)
+    this.#blockers = new MessageBlockers(now.coordinator, offsets)
+    this.#disconnected = new Set(now.coordinator?.holders.disconnected.members)
     this.#missingWorkers = missingWorkers(now)
   }
 
@@ -44,26 +44,30 @@ export class MessageWaitReasons implements WaitFacts {
   }
 
   lostSinceMs(offset: number): number | undefined {
-    const { state, group, work, nowMs } = this.#now
+    const { state, group, coordinator, nowMs } = this.#now
     const member = this.#blockers.members.get(offset)
     if (member !== undefined)
-      return this.#away.has(member) || work!.isFrozen(member, nowMs) ? member.connection.lastHeardMs : undefined
+      return this.#disconnected.has(member) || coordinator!.isFrozen(member, nowMs)
+        ? member.connection.lastHeardMs
+        : undefined
     // A worker over HTTP has no connection that it could lose.
-    return state.taken.of(group.name)?.leases.has(offset) ? undefined : (work?.inheritedMs ?? nowMs)
+    return state.taken.of(group.name)?.leases.has(offset) ? undefined : (coordinator?.inheritedMs ?? nowMs)
   }
 
   causeOf(offset: number, { tenant = '', kind = '' }: JobTraits, isNew: boolean): WaitCause {
-    const { group, work } = this.#now
+    const { group, coordinator } = this.#now
     const cause = this.#firstCauseOf(offset, group.settings.tenants && tenant, kind, isNew)
     // More workers would not help while handlers are refused.
-    const isStalled = (cause.reason === 'busy' || cause.reason === 'window') && work?.messages.roomWaits.isStalled
+    const isStalled =
+      (cause.reason === 'busy' || cause.reason === 'window') && coordinator?.messages.capacityWaits.isStalled
     if (isStalled && this.#jobs.isNearlyFull()) return { reason: 'memory' }
-    if (cause.reason === 'limit' && this.#haveAbsentAllSlots(cause.tenant, work!)) return { reason: 'lostWorker' }
+    if (cause.reason === 'limit' && this.#haveAbsentAllSlots(cause.tenant, coordinator!))
+      return { reason: 'lostWorker' }
     if ((cause.reason !== 'busy' && cause.reason !== 'limit') || cause.isIsolating) return cause
     const behind = this.#findCancelled((other, member) =>
       cause.reason === 'busy'
         ? member.hasKind(kind) && !member.isReady
-        : cause.tenant === undefined || (work!.messages.jobs.traitsAt(other)?.tenant ?? '') === tenant,
+        : cause.tenant === undefined || (coordinator!.messages.jobs.traitsAt(other)?.tenant ?? '') === tenant,
     )
     return behind === undefined ? cause : { ...cause, behind }
   }
@@ -74,46 +78,47 @@ export class MessageWaitReasons implements WaitFacts {
 
   /** Whether only absent workers of an earlier leader count against the limit of a tenant, or else of the group. */
   #haveAbsentAllSlots(tenant: string | undefined, { holders, messages }: GroupCoordinator): boolean {
-    if (!holders.absent.areAwaited(this.#now.nowMs)) return false
+    if (!holders.inheritedMembers.areAwaited(this.#now.nowMs)) return false
     const own = tenant === undefined ? undefined : messages.ready.tenantQueues?.tenants.get(tenant)
     return own ? own.inWork === own.absent : holders.inWork === messages.inherited.count
   }
 
   #findCancelled(hasSlot: (offset: number, member: Member) => boolean): number | undefined {
-    const { state, group, work } = this.#now
+    const { state, group, coordinator } = this.#now
     if (state.cancelled.of(group.name) === undefined) return undefined
-    this.#cancelled ??= onlyCancelled(work!)
+    this.#cancelled ??= onlyCancelled(coordinator!)
     for (const [offset, member] of this.#cancelled) if (hasSlot(offset, member)) return offset
     return undefined
   }
 
   #firstCauseOf(offset: number, tenant: string | undefined, kind: string, isNew: boolean): WaitCause {
-    const { state, group, work } = this.#now
+    const { state, group, coordinator } = this.#now
     const { tenants, rate, ratePerSec } = group.settings
     const limits = tenants && limitsOf(tenants, state.tenantLimits.ownOf(group.name).get(tenant!))
     const pause = this.#pauseOf(undefined, group.isPaused) ?? (limits && this.#pauseOf(tenant, limits.isPaused))
     if (pause !== undefined) return pause
-    if (work === undefined) return { reason: 'noWorker' }
-    if (work.holders.of(offset).isAbsent) return { reason: 'lostWorker' }
+    if (coordinator === undefined) return { reason: 'noWorker' }
+    if (coordinator.holders.of(offset).isAbsent) return { reason: 'lostWorker' }
     if (this.#missingWorkers !== undefined) return this.#missingWorkers
-    const workers = this.#workersOf(kind, work)
+    const workers = this.#workersOf(kind, coordinator)
     if (workers === 'missing') return { reason: 'noWorker', kind }
-    const cause = this.#otherJobOf(offset, work)
+    const cause = this.#otherJobOf(offset, coordinator)
     if (cause !== undefined) return cause
-    if (isNew && work.isWindowFull) return { reason: 'window' }
-    const known = work.messages.ready.tenantQueues?.tenants
+    if (isNew && coordinator.isWindowFull) return { reason: 'window' }
+    const known = coordinator.messages.ready.tenantQueues?.tenants
     const own = known?.get(tenant ?? '')
-    const hold = causeOfBlock(own && known!.holdOf(own), tenant) ?? causeOfBlock(work.hold)
+    const hold = causeOfBlock(own && known!.holdOf(own), tenant) ?? causeOfBlock(coordinator.blockingLimit)
     if (hold !== undefined || workers === 'busy') return hold ?? { reason: 'busy' }
-    if (workers === 'isolating' || work.waitsForSuspects(offset, kind)) return { reason: 'busy', isIsolating: true }
-    if (isNew && own === undefined && work.messages.ready.isFullOfTenants) return { reason: 'memory', tenant }
+    if (workers === 'isolating' || coordinator.waitsForSuspects(offset, kind))
+      return { reason: 'busy', isIsolating: true }
+    if (isNew && own === undefined && coordinator.messages.ready.isFullOfTenants) return { reason: 'memory', tenant }
     // A rate has quota between two of its ticks, and the backlog of a key knows only its next jobs.
-    if (isNew && work.messages.ready.backlogs.table.sizeOf('key') > 0) return { reason: 'key' }
+    if (isNew && coordinator.messages.ready.backlogs.table.sizeOf('key') > 0) return { reason: 'key' }
     return limits?.rate ? { reason: 'rate', tenant } : { reason: rate || ratePerSec ? 'rate' : 'busy' }
   }
 
-  #workersOf(kind: string, work: GroupCoordinator): KindWorkers {
-    if (!this.#workersByKind.has(kind)) this.#workersByKind.set(kind, workersOf(kind, work, this.#now.nowMs))
+  #workersOf(kind: string, coordinator: GroupCoordinator): KindWorkers {
+    if (!this.#workersByKind.has(kind)) this.#workersByKind.set(kind, workersOf(kind, coordinator, this.#now.nowMs))
     return this.#workersByKind.get(kind)!
   }
 
@@ -124,19 +129,19 @@ export class MessageWaitReasons implements WaitFacts {
     return until > nowMs ? { reason: 'pause', tenant, until } : undefined
   }
 
-  #otherJobOf(offset: number, work: GroupCoordinator): WaitCause | undefined {
+  #otherJobOf(offset: number, coordinator: GroupCoordinator): WaitCause | undefined {
     const holder = this.#blockers.keyHolders.get(offset) ?? offset
     if (holder !== offset && this.lacksRoom(holder)) return { reason: 'memory' }
     if (holder !== offset) return { reason: 'key', behind: holder }
-    const other = work.messages.places.otherJobOf(offset)
+    const other = coordinator.messages.locks.otherJobOf(offset)
     return other && { reason: other === 'name' ? 'name' : 'children' }
   }
 }
 
 /** The messages whose handlers run, if all are cancelled. Otherwise the list of running jobs explains a wait. */
-function onlyCancelled({ members, holders, taken, messages }: GroupCoordinator): Map<number, Member> {
+function onlyCancelled({ members, holders, httpLeases, messages }: GroupCoordinator): Map<number, Member> {
   const cancelled = new Map<number, Member>()
-  for (const some of [members, holders.away.members, taken.takers])
+  for (const some of [members, holders.disconnected.members, httpLeases.httpWorkers])
     for (const member of some)
       for (const offset of offsetsOf(member.heldByStart.begun)) {
         if (!messages.isCancelled(offset)) return new Map()
@@ -145,24 +150,26 @@ function onlyCancelled({ members, holders, taken, messages }: GroupCoordinator):
   return cancelled
 }
 
-function workersOf(kind: string, work: GroupCoordinator, nowMs: number): KindWorkers {
-  const members = [...work.members].filter((member) => member.hasKind(kind))
+function workersOf(kind: string, coordinator: GroupCoordinator, nowMs: number): KindWorkers {
+  const members = [...coordinator.members].filter((member) => member.hasKind(kind))
   if (members.some((member) => member.isReady)) return 'free'
-  if (members.some((member) => member.suspects?.isOneAlone && !work.isFrozen(member, nowMs))) return 'isolating'
+  if (members.some((member) => member.suspects?.isOneAlone && !coordinator.isFrozen(member, nowMs))) return 'isolating'
   const isAny =
-    members.some((member) => !work.isFrozen(member, nowMs)) ||
-    work.holders.recentTakers.hasKind(kind, nowMs) ||
-    [...work.taken.takers].some((taker) => taker.hasKind(kind))
+    members.some((member) => !coordinator.isFrozen(member, nowMs)) ||
+    coordinator.holders.recentHttpWorkers.hasKind(kind, nowMs) ||
+    [...coordinator.httpLeases.httpWorkers].some((httpWorker) => httpWorker.hasKind(kind))
   return isAny ? 'busy' : 'missing'
 }
 
-function missingWorkers({ work, nowMs }: GroupNow): WaitCause | undefined {
-  if (work?.holders.absent.isUnsure(nowMs)) return { reason: 'lostWorker', until: work.holders.absent.returnUntilMs }
-  const members = [...(work?.members ?? [])]
-  if (work?.holders.hasTakers(nowMs) || members.some((member) => !work!.isFrozen(member, nowMs))) return undefined
+function missingWorkers({ coordinator, nowMs }: GroupNow): WaitCause | undefined {
+  if (coordinator?.holders.inheritedMembers.isUnsure(nowMs))
+    return { reason: 'lostWorker', until: coordinator.holders.inheritedMembers.returnUntilMs }
+  const members = [...(coordinator?.members ?? [])]
+  if (coordinator?.holders.hasHttpWorkers(nowMs) || members.some((member) => !coordinator!.isFrozen(member, nowMs)))
+    return undefined
   if (members.length > 0)
     return { reason: 'lostWorker', worker: workerNameOf(members[0]!.connection, members[0]!.process) }
-  const lost = work?.holders.lastLost
+  const lost = coordinator?.holders.lastLost
   if (lost === undefined) return { reason: 'noWorker' }
   return { reason: 'lostWorker', worker: workerNameOf(lost, lost.process) }
 }

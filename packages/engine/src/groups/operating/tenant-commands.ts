@@ -78,16 +78,16 @@ export class TenantCommands {
         ),
       )
     }
-    const list = (work: GroupCoordinator | undefined, jobs?: readonly QueuedOfTopic[]) => {
-      if (work === undefined) return rank([])
+    const list = (coordinator: GroupCoordinator | undefined, jobs?: readonly QueuedOfTopic[]) => {
+      if (coordinator === undefined) return rank([])
       const { state, delivery } = this.#context
-      const views = tenantViews(state, work, delivery.nowMs, only && shortTenant(only), jobs)
+      const views = tenantViews(state, coordinator, delivery.nowMs, only && shortTenant(only), jobs)
       if (principal === undefined || maySeeAllTenants(principal, state.groups.get(name)!)) rank(views)
-      else this.#keepVisible(principal, work, [...views].filter(isWanted), only !== undefined, rank)
+      else this.#keepVisible(principal, coordinator, [...views].filter(isWanted), only !== undefined, rank)
     }
     if (this.#context.jobPort.of(name).rules.ownsMessages)
-      this.#findQueued(name, (jobs) => this.#groups.whenReady(name, (work) => list(work, jobs)))
-    else this.#groups.whenReady(name, (work) => list(work))
+      this.#findQueued(name, (jobs) => this.#groups.whenReady(name, (coordinator) => list(coordinator, jobs)))
+    else this.#groups.whenReady(name, (coordinator) => list(coordinator))
   }
 
   /**
@@ -100,7 +100,7 @@ export class TenantCommands {
     validateTenantChange(change)
     this.#check(name)
     const tenant = shortTenant(given)
-    const known = this.#coming(name, tenant)
+    const known = this.#latest(name, tenant)
     const { inWorkMax = known.inWorkMax, rate = known.rate, isPaused = known.isPaused } = change
     const own = this.#context.state.tenantLimits.ownOf(name)
     if (own.size >= TENANT_OWN_LIMITS_MAX && !own.has(tenant) && (inWorkMax !== null || rate !== null || isPaused))
@@ -113,7 +113,7 @@ export class TenantCommands {
     const records: TenantRecord[] = [{ kind: 'tenantLimits', name, tenant, inWorkMax, rate, isPaused }]
     if (change.isPaused === false) records.push(...this.#groups.records.endOfPause(name, tenant, nowMs))
     this.#context.queue.appendControl([...records, ...recordsOf(onCommitted, 1)], nowMs, () => {
-      this.#groups.workOf(name)?.handleTenantChanged(tenant)
+      this.#groups.coordinatorOf(name)?.handleTenantChanged(tenant)
       this.#groups.afterRecall(name, onCommitted)?.(1)
     })
   }
@@ -124,27 +124,27 @@ export class TenantCommands {
    */
   #keepVisible(
     principal: Principal,
-    work: GroupCoordinator,
+    coordinator: GroupCoordinator,
     views: readonly TenantView[],
     isNamed: boolean,
     then: (views: TenantView[]) => void,
   ): void {
-    const { tenants, filters } = work.settings
+    const { tenants, filters } = coordinator.settings
     const mayChange = principal.mayManage(filters)
     const isKnown = (view: TenantView) => isNamed || (mayChange && (view.hasOwnLimits || view.isPaused))
     const nameAt = (batch: Uint8Array, index: number) =>
       tenantOf(
         tenants!.by,
-        work.messages.jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)),
+        coordinator.messages.jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)),
         this.#groups.keyAt(batch, index),
       )
-    readVisible(this.#reads, principal, sampleOffsets(work, views), nameAt, (names) =>
+    readVisible(this.#reads, principal, sampleOffsets(coordinator, views), nameAt, (names) =>
       then(views.flatMap((view) => (names.has(view.name) ? view : isKnown(view) ? withoutMessages(view) : []))),
     )
   }
 
   /** The limits of a tenant when all pending records have committed. */
-  #coming(name: string, tenant: string): OwnLimits {
+  #latest(name: string, tenant: string): OwnLimits {
     const { state, queue } = this.#context
     let limits = state.tenantLimits.ownOf(name).get(tenant) ?? NO_OWN_LIMITS
     for (const record of queue.pendingControl())
@@ -153,7 +153,7 @@ export class TenantCommands {
   }
 
   #check(name: string): void {
-    const group = this.#groups.records.coming(name)
+    const group = this.#groups.records.latest(name)
     if (group === undefined) throw noSuchGroup(name)
     if (group.settings.tenants === undefined)
       throw new GomqError(

@@ -27,18 +27,18 @@ interface Queued {
  */
 export function* tenantViews(
   { tenantLimits }: Pick<CommittedState, 'tenantLimits'>,
-  work: GroupCoordinator,
+  coordinator: GroupCoordinator,
   nowMs: number,
   only: string | undefined,
   jobs: readonly QueuedOfTopic[] | undefined,
 ): Generator<TenantView> {
-  const settings = work.settings.tenants
-  const tenants = work.messages.ready.tenantQueues?.tenants
+  const settings = coordinator.settings.tenants
+  const tenants = coordinator.messages.ready.tenantQueues?.tenants
   if (settings === undefined || tenants === undefined) return
-  const own = tenantLimits.ownOf(work.name)
+  const own = tenantLimits.ownOf(coordinator.name)
   // For a queue all queued jobs; for another group only the messages that wait for their keys.
   const counted = new Map<string, Queued>()
-  for (const [orderName, count, first] of jobs ? [] : work.messages.places.behindKeys()) {
+  for (const [orderName, count, first] of jobs ? [] : coordinator.messages.locks.behindKeys()) {
     const name = tenantOfOrderName(settings, orderName)
     counted.set(name, add(counted.get(name), count, first))
   }
@@ -46,7 +46,7 @@ export function* tenantViews(
     const name = tenantOf(settings.by, topic, null)
     counted.set(name, add(counted.get(name), count, first))
   }
-  const paused = [...tenantLimits.pausesOf(work.name)].flatMap(([name, untilMs]) =>
+  const paused = [...tenantLimits.pausesOf(coordinator.name)].flatMap(([name, untilMs]) =>
     untilMs > nowMs ? (name ?? []) : [],
   )
   const names = only === undefined ? new Set([...tenants.names(), ...counted.keys(), ...own.keys(), ...paused]) : [only]
@@ -62,7 +62,7 @@ export function* tenantViews(
     if (jobs && isIdle && only === undefined) continue
     const limits = own.get(name)
     const { inWorkMax, rate, isPaused } = limitsOf(settings, limits)
-    const pausedUntilMs = work.pauses.untilMsOf(name)
+    const pausedUntilMs = coordinator.pauses.untilMsOf(name)
     // Released clients refuse an unknown reason, so a wait for the memory of a rate is listed as `rate`.
     const hold = (free && tenants.holdOf(tenant!)?.reason) ?? 'consumer'
     yield {
@@ -81,8 +81,8 @@ export function* tenantViews(
 }
 
 /** Some offsets at which these tenants have messages: the first and the last that wait, and one in work. */
-export function sampleOffsets(work: GroupCoordinator, views: readonly TenantView[]): number[] {
-  const queues = work.messages.ready.tenantQueues
+export function sampleOffsets(coordinator: GroupCoordinator, views: readonly TenantView[]): number[] {
+  const queues = coordinator.messages.ready.tenantQueues
   const inWork = queues?.inWork.oneOfEach()
   return views.flatMap(({ name, oldestOffset }) => {
     const lasts = queues?.tenants.get(name)?.queues.map(({ backlog }) => backlog && backlog.to - 1) ?? []

@@ -49,20 +49,22 @@ export class UnbegunCancelling {
     const unreached = offsets.filter((offset) => offset >= position)
     const wants = (topic: string) => topic !== ''
     this.#reads.readEach(unreached, wants, Number.POSITIVE_INFINITY, keep, ({ kept }) =>
-      this.#groups.whenMembersAreKnown(name, (work) => (work ? this.#cancel(work, offsets, kept, reply) : reply(0))),
+      this.#groups.whenMembersAreKnown(name, (coordinator) =>
+        coordinator ? this.#cancel(coordinator, offsets, kept, reply) : reply(0),
+      ),
     )
   }
 
   #cancel(
-    work: GroupCoordinator,
+    coordinator: GroupCoordinator,
     offsets: readonly number[],
     read: ReadonlyMap<number, Stored>,
     reply: CancelReply,
   ): void {
     const { state, delivery, queue } = this.#context
-    const { name, messages, holders } = work
+    const { name, messages, holders } = coordinator
     const { unbegun } = holders
-    const firstNew = firstNewIn(state, state.groups.get(name)!, work)
+    const firstNew = firstNewIn(state, state.groups.get(name)!, coordinator)
     // The group cannot take out a message that is new or waits in a client.
     const needsMark = (offset: number) => {
       if (unbegun.has(offset)) return true
@@ -79,7 +81,7 @@ export class UnbegunCancelling {
       const { isAbsent, isBegun } = holders.of(offset)
       return !(isAbsent && isBegun)
     })
-    const count = work.cancel(left, delivery.nowMs, isMarked, reply.by)
+    const count = coordinator.cancel(left, delivery.nowMs, isMarked, reply.by)
     if (count === 0) return queue.whenCommitted(() => reply(0))
     this.#groups.records.write([], delivery.nowMs, () => reply(count), recordsOf(reply, count))
   }

@@ -6,7 +6,7 @@ export class Pauses {
   readonly #context: Pick<EngineContext, 'state'>
   readonly #group: string
   /** Pauses whose record has not committed. They apply at once. */
-  readonly #coming = new Map<string | null, number>()
+  readonly #pending = new Map<string | null, number>()
   readonly #unrecorded = new Set<string | null>()
   #lastEndMs = 0
 
@@ -24,20 +24,20 @@ export class Pauses {
 
   /** When the pause ends, ms since 1970; not in the future if there is none. */
   untilMsOf(tenant: string | null): number {
-    return this.#coming.get(tenant) ?? this.#context.state.tenantLimits.pausesOf(this.#group).get(tenant) ?? 0
+    return this.#pending.get(tenant) ?? this.#context.state.tenantLimits.pausesOf(this.#group).get(tenant) ?? 0
   }
 
   /** Of two pauses the later end counts. @param isStored  false: the log cannot hold pauses yet */
   add(tenant: string | null, untilMs: number, isStored: boolean): void {
     if (untilMs <= this.untilMsOf(tenant)) return
-    this.#coming.set(tenant, untilMs)
+    this.#pending.set(tenant, untilMs)
     this.#lastEndMs = Math.max(this.#lastEndMs, untilMs)
     if (isStored) this.#unrecorded.add(tenant)
   }
 
   /** Must be called when an operator ends a pause. The caller appends the record that says so. */
   handleEnded(tenant: string | null): void {
-    this.#coming.delete(tenant)
+    this.#pending.delete(tenant)
     this.#unrecorded.delete(tenant)
   }
 
@@ -50,6 +50,6 @@ export class Pauses {
   }
 
   handleCommitted(pauses: readonly Pause[]): void {
-    for (const [tenant, untilMs] of pauses) if (this.#coming.get(tenant) === untilMs) this.#coming.delete(tenant)
+    for (const [tenant, untilMs] of pauses) if (this.#pending.get(tenant) === untilMs) this.#pending.delete(tenant)
   }
 }

@@ -19,7 +19,7 @@ export interface TenantQueuesPort
   extends EarlierDeliveries,
     TenantsPort,
     TenantReadsPort,
-    Pick<TenantsInWorkPort, 'pause' | 'isWithAbsent'>,
+    Pick<TenantsInWorkPort, 'pause' | 'isInherited'>,
     Pick<BacklogReaderPort, 'jobs' | 'isGone'> {
   /** Whether {@link endIfGone} would end redeliveries of the batch. */
   isEnding(batch: TopicBatch): boolean
@@ -79,7 +79,7 @@ export class TenantQueues {
       reads: port.reads,
       tenantAt,
       pause: port.pause,
-      isWithAbsent: port.isWithAbsent,
+      isInherited: port.isInherited,
     })
     this.reads = new TenantReads(port, {
       tenants: this.tenants,
@@ -178,7 +178,7 @@ export class TenantQueues {
   }
 
   /** Whether the tenant of a redelivery is below its limit. A message whose tenant is not read yet may be of any. */
-  hasPlaceFor(offset: number): boolean {
+  hasSlotFor(offset: number): boolean {
     const own = this.tenantOfAgain(offset)
     const unread = this.inWork.unread.count
     if (own !== undefined) return this.tenants.placesOf(own) > unread

@@ -81,7 +81,7 @@ export interface TenantsPort {
   nowMs(): number
   readonly rates: TenantRates
   /** See `InheritedMembers`. */
-  readonly absent: { runningAmong(count: number): number }
+  readonly inheritedMembers: { runningAmong(count: number): number }
   /** They have tenants. */
   settings(): GroupSettings
   ownLimitsOf(tenant: string): OwnLimits | undefined
@@ -232,7 +232,7 @@ export class TenantScheduler {
   }
 
   #slotsInUse({ inWork, absent }: Tenant): number {
-    return absent === 0 ? inWork : inWork - absent + this.#port.absent.runningAmong(absent)
+    return absent === 0 ? inWork : inWork - absent + this.#port.inheritedMembers.runningAmong(absent)
   }
 
   #limitsOf({ name }: Tenant): TenantLimits {

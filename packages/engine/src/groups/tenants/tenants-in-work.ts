@@ -11,7 +11,7 @@ export interface TenantsInWorkPort {
   tenantAt(batch: TopicBatch, index: number): string
   pause(tenant: string, untilMs: number): void
   /** Whether a member that has not joined this leader has the message, or may have it. */
-  isWithAbsent(offset: number): boolean
+  isInherited(offset: number): boolean
 }
 
 /**
@@ -77,7 +77,7 @@ export class TenantsInWork {
   }
 
   /** Must be called when an absent member has returned, because the others can run fewer messages. @internal */
-  reviewAbsent(): void {
+  reviewInherited(): void {
     for (const tenant of new Set(Array.from(this.#absent, (offset) => this.#known.get(offset)!)))
       this.#tenants.review(tenant)
   }
@@ -134,7 +134,7 @@ export class TenantsInWork {
     for (const set of [this.#unknown, this.unread]) set.remove(offset, offset + 1)
     const tenant = this.#tenants.of(name)
     this.#known.set(offset, tenant)
-    if (this.#port.isWithAbsent(offset)) {
+    if (this.#port.isInherited(offset)) {
       this.#absent.add(offset)
       tenant.absent++
     }

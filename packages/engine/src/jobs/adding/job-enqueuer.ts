@@ -351,7 +351,7 @@ export class JobEnqueuer {
       adding.onCommitted.push(changes.expect(record))
       if (wait !== undefined) {
         if (dueMs !== 0) adding.due.push(baseOffset, baseOffset + 1, BLOCKED_DUE_MS)
-        this.#parents.hold(baseOffset, wait)
+        this.#parents.register(baseOffset, wait)
       } else if (columns && isDelayed(batch))
         for (const [n, i] of stored.entries())
           if (!adding.debounced.has(baseOffset + n))

@@ -27,7 +27,7 @@ export interface EventsContext {
 }
 
 /** A queue as it will be when its pending changes have committed. */
-interface ComingQueue {
+interface PendingQueue {
   readonly events: boolean | undefined
   /** Jobs below this key are those of a deleted queue of this name. */
   readonly deletedBefore: number
@@ -36,7 +36,7 @@ interface ComingQueue {
 /** The events of the queues with the setting `events`. The table stores each in the atomic unit of its outcome. */
 export class QueueEvents {
   readonly #context: () => EventsContext
-  readonly #coming = new Map<string, ComingQueue>()
+  readonly #latest = new Map<string, PendingQueue>()
   readonly #failures: PendingEvent[] = []
   readonly #ends: PendingEvent[] = []
 
@@ -91,8 +91,8 @@ export class QueueEvents {
     if (change === undefined) return undefined
     const end = this.#context().queue.logEndOffset
     const isDeleted = change.kind === 'forgetGroup'
-    const coming = { events, deletedBefore: isDeleted ? end : (this.#coming.get(group)?.deletedBefore ?? 0) }
-    this.#coming.set(group, coming)
+    const latest = { events, deletedBefore: isDeleted ? end : (this.#latest.get(group)?.deletedBefore ?? 0) }
+    this.#latest.set(group, latest)
     const records: ControlRecord[] = []
     if (events && !before && !this.#hasPolicy()) records.push({ kind: 'policy', policy: DEFAULT_POLICY })
     const topic = eventsTopicOf(group)
@@ -104,7 +104,7 @@ export class QueueEvents {
       })
     }
     const handleCommitted = () => {
-      if (this.#coming.get(group) === coming) this.#coming.delete(group)
+      if (this.#latest.get(group) === latest) this.#latest.delete(group)
     }
     return { records, handleCommitted }
   }
@@ -139,13 +139,13 @@ export class QueueEvents {
   }
 
   #settingOf(group: string): boolean | undefined {
-    return (this.#coming.get(group) ?? this.#context().state.groups.get(group)?.settings)?.events
+    return (this.#latest.get(group) ?? this.#context().state.groups.get(group)?.settings)?.events
   }
 
   #isOn({ key, kind: { group } }: Job): boolean {
     if (!this.#settingOf(group)) return false
     return (
-      key >= (this.#coming.get(group)?.deletedBefore || this.#context().state.jobs.ofGroup(group)?.deletedBefore || 0)
+      key >= (this.#latest.get(group)?.deletedBefore || this.#context().state.jobs.ofGroup(group)?.deletedBefore || 0)
     )
   }
 

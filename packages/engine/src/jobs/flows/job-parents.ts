@@ -56,7 +56,7 @@ export class JobParents {
   }
 
   /** Does nothing if the parent keeps its children already. */
-  hold(parent: number, wait: JobWait): void {
+  register(parent: number, wait: JobWait): void {
     if (this.#parents.has(parent)) return
     const failed = wait.onChildFailure && new Set(wait.after.filter((child) => hasFailed(this.#state.jobs.get(child))))
     this.#parents.set(parent, { wait, failed, place: 0, free: undefined })

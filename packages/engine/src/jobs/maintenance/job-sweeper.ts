@@ -113,7 +113,7 @@ export class JobSweeper implements Timed, TableWatcher {
     for (const { name } of groups.values()) this.#hasNewKeep(name)
     // First, so that no child is forgotten before its parent is looked at.
     for (const key of jobs.parents)
-      if (needsChildren(jobs.get(key)!)) this.#parts.parents.hold(key, jobs.get(key)!.wait!)
+      if (needsChildren(jobs.get(key)!)) this.#parts.parents.register(key, jobs.get(key)!.wait!)
     this.hasFiledAll = jobs.count === 0
     if (jobs.count > 0) this.#sweeps.set(jobs, allKeys(jobs))
   }
@@ -182,7 +182,7 @@ export class JobSweeper implements Timed, TableWatcher {
       case 'jobUpdated':
         // It may have a new kind.
         jobs.states.unlist(state.jobs.get(record.key)!)
-        return void jobs.file(jobs.committed(record.key)!)
+        return void jobs.addToList(jobs.committed(record.key)!)
       case 'jobsForgotten':
         if (jobs.parents.heldCount > 0) for (const key of record.keys) this.#lookAtParents(key)
         return this.#kept.handleForgotten(record.keys)
@@ -235,8 +235,8 @@ export class JobSweeper implements Timed, TableWatcher {
     return this.#context.delivery.nowMs >= retentionEndMs(this.#context.state, job)
   }
 
-  admitNotes({ kind }: Job, count: number): boolean {
-    return this.#capacity.admitNotes(kind, count)
+  admitHistory({ kind }: Job, count: number): boolean {
+    return this.#capacity.admitHistory(kind, count)
   }
 
   lookAt(key: number, atMs: number): void {
@@ -293,7 +293,7 @@ export class JobSweeper implements Timed, TableWatcher {
   }
 
   #handleChanged(job: JobRow | undefined): void {
-    if (job === undefined || !this.#context.jobs.file(job)) return
+    if (job === undefined || !this.#context.jobs.addToList(job)) return
     if (isJobEnd(job.state)) this.#handleEnded(job, this.#context.delivery.nowMs)
     if (isOpen(job) || this.#context.state.jobs.ending.of(job.key)) this.lookAt(job.key, 0)
   }
@@ -356,7 +356,7 @@ export class JobSweeper implements Timed, TableWatcher {
     this.#overdue.delete(key)
     this.#looks.delete(key)
     const job = jobs.committed(key)
-    if (job === undefined || !jobs.file(job)) return
+    if (job === undefined || !jobs.addToList(job)) return
     const ending = state.jobs.ending.of(key)
     // A job with a pending change is handled when that has committed.
     if (jobs.isPending(key)) return void (ending && this.#overdue.add(key))

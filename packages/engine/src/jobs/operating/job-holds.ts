@@ -48,7 +48,7 @@ export class JobHolds {
     jobs.holds.set(id, hold)
     const lasts = () => jobs.holds.get(id) === hold
     this.#waits.waitWhile(
-      () => lasts() && (connections.get(connection.id) !== undefined || group.isAway(holder.member)),
+      () => lasts() && (connections.get(connection.id) !== undefined || group.isDisconnected(holder.member)),
       () => lasts() && this.#unhold(connection, id, holder),
       ms,
     )

@@ -88,7 +88,7 @@ export class JobRequests {
     const { jobs, state, reserve } = this.#context
     const job = jobs.ofMessage(group, offset)
     if (job === undefined || !allows(ownStateOf(job), 'log') || state.erasures.has(offset) || lines.length === 0) return
-    if (reserve.noRoom !== undefined || !jobs.watcher.admitNotes(job, lines.length)) return
+    if (reserve.noRoom !== undefined || !jobs.watcher.admitHistory(job, lines.length)) return
     jobs.step(job, { type: 'log', attempt: this.#parts.groups.of(group).attemptOf(offset), lines })
     if (jobs.isFullWith()) this.#parts.groups.flush()
   }

@@ -31,7 +31,7 @@ export interface QueueRequestParts {
   readonly queries: JobQueries
   readonly starts: ComingStarts
   readonly commands: JobCommands
-  readonly updating: JobUpdater
+  readonly updater: JobUpdater
   readonly holds: JobHolds
   readonly groups: GroupPort
 }
@@ -49,7 +49,7 @@ export class QueueRequests {
   /** @throws GomqError  the errors of {@link JobQueries} and {@link JobCommands} */
   handle(connection: Connection, packet: QueuereqPacket, nowMs: number): void {
     const { authorizer, calls, send } = this.#context
-    const { queries, commands, updating, holds } = this.#parts
+    const { queries, commands, updater, holds } = this.#parts
     const { requestId, action, group, id } = packet
     const holder = packet.holder && { ...packet.holder, worker: workerNameOf(connection.clientId) }
     for (const name of group === '' ? (packet.selection?.queues ?? []) : [group]) validateGroupName(name)
@@ -85,8 +85,8 @@ export class QueueRequests {
         // An answer would only wake the worker once more for each outcome.
         return packet.otherJobs == null ? answer({}) : undefined
       case 'update':
-        if (holder) return once((reply) => updating.save(principal, address, updateOf(packet), holder, reply))
-        return once((reply) => updating.update(principal, address, updateOf(packet), reply))
+        if (holder) return once((reply) => updater.save(principal, address, updateOf(packet), holder, reply))
+        return once((reply) => updater.update(principal, address, updateOf(packet), reply))
       case 'list':
         return queries.list(principal, group, { ...selectionOf(packet), before: packet.before }, answer)
       case 'get':

@@ -53,7 +53,7 @@ export interface Copy {
 export class JobCopies {
   readonly #context: EngineContext
   readonly #groups: GroupPort
-  readonly #adding: JobEnqueuer
+  readonly #enqueuer: JobEnqueuer
   readonly #capacity: JobCapacity
   readonly #reads: RecordReads
   readonly #cancelling: JobCancelling
@@ -61,7 +61,7 @@ export class JobCopies {
   constructor(
     context: EngineContext,
     groups: GroupPort,
-    adding: JobEnqueuer,
+    enqueuer: JobEnqueuer,
     room: JobCapacity,
     reads: RecordReads,
     cancelling: JobCancelling,
@@ -70,7 +70,7 @@ export class JobCopies {
     this.#cancelling = cancelling
     this.#context = context
     this.#groups = groups
-    this.#adding = adding
+    this.#enqueuer = enqueuer
     this.#capacity = room
   }
 
@@ -158,7 +158,7 @@ export class JobCopies {
       const builder = new BatchBuilder(topic, QOS | (key === null ? 0 : Attribute.KEYED), ttlMs)
       builder.append({ timestampDeltaMs: 0, key, value, isText, headers })
       const batch = builder.finish({ baseTimestampMs: timestampMs, ...NO_PRODUCER }, options.crc32)
-      return { batch, topic, ...this.#adding.expectOwn(batch, id, offset + i, delivery.nowMs) }
+      return { batch, topic, ...this.#enqueuer.expectOwn(batch, id, offset + i, delivery.nowMs) }
     })
     const checkpoints = copies
       .flatMap(({ topic, record: { checkpoint } }, i) =>

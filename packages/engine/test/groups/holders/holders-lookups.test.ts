@@ -10,7 +10,7 @@ test('a take, and a request about one job, do not visit the takers of the other 
   const take = () => bench.ask(({ taking }, reply) => taking.take(QUEUE, request, bench.nowMs, reply))
   bench.add(...[1, 2, 3].map((number) => queueJob(number)))
   take()
-  const visits = vi.spyOn(HttpLeases.prototype, 'takers', 'get')
+  const visits = vi.spyOn(HttpLeases.prototype, 'httpWorkers', 'get')
   onTestFinished(() => visits.mockRestore())
   take()
   const waits = bench.engine.listing.waits.ofJobs(QUEUE, [idOf(2), idOf(3)], bench.nowMs)

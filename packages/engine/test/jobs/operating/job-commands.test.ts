@@ -125,7 +125,7 @@ test('the child of a removed parent goes also if that parent stays as cancelled 
 })
 
 test('a flow that is removed leaves no watch of its child in memory', () => {
-  const hold = vi.spyOn(JobParents.prototype, 'hold')
+  const hold = vi.spyOn(JobParents.prototype, 'register')
   onTestFinished(() => hold.mockRestore())
   const bench = new QueueBench()
   bench.add(queueJob(1), queueJob(2, { after: [1] }))
