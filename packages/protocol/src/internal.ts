@@ -38,17 +38,23 @@ export { CANCEL_REASONS, jobErrorText } from './jobs/cancel-reasons.js'
 export { COPY_HEADERS } from './jobs/copy-headers.js'
 export { CHILD_FAILURE_RULES, type StoppingRule } from './jobs/flows.js'
 export {
-  hasTimeLimit,
-  JOB_KIND_BYTES_MAX,
-  JOB_TIMEOUT_MS_MAX,
-  type JobTraits,
+  ALL_TRAITS_LEVEL,
   jobTopicOf,
   jobTraitsOf,
+  levelOfTraits,
   promotedTopicOf,
   shortTopicOf,
   validateJobTopic,
-  WORKER_KINDS_MAX,
 } from './jobs/job-topics.js'
+export {
+  JOB_KIND_BYTES_MAX,
+  JOB_TIMEOUT_MS_MAX,
+  JOB_TRAIT_NAMES,
+  type JobTraits,
+  type LaterTraitName,
+  WORKER_KINDS_MAX,
+  withoutTraits,
+} from './jobs/job-trait-table.js'
 export { jobUpdateOf, updatedRecord } from './jobs/job-update.js'
 export { isDueWait, JOB_WAIT_REASONS, type JobWaitFacts, type JobWaitReason, type QueueWait } from './jobs/job-wait.js'
 export { HOST_LENGTH_MAX, partsOfProcess, processName, type WorkerProcess, workerText } from './jobs/process-name.js'

@@ -1,7 +1,7 @@
 import { constants } from 'node:os'
 import { durationText } from '@gomq/api/internal'
 import type { GroupMessage } from '@gomq/client'
-import { hasTimeLimit } from '@gomq/protocol/internal'
+import { jobTraitsOf } from '@gomq/protocol/internal'
 import { plainValueOf } from '../messages/plain-value.js'
 import type { Reporter } from '../output/reporter.js'
 import { OrphanWatcher } from './orphan-watcher.js'
@@ -56,7 +56,7 @@ export class ProgramHandler implements Disposable {
   /** Runs the program. @returns the result of a job @throws Error  the program has failed */
   async handle(message: GroupMessage): Promise<unknown> {
     // The worker enforces a job's own limit, which replaces this one.
-    const timeout = hasTimeLimit(message.topic) ? undefined : this.#options.timeout
+    const timeout = jobTraitsOf(message.topic).attemptTimeoutMs === undefined ? this.#options.timeout : undefined
     const run = new ProgramRun(inputOf(message, this.#words))
     this.#runs.add(run)
     this.#watcher.watch(this.#runs)

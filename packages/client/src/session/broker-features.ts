@@ -18,6 +18,7 @@ import {
   isOfQueue,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
+  type LaterTraitName,
   PINNED_SETTINGS_FEATURE,
   QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
@@ -40,7 +41,6 @@ export type Need =
   | 'interest'
   | 'interruptions'
   | 'scheduleBounds'
-  | 'timeLimits'
   | 'jobCommands'
   | 'quotas'
   | 'events'
@@ -49,6 +49,7 @@ export type Need =
   | 'checkpoints'
   | 'devices'
   | 'pins'
+  | LaterTraitName
 
 /** What a request uses. The entries that are not set come from conditions such as `isUsed && 'flows'`. */
 export type Needs = readonly (Need | false | null | undefined)[]
@@ -84,7 +85,7 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
     JOB_ROWS_FEATURE,
     'has no startAt, endAt and maxRuns; they came with @gomq/broker 0.6.0; upgrade it',
   ],
-  timeLimits: [
+  attemptTimeoutMs: [
     JOB_ROWS_FEATURE,
     'has no attemptTimeoutMs; that came with @gomq/broker 0.6.0; upgrade it, or give timeoutMs to the worker',
   ],

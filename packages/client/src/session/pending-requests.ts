@@ -18,12 +18,12 @@ import {
 import {
   type FencereqPacket,
   type FencerespPacket,
-  hasTimeLimit,
   type InterestreqPacket,
   type InterestrespPacket,
   isBounded,
   type JobreqPacket,
   type JobrespPacket,
+  levelOfTraits,
   type QueuereqPacket,
   type QueuerespPacket,
   type TenantreqPacket,
@@ -292,7 +292,7 @@ function needsOf(request: BrokerRequest): Needs {
     case PacketType.SCHEDULE:
       return [
         isBounded(request.settings) && 'scheduleBounds',
-        hasTimeLimit(topicOf(request.message)) && 'timeLimits',
+        levelOfTraits(topicOf(request.message))?.trait,
         'schedules',
       ]
     case PacketType.SCHEDREQ:

@@ -9,11 +9,11 @@ import {
 } from '@gomq/protocol'
 import {
   hasNextRun,
-  hasTimeLimit,
   isBounded,
   isOfQueue,
   JOB_ROWS_LEVEL,
   laneOf,
+  levelOfTraits,
   QUEUES_LEVEL,
   validateJobTopic,
 } from '@gomq/protocol/internal'
@@ -166,7 +166,8 @@ export class ScheduleRunner {
     if (isOutdated || (isSame && (user === known.user || reserve.noRoom !== undefined)))
       return this.#whenSettled(name, onCommitted)
     reserve.bookSchedule(message.byteLength)
-    if (hasTimeLimit(topic)) needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
+    const needed = levelOfTraits(topic)
+    if (needed) needFeatureLevel(needed.level, needed.trait, nowMs)
     if (isOfQueue(topic)) needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
     if (isBounded(settings)) needFeatureLevel(JOB_ROWS_LEVEL, 'a schedule with startAt, endAt or maxRuns', nowMs)
     const level = levelOfSchedule(settings)

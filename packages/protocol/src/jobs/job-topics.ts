@@ -1,39 +1,26 @@
 import { DELAYED_PREFIX, topicOfDelayed } from '../batch/delay.js'
 import { BoundedMap } from '../bounded-map.js'
 import { GomqError } from '../errors.js'
-import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX } from '../limits.js'
-import type { RetryDelays } from '../settings/group-setting-table.js'
-import { validateRetry } from '../settings/group-settings.js'
-import { checkWhole } from '../settings/setting-checks.js'
-import { TENANT_BYTES_MAX } from '../settings/tenants.js'
+import { GROUP_PRIORITY_MAX } from '../limits.js'
 import { shown } from '../text/shown-value.js'
 import { isOfQueue, QUEUES_PREFIX } from '../topics/queue-names.js'
-import { isUnicode, utf8Bytes } from '../wire/utf8.js'
+import { JOB_TRAITS, type JobTraits, type LaterTraitName } from './job-trait-table.js'
 
-/** Longest `kind` of a job, in bytes of UTF-8. */
-export const JOB_KIND_BYTES_MAX = 128
-
-/** Most kinds that a worker names to the broker. */
-export const WORKER_KINDS_MAX = 1_000
-
-/** Longest `attemptTimeoutMs` of a job: a day. */
-export const JOB_TIMEOUT_MS_MAX = 86_400_000
-
-/** How a job differs from its queue. */
-export interface JobTraits {
-  /** What sort of job it is, such as `welcome`, for its handler and for lists: text of up to 128 bytes. */
-  readonly kind?: string | undefined
-  /** 0 (default) to 9. Jobs with a higher priority go first. */
-  readonly priority?: number | undefined
-  /** Whose job it is: text of up to 256 bytes, without `/`, `+` and `#`. See the option `tenants` of the queue. */
-  readonly tenant?: string | undefined
-  /** Replaces the `maxAttempts` of the queue for this job. */
-  readonly maxAttempts?: number | undefined
-  /** Replaces the `retry` of the queue for this job. */
-  readonly retry?: RetryDelays | undefined
-  /** Milliseconds after which an attempt of this job fails: up to a day. Replaces the `timeoutMs` of its worker. */
-  readonly attemptTimeoutMs?: number | undefined
+/** A feature level above that of queues, and the trait that needs it. */
+export interface TraitLevel {
+  readonly trait: LaterTraitName
+  readonly level: number
 }
+
+const IN_CHECK_ORDER = [...JOB_TRAITS.filter(({ isText }) => !isText), ...JOB_TRAITS.filter(({ isText }) => isText)]
+const IN_TOPIC_ORDER = [...JOB_TRAITS].sort((a, b) => a.position - b.position)
+/** The highest level comes first. */
+const TRAIT_LEVELS = JOB_TRAITS.flatMap(({ name, featureLevel }): TraitLevel[] =>
+  featureLevel === undefined ? [] : [{ trait: name as LaterTraitName, level: featureLevel }],
+).sort((a, b) => b.level - a.level)
+
+/** The feature level from which a log may have every trait. */
+export const ALL_TRAITS_LEVEL: number = TRAIT_LEVELS[0]!.level
 
 const NO_TRAITS: JobTraits = {}
 const KNOWN = new BoundedMap<string, JobTraits>(4_096)
@@ -52,23 +39,15 @@ const VALID = new BoundedMap<string, string>(4_096)
  * @throws GomqError INVALID_ARGUMENT
  */
 export function jobTopicOf(group: string, traits: JobTraits): string {
-  const { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs } = traits
-  if ((kind ?? priority ?? tenant ?? maxAttempts ?? retry ?? attemptTimeoutMs) == null) return `${group}/$0`
-  if (priority != null) checkWhole("the job's priority", priority, 0, GROUP_PRIORITY_MAX, '; a higher one goes first')
-  if (maxAttempts != null) checkWhole("the job's maxAttempts", maxAttempts, 1, GROUP_ATTEMPTS_MAX)
-  if (retry != null) validateRetry(retry, 'job')
-  if (attemptTimeoutMs != null) checkWhole("the job's attemptTimeoutMs", attemptTimeoutMs, 1, JOB_TIMEOUT_MS_MAX)
-  if ((maxAttempts ?? retry ?? attemptTimeoutMs) == null && isPlain(kind) && isPlain(tenant))
-    return `${group}/$${priority ?? 0}${kind ? `/${tenant ?? ''}/${kind}` : tenant ? `/${tenant}` : ''}`
-  if (kind != null) checkText('kind', kind, JOB_KIND_BYTES_MAX)
-  if (tenant != null) checkText('tenant', tenant, TENANT_BYTES_MAX)
-  if (/[/+#]/.test(tenant ?? ''))
-    refuse('tenant', tenant, "text without '/', '+' and '#'; pass it through encodeURIComponent")
-  const delays = retry && ('delaysMs' in retry ? retry.delaysMs.join() : `${retry.firstMs}..${retry.maxMs}`)
-  const escaped = kind?.replace(/[%/+#]/g, encodeURIComponent)
-  const levels = [`$${priority ?? 0}`, tenant, escaped, maxAttempts, delays, attemptTimeoutMs]
-  while (levels.at(-1) == null) levels.pop()
-  return `${group}/${levels.join('/')}`
+  const texts = ['0']
+  for (const { name, position, encode } of IN_CHECK_ORDER) {
+    const value = traits[name]
+    if (value != null) texts[position] = encode(value)
+  }
+  // This runs for each new job, and `join` is slower.
+  let topic = `${group}/$${texts[0]}`
+  for (let position = 1; position < texts.length; position++) topic += `/${texts[position] ?? ''}`
+  return topic
 }
 
 /** A long topic up to its priority, also below `$delayed/`. Jobs that have it in common can share a batch. */
@@ -94,9 +73,10 @@ export function jobTraitsOf(topic: string): JobTraits {
   return traits
 }
 
-/** Whether the jobs of a topic, also below `$delayed/`, have an `attemptTimeoutMs`. That needs feature level 6. */
-export function hasTimeLimit(topic: string): boolean {
-  return jobTraitsOf(topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic).attemptTimeoutMs !== undefined
+/** The feature level that the traits of a topic need, also below `$delayed/`. Undefined: none above that of queues. */
+export function levelOfTraits(topic: string): TraitLevel | undefined {
+  const traits = jobTraitsOf(topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic)
+  return TRAIT_LEVELS.find(({ trait }) => traits[trait] !== undefined)
 }
 
 /** @throws GomqError INVALID_ARGUMENT  {@link jobTopicOf} does not make this topic for the group */
@@ -110,32 +90,12 @@ export function validateJobTopic(group: string, topic: string): void {
 }
 
 function parse(topic: string): JobTraits {
-  const [priority, tenant, kind, maxAttempts, retry, timeoutMs] = topic.slice(topic.indexOf('/$') + 2).split('/')
-  return {
-    priority: Number(priority),
-    tenant: tenant || undefined,
-    kind: kind ? kind.replace(/%(25|2F|2B|23)/g, (escaped) => decodeURIComponent(escaped)) : undefined,
-    maxAttempts: maxAttempts ? Number(maxAttempts) : undefined,
-    retry: retry ? retryOf(retry) : undefined,
-    attemptTimeoutMs: timeoutMs ? Number(timeoutMs) : undefined,
+  const texts = topic.slice(topic.indexOf('/$') + 2).split('/')
+  texts[0] ||= '0'
+  const traits: Record<string, unknown> = {}
+  for (const { name, position, decode } of IN_TOPIC_ORDER) {
+    const text = texts[position]
+    traits[name] = text ? decode(text) : undefined
   }
-}
-
-function retryOf(text: string): RetryDelays {
-  const [firstMs, maxMs] = text.split('..').map(Number)
-  return maxMs === undefined ? { delaysMs: text.split(',').map(Number) } : { firstMs: firstMs!, maxMs }
-}
-
-/** Whether a kind or a tenant is missing, or is valid as it is. Most are, and this is quick to see. */
-function isPlain(text: string | undefined): boolean {
-  return text === undefined || (typeof text === 'string' && /^[\w.:-]{1,128}$/.test(text))
-}
-
-function checkText(name: string, value: string, bytesMax: number): void {
-  const isText = typeof value === 'string' && isUnicode(value) && /^\P{Cc}+$/u.test(value)
-  if (!isText || utf8Bytes(value) > bytesMax) refuse(name, value, `text of 1 to ${bytesMax} bytes in one line`)
-}
-
-function refuse(name: string, value: unknown, expected: string): never {
-  throw new GomqError('INVALID_ARGUMENT', `the job's ${name} is ${shown(value)}; it must be ${expected}`)
+  return traits
 }

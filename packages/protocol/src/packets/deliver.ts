@@ -1,4 +1,4 @@
-import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../jobs/job-topics.js'
+import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../jobs/job-trait-table.js'
 import { ACK_RANGES_MAX, BATCH_RECORDS_MAX } from '../limits.js'
 import type { Offset } from '../numbers.js'
 import { addedLater, bytes, integer, list, nullable, offsetField, ranges, text, u32 } from './field.js'

@@ -1,4 +1,4 @@
-import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../jobs/job-topics.js'
+import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../jobs/job-trait-table.js'
 import { PROCESS_NAME_LENGTH_MAX } from '../jobs/process-name.js'
 import {
   ACK_RANGES_MAX,

@@ -1,4 +1,4 @@
-import { JOB_KIND_BYTES_MAX } from '../jobs/job-topics.js'
+import { JOB_KIND_BYTES_MAX } from '../jobs/job-trait-table.js'
 import { PROCESS_NAME_LENGTH_MAX } from '../jobs/process-name.js'
 import { GROUP_NAME_BYTES_MAX, GROUP_PRIORITY_MAX } from '../limits.js'
 import type { GroupSettingsPart } from '../settings/group-settings.js'

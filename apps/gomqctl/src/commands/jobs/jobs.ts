@@ -103,7 +103,7 @@ Without --queue the first two words are the group that works on the job, and the
 Then it enqueues up to 1,000 in each call.
 `,
     action: async ({ call, globals, reporter }, given: string[], options: AddOptions) => {
-      const { queue, kind, priority, tenant, maxAttempts, retry, uniqueWhile } = options
+      const { queue, uniqueWhile } = options
       const words = queue === undefined ? given.slice(2) : given
       if (options.lines && (queue === undefined || given.length > 0))
         throw usageError('--lines reads the values from standard input; give --queue, and no words')
@@ -126,12 +126,7 @@ Then it enqueues up to 1,000 in each call.
         after,
         duplicates: options.duplicate,
         onChildFailure,
-        kind,
-        priority,
-        tenant,
-        maxAttempts,
-        retry,
-        attemptTimeoutMs: options.attemptTimeout,
+        ...traitsOf(options),
       }
       const portions = options.lines
         ? addLines(
@@ -361,4 +356,9 @@ async function contentOf(words: readonly string[], options: AddOptions, reporter
   if (!jsonValue && /^\s*(\{.*\}|\[.*\])\s*$/s.test(words.join(' ')))
     reporter.hint('the payload is stored as text; for an object or a list, add --json-value')
   return bodyOf(payload, headers)
+}
+
+/** Each trait has a flag. */
+function traitsOf({ kind, priority, tenant, maxAttempts, retry, attemptTimeout }: AddOptions): Required<JobTraits> {
+  return { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs: attemptTimeout }
 }

@@ -8,7 +8,7 @@ import {
   recordBytesBound,
   TRANSACTION_BATCHES_MAX,
 } from '@gomq/protocol'
-import { hasTimeLimit, isOfQueue, laneOf } from '@gomq/protocol/internal'
+import { ALL_TRAITS_LEVEL, isOfQueue, laneOf, levelOfTraits } from '@gomq/protocol/internal'
 import { queueMicrotask } from '@gomq/protocol/node/internal'
 import {
   BATCH_BYTES_MAX,
@@ -47,8 +47,8 @@ interface Gathering {
   readonly topic: string
   readonly group: string
   readonly timeoutMs: number
-  /** An older broker refuses jobs with a time limit, and must not refuse others with them. */
-  readonly hasTimeLimits: boolean
+  /** An older broker refuses jobs with newer traits, and must not refuse others with them. */
+  readonly unprovenLevel: number
   /** See `followUps.running`. The handlers of one worker and priority share a transaction. */
   readonly running: TrackedJob | undefined
   /** The messages of all these handlers. */
@@ -84,8 +84,8 @@ export class JobAdder {
   /** Number and bytes of the jobs without an outcome. */
   #count = 0
   #bytes = 0
-  /** Whether a job with a time limit was stored. The feature level never falls, so later ones may go with others. */
-  #takesTimeLimits = false
+  /** The highest feature level that the traits of a stored job have needed. The log's level never falls. */
+  #provenLevel = 0
 
   constructor(port: JobAdderPort) {
     this.#port = port
@@ -131,11 +131,11 @@ export class JobAdder {
     const topic = request.delay === undefined && isOfQueue(group) ? group : laneOf(request.topic)
     const nowMs = this.#port.nowMs()
     const open = this.#open.get(topic)
-    const hasTimeLimits = !this.#takesTimeLimits && hasTimeLimit(request.topic)
+    const unprovenLevel = this.#unprovenLevelOf(request.topic)
     const { running } = followUps
     if (
       isAlike(open, group, timeoutMs) &&
-      open.hasTimeLimits === hasTimeLimits &&
+      open.unprovenLevel === unprovenLevel &&
       open.running?.handlePromoted === running?.handlePromoted &&
       open.running?.priority === running?.priority &&
       hasRoom(open, bytes, nowMs)
@@ -149,7 +149,7 @@ export class JobAdder {
       topic,
       group,
       timeoutMs,
-      hasTimeLimits,
+      unprovenLevel,
       running,
       addedBy: new Set<number>(),
       openedMs: nowMs,
@@ -163,6 +163,13 @@ export class JobAdder {
     this.#open.set(topic, gathering)
     this.#sendSoon(gathering)
     return gathering
+  }
+
+  /** The feature level that the traits in a topic need, if the broker may lack it; otherwise 0. */
+  #unprovenLevelOf(topic: string): number {
+    if (this.#provenLevel === ALL_TRAITS_LEVEL) return 0
+    const level = levelOfTraits(topic)?.level ?? 0
+    return level > this.#provenLevel ? level : 0
   }
 
   #sendSoon(gathering: Gathering): void {
@@ -197,7 +204,7 @@ export class JobAdder {
     try {
       const leftMs = timeoutMs - (inFlight.sentMs - openedMs)
       Job.handleStored(jobs, await this.#port.commit(batches.finish(), running, leftMs))
-      this.#takesTimeLimits ||= gathering.hasTimeLimits
+      this.#provenLevel = Math.max(this.#provenLevel, gathering.unprovenLevel)
     } finally {
       this.#count -= jobs.length
       this.#bytes -= gathering.bytes

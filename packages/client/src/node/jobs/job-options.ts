@@ -7,6 +7,7 @@ import {
   JOB_KEEP_MS_MAX,
   JOB_KEEP_MS_MIN,
   JOB_NAME_BYTES_MAX,
+  JOB_TRAIT_NAMES,
   type StoppingRule,
 } from '@gomq/protocol/internal'
 import * as internal from '../member-keys.js'
@@ -98,10 +99,7 @@ const JOB_RULES = optionRules<JobOptions & Pick<PublishOptions, 'retain'>>(
 /** The names of {@link JobOptions}. */
 export const JOB_OPTION_NAMES: readonly string[] = Object.keys(JOB_RULES).filter((name) => name !== 'retain')
 
-/** The names of the options that only the job of a queue has. Its long topic holds them. */
-export const TRAIT_NAMES: readonly string[] = ['kind', 'priority', 'tenant', 'maxAttempts', 'retry', 'attemptTimeoutMs']
-
-const QUEUE_JOB_RULES = optionRules({}, undefined, TRAIT_NAMES)
+const QUEUE_JOB_RULES = optionRules({}, undefined, JOB_TRAIT_NAMES)
 Object.assign(QUEUE_JOB_RULES, JOB_RULES)
 
 /**

@@ -1,8 +1,15 @@
 import { completeGroupSettings, type GroupSettingsPart, type TenantSettings } from '@gomq/protocol'
-import { groupOfQueue, type JobTraits, jobTopicOf, queueNameWarning, tenantLevelOf } from '@gomq/protocol/internal'
+import {
+  groupOfQueue,
+  JOB_TRAIT_NAMES,
+  type JobTraits,
+  jobTopicOf,
+  queueNameWarning,
+  tenantLevelOf,
+} from '@gomq/protocol/internal'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { Job, JobCommit } from '../jobs/job.js'
-import { JOB_OPTION_NAMES, type JobOptions, jobRequest, TRAIT_NAMES } from '../jobs/job-options.js'
+import { JOB_OPTION_NAMES, type JobOptions, jobRequest } from '../jobs/job-options.js'
 import { checkNames } from '../options/option-names.js'
 import { isRecord, refuse, warnOnce } from '../options/option-rules.js'
 import { checkValue } from '../typed/check-value.js'
@@ -79,7 +86,7 @@ const STORED_NAMES = [
   'events',
 ]
 const QUEUE_NAMES = [...STORED_NAMES, 'schema', 'kinds', 'strictCheckpoints']
-const ADD_NAMES = [...TRAIT_NAMES, ...JOB_OPTION_NAMES]
+const ADD_NAMES = [...JOB_TRAIT_NAMES, ...JOB_OPTION_NAMES]
 
 /** @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC */
 export function queueTarget(name: string, options: QueueOptions): QueueTarget {

@@ -1,5 +1,12 @@
 import { GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
-import { type JobTraits, jobTopicOf, PINNABLE_SETTINGS, validatePinNames } from '@gomq/protocol/internal'
+import {
+  JOB_TRAIT_NAMES,
+  type JobTraits,
+  jobTopicOf,
+  PINNABLE_SETTINGS,
+  validatePinNames,
+  withoutTraits,
+} from '@gomq/protocol/internal'
 import { unsupported } from '../../session/broker-features.js'
 import { keepFormerNames } from '../former-names.js'
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
@@ -7,7 +14,6 @@ import type { FoundJob, Job, JobWaitOptions } from '../jobs/job.js'
 import { askAboutQueue, type JobDetails } from '../jobs/job-details.js'
 import type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } from '../jobs/job-lists.js'
 import { changeJobs, pageOfJobs, whenEmpty } from '../jobs/job-lists.js'
-import { TRAIT_NAMES } from '../jobs/job-options.js'
 import * as internal from '../member-keys.js'
 import { checkExtraOptions } from '../options/extra-options.js'
 import { checkNames } from '../options/option-names.js'
@@ -61,7 +67,7 @@ export interface QueuePort extends GroupPort, EventsPort {
 }
 
 const WORK_NAMES = ['concurrency', 'timeoutMs', 'signal', 'prefetch', 'batch']
-const SCHEDULED_NAMES = [...TRAIT_NAMES, 'key', 'headers', 'ttlMs']
+const SCHEDULED_NAMES = [...JOB_TRAIT_NAMES, 'key', 'headers', 'ttlMs']
 
 /**
  * A queue of jobs. Created by `client.queue`. The first `add` or `work` makes it in the broker, and its workers get
@@ -198,12 +204,9 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     options: ScheduledJobOptions = {},
   ): Promise<Schedule> {
     const { group, settings } = this[internal.target]
-    const { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs, ...rest } = checkNames(
-      'schedule',
-      options,
-      SCHEDULED_NAMES,
-    )
-    const topic = jobTopicOf(group, { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs })
+    const given = checkNames('schedule', options, SCHEDULED_NAMES)
+    const topic = jobTopicOf(group, given)
+    const rest = withoutTraits(given)
     const { skipWhileOpen, ...times } = when ?? refuse('the second argument', when, 'an object with cron or everyMs')
     if (typeof (skipWhileOpen ?? false) !== 'boolean') refuse('skipWhileOpen', skipWhileOpen, 'true or false')
     await checkJob(this[internal.target], value, options)

@@ -1,9 +1,9 @@
 import { type BatchIds, GomqError, REQUEST_IDS_MAX, TRANSACTION_BATCHES_MAX, topicOf, utf8Bytes } from '@gomq/protocol'
 import {
   type BatchJobs,
-  hasTimeLimit,
   isBulk,
   type JobColumns,
+  levelOfTraits,
   SETTLE_RESULTS_MAX,
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
@@ -55,7 +55,7 @@ export function needsOf({ batches, ids, jobs }: TransactionForm): Needs {
     ...(jobs ?? []).flatMap(ofJobs),
     'transactions',
     ids && 'idsInTransactions',
-    jobs && batches.map(topicOf).some(hasTimeLimit) && 'timeLimits',
+    ...(jobs ? batches.map((batch) => levelOfTraits(topicOf(batch))?.trait) : []),
   ]
 }
 

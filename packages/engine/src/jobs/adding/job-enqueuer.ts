@@ -10,16 +10,17 @@ import {
   ttlMsOf,
 } from '@gomq/protocol'
 import {
+  ALL_TRAITS_LEVEL,
   type BatchJobs,
   BLOCKED_DUE_MS,
   batchOfRanges,
   type Column,
   columnOf,
-  hasTimeLimit,
   isJobEnd,
   isOfQueue,
   JOB_ROWS_LEVEL,
   laneOf,
+  levelOfTraits,
   nounsOf,
   plainName,
   publishedTopicOf,
@@ -144,8 +145,9 @@ export class JobEnqueuer {
     const byGroup = usageOf(given, stored === jobs.size ? undefined : jobs)
     if (stored > 0)
       this.#capacity.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
-    if (this.#context.queue.featureLevel < JOB_ROWS_LEVEL && given.some((each) => topicsIn(each).some(hasTimeLimit)))
-      this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
+    if (this.#context.queue.featureLevel < ALL_TRAITS_LEVEL)
+      for (const needed of given.flatMap(topicsIn).map(levelOfTraits))
+        if (needed) this.#context.needFeatureLevel(needed.level, needed.trait, nowMs)
     if (given.some((each) => each.jobs?.onChildFailure))
       this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'onChildFailure', nowMs)
     if (given.some((each) => each.jobs?.columns))

@@ -7,6 +7,7 @@ import {
   isOfQueue,
   JOB_HEADER,
   JOB_KEEP_MS_DEFAULT,
+  JOB_TRAIT_NAMES,
   type JobTraits,
   jobTopicOf,
   NO_PRODUCER,
@@ -35,12 +36,8 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
   }
 
   /** Checks a job, and gives it its id. */
-  function batchOf(
-    group: string,
-    { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs, ...fields }: CheckedInputOf<'addJob'>,
-    { requester, traced }: Caller,
-  ) {
-    const topic = topicFor(group, fields.topic, { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs })
+  function batchOf(group: string, fields: CheckedInputOf<'addJob'>, { requester, traced }: Caller) {
+    const topic = topicFor(group, fields.topic, fields)
     const {
       unique,
       uniqueWhile,
@@ -128,7 +125,7 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
 function topicFor(group: string, topic: string | undefined, traits: JobTraits): string {
   if (isOfQueue(group))
     return topic === undefined ? jobTopicOf(group, traits) : refuse('a queue has topics of its own; leave topic out')
-  const [trait] = Object.entries(traits).find(([, value]) => value !== undefined) ?? []
+  const trait = JOB_TRAIT_NAMES.find((name) => traits[name] !== undefined)
   if (trait !== undefined) refuse(`only the job of a queue has ${trait}; give queue in place of group and topic`)
   return topic ?? refuse('the field topic is missing')
 }
