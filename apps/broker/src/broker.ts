@@ -1,5 +1,6 @@
 // Import only types from `@gomq/cluster`: the cluster code is loaded on demand. Importing a value would bundle that
 // code into this file's chunk, and the dynamic import would deadlock.
+
 import type { ClusterStatus, Outage, Replication } from '@gomq/cluster'
 import { type Commands, type Listing, type RetentionRules, retentionRulesOf, type Users } from '@gomq/engine'
 import { countSkipped, type StoredErasure } from '@gomq/engine/internal'
@@ -20,6 +21,7 @@ import { OutageWatch } from './maintenance/outage-watch.js'
 import type { PolicyDryRun } from './maintenance/policy-dry-run.js'
 import type { ClientMeasures } from './measuring/client-measures.js'
 import type { Histogram } from './measuring/histogram.js'
+import { type Stats, statsOf } from './measuring/stats.js'
 import { nativeProtocol } from './protocols/native/native-protocol.js'
 import type { Protocol } from './protocols/protocol.js'
 import { ReleasedCommands } from './released-commands.js'
@@ -142,7 +144,7 @@ export class Broker extends ReleasedCommands {
 
   /** The feature level of the log, as far as the broker has read it; undefined while there is no state. */
   get featureLevel(): number | undefined {
-    return this.#roles.stats['featureLevel']
+    return statsOf(this.#roles).featureLevel
   }
 
   /** @unstable Whether answers to calls from before this broker began to lead may be forgotten. */
@@ -173,7 +175,7 @@ export class Broker extends ReleasedCommands {
       ...this.#hosted.stats,
       ...this.#options.machineStats?.(),
       isWriteOutage: Number(this.outage !== undefined),
-    }
+    } satisfies Stats
   }
 
   /**

@@ -1,5 +1,6 @@
 // Import only types: the cluster code is loaded on demand. Importing a value would bundle that code into this file's
 // chunk, and the dynamic import would deadlock.
+
 import type { ClusterStatus, Replication } from '@gomq/cluster'
 import { type Commands, CommittedState } from '@gomq/engine'
 import { type Epoch, FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, GomqError, type LogRun, type Offset } from '@gomq/protocol'
@@ -13,6 +14,7 @@ import { DiskSpace } from './maintenance/disk-space.js'
 import { LogHealth } from './maintenance/log-health.js'
 import { SnapshotWriter } from './maintenance/snapshot-writer.js'
 import { Histogram, LATENCY_BOUNDS } from './measuring/histogram.js'
+import type { Stats } from './measuring/stats.js'
 import { memoryPlan } from './memory-plan.js'
 import { type OpenedLog, openBrokerLog } from './opened-log.js'
 import { clusterStats } from './role/cluster-stats.js'
@@ -105,6 +107,11 @@ export class HostedLog {
     return Math.min(this.featureLevelMax, this.#options.featureLevelHeld ?? FEATURE_LEVEL_MAX)
   }
 
+  get #waitingFiles(): number {
+    const stats: Stats = this.#options.machineStats?.() ?? {}
+    return stats.waitingFiles ?? 0
+  }
+
   get stats(): Readonly<Record<string, number>> {
     const { logStartOffset, highWatermark } = this.#log
     return {
@@ -117,7 +124,7 @@ export class HostedLog {
       ...(this.#options.cluster !== undefined && clusterStats(this.#replication.status, this.#log, this.#roles)),
       logStartOffset,
       highWatermark,
-    }
+    } satisfies Stats
   }
 
   /**
@@ -156,7 +163,7 @@ export class HostedLog {
       log,
       scheduler,
       brokerLog,
-      isExcused: () => this.#disk.isFull || (this.#options.machineStats?.()['waitingFiles'] ?? 0) > 0,
+      isExcused: () => this.#disk.isFull || this.#waitingFiles > 0,
       disk: this.#disk,
       betweenCleanings: (work) => this.#cleaning?.alone(() => work(this.#cleaning!.cleanableTo)) ?? work(0 as Offset),
     })

@@ -41,6 +41,7 @@ import { JobService } from './jobs/job-service.js'
 import { JobTable } from './jobs/job-table.js'
 import { UpdatedPayloads } from './jobs/updated-payloads.js'
 import { ENDED_PER_TURN, LIMITS_VERSION } from './limits.js'
+import type { EngineStats } from './listing/engine-stats.js'
 import { Listing } from './listing/listing.js'
 import { CommitQueue } from './log/commit-queue.js'
 import { DiskReserve } from './log/disk-reserve.js'
@@ -329,7 +330,7 @@ export class Engine extends DeprecatedEngineMethods {
       deadLetteredMessages: this.#publishHandler.deadLettered,
       unretainedMessages: this.#publishHandler.unretained,
       refusedForRoom: this.#publishHandler.refusedForRoom,
-    }
+    } satisfies EngineStats
   }
 
   /** Whether clients are accepted: the first record of this leader has committed. */

@@ -4,6 +4,7 @@ import { type Log, snapshotStore } from '@gomq/storage'
 // Import only types: the archive is loaded on demand.
 import type { Archiver } from '@gomq/storage/archive/internal'
 import type { BrokerOptions } from '../broker-options.js'
+import { knownStats, type Stats } from '../measuring/stats.js'
 import type { Roles } from '../role/roles.js'
 
 /** Connects the broker's archive to its log; undefined if it has none. */
@@ -33,14 +34,14 @@ export function archiverOf(
 }
 
 /** Numbers for the metrics. Only the leader knows how far the archive is. */
-export function archiveStats({ progress }: Archiver): Record<string, number> {
+export function archiveStats({ progress }: Archiver): Stats {
   const { archivedTo, lagMs, bytes, error, failures, gaps } = progress
-  return {
-    ...(lagMs !== undefined && { archiveLagSeconds: Math.floor(lagMs / 1000) }),
-    ...(archivedTo !== undefined && { archivedTo }),
-    ...(bytes !== undefined && { archiveBytes: bytes }),
+  return knownStats({
+    archiveLagSeconds: lagMs === undefined ? undefined : Math.floor(lagMs / 1000),
+    archivedTo,
+    archiveBytes: bytes,
     isArchiveFailing: Number(error !== undefined),
     archiveFailures: failures,
     archiveGaps: gaps,
-  }
+  })
 }

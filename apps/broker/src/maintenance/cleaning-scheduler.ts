@@ -9,6 +9,7 @@ import { GomqError, type Offset } from '@gomq/protocol'
 import type { Cleaner, CleaningRules, Log, SegmentDamage, SurveyRules } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 import { DISK_TAIL_BYTES_MIN, DISK_TAIL_SHARE, SCRUB_WITHIN_MS_DEFAULT } from '../limits.js'
+import type { Stats } from '../measuring/stats.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import { ExpiredRetained } from './expired-retained.js'
 import { gatherPinned } from './pinned-offsets.js'
@@ -119,7 +120,7 @@ export class CleaningScheduler {
     return {
       cleanedBytes: this.#removedBytes,
       rewrittenBytes: this.#rewrittenBytes,
-    }
+    } satisfies Stats
   }
 
   /** Schedules the cleanings. The first one runs after the interval. */

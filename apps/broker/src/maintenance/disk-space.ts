@@ -4,6 +4,7 @@ import { GomqError } from '@gomq/protocol'
 import type { FileSystem } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 import { DISK_CLEANER_SHARE, DISK_LOOK_INTERVAL_MS, DISK_RESUME_SHARE } from '../limits.js'
+import { knownStats } from '../measuring/stats.js'
 import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 import { DiskForecast } from './disk-forecast.js'
 
@@ -65,13 +66,13 @@ export class DiskSpace {
   /** Current counts. The free bytes are left out if they are unknown or unlimited, and the forecast too. */
   get stats(): Readonly<Record<string, number>> {
     const diskLastsSec = this.#forecast.secondsFor((this.#freeBytes ?? Number.NaN) - this.#reserveBytes)
-    return {
-      ...(this.#freeBytes !== undefined && Number.isFinite(this.#freeBytes) && { diskFreeBytes: this.#freeBytes }),
-      ...(diskLastsSec !== undefined && { diskLastsSec }),
+    return knownStats({
+      diskFreeBytes: Number.isFinite(this.#freeBytes) ? this.#freeBytes : undefined,
+      diskLastsSec,
       diskReserveBytes: this.#reserveBytes,
       isDiskLow: Number(this.#isLow),
       isDiskFull: Number(this.#stalled !== undefined),
-    }
+    })
   }
 
   /** Why publishes are refused; undefined if they are not. */

@@ -12,6 +12,7 @@ import {
 } from '@gomq/storage/internal'
 import type { BrokerLog } from '../broker-log.js'
 import { DISK_STALL_MS, HEALTH_LOOK_MS, REPAIR_PAUSE_MS_MAX, REPAIR_WAIT_MS } from '../limits.js'
+import type { Stats } from '../measuring/stats.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import type { DiskSpace } from './disk-space.js'
 import { DiskWaits } from './disk-waits.js'
@@ -83,7 +84,7 @@ export class LogHealth implements WatchedLog {
       damagedSegments: this.#parts.damage.all.length,
       isDiskStalled: Number(this.#stalledMs > 0),
       isDiskSlow: Number(this.#isSlow),
-    }
+    } satisfies Stats
   }
 
   start(): void {

@@ -2,6 +2,7 @@ import type { CommittedState } from '@gomq/engine'
 import type { Offset } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
+import type { Stats } from '../measuring/stats.js'
 import type { Scheduler } from '../scheduler.js'
 import type { SnapshotWriter } from './snapshot-writer.js'
 
@@ -76,7 +77,7 @@ export class Scrubs {
     return {
       scrubbedAsOfSeconds: Math.floor(this.#cleanAsOfMs / 1000),
       isScrubOverdue: Number(scheduler.nowMs() - this.#cleanAsOfMs > withinMs),
-    }
+    } satisfies Stats
   }
 
   /** The last request that was carried out, named by the offset after its record; 0: none since the start. */

@@ -1,4 +1,5 @@
 import { type EngineAnswer, type EngineRequest, PacketType, recordCountOf, SessionPacketType } from '@gomq/protocol'
+import type { Stats } from './stats.js'
 import type { TopicCounts } from './topic-counts.js'
 
 /** Counts the traffic of the clients of one protocol. */
@@ -35,7 +36,7 @@ export class Traffic {
       publishedBytes: this.#publishedBytes,
       deliveredMessages: this.#deliveredMessages,
       deliveredBytes: this.#deliveredBytes,
-    }
+    } satisfies Stats
   }
 
   /** Counts a packet from a client. If `isRefused`, its messages do not count as published. */

@@ -11,6 +11,7 @@ import type { Logger } from 'pino'
 import { Broker } from '../broker.js'
 import type { BrokerOptions } from '../broker-options.js'
 import { HTTP_CONNECTIONS_MAX } from '../limits.js'
+import { knownStats } from '../measuring/stats.js'
 import { memoryPlan } from '../memory-plan.js'
 import { identifierListWarning, mqttProtocol } from '../protocols/mqtt/mqtt-protocol.js'
 import { nativeProtocol } from '../protocols/native/native-protocol.js'
@@ -177,11 +178,12 @@ export class BrokerProcess {
       unsyncedBytesMax: configuration.unsyncedBytesMax,
       diskReserveBytes: configuration.diskReserveBytes,
       countedTopics: configuration.countTopics,
-      machineStats: () => ({
-        waitingFiles: descriptors.waiting,
-        clockAheadSec: scheduler.isMoved ? 0 : Math.max(0, Math.round((scheduler.nowMs() - Date.now()) / 1000)),
-        ...(parts.droppedLogLines !== undefined && { droppedLogLines: parts.droppedLogLines() }),
-      }),
+      machineStats: () =>
+        knownStats({
+          waitingFiles: descriptors.waiting,
+          clockAheadSec: scheduler.isMoved ? 0 : Math.max(0, Math.round((scheduler.nowMs() - Date.now()) / 1000)),
+          droppedLogLines: parts.droppedLogLines?.(),
+        }),
       ...(parts.authorizer !== undefined && { authorizer: parts.authorizer }),
       isLocalMember: parts.isLocalMember,
       authentication,

@@ -1,4 +1,5 @@
 import type { ClusterStatus, ReplicaRole } from '@gomq/cluster'
+import { knownStats, type Stats } from '../measuring/stats.js'
 
 const ROLE_NUMBERS: { readonly [R in ReplicaRole]: number } = { joining: 0, member: 1, leader: 2, suspended: 3 }
 
@@ -11,17 +12,19 @@ export function clusterStats(
   status: ClusterStatus,
   { logEndOffset }: { readonly logEndOffset: number },
   { leaderships }: { readonly leaderships: number },
-): Record<string, number> {
-  const stats: Record<string, number> = {
+): Stats {
+  const lags: Record<`lag.${string}`, number> = {}
+  for (const { id, lag } of status.brokers) if (lag !== undefined) lags[`lag.${id}`] = lag
+  const stats = knownStats({
     clusterRole: ROLE_NUMBERS[status.role],
     epoch: status.epoch,
     logEndOffset,
     elections: leaderships,
     replicas: status.replicas,
     inSyncBrokers: status.brokers.filter(({ isInSync }) => isInSync).length,
-    ...(status.etcd !== undefined && { isWithoutEtcd: status.isWithoutEtcd ? 1 : 0 }),
-    ...(status.etcd && { etcdMembersDown: status.etcd.down.length, etcdAlarms: status.etcd.alarms.length }),
-  }
-  for (const { id, lag } of status.brokers) if (lag !== undefined) stats[`lag.${id}`] = lag
-  return stats
+    isWithoutEtcd: status.etcd === undefined ? undefined : Number(status.isWithoutEtcd === true),
+    etcdMembersDown: status.etcd?.down.length,
+    etcdAlarms: status.etcd?.alarms.length,
+  })
+  return { ...stats, ...lags }
 }

@@ -3,6 +3,7 @@ import type { IdFilter } from '../dedupe/id-filter.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'
+import type { EngineStats } from '../listing/engine-stats.js'
 import type { LogReads } from '../log/log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { verifyJobTable } from '../state/jobs/verify-job-table.js'
@@ -106,7 +107,13 @@ export class JobService {
 
   /** For people and metrics. */
   get stats(): Readonly<Record<string, number>> {
-    return { jobsMax: this.#capacity.countMax, jobsDroppedEarly: this.#sweep.droppedEarly, ...this.#capacity.counts }
+    const { jobRefusals, jobNotesDropped } = this.#capacity.counts
+    return {
+      jobsMax: this.#capacity.countMax,
+      jobsDroppedEarly: this.#sweep.droppedEarly,
+      jobRefusals,
+      jobNotesDropped,
+    } satisfies EngineStats
   }
 
   get isNearlyFull(): boolean {

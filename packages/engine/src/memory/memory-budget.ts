@@ -1,5 +1,6 @@
 import type { EngineOptions } from '../engine-options.js'
 import { BUDGET_RESERVE_SHARE, GROUP_WORK_SHARE } from '../limits.js'
+import type { EngineStats } from '../listing/engine-stats.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { SharedMemory } from '../state/shared-memory.js'
 import { type SharedUsage, sumOf, type TableUsage, UsageByUser } from '../state/usage-by-user.js'
@@ -83,7 +84,7 @@ export class MemoryBudget {
     if (!Number.isFinite(this.#bytesMax)) return {}
     const memoryUsedBytes = this.#usedBytes
     const memoryFill = Math.max(memoryUsedBytes / this.#bytesMax, ...this.#all.map((room) => room.memoryFill))
-    return { memoryBudgetBytes: Math.floor(this.#bytesMax), memoryUsedBytes, memoryFill }
+    return { memoryBudgetBytes: Math.floor(this.#bytesMax), memoryUsedBytes, memoryFill } satisfies EngineStats
   }
 
   /** The tables that hold more than their limit, with their inherited entries. */

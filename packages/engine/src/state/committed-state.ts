@@ -18,6 +18,7 @@ import {
 } from '@gomq/protocol'
 import { Deadlines } from '../collections/deadlines.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
+import type { EngineStats } from '../listing/engine-stats.js'
 import { decodeControlBatch } from './control-record.js'
 import type { ArraysPart, Feature, SnapshotPart } from './feature.js'
 import { Features, featuresOf } from './features.js'
@@ -128,7 +129,7 @@ export class CommittedState extends Features {
       jobs: this.jobs.count,
       openJobs: this.jobs.openCount,
       featureLevel: this.#featureLevel,
-    }
+    } satisfies EngineStats
   }
 
   /** Applies a committed batch from a recovery or from a leader, and updates the state of its producer. */

@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { getHeapStatistics } from 'node:v8'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../broker.js'
+import { type StatName, statsOf } from '../../measuring/stats.js'
 import { GOMQ_VERSION } from '../version.js'
 import { LoadAverages } from './load-averages.js'
 
@@ -56,8 +57,8 @@ export class StatusTopics {
   }
 
   #numbers(minutes: number): Readonly<Record<string, string | number>> {
-    const { stats } = this.#broker
-    const count = (name: string) => stats[name] ?? 0
+    const stats = statsOf(this.#broker)
+    const count = (name: StatName) => stats[name] ?? 0
     const connections = count('connections')
     const sessions = Math.max(count('sessions'), connections)
     this.#connectionsMax = Math.max(this.#connectionsMax, connections)

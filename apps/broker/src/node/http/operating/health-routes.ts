@@ -1,6 +1,7 @@
 import { countSchema, HEALTH_ENDPOINT, type Health, type JsonSchema, objectSchema } from '@gomq/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
+import { statsOf } from '../../../measuring/stats.js'
 import type { AlertMonitor } from '../../operations/alerts/alert-monitor.js'
 import { isLetIn } from '../access/requester.js'
 import type { UncertifiedClients } from '../access/uncertified-clients.js'
@@ -87,7 +88,7 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
           return sendProblem(
             reply,
             'UNAVAILABLE',
-            broker.disk.isFull || broker.stats['isDiskSlow']
+            broker.disk.isFull || statsOf(broker).isDiskSlow
               ? 'the broker is not in sync, because its disk is full or slow'
               : 'the broker is not in sync yet: it still copies the log, or compacts its copy',
           )

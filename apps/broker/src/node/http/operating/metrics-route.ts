@@ -1,5 +1,6 @@
 import type { Broker } from '../../../broker.js'
 import { JobTotals } from '../../../measuring/job-measures.js'
+import { statsOf } from '../../../measuring/stats.js'
 import type { AlertMonitor } from '../../operations/alerts/alert-monitor.js'
 import { subscriptionWaits } from '../../operations/clients/subscription-waits.js'
 import type { ServerCertificates } from '../../tls/server-certificates.js'
@@ -28,7 +29,8 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
     handle: async (_request, reply) => {
       const { Metrics } = await metricsModule()
       metrics ??= new Metrics()
-      const { stats, clientMeasures: clients, syncSeconds, logBytes } = broker
+      const stats = statsOf(broker)
+      const { clientMeasures: clients, syncSeconds, logBytes } = broker
       const [names, lags, schedules, subscriptions] = await Promise.all([
         measuredNames(broker),
         worstLags(broker),
@@ -40,7 +42,7 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
       for (const { name, group, jobs: view } of names ?? [])
         if (view !== undefined)
           jobs.set(name, { ...view, waits: group?.waits, totals: clients?.jobs.of(name) ?? new JobTotals() })
-      const groupsUnlisted = groups && Math.max(0, (stats['groups'] ?? 0) - groups.length)
+      const groupsUnlisted = groups && Math.max(0, (stats.groups ?? 0) - groups.length)
       const certificateEndMs = certificates?.endMs
       const measures = {
         clients,

@@ -4,6 +4,7 @@ import type { RunOutcome } from '@gomq/protocol/internal'
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import type { ClientMeasures } from '../../../measuring/client-measures.js'
 import type { Histogram } from '../../../measuring/histogram.js'
+import type { StatName, Stats } from '../../../measuring/stats.js'
 import type { TopicCount } from '../../../measuring/topic-counts.js'
 import { BROKER_RULES, GROUP_RULES, SUBSCRIPTION_BEHIND } from '../../operations/alerts/alert-rules.js'
 import type { SubscriptionWaits } from '../../operations/clients/subscription-waits.js'
@@ -27,7 +28,7 @@ interface StatMetric extends Omit<Metric, 'samples'> {
  * The metrics by their names in `Broker.stats`, in the order of the output. Counts of client traffic start when the
  * broker becomes leader, all others when the process starts.
  */
-export const METRICS: { readonly [stat: string]: StatMetric } = {
+export const METRICS: { readonly [Name in StatName]: StatMetric } = {
   connections: { name: 'gomq_connections', help: 'Clients that are connected.' },
   subscriptions: { name: 'gomq_subscriptions', help: 'Subscriptions of connected clients.' },
   schedules: { name: 'gomq_schedules', help: 'Schedules.' },
@@ -331,7 +332,7 @@ export class Metrics {
    * All metrics in the text format of Prometheus.
    * @param stats  numbers that are not in {@link METRICS} are left out
    */
-  async text(stats: Readonly<Record<string, number>>, measures: Measures): Promise<string> {
+  async text(stats: Stats, measures: Measures): Promise<string> {
     const metrics = [
       ...statMetrics(stats, measures.clients),
       ...MEASURED_METRICS.map((metric) => ({ ...metric, samples: samplesOf(metric.valuesOf(measures), metric.label) })),
@@ -349,9 +350,9 @@ export class Metrics {
   }
 }
 
-function statMetrics(stats: Readonly<Record<string, number>>, clients: ClientMeasures | undefined): Metric[] {
+function statMetrics(stats: Stats, clients: ClientMeasures | undefined): Metric[] {
   const metrics = Object.entries(METRICS).flatMap(([stat, { name, help, isByProtocol }]): Metric[] => {
-    const value = stats[stat]
+    const value = stats[stat as StatName]
     // Not every broker has every number: without a cluster, for example, the cluster's numbers are missing.
     if (value === undefined) return []
     const samples = isByProtocol

@@ -5,6 +5,7 @@ import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import { AttemptRates } from '../../../measuring/attempt-rates.js'
 import { rounded } from '../../../measuring/sample-ring.js'
+import { statsOf } from '../../../measuring/stats.js'
 import { SAMPLE_INTERVAL_MS, StatsHistory } from '../../../measuring/stats-history.js'
 import type { AlertMonitor } from '../../operations/alerts/alert-monitor.js'
 import { groupBacklog } from '../../operations/groups/group-json.js'
@@ -46,7 +47,7 @@ export class StatsRecorder {
   }
 
   measure(): void {
-    const { stats } = this.#broker
+    const stats = statsOf(this.#broker)
     const counts = countsOf(this.#broker)
     const nowMs = performance.now()
     const seconds = (nowMs - this.#measuredMs) / 1_000
@@ -61,10 +62,10 @@ export class StatsRecorder {
       sentBytesPerSec: perSec('sentBytes'),
       refusedPerSec: perSec('refusals'),
       publishMs: grown && grown.publishes > 0 ? rounded((1_000 * grown.publishSeconds) / grown.publishes) : undefined,
-      connections: stats['clients'],
+      connections: stats.clients,
       groupLagSec: this.#lags?.groupSec,
       subscriptionLagSec: this.#lags?.subscriptionSec,
-      diskFreeBytes: stats['diskFreeBytes'],
+      diskFreeBytes: stats.diskFreeBytes,
       eventLoopDelayMs: this.#takeDelayMs(),
     })
     this.#last = counts
@@ -129,14 +130,16 @@ interface Counts {
 }
 
 /** The current totals; undefined: the broker does not lead. */
-function countsOf({ stats, clientMeasures }: Broker): Counts | undefined {
+function countsOf(broker: Broker): Counts | undefined {
+  const stats = statsOf(broker)
+  const { clientMeasures } = broker
   if (clientMeasures === undefined) return undefined
   const { counts, sum } = clientMeasures.publishTimes.seconds
   return {
-    publishedMessages: stats['publishedMessages']!,
-    deliveredMessages: stats['deliveredMessages']!,
-    receivedBytes: stats['receivedBytes']!,
-    sentBytes: stats['sentBytes']!,
+    publishedMessages: stats.publishedMessages!,
+    deliveredMessages: stats.deliveredMessages!,
+    receivedBytes: stats.receivedBytes!,
+    sentBytes: stats.sentBytes!,
     refusals: sumOf(clientMeasures.refusals.values()),
     publishes: sumOf(counts),
     publishSeconds: sum,

@@ -2,6 +2,7 @@ import type { Trouble } from '@gomq/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { RecentGrowth } from '../../../measuring/recent-growth.js'
+import { statsOf } from '../../../measuring/stats.js'
 import { type SubscriptionWait, subscriptionWaits } from '../clients/subscription-waits.js'
 import { type MeasuredName, measure } from '../groups/measured-group.js'
 import { LagCounter } from '../lag-counter.js'
@@ -133,7 +134,8 @@ export class AlertMonitor {
   }
 
   #brokerFacts(): BrokerFacts {
-    const { stats, outage, logFault, cluster, archive, clientMeasures } = this.#broker
+    const stats = statsOf(this.#broker)
+    const { outage, logFault, cluster, archive, clientMeasures } = this.#broker
     const nowMs = this.#broker.nowMs()
     const seconds = clientMeasures?.publishTimes.seconds
     const recent = (name: string, total = 0) => this.#publishes.of(name, total, nowMs)
@@ -147,7 +149,7 @@ export class AlertMonitor {
       certificateEndMs: this.#certificates?.endMs,
       leftUsers: this.#broker.users?.declared(false) ?? [],
       publishes: { all: recent('all', seconds?.count), slow: recent('slow', seconds?.countAbove(SLOW_SEC)) },
-      expired: this.#expired.of('', stats['expiredSubscriptions'] ?? 0, nowMs),
+      expired: this.#expired.of('', stats.expiredSubscriptions ?? 0, nowMs),
     }
   }
 }

@@ -2,6 +2,7 @@ import { durationText, type Trouble } from '@gomq/api/internal'
 import type { ClusterStatus, Outage } from '@gomq/cluster'
 import type { JobsView } from '@gomq/engine/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
+import type { Stats } from '../../../measuring/stats.js'
 import { leftUsersText } from '../../users/left-users.js'
 import { BEHIND_SEC, type SubscriptionWait } from '../clients/subscription-waits.js'
 import type { MeasuredGroup } from '../groups/measured-group.js'
@@ -22,7 +23,7 @@ const RETRIES_MIN = 10
 export interface BrokerFacts {
   readonly nowMs: number
   /** `Broker.stats`. */
-  readonly stats: Readonly<Record<string, number>>
+  readonly stats: Stats
   readonly outage: Outage | undefined
   readonly cluster: Pick<ClusterStatus, 'trouble' | 'replicas' | 'brokers' | 'etcd'>
   readonly logFault?: string | undefined
@@ -67,7 +68,7 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     isCritical: true,
     textOf: ({ outage, stats, logFault }) =>
       outage !== undefined &&
-      !(stats['isDiskLow'] && outage.publishes === 'refused') &&
+      !(stats.isDiskLow && outage.publishes === 'refused') &&
       (outage.reason === logFault ? 'no publish is stored while the disk hangs' : outage.reason),
   },
   {
@@ -82,7 +83,7 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     alert: 'GomqPublishesRefused',
     subject: 'disk',
     isCritical: true,
-    textOf: ({ outage, stats }) => stats['isDiskLow'] === 1 && outage?.publishes === 'refused' && outage.reason,
+    textOf: ({ outage, stats }) => stats.isDiskLow === 1 && outage?.publishes === 'refused' && outage.reason,
   },
   {
     kind: 'noFailover',
@@ -90,14 +91,14 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     subject: 'cluster',
     isCritical: true,
     textOf: ({ outage, stats, cluster }) =>
-      stats['isWithoutEtcd'] === 1 && ((!outage && cluster.trouble) || 'the cluster cannot fail over without etcd'),
+      stats.isWithoutEtcd === 1 && ((!outage && cluster.trouble) || 'the cluster cannot fail over without etcd'),
   },
   {
     kind: 'cluster',
     alert: 'GomqCopyMissing',
     subject: 'cluster',
     textOf: ({ outage, stats, cluster: { trouble: alert, replicas, brokers } }) => {
-      if (outage === undefined && alert !== undefined && !stats['isWithoutEtcd']) return alert
+      if (outage === undefined && alert !== undefined && !stats.isWithoutEtcd) return alert
       const inSync = brokers.filter(({ role, isInSync }) => isInSync && role !== 'gone').length
       return (
         replicas > 1 && inSync < replicas && `${inSync} of ${replicas} brokers ${inSync === 1 ? 'is' : 'are'} in sync`
@@ -193,7 +194,7 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     alert: 'GomqScrubOverdue',
     subject: 'disk',
     forMs: 30 * MINUTE_MS,
-    textOf: ({ stats }) => stats['isScrubOverdue'] === 1 && 'the files may hold removed messages past their deadline',
+    textOf: ({ stats }) => stats.isScrubOverdue === 1 && 'the files may hold removed messages past their deadline',
   },
   {
     kind: 'publishSlow',
@@ -334,7 +335,7 @@ function andWaiting(text: string, { view, lag, lagMin, isLagExact }: GroupFacts)
   return lagMin + view.waiting > 0 && `${text}, and ${isLagExact ? '' : 'up to '}${waits}`
 }
 
-function lastsText({ diskLastsSec }: BrokerFacts['stats'], fromMs: number, toMs: number): string | false {
+function lastsText({ diskLastsSec }: Stats, fromMs: number, toMs: number): string | false {
   const lastsMs = 1000 * (diskLastsSec ?? Number.POSITIVE_INFINITY)
   return lastsMs >= fromMs && lastsMs < toMs && `at the present rate the disk lasts ${spanText(lastsMs)}`
 }

@@ -3,6 +3,7 @@ import { DEAD_LETTER_HEADERS, type JobDetails } from '@gomq/engine/internal'
 import { appendTimeMsOf, type DecodedRecord } from '@gomq/protocol'
 import { jobTraitsOf, type ListedJob, queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
+import { statsOf } from '../../../measuring/stats.js'
 import { LongWork } from '../long-work.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { decoded, previewOf, searchedText } from '../messages/searched-text.js'
@@ -28,7 +29,7 @@ export async function withJobs(
   found: readonly FoundMessage[],
   { named, mayAdd }: AddedJobs,
 ): Promise<FoundMessage[]> {
-  if (!broker.stats['jobs']) return [...found]
+  if (!statsOf(broker).jobs) return [...found]
   const work = new LongWork()
   const byOffset = new Map(found.map((message) => [message.offset, message]))
   const items = new Map<number, FoundMessage>()

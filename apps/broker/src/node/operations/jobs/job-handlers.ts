@@ -4,6 +4,7 @@ import type { JobDetails } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import type { ListedJob, LoggedLine } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
+import { statsOf } from '../../../measuring/stats.js'
 import { commandAnswer } from '../command-answer.js'
 import { givenBy } from '../given-by.js'
 import type { Handlers } from '../handler.js'
@@ -71,7 +72,7 @@ export function jobHandlers(broker: Broker): Pick<Handlers, 'getJob' | 'cancelJo
 
 /** The job whose message is or was at this offset; undefined if there is none that the requester may see. */
 export async function jobAt(broker: Broker, requester: Requester, offset: number): Promise<JobInfo | undefined> {
-  if (!broker.stats['jobs']) return undefined
+  if (!statsOf(broker).jobs) return undefined
   const id = await broker.command(({ jobs }) => jobs.idAt(offset))
   if (id === undefined) return undefined
   try {

@@ -1,6 +1,7 @@
 import type { DiskShare } from '@gomq/api/internal'
 import { type Keeper, maySeeGroup, maySeeReader } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
+import { statsOf } from '../../../measuring/stats.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
@@ -24,8 +25,8 @@ export function diskUsage(broker: Broker, censuses: Censuses): Handlers['getDisk
       isComplete,
       bytes,
       ownBytes: requester.isMonitor ? census.ownBytes : null,
-      freeBytes: (requester.isMonitor ? broker.stats['diskFreeBytes'] : null) ?? null,
-      lastsSec: (requester.isMonitor ? broker.stats['diskLastsSec'] : null) ?? null,
+      freeBytes: (requester.isMonitor ? statsOf(broker).diskFreeBytes : null) ?? null,
+      lastsSec: (requester.isMonitor ? statsOf(broker).diskLastsSec : null) ?? null,
       keepers: keepers.map((share) => shareJson(share, requester)),
       topics: topics.map((share) => shareJson(share, requester)),
     }

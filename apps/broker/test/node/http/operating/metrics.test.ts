@@ -30,7 +30,7 @@ describe('GET /metrics', () => {
     const samples = samplesOf(text)
     for (const [stat, value] of Object.entries(broker.stats)) {
       expect(METRICS, 'a statistic without a metric').toHaveProperty(stat)
-      const { name, isByProtocol } = METRICS[stat]!
+      const { name, isByProtocol } = METRICS[stat as keyof typeof METRICS]!
       const sum = ['native', 'mqtt', 'http'].reduce((sum, of) => sum + samples.get(`${name}{protocol="${of}"}`)!, 0)
       if (stat === 'highWatermark' || stat === 'clients') expect(isByProtocol ? sum : samples.get(name)).toBe(value)
       else expect(isByProtocol ? sum : samples.get(name), name).toEqual(expect.any(Number))
