@@ -57,10 +57,13 @@ export const ALLOWED_IMPORTS: { readonly [home: string]: readonly string[] } = {
   'apps/gomqctl': ['@gomq/protocol', '@gomq/api', '@gomq/client', '@gomq/storage', '@gomq/engine'],
 }
 
-/** Folders that build on each other. Each may import those after it, and none before it. */
-export const LAYERS: readonly string[] = ['requests', 'jobs', 'groups', 'state'].map(
-  (folder) => `packages/engine/src/${folder}/`,
-)
+/** Layers of folders that build on each other. A folder may import its own layer and later ones, but no earlier one. */
+export const LAYERS: readonly (readonly string[])[] = [
+  ['requests', 'sessions', 'retention'],
+  ['jobs'],
+  ['groups'],
+  ['state'],
+].map((layer) => layer.map((folder) => `packages/engine/src/${folder}/`))
 
 /**
  * Frameworks that several files may import, each with the paths of those files. Any other dependency may be imported by

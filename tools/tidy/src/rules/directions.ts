@@ -53,9 +53,9 @@ export const directions: Rule = (tree) => {
         refuse(`'${specifier}' leaves ${file.home}; import the other package by its name`)
       if (!isShipped(file)) continue
       if (!target.inner.startsWith('src/')) refuse(`'${specifier}' imports from outside src`)
-      const [own, other] = [file, target].map(({ path }) => LAYERS.findIndex((layer) => path.startsWith(layer)))
-      if (other! >= 0 && other! < own!)
-        refuse(`'${specifier}': ${LAYERS[other!]} builds on ${LAYERS[own!]}, not the reverse`)
+      const [own, other] = [layerOf(file.path), layerOf(target.path)]
+      if (own && other && other.depth < own.depth)
+        refuse(`'${specifier}': ${other.folder} builds on ${own.folder}, not the reverse`)
       if (isEntryPoint(target))
         refuse(`'${specifier}' goes through an entry point of the own package; import the file itself`)
       if (target.inner.startsWith('src/node/') && !mayUseNode(file))
@@ -70,4 +70,11 @@ export const directions: Rule = (tree) => {
 /** Whether a file is published, but only for tests of other programs. */
 function isTesting(inner: string): boolean {
   return /^src\/(node\/)?testing\//.test(inner)
+}
+
+/** The folder of `LAYERS` that has the file, and the index of its layer. */
+function layerOf(path: string): { readonly folder: string; readonly depth: number } | undefined {
+  for (const [depth, layer] of LAYERS.entries())
+    for (const folder of layer) if (path.startsWith(folder)) return { folder, depth }
+  return undefined
 }
