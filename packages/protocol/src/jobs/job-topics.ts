@@ -4,7 +4,7 @@ import { GomqError } from '../errors.js'
 import { GROUP_PRIORITY_MAX } from '../limits.js'
 import { shown } from '../text/shown-value.js'
 import { isOfQueue, QUEUES_PREFIX } from '../topics/queue-names.js'
-import { JOB_TRAITS, type JobTraits, type LaterTraitName } from './job-trait-table.js'
+import { JOB_TRAITS, type JobTraits, type LaterTraitName, TRAIT_TABLE } from './job-trait-table.js'
 
 /** A feature level above that of queues, and the trait that needs it. */
 export interface TraitLevel {
@@ -14,6 +14,7 @@ export interface TraitLevel {
 
 const IN_CHECK_ORDER = [...JOB_TRAITS.filter(({ isText }) => !isText), ...JOB_TRAITS.filter(({ isText }) => isText)]
 const IN_TOPIC_ORDER = [...JOB_TRAITS].sort((a, b) => a.position - b.position)
+const RARE_TRAITS = IN_TOPIC_ORDER.slice(TRAIT_TABLE.kind.position + 1)
 /** The highest level comes first. */
 const TRAIT_LEVELS = JOB_TRAITS.flatMap(({ name, featureLevel }): TraitLevel[] =>
   featureLevel === undefined ? [] : [{ trait: name as LaterTraitName, level: featureLevel }],
@@ -39,15 +40,13 @@ const VALID = new BoundedMap<string, string>(4_096)
  * @throws GomqError INVALID_ARGUMENT
  */
 export function jobTopicOf(group: string, traits: JobTraits): string {
+  if (!hasRareTrait(traits)) return commonTopicOf(group, traits)
   const texts = ['0']
-  for (const { name, position, encode } of IN_CHECK_ORDER) {
-    const value = traits[name]
+  for (const { of, position, encode } of IN_CHECK_ORDER) {
+    const value = of(traits)
     if (value != null) texts[position] = encode(value)
   }
-  // This runs for each new job, and `join` is slower.
-  let topic = `${group}/$${texts[0]}`
-  for (let position = 1; position < texts.length; position++) topic += `/${texts[position] ?? ''}`
-  return topic
+  return `${group}/$${texts.join('/')}`
 }
 
 /** A long topic up to its priority, also below `$delayed/`. Jobs that have it in common can share a batch. */
@@ -87,6 +86,20 @@ export function validateJobTopic(group: string, topic: string): void {
     'INVALID_ARGUMENT',
     `${shown(topic)} is no topic for a job of ${shown(group)}; add the job to its queue, which chooses the topic`,
   )
+}
+
+function hasRareTrait(traits: JobTraits): boolean {
+  for (const { of } of RARE_TRAITS) if (of(traits) != null) return true
+  return false
+}
+
+/** The fast path of {@link jobTopicOf}: most jobs have only the first three traits, or none. */
+function commonTopicOf(group: string, { priority, tenant, kind }: JobTraits): string {
+  const short = priority == null ? `${group}/$0` : `${group}/$${TRAIT_TABLE.priority.encode(priority)}`
+  const kindText = kind == null ? '' : TRAIT_TABLE.kind.encode(kind)
+  const tenantText = tenant == null ? '' : TRAIT_TABLE.tenant.encode(tenant)
+  if (kindText) return `${short}/${tenantText}/${kindText}`
+  return tenantText ? `${short}/${tenantText}` : short
 }
 
 function parse(topic: string): JobTraits {

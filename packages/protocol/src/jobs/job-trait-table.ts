@@ -44,6 +44,8 @@ interface Trait<Value> {
   readonly featureLevel?: number
   /** Set for free text, which is checked after the other traits. */
   readonly isText?: true
+  /** Reads the trait. This runs for each new job, and `job[name]` is several times slower. */
+  of(job: JobTraits): Value | undefined
   /**
    * Checks a caller's value, and returns its text in the topic. The text is not empty, and has no `/`, `+` and `#`.
    * @throws GomqError INVALID_ARGUMENT
@@ -56,25 +58,31 @@ type TraitTable = { readonly [Name in keyof JobTraits]-?: Trait<NonNullable<JobT
   readonly [Name in LaterTraitName]: { readonly featureLevel: number }
 }
 
-const TABLE: TraitTable = {
-  kind: { position: 2, isText: true, encode: encodeKind, decode: decodeKind },
-  priority: { position: 0, ...wholeNumber('priority', 0, GROUP_PRIORITY_MAX, '; a higher one goes first') },
-  tenant: { position: 1, isText: true, encode: encodeTenant, decode: String },
-  maxAttempts: { position: 3, ...wholeNumber('maxAttempts', 1, GROUP_ATTEMPTS_MAX) },
-  retry: { position: 4, encode: encodeRetry, decode: decodeRetry },
+/** How each trait is checked and stored. */
+export const TRAIT_TABLE: TraitTable = {
+  kind: { position: 2, of: (job) => job.kind, isText: true, encode: encodeKind, decode: decodeKind },
+  priority: {
+    position: 0,
+    of: (job) => job.priority,
+    ...wholeNumber('priority', 0, GROUP_PRIORITY_MAX, '; a higher one goes first'),
+  },
+  tenant: { position: 1, of: (job) => job.tenant, isText: true, encode: encodeTenant, decode: String },
+  maxAttempts: { position: 3, of: (job) => job.maxAttempts, ...wholeNumber('maxAttempts', 1, GROUP_ATTEMPTS_MAX) },
+  retry: { position: 4, of: (job) => job.retry, encode: encodeRetry, decode: decodeRetry },
   attemptTimeoutMs: {
     position: 5,
+    of: (job) => job.attemptTimeoutMs,
     featureLevel: JOB_ROWS_LEVEL,
     ...wholeNumber('attemptTimeoutMs', 1, JOB_TIMEOUT_MS_MAX),
   },
 }
 
 /** The names of the traits, in the order in which errors list them. */
-export const JOB_TRAIT_NAMES = Object.keys(TABLE) as readonly (keyof JobTraits)[]
+export const JOB_TRAIT_NAMES = Object.keys(TRAIT_TABLE) as readonly (keyof JobTraits)[]
 
 /** The rows of the table, with their names. */
 export const JOB_TRAITS: readonly (Trait<unknown> & { readonly name: keyof JobTraits })[] = JOB_TRAIT_NAMES.map(
-  (name) => ({ name, ...TABLE[name] }),
+  (name) => ({ name, ...TRAIT_TABLE[name] }),
 )
 
 /** A copy of `options` that has no traits. */
