@@ -1,5 +1,5 @@
 import type { GroupMessage } from '../../src/node/groups/group-message.js'
-import { held } from '../../src/node/member-keys.js'
+import * as internal from '../../src/node/member-keys.js'
 
 /** What the broker says about an attempt; by default the first of three. */
 export interface AttemptFacts {
@@ -13,5 +13,5 @@ export interface AttemptFacts {
 export function attemptedJob<T>(value: T, facts: AttemptFacts = {}): GroupMessage<T> {
   const { attempt = 1, isNearlyFull, ...limits } = facts
   const handout = { attempt, isNearlyFull, membership: { settings: { maxAttempts: 3, ...limits } } }
-  return { value, attempt, [held]: { handout } } as unknown as GroupMessage<T>
+  return { value, attempt, [internal.attempt]: { held: { handout } } } as unknown as GroupMessage<T>
 }

@@ -21,7 +21,8 @@ import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batch
 import { MessageIterator, type MessageSource } from '../subscribing/message-iterator.js'
 import { ReaderQueue } from '../subscribing/reader-queue.js'
 import { silent } from '../subscribing/silent.js'
-import type { GroupMessage, GroupMessageOwner } from './group-message.js'
+import type { GroupMessage } from './group-message.js'
+import type { GroupMessageOwner } from './group-message-owner.js'
 
 /** What a subscription to a group needs from its client. */
 export interface GroupSubscriptionOwner extends JobPort {
@@ -185,8 +186,8 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       withdraw: (reader) => {
         this.#readers.withdraw(reader)
-        for (const { [internal.held]: held } of this.#starting.splice(this.#readers.count))
-          this.#membership.putBack(held as HeldMessage)
+        for (const { [internal.attempt]: attempt } of this.#starting.splice(this.#readers.count))
+          this.#membership.putBack(attempt.held as HeldMessage)
         this.#tellReaders()
       },
     }
@@ -295,8 +296,8 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
    * @param isJustTaken  whether nothing was awaited since the message was taken. Saves a reading of the clock
    * @internal
    */
-  [internal.begin]({ [internal.held]: held }: GroupMessage<T>, isJustTaken: boolean): StartAnswer {
-    const answer = this.#membership.begin(held as HeldMessage, isJustTaken ? undefined : this.#owner.nowMs())
+  [internal.begin]({ [internal.attempt]: attempt }: GroupMessage<T>, isJustTaken: boolean): StartAnswer {
+    const answer = this.#membership.begin(attempt.held as HeldMessage, isJustTaken ? undefined : this.#owner.nowMs())
     if (answer === 'after a flush') this.#owner.flushNow()
     else this.#owner.flushAfterTurn()
     return answer
@@ -310,7 +311,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   [internal.beginAll](messages: readonly GroupMessage<T>[]): GroupMessage<T> | undefined {
     const nowMs = this.#owner.nowMs()
     const [waiting] = messages.filter(
-      ({ [internal.held]: held }) => this.#membership.prepare(held as HeldMessage, nowMs) === 'later',
+      ({ [internal.attempt]: attempt }) => this.#membership.prepare(attempt.held as HeldMessage, nowMs) === 'later',
     )
     this.#owner.flushAfterTurn()
     // They follow each other, so only the first can wait for its turn.
@@ -318,14 +319,14 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   /** See `Membership.putBack`. @internal */
-  [internal.putBack]({ [internal.held]: held }: GroupMessage<T>): void {
-    this.#membership.putBack(held as HeldMessage)
+  [internal.putBack]({ [internal.attempt]: attempt }: GroupMessage<T>): void {
+    this.#membership.putBack(attempt.held as HeldMessage)
     this.#owner.flushSoon()
   }
 
   /** Resolves when {@link begin} is to be called again, after it has answered `later`. @internal */
-  [internal.answerFor]({ [internal.held]: held }: GroupMessage<T>): Promise<void> {
-    return new Promise((resolve) => ((held as HeldMessage).onAnswer = resolve))
+  [internal.answerFor]({ [internal.attempt]: attempt }: GroupMessage<T>): Promise<void> {
+    return new Promise((resolve) => ((attempt.held as HeldMessage).onAnswer = resolve))
   }
 
   /** Sets who hears of the jobs that die without a worker. @internal */
@@ -441,7 +442,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       const message = this.#takeMessage(nowMs)
       if (message === undefined || (starting.length === 0 && this[internal.begin](message, true) !== 'later'))
         return message
-      const held = message[internal.held] as HeldMessage
+      const held = message[internal.attempt].held as HeldMessage
       membership.prepare(held, nowMs)
       this.#owner.flushAfterTurn()
       held.onAnswer = this[internal.listener].handleReadable

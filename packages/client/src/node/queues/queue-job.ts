@@ -45,7 +45,7 @@ export class QueueJob<
     defineAssignable(
       QueueJob,
       'checkpoint',
-      (job: QueueJob) => (job.#state ??= unpacked(job[internal.checkpoint] ?? null)),
+      (job: QueueJob) => (job.#state ??= unpacked(job[internal.attempt].checkpoint ?? null)),
     )
   }
 
@@ -92,7 +92,7 @@ export class QueueJob<
    * attempts that have counted against `maxInterruptions`.
    */
   get maxAttempts(): number {
-    const { maxAttempts, interruptions = 0 } = this[internal.traits]
+    const { maxAttempts, interruptions = 0 } = this[internal.attempt].traits
     return lastAttemptOf({ attempt: this.attempt, interruptions }, jobTraitsOf(this.topic).maxAttempts ?? maxAttempts!)
   }
 
@@ -112,8 +112,8 @@ export class QueueJob<
    * newest 200 lines, cut to 1,000 characters. Does nothing once the job is settled or lost.
    */
   log(...parts: unknown[]): void {
-    if (!this[internal.traits].canLog) throw unsupported('jobCommands')
-    this[internal.logWith](logLineOf(format(...parts)))
+    if (!this[internal.attempt].traits.canLog) throw unsupported('jobCommands')
+    this[internal.attempt].log(logLineOf(format(...parts)))
   }
 
   /**
@@ -164,9 +164,10 @@ export class QueueJob<
     const wanted = this[internal.valueIn](updatedRecord(before, given.value!))
     const send = async (found: UpdatedPayload | undefined) => {
       const update = found === undefined || isDeepStrictEqual(found.payload, wanted) ? given : updateTo(found.payload)
-      const isCheckedElsewhere = this[internal.group] === undefined
+      const isCheckedElsewhere = this[internal.attempt].group === undefined
       const checked =
-        (await this[internal.sendUpdate](isCheckedElsewhere ? save : update)) ?? (found && { value: found.value })
+        (await this[internal.attempt].sendUpdate(isCheckedElsewhere ? save : update)) ??
+        (found && { value: found.value })
       this.#handleSaved(updatedRecord(before, update.value!))
       this.#history?.addSaved(this[internal.record], wanted, objects)
       if (checked !== undefined) this[internal.withValue](checked.value)
@@ -208,7 +209,7 @@ export class QueueJob<
     if (this.#schema === undefined) return undefined
     if (this.#history === undefined) return { payload: wanted, value: wanted }
     const versions = this.#history.versions((record) => this[internal.valueIn](record), isInThread)
-    const isStrict = this[internal.isStrict]
+    const isStrict = this[internal.attempt].isStrict
     return updatedPayloadOf(this.#schema, { queue: this.queue, versions, origins, wanted, isInThread, isStrict })
   }
 
@@ -226,7 +227,7 @@ export class QueueJob<
     if (checkpoint === undefined) refuse('the checkpoint', checkpoint, 'a value, such as the number of the next step')
     const bytes = packValue(checkpoint, { name: 'checkpoint', bytesMax: JOB_CHECKPOINT_BYTES_MAX, onLoss: warnOfLoss })
     // The bytes may be a view of a large buffer.
-    await this[internal.sendCheckpoint](new Uint8Array(bytes)).finally(() => {
+    await this[internal.attempt].sendCheckpoint(new Uint8Array(bytes)).finally(() => {
       this.#state = undefined
       // A value that the handler has assigned would hide the stored one.
       delete this.checkpoint

@@ -124,15 +124,15 @@ export class HandlerThread {
     // The thread may have ended while the message was checked.
     if (this.#hasEnded) throw new Error(`the thread of ${this.#path} has ended`)
     let stopTimer: (() => void) | undefined
-    const saves = () => [message[internal.saves]]
+    const saves = () => [message[internal.attempt].saves]
     const abort = () => {
       this.#send({
         kind: 'abort',
         id,
-        isLost: message[internal.lostBy] !== undefined,
+        isLost: message[internal.attempt].lostBy !== undefined,
         reason: plainError(signal.reason),
       })
-      if (!message[internal.isAwaited]) stopTimer = afterOwnTime(STOPPING_MS, saves, () => void this.end())
+      if (!message[internal.attempt].isAwaited) stopTimer = afterOwnTime(STOPPING_MS, saves, () => void this.end())
     }
     signal.addEventListener('abort', abort)
     try {
@@ -140,12 +140,8 @@ export class HandlerThread {
         const tracked = followUps.running
         const running = tracked && { group: tracked.group, offsets: tracked.offsets, priority: tracked.priority }
         this.#work = { id, message, tracked, resolve, reject }
-        const {
-          attempt,
-          [internal.traits]: traits,
-          [internal.parsesJson]: parsesJson,
-          [internal.resultBytesMax]: resultBytesMax,
-        } = message
+        const { attempt, [internal.parsesJson]: parsesJson } = message
+        const { traits, resultBytesMax } = message[internal.attempt]
         this.#send({ kind: 'work', id, attempt, traits, parsesJson, resultBytesMax, batch, running, ...extras }, [
           batch.buffer as ArrayBuffer,
         ])
@@ -179,14 +175,14 @@ export class HandlerThread {
     } else if (message.kind === 'call') void this.#answer(message)
     else if (message.kind === 'progress') this.#readProgressSoon()
     else if (work?.id !== message.id) return
-    else if (message.kind === 'log') work.message[internal.logWith](message.line)
+    else if (message.kind === 'log') work.message[internal.attempt].log(message.line)
     else if (message.kind === 'promoted') work.tracked?.handlePromoted()
     else if (message.kind === 'threw') {
       const error = errorFrom(message.error)
       if (message.isRefusedSave) markRefused(work.message, error)
       work.reject(error)
     } else {
-      work.message[internal.handleReturned](message.packed)
+      work.message[internal.attempt].handleReturned(message.packed)
       work.resolve(message.result)
     }
   }
@@ -196,7 +192,7 @@ export class HandlerThread {
       const progress = this.#progress.read()
       if (progress === undefined && !this.#hasEnded) this.#readProgressSoon()
       else if (this.#work !== undefined && progress?.id === (this.#work.id | 0))
-        this.#work.message[internal.progressWith](progress.value)
+        this.#work.message[internal.attempt].progress(progress.value)
     })
   }
 
@@ -243,9 +239,9 @@ function callMethod(message: GroupMessage, method: MessageMethod, argument: unkn
     return message.postpone(delayMs, { wholeTenant: pauses === 'tenant', wholeGroup: pauses === 'group' })
   }
   if (method === 'release') return message.release()
-  if (method === 'ackWith') return message[internal.ackWith](argument as never)
-  if (method === 'childrenFrom') return message[internal.childrenFrom](argument as number)
-  if (method === 'sendCheckpoint') return message[internal.sendCheckpoint](argument as Uint8Array)
+  if (method === 'ackWith') return message[internal.attempt].ack(argument as never)
+  if (method === 'childrenFrom') return message[internal.attempt].childrenFrom(argument as number)
+  if (method === 'sendCheckpoint') return message[internal.attempt].sendCheckpoint(argument as Uint8Array)
   if (method === 'saveWith') return (message as QueueJob)[internal.saveWith](argument as never, true)
   const { value, options } = argument as { value: unknown; options: ReplyOptions }
   return message.reply(value, options)

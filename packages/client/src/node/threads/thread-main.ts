@@ -2,7 +2,8 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { DeliveredRecords, GomqError } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { PackedResult } from '../../session/groups/settlements.js'
-import type { GroupMessage, GroupMessageOwner, HeldState } from '../groups/group-message.js'
+import type { GroupMessage } from '../groups/group-message.js'
+import type { GroupMessageOwner, HeldState } from '../groups/group-message-owner.js'
 import { diesOfRefusal } from '../groups/refused-saves.js'
 import { handlerThread } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
@@ -79,7 +80,8 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
     settle: (place, outcome, details, result) => {
       place.isSettled = true
       const { delayMs, pauses } = details ?? {}
-      const error = message[internal.failure] === undefined ? undefined : plainError(message[internal.failure])
+      const error =
+        message[internal.attempt].failure === undefined ? undefined : plainError(message[internal.attempt].failure)
       if (outcome === 'done') return silent(call(id, 'ackWith', withOwnBuffer(result)))
       if (outcome === 'retry') return silent(call(id, 'nack', { delayMs, error }))
       if (outcome === 'dead') return silent(call(id, 'fail', { error }))
@@ -127,8 +129,8 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked, runnin
   Atomics.store(begunId, 0, id)
   try {
     const result = await inTrace(traceHeaders, () => handler(given))
-    await message[internal.unheededCall]
-    const packed = withOwnBuffer(message[internal.pack](result))
+    await message[internal.attempt].unheededCall
+    const packed = withOwnBuffer(message[internal.attempt].packResult(result))
     try {
       send({ kind: 'returned', id, result, packed })
     } catch {
@@ -153,7 +155,7 @@ load().then(
       } else if (current?.id === message.id) {
         const reason = errorFrom(message.reason)
         if (message.isLost) current.held.lostBy = reason as GomqError
-        current.message[internal.cancel](reason)
+        current.message[internal.attempt].abort(reason)
       }
     })
     send({ kind: 'ready' })

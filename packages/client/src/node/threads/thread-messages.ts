@@ -1,5 +1,5 @@
 import type { PackedResult } from '../../session/groups/settlements.js'
-import type { GroupTraits } from '../groups/group-message.js'
+import type { GroupTraits } from '../groups/group-message-owner.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
 import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
 

@@ -110,7 +110,7 @@ export class HandlerCalls<T> {
   }
 
   #giveUp(call: Call<T>, error: GomqError): void {
-    const { [internal.group]: group } = [call.work!].flat()[0]!
+    const { group } = [call.work!].flat()[0]![internal.attempt]
     warnOnce(
       `hung handler of ${group}`,
       `a handler of ${JSON.stringify(queueOf(group ?? '') ?? group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,
@@ -131,11 +131,11 @@ export function startLimit<T>(
   onIgnored: (error: GomqError) => void,
 ): () => GomqError | undefined {
   let lateness: GomqError | undefined
-  const saves = () => ('topic' in work ? [work] : work).map((message) => message[internal.saves])
+  const saves = () => ('topic' in work ? [work] : work).map((message) => message[internal.attempt].saves)
   const handleLate = () => {
     const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
     lateness = error
-    for (const message of [work].flat()) message[internal.cancel](error, true)
+    for (const message of [work].flat()) message[internal.attempt].abort(error, true)
     stopTimer = afterOwnTime(hasThreads ? OVERTIME_MS : Math.min(OVERTIME_MS, 10 * timeoutMs), saves, () =>
       onIgnored(error),
     )
@@ -150,7 +150,8 @@ export function startLimit<T>(
 /** Undefined: the outcome of one of the messages would still count, or none is cancelled or lost. */
 function whyUnwanted(messages: readonly GroupMessage<unknown>[]): GomqError | undefined {
   let error: GomqError | undefined
-  for (const { [internal.cancelledBy]: cancelledBy, [internal.lostBy]: lostBy, isSettled } of messages) {
+  for (const message of messages) {
+    const { cancelledBy, lostBy, isSettled } = message[internal.attempt].held
     if ((cancelledBy ?? lostBy) === undefined && !isSettled) return undefined
     error ??= cancelledBy ?? lostBy
   }

@@ -7,33 +7,33 @@ import * as internal from '../member-keys.js'
 
 /** Whether the message is dead if this attempt fails. */
 export function isLastAttempt(message: GroupMessage<unknown>): boolean {
-  return diesOfFailure(...attemptOf(message))
+  return diesOfFailure(...countsOf(message))
 }
 
 /** Whether an earlier attempt counts as failed. */
 export function isRetry(message: GroupMessage<unknown>): boolean {
-  return message.attempt - (attemptOf(message)[0].interruptions ?? 0) > 1
+  return message.attempt - (countsOf(message)[0].interruptions ?? 0) > 1
 }
 
 /** Whether the message is dead if this process dies with it. */
 export function isLastStart(message: GroupMessage<unknown>): boolean {
-  return diesOfInterruption(...attemptOf(message))
+  return diesOfInterruption(...countsOf(message))
 }
 
 /** Whether the message must not begin again after its worker was closed. */
 export function runsOnce(message: GroupMessage<unknown>): boolean {
-  return bearsNoInterruption(attemptOf(message)[1])
+  return bearsNoInterruption(countsOf(message)[1])
 }
 
 /** Whether a last attempt has found no room for a job, and may run again. The broker postpones earlier ones itself. */
 export function waitsForRoom(message: GroupMessage<unknown>, thrown: unknown): boolean {
-  const [{ isNearlyFull }, { maxAttempts }] = attemptOf(message)
+  const [{ isNearlyFull }, { maxAttempts }] = countsOf(message)
   if (!isLastAttempt(message) || maxAttempts === 1) return false
   // As in the broker, a quoted refusal counts only while the broker is full.
   return lacksRoom(thrown) || ((isNearlyFull || followUps.isRefused) && quotesRefusal(thrown))
 }
 
-function attemptOf({ [internal.held]: held }: GroupMessage<unknown>) {
-  const { handout } = held as HeldMessage
+function countsOf({ [internal.attempt]: attempt }: GroupMessage<unknown>) {
+  const { handout } = attempt.held as HeldMessage
   return [handout, limitsOf(handout, handout.membership.settings!)] as const
 }

@@ -35,7 +35,7 @@ export class LevelWaits {
 
   /** Called with what a handler has thrown. @returns whether the job is to wait, and not to fail */
   handleThrown(job: GroupMessage, thrown: unknown): boolean {
-    const update = job[internal.refusedSave]
+    const update = job[internal.attempt].refusedSave
     const refusal = update && [thrown, ...causesOf(thrown)].find(isLevelRefusal)
     if (update === undefined || refusal === undefined || runsOnce(job)) return false
     if (this.#saves.has(job.offset)) return true
@@ -44,7 +44,7 @@ export class LevelWaits {
     if (this.#bytes + bytes > BYTES_MAX) return false
     this.#saves.set(job.offset, { update, before, bytes })
     this.#bytes += bytes
-    job[internal.logWith](logLineOf(`postponed: ${messageOf(refusal)}`))
+    job[internal.attempt].log(logLineOf(`postponed: ${messageOf(refusal)}`))
     return true
   }
 
@@ -62,7 +62,7 @@ export class LevelWaits {
     // Another worker may have come further meanwhile.
     if (isDeepStrictEqual(replacedBy(update, job), before)) {
       const [record, { checkpoint, value }] = [job[internal.record], update]
-      await (checkpoint ? job[internal.sendCheckpoint](checkpoint) : job[internal.sendUpdate](update))
+      await (checkpoint ? job[internal.attempt].sendCheckpoint(checkpoint) : job[internal.attempt].sendUpdate(update))
       job[internal.handleUpdated](checkpoint ? { ...record, checkpoint } : updatedRecord(record, value!))
     }
     if (this.#saves.delete(job.offset)) this.#bytes -= bytes
@@ -71,7 +71,7 @@ export class LevelWaits {
 
 /** A copy of the job's bytes that the update replaces. The originals may be a view of a large buffer. */
 function replacedBy(update: JobUpdate, job: GroupMessage): Uint8Array | undefined {
-  const bytes = update.checkpoint ? job[internal.checkpoint] : job[internal.record].value
+  const bytes = update.checkpoint ? job[internal.attempt].checkpoint : job[internal.record].value
   return bytes && new Uint8Array(bytes)
 }
 

@@ -106,6 +106,6 @@ export function callsFor<T>(messages: GroupMessage<T>[], size: number): GroupMes
 }
 
 /** Whether a consumer was lost while it worked on the message. */
-function isSuspect({ [internal.held]: held }: GroupMessage<unknown>): boolean {
-  return (held as HeldMessage).handout.afterCrash === 'begun'
+function isSuspect({ [internal.attempt]: attempt }: GroupMessage<unknown>): boolean {
+  return (attempt.held as HeldMessage).handout.afterCrash === 'begun'
 }

@@ -3,7 +3,8 @@ import { performance } from 'node:perf_hooks'
 import { GomqError } from '@gomq/protocol'
 import { isOfQueue, jobTraitsOf, queueOf } from '@gomq/protocol/internal'
 import { onAbort } from '../abort.js'
-import type { CheckpointListener, GroupMessage } from '../groups/group-message.js'
+import type { GroupMessage } from '../groups/group-message.js'
+import type { HeldState } from '../groups/group-message-owner.js'
 import { GROUP_RULES, type GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
 import { diesOfRefusal } from '../groups/refused-saves.js'
@@ -136,8 +137,6 @@ export class Worker<T = unknown> {
   readonly #handlePromoted = () => this.#subscription![internal.handlePromoted]()
   readonly #loops: WorkerLoops
   readonly #listeners = new WorkerListeners<T>()
-  /** The attempts for which `active` was emitted. The jobs of a divided batch are checked again. */
-  readonly #active = new WeakSet<object>()
   readonly #levelWaits = new LevelWaits()
   readonly #unheard = new UnheardErrors()
   /**
@@ -172,8 +171,6 @@ export class Worker<T = unknown> {
   #isCancelled = false
   /** Set when the time for the handlers is over. Their outcomes no longer count. */
   #interruption: GomqError | undefined
-  /** The jobs that were stopped at a checkpoint. */
-  readonly #yielded = new WeakSet<object>()
 
   /** @ignore */
   constructor(
@@ -301,9 +298,8 @@ export class Worker<T = unknown> {
 
   /** Emits `active`, once for each attempt. @internal */
   [internal.tellActive](message: GroupMessage<T>): void {
-    if (!this.#listeners.has('active') || this.#active.has(message[internal.held])) return
-    this.#active.add(message[internal.held])
-    this.#listeners.tell('active', { message })
+    if (this.#listeners.has('active') && message[internal.attempt].announce())
+      this.#listeners.tell('active', { message })
   }
 
   #listenForDeaths(): void {
@@ -329,12 +325,12 @@ export class Worker<T = unknown> {
   #cancel(reason: unknown): void {
     this.#isCancelled = true
     this.#stop()
-    for (const message of this.#running) message?.[internal.askToStop](reason)
+    for (const message of this.#running) message?.[internal.attempt].askToStop(reason)
     const ackTimeoutMs = this.isWorking ? this.#subscription!.settings!.ackTimeoutMs : 0
     let stopTimer: () => void
     const leaveUnlessExtended = () => {
       const moreMs = this.#running.reduce(
-        (most, each) => Math.max(most, each?.[internal.extendedMs](ackTimeoutMs) ?? 0),
+        (most, each) => Math.max(most, each?.[internal.attempt].extendedMs(ackTimeoutMs) ?? 0),
         0,
       )
       if (moreMs > 0) stopTimer = after(Math.min(moreMs, ackTimeoutMs), leaveUnlessExtended)
@@ -349,7 +345,7 @@ export class Worker<T = unknown> {
   #interrupt(reason: string): void {
     this.#isCancelled = true
     this.#interruption ??= new GomqError('ABORTED', reason)
-    for (const message of this.#running) message?.[internal.cancel](this.#interruption, true)
+    for (const message of this.#running) message?.[internal.attempt].abort(this.#interruption, true)
   }
 
   /** Ends the worker, even if handlers still run. */
@@ -368,14 +364,19 @@ export class Worker<T = unknown> {
    * ended, because a handler that misses the error would run beside the next one.
    * @throws GomqError ABORTED
    */
-  readonly #yieldIfClosing: CheckpointListener = (job) => {
+  readonly #yieldIfClosing = (job: GroupMessage<T>): void => {
     if (!this.#isClosing || job.isSettled || runsOnce(job)) return
     // An attempt that has passed its time limit must fail.
-    if (job[internal.isGivenUp] && this.#interruption === undefined && !this.#yielded.has(job)) return
+    if (
+      job[internal.attempt].isGivenUp &&
+      this.#interruption === undefined &&
+      !job[internal.attempt].isStoppedAtCheckpoint
+    )
+      return
     const error = new GomqError('ABORTED', YIELDED)
-    this.#yielded.add(job)
-    job[internal.askToStop](error)
-    job[internal.cancel](error, true)
+    job[internal.attempt].isStoppedAtCheckpoint = true
+    job[internal.attempt].askToStop(error)
+    job[internal.attempt].abort(error, true)
     throw error
   }
 
@@ -384,7 +385,7 @@ export class Worker<T = unknown> {
     const others = jobs.filter((job) => !job.isSettled && !job.signal.aborted)
     // `Promise.all` ends the handler while their steps still run.
     await atMost(ABORTING_MS + stepMs, Promise.all(others.map(({ signal }) => once(signal, 'abort'))))
-    for (const job of others) if (!job.isSettled) this.#yielded.add(job)
+    for (const job of others) if (!job.isSettled) job[internal.attempt].isStoppedAtCheckpoint = true
   }
 
   /** Joins the group. Retries after a timeout, so that a worker survives a broker outage. */
@@ -458,7 +459,7 @@ export class Worker<T = unknown> {
       if (answer !== 'never') {
         this.#running[loop] = message
         // Keeps the message while the handler runs. A process that stops responding still loses it.
-        message[internal.keep](this[internal.isStrict], this.#yieldIfClosing)
+        message[internal.attempt].handleStarted(this[internal.isStrict], this.#yieldIfClosing)
         if (this.#listeners.has('lost')) this.#watch(message)
         this.#calls.renew(call, message)
         if (!this[internal.checksFirst]) this[internal.tellActive](message)
@@ -466,7 +467,7 @@ export class Worker<T = unknown> {
           const result = await (this.#hooks === undefined
             ? this.#handle(message)
             : this.#hooks.handle([message], async () => this.#handle(message)))
-          if (message[internal.unheededCall] !== undefined) await message[internal.unheededCall]
+          if (message[internal.attempt].unheededCall !== undefined) await message[internal.attempt].unheededCall
           if (this.#running[loop] !== message) return
           // The next message need not wait for the broker's answer.
           this.#handleSuccess(message, result)
@@ -476,7 +477,7 @@ export class Worker<T = unknown> {
           else this.#handleFailure(message, error)
         }
         call.work = undefined
-        message[internal.handleEnded]()
+        message[internal.attempt].handleEnded()
         this.#running[loop] = undefined
       }
       this.#runningCount--
@@ -495,7 +496,7 @@ export class Worker<T = unknown> {
   #replaceLoop(loop: number, error: GomqError): void {
     const message = this.#running[loop]!
     this.#handleFailure(message, error)
-    message[internal.handleEnded]()
+    message[internal.attempt].handleEnded()
     this.#running[loop] = undefined
     this.#runningCount--
     this.#expectDrained()
@@ -531,10 +532,10 @@ export class Worker<T = unknown> {
 
   /** Makes one attempt for each of the messages. @param first  the first slot of this loop in `#running` */
   async #workOnBatch(subscription: GroupSubscription<T>, taken: GroupMessage<T>[], first: number): Promise<void> {
-    const slotOf = new Map<GroupMessage<T>[typeof internal.held], number>()
+    const slotOf = new Map<HeldState, number>()
     const run = (message: GroupMessage<T>) => {
-      if (!slotOf.has(message[internal.held])) slotOf.set(message[internal.held], first + slotOf.size)
-      this.#running[slotOf.get(message[internal.held])!] = message
+      if (!slotOf.has(message[internal.attempt].held)) slotOf.set(message[internal.attempt].held, first + slotOf.size)
+      this.#running[slotOf.get(message[internal.attempt].held)!] = message
       if (this.#listeners.has('lost')) this.#watch(message)
       return message
     }
@@ -545,14 +546,14 @@ export class Worker<T = unknown> {
       if (waiting === undefined) break
       await subscription[internal.answerFor](waiting)
     }
-    const begun = taken.filter(({ [internal.held]: held }) => !held.isSettled && held.lostBy === undefined)
+    const begun = taken.filter((message) => !message.isSettled && message[internal.attempt].lostBy === undefined)
     const steps = new BatchSteps(performance.now())
-    const onCheckpoint: CheckpointListener = (job) => {
+    const onCheckpoint = (job: GroupMessage<T>): void => {
       steps.handleSaved(job, performance.now())
       // The error would end the call for all its jobs.
       if (this.#isClosing && !begun.some(runsOnce)) this.#yieldIfClosing(job)
     }
-    for (const message of begun) run(message)[internal.keep](this[internal.isStrict], onCheckpoint)
+    for (const message of begun) run(message)[internal.attempt].handleStarted(this[internal.isStrict], onCheckpoint)
     if (!this[internal.checksFirst]) for (const message of begun) this[internal.tellActive](message)
     const fail = (message: GroupMessage<T>, error: unknown) => {
       if (message.isSettled) void this.#finishInBatch(message)
@@ -562,16 +563,16 @@ export class Worker<T = unknown> {
       while (this.#turn !== undefined) await this.#turn
       const open: GroupMessage<T>[] = []
       for (const message of messages)
-        if (message.isSettled || message[internal.cancelledBy] !== undefined) fail(message, error)
+        if (message.isSettled || message[internal.attempt].cancelledBy !== undefined) fail(message, error)
         // It is not known to be bad, so it keeps its attempt.
-        else if (this.#isClosing) message[internal.giveUp]('returned', 'its worker ends')
+        else if (this.#isClosing) message[internal.attempt].giveUp('returned', 'its worker ends')
         else open.push(message)
       return this.#handleBatch(open, steps)
     }
     const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message[internal.renewed]()))
     const failed = await this.#handleBatch(begun, steps)
     if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, isRetry, renew, call, fail })
-    for (const slot of slotOf.values()) this.#running[slot]![internal.handleEnded]()
+    for (const slot of slotOf.values()) this.#running[slot]![internal.attempt].handleEnded()
     this.#running.fill(undefined, first, first + slotOf.size)
   }
 
@@ -591,17 +592,21 @@ export class Worker<T = unknown> {
     }
     const open: GroupMessage<T>[] = []
     const late = endLimits()
-    if (this.#isClosing && messages.some((each) => this.#yielded.has(each)))
+    if (this.#isClosing && messages.some((each) => each[internal.attempt].isStoppedAtCheckpoint))
       await this.#yieldBatch(messages, steps.longestMs)
     // An error does not concern the messages that the handler has settled before.
     for (const message of messages.filter((each) => !late.has(each)))
       if (thrown !== undefined && !message.isSettled) {
-        if (this.#interruption !== undefined || this.#yielded.has(message) || diesOfRefusal(message, thrown.error))
+        if (
+          this.#interruption !== undefined ||
+          message[internal.attempt].isStoppedAtCheckpoint ||
+          diesOfRefusal(message, thrown.error)
+        )
           this.#handleFailure(message, thrown.error)
         // A late job may have caused the error, so the other jobs keep their attempts.
         else if (late.size > 0 && !message.signal.aborted) this.#abandon(message, thrown.error, thrown.error)
         else open.push(message)
-      } else if (message[internal.unheededCall] === undefined) this.#handleSuccess(message, undefined)
+      } else if (message[internal.attempt].unheededCall === undefined) this.#handleSuccess(message, undefined)
       else await this.#finishInBatch(message)
     return open.length === 0 ? undefined : { messages: open, wasAlone: messages.length === 1, error: thrown!.error }
   }
@@ -609,7 +614,7 @@ export class Worker<T = unknown> {
   /** Ends the work on a message that has not failed with its batch. */
   async #finishInBatch(message: GroupMessage<T>): Promise<void> {
     try {
-      await message[internal.unheededCall]
+      await message[internal.attempt].unheededCall
       this.#handleSuccess(message, undefined)
     } catch (error) {
       this.#handleFailure(message, error)
@@ -668,8 +673,8 @@ export class Worker<T = unknown> {
    * @param error  for the listeners
    */
   #abandon(message: GroupMessage<T>, cause: unknown, error: unknown): void {
-    if (message.isSettled || !runsOnce(message)) return message[internal.giveUp]('returned', cause)
-    message[internal.giveUp]('dead', cause)
+    if (message.isSettled || !runsOnce(message)) return message[internal.attempt].giveUp('returned', cause)
+    message[internal.attempt].giveUp('dead', cause)
     this.#tell(message, { error })
   }
 
@@ -723,20 +728,21 @@ export class Worker<T = unknown> {
 
   /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
   #handleSuccess(message: GroupMessage<T>, result: unknown): void {
-    if (message[internal.cancelledBy] !== undefined) return this.#handleCancelled(message)
-    if (this.#isClosing && this.#yielded.has(message)) return message[internal.giveUp]('returned', YIELDED)
+    if (message[internal.attempt].cancelledBy !== undefined) return this.#handleCancelled(message)
+    if (this.#isClosing && message[internal.attempt].isStoppedAtCheckpoint)
+      return message[internal.attempt].giveUp('returned', YIELDED)
     // A handler may return early because of its signal.
     if (this.#interruption !== undefined) return this.#abandonInterrupted(message)
-    if (message[internal.isGivenUp]) return
+    if (message[internal.attempt].isGivenUp) return
     const listeners = this.#listeners
     const hasListener =
       listeners.has('completed') || listeners.has('lost') || listeners.has('cancelled') || listeners.has('drained')
-    if (message.isSettled && message[internal.outcome] !== 'done') {
+    if (message.isSettled && message[internal.attempt].outcome !== 'done') {
       // If the message is settled but has no outcome, a transaction has acknowledged it.
-      if (message[internal.outcome] === undefined && message[internal.lostBy] === undefined)
+      if (message[internal.attempt].outcome === undefined && message[internal.attempt].lostBy === undefined)
         this.#listeners.tell('completed', { message, result })
       else this.#tell(message)
-    } else if (!hasListener) message[internal.acknowledge](result)
+    } else if (!hasListener) message[internal.attempt].acknowledge(result)
     else {
       void message.ack({ result })
       this.#whenStored(message, () => listeners.tell('completed', { message, result }))
@@ -746,23 +752,23 @@ export class Worker<T = unknown> {
   /** Called when the handler of a cancelled message has ended, in whatever way. Until now the message kept its key. */
   #handleCancelled(message: GroupMessage<T>): void {
     const tell = () => this.#listeners.tell('cancelled', { message })
-    message[internal.endCancelled]().then(tell, tell)
+    message[internal.attempt].endCancelled().then(tell, tell)
   }
 
   #handleFailure(message: GroupMessage<T>, error: unknown): void {
-    if (message[internal.cancelledBy] !== undefined) return this.#handleCancelled(message)
-    if (message[internal.lostBy] !== undefined) return
-    if (this.#yielded.has(message)) return message[internal.giveUp]('returned', YIELDED)
+    if (message[internal.attempt].cancelledBy !== undefined) return this.#handleCancelled(message)
+    if (message[internal.attempt].lostBy !== undefined) return
+    if (message[internal.attempt].isStoppedAtCheckpoint) return message[internal.attempt].giveUp('returned', YIELDED)
     if (this.#interruption !== undefined) return this.#abandonInterrupted(message)
     // If the handler was told to stop, the message has not failed.
     if (this.#isCancelled) return message.isSettled ? undefined : this.#abandon(message, error, error)
-    if (!message.isSettled && diesOfRefusal(message, error)) message[internal.giveUp]('dead', error)
+    if (!message.isSettled && diesOfRefusal(message, error)) message[internal.attempt].giveUp('dead', error)
     else if (!message.isSettled && waitsForRoom(message, error)) message.postpone(ROOM_WAIT_MS).catch(() => {})
     else if (!message.isSettled && this.#levelWaits.handleThrown(message, error))
       message.postpone(this.#levelWaits.nextWaitMs(performance.now())).catch(() => {})
-    else if (!message.isSettled) message[internal.giveUp]('retry', error)
+    else if (!message.isSettled) message[internal.attempt].giveUp('retry', error)
     // A transaction has the message. If that fails too, the message is with this worker again.
-    else message[internal.unheededCall]?.catch(() => message[internal.giveUp]('retry', error))
+    else message[internal.attempt].unheededCall?.catch(() => message[internal.attempt].giveUp('retry', error))
     this.#tell(message, { error })
   }
 
@@ -771,16 +777,17 @@ export class Worker<T = unknown> {
    * throws after it has acknowledged the message changes nothing for the message, but the listeners get it.
    */
   #tell(message: GroupMessage<T>, thrown?: { readonly error: unknown }): void {
-    if (message[internal.cancelledBy] !== undefined) return
-    const { [internal.outcome]: outcome } = message
+    if (message[internal.attempt].cancelledBy !== undefined) return
+    const { outcome } = message[internal.attempt]
     const isDead = outcome === 'dead' || (outcome === 'retry' && isLastAttempt(message))
     if (!isDead && outcome !== 'retry' && thrown === undefined) return
     const isHeard = this.#hooks !== undefined || this.#listeners.has('failed') || this.#listeners.has('dead')
     if (thrown !== undefined && !isHeard) this.#unheard.print(this.#owner, thrown.error, performance.now())
-    const error = thrown === undefined ? (message[internal.failure] ?? 'the handler gave no reason') : thrown.error
+    const error =
+      thrown === undefined ? (message[internal.attempt].failure ?? 'the handler gave no reason') : thrown.error
     this.#whenStored(message, () => {
       const event = isDead ? 'dead' : 'failed'
-      if (this.#listeners.has(event) && !message[internal.held].isDying)
+      if (this.#listeners.has(event) && !message[internal.attempt].held.isDying)
         this.#listeners.tell(event, { message, error: asError(error) })
     })
   }
@@ -793,18 +800,18 @@ export class Worker<T = unknown> {
     }
     if (this.#listeners.has('drained')) {
       this.#storingCount++
-      message[internal.stored].then(count, count)
+      message[internal.attempt].stored.then(count, count)
     }
-    message[internal.stored].then(tell, (error: GomqError) => {
+    message[internal.attempt].stored.then(tell, (error: GomqError) => {
       if (error.code === 'JOB_CANCELLED') this.#listeners.tell('cancelled', { message })
-      else if (message[internal.lostBy] === undefined) this.#listeners.tell('lost', { message, error })
+      else if (message[internal.attempt].lostBy === undefined) this.#listeners.tell('lost', { message, error })
     })
   }
 
   #watch(message: GroupMessage<T>): void {
     const tell = () => {
-      if (message[internal.lostBy] !== undefined && message[internal.cancelledBy] === undefined)
-        this.#listeners.tell('lost', { message, error: message[internal.lostBy] })
+      if (message[internal.attempt].lostBy !== undefined && message[internal.attempt].cancelledBy === undefined)
+        this.#listeners.tell('lost', { message, error: message[internal.attempt].lostBy })
     }
     message.signal.addEventListener('abort', tell, { once: true })
   }

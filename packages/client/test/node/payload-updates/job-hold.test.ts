@@ -23,14 +23,14 @@ function worker(isStrict = false, own: JobTraits = {}) {
   }
   const begin = () => {
     const job = new GroupMessage(records, 0, {} as never, owner as never, { isSettled: false } as never)
-    job[internal.keep](isStrict)
-    onTestFinished(() => job[internal.handleEnded]())
+    job[internal.attempt].handleStarted(isStrict)
+    onTestFinished(() => job[internal.attempt].handleEnded())
     return job
   }
   return { begin, sent, owner }
 }
 
-const save = (job: GroupMessage) => job[internal.sendUpdate]({} as never)
+const save = (job: GroupMessage) => job[internal.attempt].sendUpdate({} as never)
 
 test.for([false, true])('the hold of a postponed job ends with its handler; strict: %s', async (isStrict) => {
   const { begin, sent } = worker(isStrict)
@@ -38,7 +38,7 @@ test.for([false, true])('the hold of a postponed job ends with its handler; stri
   await job.postpone(0)
   if (isStrict) await setTimeout(100)
   expect(sent.splice(0)).toEqual([isStrict ? 'hold 30000' : 'hold 5000', 'outcome'])
-  job[internal.handleEnded]()
+  job[internal.attempt].handleEnded()
   await setImmediate()
   expect(sent).toEqual(['unhold'])
 })
@@ -103,5 +103,5 @@ test('a hold does not keep the process alive', async () => {
 })
 
 test('the parts of a failed batch stay strict', () => {
-  expect(worker(true).begin()[internal.renewed]()[internal.isStrict]).toBe(true)
+  expect(worker(true).begin()[internal.renewed]()[internal.attempt].isStrict).toBe(true)
 })

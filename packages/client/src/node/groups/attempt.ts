@@ -1,0 +1,454 @@
+import { performance } from 'node:perf_hooks'
+import { GomqError, type SettleOutcome } from '@gomq/protocol'
+import { isOfQueue, type JobUpdate, jobTraitsOf, type ListedJob, queueOf } from '@gomq/protocol/internal'
+import { reassigned } from '../../session/groups/membership.js'
+import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
+import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
+import { lacksRoom } from '../jobs/follow-ups.js'
+import { packResult } from '../jobs/job-results.js'
+import * as internal from '../member-keys.js'
+import { numberOf, refuse } from '../options/option-rules.js'
+import { JobHold } from '../payload-updates/job-hold.js'
+import { lateSaves } from '../payload-updates/late-saves.js'
+import { reportFailure } from '../publishing/request-failure.js'
+import type { Message } from '../subscribing/message.js'
+import { silent } from '../subscribing/silent.js'
+import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
+import { nextTurn } from '../timer.js'
+import type { GroupMessageOwner, GroupTraits, HeldState } from './group-message-owner.js'
+import { JobSaves } from './job-saves.js'
+import { WatchedCall } from './watched-call.js'
+
+/** What an attempt reads of the object that the program has got. */
+interface AttemptedMessage extends Message {
+  readonly jobId: string | undefined
+}
+
+/**
+ * One attempt at a message of a group. The program acts on it through its `GroupMessage`; a worker calls it directly.
+ * Three things change independently:
+ *
+ *     the handler   none -> running -> ended     a loop and a thread stay at "none"
+ *     who settles   the program -> the worker    see `isGivenUp`
+ *     the outcome   none -> reported -> stored   only the first one counts
+ *
+ * At any time the broker may cancel the message or take it back. The session records that in {@link held}.
+ */
+export class Attempt {
+  /** The session's record of the message. */
+  readonly held: HeldState
+  /** Whether a closing worker has stopped the job, so that another worker goes on from its checkpoint. */
+  isStoppedAtCheckpoint = false
+  readonly #message: AttemptedMessage
+  readonly #owner: GroupMessageOwner<HeldState>
+
+  /** Where a worker's call of its handler is; undefined in a loop or a thread. */
+  #handler: 'running' | 'ended' | undefined
+  /** The attempt as the first call of the handler had it. See {@link renew}. */
+  #original: Attempt = this
+  #isAnnounced = false
+  #abort: AbortController | undefined
+  #isAwaited = false
+  /** Why the worker settles the message in place of the program. */
+  #givenUpBy: GomqError | undefined
+  /** The program's last call of {@link extend}. */
+  #extension: { readonly atMs: number; readonly ms: number | undefined } | undefined
+
+  #outcome: SettleOutcome | undefined
+  #failure: unknown
+  /** The broker's answer to the outcome. */
+  #settled: Promise<void> | undefined
+  /** The last call that was meant to settle the message, and may have failed to. */
+  #call: WatchedCall<unknown> | undefined
+  /** What a handler in a thread has returned. It is encoded there, because a copy of it could differ. */
+  #returned: PackedResult | undefined
+
+  #saves: JobSaves | undefined
+  #refusedSave: JobUpdate | undefined
+  #hasSavedPastLimit = false
+  #isStrict = false
+  #usesCheckpoints = false
+  /** The last checkpoint that this attempt has stored. */
+  #checkpoint: Uint8Array | undefined
+  #onCheckpoint: ((message: AttemptedMessage) => void) | undefined
+  /** Set if a running handler has given its job back. */
+  #hold: JobHold | undefined
+
+  constructor(message: AttemptedMessage, owner: GroupMessageOwner<HeldState>, held: HeldState) {
+    this.#message = message
+    this.#owner = owner
+    this.held = held
+  }
+
+  /** Name of the group; undefined in a thread. */
+  get group(): string | undefined {
+    return this.#owner.group?.()
+  }
+
+  get traits(): GroupTraits {
+    return this.#owner.traits(this.held)
+  }
+
+  /** Why the message went to another consumer, though the program had not settled it. */
+  get lostBy(): GomqError | undefined {
+    return this.held.lostBy
+  }
+
+  /** Set if the message was cancelled while the program worked on it. */
+  get cancelledBy(): GomqError | undefined {
+    return this.held.cancelledBy
+  }
+
+  get #loss(): GomqError | undefined {
+    return this.cancelledBy ?? this.lostBy
+  }
+
+  // The handler
+
+  /**
+   * Called before the handler starts. Keeps the message until the program settles it.
+   * @param onCheckpoint  gets the message when a checkpoint is stored. The handler gets what it throws
+   */
+  handleStarted<M extends AttemptedMessage>(isStrict = false, onCheckpoint?: (message: M) => void): void {
+    this.#onCheckpoint = onCheckpoint as ((message: AttemptedMessage) => void) | undefined
+    this.#isStrict = isStrict
+    this.#handler = 'running'
+    lateSaves.handleBegun(this.#message)
+    this.#owner.extend(this.held, Number.POSITIVE_INFINITY)
+  }
+
+  /** Called when the handler has ended. A message that a seek has taken from it kept its place until now. */
+  handleEnded(): void {
+    this.#handler = 'ended'
+    lateSaves.handleEnded(this.#message)
+    this.#hold?.end()
+    if (this.held.lostBy !== undefined) this.#owner.acknowledge(this.held)
+  }
+
+  /** Notes that the worker emits `active`. @returns false if it has done so before */
+  announce(): boolean {
+    if (this.#original.#isAnnounced) return false
+    this.#original.#isAnnounced = true
+    return true
+  }
+
+  /**
+   * Hands the attempt to another call of the handler, after its batch has failed. The earlier call may still be
+   * running, and can no longer settle the message.
+   *
+   * @param create  makes the message for the new call
+   */
+  renew<M extends { readonly [internal.attempt]: Attempt }>(
+    create: (owner: GroupMessageOwner<HeldState>, held: HeldState) => M,
+  ): M {
+    this.#givenUpBy = this.#reassigned('its batch has failed')
+    this.#handler = 'ended'
+    const message = create(this.#owner, this.held)
+    const next = message[internal.attempt]
+    next.#original = this.#original
+    next.#handler = 'running'
+    next.#isStrict = this.#isStrict
+    next.#checkpoint = this.#checkpoint
+    next.#onCheckpoint = this.#onCheckpoint
+    return message
+  }
+
+  // Stopping, and asking for more time
+
+  /** Made on first use, because most handlers never read it. */
+  get signal(): AbortSignal {
+    if (this.#abort === undefined) {
+      const abort = new AbortController()
+      this.#abort = abort
+      this.held.onLost = (error) => abort.abort(error)
+      const reason = this.held.cancelledBy ?? this.held.lostBy
+      if (reason !== undefined) abort.abort(reason)
+    }
+    return this.#abort.signal
+  }
+
+  /**
+   * Tells the program to stop working on the message.
+   *
+   * @param hasFailed  whether the attempt has failed, so that the program can no longer settle the message
+   */
+  abort(reason: unknown, hasFailed = false): void {
+    if (hasFailed && !this.held.isSettled) this.#givenUpBy = this.#reassigned(reasonOf(reason))
+    void this.signal
+    this.#abort!.abort(reason)
+  }
+
+  /** Like {@link abort}, but the worker waits for the handler, and its outcome counts. */
+  askToStop(reason: unknown): void {
+    this.#isAwaited = true
+    this.abort(reason)
+  }
+
+  /** Whether {@link askToStop} was called. */
+  get isAwaited(): boolean {
+    return this.#isAwaited
+  }
+
+  /** See `GroupMessage.extend`. */
+  extend(ms?: number): Promise<void> {
+    const refusal = this.lostBy ?? this.#givenUpBy
+    return refusal === undefined ? silent(this.#extend(ms)) : silent(Promise.reject(refusal))
+  }
+
+  async #extend(ms: number | undefined): Promise<void> {
+    if (ms !== undefined && !(numberOf(ms) > 0)) refuse('the time', ms, 'milliseconds above 0, or Infinity')
+    this.#extension = { atMs: performance.now(), ms: ms === undefined ? ms : Number(ms) }
+    this.#owner.extend(this.held, this.#extension.ms)
+  }
+
+  /** Milliseconds that are left of the time that the program has last asked for; 0: none. */
+  extendedMs(ackTimeoutMs: number): number {
+    if (this.#extension === undefined) return 0
+    return Math.max(0, this.#extension.atMs + (this.#extension.ms ?? ackTimeoutMs) - performance.now())
+  }
+
+  // The outcome
+
+  /** The first outcome that the program reported; undefined if none yet. */
+  get outcome(): SettleOutcome | undefined {
+    return this.#outcome
+  }
+
+  /** The reason that the program gave to `nack` or `fail`. */
+  get failure(): unknown {
+    return this.#failure
+  }
+
+  /** Resolves when the broker has stored the outcome; at once if no answer is awaited. */
+  get stored(): Promise<void> {
+    return this.#settled ?? Promise.resolve()
+  }
+
+  /** Whether the worker settles the message in place of the program. */
+  get isGivenUp(): boolean {
+    return this.#givenUpBy !== undefined
+  }
+
+  /**
+   * A refused `nack` or `postpone`, or a commit, whose outcome the program does not know. The message is not done
+   * before it has resolved.
+   */
+  get unheededCall(): Promise<unknown> | undefined {
+    return this.#call === undefined || this.#call.isHeeded || this.#outcome !== undefined ? undefined : this.#call
+  }
+
+  /** Makes a call whose arguments may be refused. */
+  unlessRefused(call: () => Promise<void>): Promise<void> {
+    try {
+      return call()
+    } catch (error) {
+      // The refusal comes in a later turn, so a handler that returns without waiting for it cannot have seen it.
+      const refusal = WatchedCall.of<void>(nextTurn().then(() => Promise.reject(error)))
+      this.#call = refusal
+      return refusal
+    }
+  }
+
+  /** Like {@link ack}, but makes no promise. This is the path of a quick job. */
+  acknowledge(result?: unknown): void {
+    if (this.#outcome !== undefined) return
+    const call = this.unheededCall
+    if (call !== undefined) return void call.catch((error) => this.giveUp('retry', error))
+    this.#outcome = 'done'
+    this.#owner.acknowledge(this.held, this.packResult(result))
+  }
+
+  ack(result: PackedResult | undefined): Promise<void> {
+    return this.settle('done', undefined, undefined, result)
+  }
+
+  fail(outcome: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
+    if (reason === undefined || reason === null) return this.settle(outcome, { delayMs, reason: null })
+    return this.settle(outcome, { delayMs, reason: messageOf(reason), ...factsOf(reason) }, reason)
+  }
+
+  /** Settles for the program. A job that goes back is held for a while, because its handler may still save. */
+  settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
+    if (this.#givenUpBy !== undefined) return silent(Promise.reject(this.#givenUpBy))
+    if (outcome === 'done' || outcome === 'dead' || this.#usesCheckpoints || !this.#maySave)
+      return this.#report(outcome, details, reason, result)
+    const { ackTimeoutMs = 0, retry } = this.traits
+    this.#hold = new JobHold({
+      worker: this.#owner,
+      isStrict: this.#isStrict,
+      ackTimeoutMs,
+      retry: jobTraitsOf(this.#message.topic).retry ?? retry,
+      hold: (ms) => this.#owner.hold?.(this.held, this.#message.jobId!, ms),
+      pendingSaves: () => this.#saves?.pending,
+    })
+    return this.#hold.around(details, () => this.#report(outcome, details, reason))
+  }
+
+  /**
+   * Settles the message in place of the program. The program's own later calls to settle it are rejected.
+   */
+  giveUp(outcome: SettleOutcome, thrown: unknown): void {
+    const reason = reasonOf(thrown)
+    void silent(this.#report(outcome, { delayMs: null, reason, ...factsOf(thrown) }))
+    this.#givenUpBy = this.#reassigned(reason)
+  }
+
+  /** Frees the places of a cancelled message, whose handler has ended. */
+  endCancelled(): Promise<void> {
+    return this.#report('done')
+  }
+
+  #report(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
+    if (this.#settled === undefined) {
+      // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
+      if (this.#outcome !== undefined) return Promise.resolve()
+      // For a handler in a thread, the main thread reports.
+      const hasFailed = (outcome === 'retry' || outcome === 'dead') && this.group !== undefined
+      const isFinal = hasFailed && this.#loss === undefined && reportFailure(this.#message, details?.reason)
+      this.#outcome = isFinal ? 'dead' : outcome
+      this.#failure = reason
+      if (outcome !== 'done' && this.#handler === 'running' && !this.held.isSettled)
+        lateSaves.handleGivenBack(this.#message)
+      this.#settled = this.#owner.settle(this.held, this.#outcome, details, result)
+    }
+    return this.#settled
+  }
+
+  /** Wraps the message so that a transaction can acknowledge it. */
+  transacted(result?: unknown): TransactedMessage {
+    const transacted = this.#owner.transacted(this.held, this.packResult(result))
+    const { reserve } = transacted
+    return Object.assign(transacted, { reserve: () => !this.isGivenUp && reserve() })
+  }
+
+  /** Called when a transaction that acknowledges the message is committed. */
+  handleCommit(commit: WatchedCall<unknown>): void {
+    this.#call = commit
+  }
+
+  // Result, progress, log and children of a job
+
+  get resultBytesMax(): number {
+    return this.#owner.resultBytesMax()
+  }
+
+  /** Encodes the result of a job; undefined if there is none, or the message is no job. */
+  packResult(result: unknown): PackedResult | undefined {
+    if (this.#returned !== undefined) return this.#returned
+    return result === undefined || this.#message.jobId === undefined
+      ? undefined
+      : packResult(result, this.resultBytesMax)
+  }
+
+  /** Called when a handler in a thread has returned a result. */
+  handleReturned(result: PackedResult | undefined): void {
+    this.#returned = result
+  }
+
+  progress(value: Uint8Array): void {
+    this.#owner.progress(this.held, value)
+  }
+
+  log(line: string): void {
+    this.#owner.log?.(this.held, line)
+  }
+
+  async childrenFrom(from: number): Promise<readonly (ListedJob | null)[]> {
+    const { jobId } = this.#message
+    if (jobId === undefined) return []
+    const ask = () => this.#owner.children(jobId, from)
+    // For a handler in a thread, the main thread waits.
+    return this.group === undefined ? ask() : this.#openSaves().read(ask)
+  }
+
+  // Saves of a job's checkpoint or payload
+
+  /** The queue's option `strictCheckpoints`. */
+  get isStrict(): boolean {
+    return this.#isStrict
+  }
+
+  /** As msgpack. */
+  get checkpoint(): Uint8Array | undefined {
+    return this.#checkpoint ?? this.#message[internal.record].checkpoint
+  }
+
+  /** Undefined before the first save or read. */
+  get saves(): JobSaves | undefined {
+    return this.#saves
+  }
+
+  /** The last save that was refused. */
+  get refusedSave(): JobUpdate | undefined {
+    return this.#refusedSave
+  }
+
+  async sendCheckpoint(checkpoint: Uint8Array): Promise<void> {
+    if (this.held.isSettled)
+      throw this.#loss ?? this.#givenUpBy ?? this.#reassigned('it has an outcome; call saveCheckpoint first')
+    this.#usesCheckpoints = true
+    await this.sendUpdate({ value: null, delay: null, priority: null, checkpoint })
+    // In a thread, `sendUpdate` has only passed it on.
+    this.#checkpoint = checkpoint
+  }
+
+  async sendUpdate(update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
+    const send = () => this.#owner.save!(this.held, this.#message.jobId!, update)
+    // For a handler in a thread, the main thread decides and waits.
+    if (this.group === undefined) return send()
+    this.#hold?.handleSave()
+    // Past its time limit a handler may save where it has stopped. One that goes on saving ignores its signal.
+    const overrun = this.#hasSavedPastLimit ? this.#givenUpBy : undefined
+    this.#hasSavedPastLimit = this.isGivenUp
+    await this.#openSaves()
+      .save(send)
+      .catch((error) => {
+        this.#refusedSave = update
+        const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handler === 'running' && !this.isGivenUp
+        if (isLate && this.#loss === undefined) this.#hold?.handleOvertaken(queueOf(this.#message.topic)!)
+        throw error
+      })
+    if (update.checkpoint) {
+      this.#checkpoint = update.checkpoint
+      if (this.#handler === 'running') this.#onCheckpoint?.(this.#message)
+    }
+    if (overrun !== undefined) throw overrun
+    return undefined
+  }
+
+  /** Whether a handler has this job, and has not settled it. */
+  get #maySave(): boolean {
+    return (
+      this.#handler === 'running' &&
+      !this.held.isSettled &&
+      isOfQueue(this.#message.topic) &&
+      this.#message.jobId !== undefined
+    )
+  }
+
+  #openSaves(): JobSaves {
+    return (this.#saves ??= new JobSaves({
+      loss: () => this.#loss,
+      refusal: () => this.#loss ?? this.#whyOver(),
+      isSettled: () => this.held.isSettled,
+    }))
+  }
+
+  /** Why a handler can no longer save, although its job is neither lost nor cancelled. */
+  #whyOver(): GomqError | undefined {
+    if (this.#handler === 'ended') return this.#givenUpBy ?? this.#reassigned('its handler has ended; await update')
+    if (!this.held.isSettled || lateSaves.allows(this.#message)) return undefined
+    return this.#reassigned('it is settled, and is done or has another attempt; call update first')
+  }
+
+  #reassigned(why: string): GomqError {
+    if (!isOfQueue(this.#message.topic)) return reassigned(why)
+    return new GomqError('MESSAGE_REASSIGNED', `the attempt of this job has ended: ${why}`)
+  }
+}
+
+/** What the broker learns of an error besides its text. */
+function factsOf(thrown: unknown): Pick<SettleDetails, 'details' | 'lacksRoom'> {
+  // `false` would stop the broker from looking for a refusal that the handler has wrapped in its own text.
+  return { details: detailsOf(thrown), lacksRoom: lacksRoom(thrown) || undefined }
+}
