@@ -43,11 +43,11 @@ export class Attempt {
   readonly #owner: GroupMessageOwner<HeldState>
 
   /** Where a worker's call of its handler is; undefined in a loop or a thread. */
-  #handler: 'running' | 'ended' | undefined
+  #handlerState: 'running' | 'ended' | undefined
   /** The attempt as the first call of the handler had it. See {@link renew}. */
   #original: Attempt = this
   #isAnnounced = false
-  #abort: AbortController | undefined
+  #controller: AbortController | undefined
   #isAwaited = false
   /** Why the worker settles the message in place of the program. */
   #givenUpBy: GomqError | undefined
@@ -57,11 +57,11 @@ export class Attempt {
   #outcome: SettleOutcome | undefined
   #failure: unknown
   /** The broker's answer to the outcome. */
-  #settled: Promise<void> | undefined
+  #stored: Promise<void> | undefined
   /** The last call that was meant to settle the message, and may have failed to. */
-  #call: WatchedCall<unknown> | undefined
+  #settlingCall: WatchedCall<unknown> | undefined
   /** What a handler in a thread has returned. It is encoded there, because a copy of it could differ. */
-  #returned: PackedResult | undefined
+  #threadResult: PackedResult | undefined
 
   #saves: JobSaves | undefined
   #refusedSave: JobUpdate | undefined
@@ -112,14 +112,14 @@ export class Attempt {
   handleStarted<M extends AttemptedMessage>(isStrict = false, onCheckpoint?: (message: M) => void): void {
     this.#onCheckpoint = onCheckpoint as ((message: AttemptedMessage) => void) | undefined
     this.#isStrict = isStrict
-    this.#handler = 'running'
+    this.#handlerState = 'running'
     lateSaves.handleBegun(this.#message)
     this.#owner.extend(this.held, Number.POSITIVE_INFINITY)
   }
 
   /** Called when the handler has ended. A message that a seek has taken from it kept its place until now. */
   handleEnded(): void {
-    this.#handler = 'ended'
+    this.#handlerState = 'ended'
     lateSaves.handleEnded(this.#message)
     this.#hold?.end()
     if (this.held.lostBy !== undefined) this.#owner.acknowledge(this.held)
@@ -142,11 +142,11 @@ export class Attempt {
     create: (owner: GroupMessageOwner<HeldState>, held: HeldState) => M,
   ): M {
     this.#givenUpBy = this.#reassigned('its batch has failed')
-    this.#handler = 'ended'
+    this.#handlerState = 'ended'
     const message = create(this.#owner, this.held)
     const next = message[internal.attempt]
     next.#original = this.#original
-    next.#handler = 'running'
+    next.#handlerState = 'running'
     next.#isStrict = this.#isStrict
     next.#checkpoint = this.#checkpoint
     next.#onCheckpoint = this.#onCheckpoint
@@ -157,14 +157,14 @@ export class Attempt {
 
   /** Made on first use, because most handlers never read it. */
   get signal(): AbortSignal {
-    if (this.#abort === undefined) {
+    if (this.#controller === undefined) {
       const abort = new AbortController()
-      this.#abort = abort
+      this.#controller = abort
       this.held.onLost = (error) => abort.abort(error)
       const reason = this.held.cancelledBy ?? this.held.lostBy
       if (reason !== undefined) abort.abort(reason)
     }
-    return this.#abort.signal
+    return this.#controller.signal
   }
 
   /**
@@ -175,7 +175,7 @@ export class Attempt {
   abort(reason: unknown, hasFailed = false): void {
     if (hasFailed && !this.held.isSettled) this.#givenUpBy = this.#reassigned(reasonOf(reason))
     void this.signal
-    this.#abort!.abort(reason)
+    this.#controller!.abort(reason)
   }
 
   /** Like {@link abort}, but the worker waits for the handler, and its outcome counts. */
@@ -221,7 +221,7 @@ export class Attempt {
 
   /** Resolves when the broker has stored the outcome; at once if no answer is awaited. */
   get stored(): Promise<void> {
-    return this.#settled ?? Promise.resolve()
+    return this.#stored ?? Promise.resolve()
   }
 
   /** Whether the worker settles the message in place of the program. */
@@ -234,7 +234,9 @@ export class Attempt {
    * before it has resolved.
    */
   get unheededCall(): Promise<unknown> | undefined {
-    return this.#call === undefined || this.#call.isHeeded || this.#outcome !== undefined ? undefined : this.#call
+    return this.#settlingCall === undefined || this.#settlingCall.isHeeded || this.#outcome !== undefined
+      ? undefined
+      : this.#settlingCall
   }
 
   /** Makes a call whose arguments may be refused. */
@@ -244,7 +246,7 @@ export class Attempt {
     } catch (error) {
       // The refusal comes in a later turn, so a handler that returns without waiting for it cannot have seen it.
       const refusal = WatchedCall.of<void>(nextTurn().then(() => Promise.reject(error)))
-      this.#call = refusal
+      this.#settlingCall = refusal
       return refusal
     }
   }
@@ -299,7 +301,7 @@ export class Attempt {
   }
 
   #report(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
-    if (this.#settled === undefined) {
+    if (this.#stored === undefined) {
       // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
       if (this.#outcome !== undefined) return Promise.resolve()
       // For a handler in a thread, the main thread reports.
@@ -307,11 +309,11 @@ export class Attempt {
       const isFinal = hasFailed && this.#loss === undefined && reportFailure(this.#message, details?.reason)
       this.#outcome = isFinal ? 'dead' : outcome
       this.#failure = reason
-      if (outcome !== 'done' && this.#handler === 'running' && !this.held.isSettled)
+      if (outcome !== 'done' && this.#handlerState === 'running' && !this.held.isSettled)
         lateSaves.handleGivenBack(this.#message)
-      this.#settled = this.#owner.settle(this.held, this.#outcome, details, result)
+      this.#stored = this.#owner.settle(this.held, this.#outcome, details, result)
     }
-    return this.#settled
+    return this.#stored
   }
 
   /** Wraps the message so that a transaction can acknowledge it. */
@@ -323,7 +325,7 @@ export class Attempt {
 
   /** Called when a transaction that acknowledges the message is committed. */
   handleCommit(commit: WatchedCall<unknown>): void {
-    this.#call = commit
+    this.#settlingCall = commit
   }
 
   // Result, progress, log and children of a job
@@ -334,7 +336,7 @@ export class Attempt {
 
   /** Encodes the result of a job; undefined if there is none, or the message is no job. */
   packResult(result: unknown): PackedResult | undefined {
-    if (this.#returned !== undefined) return this.#returned
+    if (this.#threadResult !== undefined) return this.#threadResult
     return result === undefined || this.#message.jobId === undefined
       ? undefined
       : packResult(result, this.resultBytesMax)
@@ -342,7 +344,7 @@ export class Attempt {
 
   /** Called when a handler in a thread has returned a result. */
   handleReturned(result: PackedResult | undefined): void {
-    this.#returned = result
+    this.#threadResult = result
   }
 
   progress(value: Uint8Array): void {
@@ -404,13 +406,13 @@ export class Attempt {
       .save(send)
       .catch((error) => {
         this.#refusedSave = update
-        const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handler === 'running' && !this.isGivenUp
+        const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handlerState === 'running' && !this.isGivenUp
         if (isLate && this.#loss === undefined) this.#hold?.handleOvertaken(queueOf(this.#message.topic)!)
         throw error
       })
     if (update.checkpoint) {
       this.#checkpoint = update.checkpoint
-      if (this.#handler === 'running') this.#onCheckpoint?.(this.#message)
+      if (this.#handlerState === 'running') this.#onCheckpoint?.(this.#message)
     }
     if (overrun !== undefined) throw overrun
     return undefined
@@ -419,7 +421,7 @@ export class Attempt {
   /** Whether a handler has this job, and has not settled it. */
   get #maySave(): boolean {
     return (
-      this.#handler === 'running' &&
+      this.#handlerState === 'running' &&
       !this.held.isSettled &&
       isOfQueue(this.#message.topic) &&
       this.#message.jobId !== undefined
@@ -436,7 +438,8 @@ export class Attempt {
 
   /** Why a handler can no longer save, although its job is neither lost nor cancelled. */
   #whyOver(): GomqError | undefined {
-    if (this.#handler === 'ended') return this.#givenUpBy ?? this.#reassigned('its handler has ended; await update')
+    if (this.#handlerState === 'ended')
+      return this.#givenUpBy ?? this.#reassigned('its handler has ended; await update')
     if (!this.held.isSettled || lateSaves.allows(this.#message)) return undefined
     return this.#reassigned('it is settled, and is done or has another attempt; call update first')
   }

@@ -129,7 +129,7 @@ export class Worker<T = unknown> {
   readonly #isQueue: boolean
   readonly #timeoutMs: number
   readonly #calls: HandlerCalls<T>
-  readonly #batch: BatchOptions | undefined
+  readonly #batchOptions: BatchOptions | undefined
   readonly #hooks: HookedDeliveries | undefined
   /** The threads that run the handler, if it is in a file. */
   readonly #threads: HandlerThreads | undefined
@@ -138,17 +138,17 @@ export class Worker<T = unknown> {
   readonly #loops: WorkerLoops
   readonly #listeners = new WorkerListeners<T>()
   readonly #levelWaits = new LevelWaits()
-  readonly #unheard = new UnheardErrors()
+  readonly #unheardErrors = new UnheardErrors()
   /**
    * For each of the `concurrency` loops, the message that its handler is working on. An array, because with a `Set` a
    * quick message would take 25 % longer. With batches, each loop has `batch.size` slots.
    */
   readonly #running: (GroupMessage<T> | undefined)[] = []
-  #runningCount = 0
+  #busyLoops = 0
   /** The parts of divided batches that have not begun. Any loop takes the oldest, because they start in order. */
-  readonly #batches: GroupMessage<T>[][] = []
+  readonly #waitingParts: GroupMessage<T>[][] = []
   /** How long the previous batch took, with all its parts. */
-  #batchMs = 0
+  #previousBatchMs = 0
   /** Number of outcomes whose events wait for the broker. */
   #storingCount = 0
   /** Set when the worker has joined. */
@@ -157,7 +157,7 @@ export class Worker<T = unknown> {
   readonly #left: Promise<void>
   #leave!: () => void
   /** Resolves when the worker gets no more messages. */
-  #over: Promise<void> | undefined
+  #subscriptionEnd: Promise<void> | undefined
   #stopTimer: (() => void) | undefined
   #forgetSignal: (() => void) | undefined
   /**
@@ -168,7 +168,7 @@ export class Worker<T = unknown> {
   /** When the event loop last had a turn, as far as the worker knows. */
   #turnedMs: number = performance.now()
   #isClosing = false
-  #isCancelled = false
+  #isAborted = false
   /** Set when the time for the handlers is over. Their outcomes no longer count. */
   #interruption: GomqError | undefined
 
@@ -181,7 +181,7 @@ export class Worker<T = unknown> {
   ) {
     const { concurrency, timeoutMs, signal, batch, ...rest } = checkOptions(given, workerRules)
     const options = batch == null ? rest : { ...rest, prefetch: prefetchFor(batch, concurrency ?? 1, rest.prefetch) }
-    this.#batch = batch ?? undefined
+    this.#batchOptions = batch ?? undefined
     this.#group = given?.group
     this.#isQueue = typeof this.#group === 'string' && isOfQueue(this.#group)
     this.#timeoutMs = timeoutMs ?? Number.POSITIVE_INFINITY
@@ -236,13 +236,13 @@ export class Worker<T = unknown> {
 
   set concurrency(count: number) {
     if (!CONCURRENCY.accepts(count)) refuse('concurrency', count, CONCURRENCY.expected)
-    if (this.#batch !== undefined) checkGathered(this.#batch.size, count)
+    if (this.#batchOptions !== undefined) checkGathered(this.#batchOptions.size, count)
     this.#loops.wanted = count
   }
 
   /** Whether a handler is running. */
   get isWorking(): boolean {
-    return this.#runningCount > 0
+    return this.#busyLoops > 0
   }
 
   /**
@@ -312,7 +312,7 @@ export class Worker<T = unknown> {
     this.#subscription?.[internal.onDeath](this[internal.takesDeaths] && listeners.has('dead') ? tell : undefined)
   }
 
-  get #owner(): string {
+  get #name(): string {
     return this.#isQueue ? `queue '${queueOf(this.#group)}'` : `group '${this.#group}'`
   }
 
@@ -323,7 +323,7 @@ export class Worker<T = unknown> {
   }
 
   #cancel(reason: unknown): void {
-    this.#isCancelled = true
+    this.#isAborted = true
     this.#stop()
     for (const message of this.#running) message?.[internal.attempt].askToStop(reason)
     const ackTimeoutMs = this.isWorking ? this.#subscription!.settings!.ackTimeoutMs : 0
@@ -343,7 +343,7 @@ export class Worker<T = unknown> {
 
   /** Aborts the handlers. Each keeps its message until it ends, so that it can save where it has stopped. */
   #interrupt(reason: string): void {
-    this.#isCancelled = true
+    this.#isAborted = true
     this.#interruption ??= new GomqError('ABORTED', reason)
     for (const message of this.#running) message?.[internal.attempt].abort(this.#interruption, true)
   }
@@ -414,7 +414,7 @@ export class Worker<T = unknown> {
       await Promise.race([working, this.#left])
     } catch (cause) {
       const { code, message } = GomqError.from(cause)
-      const error = new GomqError(code, `the worker of ${this.#owner} has ended: ${message}`, { cause })
+      const error = new GomqError(code, `the worker of ${this.#name} has ended: ${message}`, { cause })
       this.#listeners.tell('error', error)
       throw error
     } finally {
@@ -429,7 +429,7 @@ export class Worker<T = unknown> {
 
   /** @param loop  number of this loop, from 0 */
   async #work(subscription: GroupSubscription<T>, loop: number): Promise<void> {
-    if (this.#batch !== undefined) return this.#workOnBatches(subscription, this.#batch, loop)
+    if (this.#batchOptions !== undefined) return this.#workOnBatches(subscription, this.#batchOptions, loop)
     const call = this.#calls.watch(undefined, (error) => this.#replaceLoop(loop, error))
     await this.#workOnMessages(subscription, loop, call).finally(() => this.#calls.end(call))
   }
@@ -440,7 +440,7 @@ export class Worker<T = unknown> {
       const message = waiting ?? (await this.#waitForNext(subscription))
       if (message === undefined || (message !== waiting && this.#givesBack([message], loop))) return
       this.#stopTimer?.()
-      this.#runningCount++
+      this.#busyLoops++
       const isReady = this.#turn === undefined && this.#threads === undefined
       let answer = isReady ? subscription[internal.begin](message, message === waiting) : undefined
       let unusable: unknown
@@ -460,7 +460,7 @@ export class Worker<T = unknown> {
         this.#running[loop] = message
         // Keeps the message while the handler runs. A process that stops responding still loses it.
         message[internal.attempt].handleStarted(this[internal.isStrict], this.#yieldIfClosing)
-        if (this.#listeners.has('lost')) this.#watch(message)
+        if (this.#listeners.has('lost')) this.#emitIfLost(message)
         this.#calls.renew(call, message)
         if (!this[internal.checksFirst]) this[internal.tellActive](message)
         try {
@@ -480,7 +480,7 @@ export class Worker<T = unknown> {
         message[internal.attempt].handleEnded()
         this.#running[loop] = undefined
       }
-      this.#runningCount--
+      this.#busyLoops--
       if (unusable !== undefined) await this.#handleUnusable(message, unusable)
       if (subscription[internal.isFlushDue]) {
         // Sends the acknowledgement before the next handler, which may end the process. The first microtask builds the
@@ -498,7 +498,7 @@ export class Worker<T = unknown> {
     this.#handleFailure(message, error)
     message[internal.attempt].handleEnded()
     this.#running[loop] = undefined
-    this.#runningCount--
+    this.#busyLoops--
     this.#expectDrained()
     this.#loops.replace(loop)
   }
@@ -508,16 +508,17 @@ export class Worker<T = unknown> {
       const gathered = await gather(subscription, batch, () => this.#stopTimer?.())
       if (gathered.length === 0 || this.#givesBack(gathered, loop)) return
       this.#stopTimer?.()
-      this.#runningCount++
+      this.#busyLoops++
       const [usual, ...suspects] = callsFor(gathered, batch.size).map((call) =>
-        splitByLimit(call, this.#timeoutMsOf, this.#batchMs),
+        splitByLimit(call, this.#timeoutMsOf, this.#previousBatchMs),
       )
       const startMs = performance.now()
-      this.#batches.push(...usual!)
-      while (this.#batches.length > 0) await this.#workOnBatch(subscription, this.#batches.shift()!, loop * batch.size)
+      this.#waitingParts.push(...usual!)
+      while (this.#waitingParts.length > 0)
+        await this.#workOnBatch(subscription, this.#waitingParts.shift()!, loop * batch.size)
       for (const call of suspects.flat()) await this.#workOnBatch(subscription, call, loop * batch.size)
-      this.#batchMs = performance.now() - startMs
-      this.#runningCount--
+      this.#previousBatchMs = performance.now() - startMs
+      this.#busyLoops--
       this.#expectDrained()
     }
   }
@@ -536,7 +537,7 @@ export class Worker<T = unknown> {
     const run = (message: GroupMessage<T>) => {
       if (!slotOf.has(message[internal.attempt].held)) slotOf.set(message[internal.attempt].held, first + slotOf.size)
       this.#running[slotOf.get(message[internal.attempt].held)!] = message
-      if (this.#listeners.has('lost')) this.#watch(message)
+      if (this.#listeners.has('lost')) this.#emitIfLost(message)
       return message
     }
     for (;;) {
@@ -629,7 +630,7 @@ export class Worker<T = unknown> {
 
   /** @param isFirst  whether the worker has had no job yet */
   #expectDrained(isFirst = false): void {
-    if (this.#runningCount + this.#storingCount > 0 || !this.#listeners.has('drained')) return
+    if (this.#busyLoops + this.#storingCount > 0 || !this.#listeners.has('drained')) return
     this.#stopTimer?.()
     let isIdle = true
     const stop = after(DRAINED_MS, async () => {
@@ -663,8 +664,8 @@ export class Worker<T = unknown> {
     this.#subscription![internal.putBack](message)
     if (this.#threads!.isEmpty) throw error
     warnOnce(`thread of ${this.#group}`, `${asError(error).message}; the worker goes on with its other threads`)
-    this.#over ??= new Promise((resolve) => this.#subscription![internal.onEnd](resolve))
-    await atMost(THREAD_PAUSE_MS, this.#over)
+    this.#subscriptionEnd ??= new Promise((resolve) => this.#subscription![internal.onEnd](resolve))
+    await atMost(THREAD_PAUSE_MS, this.#subscriptionEnd)
   }
 
   /**
@@ -675,7 +676,7 @@ export class Worker<T = unknown> {
   #abandon(message: GroupMessage<T>, cause: unknown, error: unknown): void {
     if (message.isSettled || !runsOnce(message)) return message[internal.attempt].giveUp('returned', cause)
     message[internal.attempt].giveUp('dead', cause)
-    this.#tell(message, { error })
+    this.#emitFailure(message, { error })
   }
 
   /** A job's own limit replaces the worker's. A batch has the longest limit of its jobs. */
@@ -741,7 +742,7 @@ export class Worker<T = unknown> {
       // If the message is settled but has no outcome, a transaction has acknowledged it.
       if (message[internal.attempt].outcome === undefined && message[internal.attempt].lostBy === undefined)
         this.#listeners.tell('completed', { message, result })
-      else this.#tell(message)
+      else this.#emitFailure(message)
     } else if (!hasListener) message[internal.attempt].acknowledge(result)
     else {
       void message.ack({ result })
@@ -761,7 +762,7 @@ export class Worker<T = unknown> {
     if (message[internal.attempt].isStoppedAtCheckpoint) return message[internal.attempt].giveUp('returned', YIELDED)
     if (this.#interruption !== undefined) return this.#abandonInterrupted(message)
     // If the handler was told to stop, the message has not failed.
-    if (this.#isCancelled) return message.isSettled ? undefined : this.#abandon(message, error, error)
+    if (this.#isAborted) return message.isSettled ? undefined : this.#abandon(message, error, error)
     if (!message.isSettled && diesOfRefusal(message, error)) message[internal.attempt].giveUp('dead', error)
     else if (!message.isSettled && waitsForRoom(message, error)) message.postpone(ROOM_WAIT_MS).catch(() => {})
     else if (!message.isSettled && this.#levelWaits.handleThrown(message, error))
@@ -769,20 +770,20 @@ export class Worker<T = unknown> {
     else if (!message.isSettled) message[internal.attempt].giveUp('retry', error)
     // A transaction has the message. If that fails too, the message is with this worker again.
     else message[internal.attempt].unheededCall?.catch(() => message[internal.attempt].giveUp('retry', error))
-    this.#tell(message, { error })
+    this.#emitFailure(message, { error })
   }
 
   /**
    * Notifies the listeners about a message that the handler settled, or for which it threw. An error that a handler
    * throws after it has acknowledged the message changes nothing for the message, but the listeners get it.
    */
-  #tell(message: GroupMessage<T>, thrown?: { readonly error: unknown }): void {
+  #emitFailure(message: GroupMessage<T>, thrown?: { readonly error: unknown }): void {
     if (message[internal.attempt].cancelledBy !== undefined) return
     const { outcome } = message[internal.attempt]
     const isDead = outcome === 'dead' || (outcome === 'retry' && isLastAttempt(message))
     if (!isDead && outcome !== 'retry' && thrown === undefined) return
     const isHeard = this.#hooks !== undefined || this.#listeners.has('failed') || this.#listeners.has('dead')
-    if (thrown !== undefined && !isHeard) this.#unheard.print(this.#owner, thrown.error, performance.now())
+    if (thrown !== undefined && !isHeard) this.#unheardErrors.print(this.#name, thrown.error, performance.now())
     const error =
       thrown === undefined ? (message[internal.attempt].failure ?? 'the handler gave no reason') : thrown.error
     this.#whenStored(message, () => {
@@ -808,7 +809,7 @@ export class Worker<T = unknown> {
     })
   }
 
-  #watch(message: GroupMessage<T>): void {
+  #emitIfLost(message: GroupMessage<T>): void {
     const tell = () => {
       if (message[internal.attempt].lostBy !== undefined && message[internal.attempt].cancelledBy === undefined)
         this.#listeners.tell('lost', { message, error: message[internal.attempt].lostBy })

@@ -156,39 +156,39 @@ export class Membership {
   readonly #listener: MembershipListener
   readonly #onDirty: (membership: Membership) => void
   readonly #settlements = new Settlements()
-  readonly #starts = new StartReports<HeldMessage>()
-  readonly #times = new HandoutTimes()
-  readonly #line = new StartLine<HeldMessage>()
-  readonly #shares = new TenantShares<Handout>(() => this.#stopFetchingAhead())
+  readonly #startReports = new StartReports<HeldMessage>()
+  readonly #handoutTimes = new HandoutTimes()
+  readonly #startLine = new StartLine<HeldMessage>()
+  readonly #tenantShares = new TenantShares<Handout>(() => this.#stopFetchingAhead())
   readonly #held = new HeldMessages<HeldMessage>((message, change) => {
-    if (message.tenant !== undefined) this.#shares.countRunning(message, change)
-    if (change < 0 && message.start !== 'begun') this.#callNext()
+    if (message.tenant !== undefined) this.#tenantShares.countRunning(message, change)
+    if (change < 0 && message.start !== 'begun') this.#wakeNextInLine()
   })
   /** Messages that a transaction without an answer acknowledges. */
-  readonly #reserved = new Set<HeldMessage>()
+  readonly #inTransactions = new Set<HeldMessage>()
   /** Messages that a seek has taken while the program works on them. They keep their places until that work ends. */
   readonly #revoked = new Set<HeldMessage>()
-  readonly #progress = new ProgressReports()
-  readonly #plain = new PlainInbox<Handout>()
-  #queue: Inbox<Handout> = this.#plain
+  readonly #progressReports = new ProgressReports()
+  readonly #plainInbox = new PlainInbox<Handout>()
+  #inbox: Inbox<Handout> = this.#plainInbox
   #settings: GroupSettings | undefined
   /** Whether the broker keeps messages for a member whose connection is lost. */
-  #isKept = false
+  #brokerKeepsMessages = false
   #reportsStarts = false
   /** The latest time that this membership was told. */
   #nowMs = Number.NEGATIVE_INFINITY
   /** Messages and bytes that the broker may still send. */
   #grantedMessages = 0
   #grantedBytes = 0
-  #exactUntilMs = Number.NEGATIVE_INFINITY
+  #onDemandUntilMs = Number.NEGATIVE_INFINITY
   /** Set while the credit is being taken back. */
-  #recall: { isSent: boolean; readonly waiting: (() => void)[] } | undefined
+  #creditReset: { isSent: boolean; readonly waiting: (() => void)[] } | undefined
   /** Whether the messages that arrive until then go back, because they would pass earlier ones that have. */
-  #isReturning = false
+  #returnsArrivals = false
   /** Number of the broker's recalls that are obeyed and not confirmed. */
   #obeyedRecalls = 0
   /** Number of loops that wait for a message. */
-  #readers = 0
+  #waitingLoops = 0
   readonly #speed = new WorkSpeed()
   /** The result of the last {@link reviewSlots}. */
   #slots = 0
@@ -237,7 +237,7 @@ export class Membership {
 
   /** How long the broker may keep this member's messages after a lost connection, in ms; 0 for an old broker. */
   get keptMs(): number {
-    return this.#isKept ? this.#settings!.ackTimeoutMs : 0
+    return this.#brokerKeepsMessages ? this.#settings!.ackTimeoutMs : 0
   }
 
   /** Whether the broker wants to know of each start. */
@@ -247,12 +247,12 @@ export class Membership {
 
   /** Whether the broker can hand a message out later without counting the attempt. */
   get canPostpone(): boolean {
-    return this.#isKept
+    return this.#brokerKeepsMessages
   }
 
   /** Whether unsent outcomes must reach the broker, and the broker would accept them on the next connection. */
   get outlivesConnection(): boolean {
-    return this.#isKept && this.#settlements.waiting.some(({ mustArrive }) => mustArrive)
+    return this.#brokerKeepsMessages && this.#settlements.waiting.some(({ mustArrive }) => mustArrive)
   }
 
   /** Undefined: the program does not listen, so the broker tells another worker. */
@@ -276,12 +276,12 @@ export class Membership {
 
   /** The delivery with the message that {@link take} has moved to. */
   get records(): DeliveredRecords {
-    return this.#queue.current.records
+    return this.#inbox.current.records
   }
 
   /** Position of the current message in {@link records}. */
   get index(): number {
-    return this.#queue.current.index
+    return this.#inbox.current.index
   }
 
   /**
@@ -329,7 +329,7 @@ export class Membership {
   reviewSlots(): number | undefined {
     const slots = this.request.slots?.()
     if (slots === undefined) return undefined
-    const fetched = this.#grantedMessages + this.#queue.messages
+    const fetched = this.#grantedMessages + this.#inbox.messages
     const mayExceed = slots > this.#slots && fetched > 0 && fetched + this.#held.count > this.#slots
     this.#slots = slots
     if (mayExceed && this.canResetCredit) this.#stopFetchingAhead()
@@ -346,24 +346,24 @@ export class Membership {
     // What workers have set after this one began is no remainder of an earlier deployment.
     this.#listener.handleSettings?.(settings as GroupSettings, (!this.#settings && packet.setByWorkers) || [])
     this.#settings = settings as GroupSettings
-    const inbox = settings.tenants && this.request.consumer === 'worker' ? this.#shares : this.#plain
-    if (inbox !== this.#queue) this.#giveBack()
-    this.#queue = inbox
-    this.#shares.isAllowed = mayFetchAhead === true && this.request.consumer === 'worker'
-    if (!this.#shares.isAllowed && this.#shares.isAhead) this.#stopFetchingAhead()
+    const inbox = settings.tenants && this.request.consumer === 'worker' ? this.#tenantShares : this.#plainInbox
+    if (inbox !== this.#inbox) this.#giveBackInbox()
+    this.#inbox = inbox
+    this.#tenantShares.isAllowed = mayFetchAhead === true && this.request.consumer === 'worker'
+    if (!this.#tenantShares.isAllowed && this.#tenantShares.isAhead) this.#stopFetchingAhead()
     if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
     if (packet.hasMissedQos0) this.#listener.handleMissedQos0?.()
     if (isNew) {
       this.#lastHandout = 0
-      this.#progress.handleJoined()
-      this.#isKept = isKept ?? false
+      this.#progressReports.handleJoined()
+      this.#brokerKeepsMessages = isKept ?? false
       this.#reportsStarts = expectsBegin ?? false
       // Brokers of earlier releases give all of a member's messages to other consumers when its connection ends.
-      if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost', this.#nouns))
+      if (!this.#brokerKeepsMessages) this.#loseAll(reassigned('the connection to the broker was lost', this.#nouns))
     }
     if (lost != null) {
       // The messages that wait here arrived before this packet, so they are lost too.
-      this.#giveBack()
+      this.#giveBackInbox()
       const why = isNew
         ? 'the connection to the broker was lost for too long'
         : `the ${this.#nouns.group} has taken it back`
@@ -389,8 +389,8 @@ export class Membership {
   handleCancelled(cancelled: readonly number[], asked: readonly Settlement[]): void {
     const offsets = rangesOf(cancelled)
     for (const settlement of [...asked, ...this.#settlements.waiting]) settlement.handleCancelled(offsets, this.#nouns)
-    this.#giveBack(offsets)
-    for (const message of [...this.#held.toArray(), ...this.#reserved]) {
+    this.#giveBackInbox(offsets)
+    for (const message of [...this.#held.toArray(), ...this.#inTransactions]) {
       if (message.cancelledBy !== undefined || !offsets.has(message.offset)) continue
       if (message.start === 'begun') {
         message.cancelledBy = cancelledError(this.#nouns)
@@ -409,21 +409,21 @@ export class Membership {
    * @param asked  outcomes that were sent and not answered
    */
   handleClosed(asked: readonly Settlement[]): void {
-    this.#starts.doubt()
-    this.#times.handleClosed()
+    this.#startReports.doubt()
+    this.#handoutTimes.handleClosed()
     this.#giveBackUnbegun()
     this.#grantedBytes = this.#obeyedRecalls = 0
     this.handleRecalled()
     this.#settlements.handleClosed(asked)
-    if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost', this.#nouns))
+    if (!this.#brokerKeepsMessages) this.#loseAll(reassigned('the connection to the broker was lost', this.#nouns))
   }
 
   /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
   handleHandout(packet: HandoutPacket, records: DeliveredRecords, nowMs: number): void {
     const { handout: number, attempt, afterCrash, interruptions, turns, isNearlyFull } = packet
     this.#lastHandout = Math.max(this.#lastHandout, number)
-    const madeMs = this.#times.earliestMsOf(packet, nowMs)
-    if (madeMs !== undefined) this.#starts.handleHandout(madeMs, nowMs)
+    const madeMs = this.#handoutTimes.earliestMsOf(packet, nowMs)
+    if (madeMs !== undefined) this.#startReports.handleHandout(madeMs, nowMs)
     this.#grantedMessages = Math.max(0, this.#grantedMessages - records.count)
     // May fall below 0 after a message larger than the credit. The broker counts in the same way.
     this.#grantedBytes -= records.bytes
@@ -437,28 +437,28 @@ export class Membership {
       arrivedMs: nowMs,
       isNearlyFull: isNearlyFull === true,
     }
-    if (this.#queue === this.#plain) this.#plain.push(handout, records)
-    else if (!this.#shares.push(handout, records, this.#settings!, turns)) return this.#giveBack()
-    if (this.#isLeaving || this.#isReturning) return this.#giveBack()
+    if (this.#inbox === this.#plainInbox) this.#plainInbox.push(handout, records)
+    else if (!this.#tenantShares.push(handout, records, this.#settings!, turns)) return this.#giveBackInbox()
+    if (this.#isLeaving || this.#returnsArrivals) return this.#giveBackInbox()
     this.#waitingSinceMs ??= nowMs
     this.#listener.handleReadable()
   }
 
   /** Called when follow-up jobs must run next in a full broker. Jobs that are fetched ahead would add more first. */
   handlePromoted(nowMs: number): void {
-    if (!this.#isExact) this.#stopFetchingAhead()
-    this.#exactUntilMs = nowMs + PROMOTED_EXACT_MS
+    if (!this.#isOnDemand) this.#stopFetchingAhead()
+    this.#onDemandUntilMs = nowMs + PROMOTED_EXACT_MS
   }
 
   /** Called when the broker has answered a request of this member that was sent at `sentMs` or later. */
   handleAnswer(sentMs: number): void {
-    this.#starts.handleAnswer(sentMs)
+    this.#startReports.handleAnswer(sentMs)
   }
 
   /** Called when the machine may have slept. The clock of this client does not show for how long. */
   handleSlept(): void {
-    this.#times.handleSlept()
-    this.#starts.doubt()
+    this.#handoutTimes.handleSlept()
+    this.#startReports.doubt()
   }
 
   /**
@@ -470,7 +470,7 @@ export class Membership {
     late: readonly number[] | null,
     nowMs: number = this.#nowMs,
   ): void {
-    this.#starts.handleAllowed(nowMs)
+    this.#startReports.handleAllowed(nowMs)
     if (late !== null)
       this.#loseAmong(asked, late, reassigned(`the ${this.#nouns.group} has taken it back`, this.#nouns))
     const allowed = asked.filter(({ isSettled }) => !isSettled)
@@ -490,7 +490,7 @@ export class Membership {
   }
 
   handleReaders(count: number): void {
-    this.#readers = count
+    this.#waitingLoops = count
     if (count > 0) this.#markDirty()
   }
 
@@ -501,17 +501,17 @@ export class Membership {
    */
   advance(nowMs: number): HeldMessage | undefined {
     const message = this.take(nowMs)
-    if (message !== undefined) this.#start(message, nowMs)
+    if (message !== undefined) this.#markBegun(message, nowMs)
     return message
   }
 
   /** Whether {@link begin} would have to ask the broker about the next message. */
   mustAskForNext(nowMs: number): boolean {
     if (!this.#reportsStarts) return false
-    const { next } = this.#plain
+    const { next } = this.#plainInbox
     if (next === undefined) return false
     const { handout, records, index } = next
-    return this.#starts.mustAsk(handoutAt(handout, records, index), false, this.#settings!, nowMs)
+    return this.#startReports.mustAsk(handoutAt(handout, records, index), false, this.#settings!, nowMs)
   }
 
   /**
@@ -523,10 +523,10 @@ export class Membership {
     this.#nowMs = nowMs
     this.reviewSlots()
     // Also checked here: after a handler has blocked the event loop, `take` runs before the next `handleTick`.
-    if (this.#hasStoodStill(nowMs) || (this.#shares.isAhead && this.#mayHoldUpUrgent(nowMs))) this.#giveBack()
-    if (this.isOver || !this.#queue.advance(nowMs)) return undefined
-    const { handout, records, index, tenant } = this.#queue.current
-    this.#waitingSinceMs = this.#queue.messages > 0 ? nowMs : undefined
+    if (this.#wasSuspended(nowMs) || (this.#tenantShares.isAhead && this.#mayHoldUpUrgent(nowMs))) this.#giveBackInbox()
+    if (this.isOver || !this.#inbox.advance(nowMs)) return undefined
+    const { handout, records, index, tenant } = this.#inbox.current
+    this.#waitingSinceMs = this.#inbox.messages > 0 ? nowMs : undefined
     this.#speed.measure(nowMs)
     const message: HeldMessage = {
       handout: handoutAt(handout, records, index),
@@ -543,7 +543,7 @@ export class Membership {
       onAnswer: undefined,
     }
     this.#held.add(message)
-    this.#line.add(message)
+    this.#startLine.add(message)
     if (this.#wantsCredit) this.#markDirty()
     return message
   }
@@ -555,28 +555,31 @@ export class Membership {
   begin(message: HeldMessage, nowMs: number = this.#nowMs): StartAnswer {
     const answer = this.prepare(message, nowMs)
     if (answer !== 'now') return answer
-    if (this.#isWorker && !this.#line.hasTurn(message)) return 'later'
-    if (!this.#start(message, nowMs)) return 'now'
+    if (this.#isWorker && !this.#startLine.hasTurn(message)) return 'later'
+    if (!this.#markBegun(message, nowMs)) return 'now'
     // A message that may have ended a process is always reported first. So it counts if it does that again.
     if (message.handout.afterCrash !== undefined) return 'after a flush'
-    return this.#starts.takePromptReport(nowMs) ? 'after a flush' : 'now'
+    return this.#startReports.takePromptReport(nowMs) ? 'after a flush' : 'now'
   }
 
   /** Like {@link begin}, but only gets the broker's permission. For messages that start together. @unstable */
   prepare(message: HeldMessage, nowMs: number): Exclude<StartAnswer, 'after a flush'> {
     this.#nowMs = nowMs
-    if (message.isSettled || !this.#isHere(message)) return 'never'
+    if (message.isSettled || !this.#isStillOurs(message)) return 'never'
     if (message.start === 'asked') return 'later'
-    if (!this.#reportsStarts || !this.#starts.mustAsk(message.handout, message.isStartStored, this.#settings!, nowMs))
+    if (
+      !this.#reportsStarts ||
+      !this.#startReports.mustAsk(message.handout, message.isStartStored, this.#settings!, nowMs)
+    )
       return 'now'
-    this.#starts.ask(message)
+    this.#startReports.ask(message)
     this.#markDirty()
     return 'later'
   }
 
   /** Gives back a message that the program has taken and will not start on, and the later ones with it. */
   putBack(message: HeldMessage): void {
-    if (!message.isSettled) this.#putBack([message, ...this.#line.takeBehind(message)])
+    if (!message.isSettled) this.#giveBackTaken([message, ...this.#startLine.takeBehind(message)])
   }
 
   /** The number of recalls to confirm, after the outcomes and starts. @unstable */
@@ -588,7 +591,7 @@ export class Membership {
 
   /** Removes and returns the starts to report. They are sent after the outcomes. */
   takeStarts(): readonly StartReport<HeldMessage>[] {
-    return this.#starts.isEmpty ? [] : this.#starts.take(this.#settings!, this.#held.count, this.#nowMs)
+    return this.#startReports.isEmpty ? [] : this.#startReports.take(this.#settings!, this.#held.count, this.#nowMs)
   }
 
   /**
@@ -597,21 +600,21 @@ export class Membership {
    * @returns whether to write to the socket now, because the program may keep the event loop from running
    */
   progress(message: HeldMessage, value: Uint8Array, nowMs: number): boolean {
-    if (message.isSettled || message.cancelledBy !== undefined || !this.#isHere(message)) return false
+    if (message.isSettled || message.cancelledBy !== undefined || !this.#isStillOurs(message)) return false
     this.#markDirty()
-    return this.#progress.set(message, value, nowMs)
+    return this.#progressReports.set(message, value, nowMs)
   }
 
   /** Adds a line to the log of a job. Does nothing if the program no longer works on it. */
   log(message: HeldMessage, line: string): void {
-    if (message.isSettled || !this.#isHere(message)) return
+    if (message.isSettled || !this.#isStillOurs(message)) return
     this.#markDirty()
-    this.#progress.addLine(message, line)
+    this.#progressReports.addLine(message, line)
   }
 
   /** Returns the progress and the lines to send now. */
   takeProgress(nowMs: number): ReturnType<ProgressReports['take']> {
-    return this.#progress.isEmpty ? [] : this.#progress.take(nowMs)
+    return this.#progressReports.isEmpty ? [] : this.#progressReports.take(nowMs)
   }
 
   /**
@@ -625,9 +628,9 @@ export class Membership {
     details?: SettleDetails,
     result?: PackedResult,
   ): Settlement | undefined {
-    if (message.lostBy !== undefined) this.#returnRevoked(message)
+    if (message.lostBy !== undefined) this.#giveBackRevoked(message)
     if (message.isSettled) return undefined
-    if (!this.#isHere(message)) {
+    if (!this.#isStillOurs(message)) {
       message.isSettled = true
       return undefined
     }
@@ -656,23 +659,23 @@ export class Membership {
       offset: message.offset,
       keptMs: this.keptMs,
       reserve: () => {
-        if (message.isSettled || !this.#isHere(message)) return false
+        if (message.isSettled || !this.#isStillOurs(message)) return false
         this.#held.settle(message)
-        this.#reserved.add(message)
+        this.#inTransactions.add(message)
         return true
       },
-      finish: () => void this.#reserved.delete(message),
+      finish: () => void this.#inTransactions.delete(message),
       restore: () => {
-        this.#reserved.delete(message)
-        if (this.#isHere(message)) this.#held.restore(message)
+        this.#inTransactions.delete(message)
+        if (this.#isStillOurs(message)) this.#held.restore(message)
         // The program has finished its work, and has no reason to settle a cancelled message again.
         if (message.cancelledBy !== undefined) this.settle(message, 'done')
       },
       // If the transaction is stored, the broker ignores what the client says later about the message.
       lose: () => {
-        this.#reserved.delete(message)
+        this.#inTransactions.delete(message)
         message.isInDoubt = true
-        if (this.#isHere(message)) this.#held.restore(message)
+        if (this.#isStillOurs(message)) this.#held.restore(message)
       },
     }
   }
@@ -684,17 +687,17 @@ export class Membership {
 
   /** See {@link HandoutTimes.takeReading}. @unstable */
   takeReading(nowMs: number): number {
-    return this.#times.takeReading(nowMs)
+    return this.#handoutTimes.takeReading(nowMs)
   }
 
   /** Credit for the messages that the program will need soon; undefined if no CREDIT is to be sent. */
   takeCredit(): { readonly messages: number; readonly bytes: number } | undefined {
     if (!this.#wantsCredit) return this.#isReadingDue ? { messages: 0, bytes: 0 } : undefined
     const messages = Math.max(0, this.#wantedMessages())
-    const bytes = Math.max(0, this.request.bytesMax - this.#grantedBytes - this.#queue.bytes)
+    const bytes = Math.max(0, this.request.bytesMax - this.#grantedBytes - this.#inbox.bytes)
     this.#grantedMessages += messages
     this.#grantedBytes += bytes
-    this.#shares.isAhead ||= this.#settings?.tenants != null && !this.#isExact
+    this.#tenantShares.isAhead ||= this.#settings?.tenants != null && !this.#isOnDemand
     return { messages, bytes }
   }
 
@@ -703,26 +706,26 @@ export class Membership {
    * is on its way; at once in other groups.
    */
   recallCredit(then: () => void): void {
-    if (!this.canResetCredit || !this.#isExact || this.#grantedMessages === 0) return then()
-    this.#recall ??= { isSent: false, waiting: [] }
-    this.#recall.waiting.push(then)
+    if (!this.canResetCredit || !this.#isOnDemand || this.#grantedMessages === 0) return then()
+    this.#creditReset ??= { isSent: false, waiting: [] }
+    this.#creditReset.waiting.push(then)
     this.#markDirty()
   }
 
   /** Whether the credit is to be reset now. {@link handleRecalled} must be called when the broker has done that. */
   takeRecall(): boolean {
-    if (this.#recall === undefined || this.#recall.isSent) return false
-    this.#recall.isSent = true
+    if (this.#creditReset === undefined || this.#creditReset.isSent) return false
+    this.#creditReset.isSent = true
     return true
   }
 
   handleRecalled(): void {
-    const waiting = this.#recall?.waiting ?? []
-    this.#recall = undefined
-    this.#isReturning = false
+    const waiting = this.#creditReset?.waiting ?? []
+    this.#creditReset = undefined
+    this.#returnsArrivals = false
     this.#grantedMessages = 0
-    if (this.#shares.isAhead) this.#giveBack()
-    this.#shares.isAhead = false
+    if (this.#tenantShares.isAhead) this.#giveBackInbox()
+    this.#tenantShares.isAhead = false
     for (const then of waiting) then()
     this.#markDirty()
   }
@@ -732,9 +735,9 @@ export class Membership {
     this.#nowMs = nowMs
     this.#speed.measure(nowMs)
     const ackTimeoutMs = this.#settings?.ackTimeoutMs ?? Number.POSITIVE_INFINITY
-    const hasStoodStill = this.#hasStoodStill(nowMs)
+    const hasStoodStill = this.#wasSuspended(nowMs)
     this.#lastTickMs = nowMs
-    this.#starts.handleTick(nowMs)
+    this.#startReports.handleTick(nowMs)
     for (const message of this.#held.toArray()) {
       if (nowMs < message.deadlineMs) continue
       const lapse = `did not acknowledge it within ${ackTimeoutMs} ms`
@@ -742,10 +745,11 @@ export class Membership {
       this.settle(message, 'retry', { delayMs: null, reason: `the consumer ${lapse}` })
       lose(message, reassigned(`the ${this.#nouns.consumer} ${lapse}`, this.#nouns))
     }
-    for (const message of this.#revoked) if (nowMs >= message.deadlineMs) this.#returnRevoked(message)
+    for (const message of this.#revoked) if (nowMs >= message.deadlineMs) this.#giveBackRevoked(message)
     const hasWaited = this.#waitingSinceMs !== undefined && nowMs - this.#waitingSinceMs >= GROUP_WAIT_MS_MAX
-    if (hasWaited || hasStoodStill || this.#mayHoldUpUrgent(nowMs)) this.#giveBack()
-    if (this.#wantsCredit || this.#isReadingDue || !this.#starts.isEmpty || !this.#progress.isEmpty) this.#markDirty()
+    if (hasWaited || hasStoodStill || this.#mayHoldUpUrgent(nowMs)) this.#giveBackInbox()
+    if (this.#wantsCredit || this.#isReadingDue || !this.#startReports.isEmpty || !this.#progressReports.isEmpty)
+      this.#markDirty()
   }
 
   /**
@@ -769,14 +773,14 @@ export class Membership {
   }
 
   /** Marks a message as begun. @returns whether the broker is still to be told */
-  #start(message: HeldMessage, nowMs: number): boolean {
+  #markBegun(message: HeldMessage, nowMs: number): boolean {
     const isReported = this.#reportsStarts && !message.isStartStored
     message.start = 'begun'
     message.onAnswer = undefined
-    this.#callNext()
+    this.#wakeNextInLine()
     message.deadlineMs = nowMs + this.#settings!.ackTimeoutMs
     if (!isReported) return false
-    if (this.#starts.report(message) === 1) this.#markDirty()
+    if (this.#startReports.report(message) === 1) this.#markDirty()
     return true
   }
 
@@ -786,33 +790,33 @@ export class Membership {
   }
 
   /** Wakes the loop whose message has the turn now. */
-  #callNext(): void {
-    const { first } = this.#line
+  #wakeNextInLine(): void {
+    const { first } = this.#startLine
     if (first !== undefined && first.start !== 'asked' && this.#isWorker) first.onAnswer?.()
   }
 
   /** Whether messages have waited here for so long that the group may have a more urgent one by now. */
   #mayHoldUpUrgent(nowMs: number): boolean {
-    const { oldest } = this.#queue
+    const { oldest } = this.#inbox
     const waitedMs = oldest === undefined ? 0 : nowMs - oldest.arrivedMs
-    if (this.#shares.isAhead) return waitedMs >= GROUP_WAIT_MS_MAX
+    if (this.#tenantShares.isAhead) return waitedMs >= GROUP_WAIT_MS_MAX
     return waitedMs >= GROUP_QUEUED_MS_MAX && new Set(this.#settings?.priorities).size > 1
   }
 
   /** Whether this process was stopped for so long that the group may have given the waiting messages to others. */
-  #hasStoodStill(nowMs: number): boolean {
+  #wasSuspended(nowMs: number): boolean {
     if (this.#lastTickMs === undefined || this.#settings === undefined) return false
     // The broker's timeout starts at this client's last packet, which may be `GROUP_SIGN_MS` before the last tick.
     return nowMs - this.#lastTickMs >= Math.max(this.#settings.ackTimeoutMs - GROUP_SIGN_MS, GROUP_SIGN_MS)
   }
 
   get #isReadingDue(): boolean {
-    return !this.isOver && this.#times.isReadingDue(this.#nowMs)
+    return !this.isOver && this.#handoutTimes.isReadingDue(this.#nowMs)
   }
 
   get #wantsCredit(): boolean {
     // A large message may use up the credit for bytes while credit for messages is left. Then the broker sends nothing.
-    const isShort = this.#grantedMessages > 0 && this.#grantedBytes <= 0 && this.#queue.messages === 0
+    const isShort = this.#grantedMessages > 0 && this.#grantedBytes <= 0 && this.#inbox.messages === 0
     return !this.isOver && (isShort || this.#wantedMessages() > 0)
   }
 
@@ -820,20 +824,20 @@ export class Membership {
    * Whether no message is fetched ahead. With limits for tenants or a `rate`, a message that waited here would hold a
    * place of its tenant, or begin at another time than the rate says.
    */
-  get #isExact(): boolean {
-    if (this.#settings?.rate != null || this.#nowMs < this.#exactUntilMs) return true
-    return this.#settings?.tenants != null && !this.#shares.mayFetchAhead(this.#nowMs)
+  get #isOnDemand(): boolean {
+    if (this.#settings?.rate != null || this.#nowMs < this.#onDemandUntilMs) return true
+    return this.#settings?.tenants != null && !this.#tenantShares.mayFetchAhead(this.#nowMs)
   }
 
   #stopFetchingAhead(): void {
-    this.#giveBack()
-    this.#returnComing()
+    this.#giveBackInbox()
+    this.#resetCredit()
   }
 
   /** Takes the credit back, and returns the messages that are on their way. */
-  #returnComing(): void {
-    this.#recall ??= { isSent: false, waiting: [] }
-    this.#isReturning = true
+  #resetCredit(): void {
+    this.#creditReset ??= { isSent: false, waiting: [] }
+    this.#returnsArrivals = true
   }
 
   /**
@@ -841,13 +845,13 @@ export class Membership {
    * messages are on their way.
    */
   #wantedMessages(): number {
-    if (this.isOver || this.#settings === undefined || this.#recall !== undefined) return 0
-    const isExact = this.#isExact
+    if (this.isOver || this.#settings === undefined || this.#creditReset !== undefined) return 0
+    const isExact = this.#isOnDemand
     const soon = this.#speed.finishedWithin(GROUP_AHEAD_MS)
-    const sure = this.#shares.isAhead ? Math.min(soon, Math.max(STEADY_AHEAD_MAX, soon >> 1)) : soon
+    const sure = this.#tenantShares.isAhead ? Math.min(soon, Math.max(STEADY_AHEAD_MAX, soon >> 1)) : soon
     const ahead = Math.max(sure, this.#speed.afterBurst(this.#nowMs))
-    const target = this.#readers + (isExact ? 0 : ahead)
-    const here = this.#grantedMessages + this.#queue.messages
+    const target = this.#waitingLoops + (isExact ? 0 : ahead)
+    const here = this.#grantedMessages + this.#inbox.messages
     const wanted = Math.min(target - here, this.request.heldMax - here - this.#held.count)
     // Avoids small requests: while messages are granted or queued, asks only for at least a quarter of the target.
     return here > 0 && 4 * wanted < target && !isExact ? 0 : wanted
@@ -858,11 +862,11 @@ export class Membership {
    * @param cancelled  these messages are done instead
    * @param followsOthers  whether earlier messages have just gone back
    */
-  #giveBack(cancelled?: OffsetRanges, followsOthers = false): void {
-    const mayBePassed = (followsOthers || this.#queue.messages > 0) && this.#grantedMessages > 0 && !this.isOver
-    if (mayBePassed && (this.canResetCredit || this.#shares.isAhead)) this.#returnComing()
+  #giveBackInbox(cancelled?: OffsetRanges, followsOthers = false): void {
+    const mayBePassed = (followsOthers || this.#inbox.messages > 0) && this.#grantedMessages > 0 && !this.isOver
+    if (mayBePassed && (this.canResetCredit || this.#tenantShares.isAhead)) this.#resetCredit()
     this.#waitingSinceMs = undefined
-    this.#queue.drain((handout, offset) =>
+    this.#inbox.drain((handout, offset) =>
       cancelled?.has(offset)
         ? this.#settlements.add(handout, offset, 'done')
         : this.#settlements.add(handout, offset, 'returned', UNBEGUN),
@@ -872,11 +876,11 @@ export class Membership {
 
   /** @param isAffected  which of the messages go back that the program has taken; the others that wait here all do */
   #giveBackUnbegun(isAffected: (message: HeldMessage) => boolean = () => true): void {
-    this.#putBack(this.#held.toArray().filter((message) => message.start !== 'begun' && isAffected(message)))
+    this.#giveBackTaken(this.#held.toArray().filter((message) => message.start !== 'begun' && isAffected(message)))
   }
 
-  #putBack(taken: readonly HeldMessage[]): void {
-    this.#giveBack(undefined, taken.length > 0)
+  #giveBackTaken(taken: readonly HeldMessage[]): void {
+    this.#giveBackInbox(undefined, taken.length > 0)
     for (const message of taken) {
       this.#held.settle(message)
       const settlement = this.#settlements.add(message.handout, message.offset, 'returned', UNBEGUN)
@@ -888,14 +892,14 @@ export class Membership {
 
   /** The program loses these messages. Those that it has begun are given back when it has finished with them. */
   #revoke(offsets: OffsetRanges): void {
-    this.#giveBack()
+    this.#giveBackInbox()
     const error = reassigned(`the ${this.#nouns.group} has taken it back`, this.#nouns)
     const { consumer = 'loop' } = this.request
     for (const message of this.#held.toArray()) {
       if (!offsets.has(message.offset)) continue
       this.#held.settle(message)
       this.#revoked.add(message)
-      if (message.start !== 'begun') this.#returnRevoked(message)
+      if (message.start !== 'begun') this.#giveBackRevoked(message)
       // A loop need not settle a message that it has lost.
       else if (consumer === 'loop' && message.deadlineMs === Number.POSITIVE_INFINITY)
         message.deadlineMs = this.#nowMs + this.#settings!.ackTimeoutMs
@@ -903,7 +907,7 @@ export class Membership {
     }
   }
 
-  #returnRevoked(message: HeldMessage): void {
+  #giveBackRevoked(message: HeldMessage): void {
     if (!this.#revoked.delete(message)) return
     this.#settlements.add(message.handout, message.offset, 'returned')
     this.#markDirty()
@@ -959,7 +963,7 @@ export class Membership {
   }
 
   /** Whether the program can still settle the message. */
-  #isHere({ lostBy }: HeldMessage): boolean {
+  #isStillOurs({ lostBy }: HeldMessage): boolean {
     return lostBy === undefined && this.#end === undefined
   }
 
