@@ -1,0 +1,152 @@
+import { performance } from 'node:perf_hooks'
+import type { GroupMessage } from '../groups/group-message.js'
+import type { HeldState } from '../groups/group-message-owner.js'
+import { diesOfRefusal } from '../groups/refused-saves.js'
+import * as internal from '../member-keys.js'
+import { splitByLimit, startShorterLimits } from './batch-limits.js'
+import { type FailedCall, narrowDown } from './batch-narrowing.js'
+import { BatchSteps } from './batch-steps.js'
+import { isLastAttempt, isRetry, runsOnce } from './last-attempt.js'
+import { givesBack, type LoopParts } from './loop-parts.js'
+import { type BatchOptions, callsFor, gather } from './worker-batch.js'
+
+/** The loop of a worker with the option `batch`. It runs `concurrency` times side by side. */
+export class BatchLoop<T> {
+  readonly #parts: LoopParts<T>
+  readonly #options: BatchOptions
+  /** The calls of divided batches that have not begun. Any loop takes the oldest, because they start in order. */
+  readonly #waitingCalls: GroupMessage<T>[][] = []
+  /** How long the previous batch took, with all its calls. */
+  #previousBatchMs = 0
+
+  constructor(parts: LoopParts<T>, options: BatchOptions) {
+    this.#parts = parts
+    this.#options = options
+  }
+
+  /** Works until the subscription ends or the loop retires. @param loop  number of this loop, from 0 */
+  async run(loop: number): Promise<void> {
+    const { subscription, loops, running, runner, drained } = this.#parts
+    const batch = this.#options
+    while (!loops.retires(loop)) {
+      const gathered = await gather(subscription, batch, () => drained.cancel())
+      if (gathered.length === 0 || givesBack(this.#parts, gathered, loop)) return
+      drained.cancel()
+      running.busyLoops++
+      const [usual, ...suspects] = callsFor(gathered, batch.size).map((call) =>
+        splitByLimit(call, runner.timeoutMsOf, this.#previousBatchMs),
+      )
+      const startMs = performance.now()
+      this.#waitingCalls.push(...usual!)
+      while (this.#waitingCalls.length > 0) await this.#workOnBatch(this.#waitingCalls.shift()!, loop * batch.size)
+      for (const call of suspects.flat()) await this.#workOnBatch(call, loop * batch.size)
+      this.#previousBatchMs = performance.now() - startMs
+      running.busyLoops--
+      drained.schedule()
+    }
+  }
+
+  /** Makes one attempt for each of the messages. @param first  the first slot of this loop in `running.slots` */
+  async #workOnBatch(taken: GroupMessage<T>[], first: number): Promise<void> {
+    const { subscription, running, closing, turns, outcomes, isStrict, announce } = this.#parts
+    const slotOf = new Map<HeldState, number>()
+    const putInSlot = (message: GroupMessage<T>) => {
+      const { held } = message[internal.attempt]
+      if (!slotOf.has(held)) slotOf.set(held, first + slotOf.size)
+      running.slots[slotOf.get(held)!] = message
+      outcomes.emitIfLost(message)
+      return message
+    }
+
+    // Wait until all may start.
+    for (;;) {
+      while (turns.pending !== undefined) await turns.pending
+      if (closing.hasBegun) for (const message of taken) subscription[internal.putBack](message)
+      const waiting = subscription[internal.beginAll](taken)
+      if (waiting === undefined) break
+      await subscription[internal.answerFor](waiting)
+    }
+
+    // Start those that this worker still has.
+    const begun = taken.filter((message) => !message.isSettled && message[internal.attempt].lostBy === undefined)
+    const steps = new BatchSteps(performance.now())
+    const onCheckpoint = (job: GroupMessage<T>): void => {
+      steps.handleSaved(job, performance.now())
+      // The error would end the call for all its jobs.
+      if (closing.hasBegun && !begun.some(runsOnce)) closing.handleCheckpoint(job)
+    }
+    for (const message of begun) putInSlot(message)[internal.attempt].handleStarted(isStrict(), onCheckpoint)
+    for (const message of begun) announce(message)
+
+    // Call the handler. If it throws, call it with smaller parts to find the bad messages.
+    const fail = (message: GroupMessage<T>, error: unknown) => {
+      if (message.isSettled) void this.#finishInBatch(message)
+      else outcomes.handleFailure(message, error)
+    }
+    const call = async (messages: readonly GroupMessage<T>[], error: unknown) => {
+      while (turns.pending !== undefined) await turns.pending
+      const open: GroupMessage<T>[] = []
+      for (const message of messages)
+        if (message.isSettled || message[internal.attempt].cancelledBy !== undefined) fail(message, error)
+        // It is not known to be bad, so it keeps its attempt.
+        else if (closing.hasBegun) message[internal.attempt].giveUp('returned', 'its worker ends')
+        else open.push(message)
+      return this.#callHandler(open, steps)
+    }
+    const renew = (message: GroupMessage<T>) => (message.isSettled ? message : putInSlot(message[internal.renewed]()))
+    const failed = await this.#callHandler(begun, steps)
+    if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, isRetry, renew, call, fail })
+
+    for (const slot of slotOf.values()) running.slots[slot]![internal.attempt].handleEnded()
+    running.slots.fill(undefined, first, first + slotOf.size)
+  }
+
+  /** Calls the handler, unless there is no message. @returns the messages that it has left open by throwing */
+  async #callHandler(
+    messages: readonly GroupMessage<T>[],
+    steps: BatchSteps,
+  ): Promise<FailedCall<GroupMessage<T>> | undefined> {
+    const { closing, runner, hooks, outcomes } = this.#parts
+    if (messages.length === 0) return undefined
+    let thrown: { readonly error: unknown } | undefined
+    const handle = async () => runner.run(messages)
+    const endLimits = startShorterLimits(messages, runner.timeoutMsOf, (job, error) =>
+      outcomes.handleFailure(job, error),
+    )
+    try {
+      await (hooks?.handle(messages as [GroupMessage<T>], handle) ?? handle())
+    } catch (error) {
+      thrown = { error }
+    }
+    const open: GroupMessage<T>[] = []
+    const late = endLimits()
+    if (closing.hasBegun && messages.some((each) => each[internal.attempt].isStoppedAtCheckpoint))
+      await closing.stopBatch(messages, steps.longestMs)
+    // An error does not concern the messages that the handler has settled before.
+    for (const message of messages.filter((each) => !late.has(each)))
+      if (thrown !== undefined && !message.isSettled) {
+        if (
+          closing.interruption !== undefined ||
+          message[internal.attempt].isStoppedAtCheckpoint ||
+          diesOfRefusal(message, thrown.error)
+        )
+          outcomes.handleFailure(message, thrown.error)
+        // A late job may have caused the error, so the other jobs keep their attempts.
+        else if (late.size > 0 && !message.signal.aborted) outcomes.abandon(message, thrown.error, thrown.error)
+        else open.push(message)
+      } else if (message[internal.attempt].unheededCall === undefined) outcomes.handleSuccess(message, undefined)
+      else await this.#finishInBatch(message)
+    return open.length === 0 ? undefined : { messages: open, wasAlone: messages.length === 1, error: thrown!.error }
+  }
+
+  /** Ends the work on a message that has not failed with its batch. */
+  async #finishInBatch(message: GroupMessage<T>): Promise<void> {
+    const { outcomes } = this.#parts
+    try {
+      await message[internal.attempt].unheededCall
+      outcomes.handleSuccess(message, undefined)
+    } catch (error) {
+      outcomes.handleFailure(message, error)
+    }
+  }
+}

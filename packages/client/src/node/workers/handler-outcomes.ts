@@ -1,0 +1,168 @@
+import { performance } from 'node:perf_hooks'
+import type { GomqError } from '@gomq/protocol'
+import type { GroupMessage } from '../groups/group-message.js'
+import { diesOfRefusal } from '../groups/refused-saves.js'
+import type { HookedDeliveries } from '../hooks.js'
+import * as internal from '../member-keys.js'
+import { asError } from '../thrown-value.js'
+import type { DrainedEvent } from './drained-event.js'
+import { isLastAttempt, runsOnce, waitsForRoom } from './last-attempt.js'
+import type { LevelWaits } from './level-waits.js'
+import { UnheardErrors } from './unheard-errors.js'
+import { STOPPED_AT_CHECKPOINT, type WorkerClosing } from './worker-closing.js'
+import type { WorkerListeners } from './worker-events.js'
+
+/** Milliseconds for which a message is postponed if its handler has found no room for a job. */
+const ROOM_WAIT_MS = 2_000
+
+/** What the outcomes need from their worker. */
+interface OutcomeParts<T> {
+  /** The queue or group, as an error names it. */
+  readonly name: string
+  readonly hooks: HookedDeliveries | undefined
+  readonly listeners: WorkerListeners<T>
+  readonly closing: WorkerClosing<T>
+  readonly drained: DrainedEvent<T>
+  readonly levelWaits: LevelWaits
+}
+
+/**
+ * What the end of a handler leads to. An outcome that the handler has reported itself stays. Otherwise the first row
+ * that applies decides:
+ *
+ *                                               outcome          event
+ *     the job is cancelled                      done             cancelled
+ *     the message is lost                       none             lost
+ *     it was stopped at a checkpoint            goes back
+ *     interrupted, or it threw after an abort   see `abandon`
+ *     the handler returned                      done             completed
+ *     a save was refused for good               dead letter      dead
+ *     it needs room or a feature level          postponed        failed
+ *     any other error                           retry            failed; dead after the last attempt
+ */
+export class HandlerOutcomes<T> {
+  readonly #parts: OutcomeParts<T>
+  readonly #unheardErrors = new UnheardErrors()
+
+  constructor(parts: OutcomeParts<T>) {
+    this.#parts = parts
+  }
+
+  /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
+  handleSuccess(message: GroupMessage<T>, result: unknown): void {
+    const { closing, listeners } = this.#parts
+    const attempt = message[internal.attempt]
+    if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
+    if (attempt.isStoppedAtCheckpoint) return attempt.giveUp('returned', STOPPED_AT_CHECKPOINT)
+    // A handler may return early because of its signal.
+    if (closing.interruption !== undefined) return this.abandonInterrupted(message)
+    if (attempt.isGivenUp) return
+    const hasListener =
+      listeners.has('completed') || listeners.has('lost') || listeners.has('cancelled') || listeners.has('drained')
+    if (message.isSettled && attempt.outcome !== 'done') {
+      // If the message is settled but has no outcome, a transaction has acknowledged it.
+      if (attempt.outcome === undefined && attempt.lostBy === undefined)
+        listeners.tell('completed', { message, result })
+      else this.#emitFailure(message)
+    } else if (!hasListener) attempt.acknowledge(result)
+    else {
+      void message.ack({ result })
+      this.#whenStored(message, () => listeners.tell('completed', { message, result }))
+    }
+  }
+
+  /** Called when the handler has thrown, or has passed its time limit. */
+  handleFailure(message: GroupMessage<T>, error: unknown): void {
+    const { closing } = this.#parts
+    const attempt = message[internal.attempt]
+    if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
+    if (attempt.lostBy !== undefined) return
+    if (attempt.isStoppedAtCheckpoint) return attempt.giveUp('returned', STOPPED_AT_CHECKPOINT)
+    if (closing.interruption !== undefined) return this.abandonInterrupted(message)
+    // If the handler was told to stop, the message has not failed.
+    if (closing.isAborted) return message.isSettled ? undefined : this.abandon(message, error, error)
+    if (!message.isSettled) this.#settleFailed(message, error)
+    // A transaction has the message. If that fails too, the message is with this worker again.
+    else attempt.unheededCall?.catch(() => attempt.giveUp('retry', error))
+    this.#emitFailure(message, { error })
+  }
+
+  /**
+   * Gives up a message whose handler was told to stop. The attempt counts only if the message must not run twice.
+   * @param cause  for the dead letter
+   * @param error  for the listeners
+   */
+  abandon(message: GroupMessage<T>, cause: unknown, error: unknown): void {
+    if (message.isSettled || !runsOnce(message)) return message[internal.attempt].giveUp('returned', cause)
+    message[internal.attempt].giveUp('dead', cause)
+    this.#emitFailure(message, { error })
+  }
+
+  /** Gives up a message whose handler a closing worker has interrupted. */
+  abandonInterrupted(message: GroupMessage<T>): void {
+    const { closing } = this.#parts
+    this.abandon(message, closing.interruption!.message, closing.interruption)
+  }
+
+  /** Called before a handler starts. Emits `lost` if the group takes the message back. */
+  emitIfLost(message: GroupMessage<T>): void {
+    if (this.#parts.listeners.has('lost')) this.#watchSignal(message)
+  }
+
+  #watchSignal(message: GroupMessage<T>): void {
+    const { listeners } = this.#parts
+    const attempt = message[internal.attempt]
+    const tell = () => {
+      if (attempt.lostBy !== undefined && attempt.cancelledBy === undefined)
+        listeners.tell('lost', { message, error: attempt.lostBy })
+    }
+    message.signal.addEventListener('abort', tell, { once: true })
+  }
+
+  #settleFailed(message: GroupMessage<T>, error: unknown): void {
+    const { levelWaits } = this.#parts
+    if (diesOfRefusal(message, error)) message[internal.attempt].giveUp('dead', error)
+    else if (waitsForRoom(message, error)) message.postpone(ROOM_WAIT_MS).catch(() => {})
+    else if (levelWaits.handleThrown(message, error))
+      message.postpone(levelWaits.nextWaitMs(performance.now())).catch(() => {})
+    else message[internal.attempt].giveUp('retry', error)
+  }
+
+  /** Called when the handler of a cancelled message has ended, in whatever way. Until now the message kept its key. */
+  #handleCancelled(message: GroupMessage<T>): void {
+    const { listeners } = this.#parts
+    const tell = () => listeners.tell('cancelled', { message })
+    message[internal.attempt].endCancelled().then(tell, tell)
+  }
+
+  /**
+   * Notifies the listeners about a message that the handler settled, or for which it threw. An error that a handler
+   * throws after it has acknowledged the message changes nothing for the message, but the listeners get it.
+   */
+  #emitFailure(message: GroupMessage<T>, thrown?: { readonly error: unknown }): void {
+    const { name, hooks, listeners } = this.#parts
+    const attempt = message[internal.attempt]
+    if (attempt.cancelledBy !== undefined) return
+    const { outcome } = attempt
+    const isDead = outcome === 'dead' || (outcome === 'retry' && isLastAttempt(message))
+    if (!isDead && outcome !== 'retry' && thrown === undefined) return
+    const isHeard = hooks !== undefined || listeners.has('failed') || listeners.has('dead')
+    if (thrown !== undefined && !isHeard) this.#unheardErrors.print(name, thrown.error, performance.now())
+    const error = thrown === undefined ? (attempt.failure ?? 'the handler gave no reason') : thrown.error
+    this.#whenStored(message, () => {
+      const event = isDead ? 'dead' : 'failed'
+      if (listeners.has(event) && !attempt.held.isDying) listeners.tell(event, { message, error: asError(error) })
+    })
+  }
+
+  /** Calls `tell` when the broker has stored the outcome. If that does not count, the listeners hear why. */
+  #whenStored(message: GroupMessage<T>, tell: () => void): void {
+    const { drained, listeners } = this.#parts
+    const attempt = message[internal.attempt]
+    if (listeners.has('drained')) drained.waitFor(attempt.stored)
+    attempt.stored.then(tell, (error: GomqError) => {
+      if (error.code === 'JOB_CANCELLED') listeners.tell('cancelled', { message })
+      else if (attempt.lostBy === undefined) listeners.tell('lost', { message, error })
+    })
+  }
+}

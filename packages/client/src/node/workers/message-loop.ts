@@ -1,0 +1,132 @@
+import type { GomqError } from '@gomq/protocol'
+import type { GroupMessage } from '../groups/group-message.js'
+import * as internal from '../member-keys.js'
+import { warnOnce } from '../options/option-rules.js'
+import { UnusableHandler } from '../threads/handler-thread.js'
+import { asError } from '../thrown-value.js'
+import { atMost } from '../timer.js'
+import type { Call } from './handler-calls.js'
+import { givesBack, type LoopParts } from './loop-parts.js'
+
+/** Milliseconds for which a loop takes no message after its thread has failed to start. */
+const THREAD_PAUSE_MS = 5_000
+
+/** The loop of a worker whose handler gets one message at a time. It runs `concurrency` times side by side. */
+export class MessageLoop<T> {
+  readonly #parts: LoopParts<T>
+  /** Resolves when the worker gets no more messages. */
+  #subscriptionEnd: Promise<void> | undefined
+
+  constructor(parts: LoopParts<T>) {
+    this.#parts = parts
+  }
+
+  /** Works until the subscription ends or the loop retires. @param loop  number of this loop, from 0 */
+  async run(loop: number): Promise<void> {
+    const { calls } = this.#parts.runner
+    const call = calls.watch(undefined, (error) => this.#replaceLoop(loop, error))
+    await this.#workOnMessages(loop, call).finally(() => calls.end(call))
+  }
+
+  /** The steps are in one function, because each further async function would cost every message a promise. */
+  async #workOnMessages(loop: number, call: Call<T>): Promise<void> {
+    const { subscription, loops, running, closing, turns, runner, threads, hooks, outcomes, drained } = this.#parts
+    while (!loops.retires(loop)) {
+      // 1. Take a message.
+      const waiting = subscription[internal.takeNext]()
+      const message = waiting ?? (await this.#waitForNext())
+      if (message === undefined || (message !== waiting && givesBack(this.#parts, [message], loop))) return
+      drained.cancel()
+      running.busyLoops++
+
+      // 2. Wait until it may start: for a thread, the event loop and the broker.
+      const isReady = turns.pending === undefined && threads === undefined
+      let answer = isReady ? subscription[internal.begin](message, message === waiting) : undefined
+      let threadError: unknown
+      // The start of a thread is no part of the attempt.
+      const giveThreadBack = threads && (await threads.reserve().catch((error) => void (threadError = error)))
+      if (threadError !== undefined) answer = 'never'
+      while (answer === undefined || answer === 'later') {
+        if (answer === 'later') await subscription[internal.answerFor](message)
+        // Checks again after each wait: another loop's handler may have blocked the event loop meanwhile. So the
+        // handler must start directly after the last check.
+        while (turns.pending !== undefined) await turns.pending
+        if (closing.hasBegun) subscription[internal.putBack](message)
+        answer = subscription[internal.begin](message, false)
+      }
+      giveThreadBack?.()
+
+      // 3. Call the handler, and settle the message.
+      if (answer !== 'never') {
+        const attempt = message[internal.attempt]
+        running.slots[loop] = message
+        // Keeps the message while the handler runs. A process that stops responding still loses it.
+        attempt.handleStarted(this.#parts.isStrict(), closing.handleCheckpoint)
+        outcomes.emitIfLost(message)
+        runner.calls.renew(call, message)
+        this.#parts.announce(message)
+        try {
+          const result = await (hooks === undefined
+            ? runner.run(message)
+            : hooks.handle([message], async () => runner.run(message)))
+          if (attempt.unheededCall !== undefined) await attempt.unheededCall
+          // The handler hung, and another loop has taken over.
+          if (running.slots[loop] !== message) return
+          // The next message need not wait for the broker's answer.
+          outcomes.handleSuccess(message, result)
+        } catch (error) {
+          if (running.slots[loop] !== message) return
+          if (threads !== undefined && error instanceof UnusableHandler) threadError = error
+          else outcomes.handleFailure(message, error)
+        }
+        call.work = undefined
+        attempt.handleEnded()
+        running.slots[loop] = undefined
+      }
+
+      // 4. Get ready for the next message.
+      running.busyLoops--
+      if (threadError !== undefined) await this.#handleUnusable(message, threadError)
+      if (subscription[internal.isFlushDue]) {
+        // Sends the acknowledgement before the next handler, which may end the process. The first microtask builds the
+        // packet, and the second one writes it.
+        await undefined
+        await undefined
+      }
+      drained.schedule()
+    }
+  }
+
+  async #waitForNext(): Promise<GroupMessage<T> | undefined> {
+    const { subscription, turns } = this.#parts
+    const { value } = await subscription.next()
+    turns.handleTurned()
+    return value
+  }
+
+  /** Ends the attempt of a handler that hangs. Its loop still awaits it, so a new loop takes over. */
+  #replaceLoop(loop: number, error: GomqError): void {
+    const { loops, running, outcomes, drained } = this.#parts
+    const message = running.slots[loop]!
+    outcomes.handleFailure(message, error)
+    message[internal.attempt].handleEnded()
+    running.slots[loop] = undefined
+    running.busyLoops--
+    drained.schedule()
+    loops.replace(loop)
+  }
+
+  /**
+   * Called when no thread could be started for a message, which goes back. The other threads work on.
+   *
+   * @throws UnusableHandler  there is no other thread
+   */
+  async #handleUnusable(message: GroupMessage<T>, error: unknown): Promise<void> {
+    const { group, subscription, threads } = this.#parts
+    subscription[internal.putBack](message)
+    if (threads!.isEmpty) throw error
+    warnOnce(`thread of ${group}`, `${asError(error).message}; the worker goes on with its other threads`)
+    this.#subscriptionEnd ??= new Promise((resolve) => subscription[internal.onEnd](resolve))
+    await atMost(THREAD_PAUSE_MS, this.#subscriptionEnd)
+  }
+}
