@@ -2,7 +2,8 @@ import { DeliveredRecords, GROUP_DEFAULTS, type HandoutPacket, PacketType } from
 import { crc32 } from '@gomq/protocol/node'
 import { GroupSubscription } from '../../src/node/groups/group-subscription.js'
 import * as internal from '../../src/node/member-keys.js'
-import { Membership, type MembershipListener } from '../../src/session/groups/membership.js'
+import { Membership } from '../../src/session/groups/membership.js'
+import type { MembershipListener } from '../../src/session/groups/membership-request.js'
 import { batchAt } from './scripted-broker.js'
 
 /** The settings of group `g`, as its broker reports them. */

@@ -20,7 +20,7 @@ import {
   validateRetry,
   validateTenants,
 } from '@gomq/protocol/internal'
-import type { MembershipRequest } from '../../session/groups/membership.js'
+import type { MembershipRequest } from '../../session/groups/membership-request.js'
 import { GROUP_BYTES_MAX_DEFAULT, GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
 import { warnOfNames } from '../options/extra-options.js'
 import { RETRY_RULES } from '../options/option-names.js'

@@ -2,13 +2,8 @@ import { DeliveredRecords, GomqError, type GroupSettings } from '@gomq/protocol'
 import { columnOf, type DescribedJob, JOB_STATES, nounsOf } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import type { HoldRequest } from '../../session/groups/hold-requests.js'
-import {
-  type HeldMessage,
-  type Membership,
-  type MembershipListener,
-  reassigned,
-  type StartAnswer,
-} from '../../session/groups/membership.js'
+import { type HeldMessage, type Membership, reassigned, type StartAnswer } from '../../session/groups/membership.js'
+import type { MembershipListener } from '../../session/groups/membership-request.js'
 import type { SettleAnswer, Settlement } from '../../session/groups/settlements.js'
 import type { BrokerRequest } from '../../session/pending-requests.js'
 import type { HookedDeliveries } from '../hooks.js'

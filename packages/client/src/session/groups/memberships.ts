@@ -26,13 +26,8 @@ import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limit
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
 import { HoldRequests } from './hold-requests.js'
-import {
-  type HeldMessage,
-  Membership,
-  type MembershipListener,
-  type MembershipRequest,
-  reassigned,
-} from './membership.js'
+import { type HeldMessage, Membership, reassigned } from './membership.js'
+import type { MembershipListener, MembershipRequest } from './membership-request.js'
 import { type Settlement, settlePacket } from './settlements.js'
 import type { StartReport } from './start-reports.js'
 
