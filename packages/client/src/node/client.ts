@@ -86,8 +86,8 @@ import { PublishOrder } from './typed/publish-order.js'
 import type { SchemaInput, SchemaOutput, StandardSchema } from './typed/standard-schema.js'
 import { TypedMessage } from './typed/typed-message.js'
 import { checkTyped, TypedTopic, type TypedTopicPort } from './typed/typed-topic.js'
+import type { BatchOptions } from './workers/batches/worker-batch.js'
 import { type BatchHandler, Worker, type WorkerOptions, type WorkHandler } from './workers/worker.js'
-import type { BatchOptions } from './workers/worker-batch.js'
 
 const NO_OPTIONS: PublishOptions = Object.freeze({})
 

@@ -72,6 +72,6 @@ export {
   TypedTopic,
   type TypedWorkerOptions,
 } from './typed/typed-topic.js'
+export type { BatchOptions } from './workers/batches/worker-batch.js'
 export { Worker, type WorkerOptions, type WorkHandler } from './workers/worker.js'
-export type { BatchOptions } from './workers/worker-batch.js'
 export type { WorkerEvents } from './workers/worker-events.js'

@@ -3,7 +3,7 @@ import type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } 
 import type { Schedule } from '../publishing/schedules.js'
 import type { HandlerFile } from '../threads/handler-file.js'
 import type { SchemaInput, SchemaOutput } from '../typed/standard-schema.js'
-import type { BatchOptions } from '../workers/worker-batch.js'
+import type { BatchOptions } from '../workers/batches/worker-batch.js'
 import type { AddedJob, JobKinds, ResultOf } from './job-kinds.js'
 import type { Queue, QueueScheduleOptions, ScheduledJobOptions } from './queue.js'
 import type { QueueEvents, QueueEventsOptions } from './queue-events.js'

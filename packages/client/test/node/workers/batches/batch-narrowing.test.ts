@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { narrowDown } from '../../../src/node/workers/batch-narrowing.js'
+import { narrowDown } from '../../../../src/node/workers/batches/batch-narrowing.js'
 
 const MAX_ATTEMPTS = 3
 

@@ -1,7 +1,7 @@
 import type { GomqError } from '@gomq/protocol'
-import type { GroupMessage } from '../groups/group-message.js'
-import { startLimit } from './handler-calls.js'
-import { isLastAttempt, runsOnce } from './last-attempt.js'
+import type { GroupMessage } from '../../groups/group-message.js'
+import { startLimit } from '../handler-calls.js'
+import { isLastAttempt, runsOnce } from '../last-attempt.js'
 
 /** A batch is divided into at most so many calls for each time limit that occurs in it. */
 const CALLS_PER_LIMIT_MAX = 2

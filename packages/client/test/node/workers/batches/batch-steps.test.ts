@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { BatchSteps } from '../../../src/node/workers/batch-steps.js'
+import { BatchSteps } from '../../../../src/node/workers/batches/batch-steps.js'
 
 test.for([
   { how: 'in turn', jobs: [0, 0, 1, 1], timesMs: [110, 130, 140, 150], longestMs: 20 },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { splitByLimit } from '../../../src/node/workers/batch-limits.js'
-import { type AttemptFacts, attemptedJob } from '../../harness/attempted-job.js'
+import { splitByLimit } from '../../../../src/node/workers/batches/batch-limits.js'
+import { type AttemptFacts, attemptedJob } from '../../../harness/attempted-job.js'
 
 /** Each digit is a job with that limit. The fourth job has the `facts`. */
 function callsOf(limits: string, facts: AttemptFacts = {}, previousMs = 0): string {

@@ -1,12 +1,12 @@
-import type { HeldMessage } from '../../session/groups/membership.js'
-import { GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
-import type { GroupMessage } from '../groups/group-message.js'
-import type { GroupOptions } from '../groups/group-options.js'
-import type { GroupSubscription } from '../groups/group-subscription.js'
-import * as internal from '../member-keys.js'
-import { checkOptions, integer, optionRules, refuse } from '../options/option-rules.js'
-import { after } from '../timer.js'
-import { isLastStart } from './last-attempt.js'
+import type { HeldMessage } from '../../../session/groups/membership.js'
+import { GROUP_HELD_MAX_DEFAULT } from '../../../session/limits.js'
+import type { GroupMessage } from '../../groups/group-message.js'
+import type { GroupOptions } from '../../groups/group-options.js'
+import type { GroupSubscription } from '../../groups/group-subscription.js'
+import * as internal from '../../member-keys.js'
+import { checkOptions, integer, optionRules, refuse } from '../../options/option-rules.js'
+import { after } from '../../timer.js'
+import { isLastStart } from '../last-attempt.js'
 
 /** The option `batch` of a worker, whose handler then gets an array of messages. */
 export interface BatchOptions {
