@@ -4,9 +4,9 @@
 //     the membership   joining -> joined <-> disconnected;  then leaving -> ended
 //     a message        in the inbox -take-> taken -begin-> begun -settle-> settled
 //
-// The client grants credit, and the broker uses it to send messages in numbered packets, the handouts. An attempt counts
-// from `begin`. Usually the client begins at once and reports that. It first asks the broker if it may no longer have
-// the message, or if a crash would make the message a dead letter. A message can leave this path in five ways:
+// The client grants credit, and the broker uses it to send messages in numbered packets, the handouts. An attempt
+// counts from `begin`. Usually the client begins at once and reports that. It first asks the broker when it may have
+// lost the message, or when a crash would make it a dead letter. A message can leave this path in five ways:
 //
 //     given back   it has not begun, and the client does not want it; no attempt counts
 //     recalled     the same, at the broker's request
