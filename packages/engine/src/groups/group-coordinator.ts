@@ -536,7 +536,7 @@ export class GroupCoordinator {
       rangeSetOf([...pairsOf(lists.flat())].flatMap(([from, to]) => this.#cancellations.within(from, to)))
     const told = [...this.members, ...this.holders.disconnected.members].filter(({ reportsStarts }) => reportsStarts)
     const kept = cancelledOf(told.map(({ heldByStart }) => heldByStart.begun))
-    const inherited = cancelledOf([this.#messages.inherited.begun])
+    const inherited = cancelledOf([this.#messages.inherited.leased.begun])
     this.holders.claims.handleMoved()
     const revoked = [this.httpLeases.handleMoved()]
     for (const member of [...this.members, ...this.holders.disconnected.members]) {
@@ -669,7 +669,7 @@ export class GroupCoordinator {
   /** What runs on a connection; without one, what members of earlier leaders were running. @internal */
   lostWorkOf(connection: Connection | undefined): LostWork {
     const { suspects, inherited } = this.#messages
-    return suspects.lostWorkOf(offsetsOf(connection ? this.#memberSet.begunOn(connection) : inherited.begun))
+    return suspects.lostWorkOf(offsetsOf(connection ? this.#memberSet.begunOn(connection) : inherited.leased.begun))
   }
 
   /** See `HeldSuspects.holdUp`. @internal */

@@ -72,8 +72,6 @@ export interface JobsOfGroup {
   readonly rules: JobRules
   /** The numbers of open jobs whose messages are published, and are not. Undefined: the group has no job. */
   readonly counts: { readonly published: number; readonly unpublished: number } | undefined
-  /** Number of jobs that are queued or retrying. @deprecated The engine does not use it. */
-  readonly waitingCount: number
   /** Whether a message in [from, to) is that of an open job. */
   hasOpen(from: number, to: number): boolean
   /**

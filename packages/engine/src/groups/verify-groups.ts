@@ -37,8 +37,8 @@ function* verifyCoordinator({ holders, messages }: GroupCoordinator): Generator<
   const held = [
     ...offsetsOf([
       ...all.flatMap((member) => member.held),
-      ...messages.inherited.within(0),
-      ...messages.heldBack.within(0),
+      ...messages.inherited.leased.within(0),
+      ...messages.inherited.heldBack.within(0),
     ]),
   ]
   for (const offset of repeatedIn(held)) yield `message ${offset} has two holders`
@@ -47,7 +47,7 @@ function* verifyCoordinator({ holders, messages }: GroupCoordinator): Generator<
     if (!isInWork || member !== all.find((each) => each.has(offset)))
       yield `the holder of message ${offset} is not found`
   }
-  if (held.length !== inWork + messages.heldBack.count)
+  if (held.length !== inWork + messages.inherited.heldBack.count)
     yield `it counts ${inWork} messages in work, and ${held.length} are held`
   for (const member of all)
     for (const offset of offsetsOf(member.heldByStart.begun))

@@ -27,11 +27,6 @@ export class GroupReports implements JobsOfGroup {
     return own && { published: own.open.size - own.unpublishedCount, unpublished: own.unpublishedCount }
   }
 
-  get waitingCount(): number {
-    const { states } = this.#table
-    return (states.listOf(this.#name, 'queued')?.count ?? 0) + (states.listOf(this.#name, 'retrying')?.count ?? 0)
-  }
-
   hasOpen(from: number, to: number): boolean {
     return Boolean(this.#own?.open.countIn(from, to))
   }

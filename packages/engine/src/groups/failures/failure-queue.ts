@@ -22,8 +22,6 @@ export interface Failure extends Cause {
   /** Milliseconds from {@link atMs} until the next attempt; null: according to the settings. */
   readonly delayMs: number | null
   readonly atMs: number
-  /** @deprecated Has no effect: jobs go to the back at every worker. */
-  readonly sendsToBack?: boolean
 }
 
 /** What was running when a member was lost. */

@@ -80,8 +80,9 @@ export class Holders {
   /** Who has the message now. */
   of(offset: number): Holder {
     const { memberSet, context } = this.#port
-    const { inherited, heldBack, attempts } = this.#port.messages()
-    if (inherited.has(offset)) return { ...HELD_BACK, kind: 'inherited', isBegun: inherited.hasBegun(offset) }
+    const { inherited, attempts } = this.#port.messages()
+    const { leased, heldBack } = inherited
+    if (leased.has(offset)) return { ...HELD_BACK, kind: 'inherited', isBegun: leased.hasBegun(offset) }
     if (heldBack.has(offset)) return HELD_BACK
     if (memberSet.inWork > 0) {
       const httpWorker = this.#port.httpLeases().httpWorkerOf(offset)
@@ -101,13 +102,13 @@ export class Holders {
 
   /** Number of messages that members hold, also members of an earlier leader that have not returned. */
   get inWork(): number {
-    return this.#port.memberSet.inWork + this.#port.messages().inherited.count
+    return this.#port.memberSet.inWork + this.#port.messages().inherited.leased.count
   }
 
   /** Number of messages that count against `inWorkMax`. @internal */
   get slotsInUse(): number {
-    const { inherited, heldBack } = this.#port.messages()
-    return this.#port.memberSet.inWork + this.inheritedMembers.runningAmong(inherited.count + heldBack.count)
+    const { leased, heldBack } = this.#port.messages().inherited
+    return this.#port.memberSet.inWork + this.inheritedMembers.runningAmong(leased.count + heldBack.count)
   }
 
   /**
@@ -132,8 +133,8 @@ export class Holders {
   }
 
   #heldWith(members: readonly Member[]): OffsetRanges {
-    const { inherited, heldBack } = this.#port.messages()
-    return rangeSetOf([...members.flatMap(({ held }) => held), ...inherited.within(0), ...heldBack.within(0)])
+    const { leased, heldBack } = this.#port.messages().inherited
+    return rangeSetOf([...members.flatMap(({ held }) => held), ...leased.within(0), ...heldBack.within(0)])
   }
 
   /** The messages that wait in the clients of members, as far as these report their starts. */
@@ -144,7 +145,7 @@ export class Holders {
   /** The messages that a worker has begun, if that worker can be told of a cancellation. Half-open ranges. */
   get running(): number[] {
     const told = this.all.filter((member) => member.reportsStarts || member.isRequest)
-    return [this.#port.messages().inherited.begun, ...told.map(({ heldByStart }) => heldByStart.begun)].flat()
+    return [this.#port.messages().inherited.leased.begun, ...told.map(({ heldByStart }) => heldByStart.begun)].flat()
   }
 
   /**

@@ -110,7 +110,7 @@ export class InheritedMembers {
     if (this.#isHoldingBack) {
       if (nowMs >= this.#noteMs) this.#storeWait(roster, nowMs)
       for (const offset of this.#givenUp)
-        if (messages.holdBack(offset) || !messages.leases.has(offset)) this.#givenUp.delete(offset)
+        if (messages.inherited.holdBack(offset) || !messages.leases.has(offset)) this.#givenUp.delete(offset)
     } else if (nowMs >= this.returnUntilMs && messages.ready.inheritUnrecorded())
       messages.load(this.#holdBack(group, messages, roster, clock))
   }
@@ -122,11 +122,11 @@ export class InheritedMembers {
     roster: Roster,
     clock: { readonly nowMs: number },
   ): Generator<void> {
-    for (const offset of messages.locks.parked()) yield void messages.holdBack(offset)
+    for (const offset of messages.locks.parked()) yield void messages.inherited.holdBack(offset)
     for (const offset of offsetsOf(messages.ready.again))
-      yield void (offset < this.#takeover!.offset && messages.holdBack(offset))
+      yield void (offset < this.#takeover!.offset && messages.inherited.holdBack(offset))
     for (const [offset] of group.waiting)
-      yield void (messages.attempts.waitOf(offset)!.dueMs <= clock.nowMs && messages.holdBack(offset))
+      yield void (messages.attempts.waitOf(offset)!.dueMs <= clock.nowMs && messages.inherited.holdBack(offset))
     this.#isHoldingBack = true
     this.#storeWait(roster, clock.nowMs)
   }
@@ -144,7 +144,7 @@ export class InheritedMembers {
     }
     this.entries.clear()
     this.#givenUp.clear()
-    if (this.#isHoldingBack) messages.load(messages.freeHeldBack())
+    if (this.#isHoldingBack) messages.load(messages.inherited.freeHeldBack())
     this.#isHoldingBack = false
   }
 

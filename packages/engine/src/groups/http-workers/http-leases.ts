@@ -170,10 +170,10 @@ export class HttpLeases {
    * must not start beside that worker, and a consumer with a connection ends its message itself.
    */
   #findLate({ offset, delivery }: Receipt, { user, remote }: Holder, nowMs: number): Lease | undefined {
-    const { locks, inherited, heldBack } = this.#port.messages()
+    const { locks, inherited } = this.#port.messages()
     const lease = this.#leases.get(offset)
     if (lease !== undefined) return locks.mayHaveKey(offset) ? undefined : lease
-    if (inherited.has(offset) || heldBack.has(offset)) return undefined
+    if (inherited.has(offset)) return undefined
     return this.#claim(offset, { number: delivery, user, remote, sinceMs: Math.floor(nowMs) })
   }
 

@@ -113,8 +113,6 @@ export class Member {
   #leasedTo = 0
   readonly #served: { handout: number; readonly atMs: number }[] = []
   #renewMs = 0
-  /** @deprecated Has no effect: jobs go to the back at every worker. */
-  sendsToBack = false
 
   constructor(connection: Connection, join: MemberJoin) {
     this.connection = connection

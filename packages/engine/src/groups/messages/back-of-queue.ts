@@ -4,9 +4,6 @@ import type { JobsOfGroup } from '../job-port.js'
 import type { Demand } from '../tenants/aside-lanes.js'
 import type { TenantQueues } from '../tenants/tenant-queues.js'
 
-/** A job goes to the back from its third failure, postponement or release on, as in Amazon SQS. */
-export const RETURNS_TO_BACK = 3
-
 /** Most lines that one handout looks at without finding a job. */
 const MISSES_MAX = 32
 

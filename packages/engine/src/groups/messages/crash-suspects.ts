@@ -3,7 +3,7 @@ import { diesOfInterruption } from '@gomq/protocol/internal'
 import { pairsOf } from '../../collections/flat-ranges.js'
 import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import { SHARED_INTERRUPTIONS_MAX, SUSPECT_WAIT_MS } from '../../limits.js'
-import { dropOffsets, type Wait, withInterruption } from '../../state/groups/waits.js'
+import { dropOffsets, type Wait } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 import type { Attempts } from '../failures/attempts.js'
 import type { Crash } from '../failures/failure-queue.js'
@@ -107,18 +107,17 @@ export class CrashSuspects {
 
   /**
    * Makes a message a suspect of a crash.
-   * @param lost  its next wait, which counts the attempt but not the interruption
-   * @returns the wait to store
+   * @param isRepeated  whether its previous attempt ended in a crash, too
+   * @returns whether it is spared: this was its last start, but another message may have caused the crash
    */
-  handleCrash(offset: number, lost: Wait, crash: Crash): Wait {
+  handleCrash(offset: number, crash: Crash, isRepeated: boolean): boolean {
     const isInDoubt = crash.hasOtherSuspects
       ? this.#mayBeSpared(offset)
       : crash.isShared && this.#survivesSharedLoss(offset)
     const isSpared = isInDoubt && this.isAtLastStart(offset)
-    const wait = withInterruption(lost, this.#policy.limitsOf(offset))
     this.add([offset, offset + 1], 'begun')
-    if (lost.followsCrash) this.halve(offset, crash)
-    return isSpared ? { ...wait, reason: 'requeued', followsCrash: true } : wait
+    if (isRepeated) this.halve(offset, crash)
+    return isSpared
   }
 
   /** Limits a suspect of a repeated crash to half of the suspects that have crashed with it. */
@@ -150,7 +149,7 @@ export class CrashSuspects {
   }
 }
 
-/** Milliseconds until a message runs again after a crash. @param lost  as for {@link CrashSuspects.handleCrash} */
+/** Milliseconds until a message runs again after a crash. */
 export function delayMsAfter({ mustWait }: Loss, { followsCrash }: Wait): number {
   return mustWait && followsCrash ? SUSPECT_WAIT_MS : 0
 }

@@ -3,26 +3,22 @@ import { redrivePolicyOf } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import { countOf, filterRanges, offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import { isSpent } from '../../state/groups/waits.js'
-import type { Attempts } from '../failures/attempts.js'
 import { CAUSES, type Cause } from '../failures/causes.js'
-import type { RetryPolicy } from '../failures/retry-policy.js'
 import type { TopicBatch } from '../group-reads.js'
-import type { Leases } from '../holders/leases.js'
-import type { RevokedMessages } from '../holders/revoked-messages.js'
-import type { JobsOfGroup } from '../job-port.js'
 import type { BatchSlice } from './batch-slice.js'
 import type { MessageExpiry, MessageExpiryPort } from './message-expiry.js'
-import type { MessageLocks, MessageLocksPort } from './message-locks.js'
+import type { MessageLocksPort } from './message-locks.js'
+import type { MessageParts } from './message-parts.js'
 
 /**
  * Checks the messages that a worker is about to get. It takes out those that are cancelled, expired or out of attempts,
  * those that the worker may not read, and those whose key or `unique` name is in use.
  */
 export class DeliveryChecks {
-  readonly #states: States
+  readonly #states: MessageParts
   readonly #port: DeliveryChecksPort
 
-  constructor(states: States, port: DeliveryChecksPort) {
+  constructor(states: MessageParts, port: DeliveryChecksPort) {
     this.#states = states
     this.#port = port
   }
@@ -121,19 +117,6 @@ export class DeliveryChecks {
   #hasCancelled(batch: Uint8Array): boolean {
     return this.#port.hasCancelled(baseOffsetOf(batch), nextOffsetOf(batch))
   }
-}
-
-/** The public parts of `MessageStates`, which makes all transitions. */
-interface States {
-  readonly attempts: Attempts
-  readonly jobs: JobsOfGroup
-  readonly leases: Leases
-  readonly locks: MessageLocks
-  readonly policy: RetryPolicy
-  readonly revoked: RevokedMessages
-  isCancelled(offset: number): boolean
-  finish(ranges: readonly number[]): void
-  finishIfCancelled(offset: number): boolean
 }
 
 interface DeliveryChecksPort

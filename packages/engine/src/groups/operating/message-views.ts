@@ -37,7 +37,7 @@ export function messagesInWork(now: GroupNow, from: number, countMax: number): M
       .map(({ offset, sinceMs }) => ({ member: member as Member | null, offset, sinceMs })),
   )
   let left = countMax
-  for (const offset of offsetsOf(coordinator.messages.inherited.within(from))) {
+  for (const offset of offsetsOf(coordinator.messages.inherited.leased.within(from))) {
     if (left-- === 0) break
     found.push({ member: null, offset, sinceMs: coordinator.inheritedMs })
   }

@@ -80,7 +80,7 @@ export class MessageWaitReasons implements WaitFacts {
   #haveAbsentAllSlots(tenant: string | undefined, { holders, messages }: GroupCoordinator): boolean {
     if (!holders.inheritedMembers.areAwaited(this.#now.nowMs)) return false
     const own = tenant === undefined ? undefined : messages.ready.tenantQueues?.tenants.get(tenant)
-    return own ? own.inWork === own.absent : holders.inWork === messages.inherited.count
+    return own ? own.inWork === own.absent : holders.inWork === messages.inherited.leased.count
   }
 
   #findCancelled(hasSlot: (offset: number, member: Member) => boolean): number | undefined {
