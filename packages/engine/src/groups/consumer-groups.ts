@@ -111,8 +111,8 @@ export class ConsumerGroups {
       },
       sharedLosses: new SharedLosses({
         names: () => this.#coordinators.keys(),
-        lostWorkOf: (name, connection) => this.#coordinators.get(name)?.lostWorkOf(connection),
-        holdUp: (name, connection, limit) => this.#coordinators.get(name)?.holdUp(connection, limit) ?? false,
+        lostWorkOf: (name, connection) => this.#coordinators.get(name)?.isolation.lostWorkOf(connection),
+        holdUp: (name, connection, limit) => this.#coordinators.get(name)?.isolation.holdUp(connection, limit) ?? false,
       }),
       buffers: new RecordBuffers(context.options.limits.tenantsBufferBytesMax ?? groupsBufferBytesMax / 2),
       handleProgress: (coordinator) => {
@@ -163,7 +163,7 @@ export class ConsumerGroups {
     if (coordinator.holders.inheritedMembers.isUnsure(nowMs)) this.#unsure.add(coordinator)
     coordinator.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
     this.#coordinators.set(group.name, coordinator)
-    coordinator.noteMemory()
+    coordinator.window.noteMemory()
     for (const filter of group.settings.filters) this.#trie.add(filter, coordinator)
     this.#matches.clear()
     return coordinator
@@ -388,7 +388,7 @@ export class ConsumerGroups {
     for (const coordinator of [...this.#coordinators.values()]) this.#dismiss(coordinator, nowMs)
   }
 
-  /** Must be called when a connection has ended. @param end  see {@link GroupCoordinator.leave} */
+  /** Must be called when a connection has ended. @param end  see `Departure` */
   handleClosed(connection: Connection, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
     const memberships = this.#memberships.get(connection.id)
     if (memberships === undefined) return
@@ -413,8 +413,8 @@ export class ConsumerGroups {
   handleWritten(coordinator: GroupCoordinator): void {
     coordinator.rates.bursts.handleWritten(this.#context.delivery.nowMs)
     coordinator.holders.roster.handleWritten()
-    coordinator.noteMemory()
-    if (coordinator.isWindowFull) this.handOutLater(coordinator)
+    coordinator.window.noteMemory()
+    if (coordinator.window.isFull) this.handOutLater(coordinator)
   }
 
   /** Called when records that create, change or delete the group have committed. */
@@ -449,7 +449,7 @@ export class ConsumerGroups {
       coordinator.handleChanged(group, hasMoved)
       if (records.some((record) => record.kind === 'seekGroup' && record.isReset))
         coordinator.httpLeases.endAllRevoked()
-      coordinator.noteMemory()
+      coordinator.window.noteMemory()
       for (const filter of coordinator.settings.filters) this.#trie.add(filter, coordinator)
       this.#dismiss(coordinator, nowMs)
       this.losses.tell(name)
@@ -615,7 +615,7 @@ export class ConsumerGroups {
 
   /** Whether nothing waits for the record of an outcome: no program, no caller of a job, and no other message. */
   #canWait(coordinator: GroupCoordinator, { canWait, outcome }: SettlePacket): boolean {
-    if (!canWait || outcome !== 'done' || coordinator.isWindowFull) return false
+    if (!canWait || outcome !== 'done' || coordinator.window.isFull) return false
     return !this.records.isUrgent && this.#context.budget.waits.count === 0
   }
 

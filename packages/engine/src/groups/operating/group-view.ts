@@ -6,7 +6,8 @@ import type { GroupHistory } from '../../state/groups/group-history.js'
 import { GroupTopics } from '../../state/groups/group-topics.js'
 import { type Group, unfinished } from '../../state/groups/groups.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
-import { type GroupCoordinator, type GroupCounts, NO_COUNTS } from '../group-coordinator.js'
+import { type GroupCounts, NO_COUNTS } from '../coordinator/group-counts.js'
+import type { GroupCoordinator } from '../group-coordinator.js'
 
 /** A consumer of a group, as operators see it. */
 export interface MemberView {
@@ -120,7 +121,7 @@ export function groupView(
     dead: group.dead.size,
     missed: state.missed.get(group.name),
     missedQos0: missedQos0(group.name) || undefined,
-    isWindowFull: coordinator?.isWindowFull ?? false,
+    isWindowFull: coordinator?.window.isFull ?? false,
     members: coordinator === undefined ? [] : membersOf(coordinator, connections),
     counts: { ...(coordinator?.counts ?? NO_COUNTS) },
   }

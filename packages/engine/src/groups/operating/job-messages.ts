@@ -143,7 +143,7 @@ export class JobMessages implements MessagesOfGroup {
     const standing = this.#standingOf(now, topic, offset)
     if (standing === 'inWork' || standing === 'waiting') return undefined
     if (standing !== 'ahead' && standing !== 'returned') return `its message is ${standing}`
-    return now.coordinator?.couldHandOut(topic, offset, nowMs) ? 'a free member does not get it' : undefined
+    return now.coordinator?.handoutLoop.couldHandOut(topic, offset, nowMs) ? 'a free member does not get it' : undefined
   }
 
   makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void {

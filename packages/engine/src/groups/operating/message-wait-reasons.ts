@@ -104,12 +104,12 @@ export class MessageWaitReasons implements WaitFacts {
     if (workers === 'missing') return { reason: 'noWorker', kind }
     const cause = this.#otherJobOf(offset, coordinator)
     if (cause !== undefined) return cause
-    if (isNew && coordinator.isWindowFull) return { reason: 'window' }
+    if (isNew && coordinator.window.isFull) return { reason: 'window' }
     const known = coordinator.messages.ready.tenantQueues?.tenants
     const own = known?.get(tenant ?? '')
-    const hold = causeOfBlock(own && known!.holdOf(own), tenant) ?? causeOfBlock(coordinator.blockingLimit)
+    const hold = causeOfBlock(own && known!.holdOf(own), tenant) ?? causeOfBlock(coordinator.limits.blockingLimit)
     if (hold !== undefined || workers === 'busy') return hold ?? { reason: 'busy' }
-    if (workers === 'isolating' || coordinator.waitsForSuspects(offset, kind))
+    if (workers === 'isolating' || coordinator.isolation.waitsForSuspects(offset, kind))
       return { reason: 'busy', isIsolating: true }
     if (isNew && own === undefined && coordinator.messages.ready.isFullOfTenants) return { reason: 'memory', tenant }
     // A rate has quota between two of its ticks, and the backlog of a key knows only its next jobs.

@@ -1,0 +1,101 @@
+import { bearsNoInterruption, GROUP_NOUNS, isOfQueue } from '@gomq/protocol/internal'
+import { countOf, offsetsOf } from '../../collections/flat-ranges.js'
+import { GROUP_AWAY_MS, SETTLE_DOUBT_MS } from '../../limits.js'
+import { partsOfSessionKey } from '../../state/sessions/session-key.js'
+import { CAUSES, type CauseText } from '../failures/causes.js'
+import type { HeldByStart, Member } from '../members/member.js'
+import type { GroupParts } from './group-parts.js'
+
+/**
+ * How a member goes.
+ *
+ * - `left`: it gave its messages back. Those that it had begun and that bear no interruption are dead.
+ * - `lost`: its connection ended without a DISCONNECT. A member with a key keeps its messages for a while, because
+ *   its process may still be running.
+ * - `stopped`: this broker stops. A member with a key keeps its messages for `ackTimeoutMs`, also with the next
+ *   leader.
+ */
+export type Departure = 'left' | 'lost' | 'stopped'
+
+/** Decides what becomes of the messages of a member that has left, is lost, or is silent. */
+export class Departures {
+  readonly #parts: GroupParts
+
+  constructor(parts: GroupParts) {
+    this.#parts = parts
+  }
+
+  handleLeft(member: Member, end: Departure, nowMs: number): void {
+    const { holders, memberSet, memberWatch, rates, sharedLosses } = this.#parts
+    const messages = this.#parts.messages()
+    // A member cannot return a handout that was still on its way, or waited for its charge.
+    if (end === 'left')
+      for (const { ranges, handedMs } of member.unbegunHandouts())
+        rates.refund(ranges, handedMs, messages.ready.tenantQueues?.inWork)
+    else rates.handleLost(member, messages.ready.tenantQueues?.inWork)
+    const isLost = end === 'lost' && (member.heldCount > 0 || member.isSilent)
+    holders.lastLost = isLost ? { clientId: member.connection.clientId, process: member.process } : undefined
+    const { ackTimeoutMs } = this.#parts.settings()
+    const runsOnce = (offset: number) => bearsNoInterruption(messages.policy.limitsOf(offset))
+    // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
+    // them again.
+    const isInDoubt = nowMs - member.settledMs < SETTLE_DOUBT_MS
+    const isKept = member.key !== undefined && (member.heldCount > 0 || isInDoubt || messages.jobs.waitsFor(member.key))
+    if (end === 'lost' && isKept)
+      holders.disconnected.add(member, memberWatch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
+    else if (end === 'lost') this.takeBack(member, CAUSES.disconnected, nowMs)
+    else if (end === 'stopped' && isKept) {
+      this.lease(member.heldByStart, ackTimeoutMs, nowMs)
+      holders.disconnected.keep(member, nowMs + ackTimeoutMs, nowMs)
+    } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
+      this.takeBack(member, CAUSES.left, nowMs)
+    else messages.takeBack(memberSet.releaseAll(member), nowMs)
+    if (end === 'left') sharedLosses.handleLeft(member.connection, member.id)
+  }
+
+  /**
+   * Takes all messages from a lost member. Messages that it had started count as failed; messages that only waited in
+   * its client do not.
+   * @returns all its messages, as ascending half-open ranges
+   */
+  takeBack(member: Member, cause: CauseText, nowMs: number): readonly number[] {
+    const { context, counts, holders, memberSet, name, sharedLosses } = this.#parts
+    const messages = this.#parts.messages()
+    const loss = member.reportsStarts ? sharedLosses.of(name, member.connection) : undefined
+    const { begun, waiting, all } = memberSet.lose(member)
+    if (memberSet.members.has(member)) holders.roster.add(member)
+    else holders.roster.set(member.key, undefined)
+    if (member.key !== undefined) holders.roster.recordFirst(all)
+    const { remote } = member.connection
+    const { clientId } = partsOfSessionKey(member.connection.clientId)
+    const error = messages.policy.worded(cause)
+    const lost = { clientId, remote, cause: cause(GROUP_NOUNS), messages: countOf(all) }
+    context.options.outbox.consumerLost?.(name, isOfQueue(name) ? { ...lost, jobError: error } : lost)
+    counts.failed += countOf(begun)
+    messages.jobs.handleLeft(begun)
+    const { suspects } = messages
+    if (member.reportsStarts) suspects.add(waiting, 'unknown')
+    // The started messages get no backoff, because the cause of this failure may affect only this member.
+    messages.fail(begun, {
+      cause: error,
+      clientId,
+      reason: 'lost',
+      crash: loss && { ...loss, ...suspects.crashOf(offsetsOf(begun), loss.isShared) },
+      isFinal: false,
+      delayMs: 0,
+      atMs: nowMs,
+    })
+    messages.takeBack(waiting, nowMs)
+    return all
+  }
+
+  /**
+   * Records leases, which outlast this leader. The report of a start may be on its way, so unbegun messages get one
+   * too. Theirs is short, because the member may never have got them.
+   */
+  lease({ begun, unbegun }: HeldByStart, forMs: number, nowMs: number): void {
+    const messages = this.#parts.messages()
+    messages.lease(begun, nowMs + forMs, 'begun')
+    messages.lease(unbegun, nowMs + Math.min(forMs, GROUP_AWAY_MS), 'unbegun')
+  }
+}

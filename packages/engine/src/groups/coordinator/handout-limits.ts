@@ -1,0 +1,68 @@
+import type { GroupSettings } from '@gomq/protocol'
+import type { TenantBlock } from '../tenants/tenant-scheduler.js'
+import type { GroupParts } from './group-parts.js'
+
+/** What the pauses, the rate and `inWorkMax` of a whole group allow. Tenants have their own limits. */
+export class HandoutLimits {
+  readonly #parts: GroupParts
+
+  constructor(parts: GroupParts) {
+    this.#parts = parts
+  }
+
+  isPausedAt(nowMs: number): boolean {
+    return this.#parts.isPaused() || nowMs < this.resumesMs
+  }
+
+  /** How many messages the rate and `inWorkMax` let out now. */
+  quotaAt(nowMs: number): number {
+    return Math.min(this.#parts.rates.ofGroup.leftAt(nowMs), this.#slotsLeft)
+  }
+
+  /** Nothing is handed out before this time: a consumer has paused the group, or its rate may be used up. */
+  get resumesMs(): number {
+    const { pauses, rates } = this.#parts
+    return Math.max(pauses.untilMsOf(null), rates.restedMs)
+  }
+
+  /** The limit or rate of the whole group that lets no message out now. */
+  get blockingLimit(): TenantBlock | undefined {
+    const { context, rates } = this.#parts
+    const { nowMs } = context.delivery
+    if (this.#slotsLeft < 1) return { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
+    const untilMs = Math.max(rates.restedMs, rates.ofGroup.leftAt(nowMs) < 1 ? rates.ofGroup.nextMsFrom(nowMs) : 0)
+    return untilMs > nowMs ? { reason: 'rate', untilMs } : undefined
+  }
+
+  /** Whether the limits of the group, and of its key and tenant, let this message be in work now. */
+  hasSlotFor(offset: number, nowMs: number): boolean {
+    const { holders } = this.#parts
+    const messages = this.#parts.messages()
+    const { inWorkMax, tenants } = this.#parts.settings()
+    // Members of an earlier leader may still claim any slot.
+    if (holders.inheritedMembers.areAwaited(nowMs))
+      return !inWorkMax && tenants === undefined && !messages.locks.isOrdered
+    return this.#slotsLeft > 0 && (holders.inWork === 0 || messages.locks.hasSlotFor(offset))
+  }
+
+  /** Whether workers may prefetch. A prefetched message would use a slot of a limit, or begin during a pause. */
+  get mayFetchAhead(): boolean {
+    const { context, name, pauses } = this.#parts
+    const { tenants, inWorkMax, rate, ratePerSec } = this.#parts.settings()
+    if (tenants === undefined || tenants.inWorkMax || tenants.rate) return false
+    if (inWorkMax || rate || ratePerSec || this.#parts.isPaused()) return false
+    const { state, delivery } = context
+    return pauses.lastEndMs <= delivery.nowMs && state.tenantLimits.ownOf(name).size === 0
+  }
+
+  /** How many more messages `inWorkMax` allows. */
+  get #slotsLeft(): number {
+    return (this.#parts.settings().inWorkMax || Number.POSITIVE_INFINITY) - this.#parts.holders.slotsInUse
+  }
+}
+
+/** Equal for settings that let the same number of messages start. */
+export function limitsTextOf({ inWorkMax, ratePerSec, rate, tenants }: GroupSettings): string {
+  const rates = [rate, tenants?.rate].map((each) => [each?.count, each?.perMs, each?.burst])
+  return String([inWorkMax, ratePerSec, tenants?.inWorkMax, rates])
+}

@@ -1,0 +1,94 @@
+import type { Dispatcher } from '../dispatcher.js'
+import { type Need, needOf } from '../messages/need.js'
+import type { Wants } from '../messages/set-aside.js'
+import { TenantTurn } from '../tenants/tenant-queues.js'
+import type { GroupParts } from './group-parts.js'
+import type { HandoutLimits } from './handout-limits.js'
+import type { WindowWatch } from './window-watch.js'
+
+/** A batch stays whole for a member if it has at most this many times the member's share of the available messages. */
+const WHOLE_SHARE_MAX = 1.25
+
+/** Matches ready messages with free members, and shares them out evenly. */
+export class HandoutLoop {
+  readonly #parts: GroupParts
+  readonly #limits: HandoutLimits
+  readonly #window: WindowWatch
+  readonly #dispatcher: Dispatcher
+
+  constructor(parts: GroupParts, limits: HandoutLimits, window: WindowWatch, dispatcher: Dispatcher) {
+    this.#parts = parts
+    this.#limits = limits
+    this.#window = window
+    this.#dispatcher = dispatcher
+  }
+
+  /** Hands out until no message, no free member or no quota is left. */
+  run(nowMs: number): void {
+    const { counts, holders, leaseWatch, memberChoice, memberSet, rates } = this.#parts
+    const messages = this.#parts.messages()
+    const wants: Wants = {
+      countOf: (need) => memberChoice.wantedOf(need, nowMs),
+      kinds: (countMax) => memberChoice.readyKinds(countMax),
+    }
+    const takes = (need: Need) => memberChoice.nextFor(need, nowMs) !== undefined
+    messages.resumeAside(wants)
+    // Number of members that have not received their share of the available messages yet.
+    let turns = 0
+    for (;;) {
+      const first = memberSet.next
+      const quota = this.#limits.quotaAt(nowMs)
+      if (first === undefined || quota < 1) return
+      const { readyCount } = memberSet
+      const free = Math.min(quota, first.roomAt(nowMs) + readyCount - 1)
+      const demand = { room: free, takes, kinds: wants.kinds }
+      const source = messages.ready.next(demand)
+      if (source === undefined) {
+        // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
+        if (messages.resumeAside(wants)) continue
+        // This loop may have freed keys, or made room for more tenants.
+        if (!messages.readAhead() && !messages.advanceBack(demand)) return
+        continue
+      }
+      const { batch, count, firstOffset } = source.slices[0]!
+      // The next leader must be able to tell from the log which messages members may have.
+      const { room } = holders.roster
+      if (room < 1 || holders.roster.waitsForRecord(batch)) return
+      const need = needOf(source.slices[0]!, messages.jobs, messages.suspects)
+      const member = memberChoice.nextFor(need, nowMs)
+      if (member === undefined) {
+        messages.setAside(source, need)
+        continue
+      }
+      if (messages.resumeBefore(firstOffset, wants) || messages.advanceBack(demand, firstOffset)) continue
+      if (turns === 0 || turns > readyCount) turns = readyCount
+      const share = Math.ceil(source.count / turns--)
+      // Splitting a batch costs more than sending it. So a batch that is not much larger than the share stays whole.
+      const fitting = count <= WHOLE_SHARE_MAX * share ? count : share
+      // The number of messages that tenants may get is not known ahead, so several members take turns.
+      const wanted = source instanceof TenantTurn ? (readyCount > 1 ? 1 : source.count) : fitting
+      const given = this.#dispatcher.give(member, messages, source, Math.min(quota, wanted, room), nowMs)
+      leaseWatch.handleServed(member, nowMs)
+      counts.handedOut += given
+      rates.take(given, nowMs)
+    }
+  }
+
+  /**
+   * Whether a member is free for a message that is new or ready, and nothing holds the message back. That is never so
+   * at rest. For tests and the simulator.
+   */
+  couldHandOut(topic: string, offset: number, nowMs: number): boolean {
+    const { holders, memberChoice } = this.#parts
+    const messages = this.#parts.messages()
+    const { tenants } = this.#parts.settings()
+    if (this.#limits.isPausedAt(nowMs) || holders.inheritedMembers.areAwaited(nowMs)) return false
+    if (this.#window.isFull || this.#limits.quotaAt(nowMs) < 1) return false
+    // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
+    if (messages.locks.isOrdered && (holders.inWork > 0 || this.#parts.group().waiting.size > 0)) return false
+    const known = tenants && messages.ready.tenantQueues!.tenants
+    if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
+    const need = { topic, kind: messages.jobs.kindAt(offset), suspectLimit: messages.suspects.limitOf(offset) }
+    return !messages.locks.otherJobOf(offset) && memberChoice.nextFor(need, nowMs) !== undefined
+  }
+}

@@ -1,0 +1,74 @@
+import { PacketType } from '@gomq/protocol'
+import { tryFeatureLevel } from '../../log/feature-gate.js'
+import { TENANTS_LEVEL } from '../../state/groups/group-backlogs.js'
+import type { Member } from '../members/member.js'
+import { CROWDED_RANGES, Window } from '../window.js'
+import type { GroupParts } from './group-parts.js'
+
+/** Measures a group's unfinished messages against its {@link Window} and its share of memory. */
+export class WindowWatch {
+  readonly #parts: GroupParts
+  readonly #window: Window
+
+  constructor(parts: GroupParts) {
+    this.#parts = parts
+    this.#window = new Window(parts.context.options.limits.groupOpenRangesMax)
+  }
+
+  /** Whether nothing new is handed out, because too many messages are unfinished. */
+  get isFull(): boolean {
+    return this.#window.isFull
+  }
+
+  /**
+   * Updates the window, and notifies the members if its state has changed.
+   * @returns whether the window is full, so that no new messages are handed out
+   */
+  check(): boolean {
+    const { memberSet, memory } = this.#parts
+    // The log lists messages with a lease as waiting, so those in work are counted apart.
+    const ranges = Math.max(this.#openRanges, memberSet.inWorkRanges)
+    const waiting = this.#parts.group().waiting.size
+    if (this.#window.update(ranges, waiting, memory.fillOfUnfinished(ranges, waiting)))
+      for (const member of memberSet.members) this.tell(member)
+    return this.#window.isFull
+  }
+
+  tell({ connection, id, isRequest }: Member): void {
+    const { context, holders } = this.#parts
+    if (isRequest) return
+    const open = Math.min(holders.inWork + this.#parts.group().waiting.size, 0xffff_ffff)
+    const { outbox } = context.options
+    outbox.send(connection.id, { type: PacketType.WINDOW, subscriptionId: id, isFull: this.#window.isFull, open })
+  }
+
+  /** Tells the other groups what this one takes of their memory. Call it when its committed state has changed. */
+  noteMemory(): void {
+    this.#parts.memory.fillOfUnfinished(this.#openRanges, this.#parts.group().waiting.size)
+    this.backlogsFill()
+  }
+
+  /** Notes the memory of the backlogs. @returns from 1 on, the group must begin no further backlog */
+  backlogsFill(): number {
+    return this.#parts.memory.fillOfBacklogs(this.#parts.messages().ready.backlogs.table)
+  }
+
+  /** Whether keys get backlogs, so that parked messages do not fill the window. May raise the feature level. */
+  isCrowded(): boolean {
+    const { context } = this.#parts
+    const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
+    if (this.#openRanges < rangesMin || this.backlogsFill() >= 1) return false
+    if (context.queue.featureLevel >= TENANTS_LEVEL) return true
+    if (![...this.#parts.memberSet.members].some(({ connection }) => connection.knowsJobs)) return false
+    return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)
+  }
+
+  /**
+   * Number of separate ranges of unfinished messages that count for the window. Jobs that are set aside do not, or a
+   * kind without a worker would stop the others. The limit on jobs bounds them.
+   */
+  get #openRanges(): number {
+    const messages = this.#parts.messages()
+    return Math.max(0, this.#parts.group().open.count + messages.progress.openRanges - messages.jobsAside)
+  }
+}
