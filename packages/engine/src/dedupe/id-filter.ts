@@ -74,10 +74,10 @@ export class IdFilter {
   readonly #limit: IdLimit
   /** The pending ids of delayed messages, by topic and id. */
   readonly #pending = new Map<string, DedupeRecord>()
-  /** The keys of {@link #coming} that the state does not count yet. */
-  readonly #comingNew = new Set<string>()
+  /** The keys of {@link #pending} that the state does not count yet. */
+  readonly #pendingNew = new Set<string>()
   /** Offsets of the pending delayed messages with an id. */
-  readonly #comingOffsets = new Set<number>()
+  readonly #pendingOffsets = new Set<number>()
 
   constructor(context: EngineContext, delayed: DelayedMessages, limit: IdLimit) {
     this.#context = context
@@ -119,8 +119,8 @@ export class IdFilter {
         `the request has ${count} ids, of ${textLength} characters with their topics; the limits are ${REQUEST_IDS_MAX} and ${REQUEST_IDS_TEXT_MAX}; send fewer messages at once`,
       )
     // Known ids need no room. They are looked up only if that matters.
-    if (!this.#limit.isFarFrom(this.#comingNew.size + count)) count = this.#countUnknown(batches)
-    if (count > 0) this.#limit.check(user, this.#comingNew.size, count, nowMs)
+    if (!this.#limit.isFarFrom(this.#pendingNew.size + count)) count = this.#countUnknown(batches)
+    if (count > 0) this.#limit.check(user, this.#pendingNew.size, count, nowMs)
     this.#context.needFeatureLevel(DEDUPE_LEVEL, 'a message with a dedupeId', nowMs)
   }
 
@@ -194,7 +194,7 @@ export class IdFilter {
     )
     const keys = named.map(([{ key }]) => key)
     const records: ControlRecord[] = dedupeIds.freeing(keys, nowMs)
-    if (reserve.noRoom !== undefined || !this.#limit.isFarFrom(this.#comingNew.size + named.length)) return records
+    if (reserve.noRoom !== undefined || !this.#limit.isFarFrom(this.#pendingNew.size + named.length)) return records
     for (const [{ key, kind }, id] of named) {
       const known = dedupeIds.ofMessage(key)
       const untilMs = Math.max(nowMs + DEDUPE_MS_DEFAULT, known === undefined || known.isReplacing ? 0 : known.untilMs)
@@ -215,8 +215,8 @@ export class IdFilter {
   /** Forgets the pending ids. Called when this broker is no longer the leader. */
   clear(): void {
     this.#pending.clear()
-    this.#comingNew.clear()
-    this.#comingOffsets.clear()
+    this.#pendingNew.clear()
+    this.#pendingOffsets.clear()
   }
 
   /** Adds the messages of a batch that are no duplicates to the unit. @returns the duplicates */
@@ -265,8 +265,8 @@ export class IdFilter {
       } as const
       unit.records.push(record)
       this.#pending.set(keyOf(topic, id), record)
-      if (known === undefined) this.#comingNew.add(keyOf(topic, id))
-      this.#comingOffsets.add(offset)
+      if (known === undefined) this.#pendingNew.add(keyOf(topic, id))
+      this.#pendingOffsets.add(offset)
     }
     return duplicates
   }
@@ -317,7 +317,7 @@ export class IdFilter {
 
   /** Whether a message is delayed and not due at `atMs`. This includes messages that have not committed. */
   #isWaiting(offset: number, atMs: number): boolean {
-    return this.#comingOffsets.has(offset) || this.#delayed.isWaiting(offset, atMs)
+    return this.#pendingOffsets.has(offset) || this.#delayed.isWaiting(offset, atMs)
   }
 
   #countUnknown(batches: readonly IdentifiedBatch[]): number {
@@ -335,8 +335,8 @@ export class IdFilter {
     for (const record of records) {
       const key = keyOf(record.topic, record.id)
       if (this.#pending.get(key) === record) this.#pending.delete(key)
-      this.#comingNew.delete(key)
-      this.#comingOffsets.delete(record.offset)
+      this.#pendingNew.delete(key)
+      this.#pendingOffsets.delete(record.offset)
     }
   }
 }

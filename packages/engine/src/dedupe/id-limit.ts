@@ -37,10 +37,10 @@ export class IdLimit implements Timed {
   }
 
   /** Whether {@link check} would do nothing for this many more ids. */
-  isFarFrom(coming: number): boolean {
-    const count = this.#context.state.dedupeIds.count + coming
-    if (count >= DEDUPE_WARNING_SHARE * this.#capacity.countMax || this.#needsHashes(coming)) return false
-    return this.#capacity.fits({ count: coming, extraBytes: 0 })
+  isFarFrom(uncommitted: number): boolean {
+    const count = this.#context.state.dedupeIds.count + uncommitted
+    if (count >= DEDUPE_WARNING_SHARE * this.#capacity.countMax || this.#needsHashes(uncommitted)) return false
+    return this.#capacity.fits({ count: uncommitted, extraBytes: 0 })
   }
 
   /**
@@ -53,25 +53,26 @@ export class IdLimit implements Timed {
     const { state, options, needFeatureLevel } = this.#context
     const { dedupeIds } = state
     const idsMax = this.#capacity.countMax
-    const coming = pending + added
-    if (dedupeIds.count + coming > idsMax || this.#capacity.isFull) this.handleTick(nowMs)
-    if (this.#needsHashes(coming)) this.#sweepFully(nowMs)
-    const count = dedupeIds.count + coming
+    const uncommitted = pending + added
+    if (dedupeIds.count + uncommitted > idsMax || this.#capacity.isFull) this.handleTick(nowMs)
+    if (this.#needsHashes(uncommitted)) this.#sweepFully(nowMs)
+    const count = dedupeIds.count + uncommitted
     if (count >= DEDUPE_WARNING_SHARE * idsMax && nowMs >= this.#warnAtMs) {
       this.#warnAtMs = nowMs + DEDUPE_WARNING_MS
       options.outbox.idsNearLimit?.(Math.min(count, idsMax), idsMax)
     }
     const refusal = this.#capacity.refusalOf(user, { count: added, extraBytes: 0 }, pending)
     if (refusal !== undefined) throw refusal
-    if (this.#needsHashes(coming)) needFeatureLevel(HASHED_IDS_LEVEL, 'keeping this many ids of messages', nowMs)
+    if (this.#needsHashes(uncommitted)) needFeatureLevel(HASHED_IDS_LEVEL, 'keeping this many ids of messages', nowMs)
   }
 
   /** Whether the log must get {@link HASHED_IDS_LEVEL} for this many more ids. */
-  #needsHashes(coming: number): boolean {
+  #needsHashes(uncommitted: number): boolean {
     const { state, queue } = this.#context
     const { dedupeIds, delays } = state
     // The ids of delayed messages outlast their windows, and a broker of level 3 does not count them then.
-    const isFull = dedupeIds.count + coming > DEDUPE_TEXTS_MAX + delays.count || dedupeIds.textLength >= DEDUPE_TEXT_MAX
+    const isFull =
+      dedupeIds.count + uncommitted > DEDUPE_TEXTS_MAX + delays.count || dedupeIds.textLength >= DEDUPE_TEXT_MAX
     return isFull && queue.featureLevel < HASHED_IDS_LEVEL
   }
 

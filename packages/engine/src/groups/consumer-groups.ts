@@ -580,7 +580,7 @@ export class ConsumerGroups {
     this.whenReady(group.name, (coordinator) => {
       const changed = this.#context.state.groups.get(group.name)
       const messages = change === 'revive' || change === 'discard' ? changed?.dead : changed?.waiting
-      const left = offsets.filter((offset) => messages?.has(offset) && !coordinator?.holders.of(offset).isAbsent)
+      const left = offsets.filter((offset) => messages?.has(offset) && !coordinator?.holders.of(offset).isInherited)
       const atMs = Math.max(nowMs, this.#context.delivery.nowMs)
       if (coordinator === undefined) return onCommitted?.(0)
       if (change === 'revive') coordinator.messages.revive(left)

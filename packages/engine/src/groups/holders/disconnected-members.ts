@@ -36,9 +36,9 @@ export class DisconnectedMembers {
    * @param silentMs  for how long the client had sent nothing
    */
   add(member: Member, silentMs: number, ackTimeoutMs: number, nowMs: number): void {
-    const awayMs = Math.min(GROUP_AWAY_MS, Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN))
+    const graceMs = Math.min(GROUP_AWAY_MS, Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN))
     // If the client was silent for long, its process is probably busy, and cannot reconnect until that work ends.
-    const untilMs = nowMs + (silentMs >= GROUP_BUSY_MS ? Math.max(awayMs, ackTimeoutMs - silentMs) : awayMs)
+    const untilMs = nowMs + (silentMs >= GROUP_BUSY_MS ? Math.max(graceMs, ackTimeoutMs - silentMs) : graceMs)
     this.keep(member, untilMs, nowMs)
   }
 

@@ -26,14 +26,14 @@ export interface Holder {
   /** Whether the message takes its locks, which is so for all kinds but the last two. */
   readonly isInWork: boolean
   /** Whether it is in work without a `member`. */
-  readonly isAbsent: boolean
+  readonly isInherited: boolean
   /** Whether a program is known to have started on it. */
   readonly isBegun: boolean
 }
 
-const NONE: Holder = { kind: 'none', member: undefined, isInWork: false, isAbsent: false, isBegun: false }
+const NONE: Holder = { kind: 'none', member: undefined, isInWork: false, isInherited: false, isBegun: false }
 const UNKNOWN: Holder = { ...NONE, kind: 'unknown' }
-const HELD_BACK: Holder = { ...NONE, kind: 'heldBack', isInWork: true, isAbsent: true }
+const HELD_BACK: Holder = { ...NONE, kind: 'heldBack', isInWork: true, isInherited: true }
 
 /** What {@link Holders} needs from the group. */
 export interface HoldersPort extends Omit<ClaimsPort, 'disconnected' | 'inheritedMembers'> {
@@ -95,7 +95,7 @@ export class Holders {
     return this.inheritedMembers.isUnsure(nowMs) && (attempts.waitOf(offset)?.dueMs ?? 0) <= nowMs ? UNKNOWN : NONE
   }
 
-  /** All members, including those that are away or answered and still hold their messages. */
+  /** All members, including those that are disconnected or answered and still hold their messages. */
   get all(): Member[] {
     return [...this.#port.memberSet.members, ...this.disconnected.members, ...this.#port.httpLeases().httpWorkers]
   }
@@ -171,5 +171,5 @@ export class Holders {
 }
 
 function heldBy(kind: Holder['kind'], member: Member, offset: number): Holder {
-  return { kind, member, isInWork: true, isAbsent: false, isBegun: member.hasBegun(offset) }
+  return { kind, member, isInWork: true, isInherited: false, isBegun: member.hasBegun(offset) }
 }

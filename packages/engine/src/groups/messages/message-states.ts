@@ -355,7 +355,7 @@ export class MessageStates {
       this.ready.addGivenBack(from, to)
       this.leases.release(from, to)
       this.#reportReady([from, to])
-      // A cancelled message would keep its key until its turn. It must, while an absent member may still work on it.
+      // A cancelled message would keep its key until its turn. It must, while an inherited member may still work on it.
       if (!this.#port.hasCancelled(from, to) || this.#port.inheritedMembers.areAwaited(nowMs)) continue
       for (let offset = from; offset < to; offset++)
         if (this.isCancelled(offset) && this.#takeOut(offset)) this.finish([offset, offset + 1])

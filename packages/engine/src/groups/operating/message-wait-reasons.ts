@@ -80,7 +80,7 @@ export class MessageWaitReasons implements WaitFacts {
   #haveAbsentAllSlots(tenant: string | undefined, { holders, messages }: GroupCoordinator): boolean {
     if (!holders.inheritedMembers.areAwaited(this.#now.nowMs)) return false
     const own = tenant === undefined ? undefined : messages.ready.tenantQueues?.tenants.get(tenant)
-    return own ? own.inWork === own.absent : holders.inWork === messages.inherited.leased.count
+    return own ? own.inWork === own.inherited : holders.inWork === messages.inherited.leased.count
   }
 
   #findCancelled(hasSlot: (offset: number, member: Member) => boolean): number | undefined {
@@ -98,7 +98,7 @@ export class MessageWaitReasons implements WaitFacts {
     const pause = this.#pauseOf(undefined, group.isPaused) ?? (limits && this.#pauseOf(tenant, limits.isPaused))
     if (pause !== undefined) return pause
     if (coordinator === undefined) return { reason: 'noWorker' }
-    if (coordinator.holders.of(offset).isAbsent) return { reason: 'lostWorker' }
+    if (coordinator.holders.of(offset).isInherited) return { reason: 'lostWorker' }
     if (this.#missingWorkers !== undefined) return this.#missingWorkers
     const workers = this.#workersOf(kind, coordinator)
     if (workers === 'missing') return { reason: 'noWorker', kind }

@@ -76,10 +76,10 @@ export class UnbegunCancelling {
     if (refusal !== undefined && offsets.some(needsMark) && reply.handleUnsupported?.(refusal) === false) return
     const mayMark = () => tryFeatureLevel(this.#context, CANCELLATIONS_LEVEL, FEATURE, delivery.nowMs)
     const isMarked = (offset: number) =>
-      !messages.isCancelled(offset) && (needsMark(offset) || holders.of(offset).isAbsent) && mayMark()
+      !messages.isCancelled(offset) && (needsMark(offset) || holders.of(offset).isInherited) && mayMark()
     const left = offsets.filter((offset) => {
-      const { isAbsent, isBegun } = holders.of(offset)
-      return !(isAbsent && isBegun)
+      const { isInherited, isBegun } = holders.of(offset)
+      return !(isInherited && isBegun)
     })
     const count = coordinator.cancel(left, delivery.nowMs, isMarked, reply.by)
     if (count === 0) return queue.whenCommitted(() => reply(0))

@@ -48,7 +48,7 @@ export interface Tenant {
   /** How many of these are stuck in a member, and do not count for the tenant's share. */
   stuck: number
   /** How many of those in work may be with an absent member of an earlier leader. @internal */
-  absent: number
+  inherited: number
   /** Orders the tenants by when they appeared, or last began or ended a message. */
   turn: number
   /** Whether the last review has found no limit and no pause. */
@@ -141,7 +141,16 @@ export class TenantScheduler {
   of(name: string): Tenant {
     let tenant = this.#byName.get(name)
     if (tenant !== undefined) return tenant
-    tenant = { name, queues: [], asleep: undefined, inWork: 0, stuck: 0, absent: 0, turn: this.#turn++, isFree: false }
+    tenant = {
+      name,
+      queues: [],
+      asleep: undefined,
+      inWork: 0,
+      stuck: 0,
+      inherited: 0,
+      turn: this.#turn++,
+      isFree: false,
+    }
     this.#byName.set(name, tenant)
     this.#cycle = this.#turn++
     return tenant
@@ -231,8 +240,8 @@ export class TenantScheduler {
     return waits
   }
 
-  #slotsInUse({ inWork, absent }: Tenant): number {
-    return absent === 0 ? inWork : inWork - absent + this.#port.inheritedMembers.runningAmong(absent)
+  #slotsInUse({ inWork, inherited }: Tenant): number {
+    return inherited === 0 ? inWork : inWork - inherited + this.#port.inheritedMembers.runningAmong(inherited)
   }
 
   #limitsOf({ name }: Tenant): TenantLimits {

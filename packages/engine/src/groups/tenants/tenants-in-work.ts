@@ -28,8 +28,8 @@ export class TenantsInWork {
   readonly #unknown = new ScatteredOffsets()
   /** See {@link setStuck}. All are in `#known`. */
   readonly #stuck = new Set<number>()
-  /** The messages that count in `Tenant.absent`. All are in `#known`. */
-  readonly #absent = new Set<number>()
+  /** The messages that count in `Tenant.inherited`. All are in `#known`. */
+  readonly #inherited = new Set<number>()
   /** When the pauses end that were asked for with unread messages. */
   readonly #pauses = new Map<number, number>()
 
@@ -69,8 +69,8 @@ export class TenantsInWork {
     for (let offset = from; offset < to; offset++) {
       const tenant = this.#known.get(offset)
       if (tenant === undefined) for (const set of [this.#unknown, this.unread]) set.add(offset, offset + 1)
-      else if (this.#absent.delete(offset)) {
-        tenant.absent--
+      else if (this.#inherited.delete(offset)) {
+        tenant.inherited--
         this.#tenants.review(tenant)
       }
     }
@@ -78,7 +78,7 @@ export class TenantsInWork {
 
   /** Must be called when an absent member has returned, because the others can run fewer messages. @internal */
   reviewInherited(): void {
-    for (const tenant of new Set(Array.from(this.#absent, (offset) => this.#known.get(offset)!)))
+    for (const tenant of new Set(Array.from(this.#inherited, (offset) => this.#known.get(offset)!)))
       this.#tenants.review(tenant)
   }
 
@@ -135,8 +135,8 @@ export class TenantsInWork {
     const tenant = this.#tenants.of(name)
     this.#known.set(offset, tenant)
     if (this.#port.isInherited(offset)) {
-      this.#absent.add(offset)
-      tenant.absent++
+      this.#inherited.add(offset)
+      tenant.inherited++
     }
     this.#tenants.count(tenant, 1)
   }
@@ -144,7 +144,7 @@ export class TenantsInWork {
   #stop(offset: number): void {
     const tenant = this.#known.get(offset)
     if (this.#stuck.delete(offset)) tenant!.stuck--
-    if (this.#absent.delete(offset)) tenant!.absent--
+    if (this.#inherited.delete(offset)) tenant!.inherited--
     if (this.#known.delete(offset)) this.#tenants.count(tenant!, -1)
   }
 }
