@@ -66,6 +66,20 @@ if (TESTED.includes(NEWEST)) {
     ])
   })
 
+  test('a class of the engine is free to change until an export lets programs obtain it', () => {
+    const addedWith = (exported: string) => {
+      const planted = new DeclaredTypes([NEWEST], (path, text) => {
+        if (path.endsWith('packages/engine/dist/index.d.ts'))
+          return `${text}\n${exported} { groupView as planted } from './groups/operating/group-view.js';`
+        return path.includes('packages/engine/dist/') ? text.replace('class MessageStates {', '$& planted: 1;') : text
+      })
+      onTestFinished(() => planted.close())
+      return planted.changedMembers('@gomq/engine').added
+    }
+    expect(addedWith('export type')).not.toContain('MessageStates.planted')
+    expect(addedWith('export')).toContain('MessageStates.planted')
+  })
+
   test('the comparison finds planted faults', () => {
     const faults: [file: string, from: RegExp, to: string, found: string][] = [
       ['engine', /shutdown\(nowMs: number\): void;/, '', 'Engine.shutdown is gone'],
