@@ -98,8 +98,8 @@ const MESSAGE_BYTES_USUAL = 1024
  *     time passes                        handleTick, handleTurn -------+                (who gets what)  (packets)
  *     an operator acts                   cancel, handleChanged --------+
  *
- * {@link MessageStates} has the state of each message. A member has these states, and keeps its messages until it is
- * gone. It returns by joining with the same _key_, and _claims_ the messages that it still has.
+ * {@link MessageStates} has the state of each message. A member has the states below. It keeps its messages until it
+ * is gone or falls silent. It returns by joining with the same `member.key`, and _claims_ the messages that it has.
  *
  *                   join                 leave: lost, stopped
  *     inherited ----------> connected -------------------------> disconnected
@@ -177,9 +177,10 @@ export class GroupCoordinator {
   #keysFreeMs: number
   /** Until this time an earlier leader may have handed out messages; minus infinity: there was none. */
   readonly inheritedMs: number
+  /** When {@link #reviewPrefetched} last looked for stuck messages. */
   #stuckCheckedMs = Number.NEGATIVE_INFINITY
 
-  /** @param inherited  undefined: the group had no earlier leader */
+  /** @param takeover  undefined: the group had no earlier leader */
   constructor(port: GroupCoordinatorPort, group: Group, nowMs: number, takeover: Takeover | undefined) {
     const { context } = port
     this.#port = port
@@ -295,11 +296,13 @@ export class GroupCoordinator {
    */
   join(member: Member, lost: readonly number[], lastHandout?: number): void {
     for (const tenant of this.rates.handleJoined(member, lastHandout)) this.handleTenantChanged(tenant, false)
+    // A returning member learns what has become of its messages, and their jobs learn that it still has them.
     this.notices.sendRanges(member, 'lost', lost)
     this.notices.sendRanges(member, 'revoked', this.#messages.revoked.among(member.held))
     this.#cancellations.tell(member, [...member.held, ...member.answered])
     this.#messages.reportHeld(member.heldByStart)
     if (member.key !== undefined) this.#messages.ready.tenantQueues?.inWork.reviewInherited()
+    // The roster tells the next leader how many messages the member can be running.
     member.boundRunning(countOf(member.heldByStart.begun))
     this.holders.roster.add(member)
     this.#memberSet.add(member)
@@ -351,7 +354,8 @@ export class GroupCoordinator {
 
   /**
    * Buffers a committed batch of a topic that the group {@link wants}. {@link handOut} hands it out together with the
-   * other batches of the commit.
+   * other batches of the commit. Each priority has a buffer, its `level`. A level that _falls behind_ does not keep the
+   * batch, and reads it from the log later.
    */
   handleCommitted(batch: Uint8Array, topic: string, nowMs: number): void {
     const level = this.#messages.ready.levelFor(topic)
@@ -428,7 +432,8 @@ export class GroupCoordinator {
    * that has freed neither a message nor a member.
    */
   review(nowMs: number): void {
-    // The end of a catch-up is recorded at once, because a broker that knows no floors would repeat it.
+    // A topic can have a _floor_, below which its messages are not new to the group. Passing the last floor is recorded
+    // at once, because an older broker knows no floors, and would hand those messages out.
     if (this.#topics.isBehind(this.#group.positions) && !this.#topics.isBehind(this.positions))
       this.#port.handleProgress(this)
     if (this.outcomeHandler.reviewFailed()) this.#port.handleProgress(this)
