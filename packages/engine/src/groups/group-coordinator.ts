@@ -173,7 +173,7 @@ export class GroupCoordinator {
 
   /** When the last member left, moved forward by the time in which no broker has led since. */
   emptySinceMs: number
-  /** When the messages of a topic that has left stop holding up their keys; infinity: never. */
+  /** When messages of a topic that was removed from the group stop blocking their keys; infinity: never. */
   #keysFreeMs: number
   /** Until this time an earlier leader may have handed out messages; minus infinity: there was none. */
   readonly inheritedMs: number
@@ -452,6 +452,7 @@ export class GroupCoordinator {
     if (nowMs >= this.holders.inheritedMembers.returnUntilMs) this.httpLeases.lapse(nowMs)
     this.isolation.handleTick()
     this.rates.ofTenants.handleTick(nowMs)
+    // Called for its side effect: it updates the memory that is counted for the backlogs.
     this.window.backlogsFill()
     this.#messages.ready.tenantQueues?.tenants.handleTick()
     if (nowMs >= this.#keysFreeMs) {

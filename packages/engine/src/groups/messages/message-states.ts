@@ -118,6 +118,9 @@ export interface MessageStatesPort
  * A new leader starts from those records ({@link recover}). Only a seek replaces this object.
  *
  * A message is named by its offset. `ranges` are flat, half-open pairs: `[3, 5, 9, 10]` means 3, 4 and 9.
+ * A _slice_ has the messages of one batch that are still to be handed out. Its _source_ is a priority's new messages,
+ * the redeliveries, or the tenant whose turn it is. A message is _obsolete_ if its job has ended or has a newer
+ * message. `roster.recordFirst` keeps messages from being handed out before the next progress record.
  */
 export class MessageStates {
   // Where the messages are
@@ -165,8 +168,8 @@ export class MessageStates {
   readonly #loading: Generator<void>[] = []
   /** Whether more is to be done in {@link handleTurn}, because it did not fit into this turn. */
   #hasMore = false
-  /** The floors of the policies when the backlogs were last compared with them. */
-  #floors: Floors | undefined
+  /** How far retention had removed messages when the backlogs were last checked for removed ones. */
+  #retentionFloors: Floors | undefined
 
   constructor(port: MessageStatesPort, group: Group) {
     const { context, readable } = port
@@ -234,9 +237,9 @@ export class MessageStates {
     const { ready } = this
     const { floors } = this.#port.context.state.policies
     // Retention may have removed messages of the backlogs.
-    if (floors !== this.#floors && ready.backlogs.table.size > 0) {
-      ready.reader.review(thinnedBounds(floors, this.#port.settings().filters, this.#floors).to)
-      this.#floors = floors
+    if (floors !== this.#retentionFloors && ready.backlogs.table.size > 0) {
+      ready.reader.review(thinnedBounds(floors, this.#port.settings().filters, this.#retentionFloors).to)
+      this.#retentionFloors = floors
     }
     if (!this.progress.waitsForRecord) this.#deletedRetries.read()
     const hasReleased = this.locks.releaseBacklogs()
@@ -587,7 +590,10 @@ export class MessageStates {
     return true
   }
 
-  /** Dead -> ready, as if the messages were new. */
+  /**
+   * Dead -> ready, as if the messages were new.
+   * @param isAlone  the request is for one job. Then a parent with dead children fails again, and does not wait
+   */
   revive(offsets: readonly number[], isAlone = false): void {
     this.#port.context.jobPort.cancelCopies(this.#group.name, offsets)
     for (const offset of offsets) {
