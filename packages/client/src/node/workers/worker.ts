@@ -117,7 +117,8 @@ export class Worker<T = unknown> {
   readonly #threads: HandlerThreads | undefined
   readonly #listeners = new WorkerListeners<T>()
   readonly #running = new RunningMessages<T>()
-  readonly #turns = new EventLoopTurns()
+  /** Lets the event loop run between CPU-bound handlers, so that the client can still send to the broker. */
+  readonly #eventLoopTurns = new EventLoopTurns()
   readonly #loops: WorkerLoops
   readonly #runner: HandlerRunner<T>
   readonly #outcomes: HandlerOutcomes<T>
@@ -151,6 +152,7 @@ export class Worker<T = unknown> {
 
     const listeners = this.#listeners
     const running = this.#running
+    // Tracks the jobs that are postponed because saving a checkpoint or payload needs a higher feature level.
     const levelWaits = new LevelWaits()
     const ackTimeoutMs = () => this.#subscription!.settings!.ackTimeoutMs
     const closing = new WorkerClosing(running, signal?.aborted === true, {
@@ -168,7 +170,7 @@ export class Worker<T = unknown> {
       isQueue,
       timeoutMs: timeoutMs ?? Number.POSITIVE_INFINITY,
       hasThreads: threads !== undefined,
-      turns: this.#turns,
+      turns: this.#eventLoopTurns,
       levelWaits,
       outcomes: this.#outcomes,
       ackTimeoutMs,
@@ -313,7 +315,7 @@ export class Worker<T = unknown> {
       loops: this.#loops,
       running: this.#running,
       closing: this.#closing,
-      turns: this.#turns,
+      turns: this.#eventLoopTurns,
       runner: this.#runner,
       threads: this.#threads,
       hooks: this.#hooks,

@@ -13,6 +13,10 @@
 //     cancelled    its job was cancelled; if it has begun, the program is told and must still settle it
 //     revoked      a seek or a purge has taken it; no outcome counts, and it goes back when the work has ended
 //     lost         its time has passed, or the client was away for too long; another consumer may have it
+//
+// The _program_ is the code that uses the membership. It takes messages in _loops_: a worker has one for each unit of
+// its concurrency. The consumer type `'loop'` is not a worker, but an application that iterates over the messages.
+// The _inbox_ holds the messages that have arrived and are not taken yet.
 
 import {
   type CrashHint,
@@ -103,7 +107,7 @@ export class Membership {
   readonly request: MembershipRequest
   /** Whether the broker can pause a tenant or the group together with a postponed message. */
   canPause = false
-  /** Whether it keeps the logs of jobs. */
+  /** Whether the broker keeps the logs of jobs. */
   canLog = false
   /** Whether the broker lets a member take its credit back. */
   canResetCredit = false
@@ -122,7 +126,7 @@ export class Membership {
     this.#prefetch.countHeld(message, change)
     if (change < 0 && message.start !== 'begun') this.#wakeNextInLine()
   })
-  /** The held messages that have not begun, in the order in which they must. */
+  /** The held messages that have not begun, in the order in which they must begin. */
   readonly #startLine = new StartLine<HeldMessage>()
   /** Messages that a transaction without an answer acknowledges. */
   readonly #inTransactions = new Set<HeldMessage>()
@@ -310,7 +314,7 @@ export class Membership {
   takeCredit(): { readonly messages: number; readonly bytes: number } | undefined {
     if (this.#prefetch.wantsCredit) return this.#prefetch.grantCredit()
     // An empty CREDIT carries a new reading of the clock.
-    return this.#isReadingDue ? { messages: 0, bytes: 0 } : undefined
+    return this.#isClockReadingDue ? { messages: 0, bytes: 0 } : undefined
   }
 
   /** The time to put into a CREDIT. Handouts repeat it, which shows their age. @unstable */
@@ -318,7 +322,7 @@ export class Membership {
     return this.#handoutTimes.takeReading(nowMs)
   }
 
-  get #isReadingDue(): boolean {
+  get #isClockReadingDue(): boolean {
     return !this.isOver && this.#handoutTimes.isReadingDue(this.#nowMs)
   }
 
@@ -759,7 +763,7 @@ export class Membership {
     this.#enforceDeadlines(nowMs)
     if (wasSuspended || this.#prefetch.hasWaitedTooLong(nowMs)) this.#prefetch.giveBack()
     const hasReports = !this.#startReports.isEmpty || !this.#progressReports.isEmpty
-    if (this.#prefetch.wantsCredit || this.#isReadingDue || hasReports) this.#markDirty()
+    if (this.#prefetch.wantsCredit || this.#isClockReadingDue || hasReports) this.#markDirty()
   }
 
   /** Takes the messages from the program that it has not settled in time. */
