@@ -5,6 +5,7 @@ import { ask, call } from '../broker.js'
 import { jobsText } from '../jobs/job-words.js'
 import { Change } from '../parts.js'
 import { groupText, messagesText, pageUrl } from '../words.js'
+import { pauseChoices } from './pause-choices.js'
 
 interface ButtonProps {
   readonly group: GroupInfo
@@ -14,7 +15,6 @@ interface ButtonProps {
 /** Pauses or resumes a group or a queue. */
 export function PauseButton({ group, onDone }: ButtonProps): JSX.Element {
   const { name, lag, isLagExact, inWork } = group
-  const isPaused = group.isPaused || group.pausedUntil !== undefined
   const lagText = `${isLagExact ? '' : 'up to '}${messagesText(lag)}`
   const [resume, pause] = isOfQueue(name)
     ? ['Let the workers take jobs again?', 'Stop starting jobs? Running jobs continue, and jobs can still be enqueued.']
@@ -23,14 +23,19 @@ export function PauseButton({ group, onDone }: ButtonProps): JSX.Element {
         `Stop delivering messages? Consumers finish the ${messagesText(inWork)} that they have. The remaining work waits: ${lagText}.`,
       ]
   return (
-    <Change
-      label={isPaused ? 'Resume' : 'Pause'}
-      question={isPaused ? resume : pause}
-      operation="setGroup"
-      input={{ name, isPaused: !isPaused }}
-      done={() => `${groupText(name)} ${isPaused ? 'is resumed' : 'is paused'}.`}
-      onDone={onDone}
-    />
+    <>
+      {pauseChoices(group.isPaused, group.pausedUntil !== undefined).map((label, place) => (
+        <Change
+          key={place}
+          label={label}
+          question={label === 'Pause' ? pause : resume}
+          operation="setGroup"
+          input={{ name, isPaused: label === 'Pause' }}
+          done={() => `${groupText(name)} is ${label === 'Pause' ? 'paused' : 'resumed'}.`}
+          onDone={onDone}
+        />
+      ))}
+    </>
   )
 }
 

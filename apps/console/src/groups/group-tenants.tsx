@@ -8,6 +8,7 @@ import { Change, Loaded, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { TenantLimits } from '../settings/tenant-limits.js'
 import { countText, groupUrl, momentText, spanText } from '../words.js'
+import { pauseChoices } from './pause-choices.js'
 
 /** Number of paused tenants, and of the busiest ones, that are listed. */
 const LISTED_MAX = 20
@@ -94,7 +95,7 @@ export function GroupTenants(props: {
               {
                 head: '',
                 cell: ({ name: tenant, isPaused, pausedUntil }) => {
-                  const pauses = !isPaused && pausedUntil === null
+                  const choices = pauseChoices(isPaused, pausedUntil !== null)
                   return (
                     mayChange && (
                       <div class="buttons">
@@ -106,15 +107,18 @@ export function GroupTenants(props: {
                         >
                           Limits
                         </button>
-                        <Change
-                          label={pauses ? 'Pause' : 'Resume'}
-                          about={tenant}
-                          question={`${pauses ? 'Stop' : 'Continue'} delivering the ${jobs} of this tenant?`}
-                          operation="setTenant"
-                          input={{ name, tenant, isPaused: pauses }}
-                          done={() => `The tenant is ${pauses ? 'paused' : 'resumed'}.`}
-                          onDone={refresh}
-                        />
+                        {choices.map((label, place) => (
+                          <Change
+                            key={place}
+                            label={label}
+                            about={tenant}
+                            question={`${label === 'Pause' ? 'Stop' : 'Continue'} delivering the ${jobs} of this tenant?`}
+                            operation="setTenant"
+                            input={{ name, tenant, isPaused: label === 'Pause' }}
+                            done={() => `The tenant is ${label === 'Pause' ? 'paused' : 'resumed'}.`}
+                            onDone={refresh}
+                          />
+                        ))}
                       </div>
                     )
                   )
