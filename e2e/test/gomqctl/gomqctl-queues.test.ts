@@ -92,6 +92,18 @@ test('`work` leaves a death without a worker to the listener of an application',
   expect(await heard).toBe(job.id)
 })
 
+test('an edit with --typed-json keeps the types of a payload, and plain JSON warns that it loses them', async () => {
+  const mq = await connect(broker.url)
+  onTestFinished(() => mq.close())
+  const typed = { at: new Date(0), file: Uint8Array.of(1, 2) }
+  const job = await mq.queue('typed').add({ ...typed, language: 'xx' })
+  const input = (await run(`jobs show ${job.id} --typed-json`)).out.replace('xx', 'de')
+  await gomqctl(broker, ['jobs', 'update', job.id, '--typed-json', '-'], { input })
+  expect((await job.get()).value).toEqual({ ...typed, language: 'de' })
+  expect((await run(`jobs show ${job.id} --json`)).err).toContain('dates and bytes')
+  expect((await run(`jobs update ${job.id} --json-value {}`)).err).toContain('dates and bytes')
+})
+
 test('an operator updates a job, and an export has it once, as it is now', async () => {
   const { out: id } = await run('jobs add --queue mended --kind a old')
   await run(`jobs update ${id} --priority 1`)

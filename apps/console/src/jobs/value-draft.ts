@@ -1,6 +1,5 @@
-import type { JobInfo } from '@gomq/api/internal'
+import { base64Of, bytesIn, type JobInfo, parseTypedJson, typedJsonOf } from '@gomq/api/internal'
 import { CONTENT_TYPE_HEADER, MSGPACK_CONTENT_TYPE, packValue, unpackValue } from '@gomq/protocol'
-import { base64Of, bytesIn, parseTypedJson, typedJsonOf } from './typed-json.js'
 
 /** A value while it is edited. */
 export interface Draft {

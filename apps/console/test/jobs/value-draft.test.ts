@@ -1,6 +1,6 @@
+import { base64Of, bytesIn } from '@gomq/api/internal'
 import { packValue, unpackValue } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { base64Of, bytesIn } from '../../src/jobs/typed-json.js'
 import { type Body, bodyOf, draftOf } from '../../src/jobs/value-draft.js'
 
 test('an edit of one field leaves the types of all others as they are', () => {

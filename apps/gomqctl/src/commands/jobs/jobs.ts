@@ -1,4 +1,4 @@
-import type { JobInfo, JobOwner, JobsPage, MessageContent, NewJob } from '@gomq/api/internal'
+import { type JobInfo, type JobOwner, type JobsPage, type NewJob, typedJsonOf } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
 import {
   CHILD_FAILURE_RULES,
@@ -12,7 +12,7 @@ import { type Command, Option } from 'commander'
 import { ask, pagesOf } from '../../connecting/admin.js'
 import { addLines, bodyOf, readJobLines } from '../../messages/job-lines.js'
 import { groupsOf } from '../../messages/payloads.js'
-import type { Payload } from '../../messages/publisher.js'
+import { type Payload, PlainValue } from '../../messages/publisher.js'
 import { usageError } from '../../output/exit.js'
 import { printable } from '../../output/format.js'
 import { printPages } from '../../output/lists.js'
@@ -43,6 +43,7 @@ import {
   queryOf,
 } from './job-choice.js'
 import { ALL_QUEUES_COLUMNS, childrenLines, errorText, JOB_COLUMNS, JOB_LINE_COLUMNS, jobLines } from './job-text.js'
+import { lostTypesOf, storedPayloadOf, typedValueOf } from './typed-payload.js'
 
 /** Milliseconds that one request of `wait` waits; less than the time limit of a request. */
 const WAIT_MS = 3_000
@@ -64,11 +65,16 @@ interface ListOptions extends QueryOptions {
   readonly count?: number
 }
 
+interface ShowOptions extends JobOwner {
+  readonly typedJson?: boolean
+}
+
 interface AddOptions extends JobTraits {
   readonly attemptTimeout?: number
   readonly queue?: string
   readonly uniqueWhile?: NewJob['uniqueWhile']
   readonly jsonValue?: boolean
+  readonly typedJson?: boolean
   readonly lines?: boolean
   readonly header?: Readonly<Record<string, string>>
   readonly ttl?: number
@@ -134,7 +140,7 @@ Then it enqueues up to 1,000 in each call.
             (jobs) => ask(globals, 'addJobs', { queue: queue!, jobs }),
             shared,
           )
-        : [[await call({ ...target, ...(await contentOf(words, options, reporter)), ...shared })]]
+        : [[await call({ ...target, ...bodyOf(await payloadOf(words, options, reporter), options.header), ...shared })]]
       for await (const added of portions) {
         for (const { warning } of added) if (warning !== undefined) reporter.warn(printable(warning))
         await print(added.map((job) => `${globals.json ? JSON.stringify(job) : job.id}\n`).join(''))
@@ -185,12 +191,17 @@ Then it enqueues up to 1,000 in each call.
   const show = addAdminCommand(jobs, 'show', {
     operation: 'getJob',
     description: 'print the state, payload, times, attempts, log and result of a job, and its children by state',
-    action: async ({ call, globals }, job: string, owner: JobOwner) => {
+    action: async ({ call, globals, reporter }, job: string, { typedJson, ...owner }: ShowOptions) => {
+      if (typedJson) return print(`${typedJsonOf(await storedPayloadOf(globals, job, owner))}\n`)
       const found = await forJob(job, owner, call)
+      const lost =
+        globals.json && found.encoding !== 'base64' && (await lostTypesOf(globals, found.id, {}, found.value))
+      if (lost) reporter.warn(`the payload's ${lost} lose their type in JSON; to edit it, use --typed-json`)
       if (globals.json) return print(`${JSON.stringify(found)}\n`)
       await print(`${[...jobLines(found), ...(await aboutChildren(globals, found))].map(printable).join('\n')}\n`)
     },
   })
+  show.option('--typed-json', 'print only the payload, with its types, for jobs update --typed-json')
   const wait = addAdminCommand(jobs, 'wait', {
     operation: 'getJob',
     description: 'wait for a job, and print its result; fails if it is dead or cancelled',
@@ -221,18 +232,34 @@ function addUpdate(jobs: Command): void {
 Examples:
   gomqctl jobs update --queue emails welcome-ann --json-value '{"to": "ann@example.org"}'
   gomqctl jobs update --queue emails welcome-ann --delay 1h --priority 9
+
+To edit a payload and keep its dates, bytes and bigints:
+  gomqctl jobs show --queue emails welcome-ann --typed-json > payload.json
+  gomqctl jobs update --queue emails welcome-ann --typed-json - < payload.json
 `,
-    action: async ({ call, report, reporter }, job: string, words: string[], options: AddOptions & JobOwner) => {
+    action: async (
+      { call, globals, report, reporter },
+      job: string,
+      words: string[],
+      options: AddOptions & JobOwner,
+    ) => {
       const { priority, delay: delayMs, at: deliverAt } = options
-      const content = words.length === 0 ? {} : await contentOf(words, options, reporter)
+      const payload = words.length === 0 ? undefined : await payloadOf(words, options, reporter)
+      const isPlain = payload instanceof PlainValue && !options.typedJson
+      const lost = isPlain && (await lostTypesOf(globals, job, options, payload.value))
+      const content = payload === undefined ? {} : bodyOf(payload, undefined)
       const change = { ...content, priority, delayMs, deliverAt }
       await report('the job is updated', await forJob(job, options, (choice) => call({ ...choice, ...change })))
+      if (lost) reporter.warn(`the old payload had ${lost}, and the new one has none; to write them, use --typed-json`)
     },
   })
   addOwnerOptions(update)
     .argument('<job>', JOB_HELP)
     .argument('[words...]', 'the new payload; -: read standard input')
     .option('--json-value', 'parse the payload as JSON')
+    .addOption(
+      new Option('--typed-json', 'parse it as JSON with $date, $bytes and $bigint tags').conflicts('jsonValue'),
+    )
     .option('--priority <n>', '0 to 9; higher priorities run first', parseLimit)
     .option('--delay <time>', 'make it due after this time: 10m, 12h, 7d', parseMaxAgeMs)
     .option('--at <time>', 'make it due at this time: 2027-03-01T09:00:00Z')
@@ -347,15 +374,16 @@ async function aboutChildren(globals: GlobalOptions, { id: parent, children, may
 }
 
 /** The value of a job, read as `pub` reads one message. */
-async function contentOf(words: readonly string[], options: AddOptions, reporter: Reporter): Promise<MessageContent> {
-  const { header: headers, jsonValue = false } = options
+async function payloadOf(words: readonly string[], options: AddOptions, reporter: Reporter): Promise<Payload> {
+  const { jsonValue = false, typedJson } = options
   checkWords(words, {})
   const never = new Promise<void>(() => {})
   let payload!: Payload
   for await (const [one] of groupsOf({ words: messagesOf(words, {}), jsonValue }, reporter, never)) payload = one!
+  if (typedJson && !(payload instanceof PlainValue)) return typedValueOf(payload)
   if (!jsonValue && /^\s*(\{.*\}|\[.*\])\s*$/s.test(words.join(' ')))
     reporter.hint('the payload is stored as text; for an object or a list, add --json-value')
-  return bodyOf(payload, headers)
+  return payload
 }
 
 /** Each trait has a flag. */

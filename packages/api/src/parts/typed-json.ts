@@ -1,3 +1,7 @@
+// Browsers and Node.js both have these.
+declare function atob(base64: string): string
+declare function btoa(binary: string): string
+
 /** The name of a tag, or a field that looks like one and so gets one more `$`. */
 const TAG = /^\$+(date|bytes|bigint|number)$/
 
