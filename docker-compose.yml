@@ -30,6 +30,7 @@ x-member: &member
       condition: service_completed_successfully
 
 services:
+  # Give the services of your workers `depends_on: [gomq]`, so that they stop before the broker.
   gomq:
     <<: [*broker, *build]
     # For: docker exec -it gomq gomqctl queues

@@ -40,6 +40,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
   {
     ground: 'unsafe',
+    reason: 'A broker that stopped together with its workers lost their last results, so finished jobs ran again.',
+    line: 'After SIGTERM or SIGINT, a single broker with running jobs',
+    releases: ['0.9.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'unsafe',
     reason: 'It let a broker stop that the cluster needed to work without etcd.',
     line: '`gomq-pre-stop` waits for etcd',
     releases: ['0.9.0'],

@@ -5,10 +5,13 @@ services:
       POSTGRES_PASSWORD: shop
     ports:
       - 127.0.0.1:5432:5432
+  # Give the services of your workers `depends_on: [gomq]`, so that they stop before the broker.
   gomq:
     build:
       context: ../..
       dockerfile: apps/broker/Dockerfile
     init: true
+    # Longer than the broker's --shutdown-timeout-ms.
+    stop_grace_period: 20s
     ports:
       - 127.0.0.1:9000:9000

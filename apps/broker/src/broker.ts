@@ -27,7 +27,10 @@ import type { Protocol } from './protocols/protocol.js'
 import { ReleasedCommands } from './released-commands.js'
 import type { LeaderRole } from './role/leader-role.js'
 import type { Leader, Roles } from './role/roles.js'
-import { atMost } from './scheduler.js'
+import { atMost, monotonicMsOf } from './scheduler.js'
+
+/** Interval at which {@link Broker.drain} checks the workers. */
+const DRAIN_LOOK_INTERVAL_MS = 20
 
 /** Life cycle of the broker from {@link Broker.open} to its end, whether it leads or not. */
 type Phase = 'starting' | 'running' | 'stopping' | 'stopped' | 'failed'
@@ -414,6 +417,27 @@ export class Broker extends ReleasedCommands {
   /** The log for the operator. */
   get brokerLog(): BrokerOptions['log'] {
     return this.#options.log
+  }
+
+  /**
+   * Hands out no more work, and waits up to `timeoutMs` for workers that are closing, or soon begin to. Call
+   * {@link shutdown} next. Does nothing in a cluster, where the next leader takes the workers' outcomes.
+   * @unstable
+   */
+  async drain(timeoutMs: number): Promise<void> {
+    const { scheduler, cluster, log } = this.#options
+    if (cluster !== undefined) return
+    const startedMs = monotonicMsOf(scheduler)
+    while (this.state === 'serving') {
+      const waitedMs = monotonicMsOf(scheduler) - startedMs
+      if (!this.#leaderRole().driver.engine.drain(waitedMs, this.nowMs())) return
+      if (waitedMs >= timeoutMs)
+        return log.warn(
+          { timeoutMs },
+          'workers have not finished in time, so their jobs may run again; stop them first',
+        )
+      await new Promise<void>((resolve) => scheduler.schedule(DRAIN_LOOK_INTERVAL_MS, resolve))
+    }
   }
 
   /**

@@ -2,6 +2,8 @@
 export interface Scheduler {
   /** Whether a test moves this clock ahead, and the broker should behave as if that time had passed. */
   readonly isMoved?: boolean
+  /** Whether the broker should watch for times in which this clock runs and the process does not. @internal */
+  readonly mayStall?: boolean
   /**
    * Milliseconds since 1970, for timestamps and their expiry. Never goes back. Jumps ahead after the machine has slept
    * or its clock was set.

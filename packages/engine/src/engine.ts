@@ -616,6 +616,18 @@ export class Engine extends DeprecatedEngineMethods {
     return this.#step(nowMs, () => run(this.commands as InternalCommands))
   }
 
+  /**
+   * The broker did not run for the last `lostMs`. Clients get that much longer to reconnect or to extend a lease. The
+   * driver must also leave that time out of `Outbox.silentMs`. Due times and expiries of messages stay. @unstable
+   */
+  handleStall(lostMs: number, nowMs: number): void {
+    if (this.#role !== 'leading') return
+    this.#step(nowMs, () => {
+      this.#sessions.handleStall(lostMs)
+      this.#consumerGroups.handleStall(lostMs, nowMs)
+    })
+  }
+
   /** Handles everything that is due: keep-alives, wills, expiries. */
   handleTick(nowMs: number): void {
     const { connections, options } = this.#context
@@ -640,6 +652,15 @@ export class Engine extends DeprecatedEngineMethods {
     for (const { nextDeadlineMs } of this.#timed)
       if (nextDeadlineMs !== undefined && (next === undefined || nextDeadlineMs < next)) next = nextDeadlineMs
     return next
+  }
+
+  /**
+   * Prepares for {@link shutdown}: from the first call on, groups hand out nothing. All else goes on. @unstable
+   * @param waitedMs  time since the first call
+   * @returns whether the broker should wait for workers, and then call again
+   */
+  drain(waitedMs: number, nowMs: number): boolean {
+    return this.#consumerGroups.drain(waitedMs, nowMs)
   }
 
   /** Disconnects every client because the broker stops, and stores the position of every durable subscription. */

@@ -510,6 +510,12 @@ export const GROUP_SILENCE_MS_MIN = 1_000
 /** Milliseconds of silence after which operators see a worker with jobs as lost. A live one pings each second. */
 export const WORKER_FROZEN_MS = 5_000
 
+/**
+ * How long a stopping broker waits for a busy worker to begin closing, and for a closing one to leave after its last
+ * outcome. A broker that restarts alone under busy workers loses this much time.
+ */
+export const DRAIN_GRACE_MS = 1_000
+
 /** Largest number of schedules. Keeps random names from filling the memory. */
 export const SCHEDULES_MAX = 10_000
 

@@ -247,6 +247,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       kinds: null,
       clockMs: null,
       slots: null,
+      isClosing: null,
     },
   ],
   ['tail', { type: PacketType.TAIL, subscriptionId: 1, offset: offset(21) }],

@@ -60,7 +60,7 @@ export class ClientConnection implements Peer, WireHandler {
   readonly connectionId: number
   readonly traffic: Traffic
   /** When the connection began. This time and all others that this class stores are from the monotonic clock. */
-  readonly startedMs: number
+  startedMs: number
   readonly #wire: Wire
   readonly #host: ConnectionHost
   readonly #translator: Translator
@@ -150,6 +150,14 @@ export class ClientConnection implements Peer, WireHandler {
    */
   get silentMs(): number {
     return this.#pauseReasons === 0 && !this.hasUnhandled ? this.#host.monotonicMs() - this.#heardMs : 0
+  }
+
+  /** The broker did not run for `lostMs`. That time counts toward none of this connection's timeouts. @internal */
+  handleStall(lostMs: number): void {
+    const nowMs = this.#host.monotonicMs()
+    this.startedMs = Math.min(nowMs, this.startedMs + lostMs)
+    this.#heardMs = Math.min(nowMs, this.#heardMs + lostMs)
+    this.#progressMs = Math.min(nowMs, this.#progressMs + lostMs)
   }
 
   handleBytes(chunk: Uint8Array): void {

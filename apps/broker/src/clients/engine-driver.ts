@@ -36,6 +36,7 @@ import { LocalSubscriber, type LocalSubscription, type SubscriptionReader } from
 import { PartialFrames } from './partial-frames.js'
 import { PauseReason, type Peer } from './peer.js'
 import { PendingOutput } from './pending-output.js'
+import { StallWatch } from './stall-watch.js'
 import { StepLoop } from './step-loop.js'
 import { UnsyncedBytes } from './unsynced-bytes.js'
 import type { Wire, WireHandler } from './wire.js'
@@ -100,6 +101,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   readonly #unsynced: UnsyncedBytes
   readonly #outbox: EngineOutbox
   readonly #deadlines: EngineDeadlines
+  readonly #stalls: StallWatch
   readonly #sweep = new ConnectionSweep()
   readonly #peers = new Map<number, Peer>()
   /** Every wire that has not closed, even if the engine has forgotten its connection. */
@@ -114,6 +116,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   constructor(options: EngineDriverOptions) {
     this.#crc32 = options.engine.crc32
     this.#scheduler = options.scheduler
+    this.#stalls = new StallWatch(options.scheduler, (lostMs) => this.#handleStall(lostMs))
     this.measures = new ClientMeasures(
       () => this.nowMs(),
       () => this.monotonicMs(),
@@ -177,6 +180,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   }
 
   step(run: () => void): void {
+    this.#stalls.look()
     this.#steps.step(run)
   }
 
@@ -265,6 +269,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#steps.stop()
     this.#outbox.stop()
     this.#deadlines.stop()
+    this.#stalls.stop()
     this.partialFrames.stop()
     this.#sweepTimer?.cancel()
     this.#suspendedTimer?.cancel()
@@ -384,6 +389,12 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     const refusalCount = this.measures.refusingAnswers - refusingAnswers
     peer.traffic.handleRequest(packet, refusalCount > 0)
     if (packet.type === PacketType.PUBLIST) peer.traffic.handleList(packet.publishes, refusalCount)
+  }
+
+  /** Gives clients back the time in which the broker could not hear them. */
+  #handleStall(lostMs: number): void {
+    for (const connection of this.#wires) connection.handleStall(lostMs)
+    this.#steps.step(() => this.engine.handleStall(lostMs, this.nowMs()))
   }
 
   #handleStepsSuspended(): void {

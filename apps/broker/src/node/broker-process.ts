@@ -47,6 +47,9 @@ import { GOMQ_VERSION } from './version.js'
 /** Mode of new data files with `--group-read`. */
 const GROUP_MODE = 0o640
 
+/** Share of the shutdown timeout for workers. The rest is for closing the log: Docker kills at the default timeout. */
+const DRAIN_SHARE = 0.8
+
 /** Parts of a broker that can be replaced, for tests and embedded brokers. */
 export interface BrokerParts {
   /** Whether the native port serves the admin API to this machine, although there is no HTTP address. */
@@ -352,9 +355,10 @@ export class BrokerProcess {
   /**
    * Shuts down gracefully: stops accepting connections, answers the pending requests, disconnects every client and
    * closes the log. Connections still open after the configured timeout are cut. Later calls return the same promise.
+   * @param options  `drains`: first wait for closing workers, which may have got the same signal as this process
    */
-  stop(): Promise<void> {
-    this.#stopping ??= this.#stop()
+  stop(options: { readonly drains?: boolean } = {}): Promise<void> {
+    this.#stopping ??= this.#stop(options.drains === true)
     return this.#stopping
   }
 
@@ -383,7 +387,7 @@ export class BrokerProcess {
     this.#declared?.close()
   }
 
-  async #stop(): Promise<void> {
+  async #stop(drains: boolean): Promise<void> {
     this.#descriptors.hurry()
     this.#endRounds()
     const deadline = setTimeout(() => {
@@ -395,6 +399,7 @@ export class BrokerProcess {
       this.#http?.closeAllConnections()
     }, this.#configuration.shutdownTimeoutMs)
     try {
+      if (drains) await this.broker.drain(DRAIN_SHARE * this.#configuration.shutdownTimeoutMs)
       this.#clients.close()
       // A member only forwards its clients to the leader. It cannot send them a DISCONNECT, so it cuts them off.
       if (this.broker.state === 'following') this.#clients.destroyConnections()

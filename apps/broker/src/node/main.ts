@@ -99,7 +99,7 @@ function stopOnSignals(started: BrokerProcess, stderr: StderrLogger): void {
     }
     stoppingSinceMs = performance.now()
     log.info({ signal }, 'stopping')
-    started.stop().then(
+    started.stop({ drains: true }).then(
       () => {
         log.info({}, 'stopped')
         output.flushSync()

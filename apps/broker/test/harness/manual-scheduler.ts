@@ -21,6 +21,11 @@ export class ManualScheduler implements Scheduler {
     for (const call of this.#calls) call.atMs += ms
   }
 
+  /** Simulates a stopped process: both clocks advance, and timers fire late. */
+  stall(ms: number): void {
+    this.#nowMs += ms
+  }
+
   schedule(delayMs: number, run: () => void): Timer {
     const call = { atMs: this.#nowMs + delayMs, run }
     this.#calls.push(call)

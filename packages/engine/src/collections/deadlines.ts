@@ -6,18 +6,26 @@ import { Ranking } from './ranking.js'
  */
 export class Deadlines<T> {
   readonly #byTime = new Ranking<T>()
+  /** A deadline is its rank plus this time. */
+  #postponedMs = 0
 
   get count(): number {
     return this.#byTime.count
   }
 
   get nextMs(): number | undefined {
-    return this.#byTime.lowest
+    const { lowest } = this.#byTime
+    return lowest === undefined ? undefined : lowest + this.#postponedMs
   }
 
   /** Sets or replaces the deadline of a value. */
   set(value: T, atMs: number): void {
-    this.#byTime.set(value, atMs)
+    this.#byTime.set(value, atMs - this.#postponedMs)
+  }
+
+  /** Moves all current deadlines `ms` later, in constant time. @internal */
+  postponeAll(ms: number): void {
+    this.#postponedMs += ms
   }
 
   /** Removes a value. Does nothing if it has no deadline. */

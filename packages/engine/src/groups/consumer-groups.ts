@@ -20,6 +20,7 @@ import { TopicTrie } from '../delivery/topic-trie.js'
 import type { EngineContext } from '../engine-context.js'
 import {
   ACKED_CURSOR_OFFSETS,
+  DRAIN_GRACE_MS,
   GROUP_RETURN_MS,
   GROUPS_BUFFER_BYTES_MAX,
   GROUPS_PASSING_PER_TURN,
@@ -77,6 +78,7 @@ export class ConsumerGroups {
   /** Groups that may have more to hand out at the end of this step. */
   readonly #marked = new Set<GroupCoordinator>()
   #isInStep = false
+  #isDraining = false
   /** Groups that have yet to move past messages that are not for them or are gone. */
   readonly #passing = new Set<GroupCoordinator>()
   readonly #trie = new TopicTrie<GroupCoordinator>()
@@ -123,6 +125,7 @@ export class ConsumerGroups {
         context.turns.wake()
       },
       handOutLater: (coordinator) => this.handOutLater(coordinator),
+      isDraining: () => this.#isDraining,
       isErasing: () => this.pendingErasures > 0,
       isChanging: (coordinator) => this.records.changing.has(coordinator.name) || !isThere(coordinator),
       schedule: (coordinator, nextMs) => {
@@ -331,6 +334,7 @@ export class ConsumerGroups {
       member.creditMessages = 0
       this.#context.send(connection.id, { type: PacketType.SETTLED, requestId: resetId, late: null })
     }
+    if (packet.isClosing) member.isClosing = true
     member.recalls.answered += recalls ?? 0
     if (kinds != null) member.kinds = kinds.length === 0 ? undefined : new Set(kinds)
     if (slots != null) coordinator.holders.handleSlots(member, slots)
@@ -512,6 +516,26 @@ export class ConsumerGroups {
         this.records.change(coordinator.name, [{ kind: 'forgetGroup', name: coordinator.name }], nowMs)
       else coordinator.handleTick(nowMs)
     }
+  }
+
+  /** See `Engine.handleStall`. @internal */
+  handleStall(lostMs: number, nowMs: number): void {
+    this.#takeover.openMs = Math.min(nowMs, this.#takeover.openMs + lostMs)
+    if (this.#takeover.returnUntilMs > nowMs - lostMs) this.#takeover.returnUntilMs += lostMs
+    for (const { holders, httpLeases } of this.#coordinators.values()) {
+      holders.disconnected.handleStall(lostMs, nowMs)
+      httpLeases.handleStall(lostMs)
+    }
+  }
+
+  /** See `Engine.drain`. @internal */
+  drain(waitedMs: number, nowMs: number): boolean {
+    this.#isDraining = true
+    const isAwaited = ({ isClosing, isSubscriber, isRequest, heldCount, settledMs }: Member) =>
+      isClosing
+        ? heldCount > 0 || nowMs - settledMs < DRAIN_GRACE_MS
+        : heldCount > 0 && !isSubscriber && !isRequest && waitedMs < DRAIN_GRACE_MS
+    return [...this.#coordinators.values()].some(({ members }) => [...members].some(isAwaited))
   }
 
   /** Records all progress, because the broker stops. */

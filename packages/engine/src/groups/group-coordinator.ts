@@ -64,6 +64,8 @@ export interface GroupCoordinatorPort {
   isChanging(coordinator: GroupCoordinator): boolean
   /** Whether an erasure is pending. Until it has committed, no message is handed out. */
   isErasing(): boolean
+  /** Whether the broker is about to stop, and so hands out no message. @internal */
+  isDraining(): boolean
   /**
    * Called when there is more to do than fits in this turn of the event loop. `handleTurn` must then be called in
    * another turn.
@@ -413,7 +415,7 @@ export class GroupCoordinator {
     const { nextDueMs = Number.POSITIVE_INFINITY } = messages
     if (nextDueMs <= Math.min(nowMs, this.pauses.lastEndMs)) messages.takeDue(nowMs)
     this.#deadLetterWriter.resume(messages)
-    return !this.limits.isPausedAt(nowMs) && !this.#port.isErasing()
+    return !this.limits.isPausedAt(nowMs) && !this.#port.isErasing() && !this.#port.isDraining()
   }
 
   /** Tells workers whether they may prefetch, and tells the tenants which prefetched messages are stuck in a worker. */

@@ -82,6 +82,11 @@ export class SessionLifecycle {
     return this.#deadlines.nextMs
   }
 
+  /** See `Engine.handleStall`. Delayed wills and session expiries wait for clients to reconnect. @internal */
+  handleStall(lostMs: number): void {
+    this.#deadlines.postponeAll(lostMs)
+  }
+
   /** Called when this broker becomes the leader. Every connection to the previous leader counts as lost. */
   start(nowMs: number): void {
     const { state, queue } = this.#context

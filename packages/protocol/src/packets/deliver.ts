@@ -1,7 +1,7 @@
 import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../jobs/job-trait-table.js'
 import { ACK_RANGES_MAX, BATCH_RECORDS_MAX } from '../limits.js'
 import type { Offset } from '../numbers.js'
-import { addedLater, bytes, integer, list, nullable, offsetField, ranges, text, u32 } from './field.js'
+import { addedLater, bool, bytes, integer, list, nullable, offsetField, ranges, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
@@ -57,6 +57,8 @@ export interface CreditPacket {
   readonly clockMs?: number | null | undefined
   /** Replaces `slots` of the member's JOIN. */
   readonly slots?: number | null | undefined
+  /** The member leaves when its running work has ended. A single broker that stops waits for that, since 0.10.0. */
+  readonly isClosing?: boolean | null | undefined
 }
 
 /**
@@ -131,6 +133,7 @@ export const CREDIT: PacketTable<CreditPacket> = {
     kinds: addedLater(list(text(JOB_KIND_BYTES_MAX), WORKER_KINDS_MAX)),
     clockMs: addedLater(integer(0, Number.MAX_SAFE_INTEGER)),
     slots: addedLater(u32),
+    isClosing: addedLater(bool),
   },
 }
 

@@ -6,6 +6,8 @@ import { SteadyClock } from './steady-clock.js'
 /** The scheduler with the real clock and timers. */
 export class NodeScheduler implements Scheduler {
   readonly isMoved: boolean = false
+  /** @internal */
+  readonly mayStall: boolean = true
   readonly #clock: SteadyClock
 
   constructor(clock: SteadyClock = new SteadyClock()) {

@@ -803,6 +803,7 @@ export class Membership {
     if (this.isOver) return
     this.#isLeaving = true
     this.#giveBackUnbegun()
+    if (this.isWorking) this.#markDirty()
     this.#listener.handleReadable()
   }
 

@@ -62,6 +62,8 @@ interface Entry {
   kinds?: readonly string[]
   /** The slots that the client has last named. */
   slots?: number | undefined
+  /** Whether the client has said on this connection that the member is closing. */
+  hasSaidClosing?: boolean
 }
 
 /** A request of this connection that has no answer. */
@@ -177,7 +179,8 @@ export class Memberships {
     for (const membership of dirty) {
       const entry = this.#entries.get(membership.id)
       if (entry === undefined || !entry.isStanding) continue
-      if (!membership.isOver) this.#sendChangedSlots(entry)
+      if (membership.isOver) this.#sendClosing(entry)
+      else this.#sendChangedSlots(entry)
       // This comes early, or the messages that go back would be handed out again for the old credit.
       if (membership.takeRecall()) this.#sendRecall(entry)
       this.#sendSettlements(entry)
@@ -219,6 +222,7 @@ export class Memberships {
       return
     }
     entry.isStanding = true
+    entry.hasSaidClosing = false
     entry.nextSignMs = 0
     entry.membership.canPause = this.#port.hasFeature(TENANTS_FEATURE)
     entry.membership.canLog = this.#port.hasFeature(JOB_ROWS_FEATURE)
@@ -226,6 +230,7 @@ export class Memberships {
     entry.membership.handleJoined(packet, isNew)
     if (packet.cancelled != null) entry.membership.handleCancelled(packet.cancelled, this.#sentBy(entry))
     if (asked?.what === 'join') entry.membership.handleAnswer(asked.sentMs)
+    if (entry.membership.isOver) this.#sendClosing(entry)
     if (entry.leaving !== null) this.#sendSettlements(entry)
     this.#sendLeave(entry)
     if (entry.leaving !== null) return
@@ -384,6 +389,14 @@ export class Memberships {
     if (slots === entry.slots) return
     entry.slots = slots
     this.#port.send({ type: PacketType.CREDIT, subscriptionId: entry.membership.id, messages: 0, bytes: 0, slots })
+  }
+
+  /** Lets a broker that stops at the same time wait for the outcomes of the running work. */
+  #sendClosing(entry: Entry): void {
+    const { id: subscriptionId, isWorking } = entry.membership
+    if (entry.hasSaidClosing || entry.leaving !== null || !isWorking) return
+    entry.hasSaidClosing = true
+    this.#port.send({ type: PacketType.CREDIT, subscriptionId, messages: 0, bytes: 0, isClosing: true })
   }
 
   #sendProgress(membership: Membership): void {

@@ -72,6 +72,15 @@ test('a member that reconnects accepts the current settings of the group, and cr
   expect(pair.take()).toMatchObject([{ type: PacketType.JOIN, settings: NAMED }])
 })
 
+test('a member that closes with running work tells the broker', () => {
+  const { pair, held } = working(1)
+  const { membership } = held[0]!.handout
+  const closing = expect.objectContaining({ type: PacketType.CREDIT, isClosing: true })
+  membership.leave()
+  pair.session.flush(1000)
+  expect(pair.take()).toContainEqual(closing)
+})
+
 test('an outcome without an answer fails when the client is closed', () => {
   const { pair, held } = working(1)
   const codes: unknown[] = []

@@ -50,6 +50,11 @@ export class DisconnectedMembers {
     this.#roster.set(key, { untilMs: heldCount > 0 ? untilMs : nowMs, firstHandout, slots: runningMax })
   }
 
+  /** See `Engine.handleStall`. @internal */
+  handleStall(lostMs: number, nowMs: number): void {
+    for (const { member, untilMs } of this.#byKey.values()) this.keep(member, untilMs + lostMs, nowMs)
+  }
+
   /** Takes out the members that were away for too long. */
   takeDue(nowMs: number): Member[] {
     const due = [...this.#byKey.values()].filter(({ untilMs }) => untilMs <= nowMs).map(({ member }) => member)

@@ -261,6 +261,11 @@ export class HttpLeases {
     return new GomqError('MESSAGE_REASSIGNED', text)
   }
 
+  /** See `Engine.handleStall`. The log keeps the earlier ends. @internal */
+  handleStall(lostMs: number): void {
+    this.#deadlines.postponeAll(lostMs)
+  }
+
   /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */
   lapse(nowMs: number): void {
     while (this.nextMs <= nowMs) {

@@ -68,6 +68,8 @@ export class Member {
    * a packet.
    */
   isSilent: boolean = false
+  /** See `CreditPacket.isClosing`. @internal */
+  isClosing: boolean = false
   /** False while the log does not list a member with a key as connected. It gets no messages meanwhile. */
   isStored: boolean = true
   /** See `RosterEntry`. */

@@ -180,3 +180,20 @@ test('no message is lost, runs twice within a lease or overtakes its key, whatev
     workers.drain()
   })
 })
+
+test('a stall of the broker extends the leases that run, and no later ones', () => {
+  const bench = new TakingBench()
+  const inWorkAfter = (ms: number) => {
+    bench.nowMs += ms
+    bench.engine.handleTick(bench.nowMs)
+    bench.commitAll()
+    return bench.view.inWork
+  }
+  bench.publishFrom('jobs/a', ['a'])
+  bench.takeNow({ leaseMs: 5_000 })
+  bench.nowMs += 60_000
+  bench.engine.handleStall(60_000, bench.nowMs)
+  expect([inWorkAfter(4_900), inWorkAfter(200)]).toEqual([1, 0])
+  bench.takeNow({ leaseMs: 5_000 })
+  expect([inWorkAfter(4_900), inWorkAfter(200)]).toEqual([1, 0])
+})
