@@ -688,7 +688,7 @@ export class GroupCoordinator {
       inheritedLoss: () => this.#port.sharedLosses.ofInherited(this.name),
       pause: (tenant, untilMs) => this.#pause(tenant, untilMs),
       isChanging: () => this.#port.isChanging(this),
-      isCrowded: () => this.window.isCrowded(),
+      isCrowded: (parkedRanges) => this.window.isCrowded(parkedRanges),
       backlogsFill: () => this.window.backlogsFill(),
       buffers: this.#port.buffers,
       readBytesMax: () => this.#port.groupBufferBytesMax,

@@ -17,7 +17,7 @@ export interface KeyBacklogsPort {
   /** The key in `order` for which a backlog waits. */
   keyOf(name: string): string
   /** Whether so many messages are unfinished that no more should be parked, and the log can hold backlogs. */
-  isCrowded(): boolean
+  isCrowded(parkedRanges: number): boolean
   /** Called for a message that has left its backlog, because its turn has come. */
   handleReleased(offset: number): void
 }
@@ -46,7 +46,7 @@ export class KeyBacklogs {
   divert(level: number, batch: Uint8Array, ranges: number[]): number[] {
     const { backlogs, order } = this.#port
     const { table } = backlogs
-    const takesKeys = table.sizeOf('key') < GROUP_BACKLOGS_MAX && this.#port.isCrowded()
+    const takesKeys = table.sizeOf('key') < GROUP_BACKLOGS_MAX && this.#port.isCrowded(order.parkedRanges)
     if (!takesKeys && table.sizeOf('key') === 0) return ranges
     const base = baseOffsetOf(batch)
     return filterRanges(ranges, (index) => {

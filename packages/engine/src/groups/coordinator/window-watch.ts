@@ -53,11 +53,14 @@ export class WindowWatch {
     return this.#parts.memory.fillOfBacklogs(this.#parts.messages().ready.backlogs.table)
   }
 
-  /** Whether keys get backlogs, so that parked messages do not fill the window. May raise the feature level. */
-  isCrowded(): boolean {
+  /**
+   * Whether keys get backlogs, so that parked messages do not fill the window. May raise the feature level.
+   * @param parkedRanges  the ranges into which the parked messages can fall apart
+   */
+  isCrowded(parkedRanges: number): boolean {
     const { context } = this.#parts
     const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
-    if (this.#openRanges < rangesMin || this.backlogsFill() >= 1) return false
+    if (Math.max(this.#openRanges, parkedRanges) < rangesMin || this.backlogsFill() >= 1) return false
     if (context.queue.featureLevel >= TENANTS_LEVEL) return true
     if (![...this.#parts.memberSet.members].some(({ connection }) => connection.knowsJobs)) return false
     return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)

@@ -43,6 +43,7 @@ export class KeyOrder {
   /** Includes messages without a key, and those whose key is not read yet. */
   readonly #inWork = new ScatteredOffsets()
   readonly #port: KeyOrderPort
+  #rangeCount = 0
 
   constructor(port: KeyOrderPort) {
     this.#port = port
@@ -56,6 +57,14 @@ export class KeyOrder {
   /** Number of keys with an unfinished message. */
   get keyCount(): number {
     return this.#queues.size
+  }
+
+  /**
+   * Number of ranges behind the first range of each key. The ranges of different keys may touch now, but each can be
+   * left alone when the other keys have finished.
+   */
+  get parkedRanges(): number {
+    return this.#rangeCount - this.#queues.size
   }
 
   /** Whether a message of the key is unfinished. */
@@ -183,7 +192,9 @@ export class KeyOrder {
     if (queue !== undefined && this.#inWork.has(offset)) queue.inWork--
     this.#inWork.remove(offset, offset + 1)
     if (queue === undefined) return
+    this.#rangeCount -= queue.offsets.count
     queue.offsets.remove(offset, offset + 1)
+    this.#rangeCount += queue.offsets.count
     if (this.#pages.size > 0) this.#leavePage(pageOf(offset), queue)
     this.#advance(queue)
   }
@@ -246,7 +257,9 @@ export class KeyOrder {
     if (key === undefined) return undefined
     let queue = this.#queues.get(key)
     if (queue === undefined) this.#queues.set(key, (queue = { key, offsets: new OffsetRanges(), inWork: 0 }))
+    this.#rangeCount -= queue.offsets.count
     queue.offsets.add(offset, offset + 1)
+    this.#rangeCount += queue.offsets.count
     return queue
   }
 

@@ -24,7 +24,7 @@ export interface MessageLocksPort
   /** An earlier leader may have handed out the messages below this offset; 0: there was none. */
   readonly inheritedEnd: number
   /** Whether so many messages are unfinished that keys should get backlogs, and the log can hold these. */
-  isCrowded(): boolean
+  isCrowded(parkedRanges: number): boolean
   /** Called for a message that has left the backlog of its key. */
   handleReleased(offset: number): void
   /** Called when more messages are ready. */

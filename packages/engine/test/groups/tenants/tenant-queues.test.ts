@@ -493,6 +493,18 @@ test('a topic that leaves a group with backlogs and returns repeats nothing and 
   expect(bench.state.backlogs.formerOf('g')).toEqual([])
 })
 
+test('a stuck key does not fill the window when the messages between its own are finished', () => {
+  const bench = new GroupBench({ backlogLimits: { groupOpenRangesMax: 40, groupCrowdedRanges: 30 } })
+  bench.join(1, 'g', { settings: { filters: ['jobs/#'], orderBy: 'key' } })
+  const keys = Array.from({ length: 20 }, (_, i) => (i % 2 ? 'sound' : 'stuck'))
+  for (let batch = 0; batch < 6; batch++) bench.publishFrom('jobs/a', keys, { keys })
+  let done = 0
+  for (let next = take(bench).slice(1); next.length > 0; next = take(bench), done++) bench.settle(1, next)
+  expect(done).toBe(60)
+  bench.publishFrom('jobs/a', ['new'], { keys: ['other'] })
+  expect(texts(take(bench))).toEqual(['new'])
+})
+
 test('a key goes on after a cancelled message of its backlog, without another event', () => {
   const bench = new GroupBench({ backlogLimits: { groupCrowdedRanges: 1 } })
   bench.join(1, 'g', { settings: { filters: ['jobs/#'], orderBy: 'key' } })
