@@ -37,6 +37,16 @@ test.each(['function', 'file', 'nack'])('failFast gives the error of a %s, and n
   expect((await (await mq.subscribe('dead/g', { from: 'earliest' })).next()).value!.value).toBe(7)
 })
 
+test('with several groups, the error of one neither ends a failFast request nor its own retries', async () => {
+  const mq = await start()
+  const audit = mq.worker('#', { ...GROUP, retry: { delaysMs: [0] } }, ({ attempt }) => attempt > 1 || refuse())
+  audit.on('failed', () => {})
+  const audited = new Promise((resolve) => audit.on('completed', resolve))
+  const service = mq.worker('charge', { group: 'billing' }, (request) => audited.then(() => request.reply('charged')))
+  await Promise.all([audit.ready, service.ready])
+  expect((await mq.request('charge', 7, FAST)).value).toBe('charged')
+})
+
 test('failFast sends nothing while no client listens, even if the topic has a group', async () => {
   const mq = await start()
   await (await mq.subscribe('charge', GROUP)).close()

@@ -480,9 +480,9 @@ export class ConsumerGroups {
     this.qos0.handleUnlogged(batch, topic)
   }
 
-  /** Whether a group of this topic has a connected member. @internal */
-  hasMemberFor(topic: string): boolean {
-    return this.#matching(topic).some(({ members }) => members.size > 0)
+  /** Number of the groups of this topic that have a connected member. @internal */
+  listeningTo(topic: string): number {
+    return new Set(this.#matching(topic).filter(({ members }) => members.size > 0)).size
   }
 
   /** Reads committed batches of the wanted topics. */

@@ -7,12 +7,18 @@ import type { EngineContext } from '../engine-context.js'
 /** Handles INTERESTREQ. @throws GomqError INVALID_TOPIC, NOT_AUTHORIZED */
 export function answerInterest(
   { authorizer, delivery, send }: EngineContext,
-  groups: { hasMemberFor(topic: string): boolean },
+  groups: { listeningTo(topic: string): number },
   connection: Connection,
   { requestId, topic }: InterestreqPacket,
 ): void {
   validateTopicName(topic)
   new Principal(authorizer, connection.identity).publishes(topic)
-  const hasListener = delivery.isWanted(topic) || groups.hasMemberFor(topic)
-  send(connection.id, { type: PacketType.INTERESTRESP, requestId, hasListener })
+  const groupCount = groups.listeningTo(topic)
+  const hasListener = groupCount > 0 || delivery.isWanted(topic)
+  send(connection.id, {
+    type: PacketType.INTERESTRESP,
+    requestId,
+    hasListener,
+    ...(groupCount > 1 && { hasSeveralGroups: true }),
+  })
 }

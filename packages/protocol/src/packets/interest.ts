@@ -1,5 +1,5 @@
 import { TOPIC_BYTES_MAX } from '../limits.js'
-import { bool, text, u32 } from './field.js'
+import { addedLater, bool, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
@@ -19,6 +19,8 @@ export interface InterestrespPacket {
   readonly requestId: number
   /** Whether the topic has a subscriber, or a group with a consumer. */
   readonly hasListener: boolean
+  /** True if more than one group of the topic has a consumer. */
+  readonly hasSeveralGroups?: boolean | null | undefined
 }
 
 /** Fields of INTERESTREQ, in their order on the wire. */
@@ -30,5 +32,5 @@ export const INTERESTREQ: PacketTable<InterestreqPacket> = {
 /** Fields of INTERESTRESP, in their order on the wire. */
 export const INTERESTRESP: PacketTable<InterestrespPacket> = {
   name: 'INTERESTRESP',
-  fields: { requestId: u32, hasListener: bool },
+  fields: { requestId: u32, hasListener: bool, hasSeveralGroups: addedLater(bool) },
 }

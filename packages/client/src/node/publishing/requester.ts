@@ -21,8 +21,8 @@ export interface RequestOptions extends Pick<PublishOptions, 'qos' | 'key' | 'he
   readonly timeoutMs?: number
   /**
    * If true, the request rejects at once with NO_RESPONDERS if no client listens to the topic, and with
-   * RESPONDER_FAILED if a worker's handler fails. The worker then does not retry it. Costs one more round trip to the
-   * broker. By default the request waits for a reply until its timeout.
+   * RESPONDER_FAILED if a handler of the only listening group fails. That group then does not retry it. Costs one more
+   * round trip to the broker. By default the request waits for a reply until its timeout.
    */
   readonly failFast?: boolean
 }
@@ -50,6 +50,8 @@ export interface RequesterPort {
 }
 
 interface PendingRequest extends Waiter<Message> {
+  /** Whether the first failed attempt rejects the request. */
+  endsAtFailure: boolean
   /** Called when a responder reports a failed attempt. */
   handleFailure(reason: string): void
 }
@@ -96,9 +98,11 @@ export class Requester {
         let lastError: string | undefined
         const handleFailure = (reason: string) => {
           lastError = reason
-          if (options.failFast) reject(new GomqError('RESPONDER_FAILED', `the request to '${topic}' failed: ${reason}`))
+          if (pending.endsAtFailure)
+            reject(new GomqError('RESPONDER_FAILED', `the request to '${topic}' failed: ${reason}`))
         }
-        this.#pending.set(id, { resolve, reject, handleFailure })
+        const pending: PendingRequest = { resolve, reject, handleFailure, endsAtFailure: false }
+        this.#pending.set(id, pending)
         timer = setTimeout(() => reject(timeoutError(topic, timeoutMs, lastError)), timeoutMs)
         this.#send(id, topic, value, options, timeoutMs).catch(reject)
       })
@@ -111,14 +115,17 @@ export class Requester {
   async #send(id: string, topic: string, value: unknown, options: RequestOptions, timeoutMs: number): Promise<void> {
     this.#listening ??= this.#listen()
     const inbox = await this.#listening
-    if (options.failFast) await this.#checkListeners(topic, timeoutMs)
+    const listeners = options.failFast ? await this.#checkListeners(topic, timeoutMs) : undefined
+    const pending = this.#pending.get(id)
     // The request was aborted or timed out in the meantime.
-    if (!this.#pending.has(id)) return
+    if (pending === undefined) return
+    // Of several groups, the one that fails may be a bystander.
+    pending.endsAtFailure = listeners !== undefined && !listeners.hasSeveralGroups
     const headers = {
       ...options.headers,
       [REPLY_TO_HEADER]: inbox,
       [CORRELATION_ID_HEADER]: id,
-      ...(options.failFast && { [FAIL_FAST_HEADER]: 'true' }),
+      ...(pending.endsAtFailure && { [FAIL_FAST_HEADER]: 'true' }),
     }
     const { qos, key, signal } = options
     await this.#port.publish(topic, value, {
@@ -131,10 +138,10 @@ export class Requester {
     })
   }
 
-  async #checkListeners(topic: string, timeoutMs: number): Promise<void> {
+  async #checkListeners(topic: string, timeoutMs: number): Promise<InterestrespPacket> {
     validateTopicName(topic)
-    const answer = await this.#port.ask({ type: PacketType.INTERESTREQ, topic }, timeoutMs)
-    if ((answer as InterestrespPacket).hasListener) return
+    const answer = (await this.#port.ask({ type: PacketType.INTERESTREQ, topic }, timeoutMs)) as InterestrespPacket
+    if (answer.hasListener) return answer
     const message = `no client listens to '${topic}', so the request was not sent; start a responder, or try again`
     throw new GomqError('NO_RESPONDERS', message)
   }
