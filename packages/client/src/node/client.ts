@@ -85,7 +85,7 @@ import { Transaction } from './transactions/transaction.js'
 import { PublishOrder } from './typed/publish-order.js'
 import type { SchemaInput, SchemaOutput, StandardSchema } from './typed/standard-schema.js'
 import { TypedMessage } from './typed/typed-message.js'
-import { checkTyped, TypedTopic, type TypedTopicPort } from './typed/typed-topic.js'
+import { checkTyped, TypedTopic, type TypedTopicOptions, type TypedTopicPort } from './typed/typed-topic.js'
 import type { BatchOptions } from './workers/batches/worker-batch.js'
 import { type BatchHandler, Worker, type WorkerOptions, type WorkHandler } from './workers/worker.js'
 
@@ -654,8 +654,8 @@ export class GomqClient {
    *     const orders = mq.topic('orders', z.object({ id: z.number() }))
    *     await orders.publish({ id: 7 })
    */
-  topic<S extends StandardSchema>(name: string, schema: S): TypedTopic<S> {
-    return new TypedTopic(this as TypedTopicPort, name, schema, this.#typedOrder)
+  topic<S extends StandardSchema>(name: string, schema: S, options?: TypedTopicOptions): TypedTopic<S> {
+    return new TypedTopic(this as TypedTopicPort, name, schema, this.#typedOrder, options)
   }
 
   /**

@@ -70,6 +70,7 @@ export {
   type TypedSubscribeOptions,
   TypedSubscription,
   TypedTopic,
+  type TypedTopicOptions,
   type TypedWorkerOptions,
 } from './typed/typed-topic.js'
 export type { BatchOptions } from './workers/batches/worker-batch.js'

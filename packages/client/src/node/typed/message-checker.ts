@@ -1,5 +1,5 @@
 import type { Message } from '../subscribing/message.js'
-import { readValue } from './read-value.js'
+import { type PayloadForm, readValue } from './read-value.js'
 import type { StandardSchema } from './standard-schema.js'
 import { InvalidMessageError } from './typed-message.js'
 
@@ -16,15 +16,18 @@ export class MessageChecker<T, M extends Message, Typed> {
   readonly #schema: StandardSchema<unknown, T>
   readonly #onInvalid: OnInvalid<M> | undefined
   readonly #typed: (source: M, value: T) => Typed
+  readonly #form: PayloadForm | undefined
 
   constructor(
     schema: StandardSchema<unknown, T>,
     onInvalid: OnInvalid<M> | undefined,
     typed: (source: M, value: T) => Typed,
+    form?: PayloadForm,
   ) {
     this.#schema = schema
     this.#onInvalid = onInvalid
     this.#typed = typed
+    this.#form = form
   }
 
   /** Wraps a loop, so that it yields only messages that match the schema. */
@@ -52,10 +55,10 @@ export class MessageChecker<T, M extends Message, Typed> {
    * @throws InvalidMessageError  the message does not match, and there is no `onInvalid`
    */
   async check(message: M): Promise<Typed | undefined> {
-    const result = await readValue(this.#schema, message)
+    const result = await readValue(this.#schema, message, this.#form)
     if (result.issues === undefined) return this.#typed(message, result.value)
     const isThrown = this.#onInvalid === undefined
-    const error = new InvalidMessageError(message, result.issues, result.cause, isThrown)
+    const error = new InvalidMessageError(message, result.issues, result.cause, isThrown, this.#form)
     if (this.#onInvalid === undefined) throw error
     await this.#onInvalid(error)
     return undefined

@@ -5,11 +5,8 @@ import type { AckOptions, GroupMessage, NackOptions, PostponeOptions } from '../
 import type { JobEnd } from '../jobs/job-results.js'
 import type { Message, ReplyOptions } from '../subscribing/message.js'
 import { messageOf } from '../thrown-value.js'
-import { isEmpty } from './read-value.js'
+import { type PayloadForm, payloadAdvice } from './read-value.js'
 import { issuesText, type SchemaIssue } from './standard-schema.js'
-
-const EMPTY_ADVICE =
-  '; its payload is empty, as in a tombstone or a cleared retained value; to receive it as null, let the schema allow null'
 
 /** A message whose value matches its topic's schema. */
 export class TypedMessage<T, M extends Message = Message> {
@@ -163,14 +160,13 @@ export class InvalidMessageError<M extends Message = Message> extends GomqError 
   // biome-ignore-end lint/complexity/noThisInStatic: `this` is the subclass.
 
   /** @ignore */
-  constructor(source: M, issues: readonly SchemaIssue[], cause?: unknown, isThrown = true) {
+  constructor(source: M, issues: readonly SchemaIssue[], cause?: unknown, isThrown = true, form?: PayloadForm) {
     const reason =
       issues.length > 0 ? issuesText(issues) : cause instanceof Error ? messageOf(cause) : 'it cannot be decoded'
     const queue = queueOf(source.topic)
     const subject =
       queue === undefined ? `message at offset ${source.offset} of '${source.topic}'` : `job of '${queue}'`
-    const advice = queue === undefined && isEmpty(source) ? EMPTY_ADVICE : ''
-    const message = `the ${subject} does not fit its schema: ${reason}${advice}`
+    const message = `the ${subject} does not fit its schema: ${reason}${payloadAdvice(source, form)}`
     super('BAD_RECORD', isThrown ? `${message}; to skip it, call error.source.ack()` : message, { cause })
     this.issues = issues
     this.source = source

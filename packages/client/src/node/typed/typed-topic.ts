@@ -4,7 +4,7 @@ import type { GroupMessage } from '../groups/group-message.js'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
 import * as internal from '../member-keys.js'
-import { callback, optionsObject, refuse } from '../options/option-rules.js'
+import { callback, checkOptions, isRecord, oneOf, optionRules, optionsObject, refuse } from '../options/option-rules.js'
 import type { PublishOptions, SubscribeOptions } from '../options/options.js'
 import type { WithOwnFields } from '../options/own-fields.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publishing/schedules.js'
@@ -19,6 +19,17 @@ import { MessageChecker, type OnInvalid } from './message-checker.js'
 import type { PublishOrder } from './publish-order.js'
 import type { SchemaInput, SchemaOutput, StandardSchema } from './standard-schema.js'
 import { TypedGroupMessage, TypedMessage } from './typed-message.js'
+
+/** Options of `client.topic`. */
+export interface TypedTopicOptions {
+  /**
+   * How a received payload is read for the schema. By default an MQTT payload is text if it is valid UTF-8, and text
+   * that the schema refuses is tried as JSON. Binary readings need `'bytes'`, because some of them are valid UTF-8.
+   */
+  readonly payload?: 'bytes' | 'text' | 'json' | undefined
+}
+
+const TOPIC_RULES = optionRules<TypedTopicOptions>({ payload: oneOf('bytes', 'text', 'json') }, 'topic')
 
 /** Options of `topic.subscribe`. */
 export interface TypedSubscribeOptions extends SubscribeOptions {
@@ -72,9 +83,10 @@ export class TypedTopic<S extends StandardSchema> {
   readonly schema: S
   readonly #port: TypedTopicPort
   readonly #order: PublishOrder
+  readonly #payload: TypedTopicOptions['payload']
 
   /** @ignore */
-  constructor(port: TypedTopicPort, name: string, schema: S, order: PublishOrder) {
+  constructor(port: TypedTopicPort, name: string, schema: S, order: PublishOrder, options?: TypedTopicOptions) {
     if (typeof name !== 'string') refuse('the name of a topic', name, 'text')
     if (typeof schema?.['~standard']?.validate !== 'function')
       refuse('schema', schema, 'one of zod, valibot or any library with Standard Schema')
@@ -82,6 +94,7 @@ export class TypedTopic<S extends StandardSchema> {
     this.schema = schema
     this.#port = port
     this.#order = order
+    this.#payload = isRecord(options) ? (checkOptions(options!, TOPIC_RULES).payload ?? undefined) : undefined
   }
 
   /**
@@ -90,7 +103,7 @@ export class TypedTopic<S extends StandardSchema> {
    * @throws GomqError INVALID_ARGUMENT  the filter does not match `name`
    */
   at(name: string): TypedTopic<S> {
-    const topic = new TypedTopic(this.#port, name, this.schema, this.#order)
+    const topic = new TypedTopic(this.#port, name, this.schema, this.#order, { payload: this.#payload })
     if (!topicMatches(this.name, name)) refuse('the topic', name, `one that '${this.name}' matches`)
     return topic
   }
@@ -204,7 +217,7 @@ export class TypedTopic<S extends StandardSchema> {
     typed: (source: M, value: SchemaOutput<S>) => Typed,
   ): MessageChecker<SchemaOutput<S>, M, Typed> {
     if (onInvalid !== undefined && !callback.accepts(onInvalid)) refuse('onInvalid', onInvalid, callback.expected)
-    return new MessageChecker(this.schema as StandardSchema<unknown, SchemaOutput<S>>, onInvalid, typed)
+    return new MessageChecker(this.schema as StandardSchema<unknown, SchemaOutput<S>>, onInvalid, typed, this.#payload)
   }
 }
 
