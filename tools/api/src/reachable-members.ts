@@ -30,7 +30,8 @@ export class ReachableMembers {
       for (const exported of checker.getExportsOfModule(module)) {
         const symbol = exported.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported
         if (symbol.flags & SymbolFlags.Type) this.#visit(exported.name, checker.getDeclaredTypeOfSymbol(symbol))
-        if (symbol.flags & SymbolFlags.Value && !this.#isUnobtainable(module, exported)) this.#visit(exported.name, checker.getTypeOfSymbol(symbol))
+        if (symbol.flags & SymbolFlags.Value && !this.#isUnobtainable(module, exported))
+          this.#visit(exported.name, checker.getTypeOfSymbol(symbol))
       }
   }
 
