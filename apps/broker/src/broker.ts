@@ -10,6 +10,7 @@ import type { Archiver } from '@gomq/storage/archive/internal'
 import type { BrokerOptions } from './broker-options.js'
 import type { BrokerState } from './broker-state.js'
 import type { ClientHistory } from './clients/client-history.js'
+import type { HistoryRecorder } from './clients/history-recorder.js'
 import type { LocalPublisher } from './clients/local-publisher.js'
 import type { LocalSubscriber, LocalSubscription, SubscriptionReader } from './clients/local-subscriber.js'
 import { refuseClient } from './clients/refuse-client.js'
@@ -232,6 +233,11 @@ export class Broker extends ReleasedCommands {
   /** @internal */
   get clientHistory(): ClientHistory {
     return this.#leaderRole().driver.recorder.history
+  }
+
+  /** Undefined unless this broker leads. @internal */
+  get historyRecorder(): HistoryRecorder | undefined {
+    return this.#roles.leaderRole?.driver.recorder
   }
 
   /** The users, as far as this broker has read the log; undefined while it has no state. */
@@ -536,4 +542,15 @@ export class Broker extends ReleasedCommands {
 /** Recent disconnects and refusals. @throws GomqError NOT_LEADER, NO_LEADER  the broker does not lead */
 export function clientHistoryOf(broker: Broker): ClientHistory {
   return broker.clientHistory
+}
+
+/** Adds a connection that the engine never saw to the history and the metrics, which only a leader keeps. */
+export function recordRefusal(
+  broker: Broker,
+  remote: string,
+  { code, message }: Pick<GomqError, 'code' | 'message'>,
+  protocol: string,
+): void {
+  broker.historyRecorder?.handleTurnedAway(protocol, remote, code, message)
+  broker.clientMeasures?.handleRefusal(code)
 }

@@ -35,6 +35,20 @@ export class HistoryRecorder {
     this.#clients.set(peer, { protocol, remote, clientId: '', user: undefined, isAuthenticated: false })
   }
 
+  /** A listener has refused a connection, before its client could name itself. */
+  handleTurnedAway(protocol: string, remote: string, code: ErrorCode, message: string): void {
+    const event = {
+      clientId: '',
+      protocol,
+      remote,
+      kind: 'connection-refused',
+      reason: 'error',
+      code,
+      message,
+    } as const
+    this.history.add(event, false, this.#nowMs())
+  }
+
   /** More is known about the client. */
   handleIdentity(peer: Peer, known: Partial<Client>): void {
     const client = this.#clients.get(peer)

@@ -32,6 +32,7 @@ import { ClientListeners, type ClientListenersOptions } from './sockets/client-l
 import { type DescriptorBudget, descriptorLimit, shareDescriptors } from './sockets/descriptor-budget.js'
 import { listenOn } from './sockets/listen-on.js'
 import { OpenConnections } from './sockets/open-connections.js'
+import { refusalRecorder } from './sockets/refusal-recorder.js'
 import { ChartRecorder } from './status/chart-recorder.js'
 import { StatusTopics } from './status/status-topics.js'
 import type { CertificateFiles } from './tls/certificate-files.js'
@@ -193,7 +194,8 @@ export class BrokerProcess {
       onFailure,
     })
     const { mqtt, connectionsPerAddressMax } = configuration
-    const connections = new OpenConnections({ ...budget, connectionsPerAddressMax })
+    const recordRefusal = refusalRecorder(broker, log)
+    const connections = new OpenConnections({ ...budget, connectionsPerAddressMax }, recordRefusal)
     const nativeClients = nativeProtocol(joinBytes)
     const memory = memoryPlan(configuration.memoryBytes)
     const { topicCacheBytes } = memory
@@ -210,8 +212,8 @@ export class BrokerProcess {
       cluster?.forwardClients({ broker, connections, protocol: mqttClients, log }) ??
       ((wire, protocol) => broker.accept(wire, protocol))
     const secure: ClientListenersOptions['secure'] =
-      certificates && ((protocol) => withTls(certificates, protocol, log))
-    const loadBalancers = new LoadBalancers(configuration.proxyFrom, log)
+      certificates && ((protocol) => withTls(certificates, protocol, recordRefusal))
+    const loadBalancers = new LoadBalancers(configuration.proxyFrom, recordRefusal)
     const shared = { connections, loadBalancers, log, ...(secure && { secure }), accept }
     const httpOptions: HttpEndpointsOptions = {
       broker,
@@ -223,6 +225,7 @@ export class BrokerProcess {
           : new SingleSignOn(broker, configuration, (name) => declared?.has(name) === true),
       hasPlain: httpPlain !== undefined,
       loadBalancers,
+      recordRefusal,
       webSocketIntake: mqtt && new ClientIntake({ protocol: mqttClients, isPlain: true, connections, accept }),
       webSocketBytesMax: memory.webSocketBytesMax,
       requestBytesMax: memory.httpBytesMax,

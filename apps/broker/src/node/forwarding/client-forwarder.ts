@@ -160,7 +160,7 @@ export class ClientForwarder {
       epoch = broker.leader.epoch
       return broker.leader.addresses.replication
     }, purpose)
-    const refusal = isWaiting() ? connections.addLink(socket) : tooLate()
+    const refusal = isWaiting() ? connections.addLink(socket, wire.remote) : tooLate()
     if (refusal !== undefined) {
       socket.destroy()
       throw refusal

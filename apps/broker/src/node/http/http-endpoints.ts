@@ -1,4 +1,4 @@
-import type { Server, Socket } from 'node:net'
+import type { DropArgument, Server, Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import { GomqError } from '@gomq/protocol'
 import { ADMIN_PREAMBLE } from '@gomq/protocol/internal'
@@ -9,6 +9,7 @@ import type { Endpoint } from '../configuration/option-parsers.js'
 import { AlertMonitor } from '../operations/alerts/alert-monitor.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
 import type { ClientIntake } from '../sockets/client-intake.js'
+import type { RefusalRecorder } from '../sockets/refusal-recorder.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
 import { NativePortClients } from './access/native-port-clients.js'
 import { UncertifiedClients } from './access/uncertified-clients.js'
@@ -27,6 +28,7 @@ export interface HttpEndpointsOptions extends HttpServerOptions {
   readonly hasPlain: boolean
   /** Load balancers whose connections begin with a PROXY header. */
   readonly loadBalancers: LoadBalancers
+  readonly recordRefusal: RefusalRecorder
   /** Accepts MQTT clients over WebSocket; undefined: MQTT is off. */
   readonly webSocketIntake: ClientIntake | undefined
   /** Origins of web pages that may connect over WebSocket, in addition to the broker's own. */
@@ -52,7 +54,7 @@ export class HttpEndpoints {
   #isClosed = false
 
   constructor(options: HttpEndpointsOptions) {
-    const { certificates, hasPlain, loadBalancers, log } = options
+    const { certificates, hasPlain, loadBalancers, recordRefusal } = options
     const connectionsMax = Math.ceil((options.connectionsMax ?? HTTP_CONNECTIONS_MAX) / (hasPlain ? 2 : 1))
     const uncertified = new UncertifiedClients()
     const troubles = new AlertMonitor(options.broker, certificates)
@@ -88,8 +90,13 @@ export class HttpEndpoints {
         handleUpgraded: (socket) => leaveUncounted(socket, socket instanceof TLSSocket ? this.#https!.server : http),
       }).serve(http)
     loadBalancers.standBefore(http, true)
+    const message = `the HTTP port has ${connectionsMax} connections, its limit; raise --http-connections-max or close some`
+    const recordDrop = (from?: DropArgument) =>
+      recordRefusal(`${from?.remoteAddress}:${from?.remotePort}`, { code: 'LIMIT_EXCEEDED', message })
+    http.on('drop', recordDrop)
     if (certificates === undefined) return
-    this.#https = new HttpsListener({ http, certificates, uncertified, connectionsMax, loadBalancers, log })
+    this.#https = new HttpsListener({ http, certificates, uncertified, connectionsMax, loadBalancers, recordRefusal })
+    this.#https.server.on('drop', recordDrop)
   }
 
   /** The address that the server is bound to; undefined before it listens. */

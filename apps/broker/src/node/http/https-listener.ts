@@ -1,9 +1,8 @@
 import type { Server as HttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
-
-import type { BrokerLog } from '../../broker-log.js'
 import type { Endpoint } from '../configuration/option-parsers.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
+import type { RefusalRecorder } from '../sockets/refusal-recorder.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
 import { withTls } from '../tls/tls-handshake.js'
 import { refuseOn } from './access/malformed-requests.js'
@@ -19,7 +18,7 @@ export interface HttpsListenerOptions {
   readonly connectionsMax: number
   /** Load balancers whose connections begin with a PROXY header. */
   readonly loadBalancers: LoadBalancers
-  readonly log: BrokerLog
+  readonly recordRefusal: RefusalRecorder
 }
 
 /** Accepts HTTP over TLS for an HTTP server, which may also listen without TLS. */
@@ -27,7 +26,7 @@ export class HttpsListener {
   readonly server: Server
   readonly #http: HttpServer
 
-  constructor({ http, certificates, uncertified, connectionsMax, loadBalancers, log }: HttpsListenerOptions) {
+  constructor({ http, certificates, uncertified, connectionsMax, loadBalancers, recordRefusal }: HttpsListenerOptions) {
     this.#http = http
     const accept = (socket: Socket) => void http.emit('connection', socket)
     const take = withTls(
@@ -42,7 +41,10 @@ export class HttpsListener {
           } else refuseOn(socket, { status: 400, reason: 'Bad Request', detail: refusal.message, code: refusal.code })
         },
       },
-      log,
+      // A connection without a certificate stays, and each of its refused requests is recorded.
+      (remote, refusal) => {
+        if (refusal.code !== 'AUTH_FAILED') recordRefusal(remote, refusal)
+      },
     )
     this.server = createServer({ noDelay: true, allowHalfOpen: true }, take)
     loadBalancers.standBefore(this.server, true)

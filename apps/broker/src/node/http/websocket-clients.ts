@@ -4,11 +4,11 @@ import type { Duplex } from 'node:stream'
 import { CONNECT_FRAME_BYTES_MAX, GomqError } from '@gomq/protocol'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { WebSocket, WebSocketServer } from 'ws'
-import type { BrokerLog } from '../../broker-log.js'
 import { takesTooMuch } from '../../shared-buffer.js'
 import { placeOf, remoteOf } from '../origin/client-origin.js'
 import { missingProxyHeader } from '../origin/proxy-header.js'
 import type { ClientIntake } from '../sockets/client-intake.js'
+import type { RefusalRecorder } from '../sockets/refusal-recorder.js'
 import { browserGuard } from './access/guard.js'
 import { refuseOn } from './access/malformed-requests.js'
 import type { NativePortClients } from './access/native-port-clients.js'
@@ -44,7 +44,7 @@ export interface WebSocketClientsOptions {
   readonly uncertified: UncertifiedClients
   /** These connections carry only HTTP: they must not reach MQTT where its own addresses are closed to them. */
   readonly nativePort?: NativePortClients
-  readonly log: BrokerLog
+  readonly recordRefusal: RefusalRecorder
 }
 
 /** MQTT over WebSocket at the paths `/mqtt` and `/` of the HTTP port. */
@@ -73,7 +73,7 @@ export class WebSocketClients {
       socket.on('error', () => undefined)
       this.#open(request, socket, head).catch((error: unknown) => {
         const { code, message } = GomqError.from(error)
-        this.#options.log.info({ remote: remoteOf(socket), reason: message }, 'a client was refused')
+        this.#options.recordRefusal(remoteOf(socket), { code, message }, 'mqtt')
         const status = code === 'INVALID_ARGUMENT' ? 400 : 403
         refuseOn(socket, { status, reason: STATUS_CODES[status]!, detail: message, code })
       })

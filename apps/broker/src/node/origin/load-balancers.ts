@@ -1,5 +1,5 @@
 import { BlockList, isIPv6, type Server, type Socket } from 'node:net'
-import type { BrokerLog } from '../../broker-log.js'
+import type { RefusalRecorder } from '../sockets/refusal-recorder.js'
 import { isOriginTold, originOf, remoteOf, tellOrigin } from './client-origin.js'
 import { readProxyHeader } from './read-proxy-header.js'
 
@@ -10,12 +10,12 @@ import { readProxyHeader } from './read-proxy-header.js'
 export class LoadBalancers {
   readonly #addresses = new BlockList()
   readonly #isEmpty: boolean
-  readonly #log: BrokerLog
+  readonly #record: RefusalRecorder
 
   /** @param networks  addresses, or networks such as `10.0.0.0/8` */
-  constructor(networks: readonly string[], log: BrokerLog) {
+  constructor(networks: readonly string[], record: RefusalRecorder) {
     this.#isEmpty = networks.length === 0
-    this.#log = log
+    this.#record = record
     for (const network of networks) {
       const [address = '', prefix] = network.split('/')
       const family = isIPv6(address) ? 'ipv6' : 'ipv4'
@@ -41,7 +41,7 @@ export class LoadBalancers {
       this.#learnOrigin(socket, takesBrokers).then(
         () => pass(socket),
         (error: Error) => {
-          this.#log.info({ remote: remoteOf(socket), reason: error.message }, 'a client was refused')
+          this.#record(remoteOf(socket), { code: 'PROTOCOL_ERROR', message: `--proxy-from: ${error.message}` })
           socket.destroy()
         },
       )

@@ -59,7 +59,9 @@ export class ClientIntake {
     this.#options = options
     const accept = (socket: Socket, connection = socket) => this.#sort(socket, this.#refusals.get(connection))
     const secured = options.isPlain === true ? undefined : options.secure
-    this.#begin = secured?.({ accept, refuse: (socket, refusal) => this.#greet(socket, refusal) }) ?? accept
+    this.#begin =
+      secured?.({ name: options.protocol.name, accept, refuse: (socket, refusal) => this.#greet(socket, refusal) }) ??
+      accept
   }
 
   /**
@@ -72,7 +74,7 @@ export class ClientIntake {
       socket.destroy()
       return
     }
-    const refusal = this.#options.connections.add(socket, place.address)
+    const refusal = this.#options.connections.add(socket, place.address, this.#options.protocol.name)
     if (refusal !== undefined) this.#refusals.set(socket, refusal)
     if (stream !== socket) this.#streams.set(socket, stream)
     // Ignore socket errors: the client may disconnect while the connection waits in `#turns`.

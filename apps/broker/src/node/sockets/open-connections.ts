@@ -2,7 +2,9 @@ import type { Socket } from 'node:net'
 import { TABLE_RESERVE_SHARE } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import { isLoopback } from '../configuration/loopback.js'
+import { remoteOf } from '../origin/client-origin.js'
 import { refusalsMax } from './descriptor-budget.js'
+import type { RefusalRecorder } from './refusal-recorder.js'
 
 /** Limits for the number of connected clients. */
 export interface ConnectionLimits {
@@ -17,13 +19,15 @@ export interface ConnectionLimits {
 /** The open connections of all TCP listeners. They share one set of limits, whatever their protocol. */
 export class OpenConnections {
   readonly #limits: ConnectionLimits
+  readonly #record: RefusalRecorder | undefined
   readonly #sockets = new Set<Socket>()
   /** Number of the sockets that are being refused. They take no place of the reserve. */
   #refused = 0
   #links = 0
   readonly #perAddress = new Map<string, number>()
 
-  constructor(limits: ConnectionLimits) {
+  constructor(limits: ConnectionLimits, record?: RefusalRecorder) {
+    this.#record = record
     this.#limits = limits
   }
 
@@ -32,7 +36,7 @@ export class OpenConnections {
    * @param address  the client's address
    * @returns why the client must be refused; undefined if it is accepted
    */
-  add(socket: Socket, address: string): GomqError | undefined {
+  add(socket: Socket, address: string, protocol?: string): GomqError | undefined {
     const { connectionsMax } = this.#limits
     const count = (this.#perAddress.get(address) ?? 0) + 1
     this.#perAddress.set(address, count)
@@ -40,6 +44,7 @@ export class OpenConnections {
     socket.once('close', () => this.#forget(socket, address))
     const refusal = this.#isBeyondReserve ? this.#full() : this.#refusalOf(address, count)
     if (refusal === undefined) return undefined
+    this.#record?.(remoteOf(socket), refusal, protocol)
     this.#refused++
     socket.once('close', () => this.#refused--)
     // The reserve and the refused clients share the descriptors beyond the limit.
@@ -49,12 +54,16 @@ export class OpenConnections {
 
   /**
    * Counts a connection to the leader until it closes.
+   * @param remote  the address of the forwarded client
    * @returns why it must be closed; undefined if it may stay
    */
-  addLink(socket: Socket): GomqError | undefined {
+  addLink(socket: Socket, remote: string): GomqError | undefined {
     this.#links++
     socket.once('close', () => this.#links--)
-    return this.#isBeyondReserve ? this.#full() : undefined
+    if (!this.#isBeyondReserve) return undefined
+    const refusal = this.#full()
+    this.#record?.(remote, refusal)
+    return refusal
   }
 
   destroy(): void {

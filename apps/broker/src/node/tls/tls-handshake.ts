@@ -3,9 +3,9 @@ import { createServer, type TLSSocket } from 'node:tls'
 import { GomqError } from '@gomq/protocol'
 import { certificateComplaint, TLS_VERSION_MIN } from '@gomq/protocol/node'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
-import type { BrokerLog } from '../../broker-log.js'
 import { CONNECT_TIMEOUT_MS } from '../../limits.js'
 import { inheritOrigin, remoteOf } from '../origin/client-origin.js'
+import type { RefusalRecorder } from '../sockets/refusal-recorder.js'
 import type { ServerCertificates } from './server-certificates.js'
 
 /** Ciphers with forward secrecy and authenticated encryption. */
@@ -20,6 +20,8 @@ const HANDSHAKE_RECORD = 0x16
 
 /** Takes over the connections of one protocol, whether this broker or another one has accepted them. */
 export interface SocketProtocol {
+  /** For the record of a refusal. */
+  readonly name?: string | undefined
   /** @param connection  the socket that the listener has accepted, if `socket` is a TLS connection on it */
   accept(socket: Socket, connection?: Socket): void
   /** Tells the client in its protocol why it is refused, and closes. Ignores everything that the client sends. */
@@ -34,7 +36,7 @@ export interface SocketProtocol {
 export function withTls(
   certificates: ServerCertificates,
   protocol: SocketProtocol,
-  log: BrokerLog,
+  record: RefusalRecorder,
 ): (socket: Socket) => void {
   const options = () => ({ ...certificates.credentials, ciphers: CIPHERS, minVersion: TLS_VERSION_MIN }) as const
   // This server never listens. It only makes handshakes for connections that it is given.
@@ -47,6 +49,10 @@ export function withTls(
   })
   /** Connections during their handshake, by the addresses of both ends. */
   const connections = new Map<string, Socket>()
+  const refuse = (socket: Socket, refusal: GomqError) => {
+    record(remoteOf(socket), refusal, protocol.name)
+    protocol.refuse(socket, refusal)
+  }
   certificates.onRenewed(() => server.setSecureContext(options()))
   server.on('secureConnection', (socket: TLSSocket) => {
     const connection = connections.get(endsOf(socket))
@@ -56,8 +62,7 @@ export function withTls(
     const { ca } = certificates.credentials
     const complaint = ca === undefined ? undefined : certificateComplaint(socket, { ca })
     if (complaint === undefined) return protocol.accept(socket, connection)
-    log.info({ remote: remoteOf(socket), reason: complaint }, 'a client was refused')
-    protocol.refuse(
+    refuse(
       socket,
       new GomqError(
         'AUTH_FAILED',
@@ -67,7 +72,8 @@ export function withTls(
   })
   server.on('tlsClientError', (error, socket) => {
     const remote = remoteOf(connections.get(endsOf(socket)) ?? socket)
-    log.info({ remote, reason: error.message.trim() }, 'a TLS handshake failed')
+    const message = `a TLS handshake failed; the client needs ${TLS_VERSION_MIN} or later, and must trust --tls-cert: ${error.message.trim()}`
+    record(remote, { code: 'PROTOCOL_ERROR', message }, protocol.name)
     socket.destroy()
   })
   return (socket) =>
@@ -78,11 +84,13 @@ export function withTls(
         socket.once('close', () => connections.get(ends) === socket && connections.delete(ends))
         server.emit('connection', socket)
       } else
-        protocol.refuse(
+        refuse(
           socket,
           new GomqError(
             'PROTOCOL_ERROR',
-            'this address uses TLS; use gomqs:// instead of gomq://, and https:// instead of http://',
+            protocol.name === 'mqtt'
+              ? 'this address uses TLS; use mqtts:// instead of mqtt://, or open a port without TLS with --mqtt-plain'
+              : 'this address uses TLS; use gomqs:// instead of gomq://, and https:// instead of http://',
           ),
         )
     })
