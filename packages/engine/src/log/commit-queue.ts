@@ -214,6 +214,11 @@ export class CommitQueue {
     return this.#comingRetained
   }
 
+  /** An offset in the newest batch that gives the topic a retained message, committed or not. @internal */
+  retainedOffsetOf(topic: string): number | undefined {
+    return this.#newestRetained.get(topic) ?? this.#state.retained.offsetOf(topic)
+  }
+
   hasRetained(topic: string): boolean {
     const isRetained = ({ batch, topic: its }: PendingBatch) =>
       its === topic && (attributesOf(batch) & Attribute.RETAIN) !== 0

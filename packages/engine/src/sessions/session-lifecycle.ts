@@ -47,6 +47,7 @@ import type { Session } from '../state/sessions/sessions.js'
 import { extraBytesOfSession } from '../state/sessions/sessions.js'
 import { lastLossEnd } from '../state/skipped-offsets.js'
 import { ClientInstances } from './client-instances.js'
+import { InheritedWills } from './inherited-wills.js'
 import { Openings } from './openings.js'
 import type { SessionExpiry } from './session-expiry.js'
 
@@ -70,10 +71,12 @@ export class SessionLifecycle {
   readonly #openings = new Openings()
   /** Earliest time for the wills of clients that were connected to the previous leader. */
   #graceEndsMs = 0
+  #inheritedWills: InheritedWills
 
   constructor(context: EngineContext, publishHandler: PublishHandler, expiry: SessionExpiry) {
     this.#expiry = expiry
     this.#instances = new ClientInstances(context.options.limits.budgetBytes)
+    this.#inheritedWills = new InheritedWills(context.queue, [])
     this.#context = context
     this.#publishHandler = publishHandler
   }
@@ -91,6 +94,7 @@ export class SessionLifecycle {
   start(nowMs: number): void {
     const { state, queue } = this.#context
     this.#graceEndsMs = nowMs + CLIENTS_LOST_GRACE_MS
+    this.#inheritedWills = new InheritedWills(queue, state.sessions.values())
     let lost: ControlRecord[] = []
     for (const session of state.sessions.values()) {
       const { clientId, will, closedAtMs } = session
@@ -348,7 +352,7 @@ export class SessionLifecycle {
     ]
   }
 
-  /** Publishes the will of a disconnected client, unless its user may no longer publish to the topic. */
+  /** Publishes the will of a disconnected client, unless it is outdated or its user may no longer publish it. */
   #publishWill(clientId: string, will: Uint8Array, nowMs: number): void {
     const { authorizer } = this.#context
     const { user, clientId: ownId } = partsOfSessionKey(clientId)
@@ -358,7 +362,7 @@ export class SessionLifecycle {
       const topic = topicOf(will)
       if (!isBridgeState(topic, clientId) && authorizer.mayPublish(owner, topic) !== undefined) return
     }
-    this.#publishHandler.publishWill(will, nowMs)
+    this.#inheritedWills.unlessOutdated(will, () => this.#publishHandler.publishWill(will, nowMs))
   }
 
   #accept(connection: Connection, packet: ConnectPacket, sessionPresent: boolean): void {

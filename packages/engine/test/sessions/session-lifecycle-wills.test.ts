@@ -353,3 +353,51 @@ test('a client that reconnects and is lost again before it was accepted leaves i
   bench.pass(3_601_000)
   expect(bench.engine.stats['sessions']).toBe(0)
 })
+
+describe('a will that a new leader has inherited', () => {
+  const retained = (text: string) => will(text, { retain: true })
+
+  /** A restarted broker that holds these wills, and an old retained value of their topic. Client 9 is connected. */
+  function restarted(...inherited: Uint8Array[]): EngineBench {
+    const bench = new EngineBench()
+    for (const [at, one] of inherited.entries()) bench.connect(at + 1, `c${at}`, { will: one })
+    bench.sendPublish(1, 'wills/c', ['old'], { retain: true })
+    bench.commitAll()
+    bench.crash()
+    bench.connect(LISTENER, null)
+    bench.subscribe(LISTENER, 1, ['wills/#'])
+    bench.connect(9, null)
+    return bench
+  }
+
+  test.each([true, false])('does not replace a value that was retained since (committed: %s)', (isCommitted) => {
+    const bench = restarted(retained('offline'))
+    bench.sendPublish(9, 'wills/c', ['online'], { retain: true })
+    if (isCommitted) bench.commitAll()
+    else bench.sendConnect(3, 'c0', { cleanSession: true })
+    bench.pass(CLIENTS_LOST_GRACE_MS)
+    expect(wills(bench)).toEqual(['online'])
+  })
+
+  test('replaces an older value, and another inherited will', () => {
+    const bench = restarted(retained('one'), retained('two'))
+    bench.pass(CLIENTS_LOST_GRACE_MS)
+    expect(wills(bench).sort()).toEqual(['one', 'two'])
+  })
+
+  test('is always published if it is not retained', () => {
+    const bench = restarted(will('lost'))
+    bench.sendPublish(9, 'wills/c', ['online'], { retain: true })
+    bench.pass(CLIENTS_LOST_GRACE_MS)
+    expect(wills(bench)).toEqual(['online', 'lost'])
+  })
+
+  test('is an ordinary will again when its client returns with it', () => {
+    const offline = retained('offline')
+    const bench = restarted(offline)
+    bench.connect(3, 'c0', { will: offline })
+    bench.sendPublish(3, 'wills/c', ['online'], { retain: true })
+    bench.lose(3)
+    expect(wills(bench)).toEqual(['online', 'offline'])
+  })
+})
