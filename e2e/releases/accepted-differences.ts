@@ -32,6 +32,34 @@ const OTHER_WORDS = 'Error and log texts are reworded'
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'wrong',
+    reason: 'The manual promised MQTT-4.4.0-1: nothing is resent on a sound connection.',
+    line: 'Subscribing again with another QoS or identifier no longer repeats messages.',
+    releases: ['0.9.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
+    reason: 'The manual promised MQTT-3.3.1-9 and MQTT-3.8.4-8.',
+    line: 'Each new filter gets its retained messages with its own QoS',
+    releases: ['0.9.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
+    reason: 'The manual promised MQTT-4.4.0-1 and MQTT-3.3.4-4.',
+    line: 'A resent message keeps its retain flag',
+    releases: ['0.9.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'unsafe',
+    reason: 'The late will overwrote a newer retained value.',
+    line: 'retained will is discarded if its topic has a newer retained value',
+    releases: ['0.9.0'],
+    shownBy: [],
+  },
+  {
     ground: 'unsafe',
     reason: 'A follower that had used up its reserve could not store the policy that would free it.',
     line: 'A follower leaves the in-sync set at half of its disk reserve, and no longer when a write fails.',

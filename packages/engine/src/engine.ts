@@ -793,6 +793,8 @@ export class Engine extends DeprecatedEngineMethods {
       case SessionPacketType.PUBLISH_ONCE:
       case SessionPacketType.KEEP_PACKET_IDS:
         return this.#sessionStore.handle(connection, packet, nowMs)
+      case SessionPacketType.CHANGE_SUBSCRIPTION:
+        return this.#subscribeHandler.changeInPlace(connection, packet, nowMs)
       case SessionPacketType.SET_EXPIRY:
         return this.#sessions.setExpiry(connection, packet.sessionExpirySec, nowMs)
       case PacketType.CONNECT:

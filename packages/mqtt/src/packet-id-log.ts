@@ -7,6 +7,7 @@ interface Lists extends PacketIdChanges {
   readonly delivered: number[]
   readonly done: number[]
   identifiers?: number[]
+  filterTags?: number[]
 }
 
 /**
@@ -37,12 +38,11 @@ export class PacketIdLog {
   }
 
   /** Records the packet id of a message before it is sent to the client. `then` is called when the change is stored. */
-  send(packetId: number, offset: Offset, then: () => void, identifier = 0): void {
+  send(packetId: number, offset: Offset, then: () => void, identifier = 0, filterTag = 0): void {
     this.#add((changes) => {
       changes.sending.push(packetId, offset)
-      if (identifier === 0) return
-      changes.identifiers ??= []
-      changes.identifiers.push(packetId, identifier)
+      if (identifier > 0) (changes.identifiers ??= []).push(packetId, identifier)
+      if (filterTag > 0) (changes.filterTags ??= []).push(packetId, filterTag)
     }, then)
     if (this.isKept) this.#thenSend = this.#then
   }

@@ -72,3 +72,31 @@ test('by default one copy lists the identifiers, and that is reported once for e
   }
   expect(warned).toEqual(['r'])
 })
+
+test.each([1, 2] as const)('at QoS %i copies stay with their filters when these swap identifiers', async (qos) => {
+  const { bench, reader, writer } = await overlapping([qos, qos])
+  writer.say(message('a', 'x', { qos }))
+  const sent = await reader.hear(2)
+  await reader.subscribe('a', { qos }, { subscriptionIdentifier: 2 })
+  await reader.subscribe('#', { qos }, { subscriptionIdentifier: 1 })
+  expect(await reader.messages()).toEqual([])
+  const swapped = sent.map((words) => words.replace(' id', ' again id').replace(/\d$/, (id) => `${3 - Number(id)}`))
+  expect((await (await bench.connected5('r', KEPT)).messages()).sort()).toEqual(swapped)
+})
+
+test('a resent message lists all its identifiers', async () => {
+  const { bench, reader, writer } = await overlapping([1, 1], false)
+  writer.say(message('a', 'x'))
+  await reader.next()
+  expect(copies(await (await bench.connected5('r', KEPT)).messages())).toEqual(['a x q1 again [1,2]'])
+})
+
+test('a new filter gets its own copy of a retained message, with its QoS, which is resent as retained', async () => {
+  const { bench, reader, writer } = await overlapping([2, 2], false)
+  writer.say(message('a', 'x', { qos: 2, retain: true }))
+  await reader.next()
+  await reader.subscribe('+', { qos: 1 }, { subscriptionIdentifier: 3 })
+  expect(copies(await reader.messages())).toEqual(['a x q1 retained 3'])
+  const again = await bench.connected5('r', KEPT)
+  expect(copies(await again.messages())).toEqual(['a x q1 retained again 3', 'a x q2 again [1,2]'])
+})

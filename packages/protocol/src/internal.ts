@@ -145,6 +145,7 @@ export {
   type QueuereqPacket,
   type QueuerespPacket,
 } from './packets/queue.js'
+export type { ChangeSubscriptionPacket } from './packets/session.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
 export { refuse } from './refuse.js'
 export { dedupeFor } from './settings/dedupe-options.js'

@@ -31,7 +31,9 @@ export class Subscription {
   readonly isPartial: boolean
   /** The part of {@link asked} that the client may read. */
   readonly readable: Readable
-  readonly qos: number
+  qos: number
+  /** Whether {@link keepsAcks} was true before a change of the QoS. @internal */
+  hasKeptAcks = false
   /** Name of the durable subscription; null if it is not durable. */
   readonly name: string | null
   /** Whether the durable subscription already existed. */

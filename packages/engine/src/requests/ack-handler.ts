@@ -34,7 +34,9 @@ export class AckHandler {
   ack(subscription: Subscription, packet: AckPacket, nowMs: number): void {
     const { delivery, send } = this.#context
     const { connection } = subscription
-    if (!subscription.keepsAcks) {
+    // After a change to QoS 0, the messages that were delivered before still await their acknowledgements.
+    const awaitsAcks = subscription.keepsAcks || (subscription.hasKeptAcks && !subscription.unacked.isEmpty)
+    if (!awaitsAcks) {
       if (packet.requestId !== 0) send(connection.id, { type: PacketType.ACKED, requestId: packet.requestId })
       return
     }

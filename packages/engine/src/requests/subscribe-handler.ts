@@ -8,7 +8,7 @@ import {
   type UnsubscribePacket,
   validateTopicFilter,
 } from '@gomq/protocol'
-import { ownerOfInbox } from '@gomq/protocol/internal'
+import { type ChangeSubscriptionPacket, ownerOfInbox } from '@gomq/protocol/internal'
 import type { Readable } from '../access/authorizer.js'
 import { Principal } from '../access/principal.js'
 import type { Connection } from '../connections/connection.js'
@@ -82,6 +82,25 @@ export class SubscribeHandler {
     if (packet.retained && connection.followsTo > this.#context.delivery.highWatermark)
       connection.followers.push(() => answerErrors(this.#context, connection.id, packet.requestId, subscribe))
     else subscribe()
+  }
+
+  /** Handles CHANGE_SUBSCRIPTION. @throws GomqError NO_SUCH_SUBSCRIPTION */
+  changeInPlace(connection: Connection, packet: ChangeSubscriptionPacket, nowMs: number): void {
+    const { state, queue, delivery, send } = this.#context
+    const { requestId, subscriptionId, qos, options } = packet
+    const subscription = this.of(connection, subscriptionId)
+    const known = subscription.name === null ? undefined : state.durables.get(connection.clientId, subscription.name)
+    if (known === undefined) throw new GomqError('NO_SUCH_SUBSCRIPTION', `subscription ${subscriptionId} is not stored`)
+    subscription.hasKeptAcks ||= subscription.keepsAcks
+    subscription.qos = qos
+    const { clientId, name, filters, retainedBelow } = known
+    const position = subscription.cursorPosition(delivery.highWatermark)
+    const unacked = subscription.unacked.toArray()
+    queue.appendControl(
+      [{ kind: 'subscription', clientId, name, filters, qos, options, position, unacked, retainedBelow }],
+      nowMs,
+      () => send(connection.id, { type: PacketType.ACKED, requestId }),
+    )
   }
 
   /** Handles LAGREQ. @throws GomqError NO_SUCH_SUBSCRIPTION */

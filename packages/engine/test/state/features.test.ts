@@ -94,7 +94,7 @@ const LOG: readonly Uint8Array[] = [
   control({ kind: 'usersFile', names: ['bob'], isInFile: false }),
   control({ ...sample('roster'), slots: [2] }),
   control(sample('jobCheckpoint')),
-  control({ ...sample('packetIds'), sending: [9, 812], identifiers: [9, 3] }),
+  control({ ...sample('packetIds'), sending: [9, 812], identifiers: [9, 3], filterTags: [9, 2 ** 32] }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

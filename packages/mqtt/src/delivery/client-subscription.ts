@@ -1,8 +1,11 @@
-import { type AckPacket, NO_OFFSET, type Offset, PacketType, topicMatches } from '@gomq/protocol'
+import { type AckPacket, NO_OFFSET, type Offset, PacketType, publisherTagOf, topicMatches } from '@gomq/protocol'
 import type { Qos } from '../codec/mqtt-packet.js'
 import { CREDIT_BYTES, CREDIT_BYTES_MIN, CREDIT_MESSAGES, CREDIT_RENEWED_SHARE } from '../limits.js'
 import type { Requests } from '../requests.js'
 import { topicFilterOf } from './replay.js'
+
+/** Filter tags begin above the highest subscription identifier. */
+const FILTER_TAG_MIN = 2 ** 28
 
 /** Subscription options of MQTT 5. The session stores them as one number, 0 for none. */
 export interface SubscriptionOptions {
@@ -38,6 +41,10 @@ export class ClientSubscription {
   readonly filter: string
   /** The filter without a prefix such as `$replay/1h/`. */
   readonly topicFilter: string
+  /** A hash of the filter, which is stored with packet ids. @internal */
+  readonly filterTag: number
+  /** The subscription identifier that it began with on this connection. @internal */
+  readonly firstIdentifier: number
   /** Highest QoS of its messages. */
   qos: Qos
   options: SubscriptionOptions
@@ -50,10 +57,7 @@ export class ClientSubscription {
   onSettled: (() => void)[] | undefined = []
   /** Callbacks that wait until the subscription has caught up; undefined once it has caught up or ended. */
   onTail: (() => void)[] | undefined = []
-  /**
-   * The subscription that replaced this one, with another QoS or other options. It redelivers the unacknowledged
-   * messages.
-   */
+  /** @deprecated Always undefined, because a subscription is changed in place. */
   successor: ClientSubscription | undefined
   /** Whether an earlier connection of the session created it. */
   isResumed = false
@@ -69,6 +73,8 @@ export class ClientSubscription {
   passedTo = 0
   /** The offset after the last message that was delivered in the order of the log, also as a redelivery. */
   #deliveredTo = 0
+  /** Messages below this offset were retained before the subscription began, perhaps on an earlier connection. */
+  #retainedBelow = 0
   #doneMessages = 0
   #doneBytes = 0
   /** Half-open ranges of offsets that the client is done with, and that were not yet reported to the engine. */
@@ -85,6 +91,8 @@ export class ClientSubscription {
     this.id = id
     this.filter = filter
     this.topicFilter = topicFilterOf(filter)
+    this.filterTag = FILTER_TAG_MIN + publisherTagOf(filter).firstSequence
+    this.firstIdentifier = options.subscriptionId
     this.qos = qos
     this.options = options
     this.name = name
@@ -100,7 +108,7 @@ export class ClientSubscription {
    * messages have no offset; they count as retained if they arrive before the subscription has caught up.
    */
   isRetained(offset: Offset): boolean {
-    return offset === NO_OFFSET ? this.onTail !== undefined : offset < this.startOffset
+    return offset === NO_OFFSET ? this.onTail !== undefined && !this.isResumed : offset < this.#retainedBelow
   }
 
   /** No message below this offset will be delivered any more. Unlike {@link passedTo}, this knows of redeliveries. */
@@ -115,18 +123,16 @@ export class ClientSubscription {
   }
 
   /** Called when the engine has accepted the subscription. */
-  handleStarted(startOffset: Offset, isResumed: boolean): void {
+  handleStarted(startOffset: Offset, isResumed: boolean, retainedBelow = 0): void {
+    this.#retainedBelow = isResumed ? retainedBelow : startOffset
     this.startOffset = startOffset
     this.isResumed = isResumed
     this.passedTo = startOffset
   }
 
-  /**
-   * Calls `run` when this subscription, or its successor, has caught up or ended. No redeliveries follow after that.
-   */
+  /** Calls `run` when this subscription has caught up or ended. No redeliveries follow after that. */
   whenTail(run: () => void): void {
-    if (this.successor !== undefined) this.successor.whenTail(run)
-    else if (this.onTail === undefined) run()
+    if (this.onTail === undefined) run()
     else this.onTail.push(run)
   }
 

@@ -45,6 +45,24 @@ export class ClientSubscriptions {
     return this.#copiesPerFilter ? options.subscriptionId : 0
   }
 
+  /**
+   * Tells the subscription's copy of a message from other copies: the tag of its filter, or 0 if there is one copy for
+   * all filters. Each new subscription gets its own copy of a retained message [MQTT-3.8.4-4].
+   * @internal
+   */
+  tagOf(subscription: ClientSubscription, offset: Offset): number {
+    return this.#copiesPerFilter || subscription.isRetained(offset) ? subscription.filterTag : 0
+  }
+
+  /** The tags under which a copy that {@link tagOf} names by its filter may be in flight, the best first. @internal */
+  tagsInFlightOf(subscription: ClientSubscription, topic: string, offset: Offset): number[] {
+    const sharing = subscription.isRetained(offset) ? NONE : this.#inLaneOf(subscription, topic)
+    const tags = [subscription, ...sharing].map(({ filterTag }) => filterTag)
+    // Releases up to 0.9.0 stored the lane with a packet id, and no filter tag.
+    if (subscription.isResumed) tags.push(this.#copiesPerFilter ? subscription.firstIdentifier : 0)
+    return tags
+  }
+
   add(subscription: ClientSubscription): void {
     this.#byId.set(subscription.id, subscription)
     if (!subscription.isRetainedOnly) this.#byFilter.set(subscription.filter, subscription)
@@ -84,11 +102,7 @@ export class ClientSubscriptions {
    * @param onSafe  called when the subscription can no longer redeliver the message, even after a crash
    */
   finish(subscription: ClientSubscription, offset: Offset, bytes: number, onSafe?: () => void): void {
-    if (this.#byId.get(subscription.id) !== subscription) {
-      if (onSafe !== undefined && subscription.successor !== undefined) subscription.whenTail(onSafe)
-      else onSafe?.()
-      return
-    }
+    if (this.#byId.get(subscription.id) !== subscription) return onSafe?.()
     subscription.finish(offset, bytes, onSafe)
     this.#touched.add(subscription)
   }
@@ -130,7 +144,7 @@ export class ClientSubscriptions {
    */
   qosFor(subscription: ClientSubscription, topic: string, offset: number, isOwn: boolean): Qos {
     let { qos } = subscription
-    if (this.#byId.size < 2) return qos
+    if (this.#byId.size < 2 || subscription.isRetained(offset as Offset)) return qos
     for (const other of this.#inLaneOf(subscription, topic))
       if (other.qos > qos && other.startOffset <= offset && !(isOwn && other.options.noLocal)) qos = other.qos
     return qos
@@ -143,12 +157,16 @@ export class ClientSubscriptions {
    */
   identifiersFor(subscription: ClientSubscription, topic: string, offset: number, isOwn: boolean): number[] {
     const isForAll =
-      !this.#copiesPerFilter && !subscription.isShared && (offset < 0 || offset >= subscription.startOffset)
+      !this.#copiesPerFilter && !subscription.isShared && (offset < 0 || !subscription.isRetained(offset as Offset))
     const receivers = isForAll && this.#byId.size > 1 ? this.#matching(topic) : [subscription]
     const identifiers: number[] = []
-    for (const { options, startOffset, isRetainedOnly } of receivers) {
+    const isResent = offset < subscription.startOffset
+    for (const other of receivers) {
+      const { options, startOffset, isRetainedOnly, isResumed, qos } = other
       const { subscriptionId, noLocal } = options
-      const isReceiver = !isForAll || (!isRetainedOnly && (offset < 0 || startOffset <= offset) && !(isOwn && noLocal))
+      const resends = isResent && isResumed && qos > 0 && !other.isRetained(offset as Offset)
+      const covers = other === subscription || offset < 0 || startOffset <= offset || resends
+      const isReceiver = !isForAll || (!isRetainedOnly && covers && !(isOwn && noLocal))
       if (subscriptionId > 0 && isReceiver) identifiers.push(subscriptionId)
     }
     return identifiers

@@ -31,18 +31,18 @@ const TOO_LARGE = {
   properties: { reasonString: 'the message is larger than the Maximum Packet Size of the MQTT client' },
 }
 
-/** Names a message within a {@link ClientSubscriptions.laneOf lane}. In lane 0 it is the offset. */
+/** Names a copy of a message by its offset and {@link ClientSubscriptions.tagOf tag}. With the tag 0 it is the offset. */
 type MessageKey = Offset | string
 
-function keyOf(offset: Offset, lane: number): MessageKey {
-  return lane === 0 ? offset : `${offset} ${lane}`
+function keyOf(offset: Offset, tag: number): MessageKey {
+  return tag === 0 ? offset : `${offset} ${tag}`
 }
 
 /** A message, as one subscription delivered it. A message that matches several subscriptions has several copies. */
 interface Copy {
   readonly subscription: ClientSubscription
   readonly offset: Offset
-  readonly lane: number
+  readonly tag: number
   readonly key: MessageKey
   readonly bytes: number
 }
@@ -192,8 +192,8 @@ export class Deliveries {
    * @param last  the packet ids of the last connection, if this broker still knows them
    */
   restore(sent: readonly SentPacketId[], last: PacketIdsByKey | undefined): void {
-    for (const { packetId, offset, isReceived, identifier = 0 } of sent) {
-      const key = keyOf(offset, identifier)
+    for (const { packetId, offset, isReceived, identifier = 0, filterTag } of sent) {
+      const key = keyOf(offset, filterTag ?? identifier)
       if (!isReceived) {
         this.#recall(key, packetId)
         this.#loggedIds.add(packetId)
@@ -250,7 +250,8 @@ export class Deliveries {
     const isRepeated = isUnlogged && !this.#noteUnlogged(packet.payload, lane) && !subscription.isRetainedOnly
     for (let i = 0; i < records.count; i++) {
       const offset = records.offsetAt(i)
-      const copy = { subscription, offset, lane, key: keyOf(offset, lane), bytes: records.bytesAt(i) }
+      const tag = this.#tagOf(subscription, records.topic, offset)
+      const copy = { subscription, offset, tag, key: keyOf(offset, tag), bytes: records.bytesAt(i) }
       const payload = isRepeated || this.#isRepeated(copy, records.topic, isOwn) ? undefined : batch.payload(i)
       if (payload === undefined) this.#finishCopy(copy)
       else {
@@ -274,7 +275,7 @@ export class Deliveries {
     const { qos, options } = subscription
     for (let i = 0; i < count; i++) {
       const offset = subscription.hold(packet, batch.records.offsetAt(i))
-      const copy = { subscription, offset, lane: 0, key: offset, bytes: batch.records.bytesAt(i) }
+      const copy = { subscription, offset, tag: 0, key: offset, bytes: batch.records.bytesAt(i) }
       const payload = batch.payload(i)
       const message: MqttMessage = {
         cmd: 'publish',
@@ -354,6 +355,17 @@ export class Deliveries {
     if (inflight.copies.length === 0) this.#complete(packetId, inflight)
   }
 
+  /** The tag of the copy that is already on its way for this subscription, or else the tag for a new copy. */
+  #tagOf(subscription: ClientSubscription, topic: string, offset: Offset): number {
+    const own = this.#subscriptions.tagOf(subscription, offset)
+    if (own === 0) return own
+    const isKnown = (tag: number) => {
+      const key = keyOf(offset, tag)
+      return this.#packetIds.has(key) || this.#waitingByKey.has(key) || this.#recalled.has(key)
+    }
+    return this.#subscriptions.tagsInFlightOf(subscription, topic, offset).find(isKnown) ?? own
+  }
+
   /** Returns whether this unlogged batch is new to the lane. */
   #noteUnlogged(payload: Uint8Array, lane: number): boolean {
     if (payload !== this.#lastUnlogged) this.#lastUnloggedLanes = [lane]
@@ -366,20 +378,22 @@ export class Deliveries {
   #messageOf(copy: Copy, topic: string, attributes: number, payload: Uint8Array, isOwn: boolean): MqttMessage {
     const { subscription, offset, key } = copy
     const { isResumed, options } = subscription
-    const isBefore = subscription.isRetained(offset)
-    const granted = this.#subscriptions.qosFor(subscription, topic, offset, isOwn)
+    const isBefore = offset < subscription.startOffset
+    const isRecalled = this.#recalled.has(key)
+    // A message that has a packet id keeps it, even if its subscription now has QoS 0.
+    const granted = Math.max(this.#subscriptions.qosFor(subscription, topic, offset, isOwn), isRecalled ? 1 : 0)
     // The client may already have this message with QoS 2. With a lower QoS it would treat the message as new.
     const qos = this.#wasSentOnce(key) ? 2 : (Math.min(attributes & Attribute.QOS_MASK, granted) as Qos)
-    if (!isBefore && offset !== NO_OFFSET) subscription.passedTo = offset + 1
+    if (!isBefore) subscription.passedTo = offset + 1
     return {
       cmd: 'publish',
       topic,
       payload,
       qos,
-      dup: qos > 0 && ((isBefore && isResumed) || this.#recalled.has(key)),
+      dup: qos > 0 && ((isBefore && isResumed) || isRecalled),
       // The retain flag tells a new subscription that the message is old [MQTT-3.3.1-8, MQTT-3.3.1-9]. Other messages
       // keep the flag only with `retainAsPublished`.
-      retain: (options.retainAsPublished || (isBefore && !isResumed)) && (attributes & Attribute.RETAIN) !== 0,
+      retain: (options.retainAsPublished || subscription.isRetained(offset)) && (attributes & Attribute.RETAIN) !== 0,
     }
   }
 
@@ -456,7 +470,7 @@ export class Deliveries {
   }
 
   #start({ message, key, copies }: Waiting): void {
-    const { offset, lane } = copies[0]!
+    const { subscription, offset, tag } = copies[0]!
     const recalled = this.#recalled.get(key)
     const messageId = recalled ?? this.#freePacketId()
     const inflight: Inflight = { key, qos: message.qos, copies, isReceived: false, isCompleted: false, repeaters: 0 }
@@ -476,8 +490,9 @@ export class Deliveries {
       this.#recalledIds.delete(recalled)
     }
     const isLogged = this.#loggedIds.delete(messageId)
-    if (qos === 2 && !isLogged) return this.#log.send(messageId, offset, () => this.#send(numbered), lane)
-    this.#sendInOrder(numbered)
+    if (qos < 2 || isLogged) return this.#sendInOrder(numbered)
+    // After a downgrade, release 0.9.0 recognises the copy by its lane.
+    this.#log.send(messageId, offset, () => this.#send(numbered), this.#subscriptions.laneOf(subscription), tag)
   }
 
   /** Sends a message. If an earlier QoS 2 message waits for its packet id to be stored, this message waits, too. */
@@ -488,8 +503,8 @@ export class Deliveries {
 
   /** Whether the message was already sent to the client, or waits to be sent, because of another subscription. */
   #isRepeated({ subscription, offset, key }: Copy, topic: string, isOwn: boolean): boolean {
-    // A client that subscribes again gets the retained messages again, even if they are in flight.
-    if (offset === NO_OFFSET || subscription.isRetainedOnly) return false
+    // A client that subscribes gets the retained messages, even if they are in flight.
+    if (offset === NO_OFFSET || (subscription.isRetained(offset) && !subscription.isResumed)) return false
     if (this.#packetIds.has(key) || this.#waitingByKey.has(key)) return true
     if (offset < subscription.replaysTo) return false
     return offset >= subscription.startOffset && this.#subscriptions.hasPassed(subscription, topic, offset, isOwn)

@@ -14,7 +14,7 @@ interface Wait {
  */
 export class LaggingFilters {
   readonly #subscriptions: ClientSubscriptions
-  /** By filter, because a subscription may be replaced. In the order in which the messages were sent. */
+  /** By filter, in the order in which the messages were sent. */
   readonly #waits = new Map<string, Wait[]>()
   /** Number of messages that wait for one filter or more. */
   #count = 0

@@ -3,6 +3,7 @@ import {
   GomqError,
   PacketType,
   type ResumedPacket,
+  SessionPacketType,
   type StartPosition,
   sharedParts,
   TOPIC_LEVELS_MAX,
@@ -200,21 +201,16 @@ export class Subscribing {
     onChanged: (refusal: Refusal | undefined) => void,
   ): void {
     const isSame = known.qos === qos && packOptions(known.options) === packOptions(options)
-    if (known.name !== null && !isSame) {
-      // The durable subscription stores QoS and options, so it is closed and opened again. It continues where it was.
-      const { onTail = [] } = known
-      known.onTail = undefined
-      this.#close(known, false, () => undefined)
-      const successor = this.#create(known.filter, qos, options)
-      known.successor = successor
-      successor.onTail = onTail
-      successor.replaysTo = known.replaysTo
-      this.#open(successor, { kind: 'new' }, false, onChanged)
-    } else {
-      known.qos = qos
-      known.options = options
-      this.#joinGroup(known, onChanged)
-    }
+    known.qos = qos
+    known.options = options
+    if (known.name === null || isSame) return this.#joinGroup(known, onChanged)
+    known.onSettled = []
+    const settle = (refusal: Refusal | undefined) => this.#settle(known, refusal, onChanged)
+    const change = { subscriptionId: known.id, qos, options: packOptions(options) }
+    this.#requests.ask(
+      (requestId) => ({ type: SessionPacketType.CHANGE_SUBSCRIPTION, requestId, ...change }),
+      (answer) => (answer.type === PacketType.ERROR ? settle(answer) : this.#joinGroup(known, settle)),
+    )
   }
 
   /** Creates an extra subscription that only delivers the retained messages again. */
@@ -259,7 +255,7 @@ export class Subscribing {
       }),
       (answer: EngineAnswer) => {
         if (answer.type === PacketType.SUBACK) {
-          subscription.handleStarted(answer.startOffset, answer.resumed)
+          subscription.handleStarted(answer.startOffset, answer.resumed, answer.retainedBelow ?? 0)
           this.#joinGroup(subscription, (refusal) => this.#settle(subscription, refusal, onSettled))
           return
         }

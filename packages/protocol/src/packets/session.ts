@@ -16,6 +16,7 @@ export const SessionPacketType = {
   PUBLISH_ONCE: 1003,
   KEEP_PACKET_IDS: 1004,
   SET_EXPIRY: 1005,
+  CHANGE_SUBSCRIPTION: 1006,
 } as const
 
 /** Makes the engine store the connection's session, and asks for its state. It is the first request after CONNACK. */
@@ -32,6 +33,8 @@ export interface SentPacketId {
   readonly isReceived: boolean
   /** The subscription identifier, if the client gets a copy of the message for each. */
   readonly identifier?: number
+  /** Names the topic filter, if the client gets this copy for one filter. Unlike the identifier, it never changes. */
+  readonly filterTag?: number
 }
 
 /** The answer to RESUME, with the stored state of the session. */
@@ -95,6 +98,8 @@ export interface PacketIdChanges {
   readonly done: readonly number[]
   /** For ids in `sending`, two numbers each: packet id and {@link SentPacketId.identifier}. */
   readonly identifiers?: readonly number[]
+  /** For ids in `sending`, two numbers each: packet id and {@link SentPacketId.filterTag}. */
+  readonly filterTags?: readonly number[]
 }
 
 /** Stores changes of packet ids. Answered by ACKED when they are safe. */
@@ -116,6 +121,19 @@ export interface SessionSubscribePacket extends SubscribePacket {
    * unless the user may read all of them.
    */
   readonly isPartial?: boolean
+}
+
+/**
+ * Gives an active durable subscription another QoS and other options. Its deliveries continue, and none is repeated.
+ * Answered by ACKED when the change is safe.
+ */
+export interface ChangeSubscriptionPacket {
+  readonly type: typeof SessionPacketType.CHANGE_SUBSCRIPTION
+  readonly requestId: number
+  readonly subscriptionId: number
+  readonly qos: number
+  /** As in {@link SessionSubscribePacket}. */
+  readonly options: number
 }
 
 /** JOIN from a protocol whose clients cannot report that they are still working on a message. */
@@ -152,6 +170,7 @@ export type EngineRequest =
   | PublishOncePacket
   | KeepPacketIdsPacket
   | SetExpiryPacket
+  | ChangeSubscriptionPacket
 
 /** Any packet from the engine to a translator. */
 export type EngineAnswer = Packet | ResumedPacket

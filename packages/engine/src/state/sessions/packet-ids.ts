@@ -1,6 +1,6 @@
 import type { Offset, PacketIdChanges, SentPacketId } from '@gomq/protocol'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { type Row, type StateRows, sparseRows } from '../state-rows.js'
+import { type StateRows, sparseRows } from '../state-rows.js'
 import type { ForgetSession } from './sessions.js'
 
 /** Feature level of a log that may contain packet ids of sessions. */
@@ -13,16 +13,16 @@ const RECORDS: RecordFormats<PacketIdsRecord> = {
   packetIds: {
     type: 25,
     level: PACKET_IDS_LEVEL,
-    toBody: ({ clientId, received, released, sending, delivered, done, identifiers }) => [
+    toBody: ({ clientId, received, released, sending, delivered, done, identifiers, filterTags }) => [
       clientId,
       received,
       released,
       sending,
       delivered,
       done,
-      ...(identifiers ? [identifiers] : []),
+      ...(filterTags ? [identifiers ?? [], filterTags] : identifiers ? [identifiers] : []),
     ],
-    fromBody: ([clientId, received, released, sending, delivered, done, identifiers]) => ({
+    fromBody: ([clientId, received, released, sending, delivered, done, identifiers, filterTags]) => ({
       kind: 'packetIds',
       clientId,
       received,
@@ -31,9 +31,13 @@ const RECORDS: RecordFormats<PacketIdsRecord> = {
       delivered,
       done,
       ...(identifiers === undefined ? {} : { identifiers }),
+      ...(filterTags === undefined ? {} : { filterTags }),
     }),
   },
 }
+
+/** The fields that tell the copies of one message apart. */
+type Label = 'identifier' | 'filterTag'
 
 interface SessionIds {
   /** Maps each packet id to the offset of the record that added it. */
@@ -49,12 +53,8 @@ export class PacketIds implements Feature {
   readonly records: RecordFormats<PacketIdsRecord> = RECORDS
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 37, entries: () => this.entries(), restore: (rows) => this.restore(rows) },
-    {
-      kind: 137,
-      isSkippable: true,
-      entries: () => this.#identifierRows(),
-      restore: (rows) => identify(this.#byClient.get(rows.text()), rows.numbers()),
-    },
+    this.#labelPart(137, 'identifier'),
+    this.#labelPart(138, 'filterTag'),
   ]
   readonly #byClient = new Map<string, SessionIds>()
 
@@ -82,6 +82,7 @@ export class PacketIds implements Feature {
     if (ids === undefined) return undefined
     const sent = [...ids.sent.values()].sort((a, b) => a.packetId - b.packetId)
     const identifiers = sent.flatMap(({ packetId, identifier }) => (identifier ? [packetId, identifier] : []))
+    const filterTags = sent.flatMap(({ packetId, filterTag }) => (filterTag ? [packetId, filterTag] : []))
     return {
       received: this.received(clientId, since).toSorted((a, b) => a - b),
       released: [],
@@ -89,6 +90,7 @@ export class PacketIds implements Feature {
       delivered: sent.filter(({ isReceived }) => isReceived).map(({ packetId }) => packetId),
       done: [],
       ...(identifiers.length > 0 && { identifiers }),
+      ...(filterTags.length > 0 && { filterTags }),
     }
   }
 
@@ -117,15 +119,21 @@ export class PacketIds implements Feature {
     this.#byClient.set(clientId, ids)
   }
 
-  #identifierRows(): Iterable<Row> {
-    return sparseRows(this.#byClient.keys(), (clientId) => {
-      const { identifiers } = this.changesOf(clientId, 0)!
-      return identifiers && [clientId, identifiers]
-    })
+  #labelPart(kind: number, label: Label): SnapshotPart {
+    return {
+      kind,
+      isSkippable: true,
+      entries: () =>
+        sparseRows(this.#byClient.keys(), (clientId) => {
+          const pairs = this.changesOf(clientId, 0)![`${label}s`]
+          return pairs && [clientId, pairs]
+        }),
+      restore: (rows) => setLabels(this.#byClient.get(rows.text()), label, rows.numbers()),
+    }
   }
 
   #change(clientId: string, changes: PacketIdChanges, offset: number): void {
-    const { received, released, sending, delivered, done, identifiers = [] } = changes
+    const { received, released, sending, delivered, done, identifiers = [], filterTags = [] } = changes
     const ids = this.#byClient.get(clientId) ?? emptyIds()
     // Ids are removed first, because the same record may add them again for new messages.
     for (const packetId of released) ids.received.delete(packetId)
@@ -133,7 +141,8 @@ export class PacketIds implements Feature {
     for (const packetId of received) ids.received.set(packetId, offset)
     for (let i = 0; i < sending.length; i += 2)
       ids.sent.set(sending[i]!, { packetId: sending[i]!, offset: sending[i + 1] as Offset, isReceived: false })
-    identify(ids, identifiers)
+    setLabels(ids, 'identifier', identifiers)
+    setLabels(ids, 'filterTag', filterTags)
     for (const packetId of delivered) {
       const sent = ids.sent.get(packetId)
       if (sent !== undefined) ids.sent.set(packetId, { ...sent, isReceived: true })
@@ -143,10 +152,11 @@ export class PacketIds implements Feature {
   }
 }
 
-function identify(ids: SessionIds | undefined, identifiers: readonly number[]): void {
-  for (let i = 0; i < identifiers.length; i += 2) {
-    const sent = ids?.sent.get(identifiers[i]!)
-    if (sent !== undefined) ids!.sent.set(sent.packetId, { ...sent, identifier: identifiers[i + 1]! })
+/** @param pairs  two numbers each: packet id and the value of its label */
+function setLabels(ids: SessionIds | undefined, label: Label, pairs: readonly number[]): void {
+  for (let i = 0; i < pairs.length; i += 2) {
+    const sent = ids?.sent.get(pairs[i]!)
+    if (sent !== undefined) ids!.sent.set(sent.packetId, { ...sent, [label]: pairs[i + 1]! })
   }
 }
 

@@ -83,3 +83,24 @@ test('a message that waits for its turn is kept for each of its subscriptions un
   const back = await bench.connected5('s', KEPT)
   expect((await back.messages()).map((words) => words.split(' ')[1])).toEqual(['x', 'y'])
 })
+
+test('a message in flight can be acknowledged after a change to QoS 0', async () => {
+  const bench = new MqttBench()
+  const client = await subscribed(bench)
+  ;(await bench.connected5('w')).say(message('x'))
+  expect(await client.next()).toBe('a x q2 id 1')
+  await client.subscribe('a', { qos: 0 })
+  client.say({ cmd: 'pubrec', messageId: 1 })
+  await client.messages()
+  await bench.settle()
+  expect(await (await bench.connected5('s', KEPT)).messages()).toEqual([])
+})
+
+test('No Local and Retain As Published can be changed, and the session keeps them', async () => {
+  const bench = new MqttBench()
+  await (await subscribed(bench)).subscribe('a', { nl: true, rap: true })
+  const client = await bench.connected5('s', KEPT)
+  for (const [payload, writer] of Object.entries({ own: client, other: await bench.connected5('w') }))
+    writer.say({ cmd: 'publish', topic: 'a', payload, qos: 0, retain: true, dup: false })
+  expect(await client.messages()).toEqual(['a other q0 retained'])
+})
