@@ -1,10 +1,5 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { connect } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { freePort } from '@gomq/test-support'
+import { readFile } from 'node:fs/promises'
+import { startMosquitto } from '@gomq/test-support/mosquitto'
 import { missing } from '@gomq/test-support/node'
 import mqtt from 'mqtt'
 import { expect, onTestFinished, test } from 'vitest'
@@ -13,30 +8,6 @@ import { embeddedBroker } from '../support/processes/embedded-broker.js'
 import { until } from '../support/until.js'
 
 const mosquittoMissing = missing('mosquitto')
-
-/** Starts Mosquitto with this configuration. Returns its port. */
-async function startMosquitto(configuration: string): Promise<number> {
-  const port = await freePort()
-  const directory = await mkdtemp(join(tmpdir(), 'mosquitto-'))
-  const file = join(directory, 'mosquitto.conf')
-  await writeFile(file, `user root\nlistener ${port} 127.0.0.1\nallow_anonymous true\n${configuration}`)
-  const child = spawn('mosquitto', ['-c', file], { stdio: 'ignore' })
-  const closed = once(child, 'close')
-  onTestFinished(async () => {
-    child.kill()
-    await closed
-    await rm(directory, { recursive: true })
-  })
-  await until('Mosquitto listens', () => isListening(port))
-  return port
-}
-
-function isListening(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1', () => resolve(true)).once('error', () => resolve(false))
-    socket.once('connect', () => socket.destroy())
-  })
-}
 
 /** Connects a client that subscribes to all topics, and collects what it receives. */
 async function listener(url: string) {

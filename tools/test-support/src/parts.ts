@@ -94,7 +94,7 @@ const INTEGRATIONS: Part = {
   name: 'integrations',
   files: anyOf(
     '^packages/postgres/',
-    '/test/full/(s3-store-servers|version-purge|troubles)\\.',
+    '/test/full/(mosquitto|s3-store-servers|version-purge|troubles)\\.',
     e2e('archive', 'console', 'contract/full/queue-guides', 'monitoring', 'mqtt', 'postgres'),
   ),
   programs: [

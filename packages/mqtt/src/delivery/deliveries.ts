@@ -31,7 +31,7 @@ const TOO_LARGE = {
   properties: { reasonString: 'the message is larger than the Maximum Packet Size of the MQTT client' },
 }
 
-/** Names a copy of a message by its offset and {@link ClientSubscriptions.tagOf tag}. With the tag 0 it is the offset. */
+/** Names a copy of a message by its offset and {@link ClientSubscriptions.tagOf tag}. With tag 0 it is the offset. */
 type MessageKey = Offset | string
 
 function keyOf(offset: Offset, tag: number): MessageKey {

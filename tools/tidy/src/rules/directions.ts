@@ -4,8 +4,10 @@ import type { Rule, Violation } from '../violation.js'
 
 const OURS = /^(@gomq\/[\w-]+|gomqctl)(\/.*)?$/
 
-/** Further entry points of the package for tests: MQTT, servers of S3, fake timers, garbage and seeds. */
-const TEST_SUPPORT = ['mqtt', 's3', 'timers', 'garbage', 'seeds'].map((name) => `@gomq/test-support/${name}`)
+/** Further entry points of the package for tests: MQTT, Mosquitto, servers of S3, fake timers, garbage and seeds. */
+const TEST_SUPPORT = ['mqtt', 'mosquitto', 's3', 'timers', 'garbage', 'seeds'].map(
+  (name) => `@gomq/test-support/${name}`,
+)
 
 /**
  * Checks the directions of imports. Packages may import only the packages in `ALLOWED_IMPORTS`, through their entry

@@ -1,0 +1,89 @@
+// Runs random programs against the translator with its engine and against Mosquitto, and compares what each client gets
+// after each step. Each "accepted difference" here and in support/ is a line of docs/reference/mqtt-clients.md.
+import { startMosquitto } from '@gomq/test-support/mosquitto'
+import type { MqttServer } from '@gomq/test-support/mqtt'
+import { missing } from '@gomq/test-support/node'
+import { seedsOf } from '@gomq/test-support/seeds'
+import { expect, test } from 'vitest'
+import { MqttBench } from '../support/mqtt-bench.js'
+import { Device, type Received } from './support/device.js'
+import { QOS_0_MARK, randomProgram, type Step } from './support/program.js'
+import { TcpServer } from './support/tcp-server.js'
+
+const SEEDS = seedsOf(1, process.env['GOMQ_LONG'] ? 1000 : 30)
+
+const CONFIGURATION = `
+set_tcp_nodelay true
+max_inflight_messages 1000
+allow_duplicate_messages true
+queue_qos0_messages true
+`
+
+const mosquittoMissing = missing('mosquitto')
+
+test.for(SEEDS)('clients get the same as from Mosquitto, seed %i', async (seed, { skip }) => {
+  skip(mosquittoMissing !== undefined, mosquittoMissing)
+  const program = randomProgram(seed)
+  const theirs = await run(program, new TcpServer(await startMosquitto(CONFIGURATION)))
+  for (const copiesPerFilter of [false, true]) {
+    const ours = await run(program, new MqttBench({}, { copiesPerFilter }))
+    let story = `GOMQ_SEED=${seed}, copiesPerFilter: ${copiesPerFilter}\n`
+    for (const [at, step] of program.entries()) {
+      story += `${JSON.stringify(step).replaceAll('"', '')}\n`
+      const expected = theirs[at]!.map((got) => ({ ...got, messages: merge(got.messages, copiesPerFilter) }))
+      expect(linesOf(step, ours[at]!), story).toEqual(linesOf(step, expected))
+    }
+  }
+})
+
+/** What one client got because of one step. */
+interface Got {
+  readonly client: string
+  readonly answers: readonly string[]
+  readonly messages: readonly Received[]
+}
+
+async function run(program: readonly Step[], server: MqttServer): Promise<Got[][]> {
+  const devices = new Map(program.map(({ client }) => [client, new Device(server)]))
+  const results: Got[][] = []
+  for (const step of program) {
+    await devices.get(step.client)!.run(step)
+    // In the first quiet round, a ping may have overtaken the packet of another client.
+    for (let quietRounds = 0; quietRounds < 2; ) {
+      await server.settle()
+      const areQuiet = await Promise.all([...devices.values()].map((device) => device.isQuiet()))
+      quietRounds = areQuiet.includes(false) ? 0 : quietRounds + 1
+    }
+    results.push(
+      [...devices].map(([client, { answers, messages }]) => {
+        return { client, answers: answers.splice(0), messages: messages.splice(0) }
+      }),
+    )
+  }
+  return results
+}
+
+/** Accepted difference: Mosquitto sends a copy for each filter, and GoMQ one in all or one for each identifier. */
+function merge(copies: readonly Received[], copiesPerFilter: boolean): Received[] {
+  const merged = new Map<string, Received>()
+  for (const copy of copies) {
+    const key = `${copy.topic} ${copy.payload} ${copiesPerFilter ? copy.identifiers : ''}`
+    const { qos = 0, identifiers = [] } = merged.get(key) ?? {}
+    merged.set(key, { ...copy, qos: Math.max(qos, copy.qos), identifiers: [...identifiers, ...copy.identifiers] })
+  }
+  return [...merged.values()]
+}
+
+function linesOf(step: Step, results: readonly Got[]): string[] {
+  // MQTT orders only the messages of one such stream.
+  const streamOf = ({ topic, qos, identifiers }: Received) => `${topic} q${qos} [${identifiers.toSorted()}]`
+  return results.flatMap(({ client, answers, messages }) => [
+    // Accepted difference: GoMQ never says "no matching subscribers".
+    ...answers.map((words) => `${client}: ${words.replace(/ 0x10$/, '')}`),
+    ...messages
+      // Accepted difference: a session gets a missed message of QoS 0 only if it is stored.
+      .filter(({ payload }) => step.does !== 'connect' || !payload.endsWith(QOS_0_MARK))
+      .sort((a, b) => streamOf(a).localeCompare(streamOf(b)))
+      .map((one) => `${client}: ${streamOf(one)} ${one.payload}${one.retain ? ' retained' : ''}`),
+  ])
+}
