@@ -783,6 +783,22 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['unsafe', 'An outage killed a parent with one attempt.', '`job.results()` waits through an outage'],
     ],
   ),
+  ...withoutCalls(
+    ['0.9.0'],
+    [
+      ['unsafe', 'A deployment cancelled a half-done job.', 'A job that a closing worker gives back keeps its place'],
+      ['wrong', 'One job starved its queue.', 'A job that pauses its queue or tenant more than ten times in a row'],
+      ['added', 'A handler could not tell when to give up.', 'A job has the new member `postponements`'],
+      ['added', 'A progress bar went blank at each deployment.', '`job.watch()` keeps the last progress'],
+    ],
+  ),
+  {
+    ground: 'words',
+    reason: 'The old test compares the whole text.',
+    line: 'The error of a failed parent ends with that of its child',
+    releases: ['0.7.0'],
+    shownBy: ["with 'fail' the ancestors die at once, and when retried wait for a later child with their key"],
+  },
   {
     ground: 'added',
     reason: 'The old test lists all members of a job.',

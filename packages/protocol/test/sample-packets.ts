@@ -370,6 +370,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isNearlyFull: null,
       clockMs: null,
       sinceClockMs: null,
+      postponements: null,
     },
   ],
   [
@@ -390,6 +391,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isNearlyFull: null,
       clockMs: null,
       sinceClockMs: null,
+      postponements: null,
     },
   ],
   [
@@ -407,6 +409,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isNearlyFull: null,
       clockMs: null,
       sinceClockMs: null,
+      postponements: null,
     },
   ],
   ['join-worker', { ...rejoin, requestId: 37, consumer: 'worker' }],

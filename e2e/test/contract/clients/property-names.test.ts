@@ -46,7 +46,7 @@ test('public objects have only these property names, also in a thread', async ()
       "Job": "cancel get group id isDuplicate kind logs queue remove result retry runNow status toJSON update watch",
       "Message": "ack acknowledge bytes headers isRetained key offset qos recordOrigin reply text timestamp topic value",
       "Queue": "add addAll counts delete events find isPaused job jobs kinds name page pause remove resume retry schedule schedules set setTenant target tenants unpin whenEmpty work workers",
-      "QueueJob": "ack acknowledge attempt bytes cancel checkpoint extend fail group headers id isDead isRetained isSettled jobId key kind log maxAttempts nack offset postpone priority progress qos queue recordOrigin release reply results saveCheckpoint signal tenant text timestamp toJSON topic update value",
+      "QueueJob": "ack acknowledge attempt bytes cancel checkpoint extend fail group headers id isDead isRetained isSettled jobId key kind log maxAttempts nack offset postpone postponements priority progress qos queue recordOrigin release reply results saveCheckpoint signal tenant text timestamp toJSON topic update value",
       "QueueSet": "counts job jobs page remove retry",
       "Schedules": "list pause remove resume run",
       "Subscription": "batches caughtUp close groups next unsubscribe",

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
@@ -58,6 +59,31 @@ test('adding a job has a publish span, and its worker continues the trace', asyn
   const all = await spans(2)
   expect(all.get('process reports')!.parentSpanContext?.spanId).toBe(all.get('publish reports')!.spanContext().spanId)
 })
+
+test.for([
+  ['a checkpoint', 2, SpanStatusCode.UNSET],
+  ['the timeout of close', 2, SpanStatusCode.UNSET],
+  ['its signal', 2, SpanStatusCode.UNSET],
+  ['its signal', 1, SpanStatusCode.ERROR],
+] as const)(
+  'a job that a worker stops by %s has an error only if it dies; maxAttempts: %i',
+  async ([by, maxAttempts, code]) => {
+    const queue = (await start()).queue('q', { maxAttempts })
+    await queue.add(1)
+    const stop = new AbortController()
+    const worker = queue.work(
+      async (job): Promise<void> => {
+        const aborted = once(job.signal, 'abort')
+        if (by === 'its signal') stop.abort()
+        else void worker.close(by === 'a checkpoint' ? {} : { timeoutMs: 1 })
+        await (by === 'a checkpoint' ? job.saveCheckpoint(1) : aborted)
+        throw new Error('stopped')
+      },
+      { signal: stop.signal },
+    )
+    expect((await spans(2)).get('process q')!.status.code).toBe(code)
+  },
+)
 
 test('spans and metrics of a queue have its name and no tenant, and the handler links to the add', async () => {
   const mq = await start({ template: (topic) => topic })

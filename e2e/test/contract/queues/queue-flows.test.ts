@@ -45,7 +45,11 @@ test("with 'fail' the ancestors die at once, and when retried wait for a later c
   const parent = await queue.add('parent', { after: [slow, dead], onChildFailure: 'fail', key: 'k' })
   const top = await queue.add('top', { after: [parent], onChildFailure: 'fail' })
   await expect(top.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
-  expect(await parent.status()).toMatchObject({ state: 'dead', attempt: 0, error: `its child ${dead.id} is dead` })
+  expect(await parent.status()).toMatchObject({
+    state: 'dead',
+    attempt: 0,
+    error: `its child ${dead.id} is dead: no room`,
+  })
   broken.clear()
   expect(await queue.retry()).toBe(3)
   await dead.result()

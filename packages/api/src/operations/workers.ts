@@ -71,6 +71,8 @@ export interface TakenItem extends MessageJson {
   readonly kind?: string
   /** Present if the job has a time limit. So many ms after this answer its lease ends, even if it is extended. */
   readonly attemptTimeoutMs?: number
+  /** How often the job was postponed. Missing: never. */
+  readonly postponements?: number
   /** Present if an earlier attempt of the job has saved a checkpoint. */
   readonly checkpoint?: unknown
   /** Present if the group has tenants, or if the job of a queue has one. */
@@ -270,6 +272,7 @@ export const takeMessages: Operation<
           topic: string(),
           id: optional(string('The id of the job. Missing: the message is not a job.')),
           kind: optional(string('The kind of the job of a queue. Missing: it has none.')),
+          postponements: optional(count('How often the job was postponed. Missing: never.')),
           checkpoint: optional({ schema: { description: 'What an earlier attempt of the job has saved last.' } }),
           attemptTimeoutMs: optional(
             count("The job's attempt timeout, if it has one. No lease can be extended beyond it."),

@@ -43,6 +43,8 @@ export const handleUpdated: unique symbol = Symbol.for('gomq.member.handleUpdate
 export const hasKinds: unique symbol = Symbol.for('gomq.member.hasKinds')
 /** A member of `GomqClient`. */
 export const isClosed: unique symbol = Symbol.for('gomq.member.isClosed')
+/** A member of `GroupMessage`. */
+export const isHandedOver: unique symbol = Symbol.for('gomq.member.isHandedOver')
 /** A member of `GroupSubscription`. */
 export const isFlushDue: unique symbol = Symbol.for('gomq.member.isFlushDue')
 /** A member of `Worker`. */

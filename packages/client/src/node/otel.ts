@@ -115,16 +115,16 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
       operation.countConsumed(messages.length)
       for (const [i, message] of messages.entries())
         contexts.set(message, withBaggageOf([published[i]!], operation.context))
+      const ofGroup = messages as readonly Partial<GroupMessage>[]
+      const isHandedOver = () => ofGroup.some((message) => message[internal.isHandedOver])
       return operation.around(async () => {
         const result = await context.with(operation.context, handle)
         // A handler may call `nack` or `fail` without throwing.
-        const failed = (messages as readonly Partial<GroupMessage>[]).find(
-          ({ [internal.outcome]: outcome }) => outcome === 'retry' || outcome === 'dead',
-        )
+        const failed = ofGroup.find(({ [internal.outcome]: outcome }) => outcome === 'retry' || outcome === 'dead')
         if (failed !== undefined) operation.fail(failed[internal.failure] ?? 'the handler gave no reason')
         else operation.endAfter(Object(messages[0])[LATE_FAILURE])
         return result
-      })
+      }, isHandedOver)
     },
 
     threadHeaders(message) {

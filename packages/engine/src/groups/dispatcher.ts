@@ -108,8 +108,10 @@ export class Dispatcher {
     const whole = { header: null, ranges: null, payload: batch }
     const parts = own && !topics ? partsByTopic(batch, ranges, own) : [isWhole ? whole : partOfBatch(batch, ranges)]
     for (const part of parts) {
-      const handout = this.#memberSet.hold(member, part.ranges ? shifted(part.ranges, base) : offsets)
-      this.#send(member, { handout, attempt, ...part, afterCrash, interruptions, topics })
+      const held = part.ranges ? shifted(part.ranges, base) : offsets
+      const handout = this.#memberSet.hold(member, held)
+      const postponements = postponementsOf(messages.jobs, held)
+      this.#send(member, { handout, attempt, ...part, afterCrash, interruptions, topics, postponements })
     }
     return count
   }
@@ -120,10 +122,12 @@ export class Dispatcher {
       this.#rounds.delete(member)
       const handout = round.handout!
       for (const { batch, topic, ranges, turns } of round.parts()) {
-        const base = baseOffsetOf(batch)
-        const own = longTopicsOf(jobs, shifted(ranges, base), topic)
+        const offsets = shifted(ranges, baseOffsetOf(batch))
+        const own = longTopicsOf(jobs, offsets, topic)
+        const topics = own && columnOf(own)
+        const postponements = postponementsOf(jobs, offsets)
         const { header, payload } = partOfBatch(batch, ranges)
-        this.#send(member, { handout, attempt: 1, header, ranges, payload, topics: own && columnOf(own), turns })
+        this.#send(member, { handout, attempt: 1, header, ranges, payload, topics, turns, postponements })
       }
     }
   }
@@ -175,4 +179,16 @@ function longTopicsOf(jobs: JobsOfGroup, offsets: readonly number[], ofBatch: st
   for (let i = 0; i < offsets.length; i += 2)
     for (let offset = offsets[i]!; offset < offsets[i + 1]!; offset++) topics.push(jobs.topicAt(offset, ofBatch))
   return topics.some((topic) => topic !== ofBatch) ? topics : undefined
+}
+
+/** See `HandoutPacket.postponements`. */
+function postponementsOf(jobs: JobsOfGroup, offsets: readonly number[]): number[] | undefined {
+  if (!jobs.rules.ownsMessages) return undefined
+  const pairs: number[] = []
+  for (let i = 0; i < offsets.length; i += 2)
+    for (let offset = offsets[i]!; offset < offsets[i + 1]!; offset++) {
+      const count = jobs.postponementsAt(offset)
+      if (count > 0) pairs.push(offset, count)
+    }
+  return pairs.length > 0 ? pairs : undefined
 }

@@ -67,6 +67,12 @@ export interface WorkerRun {
   attemptOf(offset: number): number
 }
 
+/**
+ * Why a worker has left a job unfinished. `pause`: a postponement that also pauses the queue or tenant. `handOver`: the
+ * worker has stopped the handler, as it does when it closes. Only that is never counted against the job.
+ */
+export type ReturnCause = 'failure' | 'release' | 'postponement' | 'pause' | 'handOver'
+
 /** Offsets are those of messages, and ranges are half-open. A report of a message without an open job is ignored. */
 export interface JobsOfGroup {
   readonly rules: JobRules
@@ -93,6 +99,10 @@ export interface JobsOfGroup {
   isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
   /** @internal How often handlers have postponed the job. */
   postponementsAt(offset: number): number
+  /** @internal How often in a row its handlers have ended by pausing its queue or tenant. */
+  pausesInRowAt(offset: number): number
+  /** @internal Whether a worker has handed the job over, and no other has started it since. */
+  isHandedOver(offset: number): boolean
   /** @internal The job's time to live; 0: it has none. */
   ttlMsAt(offset: number): number
   /** Why the job must die without an attempt; undefined: no child has failed it. */
@@ -117,8 +127,8 @@ export interface JobsOfGroup {
   handleBegun(ranges: readonly number[], run: WorkerRun | Pick<WorkerRun, 'attemptOf'>, isClaimed?: boolean): void
   /** A worker no longer has the messages. Another report follows. @param run  undefined: it has told no outcome */
   handleLeft(ranges: readonly number[], run?: WorkerRun): void
-  /** Follows {@link handleLeft} if the handler has postponed the messages. */
-  handlePostponed(ranges: readonly number[]): void
+  /** Follows {@link handleLeft} if a handler has had the messages. */
+  handleReturned(ranges: readonly number[], cause: ReturnCause, run: WorkerRun): void
   handleFailed(failed: FailedDelivery): void
   /** The progress record that is being appended counts this attempt as failed, and the message gets another. */
   handleRetrying(offset: number, attempt: number): void

@@ -20,7 +20,8 @@ import { reportsNoRoom } from './failures/capacity-waits.js'
 import { CAUSES } from './failures/causes.js'
 import type { GroupRates } from './group-rates.js'
 import type { LeaseWatch } from './holders/lease-watch.js'
-import type { WorkerRun } from './job-port.js'
+import { HttpWorker } from './http-workers/http-worker.js'
+import type { ReturnCause, WorkerRun } from './job-port.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
 import type { PrefetchRecalls } from './members/prefetch-recalls.js'
@@ -128,17 +129,13 @@ export class OutcomeHandler {
     for (const { handout, named } of byHandout(messages)) {
       const handedMs = member.handedMsOf(handout)
       member.pace?.handleSettled(countOf(named), nowMs)
-      const isReleased =
-        outcome === 'returned' &&
-        groupMessages.jobs.rules.ownsMessages &&
-        !packet.isUnbegun &&
-        (member.connection.marksUnbegun || member.hasBegun(named[0]!))
+      const returnCause = outcome === 'done' ? undefined : returnCauseOf(packet, member, named[0]!)
       const ranges = groupMessages.endRevoked(memberSet.release(member, handout, named))
       if ((outcome !== 'returned' || isPostponed) && run?.begunMs !== handedMs) run = this.runOf(member, handedMs)
       if (run !== undefined) member.handleProcessed(handout, ranges)
       if (outcome === 'done') groupMessages.jobs.handleDone(ranges, run!, member.key, results)
       else groupMessages.jobs.handleLeft(ranges, run)
-      if (isPostponed) groupMessages.jobs.handlePostponed(ranges)
+      if (returnCause) groupMessages.jobs.handleReturned(ranges, returnCause, run ?? this.runOf(member, handedMs))
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.
       if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {
         if (!late.isEmpty || countOf(ranges) < countOf(named)) noteLate(late, member, handout, named, ranges)
@@ -161,7 +158,8 @@ export class OutcomeHandler {
         groupMessages.finish(ranges)
       } else if (outcome === 'returned' && !isPostponed) {
         groupMessages.giveBack(ranges, nowMs)
-        if (isReleased) groupMessages.countReleases(ranges, nowMs)
+        if (returnCause === 'release' && groupMessages.jobs.rules.ownsMessages)
+          groupMessages.countReleases(ranges, nowMs)
       } else for (const bound of ranges) failed.push(bound)
     }
     const usual = this.#answerOf(member, requestId, late, rangeSetOf(cancelled))
@@ -269,6 +267,20 @@ export class OutcomeHandler {
       if (other.deadLetterTopic === deadLetterTopic && other.filters.some(isHidden)) return true
     return false
   }
+}
+
+/** Why a member reports a message as not done; undefined: it had only fetched the message ahead. */
+function returnCauseOf(
+  { outcome, delayMs, pauses, reason, isUnbegun }: Omit<SettlePacket, 'type' | 'subscriptionId'>,
+  member: Member,
+  offset: number,
+): ReturnCause | undefined {
+  if (outcome !== 'returned') return 'failure'
+  if (delayMs !== null) return pauses == null ? 'postponement' : 'pause'
+  if (isUnbegun) return undefined
+  // Over HTTP, a program may give a reason with any outcome.
+  if (reason !== null && !(member instanceof HttpWorker)) return 'handOver'
+  return member.connection.marksUnbegun || member.hasBegun(offset) ? 'release' : undefined
 }
 
 /** Joins neighbouring triples of one handout into ascending half-open ranges. With tenants, each job is a triple. */

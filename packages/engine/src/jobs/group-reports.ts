@@ -1,12 +1,13 @@
 import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
 import type { JobResult, JobTraits } from '@gomq/protocol/internal'
-import type { Admission, JobsOfGroup, WorkerRun } from '../groups/job-port.js'
+import type { Admission, JobsOfGroup, ReturnCause, WorkerRun } from '../groups/job-port.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { FailedDelivery } from '../state/groups/failed-attempts.js'
 import { cancelReasonOf, hasDiedOfChild, type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
 import { type JobRules, jobRulesOf } from '../state/jobs/job-rules.js'
 import { allows, type JobEvent, type JobRow, ownStateOf } from '../state/jobs/job-transition.js'
 import type { GroupJobs } from '../state/jobs/jobs.js'
+import { childFailureText } from './flows/child-failure.js'
 import { JobStartGate } from './flows/job-start-gate.js'
 import type { JobTable } from './job-table.js'
 
@@ -77,7 +78,15 @@ export class GroupReports implements JobsOfGroup {
   }
 
   postponementsAt(offset: number): number {
-    return this.#table.runs.of(this.#table.stored.keyAt(offset))?.postponements ?? 0
+    return this.#runAt(offset)?.postponements ?? 0
+  }
+
+  pausesInRowAt(offset: number): number {
+    return this.#runAt(offset)?.pausesInRow ?? 0
+  }
+
+  isHandedOver(offset: number): boolean {
+    return this.#runAt(offset)?.handedOverOffset === offset
   }
 
   ttlMsAt(offset: number): number {
@@ -89,7 +98,7 @@ export class GroupReports implements JobsOfGroup {
     const job = this.#table.ofMessage(this.#name, offset)
     if (job?.stage !== 'queued' || !parents.isDoomed(job)) return undefined
     const child = parents.fatalChildOf(job.key)
-    return { cause: child ? `its child ${stored.idOf(child.key)} is ${child.stage}` : 'one of its children had failed' }
+    return { cause: childFailureText(child && { id: stored.idOf(child.key)!, stage: child.stage }) }
   }
 
   waitsFor(member: number): boolean {
@@ -126,8 +135,8 @@ export class GroupReports implements JobsOfGroup {
     this.#forEach(ranges, (job) => (run ? runs.handleEnded(job, runOf(job, run)) : runs.keepProgress(job.key)))
   }
 
-  handlePostponed(ranges: readonly number[]): void {
-    this.#forEach(ranges, (job) => this.#table.runs.handlePostponed(job.key))
+  handleReturned(ranges: readonly number[], cause: ReturnCause, run: WorkerRun): void {
+    this.#forEach(ranges, (job) => this.#table.runs.handleReturned(job, cause, runOf(job, run)))
   }
 
   handleFailed(failed: FailedDelivery): void {
@@ -183,6 +192,10 @@ export class GroupReports implements JobsOfGroup {
 
   get #own(): GroupJobs | undefined {
     return this.#table.stored.ofGroup(this.#name)
+  }
+
+  #runAt(offset: number): JobRun | undefined {
+    return this.#table.runs.of(this.#table.stored.keyAt(offset))
   }
 
   /** A job has one end, and the first counts. But its message may go on, after a cancel or a seek. */

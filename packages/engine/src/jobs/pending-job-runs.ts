@@ -1,3 +1,4 @@
+import type { ReturnCause } from '../groups/job-port.js'
 import type { Outbox } from '../outbox.js'
 import type { Job, JobRun } from '../state/jobs/job.js'
 import type { JobRunsRecord } from '../state/jobs/job-records.js'
@@ -16,7 +17,7 @@ export interface Progress {
 }
 
 /**
- * Who has begun which job, and how far it is, as far as no record says so. This causes no write of its own: it goes
+ * Who has begun which job, and how far it is, as far as no record says so. A start causes no write of its own: it goes
  * into the next record of the groups. Progress does so only when its attempt ends, because it may be told very often.
  */
 export class PendingJobRuns {
@@ -25,8 +26,8 @@ export class PendingJobRuns {
   readonly #outbox: Pick<Outbox, 'jobsMeasured'>
   readonly #progress = new Map<number, Progress>()
   #progressCount = 0
-  /** Whether the last record had no room for all progress. */
-  #hasRest = false
+  /** Whether a job's place or expiry depends on a pending run, or the last record had no room for all progress. */
+  #isUrgent = false
   /** The runs that have not committed, by key. */
   readonly #latest = new Map<number, JobRun>()
   readonly #pending: (JobRun & { readonly keys: number[] })[] = []
@@ -44,7 +45,7 @@ export class PendingJobRuns {
 
   /** Whether the pending changes need a record of their own. */
   get isFull(): boolean {
-    return this.#hasRest || Math.max(this.#pending.length, this.#pendingProgress.length) > RUNS_PER_RECORD
+    return this.#isUrgent || Math.max(this.#pending.length, this.#pendingProgress.length) > RUNS_PER_RECORD
   }
 
   /** The running or last attempt of a job; undefined before the first. */
@@ -83,12 +84,18 @@ export class PendingJobRuns {
     // A retry or a postponement waits on purpose, so only the first start counts.
     if (stage === 'queued' && run.attempt === 1 && (earlier === undefined || earlier.begunMs < atMs))
       this.#outbox.jobsMeasured?.(kind.group, 'waited', Math.max(0, run.begunMs - atMs))
-    this.#note(key, run, earlier?.postponements)
+    this.#note(key, run, earlier?.postponements, earlier?.pausesInRow)
   }
 
-  #note(key: number, run: JobRun, postponements: number | undefined): void {
+  #note(key: number, run: JobRun, postponements?: number, pausesInRow?: number, handedOverOffset?: number): void {
     const last = this.#pending.at(-1)
-    if (last?.begunMs === run.begunMs && isSameAttempt(last, run) && last.postponements === postponements)
+    if (
+      last?.begunMs === run.begunMs &&
+      isSameAttempt(last, run) &&
+      last.postponements === postponements &&
+      last.pausesInRow === pausesInRow &&
+      last.handedOverOffset === handedOverOffset
+    )
       last.keys.push(key)
     else
       this.#pending.push({
@@ -97,6 +104,8 @@ export class PendingJobRuns {
         worker: run.worker,
         process: run.process,
         postponements,
+        pausesInRow,
+        handedOverOffset,
         keys: [key],
       })
     this.#latest.set(key, this.#pending.at(-1)!)
@@ -115,10 +124,22 @@ export class PendingJobRuns {
     this.keepProgress(job.key)
   }
 
-  /** Must follow {@link handleEnded}. */
-  handlePostponed(key: number): void {
-    const run = this.of(key)!
-    this.#note(key, run, (run.postponements ?? 0) + 1)
+  /** Notes why a worker has left the job unfinished. @param assumed  stands in for a start that was never reported */
+  handleReturned({ key, offset }: Job, cause: ReturnCause, assumed: JobRun): void {
+    const run = this.of(key) ?? assumed
+    const { postponements, pausesInRow, handedOverOffset } = run
+    if (cause === 'pause' || cause === 'postponement')
+      return this.#note(key, run, (postponements ?? 0) + 1, cause === 'pause' ? (pausesInRow ?? 0) + 1 : undefined)
+    if (cause === 'handOver') this.#note(key, run, postponements, pausesInRow, offset)
+    else if ((pausesInRow ?? handedOverOffset) !== undefined) this.#note(key, run, postponements)
+    else return
+    // If the job had no lease, its group has nothing to record.
+    this.#isUrgent = true
+  }
+
+  /** Whether the job was handed over, and the record of that has not committed. */
+  hasPendingHandOver(key: number): boolean {
+    return this.#latest.get(key)?.handedOverOffset !== undefined
   }
 
   take(): { readonly record: JobRunsRecord; handleCommitted(): void } {
@@ -126,7 +147,7 @@ export class PendingJobRuns {
       this.#pending.splice(0, RUNS_PER_RECORD),
       this.#pendingProgress.splice(0, RUNS_PER_RECORD),
     ]
-    this.#hasRest = this.#pendingProgress.length > 0
+    this.#isUrgent = this.#pendingProgress.length > 0 || (this.#isUrgent && this.#pending.length > 0)
     const handleCommitted = () => {
       for (const run of runs) for (const key of run.keys) if (this.#latest.get(key) === run) this.#latest.delete(key)
     }

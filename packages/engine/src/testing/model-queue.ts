@@ -467,11 +467,9 @@ export class ModelQueue implements QueueCalls {
   /** A parent needs no worker, quota or turn to die. The broker chooses the child that it names. */
   #failByChild(row: Row): void {
     const { error } = this.#choice(row.id) ?? {}
-    const errors = this.#fatalChildrenOf(row).map(
-      (child) => `its child ${child.id.toString(16).padStart(24, '0')} is ${child.state}`,
-    )
+    const errors = this.#fatalChildrenOf(row).map(errorOfParent)
     row.isFailedByChild = true
-    this.#end(row, 'dead', { error: errors.find((each) => each === error) ?? errors[0]!, isUnheard: true })
+    this.#end(row, 'dead', { error: errors.find((each) => error?.startsWith(each)) ?? errors[0]!, isUnheard: true })
   }
 
   /** The broker chooses the order of jobs that die together, and so the ones that `keep.dead` keeps. */
@@ -581,7 +579,19 @@ export class ModelQueue implements QueueCalls {
     const { state, attempt, dueMs, ended, result = null, error = null } = this.#row(id)
     const atMs = isJobEnd(state) ? ended!.ms : state !== 'blocked' && dueMs > this.now.ms ? dueMs : null
     const hasError = ['retrying', 'dead', 'cancelled'].includes(state) || (state === 'inWork' && attempt > 1)
-    return { id, state: this.#stateOf(this.#row(id)), attempt, atMs, result, error: hasError ? error : null }
+    return {
+      id,
+      state: this.#stateOf(this.#row(id)),
+      attempt,
+      atMs,
+      result,
+      error: hasError ? this.#withChildError(error) : null,
+    }
+  }
+
+  #withChildError(error: string | null): string | null {
+    const child = this.rows.find((row) => errorOfParent(row) === error)
+    return child?.error ? `${error}: ${this.#withChildError(child.error)}` : error
   }
 
   get(id: number): Details {
@@ -625,7 +635,7 @@ export class ModelQueue implements QueueCalls {
       .filter((row) => isOpen(row) || (sinceMs <= row.ended!.ms && row.ended!.ms < untilMs))
       .slice(skip)
       .map(({ id }) => this.get(id))
-      .filter((job) => error === undefined || job.error?.includes(error))
+      .filter((job) => error === undefined || (job.error !== null && this.#row(job.id).error?.includes(error)))
   }
 
   // Rows
@@ -740,4 +750,8 @@ function withLeast(rows: readonly Row[], measure: (row: Row) => number): Row[] {
 
 function refuse(code: ErrorCode): never {
   throw new GomqError(code, 'the model refuses this call')
+}
+
+function errorOfParent(child: Row): string {
+  return `its child ${child.id.toString(16).padStart(24, '0')} is ${child.state}`
 }

@@ -24,10 +24,6 @@ export interface Breach {
  * lets all other programs pass over that breach. Delete the entry to enforce the rule everywhere.
  */
 export const KNOWN_FAULTS: Readonly<Partial<Record<Rule, string>>> = {
-  'a job that keeps pausing lets the others run': 'it keeps its place after any number of pauses',
-  'a hand-over does not cost a job its place': 'it counts as a release, and the third sends the job to the back',
-  'a hand-over does not make a job expire': 'ttlMs applies again, as if the job had never started',
-  'a later pause does not cost a job its place': 'it deletes the ended pause, from which a new leader infers the place',
   'a retried child does not wait for the key of its parent':
     'a queued parent keeps its turn while it waits for that child',
 }

@@ -32,11 +32,21 @@ const LATE_MS = 350
  * @throws  if the two differ, with all calls until then
  */
 export function compare(program: Program, tolerated: readonly string[] = Object.keys(KNOWN_FAULTS)): Breach[] {
+  return run(program, tolerated).checkRules()
+}
+
+/** Like {@link compare}. @returns how the jobs have ended on both sides */
+export function endsOf(program: Program): string[] {
+  return run(program, []).ends
+}
+
+function run(program: Program, tolerated: readonly string[]): Comparison {
   const comparison = new Comparison(program, tolerated)
   try {
     for (const step of program.steps) comparison.take(step)
     comparison.finish()
-    return comparison.checkRules()
+    comparison.checkRules()
+    return comparison
   } catch (error) {
     const { steps: _, ...queue } = program
     throw new Error([shown(queue), ...comparison.calls.map((call) => call.map(shown).join(' '))].join('\n'), {
@@ -65,6 +75,10 @@ class Comparison {
       },
       limits.groupMessagesPerTurn,
     )
+  }
+
+  get ends(): string[] {
+    return this.#model.rows.map(({ id, state, attempt }) => `job ${id} is ${state} after ${attempt} attempts`)
   }
 
   take(step: Step): void {

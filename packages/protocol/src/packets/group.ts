@@ -240,6 +240,8 @@ export interface HandoutPacket {
   readonly clockMs?: number | null | undefined
   /** At least so many ms have passed between the arrival of that CREDIT and the making of this packet. */
   readonly sinceClockMs?: number | null | undefined
+  /** Two numbers for each job of a queue that was postponed: its offset, and how often. Missing or null: none. */
+  readonly postponements?: number[] | null | undefined
 }
 
 /**
@@ -272,7 +274,10 @@ export interface SettlePacket {
    * the member postpones the message; null: it is handed out again at once.
    */
   readonly delayMs: number | null
-  /** For `retry` and `dead`: the reason, for the dead letter. */
+  /**
+   * For `retry` and `dead`: the reason, for the dead letter. For `returned` without a delay, any reason marks a
+   * hand-over: the worker has stopped the handler, so the job keeps its place and does not expire. A release has none.
+   */
   readonly reason: string | null
   /** For `retry` and `dead`: more about the error. Missing or null: nothing more is known. */
   readonly details?: FailureDetails | null | undefined
@@ -513,6 +518,7 @@ export const HANDOUT: PacketTable<HandoutPacket> = {
     isNearlyFull: addedLater(bool),
     clockMs: addedLater(counter),
     sinceClockMs: addedLater(counter),
+    postponements: addedLater(list(counter, 2 * BATCH_RECORDS_MAX)),
   },
 }
 

@@ -34,6 +34,7 @@ test.each([
   { turns: [1, 0] },
   { isNearlyFull: true },
   { clockMs: 2 ** 40, sinceClockMs: 0 },
+  { postponements: [2 ** 40, 3] },
 ])('a handout with %j is read as it was written', (more) => {
   const writer = new FrameWriter()
   const packet = { ...delivery(10_000), type: PacketType.HANDOUT, handout: 1, attempt: 2, ...more } as Packet
@@ -43,7 +44,13 @@ test.each([
   expect(chunks[1]).toBe('payload' in packet && packet.payload)
   const splitter = new FrameSplitter(1_000_000)
   splitter.push(concatBytes(chunks))
-  expect(decodePacket(splitter.next()!)).toEqual({ ...missing, clockMs: null, sinceClockMs: null, ...packet })
+  expect(decodePacket(splitter.next()!)).toEqual({
+    ...missing,
+    clockMs: null,
+    sinceClockMs: null,
+    postponements: null,
+    ...packet,
+  })
 })
 
 test('subscribers share the bytes of a delivery, but only if their frames are the same', () => {

@@ -39,6 +39,8 @@ export class Attempt {
   readonly held: HeldState
   /** Whether a closing worker has stopped the job, so that another worker goes on from its checkpoint. */
   isStoppedAtCheckpoint = false
+  /** Whether a closing worker has told the handler to stop, and gives the message back if the handler throws. */
+  isHandedOver = false
   readonly #message: AttemptedMessage
   readonly #owner: GroupMessageOwner<HeldState>
 
@@ -288,6 +290,7 @@ export class Attempt {
 
   /**
    * Settles the message in place of the program. The program's own later calls to settle it are rejected.
+   * `returned` is then a hand-over, which the broker tells from a release by its reason.
    */
   giveUp(outcome: SettleOutcome, thrown: unknown): void {
     const reason = reasonOf(thrown)

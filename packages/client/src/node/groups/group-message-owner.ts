@@ -17,6 +17,8 @@ export interface GroupTraits {
   readonly maxAttempts?: number | undefined
   /** How many earlier attempts of the message do not count against that. */
   readonly interruptions?: number | undefined
+  /** @internal How often the job was postponed; undefined: never. */
+  readonly postponements?: number | undefined
   /** Undefined: the group has no tenants. */
   readonly tenantsBy: TenantSettings['by'] | undefined
 }

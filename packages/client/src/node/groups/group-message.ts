@@ -275,6 +275,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#attempt.outcome
   }
 
+  /** @internal Whether a closing worker gives the message back, so that its handler's error is not a failure. */
+  get [internal.isHandedOver](): boolean {
+    return this.#attempt.isHandedOver && (this.#attempt.outcome ?? 'returned') === 'returned'
+  }
+
   /** For the hooks of `@gomq/client/otel`. @internal */
   get [internal.failure](): unknown {
     return this.#attempt.failure

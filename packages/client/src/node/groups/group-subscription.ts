@@ -125,7 +125,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         if (ms === Number.POSITIVE_INFINITY) held.deadlineMs = ms
         else held.deadlineMs = Math.max(held.deadlineMs, owner.nowMs() + (ms ?? this.settings!.ackTimeoutMs))
       },
-      traits: ({ handout: { membership, interruptions } }) => {
+      traits: ({ offset, handout: { membership, interruptions, postponements } }) => {
         const { canPostpone, canPause, canLog, settings } = membership
         const { maxAttempts, ackTimeoutMs, retry, tenants } = settings ?? {}
         return {
@@ -136,6 +136,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
           ackTimeoutMs,
           retry,
           interruptions,
+          postponements: postponements?.get(offset),
           tenantsBy: tenants?.by,
         }
       },

@@ -44,7 +44,7 @@ export interface JobStatus<Progress = unknown> {
   readonly state: JobState
   /** The number of the running or last attempt; 0 before the first. */
   readonly attempt: number
-  /** What the handler has last passed to `message.progress`; undefined unless the job is running. */
+  /** What the handler has last passed to `message.progress`, while the job runs. `watch` keeps it while it waits. */
   readonly progress: Progress | undefined
   /** The last error, why the job was cancelled, or why a job that is done has no result; null if there is none. */
   readonly error: string | null
@@ -246,7 +246,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
 
   /**
    * Yields the present status, and then each new one. The job's end is the last. A slow loop misses steps in between,
-   * but never the end.
+   * but never the end. While the job waits to run again, `progress` stays the last one that the loop got.
    *
    *     for await (const { state, progress } of job.watch()) show(state, progress)
    *
@@ -254,9 +254,11 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    */
   async *watch(options: JobWaitOptions = {}): AsyncGenerator<JobStatus<Progress>, void, undefined> {
     const wait = this.#waitOf('job.watch', options)
+    let progress: ListedJob['progress'] = null
     for (let seen: string | null = null; ; ) {
       const job = await this.#poll(wait, 'status', seen)
-      if (job.version !== seen) yield statusOf(job)
+      if (job.state === 'inWork' || isJobEnd(job.state)) progress = job.progress
+      if (job.version !== seen) yield statusOf({ ...job, progress })
       if (isJobEnd(job.state)) return
       seen = job.version
     }

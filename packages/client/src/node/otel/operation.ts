@@ -108,12 +108,12 @@ export class Operation {
     this.#lateFailure = failure
   }
 
-  /** Awaits `work`, and ends with it. */
-  async around<Result>(work: () => Promise<Result>): Promise<Result> {
+  /** Awaits `work`, and ends with it. @param isStopped  whether an error of `work` only means that it was stopped */
+  async around<Result>(work: () => Promise<Result>, isStopped?: () => boolean): Promise<Result> {
     try {
       return await work()
     } catch (error) {
-      this.fail(error)
+      if (!isStopped?.()) this.fail(error)
       throw error
     } finally {
       if (this.#lateFailure === undefined) this.end()

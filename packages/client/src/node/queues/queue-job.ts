@@ -47,10 +47,17 @@ export class QueueJob<
       'checkpoint',
       (job: QueueJob) => (job.#state ??= unpacked(job[internal.attempt].checkpoint ?? null)),
     )
+    defineAssignable(QueueJob, 'postponements', (job: QueueJob) => job[internal.attempt].traits.postponements ?? 0)
   }
 
   /** What this or an earlier attempt has last stored with {@link saveCheckpoint}; undefined before that. */
   declare checkpoint?: State | undefined
+
+  /**
+   * How often the job was postponed, in all its attempts. `retry()` does not reset it. Always 0 with a broker before
+   * 0.10.0.
+   */
+  declare postponements: number
 
   /** The decoded checkpoint. */
   #state: unknown

@@ -90,7 +90,7 @@ export class WorkerClosing<T> {
 
   /** Aborts the handlers, and abandons them after the group's `ackTimeoutMs` or the time that they have asked for. */
   abort(reason: unknown): void {
-    this.#isAborted = true
+    this.#markAborted()
     this.begin()
     for (const message of this.#running.slots) message?.[internal.attempt].askToStop(reason)
     const ackTimeoutMs = this.#running.busyLoops > 0 ? this.#port.ackTimeoutMs() : 0
@@ -119,6 +119,7 @@ export class WorkerClosing<T> {
     if (attempt.isGivenUp && this.#interruption === undefined && !attempt.isStoppedAtCheckpoint) return
     const error = new GomqError('ABORTED', STOPPED_AT_CHECKPOINT)
     attempt.isStoppedAtCheckpoint = true
+    attempt.isHandedOver = true
     attempt.askToStop(error)
     attempt.abort(error, true)
     throw error
@@ -132,9 +133,16 @@ export class WorkerClosing<T> {
     for (const job of others) if (!job.isSettled) job[internal.attempt].isStoppedAtCheckpoint = true
   }
 
+  #markAborted(): void {
+    this.#isAborted = true
+    for (const message of this.#running.slots)
+      if (message !== undefined && !message.isSettled && !runsOnce(message))
+        message[internal.attempt].isHandedOver = true
+  }
+
   /** Aborts the handlers. Each keeps its message until it ends, so that it can save where it has stopped. */
   #interrupt(reason: string): void {
-    this.#isAborted = true
+    this.#markAborted()
     this.#interruption ??= new GomqError('ABORTED', reason)
     for (const message of this.#running.slots) message?.[internal.attempt].abort(this.#interruption, true)
   }

@@ -91,6 +91,8 @@ export interface Handout extends NumberedHandout {
   readonly afterCrash: CrashHint | undefined
   /** How many earlier attempts do not count as failed. */
   readonly interruptions?: number
+  /** By offset, how often each job was postponed; undefined: none was. */
+  readonly postponements?: ReadonlyMap<number, number> | undefined
   readonly arrivedMs: number
   /** Whether the broker was nearly full when it sent the messages. */
   readonly isNearlyFull?: boolean
@@ -340,6 +342,7 @@ export class Membership {
       attempt,
       afterCrash: afterCrash ?? undefined,
       interruptions: interruptions ?? 0,
+      postponements: packet.postponements ? mapOfPairs(packet.postponements) : undefined,
       arrivedMs: nowMs,
       isNearlyFull: isNearlyFull === true,
     }
@@ -848,4 +851,10 @@ export function reassigned(why: string, { message, consumer }: Nouns = GROUP_NOU
 function handoutAt(handout: Handout, records: DeliveredRecords, index: number): Handout {
   const { maxAttempts } = jobTraitsOf(records.topicAt(index))
   return maxAttempts === undefined ? handout : { ...handout, maxAttempts }
+}
+
+function mapOfPairs(pairs: readonly number[]): Map<number, number> {
+  const map = new Map<number, number>()
+  for (let i = 0; i < pairs.length; i += 2) map.set(pairs[i]!, pairs[i + 1]!)
+  return map
 }

@@ -87,7 +87,7 @@ export class Retries {
 
   /** -> waiting, until the due time. */
   schedule(offset: number, wait: Wait): void {
-    this.dueTimes.add(offset, wait.dueMs, this.#keepsPlace(wait))
+    this.dueTimes.add(offset, wait.dueMs, this.#keepsPlace(offset, wait))
   }
 
   /** Due -> ready, at the back or dying. @param cause  of its last failure; by default the recorded error */
@@ -99,7 +99,7 @@ export class Retries {
       this.giveUp(offset, cause ?? this.#states.policy.lastCauseOf(offset) ?? spent)
     } else if (wait !== undefined && this.#port.backPolicy.goesToBack(offset, wait))
       this.#port.back.add(offset, wait.dueMs)
-    else if (wait !== undefined && this.#keepsPlace(wait)) this.#states.ready.addGivenBack(offset, offset + 1)
+    else if (wait !== undefined && this.#keepsPlace(offset, wait)) this.#states.ready.addGivenBack(offset, offset + 1)
     else this.#states.ready.addAgain(offset, offset + 1)
   }
 
@@ -138,8 +138,10 @@ export class Retries {
   }
 
   /** Whether a message is postponed for no longer than a pause lasts. No later one may pass it when the pause ends. */
-  #keepsPlace({ reason, dueMs }: Pick<Wait, 'reason' | 'dueMs'>): boolean {
-    return reason === 'postponed' && dueMs <= this.#port.pauses.lastEndMs
+  #keepsPlace(offset: number, { reason, dueMs }: Pick<Wait, 'reason' | 'dueMs'>): boolean {
+    return (
+      reason === 'postponed' && (dueMs <= this.#port.pauses.lastEndMs || this.#states.jobs.pausesInRowAt(offset) > 0)
+    )
   }
 }
 

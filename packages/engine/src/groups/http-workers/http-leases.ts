@@ -21,6 +21,8 @@ import { parseReceipt, type Receipt, receiptText } from './receipt.js'
 export interface TakenMessage {
   readonly receipt: string
   readonly attempt: number
+  /** How often handlers have postponed the job; undefined: never. */
+  readonly postponements?: number | undefined
 }
 
 /** How a worker settles a message. */
@@ -146,7 +148,11 @@ export class HttpLeases {
         if (messages.isCancelled(offset) || context.state.erasures.has(offset)) this.#drop(lease)
         else {
           const receipt = receiptText({ group, offset, delivery: delivery.number }, salt)
-          taken.set(offset, { receipt, attempt: messages.attempts.attemptOf(offset) })
+          taken.set(offset, {
+            receipt,
+            attempt: messages.attempts.attemptOf(offset),
+            postponements: messages.jobs.postponementsAt(offset) || undefined,
+          })
         }
       }
       then(taken)

@@ -9,6 +9,9 @@ import type { MessageParts } from './message-parts.js'
 /** A job goes to the back from its third failure, postponement or release on, as in Amazon SQS. */
 const RETURNS_TO_BACK = 3
 
+/** A job keeps its place for this many pauses in a row. With no limit, one job that always pauses stops its queue. */
+const PAUSES_IN_PLACE = 10
+
 interface BackOfQueuePolicyPort {
   readonly group: Group
   readonly pauses: Pauses
@@ -36,16 +39,17 @@ export class BackOfQueuePolicy {
     deleteOffsets(this.#releases, from, to)
   }
 
-  /** Whether a due message lets older jobs go first. One that has paused its queue or tenant does not. */
+  /** Whether a due message lets older jobs go first. */
   goesToBack(offset: number, { reason, dueMs }: Wait): boolean {
+    const { jobs } = this.#states
     const hasRun = reason === 'retry' || isPostponement(reason) || isInterruption(reason)
-    if (!hasRun || !this.keepsComingBack(offset)) return false
+    if (!hasRun || !this.keepsComingBack(offset) || jobs.isHandedOver(offset)) return false
+    if (reason !== 'postponed') return true
+    const pausesInRow = jobs.pausesInRowAt(offset)
+    if (pausesInRow > 0) return pausesInRow > PAUSES_IN_PLACE
+    // A delay that ends within a pause costs no place. Up to 0.9.0, that was all that the log said of a pausing job.
     const { pauses } = this.#port
-    const pausedUntilMs = Math.max(
-      pauses.untilMsOf(null),
-      pauses.untilMsOf(this.#states.jobs.traitsAt(offset)?.tenant ?? ''),
-    )
-    return reason !== 'postponed' || dueMs > pausedUntilMs
+    return dueMs > Math.max(pauses.untilMsOf(null), pauses.untilMsOf(jobs.traitsAt(offset)?.tenant ?? ''))
   }
 
   keepsComingBack(offset: number): boolean {

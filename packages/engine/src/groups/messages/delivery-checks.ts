@@ -59,7 +59,7 @@ export class DeliveryChecks {
    * @returns whether they were ended
    */
   endIfGone(slice: BatchSlice, nowMs: number): boolean {
-    if (!this.#port.expiry.isEnding(slice, nowMs)) return false
+    if (!this.#port.expiry.isEnding(slice, nowMs, slice)) return false
     const { batch, topic, offsets } = slice
     const isDeleted = this.#port.context.state.isDeleted(topic, batch)
     const hasExpired = isExpired(batch, nowMs)
@@ -99,13 +99,15 @@ export class DeliveryChecks {
     })
   }
 
-  /** Ends the expired messages of a batch that is handed out only for its tombstones. */
+  /** Ends the expired messages of a batch that is handed out only for its tombstones or handed-over jobs. */
   #withoutExpired(batch: Uint8Array, positions: number[]): number[] {
     const lasting = this.#port.expiry.lastingIn(batch, this.#port.context.delivery.nowMs)
-    if (lasting === undefined || lasting.size === 0) return positions
+    if (lasting === undefined) return positions
     return filterRanges(positions, (position) => {
-      if (!lasting.has(position)) this.#expire(baseOffsetOf(batch) + position)
-      return lasting.has(position)
+      const offset = baseOffsetOf(batch) + position
+      if (this.#port.expiry.outlasts(offset, lasting.has(position))) return true
+      this.#expire(offset)
+      return false
     })
   }
 

@@ -1,8 +1,10 @@
 import { baseOffsetOf, HEADER_BYTES, isExpired, nextOffsetOf } from '@gomq/protocol'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { TopicBatch } from '../group-reads.js'
 import type { Roster } from '../holders/roster.js'
 import type { JobsOfGroup } from '../job-port.js'
+import type { BatchSlice } from './batch-slice.js'
 
 /** What {@link MessageExpiry} needs from the group. */
 export interface MessageExpiryPort {
@@ -50,11 +52,20 @@ export class MessageExpiry {
       state.policies.for(topic)?.policy.isCompacted === true
   }
 
-  /** Whether messages that were handed out before cannot be handed out again. */
-  isEnding({ batch, topic }: TopicBatch, nowMs: number): boolean {
-    return (
-      this.#port.context.state.isDeleted(topic, batch) || this.#hasExpired(batch, nowMs) || !this.#port.mayRead(topic)
-    )
+  /**
+   * Whether messages that were handed out before cannot be handed out again.
+   * @param slice  has these messages. If one was handed over, the others expire singly: see {@link outlasts}
+   */
+  isEnding({ batch, topic }: TopicBatch, nowMs: number, slice?: Pick<BatchSlice, 'offsets'>): boolean {
+    if (this.#port.context.state.isDeleted(topic, batch) || !this.#port.mayRead(topic)) return true
+    if (!this.#hasExpired(batch, nowMs)) return false
+    for (const offset of offsetsOf(slice?.offsets ?? [])) if (this.#jobs.isHandedOver(offset)) return false
+    return true
+  }
+
+  /** Whether a message of an expired batch is still delivered. A job that was handed over has started in time. */
+  outlasts(offset: number, isLastingTombstone: boolean): boolean {
+    return this.#jobs.hasOpen(offset, offset + 1) ? this.#jobs.isHandedOver(offset) : isLastingTombstone
   }
 
   /** Positions of the tombstones that the group still gets from an expired batch; undefined if it has not expired. */

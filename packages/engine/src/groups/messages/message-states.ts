@@ -843,7 +843,7 @@ export class MessageStates {
         isKnown: (offset) => this.attempts.has(offset),
         isGone: (batch) => this.#expiry.isGone(batch),
         watch: (batch) => this.#expiry.watch(batch),
-        isEnding: (batch) => this.#expiry.isEnding(batch, delivery.nowMs),
+        isEnding: (batch, offset) => this.#expiry.isEnding(batch, delivery.nowMs, { offsets: [offset, offset + 1] }),
         endIfGone: (slice) => this.#checks.endIfGone(slice, delivery.nowMs),
         handleGone: (ranges) => this.finish(ranges),
         jobs: this.jobs,

@@ -21,8 +21,8 @@ export interface TenantQueuesPort
     TenantReadsPort,
     Pick<TenantsInWorkPort, 'pause' | 'isInherited'>,
     Pick<BacklogReaderPort, 'jobs' | 'isGone'> {
-  /** Whether {@link endIfGone} would end redeliveries of the batch. */
-  isEnding(batch: TopicBatch): boolean
+  /** Whether {@link endIfGone} would end this redelivery. */
+  isEnding(batch: TopicBatch, offset: number): boolean
   /** Ends messages that can no longer be redelivered. */
   endIfGone(slice: BatchSlice): boolean
   /** Called for messages to redeliver that are no longer in the log. @param ranges  half-open */
@@ -396,7 +396,7 @@ export class TenantQueues {
   #dropIfGone(queue: TenantQueue, offset: number, found: TopicBatch): boolean {
     const { batch } = found
     if (queue.again === undefined && this.#port.isGone(found)) this.#removeNew(queue, nextOffsetOf(batch))
-    else if (queue.again !== undefined && this.#port.isEnding(found)) {
+    else if (queue.again !== undefined && this.#port.isEnding(found, offset)) {
       const slice = this.#sliceOf(queue, offset, found)
       this.#removeFirst(queue, offset)
       this.#port.endIfGone(slice)

@@ -34,7 +34,8 @@ export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSi
   const group = state.groups.get(name)
   if (offset < state.policies.deletedBeforeOf(topic)) return 'topicDeleted'
   const isUnfinished = group !== undefined && (group.open.has(offset) || group.waiting.has(offset))
-  if (ttlMs > 0 && nowMs >= atMs + ttlMs && !group?.waiting.has(offset))
+  const isHandedOver = isUnfinished && state.jobs.runs.of(key)?.handedOverOffset === offset
+  if (ttlMs > 0 && nowMs >= atMs + ttlMs && !group?.waiting.has(offset) && !isHandedOver)
     return isPurged && !isUnfinished ? 'skipped' : 'expired'
   if (group === undefined) return 'open'
   if (nowMs >= retentionEndMs(state, job) && (isUnfinished || !isPurged)) return 'outlived'

@@ -503,6 +503,7 @@ export class JobSweeper implements Timed, TableWatcher {
     const { isUnrecorded, isNoted } = messages.notesOf(offset)
     // The group has handed the message out since its last record.
     if (isUnrecorded && (fate === 'expired' || fate === 'overlooked')) return false
+    if (fate === 'expired' && this.#context.jobs.runs.hasPendingHandOver(key)) return false
     if (fate === 'overlooked' && !this.#handed.has(key)) {
       this.#handed.add(key)
       messages.revive([offset])

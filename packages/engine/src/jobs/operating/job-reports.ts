@@ -18,6 +18,7 @@ import { type Job, NO_DETAIL } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { lineIn } from '../job-results.js'
+import { ChildErrors } from './child-errors.js'
 import { mayChangeJob } from './job-access.js'
 import type { ErrorSources, JobErrors } from './job-errors.js'
 import { decodedAt, type Find, type RecordReads } from './record-reads.js'
@@ -28,6 +29,8 @@ export interface Report {
   /** The offset of its result; {@link NO_DETAIL}: none must be read. */
   readonly result: number
   readonly errors?: ErrorSources | undefined
+  /** The user who asks. */
+  readonly principal?: Principal
 }
 
 /** A described job, with what only the admin API shows. */
@@ -68,16 +71,18 @@ export class JobReports {
   readonly #groups: GroupPort
   readonly #reads: RecordReads
   readonly #errors: JobErrors
+  readonly #childErrors: ChildErrors
 
   constructor(context: EngineContext, groups: GroupPort, reads: RecordReads, errors: JobErrors) {
     this.#context = context
     this.#groups = groups
     this.#reads = reads
     this.#errors = errors
+    this.#childErrors = new ChildErrors(() => context.state.jobs, errors)
   }
 
   /** The job as it is now. {@link complete} adds its result or its error. */
-  report(job: JobRow, wantsResult: boolean): Report {
+  report(principal: Principal, job: JobRow, wantsResult: boolean): Report {
     const { key, offset, stage, detail, state, attempt, dueMs } = job
     const { group, topic } = job.kind
     const { jobs } = this.#context.state
@@ -101,7 +106,12 @@ export class JobReports {
       children: job.wait?.after.length ?? 0,
       version: `${state} ${attempt} ${step}`,
     }
-    return { listed, errors: this.#errors.sourcesOf(job), result: stage === 'done' && wantsResult ? detail : NO_DETAIL }
+    return {
+      listed,
+      principal,
+      errors: this.#errors.sourcesOf(job),
+      result: stage === 'done' && wantsResult ? detail : NO_DETAIL,
+    }
   }
 
   /**
@@ -113,8 +123,13 @@ export class JobReports {
     this.#reads.read(offsets, reports.length > 1 ? READ_BYTES_MAX : Number.POSITIVE_INFINITY, (find) => {
       const jobs = reports.map((report) => completed(report, find))
       // A job may need two records that are far apart.
-      if (jobs.length < 2 || jobs.some(Boolean)) then(jobs)
-      else this.complete(reports.slice(0, jobs.length >> 1), (some) => then(jobs.map((_, i) => some[i])))
+      if (jobs.length > 1 && !jobs.some(Boolean))
+        return this.complete(reports.slice(0, jobs.length >> 1), (some) => then(jobs.map((_, i) => some[i])))
+      const asked = jobs.map((job, i) => ({
+        job: job instanceof GomqError ? undefined : job,
+        principal: reports[i]!.principal,
+      }))
+      this.#childErrors.addTo(asked, (all) => then(all.map((job, i) => job ?? jobs[i])))
     })
   }
 
@@ -124,11 +139,16 @@ export class JobReports {
    */
   describe(principal: Principal, jobs: readonly JobRow[], then: (jobs: JobDetails[] | GomqError) => void): void {
     const reports = jobs.map((job) => ({
-      ...this.report(job, true),
+      ...this.report(principal, job, true),
       known: this.#knownOf(principal, job),
       source: this.#context.state.jobs.updates.sourceOf(job.offset),
       checkpointAt: this.#context.state.jobs.checkpoints.byKey.get(job.key) ?? NO_DETAIL,
     }))
+    const answer = (page: JobDetails[]) =>
+      this.#childErrors.addTo(
+        page.map(({ job }) => ({ job, principal })),
+        (all) => then(page.map((each, i) => ({ ...each, job: all[i]! }))),
+      )
     const readFirst = (count: number) => {
       const some = reports.slice(0, count)
       const offsets = some.flatMap((report) => [report.source, report.checkpointAt, ...offsetsOf(report)])
@@ -138,8 +158,8 @@ export class JobReports {
           const [job, stored] = [completed(report, find), find(report.source)]
           if (job === undefined || stored === undefined) break
           if (report.checkpointAt !== NO_DETAIL && find(report.checkpointAt) === undefined) break
-          if (job instanceof GomqError) return then(page.length > 0 ? page : job)
-          if (stored instanceof GomqError) return then(page.length > 0 ? page : stored)
+          if (job instanceof GomqError) return page.length > 0 ? answer(page) : then(job)
+          if (stored instanceof GomqError) return page.length > 0 ? answer(page) : then(stored)
           const { progress, ...known } = report.known
           const checkpoint = decodedAt(report.checkpointAt, find, ({ value }) => value)
           const message = stored && this.#messageOf(stored.batch, stored.index, checkpoint)
@@ -147,7 +167,7 @@ export class JobReports {
         }
         // The log is read in its own order, which may not be that of the page.
         if (page.length === 0 && count > 1) readFirst(count >> 1)
-        else then(page)
+        else answer(page)
       })
     }
     readFirst(reports.length)

@@ -134,7 +134,7 @@ export class JobRequests {
       action === 'children'
         ? this.#listChildren(principal, found, wait?.after.slice(from, from + LISTED_JOBS_MAX) ?? [], then)
         : this.#parts.waiters.add(
-            { key, user: principal.user ?? null, wantsResult: action === 'result', seen, answer, refusal },
+            { key, principal, user: principal.user ?? null, wantsResult: action === 'result', seen, answer, refusal },
             waitMs,
             atMs,
           )
@@ -188,7 +188,7 @@ export class JobRequests {
     const children = keys.map((key) => {
       const job = jobs.committed(key)
       if (job === undefined) return undefined
-      return maySeeChild(principal, job.kind, parent, group) ? reports.report(job, true) : HIDDEN_CHILD
+      return maySeeChild(principal, job.kind, parent, group) ? reports.report(principal, job, true) : HIDDEN_CHILD
     })
     const known = children.flatMap((child) => child ?? [])
     reports.complete(known, (read) => {

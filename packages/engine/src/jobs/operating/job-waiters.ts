@@ -1,5 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { isJobEnd, type ListedJob } from '@gomq/protocol/internal'
+import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../collections/deadlines.js'
 import type { EngineContext } from '../../engine-context.js'
 import { JOB_LOOK_MS, READ_BYTES_MAX } from '../../limits.js'
@@ -10,6 +11,7 @@ import type { JobReports, Report } from './job-reports.js'
 /** A caller that waits for a job. */
 export interface JobWaiter {
   readonly key: number
+  readonly principal: Principal
   readonly user: string | null
   /** Whether it waits for the end and wants the result. Otherwise it waits for another version than `seen`. */
   readonly wantsResult: boolean
@@ -115,7 +117,7 @@ export class JobWaiters implements Timed {
     const { key, wantsResult, seen } = waiter
     const job = this.#context.jobs.committed(key)
     if (job !== undefined && wantsResult && !isLate && !isJobEnd(job.stage)) return false
-    const report = job && this.#reports.report(job, wantsResult)
+    const report = job && this.#reports.report(waiter.principal, job, wantsResult)
     if (!wantsResult && !isLate && report?.listed.version === seen) return false
     this.#stopWaiting(waiter)
     if (report !== undefined) this.#due.push({ waiter, report })

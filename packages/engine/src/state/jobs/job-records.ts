@@ -185,22 +185,26 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobRuns: {
     type: 144,
     toBody: ({ runs, progress }) => [
-      runs.map(({ begunMs, attempt, worker, keys, process, postponements }) => {
-        const added = postponements ? [process ?? '', postponements] : process ? [process] : []
+      runs.map(({ begunMs, attempt, worker, keys, process, postponements, pausesInRow, handedOverOffset }) => {
+        const added = [process ?? '', postponements ?? 0, pausesInRow ?? 0]
+        if (handedOverOffset !== undefined) added.push(handedOverOffset)
+        else while (added.length > 0 && !added.at(-1)) added.pop()
         return [begunMs, attempt, worker, keys, ...added]
       }),
       progress,
     ],
     fromBody: ([runs, progress]) => ({
       kind: 'jobRuns',
-      runs: (runs as [number, number, string, number[], string?, number?][]).map(
-        ([begunMs, attempt, worker, keys, process, postponements]) => ({
+      runs: (runs as [number, number, string, number[], string?, number?, number?, number?][]).map(
+        ([begunMs, attempt, worker, keys, process, postponements, pausesInRow, handedOverOffset]) => ({
           begunMs,
           attempt,
           worker,
           keys,
           process: process || undefined,
-          postponements,
+          postponements: postponements || undefined,
+          pausesInRow: pausesInRow || undefined,
+          handedOverOffset,
         }),
       ),
       progress,

@@ -13,7 +13,7 @@ const PROGRESS_OVERHEAD_BYTES = 200
 /** Two names for each of 1,000 workers. */
 const SHARED_NAMES_MAX = 2_000
 
-/** The last attempt and the last progress of each job. They decide only who may save late. Committed state. */
+/** The last attempt and the last progress of each job. Committed state. */
 export class JobRuns {
   readonly snapshot: SnapshotPart = {
     kind: 155,
@@ -25,6 +25,8 @@ export class JobRuns {
   readonly laterSnapshots: readonly SnapshotPart[] = [
     this.#partFor(247, 'process', (rows) => rows.text()),
     this.#partFor(248, 'postponements', (rows) => rows.number()),
+    this.#partFor(249, 'pausesInRow', (rows) => rows.number()),
+    this.#partFor(250, 'handedOverOffset', (rows) => rows.number()),
   ]
   readonly #rows: JobRows
   /** By key, the oldest first. */
@@ -76,7 +78,8 @@ export class JobRuns {
     this.#progress.delete(key)
   }
 
-  #setRun(key: number, { begunMs, attempt, worker, process, postponements }: JobRun): void {
+  #setRun(key: number, run: JobRun): void {
+    const { begunMs, attempt, worker, process, postponements, pausesInRow, handedOverOffset } = run
     const row = this.#rows.rowOfKey(key)
     if (row === NO_ROW) return
     const last = this.#last
@@ -84,7 +87,8 @@ export class JobRuns {
       this.#last = { begunMs, attempt, worker: this.#shared(worker), process: process && this.#shared(process) }
     else if (last.begunMs !== begunMs || last.attempt !== attempt)
       this.#last = { begunMs, attempt, worker: last.worker, process: last.process }
-    this.#rows.setRun(row, postponements ? { ...this.#last!, postponements } : this.#last!)
+    const isShared = (postponements ?? pausesInRow ?? handedOverOffset) === undefined
+    this.#rows.setRun(row, isShared ? this.#last! : { ...this.#last!, postponements, pausesInRow, handedOverOffset })
   }
 
   #shared(name: string): string {

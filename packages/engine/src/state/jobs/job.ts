@@ -89,6 +89,10 @@ export interface JobRun {
   readonly process?: string | undefined
   /** How often handlers have postponed the job, in all its attempts; undefined: never. */
   readonly postponements?: number | undefined
+  /** @internal How often in a row its handlers have paused its queue or tenant; undefined: the last one did not. */
+  readonly pausesInRow?: number | undefined
+  /** @internal From a hand-over until the next start: the offset of its message. A requeued job has another. */
+  readonly handedOverOffset?: number | undefined
 }
 
 /** A copy of a job as it was at one moment. */

@@ -10,6 +10,8 @@ type Report = [outcome: 'retry' | 'returned' | 'done', details?: Parameters<Queu
 
 const FAIL: Report = ['retry', { delayMs: 0 }]
 const POSTPONE: Report = ['returned', { delayMs: 100 }]
+const PAUSE: Report = ['returned', { delayMs: 100, pauses: 'group' }]
+const HAND_OVER: Report = ['returned', { reason: 'the worker is closing' }]
 const DONE: Report = ['done']
 
 /** A queue with the jobs 1, 2, ... Each start has a new worker with one slot. */
@@ -64,8 +66,35 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
     expect(run(2, FAIL)).toBe('11')
   })
 
-  test('a job that pauses its queue keeps its place', () => {
-    expect(queueWith(settings, {}, {}).run(5, ['returned', { delayMs: 100, pauses: 'group' }])).toBe('11111')
+  test('a job keeps its place for ten pauses in a row, also across a hand-over and a restart', () => {
+    const { bench, run } = queueWith(settings, {}, {})
+    expect(run(6, PAUSE) + run(1, HAND_OVER)).toBe('1111111')
+    bench.takeSnapshot()
+    bench.crash()
+    bench.pass(10_000)
+    expect(run(6, PAUSE)).toBe('111112')
+  })
+
+  test('a failure ends a row of pauses', () => {
+    const { run } = queueWith(settings, {}, {})
+    expect(run(1, PAUSE) + run(1, FAIL) + run(12, PAUSE)).toBe(`${'1'.repeat(13)}2`)
+  })
+
+  test('a hand-over does not count as a release', () => {
+    const { run } = queueWith(settings, {}, {})
+    expect(run(4, HAND_OVER) + run(4, ['returned'])).toBe('11111112')
+  })
+
+  test.for([true, false])('only a job that was handed over outlives its ttlMs; start reported: %s', (begins) => {
+    const { bench, run } = queueWith(settings, {})
+    bench.features = [...bench.features, 'queue-calls']
+    run(1, DONE)
+    bench.add(queueJob(2, { ttlMs: 2_000 }), queueJob(3, { ttlMs: 2_000 }))
+    expect(run(1, HAND_OVER, undefined, begins)).toBe('2')
+    bench.crash()
+    bench.pass(10_000)
+    expect(run(2, ['returned'], undefined, begins)).toBe('2-')
+    expect([2, 3].map((number) => bench.get(number).job.state)).toEqual(['cancelled', 'cancelled'])
   })
 
   test('an operator can run a job at the back at once', () => {

@@ -1,5 +1,7 @@
 import { topicOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
+import { allowAll } from '../../../src/access/authorizer.js'
+import { Principal } from '../../../src/access/principal.js'
 import { idOf, numberOf } from '../../support/job-bench.js'
 import { ALL_JOBS, OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
@@ -214,4 +216,17 @@ test.each([false, true])('a cancelled flow spares the original of a duplicate; w
   restart(bench, snaps)
   bench.answerTo(bench.sendAsk(6, 'cancel', { withChildren: true }))
   expect(statesOf(bench, 1, 3, 5)).toEqual(['queued', 'cancelled', 'cancelled'])
+})
+
+test("a parent's error includes that of its child while the child is dead, for users who may see it", () => {
+  const bench = withDeadJob()
+  const flow = (number: number) => queueJob(number, { after: [number - 1], onChildFailure: 'fail' }, { kind: 'parent' })
+  bench.add(flow(2), flow(3))
+  const ofParents = `its child ${idOf(2)} is dead: its child ${idOf(1)} is dead`
+  expect(bench.get(3).job.error).toBe(`${ofParents}: down`)
+  const reader = new Principal(allowAll, { user: 'reader' })
+  reader.maySee = (topic) => topic !== queueJob(1).topic
+  expect(bench.get(3, reader).job.error).toBe(ofParents)
+  bench.change('retry', 1)
+  expect(bench.get(3).job.error).toBe(ofParents)
 })

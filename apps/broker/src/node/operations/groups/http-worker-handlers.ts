@@ -108,7 +108,7 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
     for (let index = 0; index < records.count; index++) {
       const taken = messages.get(records.offsetAt(index))
       if (taken === undefined) continue
-      const { receipt, attempt } = taken
+      const { receipt, attempt, postponements } = taken
       const message = messageJson(header ?? payload, records, index)
       const { kind, tenant: own, attemptTimeoutMs } = jobTraitsOf(records.topic)
       const tenant = tenants ? tenantOf(tenants.by, records.topic, keyAt(records, index)) : own
@@ -116,6 +116,7 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
       const item = {
         receipt,
         attempt,
+        postponements,
         leaseMs: Math.min(leaseMs, attemptTimeoutMs ?? leaseMs),
         attemptTimeoutMs,
         topic: records.topic,

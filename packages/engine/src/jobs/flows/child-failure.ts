@@ -1,0 +1,16 @@
+/** The child that has failed its parent. */
+interface FailedChild {
+  readonly id: string
+  readonly stage: string
+}
+
+/** The error in the dead letter of a parent. It is the only record of which child has failed the parent. */
+export function childFailureText(child: FailedChild | undefined): string {
+  return child ? `its child ${child.id} is ${child.stage}` : 'one of its children had failed'
+}
+
+/** The inverse of {@link childFailureText}; undefined for any other error. */
+export function failedChildIn(error: string): FailedChild | undefined {
+  const [, id, stage] = /^its child ([0-9a-f]{24}) is (dead|cancelled)$/.exec(error) ?? []
+  return id && stage ? { id, stage } : undefined
+}
