@@ -17,7 +17,7 @@ export interface Progress {
 }
 
 /**
- * Who has begun which job, and how far it is, as far as no record says so. A start causes no write of its own: it goes
+ * Who has begun which job, and how far it is, as far as no record says so. This causes no write of its own: it goes
  * into the next record of the groups. Progress does so only when its attempt ends, because it may be told very often.
  */
 export class PendingJobRuns {
@@ -26,8 +26,8 @@ export class PendingJobRuns {
   readonly #outbox: Pick<Outbox, 'jobsMeasured'>
   readonly #progress = new Map<number, Progress>()
   #progressCount = 0
-  /** Whether a job's place or expiry depends on a pending run, or the last record had no room for all progress. */
-  #isUrgent = false
+  /** Whether the last record had no room for all changes. */
+  #hasRest = false
   /** The runs that have not committed, by key. */
   readonly #latest = new Map<number, JobRun>()
   readonly #pending: (JobRun & { readonly keys: number[] })[] = []
@@ -45,7 +45,7 @@ export class PendingJobRuns {
 
   /** Whether the pending changes need a record of their own. */
   get isFull(): boolean {
-    return this.#isUrgent || Math.max(this.#pending.length, this.#pendingProgress.length) > RUNS_PER_RECORD
+    return this.#hasRest || Math.max(this.#pending.length, this.#pendingProgress.length) > RUNS_PER_RECORD
   }
 
   /** The running or last attempt of a job; undefined before the first. */
@@ -132,9 +132,6 @@ export class PendingJobRuns {
       return this.#note(key, run, (postponements ?? 0) + 1, cause === 'pause' ? (pausesInRow ?? 0) + 1 : undefined)
     if (cause === 'handOver') this.#note(key, run, postponements, pausesInRow, offset)
     else if ((pausesInRow ?? handedOverOffset) !== undefined) this.#note(key, run, postponements)
-    else return
-    // If the job had no lease, its group has nothing to record.
-    this.#isUrgent = true
   }
 
   /** Whether the job was handed over, and the record of that has not committed. */
@@ -147,7 +144,7 @@ export class PendingJobRuns {
       this.#pending.splice(0, RUNS_PER_RECORD),
       this.#pendingProgress.splice(0, RUNS_PER_RECORD),
     ]
-    this.#isUrgent = this.#pendingProgress.length > 0 || (this.#isUrgent && this.#pending.length > 0)
+    this.#hasRest = this.hasChanges
     const handleCommitted = () => {
       for (const run of runs) for (const key of run.keys) if (this.#latest.get(key) === run) this.#latest.delete(key)
     }
