@@ -42,7 +42,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'forgotten-failures': { invariant: /every message is done or dead/, seed: 2, steps: FEW_STEPS },
   'heard-too-late': {
     invariant: /a message is done once|done is final/,
-    seed: 8,
+    seed: 11,
     steps: 500,
     faults: ['member-stands-still'],
   },
