@@ -47,6 +47,7 @@ type Phase = 'starting' | 'running' | 'stopping' | 'stopped' | 'failed'
  */
 export class Broker extends ReleasedCommands {
   readonly #options: BrokerOptions
+  readonly #followerRefusals = new Map<string, number>()
   #phase: Phase = 'starting'
   readonly #hosted: HostedLog
   #outages: OutageWatch | undefined
@@ -233,6 +234,11 @@ export class Broker extends ReleasedCommands {
   /** @internal */
   get clientHistory(): ClientHistory {
     return this.#leaderRole().driver.recorder.history
+  }
+
+  /** The connections that were refused while this broker did not lead, by error code. @internal */
+  get followerRefusals(): Map<string, number> {
+    return this.#followerRefusals
   }
 
   /** Undefined unless this broker leads. @internal */
@@ -544,7 +550,7 @@ export function clientHistoryOf(broker: Broker): ClientHistory {
   return broker.clientHistory
 }
 
-/** Adds a connection that the engine never saw to the history and the metrics, which only a leader keeps. */
+/** Adds a connection that the engine never saw to the metrics, and to the history that only a leader keeps. */
 export function recordRefusal(
   broker: Broker,
   remote: string,
@@ -552,5 +558,12 @@ export function recordRefusal(
   protocol: string,
 ): void {
   broker.historyRecorder?.handleTurnedAway(protocol, remote, code, message)
-  broker.clientMeasures?.handleRefusal(code)
+  const { clientMeasures, followerRefusals } = broker
+  if (clientMeasures !== undefined) clientMeasures.handleRefusal(code)
+  else followerRefusals.set(code, (followerRefusals.get(code) ?? 0) + 1)
+}
+
+/** The refusals in the broker's current role, by error code. */
+export function refusalsOf(broker: Broker): ReadonlyMap<string, number> {
+  return broker.clientMeasures?.refusals ?? broker.followerRefusals
 }

@@ -41,7 +41,9 @@ export class LoadBalancers {
       this.#learnOrigin(socket, takesBrokers).then(
         () => pass(socket),
         (error: Error) => {
-          this.#record(remoteOf(socket), { code: 'PROTOCOL_ERROR', message: `--proxy-from: ${error.message}` })
+          // A health check connects and closes without a byte.
+          if (socket.bytesRead > 0)
+            this.#record(remoteOf(socket), { code: 'PROTOCOL_ERROR', message: `--proxy-from: ${error.message}` })
           socket.destroy()
         },
       )

@@ -8,7 +8,7 @@ import { printable } from '../../printable.js'
 /** Records a connection that was refused before the engine saw it. The message names the option that would help. */
 export type RefusalRecorder = (remote: string, refusal: Pick<GomqError, 'code' | 'message'>, protocol?: string) => void
 
-/** Writes refusals to the log, and on a leader to the clients' history and the metrics. Few devices show the reason. */
+/** Writes refusals to the log and the metrics, and on a leader to the clients' history. Few devices show the reason. */
 export function refusalRecorder(broker: Broker, log: BrokerLog): RefusalRecorder {
   // Apart, so that failed handshakes cannot hide a limit.
   const [limits, others] = [pacedLog(log, () => performance.now()).warn, pacedLog(log, () => performance.now()).info]

@@ -1,4 +1,4 @@
-import type { Broker } from '../../../broker.js'
+import { type Broker, refusalsOf } from '../../../broker.js'
 import { JobTotals } from '../../../measuring/job-measures.js'
 import { statsOf } from '../../../measuring/stats.js'
 import type { AlertMonitor } from '../../operations/alerts/alert-monitor.js'
@@ -45,6 +45,7 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
       const groupsUnlisted = groups && Math.max(0, (stats.groups ?? 0) - groups.length)
       const certificateEndMs = certificates?.endMs
       const measures = {
+        refusals: refusalsOf(broker),
         clients,
         syncSeconds,
         logBytes,

@@ -202,6 +202,7 @@ export const LAG_METRIC: Omit<Metric, 'samples'> = {
 export interface Measures {
   /** Undefined: the broker does not lead. */
   readonly clients?: ClientMeasures | undefined
+  readonly refusals?: ReadonlyMap<string, number>
   readonly syncSeconds?: Histogram
   readonly logBytes?: number
   /** When the broker's certificate expires; undefined: it has none. */
@@ -265,7 +266,7 @@ export const MEASURED_METRICS: readonly LabelledMetric<Measures>[] = [
     name: 'gomq_refusals_total',
     help: 'Requests and connections that were refused, by error code.',
     label: 'code',
-    valuesOf: ({ clients }) => clients?.refusals,
+    valuesOf: ({ refusals }) => refusals,
   },
   {
     name: 'gomq_clients_lost_total',
