@@ -36,5 +36,6 @@ test('the option payload says how a typed topic reads, and an error names it', a
     )
     expect(outcome, `row ${row}`).toEqual(received)
   }
+  await expect(mq.topic('raw', z.string(), { payload: 'json' }).publish('on')).rejects.toThrow(/JSON.stringify/)
   expect(() => mq.topic('raw', bytes, { payload: 'binary' as never })).toThrow(/'bytes'/)
 })

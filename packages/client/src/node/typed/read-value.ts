@@ -69,7 +69,7 @@ export function payloadAdvice(message: Message, form: PayloadForm | undefined): 
     // The error names the cause already if the value cannot be decoded.
     return value === undefined
       ? ''
-      : `; its payload is broken JSON (${messageOf((error as Error).cause)})${FORM_ADVICE}`
+      : `; its payload is broken JSON (it ${messageOf((error as Error).cause)})${FORM_ADVICE}`
   }
 }
 

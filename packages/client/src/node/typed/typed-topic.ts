@@ -4,7 +4,16 @@ import type { GroupMessage } from '../groups/group-message.js'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
 import * as internal from '../member-keys.js'
-import { callback, checkOptions, isRecord, oneOf, optionRules, optionsObject, refuse } from '../options/option-rules.js'
+import {
+  callback,
+  checkOptions,
+  isRecord,
+  oneOf,
+  optionRules,
+  optionsObject,
+  refuse,
+  warnOnce,
+} from '../options/option-rules.js'
 import type { PublishOptions, SubscribeOptions } from '../options/options.js'
 import type { WithOwnFields } from '../options/own-fields.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publishing/schedules.js'
@@ -94,6 +103,8 @@ export class TypedTopic<S extends StandardSchema> {
     this.schema = schema
     this.#port = port
     this.#order = order
+    if (typeof options === 'string')
+      warnOnce('text as options of topic', "mq.topic ignores a text as its options; write { payload: 'bytes' }")
     this.#payload = isRecord(options) ? (checkOptions(options!, TOPIC_RULES).payload ?? undefined) : undefined
   }
 
@@ -203,6 +214,9 @@ export class TypedTopic<S extends StandardSchema> {
 
   /** Checks a value. Returns a promise only if the schema is async. @throws InvalidValueError @internal */
   [internal.checkValue](value: unknown): Promise<void> | undefined {
+    // Text is published as it is, so this topic would read it as another value, or not at all.
+    if (this.#payload === 'json' && typeof value === 'string')
+      refuse('the value', value, "no text with payload: 'json'; send JSON.stringify(value) with mq.publish")
     return checkValue(this.name, this.schema, value)
   }
 
