@@ -745,7 +745,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
     },
   ],
   ['interestreq', { type: PacketType.INTERESTREQ, requestId: 45, topic: 'a/b' }],
-  ['interestresp', { type: PacketType.INTERESTRESP, requestId: 45, hasListener: true }],
+  ['interestresp', { type: PacketType.INTERESTRESP, requestId: 45, hasListener: true, hasSeveralGroups: null }],
   ['deathreq', { type: PacketType.DEATHREQ, subscriptionId: 4, isListening: true }],
   ['deaths', { type: PacketType.DEATHS, subscriptionId: 4, jobs: [] }],
   ['progress', { type: PacketType.PROGRESS, subscriptionId: 4, offset: 100, value: Uint8Array.of(50), lines: null }],

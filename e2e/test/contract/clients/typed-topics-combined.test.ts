@@ -97,7 +97,7 @@ test('a typed topic tries refused text as JSON, and a refused empty payload as n
   expect(await read(z.number(), '21.5')).toBe(21.5)
   expect(await read(z.number().or(z.string()), '21.5')).toBe('21.5')
   await expect(read(Order, '{"id":-1}')).rejects.toMatchObject({ issues: [{ path: ['id'] }] })
-  await expect(read(Order.nullable(), '{"id"')).rejects.toThrow(/received string; to skip/)
+  await expect(read(Order.nullable(), '{"id"')).rejects.toThrow(/received string; its payload is broken JSON/)
   expect(await read(Order.nullable(), '')).toBe(null)
   expect(await read(Order.nullable(), new Uint8Array())).toBe(null)
   expect(await read(Order.nullable(), '', { 'content-type': 'application/json' })).toBe(null)
