@@ -241,7 +241,7 @@ export class GroupCoordinator {
     this.limits = new HandoutLimits(parts)
     this.window = new WindowWatch(parts)
     this.isolation = new SuspectIsolation(parts)
-    this.#departures = new Departures(parts)
+    this.#departures = new Departures(parts, (member, begunMs) => this.outcomeHandler.runOf(member, begunMs))
     this.#dispatcher = this.#createDispatcher()
     this.handoutLoop = new HandoutLoop(parts, this.limits, this.window, this.#dispatcher)
     this.#reads = this.#createReads()

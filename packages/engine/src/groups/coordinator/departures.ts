@@ -3,6 +3,7 @@ import { countOf, offsetsOf } from '../../collections/flat-ranges.js'
 import { GROUP_AWAY_MS, SETTLE_DOUBT_MS } from '../../limits.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES, type CauseText } from '../failures/causes.js'
+import type { WorkerRun } from '../job-port.js'
 import type { HeldByStart, Member } from '../members/member.js'
 import type { GroupParts } from './group-parts.js'
 
@@ -17,12 +18,17 @@ import type { GroupParts } from './group-parts.js'
  */
 export type Departure = 'left' | 'lost' | 'stopped'
 
+/** Describes the attempts that a member has started. */
+type RunOf = (member: Member, begunMs: number) => WorkerRun
+
 /** Decides what becomes of the messages of a member that has left, is lost, or is silent. */
 export class Departures {
   readonly #parts: GroupParts
+  readonly #runOf: RunOf
 
-  constructor(parts: GroupParts) {
+  constructor(parts: GroupParts, runOf: RunOf) {
     this.#parts = parts
+    this.#runOf = runOf
   }
 
   handleLeft(member: Member, end: Departure, nowMs: number): void {
@@ -49,7 +55,12 @@ export class Departures {
       holders.disconnected.keep(member, nowMs + ackTimeoutMs, nowMs)
     } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
       this.takeBack(member, CAUSES.left, nowMs)
-    else messages.takeBack(memberSet.releaseAll(member), nowMs)
+    else {
+      // A client that closes with running handlers reports no outcome for them.
+      if (end === 'left' && member.reportsStarts)
+        messages.jobs.handleReturned(member.heldByStart.begun, 'handOver', this.#runOf(member, nowMs))
+      messages.takeBack(memberSet.releaseAll(member), nowMs)
+    }
     if (end === 'left') sharedLosses.handleLeft(member.connection, member.id)
   }
 
