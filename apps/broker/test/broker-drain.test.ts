@@ -11,10 +11,11 @@ const CLOSING = { type: PacketType.CREDIT, subscriptionId: 1, messages: 0, bytes
 const LEAVE = { type: PacketType.UNSUBSCRIBE, requestId: 2, subscriptionId: 1, forget: false } as const
 
 /** A broker with a busy worker. It has begun to drain, for up to 8 s. */
-async function draining() {
+async function draining(...otherGroups: string[]) {
   const scheduler = new ManualScheduler()
   const broker = await openBroker({ scheduler })
   const worker = await busyWorker(broker, 30_000)
+  for (const group of otherGroups) await busyWorker(broker, 30_000, group)
   const drained = broker.drain(8_000).then(() => true)
   const isDrainedAfter = (ms: number) => {
     scheduler.advance(ms)
@@ -50,4 +51,13 @@ test('a closing worker that hangs holds the broker only until the timeout', asyn
   worker.send(CLOSING)
   expect(await isDrainedAfter(7_900)).toBe(false)
   expect(await isDrainedAfter(100)).toBe(true)
+})
+
+test('a busy worker has a second to begin closing after another one has left', async () => {
+  const { worker: first, isDrainedAfter } = await draining('other')
+  first.send(CLOSING)
+  await isDrainedAfter(100)
+  await isDrainedAfter(3_000)
+  first.send(LEAVE)
+  expect([await isDrainedAfter(500), await isDrainedAfter(600)]).toEqual([false, true])
 })

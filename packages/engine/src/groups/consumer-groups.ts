@@ -79,6 +79,8 @@ export class ConsumerGroups {
   readonly #marked = new Set<GroupCoordinator>()
   #isInStep = false
   #isDraining = false
+  /** When a worker was last closing, in ms since the drain began. */
+  #drainGraceFromMs = 0
   /** Groups that have yet to move past messages that are not for them or are gone. */
   readonly #passing = new Set<GroupCoordinator>()
   readonly #trie = new TopicTrie<GroupCoordinator>()
@@ -531,11 +533,16 @@ export class ConsumerGroups {
   /** See `Engine.drain`. @internal */
   drain(waitedMs: number, nowMs: number): boolean {
     this.#isDraining = true
-    const isAwaited = ({ isClosing, isSubscriber, isRequest, heldCount, settledMs }: Member) =>
-      isClosing
-        ? heldCount > 0 || nowMs - settledMs < DRAIN_GRACE_MS
-        : heldCount > 0 && !isSubscriber && !isRequest && waitedMs < DRAIN_GRACE_MS
-    return [...this.#coordinators.values()].some(({ members }) => [...members].some(isAwaited))
+    const members = [...this.#coordinators.values()].flatMap((coordinator) => [...coordinator.members])
+    const isFinishing = ({ isClosing, heldCount, settledMs }: Member) =>
+      isClosing && (heldCount > 0 || nowMs - settledMs < DRAIN_GRACE_MS)
+    if (members.some(isFinishing)) {
+      // A process may close its workers in turn, so the next one gets a grace period of its own.
+      this.#drainGraceFromMs = waitedMs
+      return true
+    }
+    const isBusy = ({ isSubscriber, isRequest, heldCount }: Member) => heldCount > 0 && !isSubscriber && !isRequest
+    return waitedMs - this.#drainGraceFromMs < DRAIN_GRACE_MS && members.some(isBusy)
   }
 
   /** Records all progress, because the broker stops. */
