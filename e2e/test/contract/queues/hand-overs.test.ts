@@ -11,7 +11,7 @@ test.for([false, true])('a running job outlives its ttlMs if its client closes; 
   const unbegun = await queue.add(2, { ttlMs: 30_000 })
   await other.close()
   await reaches(job, { state: 'queued' })
-  await broker.advance(60_000)
+  await broker.moveClock(60_000)
   if (crashes) await broker.crash().then(() => broker.start())
   queue.work(() => 'resumed')
   expect(await job.result()).toBe('resumed')
