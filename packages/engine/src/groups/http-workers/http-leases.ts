@@ -46,6 +46,8 @@ interface Lease {
   readonly handout: number
   /** Its end in ms since 1970. It does not lapse while its record has not committed. */
   untilMs: number
+  /** Time that stalls of the broker have taken from it, which does not count against the job's time limit. */
+  lostMs: number
   /** Counts its records, so that only the last one starts its time. */
   version: number
 }
@@ -270,6 +272,7 @@ export class HttpLeases {
   /** See `Engine.handleStall`. The log keeps the earlier ends. @internal */
   handleStall(lostMs: number): void {
     this.#deadlines.postponeAll(lostMs)
+    for (const lease of this.#leases.values()) lease.lostMs += lostMs
   }
 
   /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */
@@ -380,7 +383,7 @@ export class HttpLeases {
   }
 
   #add(offset: number, delivery: TakenDelivery, httpWorker: HttpWorker, handout: number): Lease {
-    const lease = { offset, delivery, httpWorker, handout, untilMs: 0, version: 0 }
+    const lease = { offset, delivery, httpWorker, handout, untilMs: 0, lostMs: 0, version: 0 }
     this.#leases.set(offset, lease)
     return lease
   }
@@ -390,7 +393,8 @@ export class HttpLeases {
    * @param graceEndMs  the job's time limit does not end the lease before this time
    */
   #schedule(lease: Lease, untilMs: number, graceEndMs = 0): void {
-    lease.untilMs = Math.min(untilMs, Math.max(lease.delivery.sinceMs + this.#limitMsOf(lease.offset), graceEndMs))
+    const limitEndMs = lease.delivery.sinceMs + lease.lostMs + this.#limitMsOf(lease.offset)
+    lease.untilMs = Math.min(untilMs, Math.max(limitEndMs, graceEndMs))
     this.#deadlines.set(lease, lease.untilMs + 1)
   }
 

@@ -1,9 +1,10 @@
-import { randomInteger, type SettleOutcome } from '@gomq/protocol'
+import { GomqError, randomInteger, type SettleOutcome } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { eachSeed } from '../../support/each-seed.js'
 import { restoredFrom } from '../../support/engine-bench.js'
-import { type Asked, type Item, TakingBench } from '../../support/taking-bench.js'
+import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+import { type Asked, type Item, itemsOf, TakingBench } from '../../support/taking-bench.js'
 
 /** What a worker knows of a message that it has taken. */
 interface Held extends Item {
@@ -196,4 +197,26 @@ test('a stall of the broker extends the leases that run, and no later ones', () 
   expect([inWorkAfter(4_900), inWorkAfter(200)]).toEqual([1, 0])
   bench.takeNow({ leaseMs: 5_000 })
   expect([inWorkAfter(4_900), inWorkAfter(200)]).toEqual([1, 0])
+})
+
+test("a heartbeat after a stall does not count the stall against the job's time limit", () => {
+  const bench = new QueueBench()
+  bench.add(queueJob(1, {}, { attemptTimeoutMs: 3_000 }))
+  const worker = { principal: OPERATOR, remote: 'worker' }
+  const request = { ...worker, messagesMax: 1, bytesMax: 1_000, waitMs: 0, leaseMs: 30_000 }
+  let receipts: string[] = []
+  bench.command(({ taking }, nowMs) =>
+    taking.take(QUEUE, request, nowMs, (taken) => {
+      if (!(taken instanceof GomqError)) receipts = itemsOf(taken).map(({ receipt }) => receipt)
+    }),
+  )
+  bench.nowMs += 4_000
+  bench.engine.handleStall(4_000, bench.nowMs)
+  bench.command(({ taking }, nowMs) =>
+    taking.extend(worker, receipts, { leaseMs: 30_000, progress: undefined }, nowMs, () => {}),
+  )
+  bench.pass(2_900)
+  expect([receipts.length, bench.engine.listing.group(QUEUE)!.inWork]).toEqual([1, 1])
+  bench.pass(200)
+  expect(bench.engine.listing.group(QUEUE)!.inWork).toBe(0)
 })
