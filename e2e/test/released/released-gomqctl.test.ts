@@ -153,7 +153,7 @@ function readable(line: string): unknown {
 /** Fields whose values differ between brokers or between moments. */
 const MOMENT = new Set([
   ...['offset', 'retainedOffset', 'position', 'lag', 'timestamp', 'closedAt', 'before', 'epoch', 'highWatermark'],
-  ...['storeId', 'startedAtMs', 'logEndOffset', 'version', 'featureLevelMax'],
+  ...['storeId', 'startedAtMs', 'logEndOffset', 'version', 'featureLevelMax', 'lagSec', 'unackedSec'],
 ])
 
 function withoutMoment(text: string): string {

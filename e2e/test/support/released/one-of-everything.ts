@@ -78,10 +78,13 @@ export async function leaveEverything(
  * broker would remove sessions and producers that are some days old.
  */
 export function soonAfter({ writtenAtMs }: Pick<Everything, 'writtenAtMs'>): string[] {
-  const source = `const [now, monotonic] = [Date.now, performance.now.bind(performance)]
+  const source = `import { syncBuiltinESMExports } from 'node:module'
+    import os from 'node:os'
+    const [now, uptime] = [Date.now, os.uptime]
     let [by, leap] = [${writtenAtMs + 600_000} - now(), 0]
     Date.now = () => now() + by + leap
-    performance.now = () => monotonic() + leap
+    os.uptime = () => uptime() + leap / 1000
+    syncBuiltinESMExports()
     process.on('SIGUSR2', () => console.error('has leapt', (leap = ${LEAP_MS})))`
   return ['--import', `data:text/javascript,${encodeURIComponent(source)}`]
 }
@@ -89,7 +92,10 @@ export function soonAfter({ writtenAtMs }: Pick<Everything, 'writtenAtMs'>): str
 /** A little less than three hours, so that the clock does not go back at a restart after these. */
 const LEAP_MS = 170 * 60_000
 
-/** Lets hours pass for a broker that was started {@link soonAfter}, and stops it. Leases do not run out in downtime. */
+/**
+ * Lets hours pass for a broker that was started {@link soonAfter}, and stops it. Leases run out neither in downtime nor
+ * in a stall, so the monotonic clock does not leap.
+ */
 export async function stopHoursLater(broker: BrokerProcess): Promise<void> {
   process.kill(broker.pid, 'SIGUSR2')
   await vi.waitFor(() => expect(broker.stderr).toContain('has leapt'), 120_000)

@@ -65,7 +65,9 @@ async function leaveFlows(mq: GomqClient, half: string): Promise<void> {
 /** Checks that a broker says the same about the queues of {@link leavePins}, and goes on with them. */
 export async function expectPins(broker: BrokerProcess, left: LeftPins): Promise<void> {
   await using mq = await today(broker.url)
-  expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
+  // Since 0.10.0, the error of a parent ends with that of its child.
+  const queues = JSON.stringify(left.queues).replaceAll(/(its child \w+ is dead)"/g, '$1: no such file"')
+  expect(await describeQueues(broker, mq)).toMatchObject(JSON.parse(queues))
   for (const half of HALVES) {
     const queue = (name: string, settings = {}) => mq.queue(`${half}/${name}`, settings)
     const group = (name: string) => admin(mq).groups.get(`$queues/${half}/${name}`)
