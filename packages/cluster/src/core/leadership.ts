@@ -155,14 +155,15 @@ export class Leadership {
     const majority = copiesMin(this.#replicas)
     const others = [...this.#followers.values()]
       .filter((follower) => follower.isLinked && nowMs - follower.heardAtMs <= lagMs)
-      .map(({ replica, disk, report, hasConfirmed }) => ({
+      .map(({ replica, disk, report, hasConfirmed, isBehind }) => ({
         disk,
         report,
         mayLead:
           hasConfirmed &&
           includesReplica(this.#registered, replica) &&
           includesReplica(this.inSync.members, replica) &&
-          !this.isLagging(replica, nowMs),
+          // A leader whose reads hang cannot send its log, so sound followers lag too.
+          ((own.stalledMs > 0 && !isBehind) || !this.isLagging(replica, nowMs)),
       }))
     ownDisk.majority = majorityOf([{ disk: own, report: ownDisk.report }, ...others], majority)
     // Without the coordinator no successor can be elected.

@@ -74,3 +74,17 @@ test('R28: the new leader names the hung disk of the old one, until that broker 
   await clock.run(10_000)
   expect(leading()!.node.replication.status.trouble).toContain('is missing')
 })
+
+test('R28: a leader whose reads hang hands over to followers that lag because it sends them nothing', async () => {
+  const { clock, leader, others, leading } = await cluster()
+  leader.node.log.readForMember = () => new Promise(() => undefined)
+  leader.node.append(1, 1)
+  await clock.run(5000)
+  expect(leading()).toBe(leader)
+  leader.node.health.condition = hung(5000)
+  await clock.run(2000)
+  expect(others.map(({ node }) => node.id)).toContain(leading()!.node.id)
+  const end = leading()!.node.append(2, 1)
+  await clock.run(5000)
+  expect(leading()!.node.log.highWatermark).toBe(end)
+})
