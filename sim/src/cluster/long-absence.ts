@@ -30,7 +30,7 @@ export class LongAbsence {
   }
 
   async play(): Promise<void> {
-    const { random, faults } = this.#world
+    const { random, faults, clock } = this.#world
     const { machines } = this.#cluster
     const policy = {
       ...RETENTION_DEFAULTS,
@@ -50,6 +50,7 @@ export class LongAbsence {
     const away = random.pick(machines)
     const hasTombstones = random.chance(0.3)
     if (hasTombstones) await this.#write(4, 0.6)
+    const thawsAtMs = clock.nowMs() + FROZEN_MS
     // A restarted broker would scrub while it waits for its old lease.
     if (hasTombstones) away.pause(FROZEN_MS, false)
     else away.crash(AWAY_MS)
@@ -64,7 +65,7 @@ export class LongAbsence {
       await this.#run(waitMs)
     }
     if (hasTombstones && random.chance(0.5)) await compact(false)
-    if (hasTombstones) return this.#checkReturn(away)
+    if (hasTombstones) return this.#checkReturn(away, thawsAtMs)
     if (random.chance(0.5)) this.#cluster.changeHands()
     await this.#write(1, 0.5)
     away.start()
@@ -79,9 +80,11 @@ export class LongAbsence {
   }
 
   /** Once the broker may lead, it must have no value whose deletion the next leader could not deliver. */
-  async #checkReturn(away: ClusterMachine): Promise<void> {
+  async #checkReturn(away: ClusterMachine, thawsAtMs: number): Promise<void> {
     // On a quick disk its own scrub ends before it could join anyway.
     away.pace.syncMsMax = 300
+    // Its time to catch up begins when it runs again.
+    await this.#run(Math.max(0, thawsAtMs - this.#world.clock.nowMs()), () => this.#cluster.isWell)
     if (!(await this.#topic.until(`${away.id} does not catch up`, () => this.#cluster.isWell))) return
     await this.#topic.call(async () => {
       const own = await this.#topic.recordsOf(away.life!.log!)
