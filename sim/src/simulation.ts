@@ -49,6 +49,8 @@ const STEP_MS = 25
 const HEAL_MS = 60_000
 /** Virtual time within which the will of a killed client must be published. It exceeds the keep-alive time. */
 const WILLS_MS = 6_000
+/** Virtual time within which a subscriber that is still reading must get further, or count as drained. */
+const PROGRESS_MS = 4_000
 const START_MS = 1_700_000_000_000
 /** Only every third seed has groups, starting with 2, because they make a run 50% longer. */
 const CREW_EVERY = 3
@@ -379,7 +381,11 @@ async function drain(world: World, site: Site, { subscribers }: FaultTargets, ru
   await run(2_000)
   const endOffset = site.serving?.highWatermark ?? Number.POSITIVE_INFINITY
   const all = [...subscribers, reader, newcomer]
-  await run(HEAL_MS, () => all.every((each) => each.isDrained))
+  const isDrained = () => all.every((each) => each.isDrained)
+  const progress = () => all.reduce((sum, { life }) => sum + Math.min(life.delivered.at(-1)?.offset ?? 0, endOffset), 0)
+  await run(HEAL_MS, isDrained)
+  // A subscriber with a prefetch of 1 reads one message in each poll, so a long log takes it more than a minute.
+  for (let before = 0; !isDrained() && progress() > before; await run(PROGRESS_MS, isDrained)) before = progress()
   await run(2_000)
   for (const each of all) each.life.isDrained = each.isDrained
   if (!all.every((each) => each.life.isDrained))
