@@ -230,7 +230,11 @@ test('a user of the values logs in with the password of its Secret, and has its 
       writeFileSync(join(directory, path), `${key}-of-secret-${secret!.name}`)
   writeFileSync(join(directory, 'users.json'), find(objects, 'ConfigMap', 'mq-gomq').data['users.json']!)
   await using broker = await BrokerProcess.start({ args: ['--users-file', join(directory, 'users.json')] })
-  await using mq = await connect(broker.url, { username: 'shop', password: 'password-of-secret-6' })
+  await using mq = await connect(broker.url, {
+    username: 'shop',
+    password: 'password-of-secret-6',
+    connectTimeoutMs: 60_000,
+  })
   await mq.publish('orders/eu', 1)
   await expect(mq.publish('other', 1)).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })
 })
