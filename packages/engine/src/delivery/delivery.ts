@@ -458,7 +458,8 @@ export class Delivery {
     subscription.creditBytes -= recordsBytesOf(batch, from, to)
     const base = baseOffsetOf(batch)
     if (subscription.keepsAcks) subscription.unacked.add(base + from, base + to)
-    else if (base < subscription.resumeAt) subscription.unacked.remove(base + from, base + to)
+    else if (base < subscription.resumeAt && !subscription.hasKeptAcks)
+      subscription.unacked.remove(base + from, base + to)
   }
 
   #send(subscription: Subscription, header: Uint8Array | null, ranges: number[] | null, payload: Uint8Array): void {

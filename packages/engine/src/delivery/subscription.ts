@@ -32,7 +32,7 @@ export class Subscription {
   /** The part of {@link asked} that the client may read. */
   readonly readable: Readable
   qos: number
-  /** Whether {@link keepsAcks} was true before a change of the QoS. @internal */
+  /** Whether {@link keepsAcks} may have been true before a change of the QoS. @internal */
   hasKeptAcks = false
   /** Name of the durable subscription; null if it is not durable. */
   readonly name: string | null

@@ -326,6 +326,8 @@ export class SubscribeHandler {
       getsRetained: known === undefined && packet.retained,
       floorsAtStart: known === undefined && from.kind === 'earliest' ? this.#context.state.policies.floors : undefined,
     })
+    // Only MQTT sends options. It acknowledges at QoS 0 too, and may have messages in flight from a higher QoS.
+    subscription.hasKeptAcks = known !== undefined && packet.options !== undefined
     subscription.earlierWait = known && this.#waits.get(known)
     connection.subscriptions.set(subscription.id, subscription)
     connection.filterCount += subscription.asked.length

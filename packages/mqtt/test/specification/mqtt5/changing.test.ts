@@ -104,3 +104,20 @@ test('No Local and Retain As Published can be changed, and the session keeps the
     writer.say({ cmd: 'publish', topic: 'a', payload, qos: 0, retain: true, dup: false })
   expect(await client.messages()).toEqual(['a other q0 retained'])
 })
+
+test('after a change to QoS 0, a message in flight is resent on every connection until it is acknowledged', async () => {
+  const bench = new MqttBench()
+  let client = await subscribed(bench)
+  ;(await bench.connected5('w')).say(message('x'))
+  await client.next()
+  await client.subscribe('a', { qos: 0 })
+  for (let drops = 0; drops < 3; drops++) {
+    client.break()
+    client = await bench.connected5('s', KEPT)
+    expect(await client.messages()).toEqual(['a x q2 again id 1'])
+  }
+  client.say({ cmd: 'pubrec', messageId: 1 })
+  await client.messages()
+  await bench.settle()
+  expect(await (await bench.connected5('s', KEPT)).messages()).toEqual([])
+})
