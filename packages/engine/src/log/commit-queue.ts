@@ -61,6 +61,8 @@ export class CommitQueue {
   #waiters: CommitWaiter[] = []
   /** For each client with pending control records: the end offset of the last one. Sorted by end offset. */
   readonly #recordEnds = new Map<string, number>()
+  /** A topic leaves this set when a batch sets or clears its retained message. @internal */
+  readonly unchangedRetained: Set<string> = new Set()
   readonly #comingRetained = new Set<string>()
   /** By topic, the base offset of the newest pending message that will be retained. */
   readonly #newestRetained = new Map<string, number>()
@@ -214,11 +216,6 @@ export class CommitQueue {
     return this.#comingRetained
   }
 
-  /** An offset in the newest batch that gives the topic a retained message, committed or not. @internal */
-  retainedOffsetOf(topic: string): number | undefined {
-    return this.#newestRetained.get(topic) ?? this.#state.retained.offsetOf(topic)
-  }
-
   hasRetained(topic: string): boolean {
     const isRetained = ({ batch, topic: its }: PendingBatch) =>
       its === topic && (attributesOf(batch) & Attribute.RETAIN) !== 0
@@ -304,7 +301,9 @@ export class CommitQueue {
   #append(pending: Omit<PendingBatch, 'onCommitted' | 'followers'>, nowMs: number, onCommitted?: () => void): Offset {
     const { batch, topic, isApplied, connectionId, requestId } = pending
     const baseOffset = this.#logEndOffset
-    if (attributesOf(batch) & Attribute.RETAIN && !isDelayed(batch) && !isClearing(batch)) {
+    const isRetained = (attributesOf(batch) & Attribute.RETAIN) !== 0 && !isDelayed(batch)
+    if (isRetained) this.unchangedRetained.delete(topic)
+    if (isRetained && !isClearing(batch)) {
       if (this.#state.retained.offsetOf(topic) === undefined) this.#comingRetained.add(topic)
       this.#newestRetained.set(topic, baseOffset)
     }

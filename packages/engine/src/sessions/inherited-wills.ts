@@ -1,33 +1,44 @@
-import { Attribute, attributesOf, topicOf } from '@gomq/protocol'
-import type { CommitQueue } from '../log/commit-queue.js'
+import { Attribute, attributesOf, clearRetain, recordsStartOf, topicOf } from '@gomq/protocol'
+import type { EngineContext } from '../engine-context.js'
 import type { Session } from '../state/sessions/sessions.js'
 
 /**
  * The retained wills of connections to earlier leaders. They are published late, when a device may have returned under
- * another client id. So they must not replace a value that was retained since this leader began.
+ * another client id. So they must not replace a value that was retained or cleared since this leader began.
  */
 export class InheritedWills {
-  readonly #queue: CommitQueue
-  /** The first offset that this leader writes. */
-  readonly #startOffset: number
+  readonly #context: EngineContext
   /** A client that returns to its session stores a new will, which is not in here. */
   readonly #wills = new WeakSet<Uint8Array>()
-  /** By topic, the offset of the last published one. Wills that share a topic do not outdate each other. */
-  readonly #published = new Map<string, number | undefined>()
+  /** Topics with wills that differ. Several devices report there, so a newer value says nothing about any one. */
+  readonly #sharedTopics = new Set<string>()
 
-  constructor(queue: CommitQueue, sessions: Iterable<Session>) {
-    this.#queue = queue
-    this.#startOffset = queue.logEndOffset
-    for (const { will } of sessions) if (will !== null && attributesOf(will) & Attribute.RETAIN) this.#wills.add(will)
+  constructor(context: EngineContext, sessions: Iterable<Session>) {
+    this.#context = context
+    const payloadCrcs = new Map<string, number>()
+    for (const { will } of sessions) {
+      if (will === null || !(attributesOf(will) & Attribute.RETAIN)) continue
+      const [topic, crc] = [topicOf(will), context.options.crc32(will.subarray(recordsStartOf(will)))]
+      if ((payloadCrcs.get(topic) ?? crc) !== crc) this.#sharedTopics.add(topic)
+      payloadCrcs.set(topic, crc)
+      this.#wills.add(will)
+      context.queue.unchangedRetained.add(topic)
+    }
   }
 
-  /** Calls `publish`, unless the will is inherited and its topic has a newer value. */
-  unlessOutdated(will: Uint8Array, publish: () => void): void {
-    if (!this.#wills.has(will)) return publish()
+  /** Publishes a will. An outdated one is dropped, or on a shared topic published without its retain flag. */
+  publish(will: Uint8Array, publish: (will: Uint8Array) => void): void {
+    if (!this.#wills.has(will)) return publish(will)
+    const { queue, options } = this.#context
     const topic = topicOf(will)
-    const offset = this.#queue.retainedOffsetOf(topic)
-    if (offset !== undefined && offset >= this.#startOffset && offset !== this.#published.get(topic)) return
-    publish()
-    this.#published.set(topic, this.#queue.retainedOffsetOf(topic))
+    if (queue.unchangedRetained.has(topic)) {
+      publish(will)
+      // Inherited wills do not outdate each other.
+      queue.unchangedRetained.add(topic)
+    } else if (this.#sharedTopics.has(topic)) {
+      const unretained = will.slice()
+      clearRetain(unretained, options.crc32)
+      publish(unretained)
+    }
   }
 }

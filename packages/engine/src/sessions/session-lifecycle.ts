@@ -76,7 +76,7 @@ export class SessionLifecycle {
   constructor(context: EngineContext, publishHandler: PublishHandler, expiry: SessionExpiry) {
     this.#expiry = expiry
     this.#instances = new ClientInstances(context.options.limits.budgetBytes)
-    this.#inheritedWills = new InheritedWills(context.queue, [])
+    this.#inheritedWills = new InheritedWills(context, [])
     this.#context = context
     this.#publishHandler = publishHandler
   }
@@ -94,7 +94,7 @@ export class SessionLifecycle {
   start(nowMs: number): void {
     const { state, queue } = this.#context
     this.#graceEndsMs = nowMs + CLIENTS_LOST_GRACE_MS
-    this.#inheritedWills = new InheritedWills(queue, state.sessions.values())
+    this.#inheritedWills = new InheritedWills(this.#context, state.sessions.values())
     let lost: ControlRecord[] = []
     for (const session of state.sessions.values()) {
       const { clientId, will, closedAtMs } = session
@@ -362,7 +362,7 @@ export class SessionLifecycle {
       const topic = topicOf(will)
       if (!isBridgeState(topic, clientId) && authorizer.mayPublish(owner, topic) !== undefined) return
     }
-    this.#inheritedWills.unlessOutdated(will, () => this.#publishHandler.publishWill(will, nowMs))
+    this.#inheritedWills.publish(will, (batch) => this.#publishHandler.publishWill(batch, nowMs))
   }
 
   #accept(connection: Connection, packet: ConnectPacket, sessionPresent: boolean): void {

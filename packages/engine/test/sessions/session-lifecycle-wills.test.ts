@@ -385,6 +385,23 @@ describe('a will that a new leader has inherited', () => {
     expect(wills(bench).sort()).toEqual(['one', 'two'])
   })
 
+  test('does not replace a value that was cleared since, even if two old connections had it', () => {
+    const bench = restarted(retained('offline'), retained('offline'))
+    bench.sendPublish(9, 'wills/c', [''], { retain: true })
+    bench.pass(CLIENTS_LOST_GRACE_MS)
+    expect(wills(bench)).toEqual([''])
+  })
+
+  test('is published without being retained if devices share its topic', () => {
+    const bench = restarted(retained('1 is offline'), retained('2 is offline'))
+    bench.sendPublish(9, 'wills/c', ['3 is online'], { retain: true })
+    bench.commitAll()
+    const offset = bench.engine.listing.retainedOffsetOf('wills/c')
+    bench.pass(CLIENTS_LOST_GRACE_MS)
+    expect(wills(bench).sort()).toEqual(['1 is offline', '2 is offline', '3 is online'])
+    expect(bench.engine.listing.retainedOffsetOf('wills/c')).toBe(offset)
+  })
+
   test('is always published if it is not retained', () => {
     const bench = restarted(will('lost'))
     bench.sendPublish(9, 'wills/c', ['online'], { retain: true })
