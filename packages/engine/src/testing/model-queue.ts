@@ -137,8 +137,8 @@ export class ModelQueue implements QueueCalls {
     const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
     const isPassed = (row: Row) =>
       row !== started && this.mayStart(row) && !this.mayIsolate(row, beside) && !this.#hasRival(row)
-    // After half of its time to live a job keeps its place, so only that time bounds its starts.
-    const isUrgent = this.hasExpired({ ...started, ttlMs: (started.ttlMs ?? NEVER) / 2 })
+    // After half of its time to live a job that does not pause keeps its place, so only that time bounds its starts.
+    const isUrgent = started.backBy !== 'pause' && this.hasExpired({ ...started, ttlMs: (started.ttlMs ?? NEVER) / 2 })
     for (const row of line)
       if (!isPassed(row)) row.passes = undefined
       else if (!isUrgent) this.breaches.push(...countPass(row, started, line.length))

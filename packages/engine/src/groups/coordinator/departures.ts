@@ -1,5 +1,5 @@
 import { bearsNoInterruption, GROUP_NOUNS, isOfQueue } from '@gomq/protocol/internal'
-import { countOf, offsetsOf } from '../../collections/flat-ranges.js'
+import { countOf, filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
 import { GROUP_AWAY_MS, SETTLE_DOUBT_MS } from '../../limits.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES, type CauseText } from '../failures/causes.js'
@@ -54,7 +54,7 @@ export class Departures {
       this.lease(member.heldByStart, ackTimeoutMs, nowMs)
       holders.disconnected.keep(member, nowMs + ackTimeoutMs, nowMs)
     } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
-      this.takeBack(member, CAUSES.left, nowMs)
+      this.takeBack(member, CAUSES.left, nowMs, (offset) => end === 'left' && !runsOnce(offset))
     else {
       // A client that closes with running handlers reports no outcome for them.
       if (end === 'left' && member.reportsStarts)
@@ -67,13 +67,21 @@ export class Departures {
   /**
    * Takes all messages from a lost member. Messages that it had started count as failed; messages that only waited in
    * its client do not.
+   * @param isHandedOver  tells the started messages that do not count as failed either
    * @returns all its messages, as ascending half-open ranges
    */
-  takeBack(member: Member, cause: CauseText, nowMs: number): readonly number[] {
+  takeBack(
+    member: Member,
+    cause: CauseText,
+    nowMs: number,
+    isHandedOver = (_offset: number) => false,
+  ): readonly number[] {
     const { context, counts, holders, memberSet, name, sharedLosses } = this.#parts
     const messages = this.#parts.messages()
     const loss = member.reportsStarts ? sharedLosses.of(name, member.connection) : undefined
-    const { begun, waiting, all } = memberSet.lose(member)
+    const { begun: started, waiting, all } = memberSet.lose(member)
+    const begun = filterRanges(started, (offset) => !isHandedOver(offset))
+    const handedOver = filterRanges(started, isHandedOver)
     if (memberSet.members.has(member)) holders.roster.add(member)
     else holders.roster.set(member.key, undefined)
     if (member.key !== undefined) holders.roster.recordFirst(all)
@@ -96,6 +104,10 @@ export class Departures {
       delayMs: 0,
       atMs: nowMs,
     })
+    if (handedOver.length > 0) {
+      messages.jobs.handleReturned(handedOver, 'handOver', this.#runOf(member, nowMs))
+      messages.takeBack(handedOver, nowMs)
+    }
     messages.takeBack(waiting, nowMs)
     return all
   }

@@ -60,6 +60,8 @@ export class BackOfQueuePolicy {
 
   /** When half of the job's own time to live has passed. Below `fromOffset`, that stands for the retention period. */
   urgentMsOf(offset: number): number | undefined {
+    // Each start of such a job stops the whole queue, so the others would expire in its place.
+    if (this.#states.jobs.pausesInRowAt(offset) > PAUSES_IN_PLACE) return undefined
     const ttlMs = this.#states.jobs.ttlMsAt(offset)
     if (ttlMs === 0 || offset < (retentionOf(this.#port.group.name, this.#port.settings().labels)?.fromOffset ?? 0))
       return undefined

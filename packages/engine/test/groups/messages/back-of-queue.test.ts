@@ -75,6 +75,13 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
     expect(run(6, PAUSE)).toBe('111112')
   })
 
+  test('a job that keeps pausing stays at the back when half of its ttlMs has passed', () => {
+    const { bench, run } = queueWith(settings, {})
+    run(1, DONE)
+    bench.add(queueJob(2, { ttlMs: 6_000 }), queueJob(3))
+    expect(run(12, PAUSE)).toBe(`${'2'.repeat(11)}3`)
+  })
+
   test('a failure ends a row of pauses', () => {
     const { run } = queueWith(settings, {}, {})
     expect(run(1, PAUSE) + run(1, FAIL) + run(12, PAUSE)).toBe(`${'1'.repeat(13)}2`)
@@ -109,6 +116,16 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
     expect([run(3, FAIL), run(1, DONE, ['c']), run(1, DONE, ['a']), run(2, FAIL, ['a'])].join()).toBe('111,-,3,11')
     expect(run(2, DONE, ['a', 'b'])).toBe('21')
   })
+})
+
+test('a job that may run only once costs the other jobs of a leaving worker nothing', () => {
+  const { bench } = queueWith({}, { maxAttempts: 1 }, {})
+  bench.work(7, { settings: { maxAttempts: 3 }, consumer: 'worker', messages: 2 }, QUEUE)
+  bench.pass(10)
+  bench.sendBegin(7, bench.takeHanded(7), 'stored')
+  bench.leave(7)
+  bench.pass(300)
+  expect([1, 2].map((number) => bench.get(number).job.state)).toEqual(['dead', 'queued'])
 })
 
 test('a tenant with only a job at the back keeps its share', () => {
