@@ -88,7 +88,7 @@ export class BatchReader {
     if (this.#head !== undefined) return this.#head
     const left = this.#segment.bytes - this.#at
     if (left <= 0) return undefined
-    const header = await this.#view(HEADER_BYTES)
+    const header = this.#window.buffered(this.#at, HEADER_BYTES) ?? (await this.#view(HEADER_BYTES))
     if (
       !isHeaderIntact(header, this.#crc32) ||
       batchBytesOf(header) > left ||
@@ -97,7 +97,8 @@ export class BatchReader {
     )
       throw this.#corrupt()
     const bytes = HEADER_BYTES + topicBytesOf(header)
-    const batch = (await this.#view(batchBytesOf(header))).subarray(0, batchBytesOf(header))
+    const batchBytes = batchBytesOf(header)
+    const batch = this.#window.buffered(this.#at, batchBytes) ?? (await this.#view(batchBytes)).subarray(0, batchBytes)
     const head = batch.subarray(0, bytes)
     if (head.byteLength < bytes) throw this.#corrupt()
     // The topic decides whether the batch is live, and only the checksum of the body covers it.

@@ -32,8 +32,7 @@ export class FileWindow {
    * valid.
    */
   async view(at: number, bytesMin: number): Promise<Uint8Array> {
-    const end = Math.min(at + bytesMin, this.fileBytes)
-    if (at < this.#chunkAt || end > this.#chunkAt + this.#chunk.byteLength) {
+    if (!this.#has(at, bytesMin)) {
       const larger = new Uint8Array(Math.max(0, Math.min(this.fileBytes - at, Math.max(this.#chunkBytes, bytesMin))))
       this.#chunk = larger.subarray(0, await this.file.read(larger, at))
       this.#chunkAt = at
@@ -42,8 +41,18 @@ export class FileWindow {
     return this.#chunk.subarray(at - this.#chunkAt)
   }
 
+  /** Up to `bytes` from `at` on, if no read is needed. It spares each small batch the cost of a promise. */
+  buffered(at: number, bytes: number): Uint8Array | undefined {
+    const from = at - this.#chunkAt
+    return this.#has(at, bytes) ? this.#chunk.subarray(from, from + bytes) : undefined
+  }
+
   /** Makes the next view read the file again, because it may have changed. */
   forget(): void {
     this.#chunk = new Uint8Array(0)
+  }
+
+  #has(at: number, bytes: number): boolean {
+    return at >= this.#chunkAt && Math.min(at + bytes, this.fileBytes) <= this.#chunkAt + this.#chunk.byteLength
   }
 }
