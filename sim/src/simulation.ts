@@ -12,6 +12,7 @@ import { Subscriber, type SubscriberPlan } from './clients/subscriber.js'
 import { UnitWriter } from './clients/unit-writer.js'
 import { Cluster, clusterAddresses } from './cluster/cluster.js'
 import { eraseBesideDamage } from './cluster/damaged-erasure.js'
+import { damageAheadOfReplay } from './cluster/damaged-replay.js'
 import { loseEtcd } from './cluster/etcd-outage.js'
 import { failDisk } from './cluster/failing-disk.js'
 import { LongAbsence } from './cluster/long-absence.js'
@@ -103,8 +104,8 @@ export interface SimulationOptions {
   readonly hasEtcdOutage?: boolean
   /** A situation that a cluster meets among the other faults, and again at the end. Not with `isUpgraded`. */
   readonly drill?: DrillName | undefined
-  /** One of the scripts that end a run with `hasFailingDisk`. It takes the place of all clients and other faults. */
-  readonly diskScript?: Weakness | 'damaged erasure'
+  /** A script with a failing disk. It takes the place of all clients and other faults. */
+  readonly diskScript?: Weakness | 'damaged erasure' | 'damaged replay'
   /** Names of the faults that may happen; all by default. */
   readonly faults?: readonly string[] | undefined
   /** Whether the run ends when a guarantee is broken. */
@@ -216,6 +217,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   await run(site.startMs, () => site.serving !== undefined)
   if (site instanceof Cluster && options.diskScript !== undefined) {
     if (options.diskScript === 'damaged erasure') await eraseBesideDamage(world, site, run)
+    else if (options.diskScript === 'damaged replay') await damageAheadOfReplay(world, site, run)
     else await new WeakDisks(world, site, run).play(options.diskScript)
     return result()
   }

@@ -100,6 +100,7 @@ export class ClusterReplication implements Replication {
   #isPumping = false
   #isOver = false
   #resigned: (() => void) | undefined
+  #giveUpCompaction: (() => void) | undefined
 
   constructor(options: ClusterReplicationOptions) {
     this.#options = options
@@ -310,6 +311,7 @@ export class ClusterReplication implements Replication {
     this.#tick = this.#options.clock.schedule(TICK_MS, () => this.#handleTick())
     const { health } = this.#options
     if (health !== undefined) this.#input((replica, nowMs) => replica.handleCondition(health.condition, nowMs))
+    if (health?.condition.measures?.needsRefill) this.#giveUpCompaction?.()
     health?.handleSlow?.(this.#replica?.disk.report?.isSlow === true)
     health?.handleFullFollower?.(this.#replica?.leadership?.fullFollowerId(this.#nowMs()))
     this.#input((replica, nowMs) => replica.handleTick(nowMs, outageOf(this.#outageFacts, nowMs)))
@@ -398,7 +400,9 @@ export class ClusterReplication implements Replication {
       case 'addChunk':
         return this.#changes.addChunk(item.bytes)
       case 'compact':
-        return this.#await(this.#compactUpTo(item.to), (replica, _, nowMs) => replica.handleLogChanged(true, nowMs))
+        return this.#await(this.#compactToFollow(item.to), (replica, isDone, nowMs) =>
+          replica.handleLogChanged(isDone, nowMs),
+        )
       case 'commit':
         if (item.offset <= log.highWatermark) return
         log.setHighWatermark(item.offset)
@@ -448,6 +452,14 @@ export class ClusterReplication implements Replication {
       await this.#pause()
       return false
     }
+  }
+
+  /** Gives up with false if the compaction waits for a replay that cannot go on. A busy follower gets no refill. */
+  #compactToFollow(offset: Offset): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      this.#giveUpCompaction = () => resolve(false)
+      this.#compactUpTo(offset).then(() => resolve(true), reject)
+    })
   }
 
   async #compactUpTo(offset: Offset): Promise<void> {

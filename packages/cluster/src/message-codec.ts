@@ -171,7 +171,7 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         isSlow: fields.number('speed') === 1,
         space: DISK_SPACES[fields.number('space')] ?? 'none',
         syncMs: fields.syncMs(),
-        ...(!fields.isDone && { logBytesMax: fields.number('largest log') }),
+        ...(!fields.isDone && fields.refill()),
       }
     case TYPE.majorityDisks:
       return { kind: 'majorityDisks', haveSpace: fields.number('space') === 1, syncMs: fields.syncMs() }
@@ -225,7 +225,7 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
         Number(message.isSlow),
         DISK_SPACES.indexOf(message.space),
         message.syncMs ?? null,
-        ...(message.logBytesMax === undefined ? [] : [message.logBytesMax]),
+        ...refillFields(message),
       ]
     case 'majorityDisks':
       return [Number(message.haveSpace), message.syncMs ?? null]
@@ -248,6 +248,11 @@ function syncedFields({ offset, scrubbedTo, disk, compaction }: ReplicaMessage &
   const fields = [offset, scrubbedTo ?? 0, disk?.waitMs ?? 0, disk?.fault ?? '']
   if (compaction !== undefined) return [...fields, compaction.compactedTo, compaction.tombstonesTo]
   return disk === undefined ? fields.slice(0, scrubbedTo === undefined ? 1 : 2) : fields
+}
+
+function refillFields({ logBytesMax, needsRefill }: ReplicaMessage & { kind: 'disk' }): unknown[] {
+  if (needsRefill) return [logBytesMax ?? null, 1]
+  return logBytesMax === undefined ? [] : [logBytesMax]
 }
 
 function outageFields(outage: Outage | undefined): unknown[] {
@@ -315,7 +320,17 @@ class Fields {
   }
 
   syncMs(): number | undefined {
-    if (this.#values[this.#at] !== null) return this.number('time of a sync')
+    return this.#optionalNumber('time of a sync')
+  }
+
+  refill(): { logBytesMax?: number; needsRefill?: boolean } {
+    const logBytesMax = this.#optionalNumber('largest log')
+    const needsRefill = !this.isDone && this.number('refill') === 1
+    return { ...(logBytesMax !== undefined && { logBytesMax }), ...(needsRefill && { needsRefill }) }
+  }
+
+  #optionalNumber(name: string): number | undefined {
+    if (this.#values[this.#at] !== null) return this.number(name)
     this.#at++
     return undefined
   }

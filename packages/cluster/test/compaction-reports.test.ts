@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { CompactionReports } from '../src/compaction-reports.js'
 import type { Replica } from '../src/core/replica.js'
 import { BUSY_MS_MAX } from '../src/limits.js'
@@ -121,6 +121,24 @@ test.each([true, false])(
     ])
   },
 )
+
+test('[R28] a returning copy that cannot replay its log, and so cannot compact it, is refilled', async () => {
+  const { leader, others, known, start, clock } = await compacted(0, 0, 0)
+  leader.node.append(21, 2)
+  await clock.run(50)
+  const disk = others[1]!.crash()
+  Object.assign(leader.node.log, { removedTombstones: { to: 30, version: 1 } })
+  Object.assign(leader.node.health.condition, { logBytes: 1000 })
+  await known()
+  const { node } = start(others[1]!.node.id, disk)
+  node.compacting = new Promise(() => undefined)
+  const reset = vi.spyOn(node.log, 'reset')
+  await clock.run(1000)
+  expect([node.compactionsAsked, reset.mock.calls]).toEqual([[30], []])
+  Object.assign(node.health.condition, { measures: { space: 'ample', syncMs: 0, needsRefill: true } })
+  await clock.run(4000)
+  expect(reset).toHaveBeenLastCalledWith(0)
+})
 
 test('a copy that was compacted far enough follows at once', async () => {
   // The one request comes with the leader's first report.

@@ -27,6 +27,7 @@ const MESSAGES: readonly ReplicaMessage[] = [
   },
   { kind: 'hello', clusterUuid: 'u', id: 'b1', storeId: 's', epoch: 7 as Epoch, comparesDisks: true },
   { kind: 'disk', isBusy: false, isSlow: false, space: 'none', syncMs: undefined, logBytesMax: 2 ** 40 },
+  { kind: 'disk', isBusy: false, isSlow: false, space: 'ample', syncMs: 1, needsRefill: true },
   { kind: 'disk', isBusy: true, isSlow: false, space: 'low', syncMs: undefined },
   { kind: 'disk', isBusy: false, isSlow: true, space: 'ample', syncMs: 300 },
   { kind: 'majorityDisks', haveSpace: true, syncMs: 0 },

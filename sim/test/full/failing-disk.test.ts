@@ -32,6 +32,12 @@ it.each([3, 4, 5, 6])('an erased key does not survive in a damaged segment: seed
   expect([violations, faults['damage beside an erasure']]).toEqual([[], 1])
 })
 
+it('R28: a broker is refilled if it must replay a damaged batch that the others have cleaned away', SLOW, async () => {
+  const { violations, trace } = await simulate({ ...QUICK, seed: 1, diskScript: 'damaged replay' })
+  expect(violations).toEqual([])
+  expect(trace.filter((line) => line.includes('has a snapshot'))).toHaveLength(1)
+})
+
 it.each(WEAKNESSES)('R28: a cluster makes progress (%s)', SLOW, async (diskScript) => {
   expect((await simulate({ ...QUICK, seed: 1, diskScript })).violations).toEqual([])
 })

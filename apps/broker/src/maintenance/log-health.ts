@@ -1,6 +1,6 @@
 import type { Outage } from '@gomq/cluster'
 import type { OwnCondition, WatchedLog } from '@gomq/cluster/internal'
-import type { Offset } from '@gomq/protocol'
+import { GomqError, type Offset } from '@gomq/protocol'
 import type { Log, ReadRequest, ReadResult, SegmentDamage } from '@gomq/storage'
 import {
   type CopySource,
@@ -50,6 +50,8 @@ export class LogHealth implements WatchedLog {
   readonly #foundMs = new WeakMap<Damage, number>()
   /** Reads that wait for the next attempt to repair the log, but no longer than `untilMs`. */
   readonly #waiting = new Set<{ readonly untilMs: number; retry(): void }>()
+  /** The damage at which each read of a replay waits. */
+  readonly #blockedReplays = new Map<ReadRequest, Damage>()
   /** Time counted in looks, so that a paused process does not blame its disk. */
   #nowMs = 0
   #timer: Timer | undefined
@@ -70,7 +72,8 @@ export class LogHealth implements WatchedLog {
   get condition(): OwnCondition {
     const waitMs = Math.max(this.#writes.longestMs, this.#reads.longestMs)
     const { space, logBytes, logBytesMax } = this.#options.disk
-    const measures = { space, logBytesMax, syncMs: this.#syncs.syncMs }
+    const needsRefill = [...this.#blockedReplays.values()].some((damage) => damage.isCleanedElsewhere)
+    const measures = { space, logBytesMax, syncMs: this.#syncs.syncMs, ...(needsRefill && { needsRefill }) }
     return { waitMs, stalledMs: this.#stalledMs, fault: this.#stall ?? this.#damage, measures, logBytes }
   }
 
@@ -147,17 +150,34 @@ export class LogHealth implements WatchedLog {
     return untilMs <= this.#nowMs ? undefined : new Promise((retry) => this.#waiting.add({ untilMs, retry }))
   }
 
-  /** Like `Log.read`, but in a cluster it waits until damage is repaired. For the state, which can skip no batch. */
+  /**
+   * Like `Log.read`, but in a cluster it waits until damage is repaired. For the state, which can skip no batch.
+   * @throws GomqError CLOSED  the log was emptied during the wait, so a new state replaces this one
+   */
   async read(request: ReadRequest): Promise<ReadResult> {
-    for (;;) {
-      try {
-        return await this.#options.log.read(request)
-      } catch (error) {
-        const readable = this.whenReadable(request.from, Number.POSITIVE_INFINITY)
-        if (readable === undefined) throw error
-        await readable
+    try {
+      for (;;) {
+        try {
+          return await this.#options.log.read(request)
+        } catch (error) {
+          await this.#blockReplay(request, error)
+        }
       }
+    } finally {
+      this.#blockedReplays.delete(request)
     }
+  }
+
+  /** Settles when the read should be tried again, and throws if waiting is of no use. */
+  #blockReplay(request: ReadRequest, error: unknown): Promise<void> {
+    const { damage, state } = this.#parts
+    const before = this.#blockedReplays.get(request)
+    if (before !== undefined && !state.segments.includes(before.segment))
+      throw new GomqError('CLOSED', 'the log was emptied during its replay')
+    const readable = this.whenReadable(request.from, Number.POSITIVE_INFINITY)
+    if (readable === undefined) throw error
+    this.#blockedReplays.set(request, damage.at(request.from)!)
+    return readable
   }
 
   get #stalledMs(): number {

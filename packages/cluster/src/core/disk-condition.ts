@@ -14,7 +14,7 @@ export interface OwnCondition extends DiskCondition {
   readonly stalledMs: number
   /** Without it, this disk is not compared with the others. */
   readonly measures?: DiskMeasures
-  /** Size of the log. Without it, no full follower is refilled. */
+  /** Size of the log. Without it, no follower is refilled. */
   readonly logBytes?: number
 }
 
@@ -31,6 +31,8 @@ export interface DiskMeasures {
   readonly syncMs: number | undefined
   /** The largest log that would fit in place of its own, while `space` is `none`; since 0.10.0. */
   readonly logBytesMax?: number | undefined
+  /** Whether its replay waits at a damaged batch that the other brokers have cleaned away; since 0.10.0. */
+  readonly needsRefill?: boolean
 }
 
 /** The measures of a disk, and whether it has stayed much slower than a majority. */

@@ -281,12 +281,13 @@ export class FollowerProgress {
   }
 
   /**
-   * Called at each tick. Once the leader's log fits on a full follower's disk, closes the link, so that the next one
-   * empties the copy (R28).
+   * Called at each tick. Once the leader's log fits on the disk of a follower that is full or asks for a refill,
+   * closes the link, so that the next one empties the copy (R28).
    * @param logBytes  size of the leader's log; undefined if the copy must be kept
    */
   refillIfFits(logBytes: number | undefined, nowMs: number): void {
-    this.#refill.handleTick(logBytes !== undefined && logBytes < (this.report?.logBytesMax ?? 0), nowMs)
+    const logBytesMax = this.report?.logBytesMax ?? (this.report?.needsRefill ? Number.POSITIVE_INFINITY : 0)
+    this.#refill.handleTick(logBytes !== undefined && logBytes < logBytesMax, nowMs)
     if (this.#refill.isOver && this.#state === 'streaming') this.close()
   }
 

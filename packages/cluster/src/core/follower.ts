@@ -157,11 +157,12 @@ export class Follower {
   }
 
   /**
-   * Called when the requested change failed because the disk is full or the received data was damaged. The log is
+   * Called when the requested change failed because the disk is full or data was damaged. The log is
    * unchanged. Abandons the transfer and closes the link; the leader tries again over the next link.
    */
   handleLogUnchanged(): void {
     this.#isBusy = false
+    this.#isCompacting = false
     this.#mustAbandon = false
     if (this.#link !== undefined && this.#link === this.#changedFor) {
       this.#receiving = undefined

@@ -4,7 +4,14 @@ import { HANDOVER_AFTER_MS, LEASE_MARGIN_MS, TICK_MS } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
 import { type Compaction, combined, compactionOf } from './compaction.js'
-import { hasBetterSuccessor, holdsUpCommits, isExhausted, majorityOf, type OwnCondition } from './disk-condition.js'
+import {
+  type DiskReport,
+  hasBetterSuccessor,
+  holdsUpCommits,
+  isExhausted,
+  majorityOf,
+  type OwnCondition,
+} from './disk-condition.js'
 import { FollowerProgress } from './follower-progress.js'
 import { copiesMin, InSyncSet } from './in-sync-set.js'
 import { LagMarks } from './lag-marks.js'
@@ -398,10 +405,18 @@ export class Leadership {
     return this.inSync.members.filter((replica) => !this.isLagging(replica, nowMs)).length >= copiesMin(this.#replicas)
   }
 
-  /** The followers with full or slow disks, or else only the full ones, if a majority can commit without them (R28). */
+  /**
+   * The followers that stay out of the in-sync set, because a majority can commit without them (R28). If not all can,
+   * the slow ones stay in first, and then those that need a refill.
+   */
   #spared(nowMs: number): readonly Replica[] {
-    for (const isWeak of [holdsUpCommits, isExhausted]) {
-      const weak = [...this.#followers.values()].filter(({ report }) => isWeak(report)).map(({ replica }) => replica)
+    const those = (is: (report: DiskReport | undefined) => boolean) =>
+      [...this.#followers.values()].filter(({ report }) => is(report)).map(({ replica }) => replica)
+    // Only in-sync copies serve repairs, so a copy stays while the others may need its intact batches.
+    const intact = () => this.confirming(nowMs).filter((each) => this.#progressOf(each)?.disk?.fault === undefined)
+    const stuck = those((report) => report?.needsRefill === true && intact().length >= copiesMin(this.#replicas))
+    const full = those(isExhausted)
+    for (const weak of [[...those(holdsUpCommits), ...stuck], [...full, ...stuck], full]) {
       if (weak.length === 0) break
       const sound = this.confirming(nowMs).filter((replica) => !includesReplica(weak, replica))
       if (sound.length >= copiesMin(this.#replicas)) return weak

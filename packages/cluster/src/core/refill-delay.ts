@@ -1,7 +1,7 @@
 import { REFILL_AFTER_MS_MAX, REFILL_AFTER_MS_MIN } from '../limits.js'
 
 /**
- * Decides when a full copy is emptied and filled anew (R28). The delay doubles each time, so a log that fits only just
+ * Decides when a copy is emptied and filled anew (R28). The delay doubles each time, so a log that fits only just
  * after each cleaning is not copied again and again.
  */
 export class RefillDelay {

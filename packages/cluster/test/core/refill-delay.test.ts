@@ -137,3 +137,29 @@ test('R28: a follower without a free byte saves its record in the space of its i
   await clock.run(5000)
   expect(reset).toHaveBeenLastCalledWith(0)
 })
+
+const STUCK = { fault: 'a segment is damaged', measures: { ...SOUND, needsRefill: true } }
+
+test.each(['damaged', 'down'])(
+  'R28: a follower that cannot replay keeps its copy while another is %s',
+  async (harm) => {
+    const { clock, small, other, reset, inSync } = await scene()
+    if (harm === 'down') other.crash()
+    else set(other, { fault: 'a segment is damaged' })
+    await clock.run(5000)
+    set(small, STUCK)
+    await clock.run(5000)
+    expect(inSync()).toContain(small.node.id)
+    expect(reset).not.toHaveBeenCalled()
+  },
+)
+
+test.each([0, 300])('R28: a follower that cannot replay is refilled, if another syncs in %i ms', async (syncMs) => {
+  const { clock, small, other, reset, inSync } = await scene()
+  set(other, { measures: { ...SOUND, syncMs } })
+  await clock.run(12_000)
+  set(small, STUCK)
+  await clock.run(4000)
+  expect(inSync()).not.toContain(small.node.id)
+  expect(reset).toHaveBeenLastCalledWith(0)
+})

@@ -9,6 +9,8 @@ export interface Damage {
   readonly segment: Segment
   /** The place of the first damage that was found, and what to do. */
   readonly reason: string
+  /** Whether the last repair found that the other brokers have cleaned away what is still damaged. */
+  isCleanedElsewhere?: boolean
 }
 
 /** Whether the system says that a file's bytes are lost. File systems report their own checksums as EBADMSG. */

@@ -50,7 +50,7 @@ export async function readCopy(log: Log, from: Offset, bytesMax: number): Promis
  * overwritten, so a crash leaves no more damage than there was. No cleaning or reset may run meanwhile.
  *
  * @param cleanableTo  if the others have cleaned a damaged batch, the segment is rewritten as a cleaned one. That
- *   waits until the segment ends at or below this offset
+ *   waits until the segment ends at or below this offset; meanwhile its damage is marked `isCleanedElsewhere`
  * @returns whether the segment is intact now
  * @throws the errors of the disk; CORRUPT_LOG if the index is lost too
  */
@@ -94,13 +94,15 @@ class SegmentRepair {
   }
 
   async run(cleanableTo: Offset): Promise<boolean> {
-    const { context, writer, state } = this.#log.parts
+    const { context, writer, state, damage } = this.#log.parts
     const hasAll = await withFile(context.fs, this.#segment.path, 'write', async (file) => {
       await this.#patchHead(file)
       const isPatched = await this.#patchBatches(file)
       await file.sync().catch((error) => writer.failUnlessRefused(error))
       return isPatched
     })
+    const found = damage.at(this.#segment.baseOffset)
+    if (found !== undefined) found.isCleanedElsewhere = hasAll && this.#thinned.size > 0
     if (!hasAll) return false
     if (this.#thinned.size > 0) {
       if (this.#segment === state.active || this.#segment.endOffset > cleanableTo) return false
