@@ -70,6 +70,9 @@ const ERASER_SEEDS: readonly number[] = [3, 5]
 /** Average time between two faults in a run with a queue. A new leader hands out nothing for two seconds. */
 const QUEUE_FAULT_MS = 1_200
 
+/** In a run with a drill, clients slow down after the random faults. What follows mostly waits for timeouts. */
+const DRILL_SLOWDOWN = 10
+
 /** With an archive, even seeds keep history only for so long. */
 const ARCHIVE_KEEP_MS = 3_000
 
@@ -168,6 +171,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     hasTenants,
     isUpgraded,
     isFaulty: true,
+    slowdown: 1,
     report,
   }
   const keepMs = seed % 2 === 0 ? ARCHIVE_KEEP_MS : undefined
@@ -283,6 +287,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   if (!(await suffer(allFaults, site.faultIntervalMs, targets))) return result()
 
   upgrade?.finish()
+  if (drill) world.slowdown = DRILL_SLOWDOWN
   await run(3_000)
   if (options.hasEtcdOutage && site instanceof Cluster) {
     await loseEtcd(world, site, seed, run)
@@ -292,6 +297,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     await failDisk(world, site, new SeededRandom(seed + 17_000_023), run)
     if (stopsWhenCaught && caught !== undefined) return result()
   }
+  world.slowdown = 1
   for (const publisher of publishers) publisher.stop()
   operator?.stop()
   eraser?.stop()

@@ -47,6 +47,8 @@ export interface World {
   readonly isUpgraded: boolean
   /** Whether faults still happen. */
   isFaulty: boolean
+  /** Clients pause this many times as long between their calls. */
+  slowdown: number
   /** Reports a broken promise. */
   report(invariant: string, detail: string): void
 }

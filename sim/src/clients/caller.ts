@@ -29,7 +29,7 @@ export abstract class Caller {
   protected abstract call(broker: Broker): void
 
   protected callLater(): void {
-    this.world.clock.schedule(this.pauseMs(), () => {
+    this.world.clock.schedule(this.world.slowdown * this.pauseMs(), () => {
       if (this.#isStopped) return
       const broker = this.site.serving
       if (broker === undefined) this.callLater()

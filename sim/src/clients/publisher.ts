@@ -88,8 +88,8 @@ export class Publisher {
   }
 
   #publishLater(): void {
-    const { random } = this.#world
-    this.#world.clock.schedule(1 + random.below(60), () => {
+    const { random, clock, slowdown } = this.#world
+    clock.schedule(1 + random.below(60 * slowdown), () => {
       if (this.#isStopped) return
       const count = random.chance(0.1) ? 1 + random.below(12) : 1
       for (let i = 0; i < count && this.#process.isRunning; i++) this.#publish()
