@@ -57,7 +57,7 @@ export async function readValue<T>(
 export function payloadAdvice(message: Message, form: PayloadForm | undefined): string {
   if (isOfQueue(message.topic)) return ''
   if (isEmpty(message)) return EMPTY_ADVICE
-  if (form !== undefined) return ''
+  if (form !== undefined) return form === 'text' ? "; the value is read with payload: 'text'" : ''
   let value: unknown
   try {
     value = message.value
@@ -76,7 +76,7 @@ export function payloadAdvice(message: Message, form: PayloadForm | undefined): 
 /** A Node.js publisher sends its objects as msgpack. */
 function jsonOf(message: Message): unknown {
   if (message.headers?.[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE) return message.value
-  return decodeJson(message.bytes, "the topic has payload: 'json'")
+  return decodeJson(message.bytes, "the value is read with payload: 'json'")
 }
 
 /** Whether the payload has no bytes. False if the message cannot be decoded. */
