@@ -122,6 +122,12 @@ export const KEYS_AHEAD = { bytesMax: 2_097_152, batchBytesMax: 16_384, depthMin
  */
 export const CURSOR_PERSIST_OFFSETS = 1_000_000
 
+/** A cursor with up to this many ranges is always stored whole. Limits the bytes that one acknowledgement writes. */
+export const WHOLE_CURSOR_RANGES_MAX = 64
+
+/** Largest number of ranges in one change of a cursor. Applying each may move all ranges of the cursor in memory. */
+export const CURSOR_CHANGE_RANGES_MAX = 1024
+
 /**
  * Longest time in seconds that an MQTT session is kept without a connection: 7 days. A client of MQTT 3.1.1 cannot name
  * a time, so devices that do not return would stay for ever.

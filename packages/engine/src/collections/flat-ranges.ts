@@ -66,3 +66,27 @@ export function filterRanges(ranges: readonly number[], isKept: (offset: number)
     for (let offset = ranges[i]!; offset < ranges[i + 1]!; offset++) if (isKept(offset)) appendTo(kept, offset)
   return kept
 }
+
+/** The parts of `ranges` that are not in `without`. All three are ascending half-open ranges. */
+export function differenceOf(ranges: readonly number[], without: readonly number[]): number[] {
+  const rest: number[] = []
+  for (let i = 0, k = 0; i < ranges.length; i += 2) {
+    let from = ranges[i]!
+    const to = ranges[i + 1]!
+    for (; k < without.length && without[k]! < to; k += 2) {
+      if (without[k]! > from) rest.push(from, without[k]!)
+      from = Math.max(from, without[k + 1]!)
+      if (from > to) break
+    }
+    if (from < to) rest.push(from, to)
+  }
+  return rest
+}
+
+/** Adds [from, to) to ascending half-open ranges, or removes it from them. */
+export function setRange(ranges: number[], from: number, to: number, isIn: boolean): void {
+  const [first, end] = [firstFrom(ranges, from), firstFrom(ranges, to + 1)]
+  // An even index is outside of all ranges.
+  const isBound = (index: number) => (index % 2 === 0) === isIn
+  ranges.splice(first, end - first, ...(isBound(first) ? [from] : []), ...(isBound(end) ? [to] : []))
+}

@@ -31,8 +31,12 @@ export function levelRefusal({ queue, options }: GateContext, level: number, wha
 
 /** Like {@link needFeatureLevel}, for what the broker can do without. @returns whether the log has the level now */
 export function tryFeatureLevel(context: EngineContext, level: number, what: string, nowMs: number): boolean {
-  const { queue, options } = context
-  if (Math.max(queue.featureLevel, options.readableLevel?.().level ?? level) < level) return false
+  if (!allowsFeatureLevel(context, level)) return false
   context.needFeatureLevel(level, what, nowMs)
   return true
+}
+
+/** Whether the log has the level, or could get it now. */
+export function allowsFeatureLevel({ queue, options }: GateContext, level: number): boolean {
+  return queue.featureLevel >= level || (options.readableLevel?.().level ?? level) >= level
 }

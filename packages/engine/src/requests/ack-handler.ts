@@ -3,8 +3,8 @@ import type { Subscription } from '../delivery/subscription.js'
 import type { EngineContext } from '../engine-context.js'
 import { CURSOR_PERSIST_OFFSETS, RECORDS_PER_BATCH } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
-
-type CursorRecord = Extract<ControlRecord, { kind: 'cursor' }>
+import type { CursorRecord } from '../state/sessions/durable-subscriptions.js'
+import { CursorRecords, rangeCountOf } from './cursor-records.js'
 
 /** A client that waits until its acknowledgement has committed. */
 interface AckAnswer {
@@ -21,9 +21,11 @@ export class AckHandler {
   readonly #context: EngineContext
   /** Subscriptions whose cursor has moved, or whose clients wait for an answer. */
   readonly #dirty = new Set<Subscription>()
+  readonly #records: CursorRecords
 
   constructor(context: EngineContext) {
     this.#context = context
+    this.#records = new CursorRecords(context)
   }
 
   /**
@@ -93,7 +95,7 @@ export class AckHandler {
     this.#take(subscription, ranges)
     subscription.isCursorDirty = true
     this.#context.delivery.pump(subscription)
-    return this.#recordOf(subscription)!
+    return this.#recordOf(subscription, true)!
   }
 
   /** Stores the position of the subscription with the next {@link flush}. */
@@ -102,11 +104,17 @@ export class AckHandler {
     this.#dirty.add(subscription)
   }
 
-  /** Stores the positions of subscriptions that end on their connection. */
+  /** Called when another record has stored the cursor of an open subscription. @internal */
+  handleStored(subscription: Subscription): void {
+    this.#records.reset(subscription)
+  }
+
+  /** Stores the whole cursors of subscriptions that end on their connection. */
   keep(subscriptions: readonly Subscription[], nowMs: number): void {
     for (const subscription of subscriptions) {
       const position = subscription.cursorPosition(this.#context.delivery.highWatermark)
-      if (position > subscription.persistedPosition) subscription.isCursorDirty = true
+      if (this.#records.reset(subscription) || position > subscription.persistedPosition)
+        subscription.isCursorDirty = true
       this.#dirty.add(subscription)
     }
     this.flush(nowMs)
@@ -166,10 +174,10 @@ export class AckHandler {
     let hasMoved = false
     const answers: AckAnswer[] = []
     for (const subscription of this.#dirty) {
-      const record = this.#recordOf(subscription)
+      const record = this.#recordOf(subscription, subscription.qos === 2)
       if (record !== undefined) {
         hasMoved = true
-        const more = record.unacked.length / 2
+        const more = rangeCountOf(record)
         if (records.length > 0 && (ranges + more > OUTSTANDING_RANGES_MAX || records.length >= RECORDS_PER_BATCH)) {
           queue.appendControl(records, nowMs)
           records = []
@@ -223,13 +231,12 @@ export class AckHandler {
       if (position <= persistedPosition) answers.push({ connectionId: subscription.connection.id, requestId })
   }
 
-  #recordOf(subscription: Subscription): CursorRecord | undefined {
+  #recordOf(subscription: Subscription, isExactlyOnce: boolean): CursorRecord | undefined {
     const position = subscription.cursorPosition(this.#context.delivery.highWatermark)
     if (!subscription.isCursorDirty && position - subscription.persistedPosition <= CURSOR_PERSIST_OFFSETS)
       return undefined
     subscription.persistedPosition = position
     subscription.isCursorDirty = false
-    const { connection, name, unacked } = subscription
-    return { kind: 'cursor', clientId: connection.clientId, name: name!, position, unacked: unacked.toArray() }
+    return this.#records.next(subscription, position, isExactlyOnce)
   }
 }

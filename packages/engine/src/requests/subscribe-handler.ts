@@ -96,6 +96,7 @@ export class SubscribeHandler {
     const { clientId, name, filters, retainedBelow } = known
     const position = subscription.cursorPosition(delivery.highWatermark)
     const unacked = subscription.unacked.toArray()
+    this.#ackHandler.handleStored(subscription)
     queue.appendControl(
       [{ kind: 'subscription', clientId, name, filters, qos, options, position, unacked, retainedBelow }],
       nowMs,

@@ -15,6 +15,15 @@ export const RECORDS: ControlRecord[] = [
     unacked: [1, 2, 70_000, 5_000_000_000],
   },
   { kind: 'cursor', clientId: 'c', name: 's', position: 300, unacked: [10, 20] },
+  {
+    kind: 'cursorChange',
+    clientId: 'c',
+    name: 's',
+    formerPosition: 300,
+    position: 310,
+    done: [10, 12],
+    delivered: [305, 306],
+  },
   { kind: 'forgetSubscription', clientId: 'c', name: 's' },
   { kind: 'forgetProducers', producerIds: [1, 5_000_000_000] },
   {

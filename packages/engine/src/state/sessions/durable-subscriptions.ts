@@ -1,3 +1,4 @@
+import { pairsOf, setRange } from '../../collections/flat-ranges.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { StateRows } from '../state-rows.js'
 import { bytesOfTexts } from '../usage-by-user.js'
@@ -27,7 +28,22 @@ export type DurableRecord =
       readonly position: number
       readonly unacked: readonly number[]
     }
+  /** What has changed since the last record of a cursor. Releases before 0.10.0 skip it (docs/decisions/0099). */
+  | {
+      readonly kind: 'cursorChange'
+      readonly clientId: string
+      readonly name: string
+      readonly formerPosition: number
+      readonly position: number
+      /** Half-open ranges that have left `unacked`. */
+      readonly done: readonly number[]
+      /** Half-open ranges that have joined `unacked`. */
+      readonly delivered: readonly number[]
+    }
   | { readonly kind: 'forgetSubscription'; readonly clientId: string; readonly name: string }
+
+/** A record that moves a cursor. */
+export type CursorRecord = Extract<DurableRecord, { kind: 'cursor' | 'cursorChange' }>
 
 const RECORDS: RecordFormats<DurableRecord> = {
   subscription: {
@@ -52,6 +68,22 @@ const RECORDS: RecordFormats<DurableRecord> = {
     toBody: ({ clientId, name, position, unacked }) => [clientId, name, position, unacked],
     fromBody: ([clientId, name, position, unacked]) => ({ kind: 'cursor', clientId, name, position, unacked }),
   },
+  cursorChange: {
+    type: 150,
+    toBody: (record) => {
+      const { clientId, name, formerPosition, position, done, delivered } = record
+      return [clientId, name, formerPosition, position, done, delivered]
+    },
+    fromBody: ([clientId, name, formerPosition, position, done, delivered]) => ({
+      kind: 'cursorChange',
+      clientId,
+      name,
+      formerPosition,
+      position,
+      done,
+      delivered,
+    }),
+  },
   forgetSubscription: {
     type: 4,
     toBody: ({ clientId, name }) => [clientId, name],
@@ -68,6 +100,7 @@ export interface DurableSubscription {
   /** Options of the client's protocol, such as MQTT; 0: none. */
   options: number
   position: number
+  /** A later record may change this array in place. */
   unacked: readonly number[]
   /** The unacknowledged messages below this offset were retained before it began; undefined: there are none. */
   retainedBelow?: number | undefined
@@ -140,16 +173,8 @@ export class DurableSubscriptions implements Feature {
         changedAt: offset,
         ...(retainedBelow && { retainedBelow }),
       })
-    } else if (record.kind === 'cursor') {
-      const subscription = this.get(record.clientId, record.name)
-      if (subscription === undefined || subscription.changedAt >= offset) return
-      this.#bytes += 8 * (record.unacked.length - subscription.unacked.length)
-      subscription.position = record.position
-      subscription.unacked = record.unacked
-      subscription.changedAt = offset
-      if (subscription.retainedBelow && !(record.unacked[0]! < subscription.retainedBelow))
-        subscription.retainedBelow = undefined
-    } else if (record.kind === 'forgetSession') this.#forgetClient(record.clientId, offset)
+    } else if (record.kind === 'cursor' || record.kind === 'cursorChange') this.#move(record, offset)
+    else if (record.kind === 'forgetSession') this.#forgetClient(record.clientId, offset)
     else if (record.kind === 'forgetSubscription') {
       const subscription = this.get(record.clientId, record.name)
       if (subscription !== undefined) this.#forget(subscription, offset)
@@ -178,6 +203,21 @@ export class DurableSubscriptions implements Feature {
     const known = filters.length === 0 && changedAt === 0 ? this.get(clientId, name) : undefined
     if (known !== undefined) known.retainedBelow = position
     else this.#put({ clientId, name, filters, qos, options, position, unacked, changedAt })
+  }
+
+  #move(record: CursorRecord, offset: number): void {
+    const subscription = this.get(record.clientId, record.name)
+    if (subscription === undefined || subscription.changedAt >= offset) return
+    // An older release has skipped a change. The new position would pass messages that are missing from `unacked`.
+    if (record.kind === 'cursorChange' && record.formerPosition !== subscription.position) return
+    const { length } = subscription.unacked
+    const unacked = record.kind === 'cursor' ? record.unacked : changeInPlace(subscription.unacked, record)
+    this.#bytes += 8 * (unacked.length - length)
+    subscription.position = record.position
+    subscription.unacked = unacked
+    subscription.changedAt = offset
+    if (subscription.retainedBelow && !(unacked[0]! < subscription.retainedBelow))
+      subscription.retainedBelow = undefined
   }
 
   #forgetClient(clientId: string, offset: number): void {
@@ -223,6 +263,14 @@ export function bytesOfDurable(
   if (subscription === undefined) return 0
   const { clientId, name, filters, unacked } = subscription
   return 200 + bytesOfTexts([clientId, name]) + bytesOfTexts(filters) + 8 * unacked.length
+}
+
+/** A copy for each acknowledgement would slow a recovery. Only an empty array may be shared with other entries. */
+function changeInPlace(unacked: readonly number[], change: Extract<CursorRecord, { kind: 'cursorChange' }>): number[] {
+  const ranges = unacked.length === 0 ? [] : (unacked as number[])
+  for (const [from, to] of pairsOf(change.done)) setRange(ranges, from, to, false)
+  for (const [from, to] of pairsOf(change.delivered)) setRange(ranges, from, to, true)
+  return ranges
 }
 
 /** QoS and options of a subscription as one number. Without options it is only the QoS, as in the first release. */
