@@ -96,6 +96,6 @@ export class DeletedTopics {
   #mayWaitBelow(before: number): boolean {
     const { state, queue, delivery } = this.#context
     if ((state.delays.firstOffset ?? before) < before) return true
-    return before > delivery.highWatermark && [...queue.pendingControl()].some(({ kind }) => kind === 'delays')
+    return before > delivery.highWatermark && queue.records.has('delays')
   }
 }

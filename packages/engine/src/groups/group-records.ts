@@ -275,13 +275,12 @@ export class GroupRecords {
   latest(name: string): LatestGroup | undefined {
     const { state, queue } = this.#context
     let group: LatestGroup | undefined = state.groups.get(name)
-    for (const record of queue.pendingControl()) {
-      if (record.kind === 'group' && record.name === name)
+    for (const record of queue.records.named(name)) {
+      if (record.kind === 'group')
         group = { positions: [], periods: [], ...group, ...record, history: record.history ?? group?.history }
-      else if (record.kind === 'forgetGroup' && record.name === name) group = undefined
-      else if (group !== undefined && record.kind === 'groupProgress' && record.name === name)
-        group = { ...group, positions: record.positions }
-      else if (group !== undefined && record.kind === 'seekGroup' && record.name === name) {
+      else if (record.kind === 'forgetGroup') group = undefined
+      else if (group !== undefined && record.kind === 'groupProgress') group = { ...group, positions: record.positions }
+      else if (group !== undefined && record.kind === 'seekGroup') {
         const positions = priorityLevels(group.settings).map(() => record.position)
         group = { ...group, positions, periods: periodsAfterSeek(group.periods, record.position) }
       }

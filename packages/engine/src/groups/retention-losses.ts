@@ -136,7 +136,7 @@ export class RetentionLosses {
     const { changing } = this.#port.records
     if (changing.size === 0) return false
     if (names.some((name) => changing.has(name))) return true
-    return [...this.#context.queue.pendingControl()].some(({ kind }) => kind === 'seekGroup')
+    return this.#context.queue.records.has('seekGroup')
   }
 
   #recordFor(group: Group, atRisk: BatchesAtRisk, nowMs: number): MissedRecord | undefined {

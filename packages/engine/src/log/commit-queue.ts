@@ -21,7 +21,8 @@ import {
 import { BULK_BYTES_MAX, EVENTS_PREFIX } from '@gomq/protocol/internal'
 import type { Outbox } from '../outbox.js'
 import { type CommittedState, isClearing } from '../state/committed-state.js'
-import { type ControlRecord, decodeControlBatch, encodeControlBatch, levelOf } from '../state/control-record.js'
+import { type ControlRecord, encodeControlBatch, levelOf } from '../state/control-record.js'
+import { PendingRecords } from './pending-records.js'
 
 /** An appended batch that has not committed, and what must happen when it commits. */
 export interface PendingBatch {
@@ -52,6 +53,8 @@ interface CommitWaiter {
  * acknowledged or delivered. Decisions about a client wait until its pending records have committed.
  */
 export class CommitQueue {
+  /** The control records that have not committed. @internal */
+  readonly records: PendingRecords = new PendingRecords()
   readonly #outbox: Outbox
   readonly #crc32: Crc32
   readonly #epoch: Epoch
@@ -193,24 +196,6 @@ export class CommitQueue {
     return offsets
   }
 
-  /** The control records that have not committed, in the order of the log. */
-  *pendingControl(): Generator<ControlRecord> {
-    for (let at = this.#first; at < this.#pending.length; at++) {
-      const { batch } = this.#pending[at]!
-      if (isControl(batch)) yield* decodeControlBatch(batch)
-    }
-  }
-
-  /** Like {@link pendingControl}, with the offset of each record. */
-  *pendingControlAt(): Generator<{ readonly record: ControlRecord; readonly offset: number }> {
-    for (let at = this.#first; at < this.#pending.length; at++) {
-      const { batch } = this.#pending[at]!
-      if (!isControl(batch)) continue
-      let offset: number = baseOffsetOf(batch)
-      for (const record of decodeControlBatch(batch)) yield { record, offset: offset++ }
-    }
-  }
-
   /** Topics without a retained message that get one when the pending batches have committed. */
   get comingRetained(): ReadonlySet<string> {
     return this.#comingRetained
@@ -257,7 +242,7 @@ export class CommitQueue {
       this.#pending = this.#pending.slice(this.#first)
       this.#first = 0
     }
-    if (isControl(pending.batch)) this.#settle(nextOffsetOf(pending.batch))
+    if (isControl(pending.batch)) this.#settle(pending.batch)
     else if (attributesOf(pending.batch) & Attribute.RETAIN) this.#settleRetained(pending)
     return pending
   }
@@ -274,6 +259,7 @@ export class CommitQueue {
   /** Drops the batches from `toOffset` on, and all callbacks and expected answers. Earlier batches can still commit. */
   truncate(toOffset: Offset): void {
     const kept = this.#uncommitted().filter((pending) => nextOffsetOf(pending.batch) <= toOffset)
+    for (const { batch } of this.#uncommitted().slice(kept.length)) if (isControl(batch)) this.records.delete(batch)
     const forgotten = { connectionId: 0, requestId: 0, onCommitted: undefined, followers: undefined }
     this.#pending = kept.map((pending) => ({ ...pending, ...forgotten }))
     this.#first = 0
@@ -311,6 +297,7 @@ export class CommitQueue {
     stampLeader(pending.batch, baseOffset, this.#epoch, this.#lastAppendMs)
     this.#logEndOffset = nextOffsetOf(pending.batch)
     this.#pending.push({ batch, topic, isApplied, connectionId, requestId, onCommitted, followers: undefined })
+    if (isControl(batch)) this.records.add(batch)
     this.#outbox.append(pending.batch)
     return baseOffset
   }
@@ -327,7 +314,9 @@ export class CommitQueue {
     if (newest === baseOffsetOf(batch)) this.#newestRetained.delete(topic)
   }
 
-  #settle(endOffset: number): void {
+  #settle(batch: Uint8Array): void {
+    this.records.delete(batch)
+    const endOffset = nextOffsetOf(batch)
     for (const [clientId, end] of this.#recordEnds) {
       if (end > endOffset) return
       this.#recordEnds.delete(clientId)

@@ -131,8 +131,8 @@ export class Retention {
     const risen = new Map<string, PolicyFloor>()
     const cursors: AckedCursor[] = []
     const comingGroups = new Map<string, readonly string[]>()
-    for (const record of queue.pendingControl()) {
-      if (record.kind === 'policy' || record.kind === 'removePolicy') return []
+    if (queue.records.has('policy') || queue.records.has('removePolicy')) return []
+    for (const record of queue.records.ofKind('subscription', 'group', 'seekGroup', 'groupProgress')) {
       if (record.kind === 'subscription') cursors.push(record)
       if (record.kind === 'group') {
         const { filters } = record.settings
@@ -290,9 +290,8 @@ export class Retention {
     const floor = this.#pending.get(filter) ?? known?.floor ?? NO_FLOOR
     if (floor.before === 0) return []
     let deletedBefore: number = known?.deletedBefore ?? 0
-    for (const record of queue.pendingControl())
-      if (record.kind === 'retentionTick' && record.isDeletion && record.floors[0]?.[0] === filter)
-        deletedBefore = record.floors[0][1]
+    for (const record of queue.records.ofKind('retentionTick'))
+      if (record.isDeletion && record.floors[0]?.[0] === filter) deletedBefore = record.floors[0][1]
     const rivals = [...filters.keys()].filter((other) => overrides(other, filter))
     return [{ kind: 'formerFloor', floor: { filter, rivals, ...floor, deletedBefore } }]
   }
@@ -303,7 +302,7 @@ export class Retention {
     const filters = new Map<string, 'set' | 'for deletion'>()
     const add = (filter: string, isForDeletion = false) => filters.set(filter, isForDeletion ? 'for deletion' : 'set')
     for (const { filter, isForDeletion } of state.policies.values()) add(filter, isForDeletion)
-    for (const record of queue.pendingControl()) {
+    for (const record of queue.records.ofKind('policy', 'removePolicy')) {
       if (record.kind === 'policy') add(record.policy.filter, record.isForDeletion)
       if (record.kind === 'removePolicy') filters.delete(record.filter)
     }

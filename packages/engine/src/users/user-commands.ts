@@ -14,7 +14,7 @@ import {
   type Token,
   type User,
 } from '../state/users/user.js'
-import { isUserRecord, USERS_FEATURE_LEVEL, type UserRecord } from '../state/users/user-records.js'
+import { USER_RECORD_KINDS, USERS_FEATURE_LEVEL, type UserRecord } from '../state/users/user-records.js'
 import type { Users } from '../state/users/users.js'
 import { UserAuthorizer } from './user-authorizer.js'
 import { checkRole, checkToken, checkUser, checkUserCounts, nameTaken } from './user-rules.js'
@@ -124,7 +124,7 @@ export class UserCommands {
     if (this.#ahead !== undefined) return this.#ahead
     const { state, queue } = this.#context
     const ahead = state.users.copy()
-    for (const { record, offset } of queue.pendingControlAt()) if (isUserRecord(record)) ahead.apply(record, offset)
+    for (const { record, offset } of queue.records.withOffsets(USER_RECORD_KINDS)) ahead.apply(record, offset)
     this.#ahead = ahead
     return ahead
   }

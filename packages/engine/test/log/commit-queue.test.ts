@@ -213,3 +213,35 @@ test('committed batches leave the memory, also if the queue is never empty', asy
   expect(await countAlive(refs)).toBeLessThan(5)
   expect(queue.isEmpty).toBe(false)
 })
+
+describe('pending control records', () => {
+  const group = (name: string) => ({ kind: 'forgetGroup', name }) as const
+  const user = (name: string) => ({ kind: 'removeUser', name }) as const
+
+  test.each([true, false])('are found in order until they commit or are truncated; asked before: %s', (asks) => {
+    const { queue } = setup()
+    queue.raiseFeatureLevel(2, 1000)
+    for (const records of [[group('a')], [user('a'), group('b')], [group('a')], [user('b')]]) {
+      queue.appendControl(records, 1000)
+      if (asks) expect(queue.records.has('featureLevel')).toBe(true)
+    }
+    taken(queue, 12)
+    queue.truncate(15 as Offset)
+    expect(queue.records.has('featureLevel')).toBe(false)
+    expect(queue.records.named('a')).toEqual([user('a'), group('a')])
+    expect(queue.records.ofKind('forgetGroup', 'removeUser')).toEqual([user('a'), group('b'), group('a')])
+    expect(queue.records.withOffsets(['forgetGroup']).map(({ offset }) => offset)).toEqual([13, 14])
+  })
+
+  test.each([20, 200])('are decoded once, also with a question after each of %i batches', (count) => {
+    const { queue } = setup()
+    queue.raiseFeatureLevel(2, 1000)
+    const decoded = new Set<object>()
+    for (let i = 0; i < count; i++) {
+      queue.appendControl([group(`g${i}`)], 1000)
+      expect(queue.records.named(`g${i}`)).toHaveLength(1)
+      for (const record of queue.records.ofKind('forgetGroup')) decoded.add(record)
+    }
+    expect(decoded.size).toBe(count)
+  })
+})

@@ -8,7 +8,7 @@ import {
 } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { User } from '../../src/state/users/user.js'
-import { isUserRecord } from '../../src/state/users/user-records.js'
+import { USER_RECORD_KINDS, type UserRecord } from '../../src/state/users/user-records.js'
 import { Users } from '../../src/state/users/users.js'
 import type { UserChange } from '../../src/users/user-commands.js'
 import { batchOf } from '../support/client-batch.js'
@@ -225,7 +225,7 @@ describe('tokens', () => {
   const hasToken = (bench: EngineBench) => {
     const users = new Users()
     for (const [offset, record] of bench.controlRecords().entries())
-      if (isUserRecord(record)) users.apply(record, offset)
+      if (USER_RECORD_KINDS.some((kind) => kind === record.kind)) users.apply(record as UserRecord, offset)
     return users.tokenBySecret('of ci') !== undefined
   }
 

@@ -8,9 +8,7 @@ import type { RosterRecord } from '../../state/groups/rosters.js'
  */
 export function storeEmptyRosters({ state, queue, reserve }: EngineContext, nowMs: number): void {
   if (reserve.noRoom !== undefined) return
-  const pending = new Set<string>()
-  for (const record of queue.pendingControl())
-    if (record.kind === 'roster' || record.kind === 'forgetGroup') pending.add(record.name)
+  const pending = new Set(queue.records.ofKind('roster', 'forgetGroup').map(({ name }) => name))
   const records: RosterRecord[] = []
   for (const { name } of state.groups.values())
     if (isOfQueue(name) && state.rosters.of(name) === undefined && !pending.has(name))

@@ -337,8 +337,8 @@ export class GroupCommands {
   /** Dead messages whose redrive is pending. A member may finish them before the redrive has committed. */
   #comingBack(name: string): Set<number> {
     const offsets = new Set<number>()
-    for (const record of this.#context.queue.pendingControl())
-      if (record.kind === 'groupProgress' && record.name === name)
+    for (const record of this.#context.queue.records.named(name))
+      if (record.kind === 'groupProgress')
         for (let i = 0; i < record.retries.length; i += 3) offsets.add(record.retries[i]!)
     return offsets
   }

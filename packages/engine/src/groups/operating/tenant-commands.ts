@@ -147,8 +147,8 @@ export class TenantCommands {
   #latest(name: string, tenant: string): OwnLimits {
     const { state, queue } = this.#context
     let limits = state.tenantLimits.ownOf(name).get(tenant) ?? NO_OWN_LIMITS
-    for (const record of queue.pendingControl())
-      if (record.kind === 'tenantLimits' && record.name === name && record.tenant === tenant) limits = record
+    for (const record of queue.records.named(name))
+      if (record.kind === 'tenantLimits' && record.tenant === tenant) limits = record
     return limits
   }
 

@@ -127,15 +127,14 @@ export class QueueEvents {
   /** Whether the events had a reader when their queue was last deleted. */
   #hadReader(topic: string): boolean {
     const { state, queue } = this.#context()
-    const pending = [...queue.pendingControl()].flatMap((record) => (record.kind === 'formerFloor' ? record.floor : []))
+    const pending = queue.records.ofKind('formerFloor').map(({ floor }) => floor)
     return [...state.policies.former, ...pending].findLast(({ filter }) => filter === topic)?.hadReader === true
   }
 
   #hasPolicy(): boolean {
     const { state, queue } = this.#context()
-    const isPolicy = (record: ControlRecord) =>
-      record.kind === 'policy' && record.policy.filter === DEFAULT_POLICY.filter
-    return state.policies.get(DEFAULT_POLICY.filter) !== undefined || [...queue.pendingControl()].some(isPolicy)
+    if (state.policies.get(DEFAULT_POLICY.filter) !== undefined) return true
+    return queue.records.ofKind('policy').some(({ policy }) => policy.filter === DEFAULT_POLICY.filter)
   }
 
   #settingOf(group: string): boolean | undefined {

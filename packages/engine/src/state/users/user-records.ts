@@ -72,10 +72,8 @@ export const USER_RECORDS: RecordFormats<UserRecord> = {
   },
 }
 
-/** Whether a control record is about a user, a role or a token. */
-export function isUserRecord(record: { readonly kind: string }): record is UserRecord {
-  return Object.hasOwn(USER_RECORDS, record.kind)
-}
+/** The kinds of all records about users. */
+export const USER_RECORD_KINDS = Object.keys(USER_RECORDS) as readonly UserRecord['kind'][]
 
 function userFields({ name, secret, roles, publish, subscribe, administer, old, deny }: User): unknown[] {
   const fields = [name, secret, roles, publish, subscribe, administer]
