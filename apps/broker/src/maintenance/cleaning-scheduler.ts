@@ -90,6 +90,8 @@ export class CleaningScheduler {
   #hasSkipped = false
   /** Bytes that the cleaner may still rewrite. Starts at one segment, and grows by the bytes that are appended. */
   #budgetBytes: number
+  /** The pinned offsets of the last cleaning, and the numbers that change when they do. */
+  readonly #pinned = new WeakMap<CommittedState, { readonly version: string; readonly offsets: Float64Array }>()
 
   constructor(options: CleaningSchedulerOptions) {
     this.#options = options
@@ -209,13 +211,18 @@ export class CleaningScheduler {
     try {
       await this.#raiseFloors()
       await this.#reachEnd()
-      if (!this.#isStopped) await this.#clean(false)
+      if (!this.#isStopped && this.#needsCleaner()) await this.#clean(false)
       const state = committedState()
       if (!this.#isStopped && state !== undefined && cleaner.hasRemoved !== undefined) await this.scrubs.runIfDue(state)
     } catch (error) {
       if (!this.#isStopped)
         brokerLog.error({ err: error }, 'the log could not be cleaned; nothing is lost, and it is tried again')
     }
+  }
+
+  /** Without a policy, the cleaner's thread need not start until a part of the log is cleanable. */
+  #needsCleaner(): boolean {
+    return this.cleanableTo > 0 || this.#options.committedState()?.policies.count !== 0
   }
 
   async #raiseFloors(): Promise<void> {
@@ -283,15 +290,28 @@ export class CleaningScheduler {
 
   /** Undefined if there is no state, or the cleaning has stopped. */
   async #cleaningRules(cleanableTo: Offset): Promise<CleaningRules | undefined> {
-    const { committedState, scheduler } = this.#options
-    const state = committedState()
+    const state = this.#options.committedState()
     if (state === undefined) return undefined
     // `cleanableTo` must be computed before the pinned offsets are collected. Then a message that becomes retained
     // meanwhile is above `cleanableTo`, and is not removed.
     const rules = { ...this.#surveyRules(retentionRulesOf(state)), cleanableTo }
     const { ranges: erased, erasedAt } = state.erasures
-    const pinned = await gatherPinned(pinnedOffsetsOf(state), cleanableTo, scheduler, () => this.#isStopped)
+    const pinned = await this.#pinnedBelow(cleanableTo, state)
     return pinned && { ...rules, pinned, erased, erasedAt }
+  }
+
+  /** Collects the pinned offsets only if they may have changed, so that an idle broker does not visit its jobs. */
+  async #pinnedBelow(before: Offset, state: CommittedState): Promise<Float64Array | undefined> {
+    if (before === 0) return new Float64Array(0)
+    const { log, scheduler, appliedOffset } = this.#options
+    const pinned = pinnedOffsetsOf(state)
+    // A leader applies some records when it appends them, and a retained message expires without any record.
+    const version = [before, appliedOffset?.() ?? log.highWatermark, log.logEndOffset, pinned.count].join()
+    const known = this.#pinned.get(state)
+    if (known?.version === version) return known.offsets
+    const offsets = await gatherPinned(pinned, before, scheduler, () => this.#isStopped)
+    if (offsets !== undefined) this.#pinned.set(state, { version, offsets })
+    return offsets
   }
 
   /**

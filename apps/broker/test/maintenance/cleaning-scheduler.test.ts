@@ -1,7 +1,7 @@
 import { CommittedState } from '@gomq/engine'
-import { RETENTION_DEFAULTS } from '@gomq/protocol'
+import { offset, RETENTION_DEFAULTS } from '@gomq/protocol'
 import type { Cleaner, CleaningRules, Log, SurveyResult } from '@gomq/storage'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { silentLog } from '../../src/broker-log.js'
 import { CleaningScheduler, type CleaningSchedulerOptions } from '../../src/maintenance/cleaning-scheduler.js'
 
@@ -251,3 +251,34 @@ test.for([true, false])(
     expect(cleaned).toEqual([false, false, compacts, false])
   },
 )
+
+test('the cleaner is not called for a log without policies of which nothing is cleanable', async () => {
+  const state = new CommittedState()
+  const snapshots = { olderBeginOffset: 0 }
+  const clean = vi.fn(async () => NOTHING as never)
+  const { turns } = makeTurns({ clean }, { snapshots: snapshots as never, committedState: () => state })
+  await turns.run()
+  expect(clean).not.toHaveBeenCalled()
+  snapshots.olderBeginOffset = 60
+  await turns.run()
+  expect(clean).toHaveBeenCalledOnce()
+})
+
+test('the jobs are visited again only after the log, its cleanable part or the number of pins has changed', async () => {
+  const state = new CommittedState()
+  const visit = vi.spyOn(state.jobs, 'pinnedOffsets')
+  const [log, snapshots] = [{ ...LOG, logEndOffset: 100 }, { olderBeginOffset: 60 }]
+  const { turns } = makeTurns({}, { log: log as never, snapshots: snapshots as never, committedState: () => state })
+  for (const change of [
+    () => state.retained.set('a', offset(50)),
+    () => log.logEndOffset++,
+    () => log.highWatermark++,
+    () => snapshots.olderBeginOffset++,
+    () => state.retained.clear('a'),
+  ]) {
+    visit.mockClear()
+    change()
+    for (let i = 0; i < 3; i++) await turns.run()
+    expect(visit).toHaveBeenCalledOnce()
+  }
+})
