@@ -1,4 +1,4 @@
-import { encodeUtf8 } from '@gomq/protocol'
+import { utf8Bytes } from '@gomq/protocol'
 
 const BYTES_MAX = 256
 
@@ -14,7 +14,7 @@ export function printable(text: string, bytesMax: number = BYTES_MAX): string {
   let bytes = 0
   for (const character of text) {
     const shown = withoutControls(character)
-    bytes += encodeUtf8(shown).byteLength
+    bytes += utf8Bytes(shown)
     if (bytes > bytesMax) return `${safe}…`
     safe += shown
   }

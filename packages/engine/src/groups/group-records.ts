@@ -275,6 +275,7 @@ export class GroupRecords {
   latest(name: string): LatestGroup | undefined {
     const { state, queue } = this.#context
     let group: LatestGroup | undefined = state.groups.get(name)
+    if (group === undefined && !this.changing.has(name)) return undefined
     for (const record of queue.records.named(name)) {
       if (record.kind === 'group')
         group = { positions: [], periods: [], ...group, ...record, history: record.history ?? group?.history }

@@ -21,8 +21,8 @@ import { utf8Bytes } from '../wire/utf8.js'
 import {
   GROUP_SETTING_NAMES,
   GROUP_SETTINGS,
+  type GroupSetting,
   type GroupSettings,
-  mapGroupSettings,
   REMOVABLE_SETTINGS,
   type RemovableSetting,
   type RetryDelays,
@@ -55,8 +55,8 @@ export type GroupSettingsPart = {
 }
 
 /** Default settings of a group. Its dead letters go to `dead/<name>`. */
-export const GROUP_DEFAULTS: Omit<GroupSettings, 'filters' | 'priorities' | 'deadLetterTopic'> = withoutUndefined(
-  mapGroupSettings((setting) => setting.default),
+export const GROUP_DEFAULTS: Omit<GroupSettings, 'filters' | 'priorities' | 'deadLetterTopic'> = definedSettings(
+  (setting) => setting.default,
 ) as typeof GROUP_DEFAULTS
 
 /** Default topic for the dead letters of a group. That of a queue is its own: no client can read it. */
@@ -90,11 +90,7 @@ export function validateGroupName(name: string): void {
  * @throws GomqError NO_SUCH_GROUP  `known` is missing, and `part` has no filters
  */
 export function completeGroupSettings(name: string, part: GroupSettingsPart, known?: GroupSettings): GroupSettings {
-  const said = Object.fromEntries(
-    GROUP_SETTING_NAMES.map((field) => [field, part[field]]).filter(
-      ([, value]) => value !== null && value !== undefined,
-    ),
-  ) as Partial<GroupSettings>
+  const said: Partial<GroupSettings> = definedSettings((_, field) => part[field] ?? undefined)
   if (isOfQueue(name)) Object.assign(said, queueSettings(name, part, known))
   if (said.labels !== undefined) {
     const labels = changedLabels(known?.labels, said.labels)
@@ -255,25 +251,20 @@ const FROM_FIELD = { rate: fromRateField, tenants: fromTenantsField, keep: fromK
  * fields come from later versions and are ignored.
  */
 export function fromGroupFields(values: readonly unknown[]): GroupSettingsPart {
-  const part = mapGroupSettings(({ slot, kind }) => {
+  return definedSettings(({ slot, kind }) => {
     const value = values[slot] ?? null
     if (kind === 'owner' || kind === 'allowance' || kind === 'switch') return value ?? undefined
     if (kind === 'rate' || kind === 'tenants' || kind === 'keep' || kind === 'labels')
       return Array.isArray(value) ? FROM_FIELD[kind](value) : (value ?? undefined)
     if (kind !== 'retry' || !Array.isArray(value)) return value
     return value[0] === 1 ? { delaysMs: value.slice(1) } : { firstMs: value[1], maxMs: value[2] }
-  })
-  return withoutUndefined(part) as GroupSettingsPart
-}
-
-function withoutUndefined(settings: object): object {
-  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined))
+  }) as GroupSettingsPart
 }
 
 /** Decodes the settings in a record of the log. A setting that is newer than the record has its default. */
 export function storedGroupSettings(values: readonly unknown[]): GroupSettings {
   const part = fromGroupFields(values)
-  return withoutUndefined(mapGroupSettings((setting, name) => part[name] ?? setting.default)) as GroupSettings
+  return definedSettings((setting, name) => part[name] ?? setting.default) as GroupSettings
 }
 
 /** @throws GomqError INVALID_ARGUMENT  the delay is not a whole number of ms from 0 to 366 days */
@@ -394,4 +385,14 @@ function canonical(value: unknown): unknown {
 
 function refuse(noun: string, name: string, value: unknown, expected: string): never {
   throw new GomqError('INVALID_ARGUMENT', `the ${noun}'s ${name} is ${shown(value)}; it must be ${expected}`)
+}
+
+/** The settings that have a value, in the order of the table. */
+function definedSettings(make: (setting: GroupSetting, name: keyof GroupSettings) => unknown): object {
+  const settings: Record<string, unknown> = {}
+  for (const name of GROUP_SETTING_NAMES) {
+    const value = make(GROUP_SETTINGS[name], name)
+    if (value !== undefined) settings[name] = value
+  }
+  return settings
 }

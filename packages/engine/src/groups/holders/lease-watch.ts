@@ -6,6 +6,8 @@ import type { MemberSet } from '../members/member-set.js'
 export class LeaseWatch {
   readonly #memberSet: MemberSet
   readonly #perRecord: number
+  /** Includes all members that hold messages. A look costs nothing for the idle ones, which may be thousands. */
+  readonly #busy = new Set<Member>()
   /** When {@link look} must be called; infinity: not before a member gets messages. */
   nextMs: number = Number.POSITIVE_INFINITY
 
@@ -23,7 +25,9 @@ export class LeaseWatch {
 
   /** Must be called when a member has started on messages, or has come back with them. */
   watch(member: Member): void {
-    if (member.key !== undefined) this.nextMs = Math.min(this.nextMs, member.nextLeaseMs(this.#afterMs))
+    if (member.key === undefined || member.heldCount === 0) return
+    this.#busy.add(member)
+    this.nextMs = Math.min(this.nextMs, member.nextLeaseMs(this.#afterMs))
   }
 
   /** @param onLongHeld  gets messages of one member */
@@ -31,8 +35,10 @@ export class LeaseWatch {
     if (nowMs < this.nextMs) return
     this.nextMs = Number.POSITIVE_INFINITY
     const afterMs = this.#afterMs
-    for (const member of this.#memberSet.members) {
-      if (member.key === undefined) continue
+    for (const member of this.#busy) {
+      const hasLeft = !this.#memberSet.members.has(member)
+      if (hasLeft || member.heldCount === 0) this.#busy.delete(member)
+      if (hasLeft) continue
       const held = member.takeLongHeld(afterMs, Math.max(ackTimeoutMs, LEASE_MS_MIN), this.#perRecord, nowMs)
       if (ackTimeoutMs >= LEASE_MS_MIN) onLongHeld(held)
       this.nextMs = Math.min(this.nextMs, member.nextLeaseMs(afterMs))

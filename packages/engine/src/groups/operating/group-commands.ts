@@ -146,9 +146,12 @@ export class GroupCommands {
     const { records } = this.#consumerGroups
     const known = records.changing.has(name) ? records.latest(name) : this.#context.state.groups.get(name)
     if (known !== undefined && (!known.history?.isProvisional || settings.isProvisional)) return
-    const { deadLetterTopic } = completeGroupSettings(name, settings)
-    if (principal !== undefined && deadLetterTopic !== deadLetterTopicOf(name))
-      checkCopiesJobs(principal, name, deadLetterTopic)
+    if (
+      principal !== undefined &&
+      settings.deadLetterTopic != null &&
+      settings.deadLetterTopic !== deadLetterTopicOf(name)
+    )
+      checkCopiesJobs(principal, name, completeGroupSettings(name, settings).deadLetterTopic)
     this.put(name, { ...settings, owner: null, by, isImplicit: true }, undefined, nowMs)
   }
 

@@ -37,3 +37,21 @@ test('a member remembers nothing if its messages are never recorded in the log',
   expect(workQuickly(7, 100)).toEqual([])
   expect(workQuickly(null, 30_000)).toEqual([])
 })
+
+test.each([10, 100])('of %i members, a look visits only those that hold messages and have not left', (count) => {
+  const memberSet = new MemberSet()
+  const leases = new LeaseWatch(memberSet, 5_000)
+  for (let key = 0; key < count; key++) {
+    const join = { subscriptionId: 1, creditMessages: 1, creditBytes: 1000, settings: {}, member: key }
+    const member = new Member({ isBlocked: false } as Connection, join)
+    memberSet.add(member)
+    const handout = memberSet.hold(member, [key, key + 1])
+    leases.handleServed(member, 0)
+    if (key === 1) memberSet.delete(member)
+    if (key > 1) memberSet.release(member, handout, [key, key + 1])
+  }
+  leases.look(30_000, leases.nextMs, () => undefined)
+  const renewed: unknown[] = []
+  leases.look(30_000, leases.nextMs, ({ begun }) => renewed.push(begun))
+  expect(renewed).toEqual([[0, 1]])
+})
