@@ -267,6 +267,11 @@ export class Broker extends ReleasedCommands {
     return to - from - countSkipped(this.#log.skippedOffsets, from, to)
   }
 
+  /** The memory of the process; undefined: there is no limit. */
+  get memoryBytes(): number | undefined {
+    return this.#options.memoryBytes
+  }
+
   /** Finds the names of topics in old parts of the log, for {@link knownTopics}; see `Log.learnTopics`. */
   learnTopics(...request: Parameters<Log['learnTopics']>): Promise<void> {
     return this.#log.learnTopics(...request)

@@ -34,6 +34,8 @@ export interface MemoryPlan {
   readonly outputBytesMax: number
   /** For the topics whose matching subscriptions are cached, of all MQTT clients. */
   readonly topicCacheBytes: number
+  /** For one count of the disk use by topic. */
+  readonly censusBytesMax: number
 }
 
 /**
@@ -59,5 +61,6 @@ export function memoryPlan(memoryBytes: number = Number.POSITIVE_INFINITY): Memo
     httpBytesMax: part(1 / 10, 256 * MIB),
     outputBytesMax: part(1 / 10),
     topicCacheBytes: part(1 / 32),
+    censusBytesMax: part(1 / 10, 128 * MIB),
   }
 }

@@ -201,7 +201,7 @@ export const getDiskUsage: Operation<DiskInput, DiskUsage, Defaulted<DiskInput, 
     description: 'The largest shares of the disk.',
     shape: object<DiskUsage>({
       countedAt: count('When the count began, ms since 1970. A large log is counted less often.'),
-      isComplete: boolean('False: the count still runs, so ask again; or there are more than 250,000 topics.'),
+      isComplete: boolean('False: the count still runs, so ask again; or the topics do not all fit into memory.'),
       bytes: count('Bytes of all topics that you may see.'),
       ownBytes: nullable(count("Bytes of the broker's own records; null without the role `monitor`.")),
       freeBytes: nullable(count('Free space of the disk; null without the role `monitor`, or if it is not known.')),

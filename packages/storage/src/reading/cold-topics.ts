@@ -37,7 +37,7 @@ export class ColdTopics {
     }
     for (const segment of [...segments].reverse()) {
       if (segment.index !== undefined || this.#learned.has(segment)) continue
-      const { names } = await this.#indexes.get(segment)
+      const { names } = await this.#indexes.peek(segment)
       const known = this.#names
       let count = 0
       for (const name of names) {

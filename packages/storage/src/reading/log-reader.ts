@@ -130,6 +130,8 @@ export class LogReader {
     if (request.from === to) return { batches: [], nextOffset: to, isThinned: false }
     const cachedFrom = this.#tail.startOffset ?? Number.POSITIVE_INFINITY
     const segment = this.#state.segmentFor(request.from)
+    const skipped = this.#skip(segment, request, to)
+    if (skipped !== undefined) return skipped
     const found = segment.index && findEntries(segment.index, request, to)
     if (found !== undefined && (found.length === 0 || cachedFrom <= segment.index!.offsetAt(found[0]!)))
       return this.#takeCached(segment, segment.index!, found, request, to)
@@ -167,6 +169,13 @@ export class LogReader {
       'OFFSET_OUT_OF_RANGE',
       `offset ${from} is outside the log, ${logStartOffset} to ${to}; start from one in it or from 'earliest'`,
     )
+  }
+
+  /** An empty result, if the segment's sketch shows that the next batches are not wanted. */
+  #skip(segment: Segment, { from, filters, offsets }: ReadRequest, to: Offset): ReadResult | undefined {
+    if (filters === undefined || offsets !== undefined || segment === this.#state.active) return undefined
+    const nextOffset = Math.min(this.#indexes.skip(segment, filters, from), to) as Offset
+    return nextOffset > from ? { batches: [], nextOffset, ...cleanedView(segment) } : undefined
   }
 
   /** Returns the batches of the found entries, which are all in the tail cache. */
@@ -215,6 +224,8 @@ export class LogReader {
 
   async #readDisk(segment: Segment, request: ReadRequest, to: Offset): Promise<ReadResult> {
     const index = await this.#indexes.get(segment)
+    const skipped = this.#skip(segment, request, to)
+    if (skipped !== undefined) return skipped
     const { bytesMax, wants, filters, offsets, buffer } = request
     // Readers of the whole log come by once, and must see what the disk has.
     const cache = (wants ?? filters ?? offsets) === undefined || buffer !== undefined ? undefined : this.#cache

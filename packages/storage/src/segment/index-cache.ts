@@ -1,9 +1,13 @@
+import type { Offset } from '@gomq/protocol'
 import type { SegmentIndex } from '../format/segment-index.js'
+import { TopicSketch } from '../format/topic-sketch.js'
+import { SKETCHES_SHARE } from '../limits.js'
 import type { Segment } from './segment.js'
 
 /**
  * Loads the indexes of sealed segments when they are needed, and unloads the least recently used ones if they exceed a
- * memory limit. The active segment's index always stays loaded and is not counted.
+ * memory limit. The active segment's index always stays loaded and is not counted. A segment's {@link TopicSketch}
+ * stays when its index is unloaded.
  */
 export class IndexCache {
   readonly #bytesMax: number
@@ -13,6 +17,8 @@ export class IndexCache {
   readonly #loading = new Map<Segment, Promise<SegmentIndex>>()
   /** Loads that {@link peek} has begun. */
   readonly #peeking = new Map<Segment, Promise<SegmentIndex>>()
+  readonly #sketches = new Map<Segment, TopicSketch>()
+  #sketchBytes = 0
 
   /**
    * @param bytesMax  maximum memory for indexes; the most recently used index always stays
@@ -23,9 +29,9 @@ export class IndexCache {
     this.#load = load
   }
 
-  /** Memory used by the loaded indexes of sealed segments, in bytes. */
+  /** Memory used by the loaded indexes and the sketches of sealed segments, in bytes. */
   get bytes(): number {
-    let bytes = 0
+    let bytes = this.#sketchBytes
     for (const segment of this.#loaded) bytes += segment.index!.memoryBytes
     return bytes
   }
@@ -60,6 +66,22 @@ export class IndexCache {
     return loading
   }
 
+  /**
+   * The first offset from `from` on at which a sealed segment may have a batch that matches one of the filters. Loads
+   * nothing. While the index is loaded, each call sketches more of the segment. @internal
+   */
+  skip(segment: Segment, filters: readonly string[], from: Offset): Offset {
+    if (filters.some((filter) => /^[+#]/.test(filter))) return from
+    const sketch = this.#sketches.get(segment) ?? new TopicSketch()
+    if (segment.index !== undefined && this.#sketchBytes < SKETCHES_SHARE * this.#bytesMax) {
+      const bytesBefore = sketch.memoryBytes
+      sketch.extend(segment.index)
+      this.#sketches.set(segment, sketch)
+      this.#sketchBytes += sketch.memoryBytes - bytesBefore
+    }
+    return sketch.skip(filters, from)
+  }
+
   /** Adds a sealed segment whose index is loaded. Write the index file first, because the index may be unloaded. */
   add(segment: Segment): void {
     this.#loaded.delete(segment)
@@ -75,6 +97,8 @@ export class IndexCache {
 
   /** Removes a segment from the cache, because it was removed from the log or is active again. */
   forget(segment: Segment): void {
+    this.#sketchBytes -= this.#sketches.get(segment)?.memoryBytes ?? 0
+    this.#sketches.delete(segment)
     this.#loaded.delete(segment)
   }
 }

@@ -29,8 +29,7 @@ test('reading many topics lets other work run in between', async () => {
   const pause = async () => {
     pauses++
   }
-  // A call skips loaded indexes, but may unload one of them. The next call then reads its topics.
-  for (let calls = 0; calls < 3; calls++) await log.learnTopics(() => false, pause)
+  await log.learnTopics(() => false, pause)
   expect(pauses).toBeGreaterThan(1)
   expect(new Set(log.knownTopics()).size).toBe(6_000)
   await log.close()

@@ -5,7 +5,7 @@ import type { Log } from '../../src/log.js'
 import { appendBatches, commitAll } from '../support/log-contents.js'
 import { openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
-const level = fc.constantFrom('a', 'b', 'c')
+const level = fc.constantFrom('a', 'b', 'é')
 const topic = fc.array(level, { minLength: 1, maxLength: 3 }).map((levels) => levels.join('/'))
 const filter = fc
   .tuple(fc.array(fc.oneof(level, level, fc.constant('+')), { minLength: 1, maxLength: 3 }), fc.boolean())
@@ -36,7 +36,7 @@ test('a read with topic filters finds the matching batches, in memory and on dis
       fc.constantFrom(1, 1000, 100_000),
       fc.constantFrom(0, 100_000),
       async (topics, later, filters, start, bytesMax, tailCacheBytes) => {
-        const { log } = await openSimLog(simDisk(), { tailCacheBytes })
+        const { log } = await openSimLog(simDisk(), { tailCacheBytes, indexCacheBytes: 8000 })
         const append = async (names: readonly string[]) => {
           for (const name of names) appendBatches(log, 1, { topic: name })
           await settle()
@@ -98,4 +98,50 @@ test('topics without new messages cost little, however many of them match', asyn
   // The first reads fill the lookup table.
   await read(log, 6_000, ['config/#'], 1000)
   expect(await read(log, 6_000, ['config/#'], 1000)).toEqual({ bases: [15_000], reads: 1 })
+})
+
+/** A log with a topic for each order, and 100 orders in each segment. */
+async function orders(count: number, indexCacheBytes: number) {
+  const disk = simDisk()
+  const { log } = await openSimLog(disk, { segmentBytes: 1_000_000, tailCacheBytes: 0, indexCacheBytes })
+  for (let i = 0; i < count; i++) {
+    appendBatches(log, 1, { topic: `orders/${i}/paid`, records: 1 })
+    if (i % 100 === 99) await commitAll(log).then(() => log.seal())
+  }
+  await log.parts.writer.indexWrites
+  await read(log, 0, ['none'], 1000)
+  return { disk, log }
+}
+
+test.for([400, 4000])('a read of one among %i orders loads only the index of its segment', async (count) => {
+  const { disk, log } = await orders(count, 14 * count)
+  let operations = 0
+  disk.onOperation = () => void operations++
+  expect([(await read(log, 0, ['orders/none'], 1000)).bases, operations]).toEqual([[], 0])
+  for (const filter of ['orders/150/paid', 'orders/150/+', 'orders/150/paid/#'])
+    expect((await read(log, 0, [filter], 1000)).bases).toEqual([150])
+  expect(operations).toBeLessThan(15)
+})
+
+test('sketches keep within the memory for indexes, and segments without one are still searched', async () => {
+  const { log } = await orders(4000, 20_000)
+  expect((await read(log, 0, ['orders/3850/#'], 1000)).bases).toEqual([3850])
+  const { indexes, state } = log.parts
+  // The lookup table of the last index has grown since that index was loaded.
+  indexes.forget(state.segments.at(-2)!)
+  expect(indexes.bytes).toBeLessThan(20_000)
+  for (const segment of state.segments) indexes.forget(segment)
+  expect(indexes.bytes).toBe(0)
+})
+
+test('a segment that is truncated and sealed again is sketched again', async () => {
+  const { log } = await openSimLog(simDisk())
+  appendBatches(log, 2, { topic: 'old' })
+  await settle().then(() => log.seal())
+  log.setHighWatermark(2 as Offset)
+  await read(log, 0, ['new'], 1000)
+  await log.truncate(2 as Offset)
+  appendBatches(log, 1, { topic: 'new' })
+  await commitAll(log).then(() => log.seal())
+  expect((await read(log, 0, ['new'], 1000)).bases).toEqual([2])
 })

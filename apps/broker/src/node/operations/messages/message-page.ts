@@ -103,7 +103,7 @@ async function readFrom(
   for (let from = at; ; from = broker.logStartOffset) {
     try {
       const wants = (candidate: string) => candidate === topic
-      return { ...(await broker.read({ from: from as Offset, bytesMax: READ_BYTES, wants })), from }
+      return { ...(await broker.read({ from: from as Offset, bytesMax: READ_BYTES, wants, filters: [topic] })), from }
     } catch (error) {
       const isOvertaken = error instanceof GomqError && error.code === 'OFFSET_OUT_OF_RANGE'
       if (!isOvertaken || from >= broker.logStartOffset) throw error

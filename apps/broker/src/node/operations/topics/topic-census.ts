@@ -5,10 +5,11 @@ import { DELAYED_PREFIX, type Offset, topicOfDelayed } from '@gomq/protocol'
 import { laneOf } from '@gomq/protocol/internal'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
+import { memoryPlan } from '../../../memory-plan.js'
 import { LongWork } from '../long-work.js'
 
-/** Number of topics that a census holds, at about 400 bytes each. Further topics are left out. */
-const TOPICS_MAX = 250_000
+/** Memory for a topic in a census, besides its name. Topics that do not fit are left out. */
+const TOPIC_BYTES = 400
 /** A census is used for this many times as long as it took, so that counting takes a small share of the time. */
 const REST_FACTOR = 20
 /** A census that took less than this is made again for each request. */
@@ -49,12 +50,14 @@ export class Census {
   readonly #broker: Broker
   readonly #keepers: ReturnType<Listing['keepers']>
   readonly #work = new LongWork()
-  #isFull = false
+  /** Negative once a topic was left out. */
+  #freeBytes: number
 
   /** @throws GomqError NOT_LEADER, NO_LEADER */
   constructor(broker: Broker) {
     this.#broker = broker
     this.#keepers = broker.listing.keepers()
+    this.#freeBytes = memoryPlan(broker.memoryBytes).censusBytesMax
     this.countedAtMs = broker.nowMs()
   }
 
@@ -68,7 +71,7 @@ export class Census {
       await this.#work.finish(this.#count(index, from, to))
       from = to
     }
-    this.isComplete = !this.#isFull
+    this.isComplete = this.#freeBytes >= 0
   }
 
   *#count(index: Awaited<ReturnType<Broker['indexAt']>>, from: Offset, to: Offset): Generator<void> {
@@ -102,8 +105,8 @@ export class Census {
   #topicOf(name: string): CountedTopic | null {
     let topic = this.topics.get(name)
     if (topic !== undefined) return topic
-    this.#isFull ||= this.topics.size === TOPICS_MAX
-    if (this.#isFull) return null
+    this.#freeBytes -= TOPIC_BYTES + name.length
+    if (this.#freeBytes < 0) return null
     topic = { keeping: this.#keepers.ofTopic(name), messages: 0, isExact: true, perMinute: 0, lastMs: 0, shares: [] }
     this.topics.set(name, topic)
     return topic

@@ -6,6 +6,7 @@ import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
+import { type FoundNames, PagedNames } from '../paged-names.js'
 import type { Requester } from '../requester.js'
 import { type Census, type Censuses, publishedTopicOf } from './topic-census.js'
 import { withNumbers } from './topic-level-counts.js'
@@ -25,19 +26,21 @@ export function topicListHandlers(
   broker: Broker,
   censuses: Censuses,
 ): Pick<Handlers, 'listTopics' | 'listTopicLevels'> {
+  const paged = new PagedNames(() => findTopics(broker))
   return {
     listTopics: ({ contains = '', after, limit }, { requester, hold }) =>
-      answerPage(limit, hold, cursorOfTopic, async (countMax) => {
+      answerPage(limit, hold, cursorOfTopic, async () => {
         const part = contains.toLowerCase()
-        const names = onlyIf(await visibleTopics(broker, requester), (topic) => topic.toLowerCase().includes(part))
-        const topics = await smallestAbove(names, after, countMax)
+        const isVisible = visibleTo(requester)
+        const topics = await paged.page(after, limit, (topic) => isVisible(topic) && topic.toLowerCase().includes(part))
         return topics.map((topic) => ({ topic, retainedOffset: broker.listing.retainedOffsetOf(topic) ?? null }))
       }),
 
     listTopicLevels: ({ under = '', numbers, after, limit }, { requester, hold }) =>
       answerPage(limit, hold, nameOf, async (countMax) => {
         const census = numbers ? await censuses.recent() : undefined
-        const marked = markedLevels(await visibleTopics(broker, requester, census), under)
+        const { names } = await findTopics(broker, census)
+        const marked = markedLevels(onlyIf(names, visibleTo(requester)), under)
         const found = await smallestAbove(marked, after === undefined ? undefined : after + HAS_LEVELS, 2 * countMax)
         const levels = new Map<string, TopicLevel>()
         for (const each of found) {
@@ -54,12 +57,12 @@ export function topicListHandlers(
 
 const cursorOfTopic = ({ topic }: TopicInfo): string => topic
 
-/** Yields the topics that the requester may see, unordered and with duplicates, and undefined for each other name. */
-async function visibleTopics(
-  broker: Broker,
-  requester: Requester,
-  census?: Census,
-): Promise<Iterable<string | undefined>> {
+function visibleTo(requester: Requester): (topic: string) => boolean {
+  const { isAdministrator } = requester
+  return (topic) => isAdministrator || requester.maySee(topic)
+}
+
+async function findTopics(broker: Broker, census?: Census): Promise<FoundNames> {
   const endMs = performance.now() + LEARNING_MS_MAX
   const work = new LongWork()
   await broker.learnTopics(
@@ -68,8 +71,7 @@ async function visibleTopics(
       if (work.isPauseDue) await work.pause()
     },
   )
-  const topics = topicNames(broker, census)
-  return requester.isAdministrator ? topics : onlyIf(topics, (topic) => requester.maySee(topic))
+  return { names: topicNames(broker, census), isComplete: performance.now() <= endMs }
 }
 
 function* topicNames(broker: Broker, census: Census | undefined): Generator<string | undefined> {
