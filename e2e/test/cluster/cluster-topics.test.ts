@@ -1,4 +1,4 @@
-import { connect } from '@gomq/client'
+import { connect, type Message } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { addUser, ROOT } from '../support/clients/users.js'
@@ -46,4 +46,25 @@ test('inboxes, failFast, the order of a key and copies per filter hold through a
   await Promise.all([killed, ...numbers.map((i) => shop.publish(`orders/${i % 3}`, `${i}`, options))])
   await expect.poll(() => inputs).toEqual([numbers, numbers])
   await expect.poll(outcomes).toEqual(expected)
+})
+
+test('a backlog of many topics comes joined through a follower, and equals what a live subscriber got', async () => {
+  await using cluster = await ClusterProcesses.start({ args: ['--tail-cache-bytes', '1MiB'] })
+  await using mq = await connect(cluster.others(await cluster.leader())[0]!.url)
+  const count = 900
+  const take = async (subscription: AsyncIterable<Message>) => {
+    const messages: Message[] = []
+    for await (const message of subscription) if (messages.push(message) === count) break
+    return messages
+  }
+  const live = take(await mq.subscribe('orders/+', { qos: 2 }))
+  const publish = (i: number) => mq.publish(`orders/${i}`, `${i}`.padEnd(3000), { qos: i % 3 === 0 ? 2 : 1 })
+  await Promise.all(Array.from({ length: count }, (_, i) => publish(i)))
+
+  const replayed = await take(await mq.subscribe('orders/+', { qos: 2, from: 'earliest' }))
+  const shown = ({ offset, topic, qos, timestamp, text }: Message) => [offset, topic, qos, timestamp, text.trim()]
+  expect(replayed.map(shown)).toEqual((await live).map(shown))
+  const buffers = new Set(replayed.map(({ bytes }) => bytes.buffer))
+  expect(buffers.size).toBeLessThan(count / 10)
+  for (const { byteLength } of buffers) expect(byteLength).toBeLessThanOrEqual(256 * 1024)
 })

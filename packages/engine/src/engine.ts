@@ -158,6 +158,7 @@ export class Engine extends DeprecatedEngineMethods {
         logStartOffset,
         highWatermark: logEndOffset,
         skipped: options.skippedOffsets ?? [],
+        crc32,
         readable: inflate && new ReadableBatches(inflate, crc32),
       }),
       turns,

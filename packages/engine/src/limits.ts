@@ -101,6 +101,18 @@ export const READ_BYTES_MAX: number = 512 * 1024
  */
 export const SHORT_READS = { afterPublishMs: 1_000, batchBytesMax: 8_192, bytesMax: 65_536 } as const
 
+/**
+ * Bytes of the batches in one joined delivery, and of each of them. A message that a program keeps holds its whole
+ * delivery in memory. A larger batch would cost more to copy than to send by itself.
+ */
+export const JOINED = { bytesMax: 61_440, batchBytesMax: 4_096 } as const
+
+/**
+ * After a read with so many small batches, a subscription scans the log's index, for as long as its batches are on
+ * average at most so many offsets apart. Others are found faster by their topics.
+ */
+export const SCANS = { batchesMin: 16, gapOffsetsMax: 256 } as const
+
 /** Bytes of one read if only a few records are wanted. Keeps a read of one old record from reading many others. */
 export const SPARSE_READ_BYTES_MAX: number = 16 * 1024
 

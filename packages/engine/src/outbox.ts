@@ -14,6 +14,8 @@ export interface EngineRead {
    * and the first one is `from`.
    */
   readonly offsets?: readonly Offset[]
+  /** Set if many small batches are expected. It is equal only for reads that want the same topics. @internal */
+  readonly scan?: string
 }
 
 /** The result of a read. */

@@ -1,4 +1,5 @@
 import { DELAY_FEATURE } from './batch/delay.js'
+import { JOINED_BATCHES_FEATURE } from './batch/joined-batches.js'
 import {
   CHECKPOINTS_FEATURE,
   DEVICES_FEATURE,
@@ -46,4 +47,5 @@ export const STANDARD_FEATURES: readonly string[] = [
   CHECKPOINTS_FEATURE,
   DEVICES_FEATURE,
   PUBLISH_LISTS_FEATURE,
+  JOINED_BATCHES_FEATURE,
 ]

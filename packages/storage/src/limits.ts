@@ -85,8 +85,8 @@ export const PREFIX_TABLE_SLOTS: number = 64 * 1024
 /** Batches that one read adds to the lookup table for topics: a millisecond or less. */
 export const ENTRIES_TAKEN_AT_ONCE = 50_000
 
-/** Topics in one block of a segment's sketch. One read adds a block, which takes about three milliseconds. */
-export const SKETCH_BLOCK_TOPICS = 4_000
+/** Topics in one block of a segment's sketch. One read can add a block, or pass it, in a few milliseconds. */
+export const SKETCH_BLOCK_TOPICS = 3_000
 
 /** Share of the memory for indexes that sketches may take. Further segments get none, and are searched by index. */
 export const SKETCHES_SHARE: number = 1 / 2

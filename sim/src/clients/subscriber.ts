@@ -183,7 +183,7 @@ export class Subscriber {
         if (!state.advance()) break
         this.#lastGotMs = clock.nowMs()
         const { records, index } = state
-        const { topic } = records
+        const topic = records.topicAt(index)
         const offset = records.offsetAt(index)
         const value = nameOf(records.record(index))
         this.#world.trace.add(process.name, `got ${value} at ${offset} of ${topic}`)

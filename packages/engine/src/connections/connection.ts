@@ -82,6 +82,8 @@ export class Connection {
   hasWill: boolean = false
   /** Whether the client can decompress batches and may publish compressed ones. */
   readsDeflate: boolean = false
+  /** Whether the client accepts several batches in one DELIVER. @internal */
+  readsJoined: boolean = false
   /**
    * Whether the client is of release 0.4.0 or later. What an older client does must not raise the feature level to 4:
    * it gets the behaviour of its own release until the log has that level.

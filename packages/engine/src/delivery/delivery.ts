@@ -3,6 +3,7 @@ import {
   attributesOf,
   baseOffsetOf,
   Compression,
+  type Crc32,
   compressionOf,
   hasHoles,
   isControl,
@@ -22,12 +23,13 @@ import { TopicCache } from '@gomq/protocol/internal'
 import type { Authorizer } from '../access/authorizer.js'
 import { type HiddenRecords, hiddenLetters } from '../access/letter-access.js'
 import { offsetsOf } from '../collections/flat-ranges.js'
-import { ENDED_PER_TURN, READ_BYTES_MAX, SHORT_READS, SPARSE_READ_BYTES_MAX } from '../limits.js'
+import { ENDED_PER_TURN, READ_BYTES_MAX, SCANS, SHORT_READS, SPARSE_READ_BYTES_MAX } from '../limits.js'
 import type { EngineReadResult, Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { countSkipped, type SkippedOffsets } from '../state/skipped-offsets.js'
 import type { EventLoopTurns } from '../time/event-loop-turns.js'
 import { Backpressure } from './backpressure.js'
+import { BatchJoiner } from './batch-joiner.js'
 import { LastingTombstones } from './lasting-tombstones.js'
 import { OffsetSkipper } from './offset-skipper.js'
 import type { ReadableBatches } from './readable-batches.js'
@@ -61,6 +63,7 @@ export class Delivery {
   readonly #state: CommittedState
   readonly #readable: ReadableBatches | undefined
   readonly #offsetSkipper: OffsetSkipper
+  readonly #joiner: BatchJoiner
   readonly #trie = new TopicTrie<Subscription>()
   /** Subscriptions that have ended, but are still in the trie. They get nothing, because they are not tailing. */
   readonly #ended: Subscription[] = []
@@ -86,6 +89,8 @@ export class Delivery {
     logStartOffset: Offset
     highWatermark: Offset
     skipped: readonly SkippedOffsets[]
+    /** @internal */
+    crc32: Crc32
     readable: ReadableBatches | undefined
   }) {
     this.#outbox = init.outbox
@@ -97,6 +102,7 @@ export class Delivery {
     this.backpressure = new Backpressure(init.outbox)
     this.#readable = init.readable
     this.#offsetSkipper = new OffsetSkipper(init.outbox, init.state.policies, init.skipped)
+    this.#joiner = new BatchJoiner(init.state, init.authorizer, init.crc32)
     this.#skipped = init.skipped
     this.#logStartOffset = init.logStartOffset
     this.#highWatermark = init.highWatermark
@@ -236,12 +242,23 @@ export class Delivery {
         ? { wants: () => true }
         : { wants: (topic: string) => subscription.wants(topic), filters: subscription.filters }
     const bytesMax = redelivers ? SPARSE_READ_BYTES_MAX : this.#readBytesOf(subscription)
-    this.#outbox.read(token, { from: position, bytesMax, ...wanted })
+    const scan = redelivers ? undefined : subscription.scan
+    this.#outbox.read(token, { from: position, bytesMax, ...wanted, ...(scan !== undefined && { scan }) })
   }
 
   #readBytesOf({ readsSmallBatches }: Subscription): number {
     const isShort = readsSmallBatches && this.nowMs - this.#publishedMs < SHORT_READS.afterPublishMs
     return isShort ? SHORT_READS.bytesMax : READ_BYTES_MAX
+  }
+
+  /** Chooses the kind of the next read by the result of the last one. */
+  #adaptReads(subscription: Subscription, batches: readonly Uint8Array[], nextOffset: Offset): void {
+    const bytes = batches.reduce((sum, { length }) => sum + length, 0)
+    subscription.readsSmallBatches = bytes < SHORT_READS.batchBytesMax * batches.length
+    const isDense = nextOffset - subscription.position <= SCANS.gapOffsetsMax * batches.length
+    const { filters, denied } = subscription.readable
+    if (!subscription.readsSmallBatches || !isDense) subscription.scan = undefined
+    else if (batches.length >= SCANS.batchesMin) subscription.scan ??= JSON.stringify([filters, denied])
   }
 
   /** Whether the subscription has too many ranges of unacknowledged offsets to get more messages. */
@@ -281,13 +298,20 @@ export class Delivery {
    * @returns whether there may be more to do; false if the subscription has no credit or its connection is blocked
    */
   #take(subscription: Subscription, batches: readonly Uint8Array[], nextOffset: Offset, isThinned: boolean): boolean {
-    const bytes = batches.reduce((sum, { byteLength }) => sum + byteLength, 0)
-    subscription.readsSmallBatches = bytes < SHORT_READS.batchBytesMax * batches.length
+    this.#adaptReads(subscription, batches, nextOffset)
     const { retainedTo, resumeAt } = subscription
     // Above `retainedTo` it is not yet known which retained messages the subscription gets, so nothing may be skipped
     // there.
     const end = retainedTo < resumeAt ? Math.min(nextOffset, retainedTo) : nextOffset
-    for (const batch of batches) {
+    // A read below `resumeAt` may have all topics.
+    const isJoining = subscription.connection.readsJoined && subscription.position >= resumeAt && batches.length > 1
+    for (let at = 0; at < batches.length; ) {
+      const to = isJoining && this.#mayJoin(subscription, end, isThinned) ? this.#join(subscription, batches, at) : at
+      if (to > at) {
+        at = to
+        continue
+      }
+      const batch = batches[at++]!
       if (baseOffsetOf(batch) >= end) break
       if (isControl(batch) || nextOffsetOf(batch) <= subscription.position) continue
       const topic = topicOf(batch)
@@ -302,6 +326,20 @@ export class Delivery {
     }
     this.#offsetSkipper.skipGap(subscription, end as Offset, isThinned)
     return true
+  }
+
+  #mayJoin(subscription: Subscription, end: number, isThinned: boolean): boolean {
+    const { connection, earlyAcks } = subscription
+    return !connection.isBlocked && earlyAcks.isEmpty && !this.#offsetSkipper.mayMiss(subscription, end, isThinned)
+  }
+
+  /** Delivers batches from index `from` on in one packet. @returns the index after them, or `from` if there are none */
+  #join(subscription: Subscription, batches: readonly Uint8Array[], from: number): number {
+    const taken = this.#joiner.take(subscription, batches, from, this.nowMs)
+    if (taken === undefined) return from
+    const { header, ranges, payload } = taken.joined
+    this.#send(subscription, header, ranges, payload)
+    return taken.to
   }
 
   /**

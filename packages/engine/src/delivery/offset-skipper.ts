@@ -52,6 +52,15 @@ export class OffsetSkipper {
     return true
   }
 
+  /**
+   * Whether {@link skipGap} may find missed offsets between the position and `to`. The position must not be below
+   * `resumeAt`. @internal
+   */
+  mayMiss(subscription: Subscription, to: number, isThinned: boolean): boolean {
+    const isAhead = (range: ThinnedBounds) => range.from < to && range.to > subscription.position
+    return this.#skipped.some(isAhead) || (isThinned && isAhead(this.#boundsOf(subscription)))
+  }
+
   /** Moves a position that is below `logStartOffset` up to it. The messages in between were removed. */
   skipToLogStart(subscription: Subscription, logStartOffset: Offset): void {
     const { position, resumeAt, unacked } = subscription

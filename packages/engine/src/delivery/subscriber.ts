@@ -7,6 +7,8 @@ export interface Subscriber {
   readonly identity: Identity
   /** Whether the client can decompress batches. */
   readonly readsDeflate: boolean
+  /** Whether the client accepts several batches in one DELIVER. @internal */
+  readonly readsJoined?: boolean
   /** Whether the unsent output of the connection is above its limit, so that nothing may be delivered. */
   readonly isBlocked: boolean
 }

@@ -21,6 +21,7 @@ import {
 import {
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
+  JOINED_BATCHES_FEATURE,
   PIPELINING_FEATURE,
   QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
@@ -372,6 +373,7 @@ export class SessionLifecycle {
     const keepAliveSec = Math.min(asked, KEEP_ALIVE_SEC_MAX)
     connection.state = 'established'
     connection.readsDeflate = options.inflate !== undefined && packet.features.includes(DEFLATE_FEATURE)
+    connection.readsJoined = packet.features.includes(JOINED_BATCHES_FEATURE)
     connection.knowsLevel4 = packet.features.includes(JOBS_FEATURE)
     connection.knowsLevel5 = packet.features.includes(QUEUES_FEATURE)
     connection.isPipelining = packet.features.includes(PIPELINING_FEATURE)

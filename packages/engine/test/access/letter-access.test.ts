@@ -25,6 +25,15 @@ test.each(['tailing', 'catching up'])('a subscriber that is %s gets no letter of
   expect(bench.takeTexts(READER)).toEqual(['shop/a', 'hr/b', 'shop/c'])
 })
 
+test('joined batches have no letter of a denied message', () => {
+  const { bench, fail } = lettersBench()
+  fail()
+  fail()
+  bench.connectAs('analytics', 7, 'joining', { features: ['joined-batches'] })
+  bench.subscribe(7, 1, ['dead/#'], { from: { kind: 'earliest' } })
+  expect(bench.takeTexts(7)).toEqual(['shop/a', 'shop/c', 'shop/a', 'shop/c'])
+})
+
 test.each<GroupSettingsPart>([{}, { orderBy: 'key' }, { tenants: { by: 'key', inWorkMax: 1 } }])(
   'a group with %j gives up a letter that its consumer must not get, and goes on',
   (settings) => {

@@ -28,6 +28,7 @@ import {
   topicOf,
   versionOf,
 } from './header.js'
+import { isJoined, JoinedBatches } from './joined-batches.js'
 import type { DecodedRecord } from './record.js'
 import { decodeRecord } from './record-reader.js'
 
@@ -55,11 +56,14 @@ interface Place {
   /** Number of records in the table: all records of the batch, or only the selected ones. */
   readonly tableCount: number
   readonly inflate: Inflate | null
+  /** Takes the place of the table. */
+  readonly joined?: JoinedBatches
 }
 
 /**
- * The records of one DELIVER packet: a whole batch, selected records of a whole batch, or a part of a batch. Records
- * are numbered from 0 to `count` - 1. Nothing is decompressed or decoded before {@link record} is called.
+ * The records of one DELIVER packet: a whole batch, selected records of a whole batch, a part of a batch, or joined
+ * batches. Records are numbered from 0 to `count` - 1. Nothing is decompressed or decoded before {@link record} is
+ * called. Of joined batches, the fields from `topic` to `producerId` describe only the first.
  */
 export class DeliveredRecords {
   /** Number of records. */
@@ -70,6 +74,7 @@ export class DeliveredRecords {
   readonly appendTimeMs: number
   readonly baseTimestampMs: number
   readonly producerId: number
+  readonly #joined: JoinedBatches | undefined
   readonly #bytes: Uint8Array
   readonly #tableStart: number
   readonly #baseOffset: Offset
@@ -108,6 +113,8 @@ export class DeliveredRecords {
     this.#recordsStart = tableStart + 4 * tableCount
     this.#inflate = inflate
     this.#records = inflate === null ? bytes : null
+    this.#joined = place.joined
+    if (place.joined !== undefined) return
     const available = inflate === null ? bytes.byteLength - this.#recordsStart : null
     checkTable(bytes, tableStart, tableCount, available)
   }
@@ -122,6 +129,20 @@ export class DeliveredRecords {
     crc32: Crc32,
     inflate?: Inflate,
   ): DeliveredRecords {
+    if (header !== null && isJoined(header)) {
+      const joined = new JoinedBatches(header, payload, crc32)
+      const { count } = joined
+      return new DeliveredRecords({
+        header: payload,
+        ranges: null,
+        count,
+        bytes: payload,
+        tableStart: 0,
+        tableCount: 0,
+        inflate: null,
+        joined,
+      })
+    }
     const records =
       header === null
         ? DeliveredRecords.ofBatch(payload, crc32, { ranges, inflate })
@@ -183,23 +204,37 @@ export class DeliveredRecords {
    */
   offsetAt(index: number): Offset {
     this.#checkIndex(index)
+    if (this.#joined !== undefined) return this.#joined.offsetAt(index)
     if (this.#baseOffset === NO_OFFSET) return NO_OFFSET
     return (this.#baseOffset + this.#positionInBatch(index)) as Offset
   }
 
   /** The topic of the record at `index`. Only jobs of a queue can have another one than their batch. */
   topicAt(index: number): string {
+    if (this.#joined !== undefined) return readTopic(this.#joined.headerAt(index))
     return this.#topics == null ? this.topic : valueAt(this.#topics, index)
+  }
+
+  /** The attributes of the batch that has the record at `index`. */
+  attributesAt(index: number): number {
+    return this.#joined === undefined ? this.attributes : attributesOf(this.#joined.headerAt(index))
+  }
+
+  /** The base timestamp of the batch that has the record at `index`, ms since 1970. */
+  baseTimestampAt(index: number): number {
+    return this.#joined === undefined ? this.baseTimestampMs : baseTimestampMsOf(this.#joined.headerAt(index))
   }
 
   /** Uncompressed size of the record at `index`, as counted against credit. */
   bytesAt(index: number): number {
+    if (this.#joined !== undefined) return this.#joined.bytesAt(index)
     const at = this.#positionInTable(index)
     return this.#endAt(at) - this.#startAt(at)
   }
 
   /** Uncompressed size of all records, as counted against credit. */
   get bytes(): number {
+    if (this.#joined !== undefined) return this.#joined.bytes
     if (!this.#isTableWhole) return this.count === 0 ? 0 : this.#endAt(this.count - 1)
     const ranges = this.#ranges!
     let bytes = 0
@@ -212,6 +247,7 @@ export class DeliveredRecords {
    * @throws GomqError BAD_RECORD
    */
   record(index: number): DecodedRecord {
+    if (this.#joined !== undefined) return this.#joined.record(index)
     const records = this.#records ?? this.#decompress()
     const at = this.#positionInTable(index)
     return decodeRecord(records, this.#recordsStart + this.#startAt(at), this.#recordsStart + this.#endAt(at))

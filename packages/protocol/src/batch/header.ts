@@ -34,18 +34,24 @@ const HEADER_CRC_AT = 4
 const VERSION_AT = 8
 const HEADER_BYTES_AT = 9
 const SHARD_AT = 10
-const BATCH_BYTES_AT = 12
-const BASE_OFFSET_AT = 16
+/** Position of {@link batchBytesOf}. */
+export const BATCH_BYTES_AT = 12
+/** Position of {@link baseOffsetOf}. */
+export const BASE_OFFSET_AT = 16
 const APPEND_TIME_AT = 24
 const SYNCED_OFFSET_AT = 32
 const EPOCH_AT = 40
 const BODY_CRC_AT = 44
 const BODY_AT = 48
-const REQUIRED_FEATURES_AT = 48
-const TOPIC_BYTES_AT = 50
-const ATTRIBUTES_AT = 52
+/** Position of {@link requiredFeaturesOf}. */
+export const REQUIRED_FEATURES_AT = 48
+/** Position of {@link topicBytesOf}. */
+export const TOPIC_BYTES_AT = 50
+/** Position of {@link attributesOf}. */
+export const ATTRIBUTES_AT = 52
 const LAST_OFFSET_DELTA_AT = 56
-const RECORD_COUNT_AT = 60
+/** Position of {@link recordCountOf}. */
+export const RECORD_COUNT_AT = 60
 const BASE_TIMESTAMP_AT = 64
 const PRODUCER_ID_AT = 72
 const FIRST_SEQUENCE_AT = 80
@@ -382,4 +388,24 @@ export function writeHeaderStart(
   writeU64(batch, BASE_TIMESTAMP_AT, fields.baseTimestampMs)
   if (fields.ttlMs > 0) writeU64(batch, TTL_AT, fields.ttlMs)
   if (fields.delay) writeU64(batch, DELAY_AT, fields.delay)
+}
+
+/**
+ * Like `isBatchIntact`, for the bytes from `start` to `end` of a buffer with many batches. The batch must also have the
+ * given base offset.
+ * @param view  of the whole buffer
+ */
+export function isIntactAt(view: DataView, start: number, end: number, baseOffset: Offset, crc32: Crc32): boolean {
+  const { buffer } = view
+  return (
+    view.getUint32(start, true) === BATCH_MAGIC &&
+    view.getUint8(start + VERSION_AT) === BATCH_VERSION &&
+    view.getUint8(start + HEADER_BYTES_AT) === HEADER_BYTES &&
+    view.getUint32(start + BATCH_BYTES_AT, true) === end - start &&
+    view.getUint32(start + BASE_OFFSET_AT, true) + view.getUint32(start + BASE_OFFSET_AT + 4, true) * 2 ** 32 ===
+      baseOffset &&
+    view.getUint32(start + HEADER_CRC_AT, true) ===
+      crc32(new Uint8Array(buffer, start + VERSION_AT, HEADER_BYTES - VERSION_AT)) &&
+    view.getUint32(start + BODY_CRC_AT, true) === crc32(new Uint8Array(buffer, start + BODY_AT, end - start - BODY_AT))
+  )
 }

@@ -6,8 +6,8 @@ import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
 /**
- * Messages for a subscription: a whole batch, some records of a whole compressed batch, or a part of a batch as
- * `partOfBatch` makes it.
+ * Messages for a subscription: a whole batch, some records of a whole compressed batch, a part of a batch as
+ * `partOfBatch` makes it, or joined batches.
  */
 export interface DeliverPacket {
   readonly type: typeof PacketType.DELIVER

@@ -1,24 +1,54 @@
-import { baseOffsetOf, type Offset } from '@gomq/protocol'
+import { baseOffsetOf, nextOffsetOf, type Offset } from '@gomq/protocol'
 
 /** Memory for a batch besides its bytes: its view, and its entry in a map. */
 const ENTRY_BYTES = 160
 
+/** All batches that a scan wants in [from, nextOffset). */
+interface ScannedRange {
+  readonly from: Offset
+  readonly nextOffset: Offset
+  readonly batches: Uint8Array[]
+  readonly bytes: number
+}
+
+class Generation {
+  readonly batches = new Map<Offset, Uint8Array>()
+  readonly scans = new Map<string, ScannedRange[]>()
+  bytes = 0
+}
+
 /**
- * Batches that were lately read from disk, by base offset. They are kept in two generations, and the older one is
- * dropped as a whole. So batches that share a buffer leave together.
+ * Batches that were lately read from disk: by base offset, or as whole results of a scan. They are kept in two
+ * generations, and the older one is dropped as a whole. So batches that share a buffer leave together.
  */
 export class BatchCache {
   readonly #generationBytesMax: number
-  #newer = new Map<Offset, Uint8Array>()
-  #older = new Map<Offset, Uint8Array>()
-  #newerBytes = 0
+  #newer = new Generation()
+  #older = new Generation()
 
   constructor(bytesMax: number) {
     this.#generationBytesMax = bytesMax / 2
   }
 
   get(offset: Offset): Uint8Array | undefined {
-    return this.#newer.get(offset) ?? this.#older.get(offset)
+    return this.#newer.batches.get(offset) ?? this.#older.batches.get(offset)
+  }
+
+  /** The next batches of a scan in [from, to), as `Log.read` limits them by `bytesMax`. @internal */
+  getRange(scan: string, from: Offset, to: Offset, bytesMax: number): Omit<ScannedRange, 'from' | 'bytes'> | undefined {
+    const covers = (range: ScannedRange) => range.from <= from && from < range.nextOffset && range.nextOffset <= to
+    const range = this.#newer.scans.get(scan)?.findLast(covers) ?? this.#older.scans.get(scan)?.findLast(covers)
+    if (range === undefined) return undefined
+    const { batches, nextOffset } = range
+    if (from === range.from && range.bytes <= bytesMax) return range
+    let first = 0
+    while (first < batches.length && nextOffsetOf(batches[first]!) <= from) first++
+    for (let end = first, bytes = 0; end < batches.length; end++) {
+      bytes += batches[end]!.length
+      if (end > first && bytes > bytesMax)
+        return { batches: batches.slice(first, end), nextOffset: baseOffsetOf(batches[end]!) }
+    }
+    return { batches: batches.slice(first), nextOffset }
   }
 
   /** Whether so many batches, with so many bytes together, can be kept at the same time. */
@@ -28,20 +58,27 @@ export class BatchCache {
 
   /** @param bytes  the memory that the batches keep alive together */
   add(batches: readonly Uint8Array[], bytes: number): void {
-    if (!this.fits(batches.length, bytes)) return
-    if (!this.fits(batches.length, this.#newerBytes + bytes)) this.#age()
-    this.#newerBytes += bytes + ENTRY_BYTES * batches.length
-    for (const batch of batches) this.#newer.set(baseOffsetOf(batch), batch)
+    if (!this.#makeRoom(batches.length, bytes)) return
+    for (const batch of batches) this.#newer.batches.set(baseOffsetOf(batch), batch)
+  }
+
+  /** Like {@link add}, without any work for each batch. @internal */
+  addRange(scan: string, range: ScannedRange): void {
+    if (range.batches.length === 0 || !this.#makeRoom(range.batches.length, range.bytes + scan.length)) return
+    const { scans } = this.#newer
+    if (!scans.has(scan)) scans.set(scan, [])
+    scans.get(scan)!.push(range)
   }
 
   clear(): void {
-    this.#age()
-    this.#older.clear()
+    this.#older = new Generation()
+    this.#newer = new Generation()
   }
 
-  #age(): void {
-    this.#older = this.#newer
-    this.#newer = new Map()
-    this.#newerBytes = 0
+  #makeRoom(count: number, bytes: number): boolean {
+    if (!this.fits(count, bytes)) return false
+    if (!this.fits(count, this.#newer.bytes + bytes)) [this.#older, this.#newer] = [this.#newer, new Generation()]
+    this.#newer.bytes += bytes + ENTRY_BYTES * count
+    return true
   }
 }

@@ -1,4 +1,5 @@
-import { baseOffsetOf, type Crc32, GomqError, isBatchIntact } from '@gomq/protocol'
+import { baseOffsetOf, type Crc32, GomqError } from '@gomq/protocol'
+import { isIntactAt } from '@gomq/protocol/internal'
 import type { SegmentIndex } from '../format/segment-index.js'
 import { CACHED_BATCH_BYTES_MAX, FILE_READS_MAX, READ_RUN_BYTES_MAX } from '../limits.js'
 import { corruptAt, type Segment } from '../segment/segment.js'
@@ -60,24 +61,48 @@ export class DiskReader {
     const spare = bytes < end - start ? (this.#spareBuffers.pop() ?? new ReadBuffer(READ_RUN_BYTES_MAX)) : undefined
     const all = spare?.take(end - start) ?? wanted
     const count = await this.#files.use(segment.path, (file) => file.read(all, start))
-    let filled = 0
-    const batches = entries.map((entry) => {
-      const from = index.positionAt(entry) - start
-      const to = index.positionAt(entry + 1) - start
-      const batch = wanted.subarray(filled, filled + to - from)
-      filled += to - from
-      if (spare !== undefined) batch.set(all.subarray(from, to))
-      if (to <= count && isBatchIntact(batch, this.#crc32) && baseOffsetOf(batch) === index.offsetAt(entry))
-        return batch
-      throw new GomqError('CORRUPT_BATCH', corruptAt(segment.path, start + from, index.offsetAt(entry)).message)
-    })
+    const batches = gather(index, stretch, all.subarray(0, count), wanted, this.#crc32)
+    const damaged = entries[batches.length]
+    if (damaged !== undefined)
+      throw new GomqError(
+        'CORRUPT_BATCH',
+        corruptAt(segment.path, index.positionAt(damaged), index.offsetAt(damaged)).message,
+      )
     if (spare !== undefined) {
+      wanted.set(all.subarray(0, bytes))
       spare.reset()
       this.#spareBuffers.push(spare)
     }
     if (isWorthCaching(stretch)) cache?.add(batches, bytes)
     return batches
   }
+}
+
+/**
+ * Verifies the batches of a stretch where they were read, and moves them together to the start of `read`.
+ * @returns views of the same positions in `wanted`, up to the first damaged batch
+ */
+function gather(
+  index: SegmentIndex,
+  { start, entries }: Stretch,
+  read: Uint8Array,
+  wanted: Uint8Array,
+  crc32: Crc32,
+): Uint8Array[] {
+  const view = new DataView(read.buffer)
+  const { buffer, byteOffset } = wanted
+  const shift = read.byteOffset
+  const batches: Uint8Array[] = []
+  for (let i = 0, filled = 0; i < entries.length; i++) {
+    const entry = entries[i]!
+    const from = index.positionAt(entry) - start
+    const to = index.positionAt(entry + 1) - start
+    if (to > read.length || !isIntactAt(view, shift + from, shift + to, index.offsetAt(entry), crc32)) break
+    if (from > filled) read.copyWithin(filled, from, to)
+    batches.push(new Uint8Array(buffer, byteOffset + filled, to - from))
+    filled += to - from
+  }
+  return batches
 }
 
 /** Large batches are read as fast as they are delivered, and would only push the small ones out. */

@@ -19,7 +19,8 @@ import type { ColdReads } from './cold-reads.js'
 import { DiskReader, isWorthCaching } from './disk-reader.js'
 import type { LogDamage } from './log-damage.js'
 import type { ReadBuffer } from './read-buffer.js'
-import { findEntries, planRead } from './read-plan.js'
+import { findEntries, planRead, type ReadPlan } from './read-plan.js'
+import { planScan } from './scan-plan.js'
 import { type TailCache, unpinned } from './tail-cache.js'
 
 /** What to read. */
@@ -53,6 +54,11 @@ export interface ReadRequest {
    * caller resets the buffer.
    */
   readonly buffer?: ReadBuffer
+  /**
+   * For a reader that goes on through many small batches: a key that is equal only for reads whose `wants` give equal
+   * answers. Such reads scan the index, and share whole results. Not with `offsets` or `buffer`. @internal
+   */
+  readonly scan?: string
 }
 
 /** The result of a read. */
@@ -132,7 +138,8 @@ export class LogReader {
     const segment = this.#state.segmentFor(request.from)
     const skipped = this.#skip(segment, request, to)
     if (skipped !== undefined) return skipped
-    const found = segment.index && findEntries(segment.index, request, to)
+    const isScanning = request.scan !== undefined && request.from < cachedFrom
+    const found = isScanning ? undefined : segment.index && findEntries(segment.index, request, to)
     if (found !== undefined && (found.length === 0 || cachedFrom <= segment.index!.offsetAt(found[0]!)))
       return this.#takeCached(segment, segment.index!, found, request, to)
     if (cachedFrom <= request.from) return this.#readTail(request, to)
@@ -172,8 +179,8 @@ export class LogReader {
   }
 
   /** An empty result, if the segment's sketch shows that the next batches are not wanted. */
-  #skip(segment: Segment, { from, filters, offsets }: ReadRequest, to: Offset): ReadResult | undefined {
-    if (filters === undefined || offsets !== undefined || segment === this.#state.active) return undefined
+  #skip(segment: Segment, { from, filters, offsets, scan }: ReadRequest, to: Offset): ReadResult | undefined {
+    if (filters === undefined || (offsets ?? scan) !== undefined) return undefined
     const nextOffset = Math.min(this.#indexes.skip(segment, filters, from), to) as Offset
     return nextOffset > from ? { batches: [], nextOffset, ...cleanedView(segment) } : undefined
   }
@@ -224,34 +231,51 @@ export class LogReader {
 
   async #readDisk(segment: Segment, request: ReadRequest, to: Offset): Promise<ReadResult> {
     const index = await this.#indexes.get(segment)
-    const skipped = this.#skip(segment, request, to)
-    if (skipped !== undefined) return skipped
-    const { bytesMax, wants, filters, offsets, buffer } = request
+    const { bytesMax, wants, filters, offsets, buffer, scan, from } = request
     // Readers of the whole log come by once, and must see what the disk has.
     const cache = (wants ?? filters ?? offsets) === undefined || buffer !== undefined ? undefined : this.#cache
-    const plan = planRead(index, request, to, cache)
-    const { nextOffset } = plan
-    const batches = await this.#disk.read(segment, plan, { buffer, cache })
-    if (cache !== undefined && offsets === undefined && bytesMax >= READ_AHEAD_BYTES_MIN)
+    const known = scan === undefined ? undefined : cache?.getRange(scan, from, to, bytesMax)
+    const { batches, nextOffset } =
+      known ?? (await this.#fetch(segment, planOf(index, request, to, cache), request, cache))
+    if (filters !== undefined && batches.length === 0 && segment !== this.#state.active) this.#indexes.sketch(segment)
+    if (cache !== undefined && offsets === undefined && batches.length > 0 && bytesMax >= READ_AHEAD_BYTES_MIN)
       this.#readAhead(segment, index, { ...request, from: nextOffset }, to)
     // Readers of single offsets may keep one batch for long.
     return { batches: offsets === undefined ? batches : batches.map(unpinned), nextOffset, ...cleanedView(segment) }
   }
 
+  /** Reads the batches of a plan, and caches the small ones. */
+  async #fetch(segment: Segment, plan: ReadPlan, { from, scan, buffer }: ReadRequest, cache: BatchCache | undefined) {
+    const { nextOffset, stretches } = plan
+    const batches = await this.#disk.read(segment, plan, { buffer, cache: scan === undefined ? cache : undefined })
+    if (scan !== undefined) {
+      const bytes = stretches.reduce((sum, stretch) => sum + stretch.bytes, 0)
+      cache?.addRange(scan, { from, nextOffset, batches, bytes })
+    }
+    return { batches, nextOffset }
+  }
+
   /** Brings the batches of a reader's next request into the cache, unless another read would have to wait for that. */
   #readAhead(segment: Segment, index: SegmentIndex, request: ReadRequest, to: Offset): void {
-    const { from } = request
+    const { from, scan } = request
     const end = Math.min(to, index.endOffset, this.#tail.startOffset ?? to)
     if (from >= end || this.#ahead !== undefined || !this.#coldReads.hasFreeSlot) return
+    if (this.#skip(segment, request, to) !== undefined) return
     const cache = this.#cache
-    const plan = planRead(index, request, to, cache)
+    if (scan !== undefined && cache.getRange(scan, from, to, 0) !== undefined) return
+    const plan = planOf(index, request, to, cache)
     const count = plan.stretches.reduce((sum, { entries }) => sum + entries.length, 0)
-    if (count === 0 || !cache.fits(count, request.bytesMax) || !plan.stretches.every(isWorthCaching)) return
+    if (count === 0 || !cache.fits(count, request.bytesMax)) return
+    if (scan === undefined && !plan.stretches.every(isWorthCaching)) return
     const handleEnded = () => void (this.#ahead = undefined)
     // The reader meets an error again if it comes.
-    const done = this.#coldReads.run(() => this.#disk.read(segment, plan, { cache })).then(handleEnded, handleEnded)
+    const done = this.#coldReads.run(() => this.#fetch(segment, plan, request, cache)).then(handleEnded, handleEnded)
     this.#ahead = { from, done }
   }
+}
+
+function planOf(index: SegmentIndex, request: ReadRequest, to: Offset, cache: BatchCache | undefined): ReadPlan {
+  return request.scan === undefined ? planRead(index, request, to, cache) : planScan(index, request.scan, request, to)
 }
 
 function cleanedView(segment: Segment): Pick<ReadResult, 'isThinned' | 'cleanedSegment'> {

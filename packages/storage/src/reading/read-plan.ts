@@ -11,7 +11,7 @@ import {
 import type { BatchCache } from './batch-cache.js'
 
 /** The fields of a `ReadRequest` that choose its batches. */
-interface Selection {
+export interface Selection {
   readonly from: Offset
   readonly bytesMax: number
   readonly wants?: (topic: string) => boolean
@@ -63,7 +63,7 @@ export function planRead(index: SegmentIndex, request: Selection, to: Offset, ca
     if (batch !== undefined) cached.push(batch)
     // A reader that uses a few batches at a time would otherwise wait for the disk in each of its reads.
     else if (cached.length > 0 && stretches.length === 0 && request.offsets === undefined) break
-    else if (!addTo(stretches, entry, index.positionAt(entry), size, gapMaxOf(request, size))) break
+    else if (!addTo(stretches, entry, index.positionAt(entry), size, gapMaxOf(size, request.offsets))) break
     bytes += size
     entry++
     if (bytes >= request.bytesMax && request.offsets === undefined) break
@@ -74,13 +74,13 @@ export function planRead(index: SegmentIndex, request: Selection, to: Offset, ca
 }
 
 /** A read of offsets has few batches, for which workers wait. A read of topics may go through the whole log. */
-function gapMaxOf({ offsets }: Selection, batchBytes: number): number {
+export function gapMaxOf(batchBytes: number, offsets?: Selection['offsets']): number {
   if (offsets !== undefined) return NEAR_BYTES_MAX
   return Math.min(Math.max(NEAR_FACTOR * batchBytes, NEAR_BYTES_MIN), NEAR_BYTES_MAX)
 }
 
-/** @returns false if the batch needs another stretch, and there are enough */
-function addTo(stretches: Stretch[], entry: number, start: number, bytes: number, gapMax: number): boolean {
+/** Adds a batch to the last stretch, or begins one. @returns false if it needs another stretch, and there are enough */
+export function addTo(stretches: Stretch[], entry: number, start: number, bytes: number, gapMax: number): boolean {
   const last = stretches.at(-1)
   const end = start + bytes
   if (last !== undefined && start - last.end <= gapMax && end - last.start <= READ_RUN_BYTES_MAX) {

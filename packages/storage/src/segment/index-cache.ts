@@ -68,18 +68,23 @@ export class IndexCache {
 
   /**
    * The first offset from `from` on at which a sealed segment may have a batch that matches one of the filters. Loads
-   * nothing. While the index is loaded, each call sketches more of the segment. @internal
+   * nothing, and continues a {@link sketch} that was begun. @internal
    */
   skip(segment: Segment, filters: readonly string[], from: Offset): Offset {
-    if (filters.some((filter) => /^[+#]/.test(filter))) return from
-    const sketch = this.#sketches.get(segment) ?? new TopicSketch()
-    if (segment.index !== undefined && this.#sketchBytes < SKETCHES_SHARE * this.#bytesMax) {
-      const bytesBefore = sketch.memoryBytes
-      sketch.extend(segment.index)
-      this.#sketches.set(segment, sketch)
-      this.#sketchBytes += sketch.memoryBytes - bytesBefore
-    }
+    const sketch = this.#sketches.get(segment)
+    if (sketch === undefined || filters.some((filter) => /^[+#]/.test(filter))) return from
+    this.sketch(segment)
     return sketch.skip(filters, from)
+  }
+
+  /** Sketches the next part of a sealed segment, if its index is loaded and there is room. @internal */
+  sketch(segment: Segment): void {
+    if (segment.index === undefined || this.#sketchBytes >= SKETCHES_SHARE * this.#bytesMax) return
+    const sketch = this.#sketches.get(segment) ?? new TopicSketch()
+    const bytesBefore = sketch.memoryBytes
+    sketch.extend(segment.index)
+    this.#sketches.set(segment, sketch)
+    this.#sketchBytes += sketch.memoryBytes - bytesBefore
   }
 
   /** Adds a sealed segment whose index is loaded. Write the index file first, because the index may be unloaded. */

@@ -29,9 +29,9 @@ test('a topic is never skipped for a filter that matches it', () =>
 test('a sketch leads to the block of a topic, with two bytes for each topic and few false positives', () => {
   const topics = Array.from({ length: 10_000 }, (_, i) => `orders/${i}`)
   const sketch = sketchOf(topics, 9)
-  expect([3999, 4000, 9999].map((i) => sketch.skip([topics[i]!], START))).toEqual([0, 4000, 8000])
-  expect(sketch.skip(['orders/1'], 4001 as Offset)).toBe(10_000)
-  expect(sketch.memoryBytes).toBeLessThan(21_000)
+  expect([2999, 3000, 9999].map((i) => sketch.skip([topics[i]!], START))).toEqual([0, 3000, 9000])
+  expect(sketch.skip(['orders/1'], 3001 as Offset)).toBe(10_000)
+  expect(sketch.memoryBytes).toBeLessThan(22_000)
   expect(topics.filter((topic) => sketch.skip([`${topic}x`], START) < 10_000).length).toBeLessThan(40)
-  expect(sketchOf(topics, 1).skip(['none'], START)).toBe(4000)
+  expect(sketchOf(topics, 1).skip(['none'], START)).toBe(3000)
 })

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { writeProgressOf } from '../../src/log-parts.js'
 import { BatchCache } from '../../src/reading/batch-cache.js'
 import { ReadBuffer } from '../../src/reading/read-buffer.js'
-import { appendBatches, commitAll } from '../support/log-contents.js'
+import { appendBatches, bytesOf, commitAll } from '../support/log-contents.js'
 import { ACTIVE, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
 test('a read of single offsets finds the batch of each, in memory and on disk, whatever is between them', () =>
@@ -107,6 +107,62 @@ test('the cache hides no damage from a read of all topics, and outlasts no chang
   await expect(log.read({ from: 0 as Offset, bytesMax: 1 })).rejects.toMatchObject({ code: 'CORRUPT_BATCH' })
   await log.parts.coldReads.alone(async () => {})
   await expect(read(0)).rejects.toMatchObject({ code: 'CORRUPT_BATCH' })
+})
+
+test.for([200, 2000])(
+  'scans of %i batches are read ahead, and share their reads and their checks of topics',
+  async (count) => {
+    const { log, reads } = await backlog(count, 100)
+    let checks = 0
+    const scan = { bytesMax: 0, scan: 'a', wants: (topic: string) => ++checks > 0 && topic === 'a' }
+    scan.bytesMax = 110 * (await log.read({ from: 0 as Offset, bytesMax: 1 })).batches[0]!.length
+    reads.count = 0
+    await log.read({ ...scan, from: 0 as Offset }).then(settle)
+    expect(reads.count).toBe(2)
+    for (let from = 0 as Offset; from < log.highWatermark; ) from = (await log.read({ ...scan, from })).nextOffset
+    // The second reader has credit for a third of each read.
+    for (let from = 0; from < log.highWatermark; from += 70)
+      expect(baseOffsetOf((await log.read({ ...scan, from: from as Offset })).batches[0]!)).toBe(from)
+    expect([reads.count, checks]).toEqual([Math.ceil(count / 110), 2])
+  },
+)
+
+test('a read finds a flipped bit in any byte of a header, and in the last byte', async () => {
+  const { disk, log, read } = await backlog(2, 100)
+  const { length } = (await log.read({ from: 0 as Offset, bytesMax: 1 })).batches[0]!
+  for (const at of [...Array(104).keys(), length - 1]) {
+    disk.flipBit(ACTIVE, at, 0)
+    await expect(read(0), `byte ${at}`).rejects.toMatchObject({ code: 'CORRUPT_BATCH' })
+    disk.flipBit(ACTIVE, at, 0)
+  }
+})
+
+test('a scan stops at damage, and what it has cached outlasts no change of the files', async () => {
+  const { disk, log } = await backlog(3, 100)
+  const read = () => log.read({ from: 0 as Offset, bytesMax: 9000, scan: 'all', wants: () => true })
+  await read()
+  disk.flipBit(ACTIVE, 300, 0)
+  await log.parts.coldReads.alone(async () => {})
+  await expect(read()).rejects.toMatchObject({ code: 'CORRUPT_BATCH' })
+})
+
+test('scans that take turns each get exactly their batches in the range that they asked for', async () => {
+  const { log } = await backlog(200, 100)
+  const request = fc.tuple(fc.constantFrom('a', 'b', 'c'), fc.nat(399), fc.nat(400), fc.constantFrom(1, 5000, 70_000))
+  await fc.assert(
+    fc.asyncProperty(fc.array(request, { minLength: 8 }), async (requests) => {
+      await log.parts.coldReads.alone(async () => {})
+      for (const [scan, from, span, bytesMax] of requests) {
+        const to = Math.min(400, from + 1 + span) as Offset
+        const wants = (topic: string) => topic === scan
+        const { batches, nextOffset } = await log.read({ from: from as Offset, to, bytesMax, scan, wants })
+        const passed = Array.from({ length: nextOffset - from }, (_, i) => from + i)
+        expect(batches.map(baseOffsetOf)).toEqual(passed.filter((offset) => 'ab'[offset % 2] === scan))
+        expect([nextOffset > from, nextOffset <= to]).toEqual([true, true])
+        if (batches.length > 1) expect(bytesOf(batches)).toBeLessThanOrEqual(bytesMax)
+      }
+    }),
+  )
 })
 
 test('the cache keeps the newest batches that fit', async () => {

@@ -135,9 +135,13 @@ test('sketches keep within the memory for indexes, and segments without one are 
 })
 
 test('a segment that is truncated and sealed again is sketched again', async () => {
-  const { log } = await openSimLog(simDisk())
-  appendBatches(log, 2, { topic: 'old' })
-  await settle().then(() => log.seal())
+  const { log } = await openSimLog(simDisk(), { tailCacheBytes: 0, indexCacheBytes: 1000 })
+  for (const count of [2, 1]) {
+    appendBatches(log, count, { topic: 'old' })
+    await settle().then(() => log.seal())
+  }
+  // Unloads the first index.
+  await log.parts.writer.indexWrites
   log.setHighWatermark(2 as Offset)
   await read(log, 0, ['new'], 1000)
   await log.truncate(2 as Offset)

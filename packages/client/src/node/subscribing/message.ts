@@ -156,7 +156,7 @@ export class Message<T = unknown> {
    * @throws GomqError BAD_RECORD  the message cannot be decoded
    */
   get timestamp(): number {
-    return this.#records.baseTimestampMs + this.#decoded().timestampDeltaMs
+    return this.#records.baseTimestampAt(this.#index) + this.#decoded().timestampDeltaMs
   }
 
   /** See {@link DecodedRecord.origin}. @internal */
@@ -166,7 +166,7 @@ export class Message<T = unknown> {
 
   /** The lower of the publisher's QoS and the subscription's QoS. */
   get qos(): 0 | 1 | 2 {
-    return Math.min(this.#records.attributes & Attribute.QOS_MASK, this.#owner.qos) as 0 | 1 | 2
+    return Math.min(this.#records.attributesAt(this.#index) & Attribute.QOS_MASK, this.#owner.qos) as 0 | 1 | 2
   }
 
   /**
@@ -232,10 +232,10 @@ export class Message<T = unknown> {
    * @internal
    */
   [internal.toBatch](crc32: Crc32): Uint8Array {
-    const { baseTimestampMs, epoch, appendTimeMs } = this.#records
+    const { epoch, appendTimeMs } = this.#records
     const builder = new BatchBuilder(this.topic, this.qos)
     builder.append(this.#decoded())
-    const producer = { baseTimestampMs, ...NO_PRODUCER }
+    const producer = { baseTimestampMs: this.#records.baseTimestampAt(this.#index), ...NO_PRODUCER }
     const batch = builder.finish(producer, crc32)
     stampLeader(batch, this.offset, epoch, appendTimeMs)
     return batch

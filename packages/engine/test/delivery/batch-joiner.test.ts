@@ -1,0 +1,160 @@
+import {
+  baseOffsetOf,
+  DEFLATE_FEATURE,
+  DeliveredRecords,
+  decodeUtf8,
+  type Packet,
+  PacketType,
+  topicOf,
+} from '@gomq/protocol'
+import { JOINED_BATCHES_FEATURE } from '@gomq/protocol/internal'
+import { crc32, inflate } from '@gomq/protocol/node'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { type Authorizer, allowAll } from '../../src/access/authorizer.js'
+import { EngineBench } from '../support/engine-bench.js'
+
+const EARLIEST = { kind: 'earliest' } as const
+const JOINING = [JOINED_BATCHES_FEATURE]
+const SHAPES = [{}, {}, {}, {}, { ttlMs: 5 }, { ttlMs: 9e6 }, { isCompressed: true }]
+
+const denying: Authorizer = { ...allowAll, readableOf: (_, filters) => ({ filters, denied: ['a/3'] }) }
+
+const scenario = fc.record({
+  batches: fc.array(
+    fc.record({
+      topic: fc.constantFrom('a/1', 'a/2', 'a/3', 'b'),
+      count: fc.integer({ min: 1, max: 3 }),
+      valueBytes: fc.constantFrom(1, 1, 20, 20, 5000),
+      shape: fc.constantFrom(...SHAPES),
+      isErased: fc.nat(8).map((n) => n === 4),
+    }),
+    { minLength: 15, maxLength: 40 },
+  ),
+  floor: fc.nat(50),
+  isCleaned: fc.boolean(),
+  isDenied: fc.boolean(),
+  isRestored: fc.boolean(),
+  features: fc.subarray([DEFLATE_FEATURE]),
+  rounds: fc.array(
+    fc.record({
+      messages: fc.nat(30),
+      bytes: fc.constantFrom(1, 100, 1e6),
+      acks: fc.array(fc.nat(80), { maxLength: 4 }),
+      crashes: fc.boolean(),
+    }),
+    { maxLength: 5 },
+  ),
+})
+type Scenario = typeof scenario extends fc.Arbitrary<infer Value> ? Value : never
+
+/** A line for each message and for each other packet. */
+function linesOf(packet: Packet): string[] {
+  if (packet.type !== PacketType.DELIVER) return packet.type === PacketType.CONNACK ? [] : [JSON.stringify(packet)]
+  const records = DeliveredRecords.ofPacket(packet, crc32, inflate)
+  return Array.from({ length: records.count }, (_, i) =>
+    [
+      records.offsetAt(i),
+      records.topicAt(i),
+      records.attributesAt(i),
+      records.baseTimestampAt(i),
+      records.bytesAt(i),
+      decodeUtf8(records.record(i).value).trim(),
+    ].join(' '),
+  )
+}
+
+function fill(bench: EngineBench, { batches, floor, isCleaned, isRestored }: Scenario): void {
+  for (const [at, { topic, count, valueBytes, shape, isErased }] of batches.entries()) {
+    const values = Array.from({ length: count }, (_, i) => `${at}.${i}`.padEnd(valueBytes))
+    if (at === 0 || (isRestored && at === 9)) bench.connect(2, null, { features: [DEFLATE_FEATURE] })
+    bench.publish(2, topic, values, { ...shape, packedMs: 1_000_000 - at })
+    const offset = baseOffsetOf(bench.dataBatches().at(-1)!)
+    if (isErased) bench.command(({ erasing }, nowMs) => erasing.erase([{ offset, topic }], nowMs))
+    if (isRestored && at === 8) bench.restore(bench.logEnd, bench.logEnd + 5)
+  }
+  bench.putPolicy('a/1', { maxAgeMs: 1 })
+  bench.raise(['a/1', Math.min(floor, bench.logEnd)])
+  bench.pass(10)
+  if (isCleaned) bench.clean()
+}
+
+/** The packets that a durable subscription gets in each round. */
+function play(given: Scenario, features: string[]): Packet[][] {
+  const bench = new EngineBench({ authorizer: given.isDenied ? denying : allowAll })
+  const reconnect = () => {
+    bench.crash()
+    bench.connect(1, 'c', { features: [...given.features, ...features] })
+    bench.subscribe(1, 1, ['a/#'], { name: 'n', messages: 0, bytes: 0 })
+  }
+  reconnect()
+  fill(bench, given)
+  reconnect()
+  const rest = { messages: 1000, bytes: 1e6, acks: [], crashes: true }
+  return [...given.rounds, rest, rest].map(({ messages, bytes, acks, crashes }) => {
+    bench.packet(1, { type: PacketType.CREDIT, subscriptionId: 1, messages, bytes })
+    // Like the log's index, which knows only the filters.
+    for (const each of bench.reads) each.read = { ...each.read, wants: (topic) => topic !== 'b' }
+    bench.commitAll()
+    for (const at of acks)
+      bench.request(1, { type: PacketType.ACK, requestId: bench.requestId(), subscriptionId: 1, ranges: [at, at + 2] })
+    const packets = bench.take(1)
+    if (crashes) reconnect()
+    return packets
+  })
+}
+
+test('a client gets the same messages and MISSED packets for its credit, joined or not', () => {
+  let savedPackets = 0
+  fc.assert(
+    fc.property(scenario, (given) => {
+      const [plain, joined] = [play(given, []), play(given, JOINING)]
+      expect(joined.map((round) => round.flatMap(linesOf))).toEqual(plain.map((round) => round.flatMap(linesOf)))
+      savedPackets += plain.flat().length - joined.flat().length
+    }),
+    { numRuns: 40 },
+  )
+  expect(savedPackets).toBeGreaterThan(5)
+})
+
+/** Batches of 1 KB with a topic each. The 51st is too large to be joined. */
+function backlog(count: number, features: string[]): EngineBench {
+  const bench = new EngineBench()
+  for (let i = 0; i < count; i++) bench.publishFrom(`a/${i}`, ['x'.repeat(i === 50 ? 5000 : 880)])
+  bench.connect(1, 'c', { features })
+  return bench
+}
+
+function replay(bench: EngineBench) {
+  bench.subscribe(1, 1, ['a/#'], { from: EARLIEST })
+  return bench.take(1).filter((packet) => packet.type === PacketType.DELIVER)
+}
+
+test.for([
+  [100, [50, 1, 49]],
+  [400, [50, 1, 61, 61, 61, 61, 61, 44]],
+] as const)('among %i small batches, a large one costs only its own packet', ([count, sizes]) => {
+  expect(replay(backlog(count, JOINING)).map(({ ranges }) => ranges?.[1] ?? 1)).toEqual(sizes)
+})
+
+test('a client without the feature gets each batch by itself', () => {
+  const packets = replay(backlog(3, []))
+  expect(packets.map(({ header, ranges, payload }) => header ?? ranges ?? topicOf(payload))).toEqual([
+    'a/0',
+    'a/1',
+    'a/2',
+  ])
+})
+
+test('after many small batches a subscription scans, and shares that only with readers of the same topics', () => {
+  const { log } = backlog(600, [])
+  const scans = [allowAll, allowAll, denying].map((authorizer) => {
+    const bench = new EngineBench({ log, authorizer })
+    bench.connect(1, 'c')
+    bench.sendSubscribe(1, 1, ['a/#'], { from: EARLIEST })
+    expect(bench.reads[0]!.read.scan).toBeUndefined()
+    bench.answerRead()
+    return bench.reads[0]!.read.scan
+  })
+  expect(scans.map((scan) => scan === scans[0])).toEqual([true, true, false])
+})
