@@ -81,11 +81,14 @@ export class LongAbsence {
 
   /** Once the broker may lead, it must have no value whose deletion the next leader could not deliver. */
   async #checkReturn(away: ClusterMachine, thawsAtMs: number): Promise<void> {
+    const { syncMsMax } = away.pace
     // On a quick disk its own scrub ends before it could join anyway.
     away.pace.syncMsMax = 300
     // Its time to catch up begins when it runs again.
     await this.#run(Math.max(0, thawsAtMs - this.#world.clock.nowMs()), () => this.#cluster.isWell)
     if (!(await this.#topic.until(`${away.id} does not catch up`, () => this.#cluster.isWell))) return
+    // A slow follower would rightly be kept out of sync in the scripts that follow.
+    away.pace.syncMsMax = syncMsMax
     await this.#topic.call(async () => {
       const own = await this.#topic.recordsOf(away.life!.log!)
       const known = await this.#topic.recordsOf(this.#cluster.leader!.life!.log!)

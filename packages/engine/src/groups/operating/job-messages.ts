@@ -140,6 +140,8 @@ export class JobMessages implements MessagesOfGroup {
     const now = this.#at(nowMs)
     // The first worker creates the group.
     if (now === undefined) return undefined
+    // Its dead letter waits for disk space.
+    if (this.notesOf(offset).isDying && this.#context.reserve.letterBytes <= 0) return undefined
     const standing = this.#standingOf(now, topic, offset)
     if (standing === 'inWork' || standing === 'waiting') return undefined
     if (standing !== 'ahead' && standing !== 'returned') return `its message is ${standing}`
