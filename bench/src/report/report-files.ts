@@ -27,7 +27,7 @@ export function reportFiles(results: Results): Map<string, string> {
 export function writeReport(results: Results): void {
   const files = reportFiles(results)
   for (const name of readdirSync(new URL(FOLDER, ROOT)))
-    if (!files.has(`${FOLDER}${name}`)) rmSync(new URL(`${FOLDER}${name}`, ROOT))
+    if (name.endsWith('.svg') && !files.has(`${FOLDER}${name}`)) rmSync(new URL(`${FOLDER}${name}`, ROOT))
   for (const [path, content] of files) writeFileSync(new URL(path, ROOT), content)
   process.stderr.write(`bench: wrote ${FOLDER} and the table in README.md\n`)
 }

@@ -2,6 +2,7 @@ import { archive } from './archive.js'
 import { backlogStart } from './backlog-start.js'
 import { coldBacklog } from './cold-backlog/cold-backlog.js'
 import { delayed } from './delayed.js'
+import { growth } from './growth/growth.js'
 import { httpWorkers } from './http-workers.js'
 import { ids } from './ids.js'
 import { jobs } from './jobs.js'
@@ -28,6 +29,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   'cold-backlog': coldBacklog,
   'snapshot-pauses': snapshotPauses,
   pauses,
+  growth,
   memory,
   'write-amplification': writeAmplification,
   archive,
