@@ -31,7 +31,8 @@ const scenario = fc.record({
     }),
     { minLength: 15, maxLength: 40 },
   ),
-  floor: fc.nat(50),
+  floor: fc.constantFrom(0, 20, 50),
+  erases: fc.boolean(),
   isCleaned: fc.boolean(),
   isDenied: fc.boolean(),
   isRestored: fc.boolean(),
@@ -64,13 +65,13 @@ function linesOf(packet: Packet): string[] {
   )
 }
 
-function fill(bench: EngineBench, { batches, floor, isCleaned, isRestored }: Scenario): void {
+function fill(bench: EngineBench, { batches, floor, erases, isCleaned, isRestored }: Scenario): void {
   for (const [at, { topic, count, valueBytes, shape, isErased }] of batches.entries()) {
     const values = Array.from({ length: count }, (_, i) => `${at}.${i}`.padEnd(valueBytes))
     if (at === 0 || (isRestored && at === 9)) bench.connect(2, null, { features: [DEFLATE_FEATURE] })
     bench.publish(2, topic, values, { ...shape, packedMs: 1_000_000 - at })
     const offset = baseOffsetOf(bench.dataBatches().at(-1)!)
-    if (isErased) bench.command(({ erasing }, nowMs) => erasing.erase([{ offset, topic }], nowMs))
+    if (erases && isErased) bench.command(({ erasing }, nowMs) => erasing.erase([{ offset, topic }], nowMs))
     if (isRestored && at === 8) bench.restore(bench.logEnd, bench.logEnd + 5)
   }
   bench.putPolicy('a/1', { maxAgeMs: 1 })
@@ -135,6 +136,13 @@ test.for([
   [400, [50, 1, 61, 61, 61, 61, 61, 44]],
 ] as const)('among %i small batches, a large one costs only its own packet', ([count, sizes]) => {
   expect(replay(backlog(count, JOINING)).map(({ ranges }) => ranges?.[1] ?? 1)).toEqual(sizes)
+})
+
+test('a batch below the floor of its topic is left out, although it is still in the log', () => {
+  const bench = backlog(5, JOINING)
+  bench.putPolicy('a/2', { maxAgeMs: 1 })
+  bench.raise(['a/2', bench.logEnd])
+  expect(replay(bench).map(({ ranges }) => ranges?.[1])).toEqual([2, 2])
 })
 
 test('a client without the feature gets each batch by itself', () => {
