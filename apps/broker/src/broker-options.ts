@@ -70,6 +70,8 @@ export interface BrokerOptions extends TableLimits {
   /** The level of the log is not raised above this one. The broker still reads a log that has a higher level. */
   readonly featureLevelHeld?: number
   readonly messageBytesMax: number
+  /** Largest output of one job, in bytes; 32 MiB by default. */
+  readonly jobOutputBytesMax?: number | undefined
   readonly retainedTopicsMax: number
   /**
    * Largest number of topic filters of a connection, and of durable subscriptions of a client id; 10,000 by default.

@@ -122,6 +122,16 @@ describe.each(TESTED)('release %s', (version) => {
         await expect(call(), `${call}`).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
     })
 
+  if (version === '0.9.0')
+    test('its broker is too old for the output of jobs', async () => {
+      await using mq = await today.connect(brokers[1]!.url)
+      const queue = mq.queue('written', { maxAttempts: 1 })
+      queue.work((own) => own.write('a')).on('dead', () => {})
+      const job = await queue.add(1)
+      await expect(job.output().next()).rejects.toThrow('keeps no output')
+      await expect(job.result()).rejects.toThrow('keeps no output')
+    })
+
   if (version === '0.8.0')
     test('its broker is too old for checkpoints, and its worker runs a job that has one', async () => {
       await using mq = await today.connect(brokers[1]!.url)

@@ -7,6 +7,7 @@ import * as erasure from './operations/erasure.js'
 import * as groupMessages from './operations/group-messages.js'
 import * as groups from './operations/groups.js'
 import * as history from './operations/history.js'
+import * as jobOutput from './operations/job-output.js'
 import * as jobs from './operations/jobs.js'
 import * as messages from './operations/messages.js'
 import * as policies from './operations/policies.js'
@@ -31,6 +32,7 @@ export type Operations = typeof messages &
   typeof schedules &
   typeof delayed &
   typeof jobs &
+  typeof jobOutput &
   typeof queues &
   typeof groups &
   typeof groupMessages &
@@ -55,6 +57,7 @@ export const OPERATIONS: Operations = {
   ...schedules,
   ...delayed,
   ...jobs,
+  ...jobOutput,
   ...queues,
   ...groups,
   ...groupMessages,

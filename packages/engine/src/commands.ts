@@ -8,6 +8,8 @@ import type { JobCommands } from './jobs/operating/job-commands.js'
 import type { JobQueries } from './jobs/operating/job-queries.js'
 import type { JobRequests } from './jobs/operating/job-requests.js'
 import type { JobUpdater } from './jobs/operating/job-updater.js'
+import type { OutputReads } from './jobs/output/output-reads.js'
+import type { OutputWrites } from './jobs/output/output-writes.js'
 import type { JobMoves } from './jobs/redriving/job-moves.js'
 import type { LateFinishes } from './jobs/redriving/late-finishes.js'
 import type { StartableKeys } from './jobs/waiting/startable-keys.js'
@@ -99,4 +101,7 @@ export interface Commands {
 }
 
 /** The commands as our own packages see them: none is missing. Add a command that users do not need here. */
-export interface InternalCommands extends Required<Commands> {}
+export interface InternalCommands extends Required<Commands> {
+  readonly outputReads: OutputReads
+  readonly outputWrites: OutputWrites
+}

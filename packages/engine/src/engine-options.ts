@@ -26,6 +26,8 @@ export interface EngineOptions {
   readonly limits: TableLimits & {
     /** Largest size of a message's value, in bytes. */
     readonly messageBytesMax: number
+    /** Largest output of one job, in bytes; 32 MiB by default. */
+    readonly jobOutputBytesMax?: number | undefined
     /** Largest number of topics with a retained message. Keeps random topics from filling the memory. */
     readonly retainedTopicsMax: number
     /** Number of topic filters of a connection, and of durable subscriptions of a client id; 10,000 by default. */

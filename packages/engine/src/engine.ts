@@ -304,6 +304,8 @@ export class Engine extends DeprecatedEngineMethods {
       jobMoves: this.#jobs.moves,
       freeKeys: this.#jobs.freeKeys,
       lateFinishes: this.#jobs.lateFinishes,
+      outputReads: this.#jobs.outputReads,
+      outputWrites: this.#jobs.outputWrites,
       jobUpdating: this.#jobs.updater,
       whenJobsReviewed: (then) => this.#jobs.whenSwept(then),
       storeSamples: (samples, nowMs) => {

@@ -757,3 +757,12 @@ export const EVENTS_KEPT_BYTES: number = 1024 * 1024 * 1024
 
 /** Most events in one batch. With the longest kinds and tenants it stays below 1 MiB. */
 export const EVENTS_PER_BATCH = 1_000
+
+/** Bytes of output that one job may have by default. Stops a handler that writes for ever. */
+export const JOB_OUTPUT_BYTES_MAX: number = 32 * 1024 * 1024
+
+/** Bytes of chunks after which a page of output ends. A reader that hangs holds one page. */
+export const OUTPUT_PAGE_BYTES: number = 128 * 1024
+
+/** Bytes of the newest chunks that the leader has in memory, so that a reader that keeps up causes no disk read. */
+export const RECENT_CHUNKS_BYTES: number = 1024 * 1024

@@ -59,6 +59,7 @@ export {
 } from './jobs/job-trait-table.js'
 export { jobUpdateOf, updatedRecord } from './jobs/job-update.js'
 export { isDueWait, JOB_WAIT_REASONS, type JobWaitFacts, type JobWaitReason, type QueueWait } from './jobs/job-wait.js'
+export { type JobOutputItem, OUTPUT_START, offsetOfCursor, outputItemsOf } from './jobs/output-items.js'
 export { HOST_LENGTH_MAX, partsOfProcess, processName, type WorkerProcess, workerText } from './jobs/process-name.js'
 export { EVENTS_PREFIX, type EventValue, eventsTopicOf, queueOfEvents } from './jobs/queue-events.js'
 export {
@@ -135,6 +136,13 @@ export {
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
 } from './packets/job.js'
+export {
+  CHUNK_OVERHEAD_BYTES,
+  JOB_OUTPUT_FEATURE,
+  OUTPUT_CHUNKS_MAX,
+  type OutputPage,
+  type OutputWrite,
+} from './packets/job-output.js'
 export { encodeAroundPayload } from './packets/packet.js'
 export { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 export type { DeathreqPacket, DeathsPacket, JobHolder, JobUpdate, ListedWorker, LoggedLine } from './packets/queue.js'

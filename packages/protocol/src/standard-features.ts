@@ -18,6 +18,7 @@ import { CREDIT_RESET_FEATURE, GROUPS_FEATURE } from './packets/group.js'
 import { GROUP_MESSAGES_FEATURE } from './packets/group-messages.js'
 import { INTEREST_FEATURE } from './packets/interest.js'
 import { JOBS_FEATURE } from './packets/job.js'
+import { JOB_OUTPUT_FEATURE } from './packets/job-output.js'
 import { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 import { QUEUES_FEATURE } from './packets/queue.js'
 import { SCHEDULES_FEATURE } from './packets/schedule.js'
@@ -48,4 +49,5 @@ export const STANDARD_FEATURES: readonly string[] = [
   DEVICES_FEATURE,
   PUBLISH_LISTS_FEATURE,
   JOINED_BATCHES_FEATURE,
+  JOB_OUTPUT_FEATURE,
 ]

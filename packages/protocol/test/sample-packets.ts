@@ -569,6 +569,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         holdMs: null,
         otherJobs: null,
         clearsCheckpoint: null,
+        output: null,
         id: null,
         settings: null,
       },
@@ -759,7 +760,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
   [
     'jobresp',
     {
-      ...{ type: PacketType.JOBRESP, requestId: 42, isCancelled: false },
+      ...{ type: PacketType.JOBRESP, requestId: 42, isCancelled: false, output: null },
       jobs: [
         {
           ...{ id: JOB_ID, group: 'reports', topic: 'reports/sales', offset: 100, state: 'done', attempt: 1 },

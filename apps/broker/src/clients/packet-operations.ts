@@ -30,7 +30,13 @@ const OF_SCHEDULES = {
   remove: 'deleteSchedule',
 } as const
 
-const OF_JOBS = { status: 'getJob', result: 'getJob', cancel: 'cancelJob', children: 'getJobChildren' } as const
+const OF_JOBS = {
+  status: 'getJob',
+  result: 'getJob',
+  output: 'getJobChunks',
+  cancel: 'cancelJob',
+  children: 'getJobChildren',
+} as const
 
 const OF_MANY: Partial<Record<string, NativeOperation>> = {
   retry: 'retryJobs',
@@ -86,8 +92,9 @@ export function operationOf(packet: EngineRequest): NamedOperation | undefined {
       const { action, group, id, selection } = packet
       // A program that adds jobs makes its queue, as `addJob` does.
       if (action === 'create') return undefined
-      // A handler that saves its place does its work, and is no operator.
-      if ((action === 'update' && packet.holder) || action === 'hold' || action === 'unhold') return undefined
+      // A handler that saves its place or writes output does its work, and is no operator.
+      if ((action === 'update' && packet.holder) || action === 'write' || action === 'hold' || action === 'unhold')
+        return undefined
       if (action === 'delete') return ['deleteGroup', { name: group }]
       if (action === 'workers') return ['listGroups', { name: group }]
       if (action === 'pause' || action === 'resume' || action === 'set') return ['setGroup', { name: group }]

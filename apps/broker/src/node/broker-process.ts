@@ -165,6 +165,7 @@ export class BrokerProcess {
       brokerVersion: GOMQ_VERSION,
       featureLevelHeld: configuration.featureLevelMax,
       messageBytesMax,
+      jobOutputBytesMax: configuration.jobOutputBytesMax,
       ...tableLimitsOf(configuration),
       subscriptionsPerClientMax: configuration.subscriptionsPerClientMax,
       notesBytesMax: configuration.notesBytesMax,

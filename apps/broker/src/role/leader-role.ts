@@ -212,7 +212,7 @@ export function makeLeaderRole(
   },
   logRuns: readonly LogRun[],
 ): LeaderRole {
-  const { brokerId, brokerVersion, crc32, inflate, random, messageBytesMax, authorizer } = options
+  const { brokerId, brokerVersion, crc32, inflate, random, messageBytesMax, jobOutputBytesMax, authorizer } = options
   const { scheduler, log: brokerLog, unsyncedBytesMax, cluster, authentication, countedTopics } = options
   const { subscriptionsPerClientMax } = options
   const memory = memoryPlan(options.memoryBytes)
@@ -237,7 +237,7 @@ export function makeLeaderRole(
     // In a cluster, a worker survives the end of its broker's leadership.
     isLocalMember: cluster === undefined ? options.isLocalMember : undefined,
     isClockMoved: scheduler.isMoved,
-    limits: { messageBytesMax, subscriptionsPerClientMax, ...tables, ...options.groupLimits },
+    limits: { messageBytesMax, jobOutputBytesMax, subscriptionsPerClientMax, ...tables, ...options.groupLimits },
     durability: cluster === undefined ? 'synced' : 'replicated',
     logStartOffset,
     logEndOffset,

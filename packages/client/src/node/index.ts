@@ -12,7 +12,7 @@ export {
   type TenantInfo,
   type TenantSettings,
 } from '@gomq/protocol'
-export type { JobState, JobTraits, KeepLimit, KeepSettings } from '@gomq/protocol/internal'
+export type { JobOutputItem, JobState, JobTraits, KeepLimit, KeepSettings } from '@gomq/protocol/internal'
 export type { PublishAck } from '../session/publishing/publish-batch.js'
 export { GomqClient } from './client.js'
 export type { ClientEvents } from './client-events.js'
@@ -34,6 +34,7 @@ export {
   Job,
   type JobEndOptions,
   type JobLogLine,
+  type JobOutputOptions,
   type JobStatus,
   type JobUpdateOptions,
   type JobWaitOptions,

@@ -16,6 +16,7 @@ import {
   hasQuota,
   INTEREST_FEATURE,
   isOfQueue,
+  JOB_OUTPUT_FEATURE,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   type LaterTraitName,
@@ -47,6 +48,7 @@ export type Need =
   | 'flows'
   | 'queueCalls'
   | 'checkpoints'
+  | 'output'
   | 'devices'
   | 'pins'
   | LaterTraitName
@@ -103,6 +105,7 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
     'has no onChildFailure, no children in cancel and remove, and no sortBy; they came with @gomq/broker 0.7.0; upgrade it',
   ],
   checkpoints: [CHECKPOINTS_FEATURE, 'has no checkpoints; they came with @gomq/broker 0.9.0; upgrade it'],
+  output: [JOB_OUTPUT_FEATURE, 'keeps no output of jobs; that came with @gomq/broker 0.10.0; upgrade it'],
   devices: [
     DEVICES_FEATURE,
     "has no storeQos0 and no orderBy 'keyOrTopic'; they came with @gomq/broker 0.9.0; upgrade it",

@@ -39,7 +39,7 @@ const LOST_COUNT =
   'the connection was lost before the broker answered; none of the messages waits any more, but only @gomq/broker 0.4.0 or newer can tell how many this call changed'
 
 /** The actions of QUEUEREQ that may run twice, and so need no stored answer. */
-const REPEATABLE_ACTIONS = ['counts', 'list', 'get', 'create', 'logs', 'queues', 'total', 'workers']
+const REPEATABLE_ACTIONS = ['counts', 'list', 'get', 'create', 'logs', 'queues', 'total', 'workers', 'write']
 
 /** A request that can be repeated, without its request id. */
 export type BrokerRequest =
@@ -300,11 +300,12 @@ function needsOf(request: BrokerRequest): Needs {
     case PacketType.PUBID:
       return ['dedupeIds']
     case PacketType.JOBREQ:
-      return [request.withChildren && 'flows', 'jobs']
+      return [request.action === 'output' && 'output', request.withChildren && 'flows', 'jobs']
     case PacketType.TENANTREQ:
       return [...needsOfGroup(request.group, { rate: request.change?.rate || false }), 'tenants']
     case PacketType.QUEUEREQ:
       return [
+        request.action === 'write' && 'output',
         (request.update?.checkpoint || request.clearsCheckpoint) && 'checkpoints',
         (request.pin || request.unpin || request.isProvisional) && 'pins',
         (request.holder || ['set', 'workers', 'delete'].includes(request.action)) && 'queueCalls',

@@ -14,6 +14,8 @@ import { hiddenLetters } from '../access/letter-access.js'
 import { countOf, shifted } from '../collections/flat-ranges.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import { ROUND_MESSAGES_MAX } from '../limits.js'
+import type { AwaitedRecord } from '../log/awaited-record.js'
+import { deliveryTo } from './holders/deliveries.js'
 import { HttpWorker } from './http-workers/http-worker.js'
 import type { JobsOfGroup } from './job-port.js'
 import type { Member } from './members/member.js'
@@ -24,7 +26,8 @@ import { Round } from './tenants/round.js'
 import { TenantTurn } from './tenants/tenant-queues.js'
 
 interface HandoutOutbox {
-  send(connectionId: number, packet: HandoutPacket): void
+  /** @param record  must commit first */
+  send(connectionId: number, packet: HandoutPacket, record?: AwaitedRecord): void
 }
 
 /**
@@ -111,7 +114,8 @@ export class Dispatcher {
       const held = part.ranges ? shifted(part.ranges, base) : offsets
       const handout = this.#memberSet.hold(member, held)
       const postponements = postponementsOf(messages.jobs, held)
-      this.#send(member, { handout, attempt, ...part, afterCrash, interruptions, topics, postponements })
+      const record = reportDelivery(messages.jobs, held, member, handout)
+      this.#send(member, { handout, attempt, ...part, afterCrash, interruptions, topics, postponements }, record)
     }
     return count
   }
@@ -127,7 +131,8 @@ export class Dispatcher {
         const topics = own && columnOf(own)
         const postponements = postponementsOf(jobs, offsets)
         const { header, payload } = partOfBatch(batch, ranges)
-        this.#send(member, { handout, attempt: 1, header, ranges, payload, topics, turns, postponements })
+        const record = reportDelivery(jobs, offsets, member, handout)
+        this.#send(member, { handout, attempt: 1, header, ranges, payload, topics, turns, postponements }, record)
       }
     }
   }
@@ -159,17 +164,23 @@ export class Dispatcher {
     return round.count - count
   }
 
-  #send(member: Member, handout: Omit<HandoutPacket, 'type' | 'subscriptionId'>): void {
+  #send(member: Member, handout: Omit<HandoutPacket, 'type' | 'subscriptionId'>, record?: AwaitedRecord): void {
     if (member instanceof HttpWorker) return member.receive(handout)
     const isNearlyFull = (member.connection.knowsJobRows && this.#isNearlyFull()) || undefined
-    this.#outbox.send(member.connection.id, {
+    const packet = {
       type: PacketType.HANDOUT,
       subscriptionId: member.id,
       ...handout,
       isNearlyFull,
       ...member.clock?.fields,
-    })
+    }
+    this.#outbox.send(member.connection.id, packet, record)
   }
+}
+
+/** An HTTP worker only gathers messages here. Its delivery begins with its leases. */
+function reportDelivery(jobs: JobsOfGroup, offsets: readonly number[], member: Member, handout: number) {
+  return member instanceof HttpWorker ? undefined : jobs.handleDelivered(offsets, deliveryTo(member, handout))
 }
 
 /** The topic of each message in these ranges; undefined if all have that of their batch. */

@@ -617,7 +617,13 @@ export class GroupCoordinator {
     const { context } = this.#port
     return new Dispatcher(
       // Unlogged messages have the handout 0, and no rate counts them.
-      { send: (to, packet) => context.send(to, packet, packet.handout === 0 ? undefined : this.rates.charge()) },
+      {
+        send: (to, packet, record) => {
+          const charge = packet.handout === 0 ? undefined : this.rates.charge()
+          // `record` is the next one, so it does not commit before the charge.
+          context.send(to, packet, record ?? charge)
+        },
+      },
       context.authorizer,
       this.#port.readable,
       this.#memberSet,

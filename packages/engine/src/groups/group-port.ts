@@ -58,6 +58,8 @@ export interface MessagesOfGroup {
    * @returns undefined while the group loads, or a member of an earlier leader may still claim the message
    */
   isHeldBy(offset: number, holder: JobHolder | string): boolean | undefined
+  /** @internal The delivery of a member or a receipt for which {@link isHeldBy} is true. */
+  deliveryOf(holder: JobHolder | string): JobHolder
   /** Whether the last attempt of the message, which is `run`, had this receipt or was in this worker's process. */
   wasLastRunBy(offset: number, saver: Saver, run: Partial<Pick<WorkerRun, 'worker' | 'process'>>): boolean
   /** Whether the member with this key has lost its connection, and may still return. */

@@ -1,4 +1,5 @@
-import type { JobResult, JobTraits } from '@gomq/protocol/internal'
+import type { JobHolder, JobResult, JobTraits } from '@gomq/protocol/internal'
+import type { AwaitedRecord } from '../log/awaited-record.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { FailedDelivery } from '../state/groups/failed-attempts.js'
@@ -116,6 +117,13 @@ export interface JobsOfGroup {
   /** The records that end the jobs below `before`, for an operator's change of the group. */
   dropping(change: 'seek' | 'purge' | 'delete', before: number, by?: string): ControlRecord[]
 
+  /** @internal Whether the job's output belongs to another delivery, so that this one must not get the job back. */
+  isSuperseded(offset: number, delivery: JobHolder): boolean
+  /**
+   * @internal The output of these jobs now belongs to this delivery, and goes on from their checkpoints.
+   * @returns the record that must commit before the worker gets them; undefined: none of them has output
+   */
+  handleDelivered(ranges: readonly number[], delivery: JobHolder): AwaitedRecord | undefined
   /** The process of the running or last attempt of a job. */
   processAt(offset: number): string | undefined
   /** The attempt in which a running job was cancelled; 1 for a message that is no job. */

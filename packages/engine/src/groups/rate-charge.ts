@@ -1,20 +1,4 @@
+import { AwaitedRecord } from '../log/awaited-record.js'
+
 /** What some handouts use of quotas and bursts. They leave the broker when its record has committed. */
-export class RateCharge {
-  #storedMs: number | undefined
-  readonly #waiting: (() => void)[] = []
-
-  /** Undefined: the record has not committed yet. */
-  get storedMs(): number | undefined {
-    return this.#storedMs
-  }
-
-  /** Must be called before the record has committed. */
-  onStored(run: () => void): void {
-    this.#waiting.push(run)
-  }
-
-  handleStored(nowMs: number): void {
-    this.#storedMs = nowMs
-    for (const run of this.#waiting.splice(0)) run()
-  }
-}
+export class RateCharge extends AwaitedRecord {}

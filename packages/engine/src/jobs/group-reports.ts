@@ -1,6 +1,8 @@
 import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
-import type { JobResult, JobTraits } from '@gomq/protocol/internal'
+import type { JobHolder, JobResult, JobTraits } from '@gomq/protocol/internal'
+import { offsetsOf } from '../collections/flat-ranges.js'
 import type { Admission, JobsOfGroup, ReturnCause, WorkerRun } from '../groups/job-port.js'
+import type { AwaitedRecord } from '../log/awaited-record.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { FailedDelivery } from '../state/groups/failed-attempts.js'
 import { cancelReasonOf, hasDiedOfChild, type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
@@ -121,6 +123,22 @@ export class GroupReports implements JobsOfGroup {
     return change === 'purge'
       ? [{ ...record, isPurged: true }]
       : [...this.#table.droppedBy('group', this.#name, by), record]
+  }
+
+  isSuperseded(offset: number, delivery: JobHolder): boolean {
+    const { outputs, stored } = this.#table
+    return this.rules.ownsMessages && outputs.isOfAnother(stored.keyAt(offset), delivery)
+  }
+
+  handleDelivered(ranges: readonly number[], delivery: JobHolder): AwaitedRecord | undefined {
+    const { outputs, stored } = this.#table
+    if (!outputs.isUsed) return undefined
+    let record: AwaitedRecord | undefined
+    for (const offset of offsetsOf(ranges)) {
+      const job = outputs.of(stored.keyAt(offset)) && this.#table.ofMessage(this.#name, offset)
+      if (job?.stage === 'queued') record = outputs.rewind(job, { ...delivery, sequence: 0 })
+    }
+    return record
   }
 
   handleBegun(ranges: readonly number[], run: WorkerRun | Pick<WorkerRun, 'attemptOf'>, isClaimed = false): void {

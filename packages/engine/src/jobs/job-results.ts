@@ -12,11 +12,12 @@ import {
 } from '../state/groups/failed-attempts.js'
 import type { JobRun } from '../state/jobs/job.js'
 import { type Job, resultOffsetOf } from '../state/jobs/job.js'
+import { partOfStep } from '../state/jobs/job-outputs.js'
 import type { KeptLocation } from '../state/jobs/job-records.js'
 import type { JobEvent } from '../state/jobs/job-transition.js'
 
 /** Bytes that a result needs in its batch besides its value and its error. */
-const RESULT_OVERHEAD_BYTES = 1_024
+export const RESULT_OVERHEAD_BYTES = 1_024
 
 /** Results expire at once, so that no reader gets them and the cleaner keeps only those that are pinned. */
 export const RESULT_TTL_MS = 1
@@ -72,7 +73,7 @@ export class JobResults {
 }
 
 /**
- * The offsets of the results, failed attempts, lines, checkpoints and copies of some jobs in a control batch.
+ * The offsets of the results, failed attempts, lines, checkpoints, chunks and copies of some jobs in a control batch.
  * @param isMeant  gets the offset at which a job was added, and the one at which it ran
  * @param updated  collects the keys of those that were updated, whose later messages count too
  */
@@ -88,6 +89,8 @@ export function resultsIn(
     if (record.kind === 'jobsFailed') return among(record.failures)
     if (record.kind === 'jobsLogged') return among(record.lines)
     if (record.kind === 'jobCheckpoint') return record.at !== null && isOwn(record.key, record.offset) ? record.at : []
+    if (record.kind === 'jobsOutput')
+      return record.steps.flatMap((step) => (isOwn(step.key, step.offset) ? partOfStep(step).offsets : []))
     if (record.kind === 'jobsChanged')
       return record.changes
         .filter(({ key, offset }) => isOwn(key, offset))

@@ -26,6 +26,8 @@ import { JobUpdater } from './operating/job-updater.js'
 import { JobWaiters } from './operating/job-waiters.js'
 import { QueueRequests } from './operating/queue-requests.js'
 import { RecordReads } from './operating/record-reads.js'
+import { OutputReads } from './output/output-reads.js'
+import { OutputWrites } from './output/output-writes.js'
 import { JobCopies } from './redriving/job-copies.js'
 import { JobMoves } from './redriving/job-moves.js'
 import { LateFinishes } from './redriving/late-finishes.js'
@@ -48,6 +50,8 @@ export class JobService {
   readonly copies: JobCopies
   readonly moves: JobMoves
   readonly lateFinishes: LateFinishes
+  readonly outputReads: OutputReads
+  readonly outputWrites: OutputWrites
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
   readonly #parts: JobQueryParts
@@ -93,14 +97,17 @@ export class JobService {
     const redriving = { groups, waits, cancelling, copies: this.copies }
     this.moves = new JobMoves(context, redriving, reports)
     this.lateFinishes = new LateFinishes(context, redriving)
-    this.requests = new JobRequests(context, { groups, reports, waiters, cancelling, sweep })
+    const [outputReads, outputWrites] = [new OutputReads(context, records, waiters), new OutputWrites(context, groups)]
+    this.outputReads = outputReads
+    this.outputWrites = outputWrites
+    this.requests = new JobRequests(context, { groups, reports, waiters, cancelling, sweep, outputReads })
     this.queries = queries
     this.commands = commands
     this.queueWaits = new QueueWaitReasons(context, groups)
     this.freeKeys = new StartableKeys(context, records, this.queueWaits)
     const starts = new ComingStarts(context, this.queueWaits, queries.scans)
     const holds = new JobHolds(context, groups, waits)
-    this.queueRequests = new QueueRequests(context, { queries, starts, commands, updater, holds, groups })
+    this.queueRequests = new QueueRequests(context, { queries, starts, commands, updater, holds, outputWrites, groups })
     this.deaths = new DeathNotices(context, groups, reports)
     this.timed = [this.deaths, sweep, waiters, waits, this.#deadLimits]
   }
@@ -131,6 +138,7 @@ export class JobService {
       this.#sweep.handleRecord(record)
       this.#deadLimits.handleRecord(record)
       if (record.kind === 'groupProgress' && record.dead.length > 0) this.deaths.review(record.name)
+      if (record.kind === 'jobsOutput') for (const { key } of record.steps) this.#waiters.handleOutput(key)
       for (const { key } of record.kind === 'jobsChanged' ? record.changes : []) {
         this.#context.jobs.runs.forgetProgress(key)
         this.#waiters.handleChanged(key)

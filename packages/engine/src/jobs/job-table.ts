@@ -31,6 +31,7 @@ import type { QueueEvents } from './events/queue-events.js'
 import { JobParents } from './flows/job-parents.js'
 import { bytesOfResult, JobResults } from './job-results.js'
 import { JobStates } from './job-states.js'
+import { PendingOutputs } from './output/pending-outputs.js'
 import { PendingJobRuns } from './pending-job-runs.js'
 
 /** What the table needs from the rest of the leader. */
@@ -71,6 +72,8 @@ export class JobTable {
   readonly stored: Jobs
   readonly states: JobStates
   readonly runs: PendingJobRuns
+  /** @internal */
+  readonly outputs: PendingOutputs
   readonly events: QueueEvents
   readonly parents: JobParents
   readonly results: JobResults = new JobResults()
@@ -110,6 +113,7 @@ export class JobTable {
     this.parents = new JobParents(state, (key) => this.hasEnded(key))
     this.states = new JobStates(stored.rows, delays)
     this.runs = new PendingJobRuns(stored.runs, nowMs, outbox)
+    this.outputs = new PendingOutputs(stored, crc32, nowMs)
     this.#earlyDrops = earlyDrops
     this.#outbox = outbox
     this.#crc32 = crc32
@@ -285,15 +289,15 @@ export class JobTable {
   // `JobPort.changes`.
 
   get hasChanges(): boolean {
-    return this.#unwritten.size + this.results.bytes > 0 || this.runs.isFull
+    return this.#unwritten.size + this.results.bytes > 0 || this.runs.isFull || this.outputs.hasChanges
   }
 
   get hasUrgentChanges(): boolean {
-    return this.#isUrgent || this.runs.isFull
+    return this.#isUrgent || this.runs.isFull || this.outputs.hasChanges
   }
 
   get resultBytes(): number {
-    return this.results.bytes
+    return this.results.bytes + this.outputs.unwrittenBytes
   }
 
   isFullWith(results?: readonly JobResult[] | null): boolean {
@@ -319,14 +323,18 @@ export class JobTable {
     this.#unwritten = new Map()
     const runs = this.runs.hasChanges ? this.runs.take() : undefined
     const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
+    const output = this.outputs.hasChanges ? this.outputs.take(next) : undefined
+    // A reader must get the last chunks before it hears of the job's end.
+    if (output !== undefined) records.push(...output.records)
     if (locations.failure.length > 0) records.push({ kind: 'jobsFailed', failures: locations.failure })
     if (locations.line.length > 0) records.push({ kind: 'jobsLogged', lines: locations.line })
     records.push(...this.#takeBlockedAgain(first), ...recordsOfPending(noted))
     const handleCommitted = () => {
       runs?.handleCommitted()
       noted.forEach((pending, key) => void this.#settle(key, pending))
+      output?.handleCommitted()
     }
-    return { batches: [...batches, ...this.events.take()], records, handleCommitted }
+    return { batches: [...batches, ...(output?.batches ?? []), ...this.events.take()], records, handleCommitted }
   }
 
   /** Called when this broker is no longer the leader. */

@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|usersFile)/.test(
+      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|usersFile)/.test(
         kind,
       ),
   ).map((record) => control(record)),
@@ -96,6 +96,7 @@ const LOG: readonly Uint8Array[] = [
   control(sample('jobCheckpoint')),
   control({ ...sample('packetIds'), sending: [9, 812], identifiers: [9, 3], filterTags: [9, 2 ** 32] }),
   control({ ...sample('jobRuns'), runs: [{ ...sample('jobRuns').runs[0]!, pausesInRow: 2, handedOverOffset: 812 }] }),
+  control(sample('jobsOutput')),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

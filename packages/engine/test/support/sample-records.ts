@@ -236,6 +236,10 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'jobsLogged', lines: [[812, 812, 941]] },
   { kind: 'jobCheckpoint', key: 812, offset: 812, at: 960 },
   {
+    kind: 'jobsOutput',
+    steps: [{ key: 812, offset: 812, member: 9, handout: 2, sequence: 2, from: 961, sizes: [70, 66] }],
+  },
+  {
     kind: 'jobUpdated',
     key: 812,
     topic: '$queues/q/$9',

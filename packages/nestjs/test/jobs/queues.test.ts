@@ -191,6 +191,7 @@ test('a method saves its place, and its retry waits until the daily quota is rai
     @GomqQueueWorker('imports', daily(1))
     async run(page: number, job: QueueJob<number, string>) {
       if (job.attempt > 1) return [page, job.checkpoint]
+      await job.write('three rows')
       await job.saveCheckpoint('row 3')
       await job.update({ value: page + 1 })
       throw new Error('the source is away')
@@ -204,4 +205,5 @@ test('a method saves its place, and its retry waits until the daily quota is rai
     .toMatchObject({ attempt: 1, wait: { reason: 'rate' } })
   await imports.set(daily(2))
   expect(await job.result()).toEqual([8, 'row 3'])
+  expect((await job.output().next()).value).toMatchObject({ value: 'three rows' })
 })

@@ -7,6 +7,7 @@ import { type Column, columnField, topicsField } from './column.js'
 import { tokenField } from './fence.js'
 import { addedLater, bool, bytes, type Field, integer, list, message, nullable, oneOf, text, u32 } from './field.js'
 import { groupSettingsField } from './group-settings-field.js'
+import { type OutputPage, outputPageField } from './job-output.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { tuple } from './tuple.js'
@@ -184,11 +185,13 @@ export interface ProgressPacket {
  * - `result`: waits until the job has ended, and answers with the job and its result.
  * - `cancel`: ends the job, unless it has ended. The answer has no job.
  * - `children`: answers with the jobs of its `after` and their results, from index `from` on.
+ * - `output`, with the feature `job-output`: waits for output behind the cursor `seen`, and answers with a page. If
+ *   there is none when the job or the wait ends, it answers with the job.
  */
 export interface JobreqPacket {
   readonly type: typeof PacketType.JOBREQ
   readonly requestId: number
-  readonly action: 'status' | 'result' | 'cancel' | 'children'
+  readonly action: 'status' | 'result' | 'cancel' | 'children' | 'output'
   /** Empty: any group; then `id` must be given. */
   readonly group: string
   /** Nil: the newest job of the group with the `name`. */
@@ -245,6 +248,8 @@ export interface JobrespPacket {
   readonly jobs: (ListedJob | null)[]
   /** Whether this request has cancelled the job. */
   readonly isCancelled: boolean
+  /** For `output`, in place of the job. */
+  readonly output?: OutputPage | null | undefined
 }
 
 const counter = integer(0, Number.MAX_SAFE_INTEGER)
@@ -329,7 +334,7 @@ export const JOBREQ: PacketTable<JobreqPacket> = {
   name: 'JOBREQ',
   fields: {
     requestId: u32,
-    action: oneOf('status', 'result', 'cancel', 'children'),
+    action: oneOf('status', 'result', 'cancel', 'children', 'output'),
     group,
     id: nullable(word),
     name: nullable(word),
@@ -346,5 +351,10 @@ export const JOBREQ: PacketTable<JobreqPacket> = {
 /** Fields of JOBRESP, in their order on the wire. */
 export const JOBRESP: PacketTable<JobrespPacket> = {
   name: 'JOBRESP',
-  fields: { requestId: u32, jobs: list(nullable(listedJobField), LISTED_JOBS_MAX), isCancelled: bool },
+  fields: {
+    requestId: u32,
+    jobs: list(nullable(listedJobField), LISTED_JOBS_MAX),
+    isCancelled: bool,
+    output: addedLater(outputPageField),
+  },
 }

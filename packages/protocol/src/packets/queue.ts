@@ -21,6 +21,7 @@ import {
   type ListedJob,
   listedJobField,
 } from './job.js'
+import { type OutputWrite, outputWriteField } from './job-output.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { tuple } from './tuple.js'
@@ -47,6 +48,7 @@ const ACTIONS = [
   'delete',
   'hold',
   'unhold',
+  'write',
 ] as const
 
 /** The most names of queues in a packet. */
@@ -148,6 +150,9 @@ export interface LoggedLine {
  * With the feature `job-holds`, a `holder` sends `hold` before it gives its job back, so that a checkpoint can follow.
  * No worker gets the job until `unhold`, until the holder is lost, or for `holdMs`. On a new connection it sends `hold`
  * again before JOIN.
+ *
+ * With the feature `job-output`, a `holder` sends `write` to add to the output of its job. It waits for the answer
+ * before it sends a checkpoint or an outcome.
  */
 export interface QueuereqPacket {
   readonly type: typeof PacketType.QUEUEREQ
@@ -179,6 +184,8 @@ export interface QueuereqPacket {
   readonly otherJobs?: HeldJob[] | null | undefined
   /** For `retry` of one job, with the feature `checkpoints`: removes its checkpoint. */
   readonly clearsCheckpoint?: boolean | null | undefined
+  /** For `write`. */
+  readonly output?: OutputWrite | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -293,6 +300,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     holdMs: addedLater(u32),
     otherJobs: addedLater(list(tuple<HeldJob>({ id: text(JOB_NAME_BYTES_MAX), handout: counter }), LISTED_JOBS_MAX)),
     clearsCheckpoint: addedLater(bool),
+    output: addedLater(outputWriteField),
   },
 }
 

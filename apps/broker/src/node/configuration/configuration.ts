@@ -29,6 +29,8 @@ export interface Configuration {
   readonly proxyFrom: readonly string[]
   readonly nodeId: string
   readonly messageBytesMax: number
+  /** Largest output of one job, in bytes; 32 MiB by default. */
+  readonly jobOutputBytesMax: number
   /** Undefined: no limit is known. */
   readonly memoryBytes: number | undefined
   readonly jobsMax: number

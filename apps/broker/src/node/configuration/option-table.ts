@@ -192,6 +192,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     description: 'Maximum payload size, up to 64MiB.',
     schema: sizeBytes(1, MESSAGE_BYTES_LIMIT),
   },
+  jobOutputBytesMax: {
+    placeholder: 'size',
+    fallback: '32MiB',
+    description: 'Maximum output of one job, up to 256MiB. Each chunk counts 64 bytes more than its value.',
+    schema: sizeBytes(1, 256 * 1024 * 1024),
+  },
   memoryBytes: {
     placeholder: 'size|auto',
     fallback: 'auto',

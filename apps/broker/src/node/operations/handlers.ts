@@ -19,6 +19,7 @@ import { tenantHandlers } from './groups/tenant-handlers.js'
 import type { Handlers } from './handler.js'
 import { addingHandlers } from './jobs/enqueue-handlers.js'
 import { jobHandlers } from './jobs/job-handlers.js'
+import { outputHandlers } from './jobs/output-handlers.js'
 import { queueHandlers } from './jobs/queue-handlers.js'
 import { delayedHandlers } from './messages/delayed-handlers.js'
 import { messageHistory } from './messages/message-history.js'
@@ -86,6 +87,7 @@ export function adminHandlers({
     ...delayedHandlers(broker),
     ...addingHandlers(broker, messageBytesMax),
     ...jobHandlers(broker),
+    ...outputHandlers(broker),
     ...queueHandlers(broker, history?.groups),
     ...tenantHandlers(broker),
     ...groupHandlers(broker, history?.groups),

@@ -40,6 +40,7 @@ describe('configuration', () => {
       http: { host: '127.0.0.1', port: 8000 },
       messageBytesMax: 4 * 1024 * 1024,
       retainedTopicsMax: 1_000_000,
+      jobOutputBytesMax: 32 * 1024 * 1024,
       subscriptionsPerClientMax: 10_000,
       dedupeIdsMax: 10_000_000,
       featureLevelMax: FEATURE_LEVEL_MAX,

@@ -142,6 +142,12 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     addJob: { input: { group: 'other', topic: 'orders/1', body: 'a' }, outcomes: NONE },
     getJob: unknownJob(ofJob, 'result'),
     getJobChildren: unknownJob(ofJob, 'children'),
+    getJobChunks: unknownJob(ofJob, 'output'),
+    writeJobOutput: {
+      input: { ...byId(99), receipt: 'a', sequence: 0, chunks: [1] },
+      outcomes: [JOB, JOB, JOB],
+      allowed: JOB,
+    },
     cancelJob: unknownJob(ofJob, 'cancel'),
     retryJob: unknownJob(ofQueue, 'retry'),
     runJob: unknownJob(ofQueue, 'runNow'),
@@ -334,6 +340,7 @@ function twinsOf(made: Scene): Twin[] {
   const jobs: Record<JobreqPacket['action'], Twin[]> = {
     status: [['getJob', named, ofJob('status', named)]],
     result: [['getJob', byId(1), ofJob('result', byId(1))]],
+    output: [['getJobChunks', byId(1), ofJob('output', byId(1))]],
     children: [['getJobChildren', byId(1), ofJob('children', byId(1))]],
     cancel: [
       ['cancelJob', named, ofJob('cancel', named)],
@@ -343,7 +350,7 @@ function twinsOf(made: Scene): Twin[] {
   const queues: Record<
     Exclude<
       QueuereqPacket['action'],
-      'create' | 'logs' | 'queues' | 'total' | 'hold' | 'unhold' | 'workers' | 'delete'
+      'create' | 'logs' | 'queues' | 'total' | 'hold' | 'unhold' | 'write' | 'workers' | 'delete'
     >,
     Twin[]
   > = {
@@ -411,6 +418,7 @@ function gistOf(answer: Record<string, unknown>, name: OperationName): unknown {
   if (name === 'countJobs') return counts ?? Object.values(answer)
   if (name === 'cancelJob') return answer['isCancelled']
   if (name === 'getJob') return ((jobs as { job?: object }[] | undefined) ?? [answer]).map(entryOf)
+  if (name === 'getJobChunks') return Object(answer['job'] ?? Object(jobs)[0]).state
   if (OPERATIONS[name].method === 'GET')
     return ((items ?? children ?? messages ?? tenants ?? schedules ?? jobs) as object[]).map(entryOf)
   if (name.endsWith('Jobs'))

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { GomqError, type SettleOutcome } from '@gomq/protocol'
+import { type ErrorCode, GomqError, type SettleOutcome } from '@gomq/protocol'
 import { isOfQueue, type JobUpdate, jobTraitsOf, type ListedJob, queueOf } from '@gomq/protocol/internal'
 import { reassigned } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
@@ -17,6 +17,7 @@ import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
 import { nextTurn } from '../timer.js'
 import type { GroupMessageOwner, GroupTraits, HeldState } from './group-message-owner.js'
 import { JobSaves } from './job-saves.js'
+import { OutputBuffer } from './output-buffer.js'
 import { WatchedCall } from './watched-call.js'
 
 /** What an attempt reads of the object that the program has got. */
@@ -65,6 +66,7 @@ export class Attempt {
   /** What a handler in a thread has returned. It is encoded there, because a copy of it could differ. */
   #threadResult: PackedResult | undefined
 
+  #output: OutputBuffer | undefined
   #saves: JobSaves | undefined
   #refusedSave: JobUpdate | undefined
   #hasSavedPastLimit = false
@@ -152,6 +154,8 @@ export class Attempt {
     next.#isStrict = this.#isStrict
     next.#checkpoint = this.#checkpoint
     next.#onCheckpoint = this.#onCheckpoint
+    next.#output = this.#output
+    next.#output?.rewind()
     return message
   }
 
@@ -175,7 +179,7 @@ export class Attempt {
    * @param hasFailed  whether the attempt has failed, so that the program can no longer settle the message
    */
   abort(reason: unknown, hasFailed = false): void {
-    if (hasFailed && !this.held.isSettled) this.#givenUpBy = this.#reassigned(reasonOf(reason))
+    if (hasFailed && !this.isSettled) this.#givenUpBy = this.#reassigned(reasonOf(reason))
     void this.signal
     this.#controller!.abort(reason)
   }
@@ -214,6 +218,11 @@ export class Attempt {
   /** The first outcome that the program reported; undefined if none yet. */
   get outcome(): SettleOutcome | undefined {
     return this.#outcome
+  }
+
+  /** Whether the message needs no outcome any more. Its outcome may still wait for the job's output. */
+  get isSettled(): boolean {
+    return this.held.isSettled || this.#outcome !== undefined
   }
 
   /** The reason that the program gave to `nack` or `fail`. */
@@ -258,12 +267,14 @@ export class Attempt {
     if (this.#outcome !== undefined) return
     const call = this.unheededCall
     if (call !== undefined) return void call.catch((error) => this.giveUp('retry', error))
+    if (this.#isOutputOpen) return void this.#report('done', undefined, undefined, this.packResult(result))
     this.#outcome = 'done'
     this.#owner.acknowledge(this.held, this.packResult(result))
   }
 
   ack(result: PackedResult | undefined): Promise<void> {
-    return this.settle('done', undefined, undefined, result)
+    const stored = this.settle('done', undefined, undefined, result)
+    return this.#isOutputOpen ? silent(stored.then(() => this.#output!.stored())) : stored
   }
 
   fail(outcome: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
@@ -314,16 +325,31 @@ export class Attempt {
       this.#failure = reason
       if (outcome !== 'done' && this.#handlerState === 'running' && !this.held.isSettled)
         lateSaves.handleGivenBack(this.#message)
-      this.#stored = this.#owner.settle(this.held, this.#outcome, details, result)
+      // A closing worker is about to leave, and the next attempt discards what is still on its way.
+      const waits = this.#isOutputOpen && !(this.isHandedOver && outcome === 'returned')
+      this.#stored = waits
+        ? silent(this.#reportAfterOutput(details, result))
+        : this.#owner.settle(this.held, this.#outcome, details, result)
     }
     return this.#stored
+  }
+
+  /** A job whose output lacks a chunk is not done. */
+  async #reportAfterOutput(details: SettleDetails | undefined, result: PackedResult | undefined): Promise<void> {
+    if (this.writing !== undefined) await this.writing
+    const failure = this.writeFailure
+    if (failure === undefined || this.#outcome !== 'done' || this.#loss !== undefined)
+      return this.#owner.settle(this.held, this.#outcome!, details, result)
+    this.#outcome = 'retry'
+    this.#failure = failure
+    return this.#owner.settle(this.held, 'retry', { delayMs: null, reason: reasonOf(failure), ...factsOf(failure) })
   }
 
   /** Wraps the message so that a transaction can acknowledge it. */
   transacted(result?: unknown): TransactedMessage {
     const transacted = this.#owner.transacted(this.held, this.packResult(result))
     const { reserve } = transacted
-    return Object.assign(transacted, { reserve: () => !this.isGivenUp && reserve() })
+    return Object.assign(transacted, { reserve: () => !this.isGivenUp && !this.isSettled && reserve() })
   }
 
   /** Called when a transaction that acknowledges the message is committed. */
@@ -366,6 +392,42 @@ export class Attempt {
     return this.group === undefined ? ask() : this.#openSaves().read(ask)
   }
 
+  // The output of a job
+
+  /** Resolves when the writes so far have ended, in whatever way; undefined: they have. */
+  get writing(): Promise<unknown> | undefined {
+    return this.#output?.pending
+  }
+
+  /** Why a chunk was not stored; undefined: none has failed. */
+  get writeFailure(): unknown {
+    return this.#output?.failure
+  }
+
+  /** Resolves when the chunks so far are stored, and rejects if one is not; undefined: they are. */
+  outputStored(): Promise<void> | undefined {
+    return this.#isOutputOpen ? this.#output!.stored() : undefined
+  }
+
+  /** See `QueueJob.write`. An unhandled rejection is ignored, because the attempt fails with it or has ended. */
+  write(chunk: PackedResult): Promise<void> {
+    if (this.#owner.passChunk !== undefined) return silent(this.#owner.passChunk(chunk))
+    if (this.#loss !== undefined || this.isSettled || this.#handlerState === 'ended')
+      return silent(Promise.reject(this.#tooLateFor('write')))
+    this.#output ??= new OutputBuffer(
+      (write) => this.#openSaves().write(() => this.#owner.write!(this.held, this.#message.jobId!, write)),
+      this.resultBytesMax,
+      this.#saves?.pending,
+    )
+    const { value, code, error } = chunk
+    return value === null ? this.#output.fail(new GomqError(code as ErrorCode, error!)) : this.#output.add(value)
+  }
+
+  /** Whether a chunk is on its way, or has failed. */
+  get #isOutputOpen(): boolean {
+    return (this.writing ?? this.writeFailure) !== undefined
+  }
+
   // Saves of a job's checkpoint or payload
 
   /** The queue's option `strictCheckpoints`. */
@@ -389,10 +451,10 @@ export class Attempt {
   }
 
   async sendCheckpoint(checkpoint: Uint8Array): Promise<void> {
-    if (this.held.isSettled)
-      throw this.#loss ?? this.#givenUpBy ?? this.#reassigned('it has an outcome; call saveCheckpoint first')
+    if (this.isSettled) throw this.#tooLateFor('saveCheckpoint')
     this.#usesCheckpoints = true
-    await this.sendUpdate({ value: null, delay: null, priority: null, checkpoint })
+    const send = () => this.sendUpdate({ value: null, delay: null, priority: null, checkpoint })
+    await (this.#output?.inOrder(send) ?? send())
     // In a thread, `sendUpdate` has only passed it on.
     this.#checkpoint = checkpoint
   }
@@ -425,7 +487,7 @@ export class Attempt {
   get #maySave(): boolean {
     return (
       this.#handlerState === 'running' &&
-      !this.held.isSettled &&
+      !this.isSettled &&
       isOfQueue(this.#message.topic) &&
       this.#message.jobId !== undefined
     )
@@ -445,6 +507,10 @@ export class Attempt {
       return this.#givenUpBy ?? this.#reassigned('its handler has ended; await update')
     if (!this.held.isSettled || lateSaves.allows(this.#message)) return undefined
     return this.#reassigned('it is settled, and is done or has another attempt; call update first')
+  }
+
+  #tooLateFor(call: string): GomqError {
+    return this.#loss ?? this.#givenUpBy ?? this.#reassigned(`it has an outcome; call ${call} first`)
   }
 
   #reassigned(why: string): GomqError {

@@ -1,5 +1,5 @@
 import type { RetryDelays, SettleOutcome, TenantSettings } from '@gomq/protocol'
-import type { JobUpdate, ListedJob } from '@gomq/protocol/internal'
+import type { JobUpdate, ListedJob, OutputWrite } from '@gomq/protocol/internal'
 import type { HeldMessage } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
@@ -44,6 +44,10 @@ export interface GroupMessageOwner<Held extends HeldState = HeldMessage> {
   log?(held: Held, line: string): void
   /** Stores the value or checkpoint of a running job. In a thread it resolves as `QueueJob.saveWith` does. */
   save?(held: Held, jobId: string, update: JobUpdate): Promise<{ readonly value: unknown } | undefined>
+  /** Stores chunks of a running job's output. @internal */
+  write?(held: Held, jobId: string, output: OutputWrite): Promise<unknown>
+  /** In a thread, in place of `write`: passes a chunk to the main thread, which buffers it. @internal */
+  passChunk?(chunk: PackedResult): Promise<void>
   /** Lets no worker get a job that is about to be given back, until the returned function is called or for `ms`. */
   hold?(held: Held, jobId: string, ms: number): () => void
   /** Asks for the jobs that a job has waited for, from an index on. */

@@ -113,7 +113,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /** Whether the program has settled the message (with `ack`, `nack` and so on), or its `ackTimeoutMs` has passed. */
   get isSettled(): boolean {
-    return this.#attempt.held.isSettled
+    return this.#attempt.isSettled
   }
 
   /** Whether the program has called {@link fail}. */

@@ -92,6 +92,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       transacted: () => undefined,
       settled: () => Promise.resolve(),
     }
+    const patientPort = { ask: (request: BrokerRequest) => owner.ask(request, Number.POSITIVE_INFINITY) }
     this.#groupOwner = {
       group: () => this.#membership.request.group,
       acknowledge: (held, result) => {
@@ -152,8 +153,11 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       save: async ({ handout: { membership, number } }, id, update) => {
         const holder = { member: membership.key, handout: number }
-        const port = { ask: (request: BrokerRequest) => owner.ask(request, Number.POSITIVE_INFINITY) }
-        await askAboutQueue(port, membership.request.group, { action: 'update', id, update, holder })
+        await askAboutQueue(patientPort, membership.request.group, { action: 'update', id, update, holder })
+      },
+      write: ({ handout: { membership, number } }, id, output) => {
+        const holder = { member: membership.key, handout: number }
+        return askAboutQueue(patientPort, membership.request.group, { action: 'write', id, output, holder })
       },
       hold: ({ handout: { membership, number } }, id, holdMs) => {
         const end = owner.hold({ group: membership.request.group, member: membership.key, handout: number, id, holdMs })

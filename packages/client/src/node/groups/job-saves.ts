@@ -55,6 +55,11 @@ export class JobSaves {
     return this.#inOrder(this.#repeat(ask))
   }
 
+  /** Repeats a write of output until it is stored or refused. Unlike a save, no later one replaces it. */
+  write(send: () => Promise<unknown>): Promise<void> {
+    return this.#inOrder(this.#write(send))
+  }
+
   /** Lets a call end after the earlier ones, and counts its time if it stalls. */
   async #inOrder<T>(call: Promise<T>): Promise<T> {
     const startMs = performance.now()
@@ -101,6 +106,21 @@ export class JobSaves {
         while (this.#hasOpenAfter(number) && this.#newestStored < number)
       }
     }
+  }
+
+  async #write(send: () => Promise<unknown>): Promise<void> {
+    for (let denials = 0; this.#attempt.loss() === undefined; ) {
+      try {
+        return await this.#unlessLost(send())
+      } catch (error) {
+        const { code, retriable } = GomqError.from(error)
+        // Only jobs that end free a full disk, so they must not wait for it.
+        const mayPass = code === 'MESSAGE_REASSIGNED' ? denials++ < DENIALS_MAX : retriable && code !== 'DISK_FULL'
+        if (!mayPass || this.#attempt.isSettled() || this.#attempt.loss()) throw this.#attempt.loss() ?? error
+        await new Promise<void>((resolve) => after(RETRY_MS, resolve))
+      }
+    }
+    throw this.#attempt.loss()
   }
 
   #hasOpenAfter(number: number): boolean {

@@ -17,11 +17,11 @@ export interface JobEnd<Result = unknown> {
   readonly code: string | null
 }
 
-/** Encodes what a handler has returned. Never throws: the job is done even if its result cannot be stored. */
-export function packResult(result: unknown, bytesMax: number): PackedResult {
+/** Encodes what a handler returns or writes. Never throws: a job is done even if its result cannot be stored. */
+export function packResult(result: unknown, bytesMax: number, name = 'result'): PackedResult {
   try {
     return {
-      value: packValue(result, { bytesMax, name: 'result', mendsText: true, onLoss: warnOfLoss }),
+      value: packValue(result, { bytesMax, name, mendsText: true, onLoss: warnOfLoss }),
       code: null,
       error: null,
     }

@@ -2,6 +2,7 @@ import { GomqError, MESSAGE_BYTES_LIMIT, type Offset, PacketType, type Transacte
 import {
   isJobEnd,
   JOB_ID_PATTERN,
+  type JobOutputItem,
   type JobreqPacket,
   type JobrespPacket,
   type JobState,
@@ -9,6 +10,8 @@ import {
   jobUpdateOf,
   type ListedJob,
   nounsOf,
+  offsetOfCursor,
+  outputItemsOf,
   type QueuereqPacket,
   type QueuerespPacket,
   queueOf,
@@ -64,6 +67,12 @@ export interface JobWaitOptions {
   readonly timeoutMs?: number | undefined
   /** Ends the wait with ABORTED. */
   readonly signal?: AbortSignal | undefined
+}
+
+/** Options of `job.output`. */
+export interface JobOutputOptions extends JobWaitOptions {
+  /** The `cursor` of the last item that the reader has. Without it, the output starts at the first chunk. */
+  readonly after?: string | null | undefined
 }
 
 /** What `job.update` changes. What is left out stays as it is. */
@@ -130,7 +139,7 @@ export interface JobCommit {
   answer: Promise<unknown> | undefined
 }
 
-/** The wait of one call of `result` or `watch`. */
+/** The wait of one call of `result`, `watch` or `output`. */
 interface Wait {
   readonly call: string
   readonly timeoutMs: number
@@ -230,7 +239,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   async result(options: JobWaitOptions = {}): Promise<Result> {
     const wait = this.#waitOf('job.result', options)
     for (;;) {
-      const job = await this.#poll(wait, 'result', null)
+      const job = (await this.#poll(wait, 'result', null)).jobs[0]!
       if (isJobEnd(job.state)) return resultOf(job, this.group) as Result
     }
   }
@@ -256,11 +265,44 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     const wait = this.#waitOf('job.watch', options)
     let progress: ListedJob['progress'] = null
     for (let seen: string | null = null; ; ) {
-      const job = await this.#poll(wait, 'status', seen)
+      const job: ListedJob = (await this.#poll(wait, 'status', seen)).jobs[0]!
       if (job.state === 'inWork' || isJobEnd(job.state)) progress = job.progress
       if (job.version !== seen) yield statusOf({ ...job, progress })
       if (isJobEnd(job.state)) return
       seen = job.version
+    }
+  }
+
+  /**
+   * Yields what the job's handler passes to `job.write`, from the first chunk or from a cursor, and ends when the job
+   * is done. The loop goes on over retries, reconnects and changes of the leader.
+   *
+   *     for await (const item of job.output<string>({ after: cursor })) {
+   *       text = item.type === 'reset' ? '' : text + item.value
+   *       cursor = item.cursor
+   *     }
+   *
+   * @typeParam Chunk  type of what the handler writes. The client does not check it
+   * @throws GomqError JOB_DEAD, JOB_CANCELLED  after the last chunk, as {@link result}
+   * @throws GomqError NO_SUCH_JOB, TIMEOUT, ABORTED, CLOSED  as {@link result}
+   * @throws GomqError INVALID_ARGUMENT, UNSUPPORTED_FEATURE  `after` is not a cursor, or the broker is too old
+   */
+  async *output<Chunk = unknown>(
+    options: JobOutputOptions = {},
+  ): AsyncGenerator<JobOutputItem<Chunk>, void, undefined> {
+    const { after, ...waitOptions } = checkNames('output', options, ['after', 'signal', 'timeoutMs'])
+    const wait = this.#waitOf('job.output', waitOptions)
+    for (let cursor = `${offsetOfCursor(after)}`; ; ) {
+      const {
+        output,
+        jobs: [job],
+      } = await this.#poll(wait, 'output', cursor)
+      if (job && isJobEnd(job.state)) return void resultOf(job, this.group)
+      for (const item of output ? outputItemsOf(output, unpacked) : []) {
+        if (wait.signal?.aborted) throw abortError(wait.signal, wait.call)
+        cursor = item.cursor
+        yield item as JobOutputItem<Chunk>
+      }
     }
   }
 
@@ -378,7 +420,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   }
 
   /** Asks once. The broker answers when it has news, or after {@link JOB_POLL_MS}. */
-  async #poll(wait: Wait, action: 'result' | 'status', seen: string | null): Promise<ListedJob> {
+  async #poll(wait: Wait, action: 'result' | 'status' | 'output', seen: string | null): Promise<JobrespPacket> {
     const { call, timeoutMs, deadlineMs, signal } = wait
     if (signal?.aborted) throw abortError(signal, call)
     const leftMs = deadlineMs - this.#port.nowMs()
@@ -387,7 +429,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     if (leftMs <= 0) throw timeUp()
     const asking = this.#ask({ action, seen, waitMs: Math.ceil(Math.min(leftMs, JOB_POLL_MS)) }, leftMs)
     try {
-      return (await withSignal(asking, signal, call, () => {})).jobs[0]!
+      return await withSignal(asking, signal, call, () => {})
     } catch (error) {
       throw GomqError.from(error).code === 'TIMEOUT' ? timeUp() : error
     }
@@ -426,7 +468,7 @@ export interface FoundJob<Result = unknown, Progress = unknown, Value = unknown>
   extends Promise<Job<Result, Progress, Value>>,
     Pick<
       Job<Result, Progress, Value>,
-      'result' | 'status' | 'watch' | 'cancel' | 'get' | 'retry' | 'runNow' | 'remove' | 'update' | 'logs'
+      'result' | 'status' | 'watch' | 'cancel' | 'get' | 'retry' | 'runNow' | 'remove' | 'update' | 'logs' | 'output'
     > {}
 
 /** Adds the methods of a job to its promise. */
@@ -443,6 +485,9 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
     retry: async (options?: unknown) => (await finding).retry(options),
     runNow: async (...extra: []) => (await finding).runNow(...extra),
     remove: async (options?: unknown) => (await finding).remove(options),
+    async *output<Chunk>(options?: JobOutputOptions) {
+      yield* (await finding).output<Chunk>(options)
+    },
     async *watch(options?: JobWaitOptions) {
       yield* (await finding).watch(options)
     },

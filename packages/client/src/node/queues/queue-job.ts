@@ -16,7 +16,7 @@ import { encodeValue } from '../../session/value-codec.js'
 import { defineAssignable } from '../former-names.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
-import { unpacked } from '../jobs/job-results.js'
+import { packResult, unpacked } from '../jobs/job-results.js'
 import { printAs } from '../jobs/printing.js'
 import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOfLoss } from '../options/option-rules.js'
@@ -34,11 +34,13 @@ interface Save extends JobUpdate {
  * What the handler of a queue gets: the message of a job, with the job's id and traits.
  *
  * @typeParam State  type of its checkpoint. A handler declares it: `(job: QueueJob<Payout, number>) => ...`
+ * @typeParam Chunk  type of what it passes to `write`
  */
 export class QueueJob<
   T = unknown,
   // biome-ignore lint/suspicious/noExplicitAny: with `unknown`, no handler could declare the type of its checkpoint
   State = any,
+  Chunk = unknown,
 > extends GroupMessage<T> {
   static {
     printAs(QueueJob, 'QueueJob', (job) => ({ ...job.toJSON(), value: valueOrError(job) }))
@@ -121,6 +123,24 @@ export class QueueJob<
   log(...parts: unknown[]): void {
     if (!this[internal.attempt].traits.canLog) throw unsupported('jobCommands')
     this[internal.attempt].log(logLineOf(format(...parts)))
+  }
+
+  /**
+   * Adds a chunk to the job's output, which `queue.job(id).output()` reads. Resolves when the client has room for more,
+   * and not only when the chunk is on disk. A checkpoint or an outcome is stored after all earlier chunks. If a chunk
+   * cannot be stored, the attempt fails, even if you catch the error. The next attempt goes on from the checkpoint,
+   * and the chunks behind that are discarded.
+   *
+   *     for await (const token of model(job.value)) await job.write(token)
+   *
+   * @param chunk  any value that a result can be
+   * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has an outcome, or this worker has lost the job
+   * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED, DISK_FULL, UNSUPPORTED_FEATURE  this or an
+   *   earlier chunk is not stored
+   */
+  write(chunk: Chunk): Promise<void> {
+    const attempt = this[internal.attempt]
+    return attempt.write(packResult(chunk, attempt.resultBytesMax, 'chunk'))
   }
 
   /**

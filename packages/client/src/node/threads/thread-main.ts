@@ -97,6 +97,7 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
     log: (_place, line) => send({ kind: 'log', id, line }),
     save: (_place, _jobId, update) =>
       update.checkpoint ? call(id, 'sendCheckpoint', update.checkpoint) : call(id, 'saveWith', update),
+    passChunk: (chunk) => call(id, 'write', withOwnBuffer(chunk)),
     children: (_jobId, from) => call(id, 'childrenFrom', from),
     transacted: () => {
       const why = 'a message in a thread belongs to the connection of the program: it cannot be in a transaction here'

@@ -51,6 +51,7 @@ export type MessageMethod =
   | 'reply'
   | 'saveWith'
   | 'sendCheckpoint'
+  | 'write'
 
 /** Messages from the thread. */
 export type FromThread =

@@ -86,7 +86,7 @@ export class Transaction {
   readonly #jobCommit: JobCommit = { answer: undefined }
   readonly #done: TransactedMessage[] = []
   readonly #ofGroups: GroupMessage[] = []
-  /** The answers that async schemas still owe. */
+  /** The answers that async schemas still owe, and the output that acknowledged jobs have not stored yet. */
   readonly #checks: Promise<void>[] = []
   #isCommitted = false
 
@@ -231,6 +231,8 @@ export class Transaction {
     if (content.batches.length + this.#done.length === 0)
       throw new GomqError('INVALID_ARGUMENT', 'the transaction is empty; publish or acknowledge something first')
     this.#isCommitted = true
+    // A message of an earlier release of the client has no such attempt.
+    this.#checks.push(...this.#ofGroups.flatMap((message) => message[internal.attempt]?.outputStored() ?? []))
     const checking = this.#checks.length === 0 ? undefined : Promise.all(this.#checks)
     const committing = this.#owner.commit(content, this.#done, checking)
     if (this.#jobs.length > 0)

@@ -35,7 +35,7 @@ interface OutcomeParts<T> {
  *     the message is lost                       none             lost
  *     it was stopped at a checkpoint            goes back
  *     interrupted, or it threw after an abort   see `abandon`
- *     the handler returned                      done             completed
+ *     it returned, and its output is stored     done             completed
  *     a save was refused for good               dead letter      dead
  *     it needs room or a feature level          postponed        failed
  *     any other error                           retry            failed; dead after the last attempt
@@ -57,6 +57,8 @@ export class HandlerOutcomes<T> {
     // A handler may return early because of its signal.
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
     if (attempt.isGivenUp) return
+    if (attempt.writeFailure !== undefined && !message.isSettled)
+      return this.handleFailure(message, attempt.writeFailure)
     const hasListener =
       listeners.has('completed') || listeners.has('lost') || listeners.has('cancelled') || listeners.has('drained')
     if (message.isSettled && attempt.outcome !== 'done') {

@@ -22,6 +22,7 @@ interface RefusedSave {
 /**
  * The jobs of a worker whose saves need a feature level that not all brokers allow yet. That is not the job's fault, so
  * it is postponed. Its handler runs again only when the save is stored, so this worker does not repeat the step.
+ * A job whose output is refused for that reason is postponed too, and starts again from its checkpoint.
  */
 export class LevelWaits {
   /** By the offset of the job. */
@@ -35,7 +36,11 @@ export class LevelWaits {
 
   /** Called with what a handler has thrown. @returns whether the job is to wait, and not to fail */
   handleThrown(job: GroupMessage, thrown: unknown): boolean {
-    const update = job[internal.attempt].refusedSave
+    const { refusedSave: update, writeFailure } = job[internal.attempt]
+    if (isLevelRefusal(writeFailure) && !runsOnce(job)) {
+      logWait(job, writeFailure)
+      return true
+    }
     const refusal = update && [thrown, ...causesOf(thrown)].find(isLevelRefusal)
     if (update === undefined || refusal === undefined || runsOnce(job)) return false
     if (this.#saves.has(job.offset)) return true
@@ -44,7 +49,7 @@ export class LevelWaits {
     if (this.#bytes + bytes > BYTES_MAX) return false
     this.#saves.set(job.offset, { update, before, bytes })
     this.#bytes += bytes
-    job[internal.attempt].log(logLineOf(`postponed: ${messageOf(refusal)}`))
+    logWait(job, refusal)
     return true
   }
 
@@ -67,6 +72,10 @@ export class LevelWaits {
     }
     if (this.#saves.delete(job.offset)) this.#bytes -= bytes
   }
+}
+
+function logWait(job: GroupMessage, refusal: unknown): void {
+  job[internal.attempt].log(logLineOf(`postponed: ${messageOf(refusal)}`))
 }
 
 /** A copy of the job's bytes that the update replaces. The originals may be a view of a large buffer. */

@@ -70,11 +70,13 @@ export class MessageLoop<T> {
             ? runner.run(message)
             : hooks.handle([message], async () => runner.run(message)))
           if (attempt.unheededCall !== undefined) await attempt.unheededCall
+          if (attempt.writing !== undefined) await attempt.writing
           // The handler hung, and another loop has taken over.
           if (running.slots[loop] !== message) return
           // The next message need not wait for the broker's answer.
           outcomes.handleSuccess(message, result)
         } catch (error) {
+          if (attempt.writing !== undefined) await attempt.writing
           if (running.slots[loop] !== message) return
           if (threads !== undefined && error instanceof UnusableHandler) threadError = error
           else outcomes.handleFailure(message, error)

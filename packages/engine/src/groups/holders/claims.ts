@@ -9,6 +9,7 @@ import { HeldMessages } from '../members/held-messages.js'
 import { type Claim, claimsOf, Member } from '../members/member.js'
 import type { MemberSet } from '../members/member-set.js'
 import type { MessageStates } from '../messages/message-states.js'
+import { deliveryTo } from './deliveries.js'
 import type { DisconnectedMembers } from './disconnected-members.js'
 import type { InheritedMembers } from './inherited-members.js'
 import type { LeaseWatch } from './lease-watch.js'
@@ -135,9 +136,9 @@ export class Claims {
         // A message that was given up had begun if it has a lease, for which the log counts its attempt.
         if (what !== 'given up' || attempts.failuresOf(offset) === attempt)
           begun.push([handout, attempt, offset, offset + 1])
-        const outcome = own.has(offset)
-          ? 'answered'
-          : this.#decide(what, offset, attempt, member, hasRivals && handout < firstHandout)
+        const isStale =
+          (hasRivals && handout < firstHandout) || messages.jobs.isSuperseded(offset, deliveryTo(member, handout))
+        const outcome = own.has(offset) ? 'answered' : this.#decide(what, offset, attempt, member, isStale)
         if (outcome === 'held' && what === 'given up') this.#port.inheritedMembers.handleGivenUp(offset)
         const limit = outcome === 'held' ? messages.suspects.limitOf(offset) : undefined
         if (limit !== undefined && member.separatesSuspects(messages.suspects.isAtLastStart(offset)))

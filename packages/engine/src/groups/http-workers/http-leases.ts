@@ -12,6 +12,7 @@ import {
 } from '../../state/groups/stored-http-leases.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES } from '../failures/causes.js'
+import { httpDelivery } from '../holders/deliveries.js'
 import { HttpWorker } from './http-worker.js'
 import type { HttpWorkersPort } from './http-workers-port.js'
 import { PendingLeases } from './pending-leases.js'
@@ -139,6 +140,7 @@ export class HttpLeases {
         leases.push(this.#add(offset, delivery, httpWorker, handout))
         this.#pending.begin(delivery, offset)
       }
+    this.#port.messages().jobs.handleDelivered(httpWorker.held, httpDelivery(delivery.number))
     this.#port.messages().jobs.handleBegun(httpWorker.held, this.#port.outcomeHandler.runOf(httpWorker, nowMs))
     this.renew(leases, leaseMs, nowMs)
     this.afterCommit(() => {
@@ -178,7 +180,8 @@ export class HttpLeases {
    * must not start beside that worker, and a consumer with a connection ends its message itself.
    */
   #findLate({ offset, delivery }: Receipt, { user, remote }: Holder, nowMs: number): Lease | undefined {
-    const { locks, inherited } = this.#port.messages()
+    const { locks, inherited, jobs } = this.#port.messages()
+    if (jobs.isSuperseded(offset, httpDelivery(delivery))) return undefined
     const lease = this.#leases.get(offset)
     if (lease !== undefined) return locks.mayHaveKey(offset) ? undefined : lease
     if (inherited.has(offset)) return undefined
@@ -368,6 +371,7 @@ export class HttpLeases {
   #claim(offset: number, known: TakenDelivery): Lease | undefined {
     const { memberSet } = this.#port
     const messages = this.#port.messages()
+    if (messages.jobs.isSuperseded(offset, httpDelivery(known.number))) return undefined
     if (!messages.claim(offset, messages.attempts.failuresOf(offset))) return undefined
     const { number, user, remote, sinceMs } = known
     const origin = { user, remote, process: messages.jobs.processAt(offset) }

@@ -20,7 +20,9 @@ import type {
   WaitFacts,
   Worker,
 } from '../group-port.js'
+import { httpDelivery } from '../holders/deliveries.js'
 import { HTTP_WORKER_CLIENT_ID } from '../http-workers/http-worker.js'
+import { parseReceipt } from '../http-workers/receipt.js'
 import type { WorkerRun } from '../job-port.js'
 import type { GroupCommands } from './group-commands.js'
 import { groupView } from './group-view.js'
@@ -82,6 +84,10 @@ export class JobMessages implements MessagesOfGroup {
     const { member, kind = 'none' } = this.#coordinator?.holders.of(offset) ?? {}
     if (member === undefined) return kind === 'none' ? false : undefined
     return member.key === holder.member && member.heldWithin(holder.handout, offset, offset + 1).length > 0
+  }
+
+  deliveryOf(holder: JobHolder | string): JobHolder {
+    return typeof holder === 'string' ? httpDelivery(parseReceipt(holder)!.delivery) : holder
   }
 
   wasLastRunBy(offset: number, saver: Saver, run: Partial<Pick<WorkerRun, 'worker' | 'process'>>): boolean {

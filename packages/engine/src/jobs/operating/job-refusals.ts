@@ -26,6 +26,15 @@ export function noLongerKept(): GomqError {
   return new GomqError('NO_SUCH_JOB', 'the job is no longer kept')
 }
 
+/** The error for a worker that wants to store something for a job that it no longer has. */
+export function lost(job: Job | undefined): GomqError {
+  if (job?.stage === 'cancelled') return new GomqError('JOB_CANCELLED', 'the job was cancelled; stop working on it')
+  return new GomqError(
+    'MESSAGE_REASSIGNED',
+    'the value is not stored, because this worker no longer has the job; stop working on it',
+  )
+}
+
 /** Runs a later step of a request, whose refusal can no longer be thrown. */
 export function orFail(fail: (error: GomqError) => void, run: () => void): void {
   try {

@@ -5,6 +5,7 @@ import {
   jobTraitsOf,
   LISTED_JOBS_MAX,
   type ListedJob,
+  type OutputPage,
   type ProgressPacket,
   type RunningMessages,
 } from '@gomq/protocol/internal'
@@ -20,6 +21,7 @@ import { allows, ownStateOf } from '../../state/jobs/job-transition.js'
 import { flowEnding } from '../flows/flow-ending.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { JobSweeper } from '../maintenance/job-sweeper.js'
+import type { OutputReads } from '../output/output-reads.js'
 import { checkChangesJob, checkSeesJob, maySeeChild, maySeeJob, refusalToSeeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
@@ -39,6 +41,8 @@ export interface JobRequestParts {
   readonly waiters: JobWaiters
   readonly cancelling: JobCancelling
   readonly sweep: Pick<JobSweeper, 'whenSwept'>
+  /** @internal */
+  readonly outputReads: OutputReads
 }
 
 /**
@@ -58,11 +62,11 @@ export class JobRequests {
     const { authorizer, calls, send } = this.#context
     const { requestId, action } = packet
     const principal = new Principal(authorizer, connection.identity)
-    const answerOf = (result: Answer | boolean) => {
+    const answerOf = (result: Answer | boolean, output?: OutputPage) => {
       if (result instanceof GomqError)
         return { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
       const jobs = Array.isArray(result) ? result : []
-      return { type: PacketType.JOBRESP, requestId, jobs, isCancelled: result === true }
+      return { type: PacketType.JOBRESP, requestId, jobs, isCancelled: result === true, output }
     }
     if (action === 'cancel')
       calls.once<boolean | GomqError>(connection, packet, answerOf, (reply) =>
@@ -70,6 +74,11 @@ export class JobRequests {
           this.cancel(principal, packet, reply, packet.withChildren ? { refuse: reply } : undefined),
         ),
       )
+    else if (action === 'output')
+      this.#parts.outputReads.read(principal, packet, (found) => {
+        if (found instanceof GomqError) send(connection.id, answerOf(found))
+        else send(connection.id, 'chunks' in found ? answerOf([], found) : answerOf([found]))
+      })
     else this.ask(principal, { ...packet, action }, nowMs, (jobs) => send(connection.id, answerOf(jobs)))
   }
 

@@ -49,7 +49,7 @@ import { checkChangesJob } from './job-access.js'
 import type { JobAddress } from './job-address.js'
 import { findJob } from './job-address.js'
 import type { ChangedJobs } from './job-filter.js'
-import { ADVICE, noLongerKept, orFail, whyDiscarded } from './job-refusals.js'
+import { ADVICE, lost, noLongerKept, orFail, whyDiscarded } from './job-refusals.js'
 import type { JobReports } from './job-reports.js'
 
 /** The parts with which {@link JobUpdater} works. */
@@ -398,14 +398,6 @@ function placeAfter(job: JobRow, { delay, priority }: JobUpdate, nowMs: number):
   if (job.state === 'retrying') return { kind, retryMs: dueMs === knownMs ? undefined : dueMs }
   const stays = job.stage === 'dead' ? delay === null : kind === job.kind && dueMs === knownMs
   return { kind, dueMs: stays ? undefined : dueMs }
-}
-
-function lost(job: JobRow | undefined): GomqError {
-  if (job?.state === 'cancelled') return new GomqError('JOB_CANCELLED', 'the job was cancelled; stop working on it')
-  return new GomqError(
-    'MESSAGE_REASSIGNED',
-    'the value is not stored, because this worker no longer has the job; stop working on it',
-  )
 }
 
 function isPublished({ stage }: JobRow): boolean {

@@ -19,6 +19,8 @@ export interface JobWaiter {
   answer(job: ListedJob | GomqError): void
   /** Why the caller may no longer see the job; undefined if it may. */
   refusal(): GomqError | undefined
+  /** Set by a reader of the output, which gets no result. Called in place of `answer` if that changes. @internal */
+  handleOutput?(): void
 }
 
 /** Answers callers when their job has ended or changed, or when their time is up. They get only what has committed. */
@@ -63,6 +65,15 @@ export class JobWaiters implements Timed {
   /** Called when the job may have changed. {@link answerDue} must follow. */
   handleChanged(key: number): void {
     if (this.#byKey.size > 0) for (const waiter of this.#byKey.get(key) ?? []) this.#look(waiter, false)
+  }
+
+  /** Called when a change of the job's output has committed, before a later change of the job. @internal */
+  handleOutput(key: number): void {
+    for (const waiter of [...(this.#byKey.get(key) ?? [])]) {
+      if (waiter.handleOutput === undefined) continue
+      this.#stopWaiting(waiter)
+      if (this.#end(waiter)) waiter.handleOutput()
+    }
   }
 
   /** Ends the waits of the callers that may no longer see their job. */
@@ -117,7 +128,7 @@ export class JobWaiters implements Timed {
     const { key, wantsResult, seen } = waiter
     const job = this.#context.jobs.committed(key)
     if (job !== undefined && wantsResult && !isLate && !isJobEnd(job.stage)) return false
-    const report = job && this.#reports.report(waiter.principal, job, wantsResult)
+    const report = job && this.#reports.report(waiter.principal, job, wantsResult && !waiter.handleOutput)
     if (!wantsResult && !isLate && report?.listed.version === seen) return false
     this.#stopWaiting(waiter)
     if (report !== undefined) this.#due.push({ waiter, report })
@@ -133,8 +144,13 @@ export class JobWaiters implements Timed {
   }
 
   #answer(waiter: JobWaiter, job: ListedJob | GomqError): void {
-    if (!this.#unanswered.delete(waiter)) return
+    if (this.#end(waiter)) waiter.answer(job)
+  }
+
+  /** @returns false if the caller has its answer */
+  #end(waiter: JobWaiter): boolean {
+    if (!this.#unanswered.delete(waiter)) return false
     this.#context.budget.waits.add(waiter.user, -1)
-    waiter.answer(job)
+    return true
   }
 }

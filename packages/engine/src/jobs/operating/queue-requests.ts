@@ -17,6 +17,7 @@ import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { unappliedIn } from '../../state/groups/setting-authors.js'
 import { workerNameOf } from '../../state/sessions/session-key.js'
+import type { OutputWrites } from '../output/output-writes.js'
 import type { ComingStarts } from '../waiting/coming-starts.js'
 import type { ChangeReply, JobCommands } from './job-commands.js'
 import type { JobHolds } from './job-holds.js'
@@ -33,6 +34,7 @@ export interface QueueRequestParts {
   readonly commands: JobCommands
   readonly updater: JobUpdater
   readonly holds: JobHolds
+  readonly outputWrites: OutputWrites
   readonly groups: GroupPort
 }
 
@@ -48,6 +50,7 @@ export class QueueRequests {
 
   /** @throws GomqError  the errors of {@link JobQueries} and {@link JobCommands} */
   handle(connection: Connection, packet: QueuereqPacket, nowMs: number): void {
+    if (packet.action === 'write') return this.#write(connection, packet)
     const { authorizer, calls, send } = this.#context
     const { queries, commands, updater, holds } = this.#parts
     const { requestId, action, group, id } = packet
@@ -102,6 +105,18 @@ export class QueueRequests {
       default:
         return once((reply) => this.#change(principal, packet, nowMs, reply))
     }
+  }
+
+  /** Comes for each chunk, so it skips what only the other actions need. */
+  #write(connection: Connection, { requestId, group, id, holder, output }: QueuereqPacket): void {
+    const { authorizer, send } = this.#context
+    if (id === null || holder == null || output == null)
+      throw new GomqError('INVALID_ARGUMENT', 'a write needs an id, a holder and output')
+    const principal = new Principal(authorizer, connection.identity)
+    this.#parts.outputWrites.write(principal, { group, id, name: null }, holder, output, (error) => {
+      if (error) send(connection.id, { type: PacketType.ERROR, requestId, code: error.code, message: error.message })
+      else send(connection.id, { type: PacketType.QUEUERESP, requestId, counts: [], jobs: [], next: null })
+    })
   }
 
   #count(principal: Principal, { group, selection, soonMs }: QueuereqPacket, answer: (outcome: Outcome) => void): void {

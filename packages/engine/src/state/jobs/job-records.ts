@@ -11,6 +11,7 @@ import type { RecordFormats } from '../feature.js'
 import { FLOW_ENDED_TYPE, type FlowEndedRecord } from './ending-jobs.js'
 import { type JobAttributes, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
 import { JOB_CHECKPOINT_TYPE, type JobCheckpointRecord } from './job-checkpoints.js'
+import { JOBS_OUTPUT_FORMAT, type JobsOutputRecord } from './job-outputs.js'
 import type { JobUpdatedRecord } from './job-updates.js'
 import { JOB_UPDATES_TYPE } from './job-updates.js'
 import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
@@ -88,6 +89,7 @@ export type JobRecord =
   | { readonly kind: 'jobsLogged'; readonly lines: readonly KeptLocation[] }
   | JobUpdatedRecord
   | JobCheckpointRecord
+  | JobsOutputRecord
   | FlowEndedRecord
   | { readonly kind: 'jobsForgotten'; readonly keys: readonly number[] }
   /**
@@ -244,6 +246,7 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
     toBody: ({ key, offset, at }) => [key, offset, at],
     fromBody: ([key, offset, at]) => ({ kind: 'jobCheckpoint', key, offset, at }),
   },
+  jobsOutput: JOBS_OUTPUT_FORMAT,
   flowEnded: {
     type: FLOW_ENDED_TYPE,
     level: QUEUE_CALLS_LEVEL,

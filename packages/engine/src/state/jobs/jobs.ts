@@ -19,6 +19,14 @@ import { JobKinds } from './job-attributes.js'
 import { JOB_CHECKPOINT_TYPE, JobCheckpoints } from './job-checkpoints.js'
 import { JobNames } from './job-names.js'
 import {
+  JOB_OUTPUT_LEVEL,
+  JOB_OUTPUT_TYPE,
+  JobOutputs,
+  type OutputPart,
+  partOfStep,
+  readOutputPart,
+} from './job-outputs.js'
+import {
   attributesOf,
   JOB_FAILURES_TYPE,
   JOB_LINES_TYPE,
@@ -137,6 +145,12 @@ export class Jobs implements Feature {
       entries: (): Iterable<Row> => this.checkpoints.byKey.entries(),
       restore: (rows) => this.#setCheckpoint(rows.number(), rows.number()),
     },
+    {
+      kind: JOB_OUTPUT_TYPE,
+      level: JOB_OUTPUT_LEVEL,
+      entries: () => this.outputs.rows(),
+      restore: (rows) => this.#changeOutput(readOutputPart(rows)),
+    },
   ]
   /** Gets every control record after it is applied. Only a leader sets it. */
   watcher: ((record: object) => void) | undefined
@@ -151,10 +165,12 @@ export class Jobs implements Feature {
   readonly #moved = new OffsetNumbers()
   readonly #failures = new Map<number, readonly number[]>()
   readonly #lines = new Map<number, readonly number[]>()
-  /** The offsets of the results, the failed attempts, the lines and the checkpoints. The values are not used. */
+  /** The offsets of the results, the failed attempts, the lines, the checkpoints and the chunks of output. */
   readonly #results = new OffsetNumbers()
   /** @internal */
   readonly checkpoints: JobCheckpoints = new JobCheckpoints(this.#results)
+  /** @internal */
+  readonly outputs: JobOutputs = new JobOutputs(this.#results)
   /** @unstable */
   readonly kinds: JobKinds = new JobKinds()
   readonly #onCancelled: (group: string, offset: number) => void
@@ -295,6 +311,7 @@ export class Jobs implements Feature {
     else if (record.kind === 'jobsLogged') for (const [key, , at] of record.lines) this.#pin(this.#lines, key, [at])
     else if (record.kind === 'jobUpdated') this.#resize(record.key, () => this.#update(record))
     else if (record.kind === 'jobCheckpoint') this.#setCheckpoint(record.key, record.at)
+    else if (record.kind === 'jobsOutput') for (const step of record.steps) this.#changeOutput(partOfStep(step))
     else if (record.kind === 'flowEnded') this.ending.apply(record)
     else if (record.kind === 'jobsForgotten') for (const key of record.keys) this.#forget(key)
     else if (record.kind === 'jobsDropped') {
@@ -399,6 +416,17 @@ export class Jobs implements Feature {
     this.#resize(key, () => this.checkpoints.set(key, at))
   }
 
+  /** Runs for each chunk, so it counts the memory itself: {@link #resize} would rebuild the job's indexes. */
+  #changeOutput(part: OutputPart): void {
+    const row = this.rows.rowOfKey(part.key)
+    if (row === NO_ROW) return
+    const [kind, before] = [this.rows.kindAt(row), this.outputs.memoryBytesOf(part.key)]
+    this.outputs.apply(part)
+    const bytes = this.outputs.memoryBytesOf(part.key) - before
+    if (!this.isInherited(part.key)) this.kept.grow(kind, bytes)
+    if (isLasting(this.rows.stepAt(row).stage, jobRulesOf(kind.group))) this.lasting.grow(kind, bytes)
+  }
+
   #forget(key: number): void {
     const row = this.rows.rowOfKey(key)
     if (row === NO_ROW) return
@@ -415,6 +443,7 @@ export class Jobs implements Feature {
     this.#lines.delete(key)
     this.updates.forget(key)
     this.checkpoints.set(key, null)
+    this.outputs.forget(key)
     this.runs.forget(key)
     this.ending.handleChanged(key, undefined)
     this.messageKeys.forget(key)
@@ -467,10 +496,14 @@ export class Jobs implements Feature {
   /** @unstable The memory that a job takes besides its row. */
   extraBytesOf(key: number): number {
     const placed = this.#failures.size + this.#lines.size + this.updates.byKey.size + this.checkpoints.byKey.size
-    if (this.#names.size + this.#waits.size + this.#laterParents.size + placed === 0) return 0
+    if (this.#names.size + this.#waits.size + this.#laterParents.size + this.outputs.count + placed === 0) return 0
     const places = this.failuresOf(key).length + this.linesOf(key).length + Number(this.checkpoints.byKey.has(key))
     const more = PLACE_BYTES * places + this.updates.bytesOf(key) + (this.awaitsParent(key) ? LATER_PARENT_BYTES : 0)
-    return extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0) + more
+    return (
+      extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0) +
+      this.outputs.memoryBytesOf(key) +
+      more
+    )
   }
 
   /** @unstable Where the log has the newest failed attempts of a job, ascending. */
@@ -487,6 +520,7 @@ export class Jobs implements Feature {
   extrasOf(key: number): number[] {
     return [...this.failuresOf(key), ...this.linesOf(key), ...this.updates.copiesOf(key)].concat(
       this.checkpoints.byKey.get(key) ?? [],
+      this.outputs.of(key)?.offsets ?? [],
     )
   }
 

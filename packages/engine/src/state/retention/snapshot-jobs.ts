@@ -1,6 +1,7 @@
 import { isOfQueue } from '@gomq/protocol/internal'
 import { resultOffsetOf } from '../jobs/job.js'
 import { JOB_CHECKPOINT_TYPE } from '../jobs/job-checkpoints.js'
+import { JOB_OUTPUT_TYPE, readOutputPart } from '../jobs/job-outputs.js'
 import { JOB_FAILURES_TYPE, JOB_LINES_TYPE } from '../jobs/job-records.js'
 import { JOB_UPDATES_TYPE, readUpdated } from '../jobs/job-updates.js'
 import { MESSAGE_KEYS_TYPE } from '../jobs/message-keys.js'
@@ -14,7 +15,7 @@ export interface SnapshotJob {
   readonly offset: number
   readonly topic: string
   readonly resultOffset: number | undefined
-  /** Of its failed attempts, its lines, its checkpoint, and the copies that updates have left. */
+  /** Of its failed attempts, its lines, its checkpoint, its output, and the copies that updates have left. */
   readonly extraOffsets: readonly number[]
   /** Whether the key of its message has one of the wanted hashes. */
   readonly hasKey: boolean
@@ -25,12 +26,14 @@ export interface SnapshotJob {
 /** The jobs of a snapshot that is not loaded. It yields a list, perhaps an empty one, for each piece of work. */
 export function* jobsInSnapshot(entries: readonly Uint8Array[], hashes: readonly number[]): Generator<SnapshotJob[]> {
   const hasKeyByJob = new Map<number, boolean>()
-  const extras = new Map<number, readonly number[]>()
-  const add = (key: number, offsets: readonly number[]) => extras.set(key, offsets.concat(extras.get(key) ?? []))
+  const extras = new Map<number, (readonly number[])[]>()
+  const add = (key: number, offsets: readonly number[]) =>
+    extras.get(key)?.unshift(offsets) ?? extras.set(key, [offsets])
   for (const entry of entries) {
     for (const type of [JOB_FAILURES_TYPE, JOB_LINES_TYPE])
       for (const rows of rowsOf(entry, type)) add(rows.number(), rows.numbers())
     for (const rows of rowsOf(entry, JOB_CHECKPOINT_TYPE)) add(rows.number(), [rows.number()])
+    for (const { key, offsets } of Array.from(rowsOf(entry, JOB_OUTPUT_TYPE), readOutputPart)) add(key, offsets)
     for (const [key, { copies }] of Array.from(rowsOf(entry, JOB_UPDATES_TYPE), readUpdated)) add(key, copies)
     for (const rows of hashes.length === 0 ? [] : rowsOf(entry, MESSAGE_KEYS_TYPE))
       hasKeyByJob.set(rows.number(), hashes.includes(rows.number()))
@@ -43,7 +46,7 @@ export function* jobsInSnapshot(entries: readonly Uint8Array[], hashes: readonly
 function jobOf(
   rows: StateRows,
   hasKeyByJob: ReadonlyMap<number, boolean>,
-  extras: ReadonlyMap<number, readonly number[]>,
+  extras: ReadonlyMap<number, (readonly number[])[]>,
 ): SnapshotJob {
   const [, job] = readJobRow(rows)
   const { key, offset, kind } = job
@@ -54,7 +57,7 @@ function jobOf(
     offset,
     topic: kind.topic,
     resultOffset: resultOffsetOf(job),
-    extraOffsets: extras.get(key) ?? [],
+    extraOffsets: extras.get(key)?.flat() ?? [],
     hasKey: hasKey === true,
     lacksHash,
   }

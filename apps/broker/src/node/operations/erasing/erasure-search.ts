@@ -205,7 +205,7 @@ export class ErasureSearch {
   async #findCopies(): Promise<void> {
     await this.#search(this.#first)
     await this.#findJobs()
-    for (const { offset } of [...this.#found]) this.#addResult(...this.#broker.listing.outcomesOf(offset))
+    for (const { offset } of [...this.#found]) this.#addResults(this.#broker.listing.outcomesOf(offset))
   }
 
   /** Finds the jobs with the key whose message is gone. They still have a name, errors and a result. */
@@ -339,7 +339,7 @@ export class ErasureSearch {
       (entries) => this.#searchSnapshot(entries, strays),
     )
     if (this.#reader.problems.size > 0) return
-    for (const offset of strays.offsets) if (!this.#broker.listing.keepsResult(offset)) this.#addResult(offset)
+    for (const offset of strays.offsets) if (!this.#broker.listing.keepsResult(offset)) this.#addResults([offset])
   }
 
   /** A base may have errors and jobs that the broker has forgotten, and whose records have left the archive. */
@@ -362,7 +362,7 @@ export class ErasureSearch {
         if (!isKnown && !(isNamed && covers(filter, topic))) continue
         this.#add(undefined, offset as Offset, isKnown)
         this.#add(undefined, key as Offset, true)
-        this.#addResult(resultOffset, ...extraOffsets)
+        this.#addResults([resultOffset, ...extraOffsets])
       }
     }
   }
@@ -401,10 +401,10 @@ export class ErasureSearch {
   #findResults(control: Uint8Array): void {
     const isMeant = (offset: number) =>
       this.#seen.has(offset) || this.#jobKeys.has(offset) || this.#broker.isErased(offset as Offset)
-    for (const offset of resultsIn(control, isMeant, this.#updated)) this.#addResult(offset)
+    this.#addResults(resultsIn(control, isMeant, this.#updated))
   }
 
-  #addResult(...offsets: (number | undefined)[]): void {
+  #addResults(offsets: readonly (number | undefined)[]): void {
     for (const offset of offsets)
       if (offset !== undefined && !this.#broker.isErased(offset as Offset)) this.#add(undefined, offset as Offset, true)
   }
@@ -436,7 +436,7 @@ export class ErasureSearch {
       const job = listing.jobAt(offset)
       if (job === undefined || !covers(this.#query.filter, job.topic)) continue
       this.#add(undefined, offset as Offset, false)
-      this.#addResult(...listing.outcomesOf(offset))
+      this.#addResults(listing.outcomesOf(offset))
     }
     if (this.#unknown === undefined) return
     const isSettled = (offset: number) =>

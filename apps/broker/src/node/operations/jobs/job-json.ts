@@ -78,7 +78,7 @@ export function checkpointJson(records: DeliveredRecords, index: number): Pick<J
 }
 
 /** The broker does not check what a worker sends, so bytes that are no msgpack are shown in base64. */
-function valueJson(bytes: Uint8Array | null): unknown {
+export function valueJson(bytes: Uint8Array | null): unknown {
   if (bytes === null) return null
   try {
     return jsonOf(unpackValue(bytes)) ?? null

@@ -299,3 +299,28 @@ test('an erasure finds the replaced values of a job whose delayed message has le
   for (let body = 0; body < 5; body++) await broker.call('updateJob', { id, receipt, body })
   expect(await broker.call('eraseMessages', { filter: 'q', key: 'ann' })).toMatchObject({ messages: 1, copies: 6 })
 })
+
+test.for(['key', 'offset'])(
+  'an erasure by %s leaves no chunk of any attempt, in the files or the archive',
+  async (how) => {
+    const { disk, start, keysWith } = scene()
+    const broker = await start(disk)
+    const filesWith = (text: string, folder = 'data/log') =>
+      disk.list(folder).filter((name) => Buffer.from(disk.bytesOf(`${folder}/${name}`)).includes(text))
+    const { id } = await broker.call('addJob', { queue: 'q', key: 'ann', body: 'a' })
+    for (const outcome of ['returned', 'done'] as const) {
+      const { receipt } = (await broker.call('takeMessages', { queue: 'q', leaseMs: 600_000 })).items[0]!
+      await broker.call('writeJobOutput', { id, receipt, sequence: 0, chunks: [`secret ${outcome}`, 'secret too'] })
+      await broker.call('settleMessages', { items: [{ receipt, outcome }] })
+      await broker.call('startScrub', {})
+      await broker.pass(1000)
+    }
+    expect([keysWith('secret returned').length, filesWith('secret done').length]).not.toContain(0)
+    const { offset } = await broker.call('getJob', { id })
+    await broker.call('eraseMessages', { filter: 'q', ...(how === 'key' ? { key: 'ann' } : { offsets: [offset] }) })
+    await expect(broker.call('getJobChunks', { id })).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+    await broker.call('startScrub', {})
+    await broker.pass(1000)
+    expect([keysWith('secret'), filesWith('secret')]).toEqual([[], []])
+  },
+)

@@ -120,6 +120,7 @@ export class BatchLoop<T> {
     }
     const open: GroupMessage<T>[] = []
     const late = endLimits()
+    for (const { [internal.attempt]: attempt } of messages) if (attempt.writing !== undefined) await attempt.writing
     if (closing.hasBegun && messages.some((each) => each[internal.attempt].isStoppedAtCheckpoint))
       await closing.stopBatch(messages, steps.longestMs)
     // An error does not concern the messages that the handler has settled before.
@@ -131,6 +132,8 @@ export class BatchLoop<T> {
           diesOfRefusal(message, thrown.error)
         )
           outcomes.handleFailure(message, thrown.error)
+        else if (message[internal.attempt].writeFailure !== undefined)
+          outcomes.handleFailure(message, message[internal.attempt].writeFailure)
         // A late job may have caused the error, so the other jobs keep their attempts.
         else if (late.size > 0 && !message.signal.aborted) outcomes.abandon(message, thrown.error, thrown.error)
         else open.push(message)

@@ -1,0 +1,14 @@
+import type { JobHolder } from '@gomq/protocol/internal'
+
+/** These stand in for the key of a member, which is positive. */
+const [OVER_HTTP, KEYLESS] = [-1, -2]
+
+/** Names the delivery of messages to a member. Unlike the number of an attempt, it changes after a postponement. */
+export function deliveryTo({ key }: { readonly key: number | undefined }, handout: number): JobHolder {
+  return { member: key ?? KEYLESS, handout }
+}
+
+/** The same for a worker over HTTP. @param number  that of the delivery in its receipts */
+export function httpDelivery(number: number): JobHolder {
+  return { member: OVER_HTTP, handout: number }
+}

@@ -1,0 +1,108 @@
+import { GomqError } from '@gomq/protocol'
+import { CHUNK_OVERHEAD_BYTES, type JobHolder, type OutputWrite, refuse } from '@gomq/protocol/internal'
+import { checkWorksIn } from '../../access/group-access.js'
+import type { Principal } from '../../access/principal.js'
+import type { EngineContext } from '../../engine-context.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import { JOB_OUTPUT_BYTES_MAX, PENDING_RESULTS_BYTES_MAX } from '../../limits.js'
+import { JOB_OUTPUT_LEVEL } from '../../state/jobs/job-outputs.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
+import { findJob, type JobAddress } from '../operating/job-address.js'
+import { lost, noLongerKept, orFail } from '../operating/job-refusals.js'
+import { countedBytesOf, loggedBytesOf } from './pending-outputs.js'
+
+/** Adds to the output of running jobs, for packets and for HTTP. It checks the permissions of each caller. */
+export class OutputWrites {
+  readonly #context: EngineContext
+  readonly #groups: GroupPort
+
+  constructor(context: EngineContext, groups: GroupPort) {
+    this.#context = context
+    this.#groups = groups
+  }
+
+  /**
+   * Stores all chunks of a write, or none. The same write may be sent again.
+   * @param holder  a member's delivery, or a receipt
+   * @param then    called when the chunks have committed, or with the refusal
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT
+   */
+  write(
+    principal: Principal,
+    address: JobAddress,
+    holder: JobHolder | string,
+    { sequence, chunks }: OutputWrite,
+    then: (error?: GomqError) => void,
+  ): void {
+    const { jobs, state } = this.#context
+    const { key, kind } = findJob(jobs, principal, address)
+    const group = state.groups.get(kind.group)
+    if (group === undefined) throw noLongerKept()
+    checkWorksIn(principal, group)
+    if (!jobRulesOf(kind.group).ownsMessages) refuse('only the job of a queue has output')
+    // The chunks are views of a frame.
+    const write = { sequence, chunks: chunks.map((chunk) => new Uint8Array(chunk)) }
+    this.#groups.of(kind.group).whenReady(() =>
+      orFail(then, () => {
+        const job = jobs.get(key)
+        if (job === undefined || state.isErased(job)) throw noLongerKept()
+        this.#store(job, this.#deliveryOf(job, holder), write)
+        // A repeated write waits for the first one.
+        const record = jobs.outputs.of(key)?.record
+        if (record === undefined) then()
+        else record.onStored(then)
+      }),
+    )
+  }
+
+  /** @throws GomqError  the worker does not have the job */
+  #deliveryOf(job: JobRow, holder: JobHolder | string): JobHolder {
+    const group = this.#groups.of(job.kind.group)
+    const isHeld = job.stage === 'queued' && group.isHeldBy(job.offset, holder)
+    if (isHeld === undefined)
+      throw new GomqError('UNAVAILABLE', 'the broker does not know yet which worker has the job; send the write again')
+    if (!isHeld) throw lost(job)
+    return group.deliveryOf(holder)
+  }
+
+  #store(job: JobRow, { member, handout }: JobHolder, write: OutputWrite): void {
+    const { jobs, delivery, needFeatureLevel } = this.#context
+    const known = jobs.outputs.of(job.key)?.writer.sequence ?? 0
+    if (write.sequence > known)
+      throw new GomqError(
+        'OUT_OF_SEQUENCE',
+        `the write has the sequence ${write.sequence}, and this attempt has stored ${known} chunks; count from 0 in each attempt, and await each write`,
+      )
+    const writer = { member, handout, sequence: write.sequence + Math.max(1, write.chunks.length) }
+    if (writer.sequence <= known) return
+    const chunks = write.chunks.slice(known - write.sequence)
+    if (chunks.length > 0) this.#checkRoom(job, chunks)
+    needFeatureLevel(JOB_OUTPUT_LEVEL, 'writing the output of a job', delivery.nowMs)
+    if (chunks.length === 0) return void jobs.outputs.rewind(job, writer)
+    if (jobs.resultBytes + loggedBytesOf(chunks) > PENDING_RESULTS_BYTES_MAX) this.#groups.flush()
+    jobs.outputs.append(job, writer, chunks)
+    if (jobs.isFullWith()) this.#groups.flush()
+  }
+
+  /** @throws GomqError MESSAGE_TOO_LARGE, LIMIT_EXCEEDED, DISK_FULL */
+  #checkRoom(job: JobRow, chunks: readonly Uint8Array[]): void {
+    const { jobs, options, reserve } = this.#context
+    const { messageBytesMax, jobOutputBytesMax = JOB_OUTPUT_BYTES_MAX } = options.limits
+    const ownBytes = chunks.reduce((sum, chunk) => sum + chunk.byteLength, 0)
+    if (ownBytes > messageBytesMax)
+      throw new GomqError('MESSAGE_TOO_LARGE', `the write has ${ownBytes} bytes; the limit is ${messageBytesMax}`)
+    const bytes = (jobs.outputs.of(job.key)?.bytes ?? 0) + countedBytesOf(chunks)
+    if (bytes > jobOutputBytesMax)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `the output of the job would have ${bytes} bytes, with ${CHUNK_OVERHEAD_BYTES} for each chunk, and ${jobOutputBytesMax} is the limit; write less, or start the broker with a higher --job-output-bytes-max`,
+      )
+    if (reserve.noRoom !== undefined) throw reserve.noRoom
+    if (!jobs.watcher.admitHistory(job, chunks.length))
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        'the memory for jobs is full, so the output is not stored; remove jobs, or give the broker more memory',
+      )
+  }
+}

@@ -1,0 +1,134 @@
+import { RESULTS_PREFIX } from '@gomq/protocol/internal'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { idOf } from '../../support/job-bench.js'
+import { newReader, OutputBench, type Run } from '../../support/output-bench.js'
+import { OPERATOR, QUEUE } from '../../support/queue-bench.js'
+
+/** For so long a new leader waits for workers, and writes no dead letter. */
+const RETURN_MS = 2_000
+
+/** The engine beside the rule: valid is what this attempt has written, behind what its checkpoint covers. */
+class World {
+  readonly bench = new OutputBench({ groupReturnMs: RETURN_MS })
+  readonly readers = [newReader(), newReader(), newReader()]
+  /** The attempts that have ended. Their workers write on. */
+  readonly ended: Run[] = []
+  run = this.bench.start()
+  valid: string[] = []
+  saved: string[] = []
+  /** The chunks without an answer, and how many steps of this attempt come before them. */
+  unanswered: string[] = []
+  sequence = 0
+  written = 0
+  discards = 0
+
+  /** Resends what has no answer, as a client does before a checkpoint or an outcome. */
+  flush(): void {
+    if (this.unanswered.length > 0) expect(this.bench.write(this.run, this.sequence, this.unanswered)).toBe('stored')
+    this.sequence += this.unanswered.splice(0).length
+  }
+
+  rewind(): void {
+    if (this.valid.length > this.saved.length) this.discards++
+    this.valid = [...this.saved]
+  }
+
+  /** Ends the attempt, and starts the next. */
+  next(end: (bench: OutputBench, run: Run) => unknown): void {
+    end(this.bench, this.run)
+    this.ended.push(this.run)
+    this.run = this.bench.start()
+    this.unanswered = []
+    this.sequence = 0
+    this.rewind()
+  }
+
+  /** Another leader has all committed batches, and perhaps some whose commit the old one has not seen. */
+  failOver(keepsPending: boolean): void {
+    if (keepsPending) this.bench.highWatermark = this.bench.logEnd
+    this.bench.crash()
+    for (const reader of this.readers) reader.requestId = undefined
+  }
+}
+
+const settling = (outcome: 'retry' | 'returned', how: { delayMs?: number; reason?: string }) => (world: World) =>
+  world.next((bench, { member, handed }) => bench.sendSettle(member, [handed], outcome, how))
+
+const STEPS: Record<string, (world: World, choice: number) => unknown> = {
+  write: (world, choice) => {
+    const chunks = Array.from({ length: 1 + (choice % 3) }, () => `chunk ${++world.written}`)
+    world.valid.push(...chunks)
+    world.unanswered.push(...chunks)
+    world.bench.sendWrite(world.run, world.sequence, world.unanswered)
+  },
+  flush: (world) => world.flush(),
+  begin: ({ bench, run }) => bench.sendBegin(run.member, [run.handed]),
+  checkpoint: (world) => {
+    world.flush()
+    expect(world.bench.save(world.run, 'place')).toBe('stored')
+    world.saved = [...world.valid]
+  },
+  callAgain: (world) => {
+    world.flush()
+    expect(world.bench.write(world.run, world.sequence++, [])).toBe('stored')
+    world.rewind()
+  },
+  fail: settling('retry', { delayMs: 0 }),
+  postpone: settling('returned', { delayMs: 50 }),
+  release: settling('returned', {}),
+  handOver: settling('returned', { reason: 'the worker is closing' }),
+  loseWorker: (world) => world.next((bench, { member }) => bench.cut(member)),
+  loseBoth: (world, choice) => world.next(() => world.failOver(choice % 2 === 0)),
+  dieAndReturn: (world, choice) =>
+    world.next((bench, { member, handed }) => {
+      bench.settle(member, [handed], 'dead')
+      bench.pass(RETURN_MS)
+      if (choice % 3 === 0) return bench.update(1, { delay: 5 })
+      const [address, startsOver] = [{ group: QUEUE, id: idOf(1), name: null }, choice % 3 === 1]
+      if (startsOver) world.saved = []
+      return bench.ask(({ jobCommands }, reply) => jobCommands.retry(OPERATOR, address, reply, startsOver))
+    }),
+  writeLate: ({ bench, ended }, choice) => {
+    const run = ended.at(-1)
+    if (run === undefined) return
+    bench.cut(run.member)
+    bench.rejoin(run)
+    expect(bench.write(run, choice % 2, ['late'])).toBe('MESSAGE_REASSIGNED')
+  },
+  failOver: (world, choice) => {
+    world.failOver(choice % 2 === 0)
+    world.bench.rejoin(world.run)
+  },
+  snapshot: ({ bench }, choice) => (choice % 2 === 0 ? bench.snapshot() : bench.takeSnapshot()),
+  clean: ({ bench }) => bench.clean(),
+  ask: ({ bench, readers }, choice) => bench.sendRead(readers[choice % 3]!),
+  read: ({ bench, readers }, choice) => bench.read(readers[choice % 3]!, choice >> 1),
+}
+
+const step = fc.tuple(fc.constantFrom(...Object.keys(STEPS), 'write', 'write', 'write', 'read', 'read'), fc.nat(11))
+
+test('each reader ends with exactly the valid output, and a removal frees all of it', () => {
+  const ends = fc.constantFrom('done', 'dead', 'cancelled')
+  const property = fc.property(fc.array(step, { maxLength: 40, size: 'max' }), ends, (steps, end) => {
+    const world = new World()
+    const { bench } = world
+    for (const [name, choice] of steps) STEPS[name]!(world, choice)
+    world.flush()
+    if (end === 'cancelled') bench.cancel(1)
+    bench.settle(world.run.member, [world.run.handed], end === 'dead' ? end : 'done')
+    bench.pass(RETURN_MS)
+    for (const reader of [...world.readers, newReader()]) {
+      const last = Array.from({ length: 6 }, () => bench.read(reader)).at(-1)
+      expect([last, reader.chunks]).toEqual([end, world.valid])
+      expect(reader.resets).toBeLessThanOrEqual(world.discards)
+    }
+    expect(bench.engine.commands.verify!(bench.nowMs) ?? []).toEqual([])
+    bench.change('remove', 1)
+    bench.clean()
+    expect(bench.read(newReader())).toBe('NO_SUCH_JOB')
+    const { outputs, kept, pinnedCount } = bench.state.jobs
+    expect([outputs.count, kept.extraBytes, pinnedCount, bench.stored(RESULTS_PREFIX + QUEUE)]).toEqual([0, 0, 0, []])
+  })
+  fc.assert(property, { numRuns: 60 })
+})

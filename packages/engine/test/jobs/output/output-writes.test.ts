@@ -1,0 +1,57 @@
+import { GomqError } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { newReader, OutputBench } from '../../support/output-bench.js'
+
+test('a job that has output leaves the broker only when its rewind has committed', () => {
+  const bench = new OutputBench()
+  const run = bench.start()
+  bench.write(run, 0, ['a'])
+  bench.settle(run.member, [run.handed], 'returned')
+  bench.credit(run.member, 1)
+  while (bench.reads.length > 0) bench.answerRead()
+  expect(bench.takeHanded(run.member)).toEqual([])
+  bench.commitAll()
+  expect(bench.takeHanded(run.member)).toHaveLength(1)
+})
+
+test('a worker whose output was discarded cannot finish the job under the next leader', () => {
+  const bench = new OutputBench()
+  const first = bench.start()
+  bench.write(first, 0, ['a'])
+  bench.crash()
+  bench.start()
+  bench.crash()
+  bench.rejoin(first)
+  bench.settle(first.member, [first.handed])
+  expect(bench.status(1)).not.toBe('done')
+})
+
+test('a gap and a full disk refuse a write, but not its repetition', () => {
+  const bench = new OutputBench()
+  const run = bench.start()
+  expect([bench.write(run, 0, ['a']), bench.write(run, 2, ['c'])]).toEqual(['stored', 'OUT_OF_SEQUENCE'])
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  expect([bench.write(run, 0, ['a']), bench.write(run, 1, ['b'])]).toEqual(['stored', 'DISK_FULL'])
+})
+
+test('a long output survives a snapshot, and comes in pages', () => {
+  const [bench, reader] = [new OutputBench(), newReader()]
+  const run = bench.start()
+  const chunks = Array.from({ length: 1200 }, (_, i) => `${i}`)
+  for (const from of [0, 600]) bench.write(run, from, chunks.slice(from, from + 600))
+  bench.takeSnapshot()
+  bench.crash()
+  bench.clean()
+  bench.read(reader)
+  expect(reader.chunks).toHaveLength(1000)
+  bench.read(reader)
+  expect(reader.chunks).toEqual(chunks)
+})
+
+test('a job that writes nothing causes no record of output', () => {
+  const bench = new OutputBench()
+  const { member, handed } = bench.start()
+  bench.settle(member, [handed], 'retry')
+  bench.start()
+  expect(bench.controlRecords().map(({ kind }) => kind)).not.toContain('jobsOutput')
+})
