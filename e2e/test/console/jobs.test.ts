@@ -541,3 +541,16 @@ test('a dead job shows its checkpoint, and can start over', async () => {
   await expect.poll(() => job.status()).toMatchObject({ state: 'queued' })
   expect(await job.get()).not.toHaveProperty('checkpoint')
 })
+
+test("a job's page shows its output live, as text", async () => {
+  const job = await mq.queue('written').add(1)
+  const page = await open(`jobs/${job.id}`)
+  const worker = mq.queue('written').work(async (own) => {
+    await own.write('<b>first</b> line\n')
+    await see(page, /<b>first/)
+    await own.write('second line')
+  })
+  await see(page, /first<.b> line\s+second line/)
+  await expectAccessible(page)
+  await worker.close()
+})

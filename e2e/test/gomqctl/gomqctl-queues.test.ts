@@ -171,3 +171,12 @@ test('jobs show prints a checkpoint, and jobs retry can clear it', async () => {
   await run(`jobs retry ${job.id} --clear-checkpoint`)
   expect(await job.get()).not.toHaveProperty('checkpoint')
 })
+
+test('jobs output prints what a job has written, and follows it to its end', async () => {
+  await using mq = await connect(broker.url)
+  const job = await mq.queue('written').add(1)
+  expect(await run(`jobs output ${job.id}`)).toMatchObject({ code: 0, out: '' })
+  const following = run(`jobs output ${job.id} --follow`)
+  mq.queue('written').work((own) => Promise.all([own.write('rows: '), own.write({ n: 2 }), own.fail()]))
+  expect(await following).toMatchObject({ code: 65, out: 'rows: {"n":2}' })
+})

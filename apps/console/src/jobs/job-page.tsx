@@ -14,6 +14,7 @@ import { JobChildren } from './job-children.js'
 import { filterIn } from './job-filter.js'
 import { JobFlow } from './job-flow.js'
 import { AgainForm, useFormButton } from './job-forms.js'
+import { JobOutput } from './job-output.js'
 import { JobSteps } from './job-steps.js'
 import { StateMark } from './job-table.js'
 import { JobWait } from './job-waits.js'
@@ -84,6 +85,7 @@ function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () =
               onDone()
             }}
           />
+          {queue != null && <JobOutput id={id} />}
           {job.checkpoint !== undefined && (
             <>
               <h2>Checkpoint</h2>

@@ -11,8 +11,8 @@ interface Export {
 }
 
 /**
- * Slow jobs that report their progress, until the signal is aborted. The tenant `acme` asks for more exports than it
- * may run at once, and cancels one. A catalogue waits for its pages.
+ * Slow jobs that report their progress and write output, until the signal is aborted. The tenant `acme` asks for more
+ * exports than it may run at once, and cancels one. A catalogue waits for its pages.
  */
 export async function makeExports(mq: GomqClient, signal: AbortSignal): Promise<void> {
   const exports = mq.queue<Export, { url: string }>('shop/exports', { tenants: { inWorkMax: 2 } })
@@ -21,6 +21,7 @@ export async function makeExports(mq: GomqClient, signal: AbortSignal): Promise<
       for (let step = 1; step <= STEPS; step++) {
         await delay((1000 * job.value.seconds) / STEPS, undefined, { signal: job.signal })
         job.progress((100 * step) / STEPS)
+        await job.write(`${job.value.file}: part ${step} of ${STEPS} is ready\n`)
       }
       return { url: `https://shop.example/files/${job.value.file}` }
     },

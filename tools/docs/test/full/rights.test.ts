@@ -64,6 +64,7 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'jobs counts': { line: 'jobs counts --queue q' },
   'jobs show': { line: 'jobs show n --group j', before: job },
   'jobs wait': { line: 'jobs wait n --group j', before: job },
+  'jobs output': { line: 'jobs output n --group j', before: job },
   'jobs update': { line: 'jobs update late new --queue q', before: ['jobs add --queue q 1 --unique late --delay 1h'] },
   'jobs cancel': { line: 'jobs cancel n --group j', before: job },
   'jobs retry': {

@@ -26,6 +26,7 @@ import { takeJsonBodies, takeTextBodies } from './fields/json-body.js'
 import { RequestMemory } from './fields/request-memory.js'
 import { describeKeys, RepeatedRequests, withChangeKey } from './idempotent-requests.js'
 import { leaderProxy } from './leader-proxy.js'
+import { outputRoute } from './messages/output-route.js'
 import { publishBatchRoute, publishCopyRoute, publishRoute } from './messages/publish-route.js'
 import { subscribeRoute } from './messages/subscribe-route.js'
 import { openApiRoute } from './openapi.js'
@@ -239,6 +240,7 @@ export function httpRoutes(
     publishBatchRoute(broker, messageBytesMax),
     publishCopyRoute(broker, messageBytesMax),
     subscribeRoute(broker, held, waiting),
+    outputRoute(broker, held, waiting),
     ...operationRoutes(handlers, held, waiting),
     ...healthRoutes(broker, uncertified, troubles),
     metricsRoute(broker, certificates, troubles),

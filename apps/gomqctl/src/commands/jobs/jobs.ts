@@ -1,4 +1,4 @@
-import { type JobInfo, type JobOwner, type JobsPage, type NewJob, typedJsonOf } from '@gomq/api/internal'
+import { chunkText, type JobInfo, type JobOwner, type JobsPage, type NewJob, typedJsonOf } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
 import {
   CHILD_FAILURE_RULES,
@@ -208,19 +208,53 @@ Then it enqueues up to 1,000 in each call.
     action: async ({ call, globals }, job: string, owner: JobOwner) => {
       let found = await forJob(job, owner, call)
       while (!isJobEnd(found.state)) found = await call({ id: found.id, waitMs: WAIT_MS })
-      const { id, state, error, result } = found
-      if (state !== 'done')
-        throw new GomqError(
-          state === 'dead' ? 'JOB_DEAD' : 'JOB_CANCELLED',
-          `job ${id} is ${state}: ${errorText(found)}`,
-        )
+      checkDone(found)
+      const { id, error, result } = found
       if (error !== null) throw new GomqError('INVALID_ARGUMENT', `job ${id} is done, but has no result: ${error}`)
       await print(`${JSON.stringify(globals.json ? found : result)}\n`)
     },
   })
   for (const command of [show, wait]) addOwnerOptions(command).argument('<job>', JOB_HELP)
+  addOutput(jobs)
   addUpdate(jobs)
   addJobChanges(jobs)
+}
+
+/** @throws GomqError JOB_DEAD, JOB_CANCELLED  the job has ended in another way */
+function checkDone(job: JobInfo): void {
+  const { id, state } = job
+  if (state !== 'done')
+    throw new GomqError(state === 'dead' ? 'JOB_DEAD' : 'JOB_CANCELLED', `job ${id} is ${state}: ${errorText(job)}`)
+}
+
+function addOutput(jobs: Command): void {
+  const command = addAdminCommand(jobs, 'output', {
+    operation: 'getJobChunks',
+    description: 'print what a job has written: text as it is, other values as lines of JSON',
+    action: async ({ call, globals, reporter }, name: string, options: JobOwner & { readonly follow?: boolean }) => {
+      const { id } = await forJob(name, options, (choice) =>
+        ask(globals, 'getJob', { ...choice, valueLength: VALUE_LENGTH_MAX }),
+      )
+      // A terminal would obey control characters.
+      const shown = (text: string) =>
+        process.stdout.isTTY ? text.replace(/[^\n\t]+/g, (part) => printable(part)) : text
+      let after: string | undefined
+      for (;;) {
+        const { output, job } = await call({ id, after, waitMs: options.follow ? WAIT_MS : 0 })
+        if (job !== undefined && !options.follow) return
+        if (job !== undefined && isJobEnd(job.state)) return checkDone(job)
+        for (const item of output) {
+          after = item.cursor
+          if (globals.json) await print(`${JSON.stringify(item)}\n`)
+          else if (item.type === 'chunk') await print(shown(chunkText(item.value)))
+          else reporter.warn('another attempt has replaced the output so far; it starts again')
+        }
+      }
+    },
+  })
+  addOwnerOptions(command)
+    .argument('<job>', JOB_HELP)
+    .option('-f, --follow', 'go on until the job has finished; fails if it is dead or cancelled')
 }
 
 function addUpdate(jobs: Command): void {

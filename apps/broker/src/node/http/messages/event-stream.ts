@@ -9,7 +9,17 @@ import type { RequestMemory } from '../fields/request-memory.js'
 import { problemJson } from '../problem.js'
 
 /** Interval between heartbeats. They show proxies that the stream is alive, and let the broker detect lost clients. */
-const HEARTBEAT_INTERVAL_MS = 15_000
+export const HEARTBEAT_INTERVAL_MS = 15_000
+
+/** The headers of an answer with server-sent events. */
+export const STREAM_HEADERS: Readonly<Record<string, string>> = {
+  'content-type': 'text/event-stream; charset=utf-8',
+  // A proxy that compresses would hold the events back.
+  'cache-control': 'no-store, no-transform',
+  // By default nginx buffers answers, so that events would arrive seconds late.
+  'x-accel-buffering': 'no',
+  connection: 'close',
+}
 
 /**
  * Limit of the messages and bytes that were delivered to a stream but not yet read by its client. Keeps slow readers
@@ -73,14 +83,7 @@ export class EventStream implements SubscriptionReader {
     this.#startOffset = startOffset
     this.#isStarted = true
     onStarted()
-    response.writeHead(200, {
-      'content-type': 'text/event-stream; charset=utf-8',
-      // A proxy that compresses would hold the events back.
-      'cache-control': 'no-store, no-transform',
-      // By default nginx buffers answers, so that events would arrive seconds late.
-      'x-accel-buffering': 'no',
-      connection: 'close',
-    })
+    response.writeHead(200, STREAM_HEADERS)
     // Sends an id at once, so that a client can reconnect at this position even if no message arrives for a long time.
     this.#write(`: connected\n${this.#idLine(startOffset - 1)}\n`)
     this.#heartbeat = setInterval(() => this.#beat(), HEARTBEAT_INTERVAL_MS)

@@ -49,6 +49,9 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'POST /v1/jobs': { body: { group: 'other', topic: 'a', body: 'a' } },
   'GET /v1/jobs': { query: '?group=other&name=n', before: jobAdded },
   'GET /v1/jobs/children': { query: '?group=other&name=n', before: jobAdded },
+  'GET /v1/jobs/chunks': { query: '?group=other&name=n', before: jobAdded },
+  'GET /v1/jobs/output': { query: '?group=other&name=n', before: jobAdded },
+  'POST /v1/jobs/output': { body: { id: 'f'.repeat(24), receipt: 'a', sequence: 0, chunks: [1] } },
   'DELETE /v1/jobs': { query: '?group=other&name=n', before: jobAdded },
   'GET /v1/jobs/counts': { query: '?queue=q' },
   'GET /v1/jobs/list': { query: '?queue=q' },
@@ -145,10 +148,10 @@ const OF_ANOTHER =
   /^(DELETE \/v1\/(sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens)|(\w+ \/v1\/jobs.*))$/
 /** A group, and a job that is asked for by its name, look missing to users who may not see their topics. */
 const HIDDEN =
-  /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
+  /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|chunks|output|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
 /** These check the right for each item, and answer for each; see `http-worker-handlers.test.ts`. */
 const BY_ITEM = /^POST \/v1\/groups\/(extend|settle)$/
-const NOTHING_THERE = /^DELETE \/v1\/(sessions|subscriptions)$/
+const NOTHING_THERE = /^(DELETE \/v1\/(sessions|subscriptions)|POST \/v1\/jobs\/output)$/
 
 const ALL = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
 
