@@ -56,6 +56,40 @@ test("the guide's page shows each notice of its user once, across restarts of se
   await expectAllShown()
 })
 
+test("the guide's page shows the exact output of a job across a reload, a retry and a restart", async ({ skip }) => {
+  skip(browserMissing !== undefined, browserMissing)
+  await using broker = await BrokerProcess.start()
+  await using browser = await launchBrowser()
+  await using mq = await connect(broker.url)
+  const { text } = blocksOf(readPage('docs/guides/queues/output.md'))[0]!
+  expect(text.trim().split('\n').length).toBeLessThanOrEqual(40)
+  // The handler writes a word for each signal, and its first attempt fails at the third.
+  const step = `await once(process, 'SIGUSR2'); if (job.attempt === 1 && word === 'arrives') throw new Error('failed')`
+  const stepwise = text.replace('await setTimeout(300)', `console.log(job.attempt + word); ${step}`)
+  const { origin, serve } = await serverOf(`${stepwise}process.on('SIGUSR2', () => {})`, broker)
+  const [server, page] = [await serve(), await browser.newPage()]
+  const expectShown = (shown: string) => expect.poll(() => page.locator('p').textContent()).toBe(shown)
+  const advance = async (waitingAt: string, shown: string) => {
+    await server.untilPrinted([waitingAt], 30_000)
+    server.signal('SIGUSR2')
+    await expectShown(shown)
+  }
+  await page.context().addCookies([{ name: 'session', value: 'demo', url: origin }])
+  await page.goto(`${origin}/ask`)
+  await advance('1This', 'This ')
+  await page.reload()
+  await advance('1answer', 'This answer ')
+  await advance('1arrives', '')
+  await advance('2This', 'This ')
+  await broker.kill()
+  await Promise.all([advance('2answer', 'This answer '), broker.restart()])
+  await advance('2arrives', 'This answer arrives ')
+  await advance('2slowly', 'This answer arrives slowly ')
+  await expect.poll(() => page.title()).toBe('done')
+  const { id } = await mq.queue('answers').add({ user: 'bob' })
+  expect((await page.request.get(`${origin}/output?job=${id}`)).status()).toBe(404)
+})
+
 test("the guide's page follows only its user's job, across restarts of broker and server", async ({ skip }) => {
   skip(browserMissing !== undefined, browserMissing)
   await using broker = await BrokerProcess.start()
