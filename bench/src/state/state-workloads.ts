@@ -5,6 +5,7 @@ import { delayed } from './delayed.js'
 import { growth } from './growth/growth.js'
 import { httpWorkers } from './http-workers.js'
 import { ids } from './ids.js'
+import { jobOutput, removedOutput } from './job-output.js'
 import { jobs } from './jobs.js'
 import { memory } from './memory.js'
 import { network } from './network.js'
@@ -36,6 +37,8 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   delayed,
   ids,
   jobs,
+  'job-output': jobOutput,
+  'removed-output': removedOutput,
   'queue-lists': queueLists,
   'waiting-jobs': (context) => waitingJobs(context, 0),
   'waiting-tenants': (context) => waitingJobs(context, 2_000),
