@@ -19,7 +19,7 @@ test('a worker whose output was discarded cannot finish the job under the next l
   const first = bench.start()
   bench.write(first, 0, ['a'])
   bench.crash()
-  bench.start()
+  bench.leave(bench.start().member)
   bench.crash()
   bench.rejoin(first)
   bench.settle(first.member, [first.handed])
