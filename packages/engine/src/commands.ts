@@ -102,6 +102,8 @@ export interface Commands {
 
 /** The commands as our own packages see them: none is missing. Add a command that users do not need here. */
 export interface InternalCommands extends Required<Commands> {
+  readonly taking: Commands['taking'] & Pick<HttpWorkerCommands, 'suspend'>
+  readonly jobUpdating: JobUpdater
   readonly outputReads: OutputReads
   readonly outputWrites: OutputWrites
 }

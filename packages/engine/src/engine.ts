@@ -177,6 +177,8 @@ export class Engine extends DeprecatedEngineMethods {
         awaitsEvents: (group) => events.areAwaited(group),
         copyDead: (...given) => this.#jobs.copies.ofDead(...given),
         cancelCopies: (...given) => this.#jobs.copies.cancelOf(...given),
+        prepareSuspension: (principal, group, offset, terms) =>
+          this.#jobs.suspender.prepare(principal, [{ ...terms, group, offset }]),
         changes: jobs,
       },
       calls: new IdempotentCalls({
@@ -230,6 +232,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#publisherRecorder,
       this.#idFilter,
       this.#jobs.enqueuer,
+      this.#jobs.suspender,
     )
     this.#fences = new Fences(this.#context, new OutboxLookback(this.#context, this.#consumerGroups, this.#reads))
     this.listing = new Listing(

@@ -504,6 +504,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isFollowUp: null,
       isUrgent: null,
       addedBy: null,
+      suspensions: null,
     },
   ],
   [
@@ -570,6 +571,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         otherJobs: null,
         clearsCheckpoint: null,
         output: null,
+        result: null,
         id: null,
         settings: null,
       },
@@ -681,6 +683,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         isFollowUp: null,
         isUrgent: null,
         addedBy: null,
+        suspensions: null,
       },
     },
   ],
@@ -716,13 +719,23 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isFollowUp: null,
       isUrgent: null,
       addedBy: null,
+      suspensions: null,
     },
   ],
   [
     'transact-fenced',
     {
       ...{ type: PacketType.TRANSACT, requestId: 45, acks: [], batches: [plainBatch(1)], isRepeated: null, call: CALL },
-      ...{ ids: null, jobs: null, results: null, fence: 2 ** 40, isFollowUp: null, isUrgent: null, addedBy: null },
+      ...{
+        ids: null,
+        jobs: null,
+        results: null,
+        fence: 2 ** 40,
+        isFollowUp: null,
+        isUrgent: null,
+        addedBy: null,
+        suspensions: null,
+      },
     },
   ],
   [
@@ -760,7 +773,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
   [
     'jobresp',
     {
-      ...{ type: PacketType.JOBRESP, requestId: 42, isCancelled: false, output: null },
+      ...{ type: PacketType.JOBRESP, requestId: 42, isCancelled: false, output: null, childCounts: null },
       jobs: [
         {
           ...{ id: JOB_ID, group: 'reports', topic: 'reports/sales', offset: 100, state: 'done', attempt: 1 },

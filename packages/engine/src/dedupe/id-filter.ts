@@ -317,7 +317,11 @@ export class IdFilter {
 
   /** Whether a message is delayed and not due at `atMs`. This includes messages that have not committed. */
   #isWaiting(offset: number, atMs: number): boolean {
-    return this.#pendingOffsets.has(offset) || this.#delayed.isWaiting(offset, atMs)
+    if (this.#pendingOffsets.has(offset)) return true
+    if (!this.#delayed.isWaiting(offset, atMs)) return false
+    // A suspended job has begun its work, so no later one replaces it.
+    const { jobs } = this.#context
+    return jobs.runs.of(offset) === undefined || jobs.get(offset)?.wait === undefined
   }
 
   #countUnknown(batches: readonly IdentifiedBatch[]): number {

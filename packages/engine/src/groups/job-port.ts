@@ -1,4 +1,5 @@
-import type { JobHolder, JobResult, JobTraits } from '@gomq/protocol/internal'
+import type { JobHolder, JobResult, JobTraits, SuspensionTerms } from '@gomq/protocol/internal'
+import type { Principal } from '../access/principal.js'
 import type { AwaitedRecord } from '../log/awaited-record.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -34,6 +35,12 @@ export interface JobPort {
   ): TakenChanges | undefined
   /** @internal Must be called just before dead messages run again. The end of their copies joins the next record. */
   cancelCopies(group: string, offsets: readonly number[]): void
+  /**
+   * @internal Checks that the job of a message can be suspended.
+   * @returns a function to call when the message is settled. Its records must be appended at once
+   * @throws GomqError
+   */
+  prepareSuspension(principal: Principal, group: string, offset: number, terms: SuspensionTerms): () => ControlRecord[]
   /** What the reports have changed. Groups store it in one atomic unit with their progress. */
   readonly changes: {
     readonly hasChanges: boolean

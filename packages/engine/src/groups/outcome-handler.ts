@@ -103,11 +103,12 @@ export class OutcomeHandler {
 
   /**
    * Handles SETTLE. The answer is sent when all changes have committed.
+   * @param packet   with `isSuspension` the messages are done, and their jobs are not
    * @param onNoted  called when the next record has all changes
    */
   settle(
     member: Member,
-    packet: Omit<SettlePacket, 'type' | 'subscriptionId'>,
+    packet: Omit<SettlePacket, 'type' | 'subscriptionId'> & { readonly isSuspension?: boolean | undefined },
     nowMs: number,
     onNoted?: () => void,
   ): void {
@@ -133,7 +134,7 @@ export class OutcomeHandler {
       const ranges = groupMessages.endRevoked(memberSet.release(member, handout, named))
       if ((outcome !== 'returned' || isPostponed) && run?.begunMs !== handedMs) run = this.runOf(member, handedMs)
       if (run !== undefined) member.handleProcessed(handout, ranges)
-      if (outcome === 'done') groupMessages.jobs.handleDone(ranges, run!, member.key, results)
+      if (outcome === 'done' && !packet.isSuspension) groupMessages.jobs.handleDone(ranges, run!, member.key, results)
       else groupMessages.jobs.handleLeft(ranges, run)
       if (returnCause) groupMessages.jobs.handleReturned(ranges, returnCause, run ?? this.runOf(member, handedMs))
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.
@@ -147,7 +148,7 @@ export class OutcomeHandler {
         this.#port.rates.refund(ranges, handedMs, groupMessages.ready.tenantQueues?.inWork)
       if (isPostponed && packet.pauses != null) this.#pause(packet.pauses, ranges, nowMs + delayMs)
       if (outcome === 'done') {
-        const count = countOf(ranges)
+        const count = packet.isSuspension ? 0 : countOf(ranges)
         counts.done += count
         groupMessages.capacityWaits.handleDone()
         if (count > 0) counts.failedBeforeDone = counts.failed

@@ -1,6 +1,11 @@
-import { BatchBuilder, type Crc32, type DecodedRecord, decodeMsgpack, encodeMsgpack } from '@gomq/protocol'
-import type { LoggedLine } from '@gomq/protocol/internal'
-import { type JobResult, NO_PRODUCER, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { BatchBuilder, type Crc32, type DecodedRecord, decodeMsgpack, encodeMsgpack, GomqError } from '@gomq/protocol'
+import {
+  JOB_CHECKPOINT_BYTES_MAX,
+  type JobResult,
+  type LoggedLine,
+  NO_PRODUCER,
+  RESULTS_PREFIX,
+} from '@gomq/protocol/internal'
 import type { TakenChanges } from '../groups/job-port.js'
 import { decodeControlBatch } from '../state/control-record.js'
 import {
@@ -25,10 +30,10 @@ export const RESULT_TTL_MS = 1
 interface PendingResult {
   readonly key: number
   readonly result: JobResult
-  readonly is: 'result' | 'failure' | 'line'
+  readonly is: 'result' | 'failure' | 'line' | 'checkpoint'
 }
 
-/** The results, failed attempts and lines that are in no batch yet. */
+/** The results, failed attempts, lines and checkpoints that are in no batch yet. */
 export class JobResults {
   /** Upper bound for their size in the log. */
   bytes = 0
@@ -99,6 +104,15 @@ export function resultsIn(
     updated.add(record.key)
     return [record.key, ...record.copies]
   })
+}
+
+/** @throws GomqError MESSAGE_TOO_LARGE */
+export function checkCheckpointSize({ byteLength }: Uint8Array): void {
+  if (byteLength > JOB_CHECKPOINT_BYTES_MAX)
+    throw new GomqError(
+      'MESSAGE_TOO_LARGE',
+      `the checkpoint has ${byteLength} bytes; the limit is ${JOB_CHECKPOINT_BYTES_MAX}`,
+    )
 }
 
 /** The batch that stores a checkpoint among the results of a group. */

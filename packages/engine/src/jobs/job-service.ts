@@ -10,6 +10,7 @@ import { verifyJobTable } from '../state/jobs/verify-job-table.js'
 import { pinnedOffsetsOf } from '../state/retention/retention-rules.js'
 import type { Timed } from '../time/timed.js'
 import { JobEnqueuer } from './adding/job-enqueuer.js'
+import { JobSuspender } from './flows/job-suspender.js'
 import { JobCancelling } from './job-cancelling.js'
 import { JobCapacity } from './job-capacity.js'
 import { JobSweeper } from './maintenance/job-sweeper.js'
@@ -39,6 +40,7 @@ import { StartableKeys } from './waiting/startable-keys.js'
 /** Joins the parts that handle jobs on the leader. */
 export class JobService {
   readonly enqueuer: JobEnqueuer
+  readonly suspender: JobSuspender
   readonly requests: JobRequests
   readonly queries: JobQueries
   readonly commands: JobCommands
@@ -93,6 +95,7 @@ export class JobService {
     this.#sweep = sweep
     this.#deadLimits = groups.deadLimits
     this.enqueuer = new JobEnqueuer(context, groups, ids, { parents, room, sweep })
+    this.suspender = new JobSuspender(context, { enqueuer: this.enqueuer, room, sweep })
     this.copies = new JobCopies(context, groups, this.enqueuer, room, records, cancelling)
     const redriving = { groups, waits, cancelling, copies: this.copies }
     this.moves = new JobMoves(context, redriving, reports)

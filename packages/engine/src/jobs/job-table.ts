@@ -82,6 +82,8 @@ export class JobTable {
   /** By id, the jobs that are withheld because a handler has given them back, and may still save. */
   readonly holds: Map<string, { readonly holder: JobHolder; readonly connectionId: number; release(): void }> =
     new Map()
+  /** @internal By key: the offset of a value that the job's worker has saved, until that has committed. */
+  readonly savedValues: Map<number, number> = new Map()
   /** By queue: when this leader has last cancelled a job because it had expired. */
   readonly expiredMs: Map<string, number> = new BoundedMap(GROUPS_MAX)
   /** Set before the first input. */
@@ -179,8 +181,9 @@ export class JobTable {
   /** The job of the group whose message is at this committed offset. */
   ofMessage(group: string, offset: number): JobRow | undefined {
     const job = this.at(offset)
-    // A requeued job waits under its key, which may be the offset of the message that it has left.
-    return job?.kind.group === group && job.offset === offset && job.stage !== 'delayed' ? job : undefined
+    // A requeued or suspended job waits under its key, which may be the offset of the message that it has left.
+    if (job === undefined || job.stage === 'delayed' || job.stage === 'blocked') return undefined
+    return job.kind.group === group && job.offset === offset ? job : undefined
   }
 
   /** See {@link EarlyDrops.has}. */
@@ -313,7 +316,11 @@ export class JobTable {
   takeChanges(first: number): TakenChanges | undefined {
     if (!this.hasChanges && !this.runs.hasChanges && !this.events.hasFailures) return undefined
     const noted = this.#unwritten
-    const locations: Record<'failure' | 'line', KeptLocation[]> = { failure: [], line: [] }
+    const locations: Record<'failure' | 'line' | 'checkpoint', KeptLocation[]> = {
+      failure: [],
+      line: [],
+      checkpoint: [],
+    }
     let next = first
     const batches = this.results.take(this.#nowMs(), this.#crc32, ({ key, result, is }) => {
       if (is !== 'result') locations[is].push([key, result.offset, next++])
@@ -328,6 +335,7 @@ export class JobTable {
     if (output !== undefined) records.push(...output.records)
     if (locations.failure.length > 0) records.push({ kind: 'jobsFailed', failures: locations.failure })
     if (locations.line.length > 0) records.push({ kind: 'jobsLogged', lines: locations.line })
+    for (const [key, offset, at] of locations.checkpoint) records.push({ kind: 'jobCheckpoint', key, offset, at })
     records.push(...this.#takeBlockedAgain(first), ...recordsOfPending(noted))
     const handleCommitted = () => {
       runs?.handleCommitted()

@@ -8,7 +8,7 @@ import {
   type TransactionAck,
   type TransactPacket,
 } from '@gomq/protocol'
-import { isBulk, JOB_ROWS_LEVEL, nounsOf } from '@gomq/protocol/internal'
+import { isBulk, JOB_ROWS_LEVEL, nounsOf, type Suspension } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { RefusedCalls } from '../calls/refused-calls.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
@@ -23,7 +23,9 @@ import type { ConsumerGroups, Membership } from '../groups/consumer-groups.js'
 import type { GroupCoordinator } from '../groups/group-coordinator.js'
 import type { JobBatch } from '../jobs/adding/job-batch.js'
 import type { CheckedJobs, JobEnqueuer } from '../jobs/adding/job-enqueuer.js'
+import type { JobSuspender } from '../jobs/flows/job-suspender.js'
 import { unappliedIn } from '../state/groups/setting-authors.js'
+import type { Job } from '../state/jobs/job.js'
 import type { AckHandler } from './ack-handler.js'
 import type { PublishHandler } from './publish-handler.js'
 import type { PublisherRecorder } from './publisher-recorder.js'
@@ -31,6 +33,11 @@ import { checkTransactionSize } from './transaction-limits.js'
 
 /** Where the messages of a transaction are stored. */
 export type Stored = Pick<TransactedPacket, 'baseOffsets' | 'duplicates' | 'knownJobs'>
+
+/** Messages of a group that a transaction settles. */
+interface HeldMessages extends TransactionAck, Membership {
+  readonly isSuspension?: boolean
+}
 
 /**
  * Handles TRANSACT. Stores batches atomically with their publisher's acknowledgements, which may be for groups or for
@@ -44,6 +51,7 @@ export class TransactionHandler {
   readonly #publisherRecorder: PublisherRecorder
   readonly #filter: IdFilter
   readonly #enqueuer: JobEnqueuer
+  readonly #suspender: JobSuspender
   readonly #refused: RefusedCalls
 
   constructor(
@@ -54,7 +62,9 @@ export class TransactionHandler {
     publisherRecorder: PublisherRecorder,
     filter: IdFilter,
     enqueuer: JobEnqueuer,
+    suspender: JobSuspender,
   ) {
+    this.#suspender = suspender
     this.#enqueuer = enqueuer
     this.#refused = new RefusedCalls(context)
     this.#context = context
@@ -67,7 +77,7 @@ export class TransactionHandler {
 
   /** @throws GomqError  nothing of the transaction is stored */
   transact(connection: Connection, packet: TransactPacket, nowMs: number): void {
-    if (packet.batches.length === 0 && packet.acks.every(({ messages }) => messages.length === 0))
+    if (packet.batches.length === 0 && settledBy(packet).every(({ messages }) => messages.length === 0))
       throw new GomqError('INVALID_ARGUMENT', 'the transaction is empty')
     // Repeats all checks, because the client may have lost a permission or a subscription meanwhile.
     const again = () => this.transact(connection, packet, this.#context.delivery.nowMs)
@@ -144,6 +154,7 @@ export class TransactionHandler {
       isFollowUp,
       isUrgent,
       addedBy,
+      suspensions,
     }: Omit<TransactPacket, 'type' | 'requestId'>,
     nowMs: number,
   ): { readonly given: JobBatch[]; readonly checked: CheckedJobs | undefined } {
@@ -170,10 +181,33 @@ export class TransactionHandler {
         isRelayed: fence != null,
         isFormChecked: this.#publishHandler.checkedAhead.delete(batch),
       }))
-    checkTransactionSize(given, { jobs, results }, this.#context.options.limits)
+    checkTransactionSize(given, { jobs, results, suspensions }, this.#context.options.limits)
     this.#filter.check(given, principal.user ?? null, nowMs, isBulk(jobs))
     const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0, connection, isFollowUp, isUrgent, addedBy }
-    return { given, checked: this.#enqueuer.check(principal, given, request, nowMs) }
+    // The search for a cycle needs to know each duplicate before anything is changed.
+    const isAcked = suspensions?.length
+      ? ({ kind, offset }: Job) => this.#isAmong(connection!, acks, kind.group, offset)
+      : undefined
+    return { given, checked: this.#enqueuer.check(principal, given, { ...request, isAcked }, nowMs) }
+  }
+
+  #isAmong(connection: Connection, acks: readonly TransactionAck[], group: string, offset: number): boolean {
+    return acks.some(
+      ({ subscriptionId, messages }) =>
+        this.#consumerGroups.membershipOf(connection, subscriptionId)?.coordinator.name === group &&
+        messages.some((from, i) => i % 3 === 1 && from <= offset && offset < messages[i + 1]!),
+    )
+  }
+
+  /** @throws GomqError  as {@link #checkHeld}, and INVALID_ARGUMENT */
+  #checkSuspended(connection: Connection, { acks, suspensions }: TransactPacket) {
+    return (suspensions ?? []).map((suspension) => {
+      const held = this.#checkHeld(connection, ackOf(suspension))
+      const group = held.coordinator.name
+      if (this.#isAmong(connection, acks, group, suspension.offset))
+        throw new GomqError('INVALID_ARGUMENT', 'the transaction both acknowledges and suspends a job')
+      return { ...held, ...suspension, group, isSuspension: true }
+    })
   }
 
   #store(connection: Connection, packet: TransactPacket, nowMs: number, reply: Reply<Stored>): void {
@@ -187,9 +221,12 @@ export class TransactionHandler {
       if (subscription === undefined) ofGroups.push(ack)
       else own.set(subscription, [...(own.get(subscription) ?? []), ...ack.messages])
     }
-    if (isRepeated && own.size === 0 && this.#confirm(connection, ofGroups, given.length, reply)) return
-    const done = ofGroups.map((ack) => this.#checkHeld(connection, ack))
+    const suspended = this.#checkSuspended(connection, packet)
+    if (isRepeated && own.size + suspended.length === 0 && this.#confirm(connection, ofGroups, given.length, reply))
+      return
+    const done = [...ofGroups.map((ack) => this.#checkHeld(connection, ack)), ...suspended]
     for (const [subscription, ranges] of own) this.#ackHandler.checkTransacted(subscription, ranges)
+    const suspend = suspended.length > 0 ? this.#suspender.prepare(principal, suspended, checked) : undefined
     this.#refused.storeBefore(connection, packet, nowMs)
     for (const { batch } of given) this.#publisherRecorder.sign(batch, connection, nowMs)
     const { records } = this.#consumerGroups
@@ -203,8 +240,16 @@ export class TransactionHandler {
         coordinator,
         release: coordinator.messages.locks.holdKeys(messages.filter((_, i) => i % 3 > 0)),
       }))
-    for (const { coordinator, member, messages } of done) {
-      const settled = { outcome: 'done', messages, delayMs: null, reason: null, requestId: 0, results } as const
+    for (const { coordinator, member, messages, isSuspension } of done) {
+      const settled = {
+        outcome: 'done',
+        messages,
+        delayMs: null,
+        reason: null,
+        requestId: 0,
+        results,
+        isSuspension,
+      } as const
       coordinator.outcomeHandler.settle(member, settled, nowMs)
       this.#consumerGroups.handOutLater(coordinator)
     }
@@ -216,7 +261,7 @@ export class TransactionHandler {
       duplicates: ids == null ? null : duplicates,
       knownJobs: knownJobs.length === 0 ? null : knownJobs,
     }
-    const more = [...cursors, ...filtered.records, ...recordsOf(reply, stored)]
+    const more = [...cursors, ...filtered.records, ...(suspend?.() ?? []), ...recordsOf(reply, stored)]
     // Only duplicates, of a client that wants no answer remembered.
     if (filtered.batches.length + more.length + done.length === 0)
       return this.#context.queue.whenCommitted(() => reply(stored))
@@ -232,10 +277,10 @@ export class TransactionHandler {
   }
 
   /** Whether the transaction must wait for a pending change or cancellation. If so, `again` is called afterwards. */
-  #defers(connection: Connection, { requestId, acks }: TransactPacket, again: () => void): boolean {
-    const later = () => answerErrors(this.#context, connection.id, requestId, again)
+  #defers(connection: Connection, packet: TransactPacket, again: () => void): boolean {
+    const later = () => answerErrors(this.#context, connection.id, packet.requestId, again)
     const { state, queue } = this.#context
-    return acks.some(({ subscriptionId, messages }) => {
+    return settledBy(packet).some(({ subscriptionId, messages }) => {
       const coordinator = this.#consumerGroups.membershipOf(connection, subscriptionId)?.coordinator
       if (coordinator === undefined) return false
       // A refusal lets the client give the message up, so the cancellation must be safe first.
@@ -251,7 +296,7 @@ export class TransactionHandler {
    * Checks that the connection still holds the messages.
    * @throws GomqError NO_SUCH_SUBSCRIPTION, MESSAGE_REASSIGNED, JOB_CANCELLED
    */
-  #checkHeld(connection: Connection, { subscriptionId, messages }: TransactionAck): TransactionAck & Membership {
+  #checkHeld(connection: Connection, { subscriptionId, messages }: TransactionAck): HeldMessages {
     const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
     if (membership === undefined)
       throw new GomqError(
@@ -306,6 +351,15 @@ export class TransactionHandler {
     this.#context.queue.whenCommitted(() => reply({ baseOffsets: Array<Offset>(batchCount).fill(NO_OFFSET) }))
     return true
   }
+}
+
+/** The messages that a transaction acknowledges, or whose jobs it suspends. */
+function settledBy({ acks, suspensions }: TransactPacket): readonly TransactionAck[] {
+  return suspensions ? [...acks, ...suspensions.map(ackOf)] : acks
+}
+
+function ackOf({ subscriptionId, handout, offset }: Suspension): TransactionAck {
+  return { subscriptionId, messages: [handout, offset, offset + 1] }
 }
 
 /** The first cancelled message among these triples of handout, first offset and end. */

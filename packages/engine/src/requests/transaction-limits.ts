@@ -1,7 +1,7 @@
 import { frameBytesMaxFor, GomqError, TRANSACTION_BATCHES_MAX, type TransactPacket } from '@gomq/protocol'
-import { BULK_BYTES_MAX, isBulk } from '@gomq/protocol/internal'
+import { BULK_BYTES_MAX, isBulk, TRANSACTION_CHILDREN_MAX } from '@gomq/protocol/internal'
 import type { EngineOptions } from '../engine-options.js'
-import { bytesOfResult } from '../jobs/job-results.js'
+import { bytesOfResult, RESULT_OVERHEAD_BYTES } from '../jobs/job-results.js'
 import { checkUnitBytes } from '../log/commit-queue.js'
 
 /** The largest bulk as a share of the budget. While it is received and written, it is in memory about three times. */
@@ -18,13 +18,17 @@ export function bulkBytesMaxOf({
 /** @throws GomqError LIMIT_EXCEEDED  the transaction is too large for one atomic unit, or for this broker */
 export function checkTransactionSize(
   given: readonly { readonly batch: Uint8Array; readonly topic: string }[],
-  { jobs, results }: Pick<TransactPacket, 'jobs' | 'results'>,
+  { jobs, results, suspensions }: Pick<TransactPacket, 'jobs' | 'results' | 'suspensions'>,
   limits: EngineOptions['limits'],
 ): void {
   const parts = [
     ...given.map(({ batch }) => batch),
     ...(results ?? []).map((result) => ({ byteLength: bytesOfResult(result) })),
+    ...(suspensions ?? []).map(({ checkpoint }) => ({ byteLength: RESULT_OVERHEAD_BYTES + (checkpoint?.length ?? 0) })),
   ]
+  const children = suspensions?.reduce((sum, { after }) => sum + after.length, 0) ?? 0
+  if (children > TRANSACTION_CHILDREN_MAX)
+    refuse(`the suspended jobs have ${children} children; the limit is ${TRANSACTION_CHILDREN_MAX}`)
   const frameBytesMax = frameBytesMaxFor(limits.messageBytesMax)
   if (
     given.some(({ batch }) => batch.byteLength > frameBytesMax) ||

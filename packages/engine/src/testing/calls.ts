@@ -44,6 +44,14 @@ export type Outcome =
   | { readonly is: 'returned'; readonly delayMs: number | null; readonly pauses?: 'group' | 'tenant' }
   | { readonly is: 'handedOver' }
 
+/** What a running job waits for. `children` are added in the same transaction, and `after` may name them. */
+export interface Waiting {
+  readonly children: readonly NewJob[]
+  readonly after: readonly number[]
+  readonly onChildFailure: StoppingRule | undefined
+  readonly checkpoint: string | undefined
+}
+
 /** Chooses jobs. No states: all. `error` is a part of the last error. */
 export interface Filter {
   readonly states: readonly JobState[]
@@ -99,6 +107,7 @@ export interface QueueCalls {
   /** @returns the number of changed jobs */
   changeAll(action: Action | 'cancel', filter: Filter): number
   update(id: number, update: Update): void
+  complete(id: number, result: string | null): void
   configure(settings: Settings): void
   /** @param tenant  undefined: the whole queue */
   pause(isPaused: boolean, tenant?: string): void
@@ -114,6 +123,8 @@ export interface QueueCalls {
   /** The same worker saves a checkpoint. */
   saveCheckpoint(id: number, checkpoint: string): void
   settle(id: number, outcome: Outcome): void
+  /** @returns what {@link add} returns for the children */
+  suspend(id: number, waiting: Waiting): (number | null)[]
 
   status(id: number): Status
   get(id: number): Details

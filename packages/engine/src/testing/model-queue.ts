@@ -10,7 +10,7 @@ import {
 import { CAUSES } from '../groups/failures/causes.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import type { CancelReason } from '../state/jobs/job.js'
-import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
+import type { Waiting, Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 import type { Breach } from './rules.js'
 import { checkPlace, countPass, noteOutcome } from './turns.js'
@@ -82,7 +82,7 @@ export class ModelQueue implements QueueCalls {
     if (unique !== undefined) return this.rows.findLast((row) => row.unique === unique && takesName(row))
     const known = this.#ids.get(dedupeId)
     if (known === undefined || replace) return undefined
-    return isEarly(known.row) || (!known.row.replace && this.now.ms < known.untilMs) ? known.row : undefined
+    return holdsId(known.row) || (!known.row.replace && this.now.ms < known.untilMs) ? known.row : undefined
   }
 
   #insert(job: NewJob): Row {
@@ -95,7 +95,7 @@ export class ModelQueue implements QueueCalls {
     }
     let untilMs = this.now.ms + (job.replace ? (job.maxWaitMs ?? NEVER) : (job.dedupeMs ?? DEDUPE_MS_DEFAULT))
     const known = this.#ids.get(job.dedupeId)
-    if (job.replace && known !== undefined && isEarly(known.row)) {
+    if (job.replace && known !== undefined && holdsId(known.row)) {
       this.#cancel(known.row, 'notPublished')
       if (known.row.replace && job.maxWaitMs !== undefined) untilMs = Math.min(untilMs, known.untilMs)
     }
@@ -201,7 +201,9 @@ export class ModelQueue implements QueueCalls {
   #holdsUp(other: Row, row: Row): boolean {
     const hasKey = row.key !== undefined && other.key === row.key
     if (other.isRunning) return hasKey || (row.unique !== undefined && other.unique === row.unique)
-    return hasKey && isWaiting(other) && this.#shareLine(other, row) && this.#isBefore(other, row)
+    // A parent that waits for a retried child gives up its turn, because that child may be behind it.
+    if (!hasKey || (other.dueMs <= this.now.ms && this.#waitsForChild(other))) return false
+    return isWaiting(other) && this.#shareLine(other, row) && this.#isBefore(other, row)
   }
 
   #shareLine(a: Row, b: Row): boolean {
@@ -262,6 +264,25 @@ export class ModelQueue implements QueueCalls {
     if (outcome.is === 'dead' || failures >= maxAttempts!) return this.#end(row, 'dead')
     this.#publish('failed', row)
     this.#wait(row, outcome.delayMs ?? delayOf(retry!, failures))
+  }
+
+  /** The job becomes a parent as if it were added now. Each child's name is judged while the job still runs. */
+  suspend(id: number, { children, after: named, onChildFailure, checkpoint }: Waiting): (number | null)[] {
+    const [row, rows] = [this.#row(id), [...this.rows]]
+    this.save(id)
+    for (const child of named) if (!children.some((job) => job.id === child)) this.#row(child)
+    const added = this.add(children)
+    const after = named.map((child) => added[children.findIndex((job) => job.id === child)] ?? child)
+    if (this.#withAncestors(row).some((each) => after.includes(each.id))) {
+      this.rows = rows
+      refuse('INVALID_ARGUMENT')
+    }
+    this.#requeue(Object.assign(row, { state: 'blocked', attempt: 0, isRunning: false }), 0)
+    Object.assign(row, { after, borrowed: after.filter((child) => !named.includes(child)), onChildFailure })
+    Object.assign(row, { retriedAfter: 0, losses: 0, returns: 0, passes: undefined })
+    row.checkpoint = checkpoint ?? row.checkpoint
+    this.#lastStep = this.now
+    return added
   }
 
   /** The attempt does not count. */
@@ -336,13 +357,19 @@ export class ModelQueue implements QueueCalls {
     this.#forgetRemoved()
   }
 
+  complete(id: number, result: string | null): void {
+    const row = this.#row(id)
+    if (!isOpen(row) || row.isRunning) refuse('WRONG_JOB_STATE')
+    this.#end(row, 'done', { result })
+  }
+
   startOver(id: number): void {
     this.change('retry', id)
     this.#row(id).checkpoint = undefined
   }
 
   #forgetRemoved(): void {
-    for (const row of this.rows.toReversed())
+    for (const row of this.#parentsFirst)
       if (row.isRemoved && this.#allows('remove', row)) this.#change('remove', row)
   }
 
@@ -399,9 +426,10 @@ export class ModelQueue implements QueueCalls {
       return this.list(filter, true).filter(({ id }) => this.cancel(id)).length
     }
     let count = 0
-    for (const { id } of this.list(filter, true)) {
-      if (!this.#allows(action, this.#row(id))) continue
-      this.#change(action, this.#row(id))
+    const chosen = this.list(filter, true).map(({ id }) => id)
+    for (const row of this.#parentsFirst) {
+      if (!chosen.includes(row.id) || !this.#allows(action, row)) continue
+      this.#change(action, row)
       count++
     }
     return count
@@ -453,7 +481,7 @@ export class ModelQueue implements QueueCalls {
   /** Takes all steps that are due. */
   catchUp(): void {
     const open = this.rows.filter(isOpen)
-    for (const row of this.rows) {
+    for (const row of this.#parentsFirst.toReversed()) {
       if (row.state === 'blocked' && this.#fatalChildrenOf(row).length > 0) this.#failByChild(row)
       if (row.state === 'delayed' || (row.state === 'blocked' && !this.#waitsForChild(row))) this.#wait(row)
       if (isWaiting(row) && this.hasExpired(row)) this.#expire(row)
@@ -484,7 +512,7 @@ export class ModelQueue implements QueueCalls {
     const isDead = (row: Row) => row.state === 'dead' && !row.isDiscarded && !this.#isNeeded(row)
     const { rows } = this
     for (const row of this.#surplus(isDead, dead.count, () => dead.ms)) row.isDiscarded = true
-    for (const row of this.rows.toReversed()) if (row.isDiscarded && this.#mayForget(row)) this.#forget(row)
+    for (const row of this.#parentsFirst) if (row.isDiscarded && this.#mayForget(row)) this.#forget(row)
     // The children of a forgotten parent count from now on.
     if (this.rows !== rows) this.#keepDead()
   }
@@ -547,7 +575,7 @@ export class ModelQueue implements QueueCalls {
     if (!hasWorker && running.length === 0) return ['noWorker']
     const ofKey = this.rows.filter((other) => other !== row && row.key !== undefined && other.key === row.key)
     const holders = ofKey.filter(
-      (other) => this.#holdsUp(other, row) || (isWaiting(other) && !this.#shareLine(other, row)),
+      (other) => this.#holdsUp(other, row) || (isWaiting(other) && (!this.#shareLine(other, row) || this.#waitsForChild(other))),
     )
     const slot =
       tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)
@@ -704,6 +732,16 @@ export class ModelQueue implements QueueCalls {
     return this.rows.filter((parent) => parent.after?.includes(id) && (isOpen(parent) || parent.state === 'dead'))
   }
 
+  /** The job after all that wait for it. */
+  #withAncestors(row: Row): Row[] {
+    return [...new Set(this.#parentsOf(row).flatMap((parent) => this.#withAncestors(parent))), row]
+  }
+
+  /** Otherwise the newest first. */
+  get #parentsFirst(): Row[] {
+    return [...new Set(this.rows.toReversed().flatMap((row) => this.#withAncestors(row)))]
+  }
+
   #isNeeded(row: Row): boolean {
     return this.#parentsOf(row).length > 0
   }
@@ -711,12 +749,11 @@ export class ModelQueue implements QueueCalls {
   /** Those that no other parent needs. */
   #descendantsOf(root: Row): Row[] {
     const flow = [root]
-    for (const row of this.rows.toReversed())
-      if (
-        flow.some(({ after, borrowed }) => after?.includes(row.id) && !borrowed?.includes(row.id)) &&
-        this.#parentsOf(row).every((each) => flow.includes(each))
-      )
-        flow.push(row)
+    const joins = (row: Row) =>
+      !flow.includes(row) &&
+      flow.some(({ after, borrowed }) => after?.includes(row.id) && !borrowed?.includes(row.id)) &&
+      this.#parentsOf(row).every((each) => flow.includes(each))
+    for (let row = this.rows.findLast(joins); row; row = this.rows.findLast(joins)) flow.push(row)
     return flow.slice(1)
   }
 
@@ -735,6 +772,11 @@ export class ModelQueue implements QueueCalls {
     const haveWaited = (a.delayMs ?? a.after ?? b.delayMs ?? b.after) !== undefined
     return haveWaited ? this.#choice(a.id)!.offset < this.#choice(b.id)!.offset : a.id < b.id
   }
+}
+
+/** Whether a job keeps its `dedupeId` beyond `dedupeMs`, and can be replaced. A suspended one has begun its work. */
+function holdsId(row: Row): boolean {
+  return isEarly(row) && !row.hadRun
 }
 
 /** Without the jitter, which may shorten a backoff by half. */

@@ -39,7 +39,7 @@ export interface Row extends NewJob {
   hasSeenLaterPause?: boolean
   /** Whether an SQS worker has its running or last attempt. */
   isReceived?: boolean
-  /** Whether it had run before an update gave it a new place. */
+  /** Whether it had run before an update or a suspension gave it a new place. */
   hadRun?: boolean
   /** Whether it had its place under fair shares. Ending them gives a key's jobs of different tenants no order. */
   hadFairShare?: boolean

@@ -15,9 +15,6 @@ const TINY_LIMITS: Limits = {
   backlogLimits: { groupQueueRangesMax: 2, groupCrowdedRanges: 2 },
 }
 
-/** After this many rounds without a start, at the end of a program, all delays are over. */
-const STUCK_WAITS = 50
-
 const DELETED = { is: 'done', result: null } as const
 const RELEASED = { is: 'retry', error: 'visible again', delayMs: 0 } as const
 
@@ -152,25 +149,11 @@ class Comparison {
       else {
         this.#removeFailedChildren()
         this.#wait()
-        if (++waits >= STUCK_WAITS) this.#endDeadlock()
+        waits++
       }
       this.#rest()
     }
     assert.fail('some jobs never end')
-  }
-
-  /** Notes a parent and a child that wait for each other, and cancels the parent, so that all other jobs can end. */
-  #endDeadlock(): void {
-    const { rows, breaches } = this.#model
-    for (const child of rows.filter((row) => isOpen(row) && row.key !== undefined && row.queued !== undefined)) {
-      const parent = rows.find(
-        (row) => row.state === 'queued' && row.key === child.key && row.after?.includes(child.id),
-      )
-      if (parent === undefined) continue
-      const text = `job ${child.id} and its parent ${parent.id} wait for each other`
-      breaches.push({ rule: 'a retried child does not wait for the key of its parent', text })
-      this.#both('cancel', parent.id)
-    }
   }
 
   #removeFailedChildren(): void {
@@ -260,6 +243,13 @@ class Comparison {
       case 'settle':
         if (step.does === 'work') this.#startWorker()
         return this.#withJob(step.job, isRunning, (id) => this.#settle(id, step.outcome))
+      case 'suspend':
+        this.#startWorker()
+        return this.#withJob(step.job, isRunning, (id) => this.#suspend(id, step))
+      case 'complete':
+        // Other jobs may pass this one meanwhile.
+        engine.stopIdleWorker()
+        return this.#mayExpire || this.#both('complete', this.#anyJob(step.job, isOpen), step.result)
       case 'churn':
         return this.#churn(step)
       case 'log':
@@ -388,6 +378,15 @@ class Comparison {
       else if (!settings.tenants) outcome = { ...outcome, pauses: 'group' }
     }
     this.#both('settle', id, outcome)
+  }
+
+  #suspend(id: number, { jobs, others, onChildFailure, checkpoint }: Extract<Step, { does: 'suspend' }>): void {
+    // The model cannot take a `dedupeId` back if it finds a cycle.
+    const children = this.#jobsOf(jobs.map(({ dedupeId: _, dedupeMs, replace, maxWaitMs, ...job }) => job))
+    const after = [...children.map((job) => job.id), ...others.map((n) => this.#withJob(n, Boolean, Number)!)]
+    // It could get the job's slot before the children have committed.
+    this.#engine.stopIdleWorker()
+    this.#both('suspend', id, { children, after, onChildFailure, checkpoint })
   }
 
   /** The open jobs keep coming back. Jobs that are added meanwhile succeed. */

@@ -12,35 +12,13 @@ import {
   PacketType,
   topicOf,
 } from '@gomq/protocol'
-import {
-  columnOf,
-  type DescribedJob,
-  JOB_STATES,
-  type JobHolder,
-  type JobreqPacket,
-  type JobState,
-  type JobWaitReason,
-  jobTopicOf,
-  type ListedJob,
-  type QueuereqPacket,
-  tenantLevelOf,
-} from '@gomq/protocol/internal'
+import { type Suspension, columnOf, type DescribedJob, JOB_STATES, type JobHolder, type JobreqPacket, type JobState, type JobWaitReason, jobTopicOf, type ListedJob, type QueuereqPacket, tenantLevelOf } from '@gomq/protocol/internal'
 import type { InternalCommands } from '../../src/commands.js'
 import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../src/jobs/operating/job-queries.js'
 import { storedRecord } from '../../src/log/stored-record.js'
-import type {
-  Action,
-  Details,
-  Filter,
-  NewJob,
-  Outcome,
-  QueueCalls,
-  Settings,
-  Status,
-  Update,
-} from '../../src/testing/calls.js'
+import type { Waiting, Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from '../../src/testing/calls.js'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
 import { CALLER, idOf, numberOf } from '../support/job-bench.js'
@@ -97,12 +75,16 @@ export class EngineQueue implements QueueCalls {
   }
 
   add(jobs: readonly NewJob[], group: string = QUEUE): (number | null)[] {
+    return this.#transact(jobs, group, CALLER)
+  }
+
+  #transact(jobs: readonly NewJob[], group: string, from: number, suspensions?: Suspension[]): (number | null)[] {
     for (const job of jobs) this.#added.set(job.id, job)
     // Clients of this release and of 0.5.0 take turns.
-    const hasColumns = group === QUEUE && jobs[0]!.id % 3 > 0
+    const hasColumns = group === QUEUE && (jobs[0]?.id ?? 0) % 3 > 0
     const batches = inBatches(jobs, hasColumns)
-    const { knownJobs } = this.#request(PacketType.TRANSACTED, true, () => ({
-      ...{ type: PacketType.TRANSACT, acks: [] },
+    const make = () => ({
+      ...{ type: PacketType.TRANSACT, acks: [], suspensions },
       batches: batches.map((alike) => this.#batchOf(group, alike, hasColumns)),
       ids: batches.map((alike) => {
         const {
@@ -133,7 +115,8 @@ export class EngineQueue implements QueueCalls {
             : null,
         }
       }),
-    }))
+    })
+    const { knownJobs } = this.#request(PacketType.TRANSACTED, true, make, from)
     return jobs.map(({ id }) => {
       const earlier = knownJobs?.find((_, i) => i % 2 === 1 && knownJobs[i - 1] === idOf(id)) ?? idOf(id)
       return earlier === '' ? null : Number.parseInt(earlier, 16)
@@ -164,6 +147,10 @@ export class EngineQueue implements QueueCalls {
 
   change(action: Action, id: number, withChildren = false): void {
     this.#askQueue(action, { id: idOf(id), withChildren })
+  }
+
+  complete(id: number, result: string | null): void {
+    this.#askQueue('complete', { id: idOf(id), result: result === null ? null : utf8(result) })
   }
 
   startOver(id: number): void {
@@ -361,6 +348,20 @@ export class EngineQueue implements QueueCalls {
     })
     this.#until(() => this.bench.takeSettled(connection)[0])
     if (this.#jobsOf(connection).length === 0) this.bench.sendLeave(connection)
+  }
+
+  suspend(id: number, { children, after, onChildFailure, checkpoint }: Waiting): (number | null)[] {
+    const { connection, job } = this.#workers.get(id)!
+    const suspension = {
+      ...{ subscriptionId: 1, handout: job.handout, offset: job.offset, after: after.map(idOf), borrowed: [] },
+      onChildFailure: onChildFailure ?? null,
+      checkpoint: checkpoint === undefined ? null : utf8(checkpoint),
+    }
+    const added = this.#transact(children, QUEUE, connection, [suspension])
+    this.#added.set(id, { ...this.#added.get(id)!, after })
+    this.#workers.delete(id)
+    if (this.#jobsOf(connection).length === 0) this.bench.sendLeave(connection)
+    return added
   }
 
   /** The process of the job's worker dies. @returns all jobs that it ran */
@@ -637,7 +638,7 @@ export class EngineQueue implements QueueCalls {
       for (let left = this.crashesAfter; left > 0; left--) this.#turn()
       this.crashesAfter = undefined
       this.crash()
-      from = CALLER
+      if (this.#jobsOf(from).length === 0) from = CALLER
       send()
     }
     const answer = this.#until(() =>

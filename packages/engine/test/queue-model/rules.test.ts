@@ -29,7 +29,7 @@ const breachOf = (rule: string) => breaches.find((breach) => breach.rule === rul
 
 // Any other error fails this hook, so `test.fails` cannot take it for a known fault.
 beforeAll(() => {
-  breaches.push(...compare(laterPause, RULES), ...compare(retriedChild, RULES))
+  breaches.push(...compare(laterPause, RULES))
   const isMissing = () => !Object.keys(KNOWN_FAULTS).every(breachOf)
   for (let i = 0; i < (isMissing() ? SEEDS.most : SEEDS.least); i++) {
     const [program] = fc.sample(longJobPrograms, { seed: SEEDS.first + i, numRuns: 1, unbiased: true })
@@ -43,3 +43,5 @@ for (const rule of RULES) {
   if (rule in KNOWN_FAULTS) test.fails(`${rule} (known fault: ${KNOWN_FAULTS[rule]})`, check)
   else test(rule, check)
 }
+
+test('a retried child does not wait for the key of its parent', () => expect(compare(retriedChild)).toEqual([]))

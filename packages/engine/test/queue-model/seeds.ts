@@ -2,7 +2,7 @@ import { seedsOf } from '@gomq/test-support/seeds'
 import fc from 'fast-check'
 import { test } from 'vitest'
 import { compare } from './comparison.js'
-import { churnPrograms, longJobPrograms, programs, sqsPrograms } from './steps.js'
+import { waitingPrograms, churnPrograms, longJobPrograms, programs, sqsPrograms } from './steps.js'
 
 /** Declares tests of random programs for each seed. Shrinking is slow, so only a single seed gets it. */
 export function testSeeds(first: number, count: number): void {
@@ -18,5 +18,6 @@ export function testSeeds(first: number, count: number): void {
   test.for(seeds)('a queue does what its model does: GOMQ_SEED=%i', (seed) => check(seed, programs, 15))
   test.for(seeds)('it does so with SQS workers too: GOMQ_SEED=%i', (seed) => check(seed, sqsPrograms, 8))
   test.for(seeds)('it does so with hand-overs and pauses: GOMQ_SEED=%i', (seed) => check(seed, longJobPrograms, 4))
+  test.for(seeds)('it does so with suspended jobs: GOMQ_SEED=%i', (seed) => check(seed, waitingPrograms, 6))
   test.for(seeds)('each job gets its turn: GOMQ_SEED=%i', (seed) => check(seed, churnPrograms, 4))
 }

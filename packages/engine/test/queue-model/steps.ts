@@ -1,6 +1,6 @@
 import { JOB_STATES } from '@gomq/protocol/internal'
 import fc from 'fast-check'
-import type { Action, Filter, NewJob, Outcome, Settings, Update } from '../../src/testing/calls.js'
+import type { Waiting, Action, Filter, NewJob, Outcome, Settings, Update } from '../../src/testing/calls.js'
 
 /**
  * Time passes in rounds of this many ms. Calls come at the start of a round, and every timer ends a few seconds into
@@ -21,6 +21,8 @@ export type Deed =
   | { readonly does: 'cancelFlow' | 'removeFlow' | 'removeChild' | 'addSlots' | 'replaceWorker'; readonly job: number }
   | { readonly does: 'receive' | 'release' | 'delete' | 'deleteLate'; readonly job: number }
   | { readonly does: 'saveCheckpoint' | 'startOver'; readonly job: number }
+  | { readonly does: 'complete'; readonly job: number; readonly result: string | null }
+  | SuspendDeed
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
   | { readonly does: 'changeAll'; readonly action: Action | 'cancel'; readonly filter: Filter }
@@ -40,6 +42,14 @@ export type Deed =
         | 'snapshot'
         | 'clean'
     }
+
+/** A running job waits for new `jobs`, and for `others` that exist. */
+interface SuspendDeed extends Pick<Waiting, 'onChildFailure' | 'checkpoint'> {
+  readonly does: 'suspend'
+  readonly job: number
+  readonly jobs: readonly JobPlan[]
+  readonly others: readonly number[]
+}
 
 /** One step of a program. */
 export type Step = Deed & {
@@ -245,13 +255,9 @@ const LEFT_OUT = [
   ['dedupeId', 'dedupeMs', 'replace', 'maxWaitMs'],
 ]
 
-/** Random programs. Each uses only some of the options, or hardly any two jobs would be alike. */
-export const programs: fc.Arbitrary<Program> = record({
-  steps: weighted(
-    [3, fc.array(step, { maxLength: 80, size: 'max' })],
-    [1, fc.array(flowStep, { maxLength: 50, size: 'max' })],
-    [2, fc.array(crashStep, { maxLength: 40, size: 'max' })],
-  ),
+/** Each program uses only some of the options, or hardly any two jobs would be alike. */
+const programsOf = (someSteps: fc.Arbitrary<Step[]>): fc.Arbitrary<Program> => record({
+  steps: someSteps,
   used: fc.subarray(LEFT_OUT),
   settings: record<Settings>({
     maxAttempts,
@@ -265,6 +271,35 @@ export const programs: fc.Arbitrary<Program> = record({
   const plain = (plan: JobPlan) => Object.fromEntries(Object.entries(plan).filter(([key]) => !unused.includes(key)))
   return { ...program, steps: steps.map((each) => ('jobs' in each ? { ...each, jobs: each.jobs.map(plain) } : each)) }
 })
+
+/** Random programs. */
+export const programs: fc.Arbitrary<Program> = programsOf(weighted(
+    [3, fc.array(step, { maxLength: 80, size: 'max' })],
+    [1, fc.array(flowStep, { maxLength: 50, size: 'max' })],
+    [2, fc.array(crashStep, { maxLength: 40, size: 'max' })],
+  ))
+
+const suspend = stepOf('suspend', {
+  job,
+  jobs: fc.array(someOf(3, OPTIONS), { maxLength: 2 }),
+  others: fc.oneof(of([]), fc.array(job, { maxLength: 2 })),
+  onChildFailure: of(undefined, undefined, 'wait', 'fail'),
+  checkpoint: of(undefined, ...NAMES),
+})
+const waitingStep = weighted(
+  [8, step],
+  [5, flowStep],
+  [2, crashStep],
+  [6, suspend],
+  [3, stepOf('complete', { job, result: of(null, 'answer') })],
+  [3, stepOf('work', { job, outcome })],
+  [2, fc.oneof(stepOf('crash'), stepOf('snapshot'), stepOf('clean'))],
+)
+
+/** Random programs whose jobs are suspended, and are completed from outside. */
+export const waitingPrograms: fc.Arbitrary<Program> = programsOf(
+  fc.tuple(stepOf('add', { jobs }), fc.array(waitingStep, { maxLength: 50, size: 'max' })).map((steps) => steps.flat()),
+)
 
 const sqsJob = someOf<JobPlan>(3, [
   record({ maxAttempts: of(9) }),

@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|usersFile)/.test(
+      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|usersFile)/.test(
         kind,
       ),
   ).map((record) => control(record)),

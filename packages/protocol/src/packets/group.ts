@@ -52,6 +52,7 @@ import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { type Durability, durability } from './publish.js'
 import { type StartPosition, startPosition } from './subscribe.js'
+import { type Suspension, suspensionsField } from './suspension.js'
 
 /** The feature that a client must request in CONNECT to use the packets below. */
 export const GROUPS_FEATURE = 'groups'
@@ -363,6 +364,8 @@ export interface TransactPacket {
   readonly isUrgent?: boolean | null | undefined
   /** The messages whose handlers add the jobs. A full broker keeps the jobs while one of these is in work. */
   readonly addedBy?: RunningMessages | null | undefined
+  /** With the feature `job-waits`: the running jobs that now wait for others. They are not among the `acks`. */
+  readonly suspensions?: Suspension[] | null | undefined
 }
 
 /** The transaction is safe. */
@@ -579,6 +582,7 @@ export const TRANSACT: PacketTable<TransactPacket> = {
     isFollowUp: addedLater(bool),
     isUrgent: addedLater(bool),
     addedBy: addedLater(running),
+    suspensions: addedLater(suspensionsField),
   },
 }
 

@@ -250,6 +250,8 @@ export interface JobrespPacket {
   readonly isCancelled: boolean
   /** For `output`, in place of the job. */
   readonly output?: OutputPage | null | undefined
+  /** For the `status` of a parent: how many of the children that the user may see are in each state. */
+  readonly childCounts?: number[] | null | undefined
 }
 
 const counter = integer(0, Number.MAX_SAFE_INTEGER)
@@ -356,5 +358,6 @@ export const JOBRESP: PacketTable<JobrespPacket> = {
     jobs: list(nullable(listedJobField), LISTED_JOBS_MAX),
     isCancelled: bool,
     output: addedLater(outputPageField),
+    childCounts: addedLater(list(u32, JOB_STATES.length)),
   },
 }

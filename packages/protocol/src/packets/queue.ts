@@ -49,6 +49,7 @@ const ACTIONS = [
   'hold',
   'unhold',
   'write',
+  'complete',
 ] as const
 
 /** The most names of queues in a packet. */
@@ -153,6 +154,8 @@ export interface LoggedLine {
  *
  * With the feature `job-output`, a `holder` sends `write` to add to the output of its job. It waits for the answer
  * before it sends a checkpoint or an outcome.
+ *
+ * With the feature `job-waits`, `complete` makes the waiting job with the `id` done.
  */
 export interface QueuereqPacket {
   readonly type: typeof PacketType.QUEUEREQ
@@ -186,6 +189,8 @@ export interface QueuereqPacket {
   readonly clearsCheckpoint?: boolean | null | undefined
   /** For `write`. */
   readonly output?: OutputWrite | null | undefined
+  /** For `complete`, as msgpack. */
+  readonly result?: Uint8Array | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -301,6 +306,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     otherJobs: addedLater(list(tuple<HeldJob>({ id: text(JOB_NAME_BYTES_MAX), handout: counter }), LISTED_JOBS_MAX)),
     clearsCheckpoint: addedLater(bool),
     output: addedLater(outputWriteField),
+    result: addedLater(bytes),
   },
 }
 

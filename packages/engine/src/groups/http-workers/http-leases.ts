@@ -33,6 +33,8 @@ export type Verdict = Pick<
 > & {
   /** For `done`: whether it counts although later attempts have begun. */
   readonly mayBeLate?: boolean | undefined
+  /** @internal For `done`: the job goes on with another message. */
+  readonly isSuspension?: boolean | undefined
 }
 
 /** The worker that sends a receipt. */

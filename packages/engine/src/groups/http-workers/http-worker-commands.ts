@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { isOfQueue, nounsOf } from '@gomq/protocol/internal'
+import { isOfQueue, nounsOf, type SuspensionTerms } from '@gomq/protocol/internal'
 import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -36,6 +36,7 @@ type ReceiptStep = (
   onNoted: () => void,
 ) => GomqError | undefined
 
+const SUSPENDED = { outcome: 'done', delayMs: null, reason: null, isSuspension: true } as const
 const RETURNED = { outcome: 'returned', delayMs: null, reason: null } as const
 
 /**
@@ -167,6 +168,49 @@ export class HttpWorkerCommands {
     const receipts = items.map(({ receipt }) => receipt)
     const pauses = items.some((item) => item.pauses != null)
     this.#forEach(worker.principal, receipts, step, then, pauses)
+  }
+
+  /** Suspends the job of a receipt. The same request may be sent again, and has the same answer. */
+  suspend(
+    worker: Worker,
+    text: string,
+    terms: SuspensionTerms,
+    nowMs: number,
+    then: (error?: GomqError) => void,
+  ): void {
+    this.#context.delivery.nowMs = nowMs
+    const step: ReceiptStep = (coordinator, receipt, _, onNoted) => {
+      try {
+        return this.#suspend(coordinator, worker, receipt, terms)
+      } catch (error) {
+        if (error instanceof GomqError) return error
+        throw error
+      } finally {
+        onNoted()
+      }
+    }
+    this.#forEach(worker.principal, [text], step, (errors) => then(errors instanceof GomqError ? errors : errors[0]))
+  }
+
+  #suspend(
+    coordinator: GroupCoordinator,
+    worker: Worker,
+    receipt: Receipt,
+    terms: SuspensionTerms,
+  ): GomqError | undefined {
+    const [{ delivery, jobPort }, { records }] = [this.#context, this.#groups]
+    const { name, httpLeases, messages } = coordinator
+    const settle = () => httpLeases.settle(receipt, SUSPENDED, holderOf(worker), delivery.nowMs, () => {})
+    // The request is repeated, or the job has ended in another way.
+    if (messages.jobs.isObsolete(receipt.offset, false)) {
+      const isAcked = messages.jobs.isDone(receipt.offset) && messages.jobs.storedAt(receipt.offset)?.attempt !== 0
+      return settle() ?? (isAcked ? httpLeases.refusalOf(receipt) : undefined)
+    }
+    const suspend = jobPort.prepareSuspension(worker.principal, name, receipt.offset, terms)
+    records.flush(delivery.nowMs)
+    const refusal = settle()
+    if (refusal === undefined) records.write([], delivery.nowMs, undefined, suspend())
+    return refusal
   }
 
   /** Called when this broker stops or no longer leads. @param error  for the callers that wait */

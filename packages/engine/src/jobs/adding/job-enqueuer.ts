@@ -62,6 +62,13 @@ export interface FilteredJobs extends Filtered {
 /** The jobs of a request by id, each with what it repeats. */
 export type CheckedJobs = ReadonlyMap<string, NewJob>
 
+/** See {@link JobEnqueuer.check}. */
+interface AddRequest extends JobSender {
+  readonly heldMs: number
+  readonly hasAcks: boolean
+  readonly isAcked?: ((job: Job) => boolean) | undefined
+}
+
 /** The jobs of one transaction so far. */
 interface Adding {
   readonly user: string | null
@@ -104,13 +111,14 @@ export class JobEnqueuer {
    * Checks the jobs of one request, raises the feature level for them, and makes their queues.
    * @param heldMs   how long ago the client first sent the request
    * @param hasAcks  whether the request acknowledges messages. That may free a name before {@link filter} is called
+   * @param isAcked  if given, it tells exactly which jobs the request acknowledges
    * @returns the jobs for {@link filter}; undefined if there are none, or if the acknowledgements may change them
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
    */
   check(
     principal: Principal,
     given: readonly JobBatch[],
-    { heldMs, hasAcks, connection, isFollowUp, isUrgent, addedBy }: { heldMs: number; hasAcks: boolean } & JobSender,
+    { heldMs, hasAcks, isAcked, connection, isFollowUp, isUrgent, addedBy }: AddRequest,
     nowMs: number,
   ): CheckedJobs | undefined {
     this.#freeIds(given)
@@ -134,7 +142,8 @@ export class JobEnqueuer {
         'LIMIT_EXCEEDED',
         `the transaction has ${earlier.size} jobs; the limit is ${TRANSACTION_JOBS_MAX}`,
       )
-    const jobs = findDuplicates(given, this.#known(principal, heldMs, hasAcks, nowMs))
+    const known = this.#known(principal, heldMs, hasAcks, nowMs)
+    const jobs = findDuplicates(given, isAcked ? { ...known, isEnding: isAcked } : known)
     let stored = 0
     for (const job of jobs.values()) {
       for (const id of job.after) this.#checkRepeatedChild(principal, jobs.get(id))
@@ -158,7 +167,16 @@ export class JobEnqueuer {
     if (given.some(({ jobs: each }) => each?.isUniqueWhileWaiting))
       this.#context.needFeatureLevel(QUEUES_LEVEL, "uniqueWhile: 'waiting'", nowMs)
     this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
-    return hasAcks ? undefined : jobs
+    return hasAcks && !isAcked ? undefined : jobs
+  }
+
+  /** Checks the children of a stored job. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED @internal */
+  checkChildren(principal: Principal, after: readonly string[], added: CheckedJobs): void {
+    for (const id of after) {
+      if (!added.has(id)) this.#checkChild(principal, id)
+      this.#checkRepeatedChild(principal, added.get(id))
+      this.#checkNewChild(added.get(id))
+    }
   }
 
   /**
@@ -325,7 +343,7 @@ export class JobEnqueuer {
             after: after.map(keyOf),
             dueMs: dueMs ?? dueMsAt(given, 0, nowMs),
             onChildFailure: onChildFailure ?? undefined,
-            borrowed: this.#borrowedAmong(after, new Set(borrowed), keyOf),
+            borrowed: this.borrowedAmong(after, new Set(borrowed), keyOf),
           }
         : undefined
       const { ownsMessages } = jobRulesOf(group)
@@ -365,8 +383,12 @@ export class JobEnqueuer {
     return repeated.flatMap(([i, offset]) => [i, 1, Math.max(0, offset)])
   }
 
-  /** The children that the parent names only as duplicates; undefined: none. @param marked  indexes in `after` */
-  #borrowedAmong(
+  /**
+   * The children that the parent names only as duplicates; undefined: none.
+   * @param marked  indexes in `after`
+   * @internal
+   */
+  borrowedAmong(
     after: readonly string[],
     marked: ReadonlySet<number>,
     keyOf: (id: string) => number,

@@ -26,7 +26,7 @@ export function flowEnding(
     if (chosen.length === 0) return []
     for (const kind of new Set(chosen.map((job) => job.kind))) checkChangesJob(principal, kind, `${action} a flow with`)
     needFeatureLevel(QUEUE_CALLS_LEVEL, `${action} with children`, delivery.nowMs)
-    for (const { key, wait } of chosen) if (wait) jobs.parents.soonEnding.add(key)
+    for (const { key } of chosen) jobs.parents.soonEnding.add(key)
     return [{ kind: 'flowEnded', keys: chosen.map(({ key }) => key), isRemoval, by }]
   } catch (error) {
     if (error instanceof GomqError) return error
@@ -59,7 +59,7 @@ function descendantsOf(jobs: JobTable, root: Job): Job[] {
 }
 
 /** Whether the end of a parent is decided. It holds its children until that has committed, but does not need them. */
-function isLeaving(jobs: JobTable, key: number): boolean {
+export function isLeaving(jobs: JobTable, key: number): boolean {
   if (jobs.parents.soonEnding.has(key) || jobs.stored.ending.of(key)) return true
   const job = jobs.get(key)
   return job === undefined || !needsChildren(job)

@@ -19,7 +19,7 @@ interface Parent {
  * on from the child that was last open, so the work grows with the number of children and no faster.
  */
 export class JobParents {
-  /** The parents in the records `flowEnded` that have not committed. */
+  /** The jobs in the records `flowEnded` that have not committed. */
   readonly soonEnding: Set<number> = new Set()
   readonly #state: CommittedState
   readonly #hasEnded: (key: number) => boolean

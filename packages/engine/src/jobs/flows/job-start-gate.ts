@@ -61,8 +61,8 @@ export class JobStartGate implements Admission {
       return 'admitted'
     }
     this.#parked.set(offset, waits ? 'child' : command ? 'command' : 'name')
-    // Such a parent may have been published before a child with its key.
-    return waits && job.wait!.onChildFailure === 'fail' ? 'yielding' : 'parked'
+    // The child may have the parent's key, and be behind it. Only in a queue can a child get a new place.
+    return waits && (this.#needsRows || job.wait!.onChildFailure === 'fail') ? 'yielding' : 'parked'
   }
 
   otherJobOf(offset: number): 'name' | 'child' | undefined {

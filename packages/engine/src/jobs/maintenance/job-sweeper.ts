@@ -166,11 +166,11 @@ export class JobSweeper implements Timed, TableWatcher {
     const { state, jobs } = this.#context
     switch (record.kind) {
       case 'jobsAdded':
-        // Children that have ended no longer count for `keep`.
-        for (const child of record.wait?.after ?? [])
-          if (jobs.hasEnded(child)) this.#handleChanged(jobs.committed(child))
+        if (record.wait) this.#handleHeld(record.wait.after)
         for (let key = record.offset; key < record.offset + record.ids.length; key++) this.#handleAdded(key)
         return
+      case 'jobSuspended':
+        return this.#handleHeld(record.wait.after)
       case 'jobsChanged':
         for (const { key } of record.changes) this.#handleChanged(jobs.committed(key))
         if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#lookAtParents(key)
@@ -209,6 +209,12 @@ export class JobSweeper implements Timed, TableWatcher {
       case 'retentionTick':
         if (record.isDeletion) for (const name of state.jobs.groupNames) this.#sweepGroup(name)
     }
+  }
+
+  /** Children that have ended no longer count for `keep`. */
+  #handleHeld(children: readonly number[]): void {
+    const { jobs } = this.#context
+    for (const child of children) if (jobs.hasEnded(child)) this.#handleChanged(jobs.committed(child))
   }
 
   /** A group buffers the new message of a requeued job as it commits, but only a read adds the checkpoint. */

@@ -63,6 +63,18 @@ export function checkChangesJob(principal: Principal, kind: JobAttributes, actio
   if (!mayChangeJob(principal, kind)) throw refusal(action, jobRulesOf(kind.group).rights.toChange)
 }
 
+/**
+ * Having added a job is not enough to give it a result, or a user could approve its own request.
+ * @throws GomqError NOT_AUTHORIZED
+ */
+export function checkCompletesJob(principal: Principal, kind: JobAttributes, group: GuardedGroup | undefined): void {
+  if (principal.mayManage([kind.topic]) || (group !== undefined && mayWorkIn(principal, group))) return
+  throw new GomqError(
+    'NOT_AUTHORIZED',
+    'to complete a job, you need the right to work on its queue; an administrator can give it with gomqctl users',
+  )
+}
+
 /** A user who has lost the permission to publish has lost its jobs, too. */
 function isOwn(principal: Principal, { user, topic }: JobAttributes): boolean {
   return user === principal.user && principal.mayPublish(topic)

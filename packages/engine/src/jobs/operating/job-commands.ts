@@ -10,6 +10,7 @@ import { hasDiedOfChild, type Job, type JobAttributes } from '../../state/jobs/j
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/job-transition.js'
 import { flowEnding } from '../flows/flow-ending.js'
+import { withAncestorsFirst } from '../flows/flow-order.js'
 import type { JobSweeper, JobSweepParts } from '../maintenance/job-sweeper.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
 import { checkChangesJob, mayChangeJob } from './job-access.js'
@@ -78,6 +79,8 @@ const STATES_FOR: Readonly<Record<BulkChange['action'], readonly JobState[]>> = 
 export class JobCommands {
   readonly #context: EngineContext
   readonly #parts: JobCommandParts
+  /** By dry run: the parents that it has counted ahead of their turn. */
+  readonly #counted = new WeakMap<object, Set<number>>()
 
   constructor(context: EngineContext, parts: JobCommandParts) {
     this.#context = context
@@ -125,7 +128,7 @@ export class JobCommands {
     const mayChange = (kind: JobAttributes) => mayChangeJob(principal, kind)
     const needsHeld = states.some(mayBeHeld)
     const select = () =>
-      queries.select(group === undefined ? queries.queuesWith(() => true) : [group], filter, mayChange, (found) => {
+      this.#select(group === undefined ? queries.queuesWith(() => true) : [group], filter, mayChange, (found) => {
         if (found instanceof GomqError) return reply(found)
         const take = (groups: string[]) => this.#change({ ...found, groups, action, dryRun, states }, reply)
         if (group !== undefined) return take([group])
@@ -134,6 +137,33 @@ export class JobCommands {
       })
     if (group === undefined) sweep.whenSwept(select)
     else waits.whenSure(group, needsHeld, select)
+  }
+
+  /** The next jobs of a change. If it ends them, their older parents that match the filter come first. */
+  #select(
+    groups: readonly string[],
+    change: BulkChange,
+    mayChange: (kind: JobAttributes) => boolean,
+    then: (found: SelectedJobs | GomqError) => void,
+  ): void {
+    const { queries, parents } = this.#parts
+    const { action, dryRun, ids: named } = change
+    queries.select(groups, change, mayChange, (page) => {
+      if (page instanceof GomqError || action === 'retry' || action === 'runNow') return then(page)
+      const counted = (dryRun && this.#counted.get(dryRun)) ?? new Set<number>()
+      const keys = page.keys.filter((key) => !counted.has(key))
+      const ordered = withAncestorsFirst(parents, keys)
+      if (ordered === undefined) return then({ ...page, keys })
+      const older = ordered.filter((key) => key < keys.at(-1)! && !counted.has(key))
+      const ids = older.flatMap((key) => this.#context.jobs.idOf(key) ?? []).filter((id) => named?.includes(id) ?? true)
+      queries.select(groups, { ...change, ids, limit: ids.length + 1 }, mayChange, (ahead) => {
+        if (ahead instanceof GomqError) return then(ahead)
+        for (const key of ahead.keys) counted.add(key)
+        if (dryRun) this.#counted.set(dryRun, counted)
+        const chosen = new Set([...keys, ...ahead.keys])
+        then({ ...page, keys: ordered.filter((key) => chosen.has(key)) })
+      })
+    })
   }
 
   #rowsOf({ keys }: SelectedJobs): JobRow[] {

@@ -1,6 +1,7 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import {
   JOB_PROGRESS_BYTES_MAX,
+  JOB_STATES,
   type JobreqPacket,
   jobTraitsOf,
   LISTED_JOBS_MAX,
@@ -66,7 +67,9 @@ export class JobRequests {
       if (result instanceof GomqError)
         return { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
       const jobs = Array.isArray(result) ? result : []
-      return { type: PacketType.JOBRESP, requestId, jobs, isCancelled: result === true, output }
+      const childCounts =
+        action === 'status' && jobs[0]?.children ? this.#countChildren(principal, jobs[0].id) : undefined
+      return { type: PacketType.JOBRESP, requestId, jobs, isCancelled: result === true, output, childCounts }
     }
     if (action === 'cancel')
       calls.once<boolean | GomqError>(connection, packet, answerOf, (reply) =>
@@ -186,6 +189,17 @@ export class JobRequests {
       cancelling.flush([...records, ...recordsOf(reply, true)], delivery.nowMs, flow ? undefined : answer)
       if (flow) sweep.whenSwept(answer)
     })
+  }
+
+  /** One number for each state. A child that is named twice is one. */
+  #countChildren(principal: Principal, id: string): number[] {
+    const { jobs, state } = this.#context
+    const counts = JOB_STATES.map(() => 0)
+    for (const key of new Set(state.jobs.get(state.jobs.keyOfId(id) ?? -1)?.wait?.after)) {
+      const child = jobs.committed(key)
+      if (child !== undefined && maySeeJob(principal, child.kind)) counts[JOB_STATES.indexOf(child.state)]!++
+    }
+    return counts
   }
 
   /** Answers with the first of these jobs, and as many more as were read and fit into one packet. */

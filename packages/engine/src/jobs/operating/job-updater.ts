@@ -12,7 +12,7 @@ import {
   CANCEL_REASONS,
   CHECKPOINTS_LEVEL,
   endOfDelay,
-  JOB_CHECKPOINT_BYTES_MAX,
+  isJobEnd,
   JOB_ROWS_LEVEL,
   type JobUpdate,
   jobErrorText,
@@ -34,18 +34,18 @@ import type { Saver } from '../../groups/group-port.js'
 import { JOB_COPIES_MAX, WAITING_UPDATES_MAX } from '../../limits.js'
 import { storedRecord } from '../../log/stored-record.js'
 import type { ControlRecord } from '../../state/control-record.js'
-import type { JobAttributes } from '../../state/jobs/job.js'
-import { DOOMED, hasDiedOfChild } from '../../state/jobs/job.js'
+import { endOfWait } from '../../state/delays/delays.js'
+import { DOOMED, hasDiedOfChild, type JobAttributes, KEYLESS_FINISHER } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { allows } from '../../state/jobs/job-transition.js'
 import { UPDATED_BYTES } from '../../state/jobs/job-updates.js'
 import type { JobCapacity } from '../job-capacity.js'
-import { checkpointBatch, RESULT_TTL_MS } from '../job-results.js'
+import { checkCheckpointSize, checkpointBatch, RESULT_TTL_MS } from '../job-results.js'
 import { fateOf } from '../maintenance/job-fate.js'
 import type { JobSweepParts } from '../maintenance/job-sweeper.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
-import { checkChangesJob } from './job-access.js'
+import { checkChangesJob, checkCompletesJob } from './job-access.js'
 import type { JobAddress } from './job-address.js'
 import { findJob } from './job-address.js'
 import type { ChangedJobs } from './job-filter.js'
@@ -81,12 +81,14 @@ interface Change {
 }
 
 /**
- * Changes the value, time or priority of a queue's job, in one atomic unit. It checks the permissions of each caller.
+ * Changes the value, time or priority of a queue's job, or completes it, in one atomic unit. It checks the permissions
+ * of each caller.
  *
  *     value             [940 in $results][812 has the copy 940]
  *     time, priority    [the group must not run 812][812 is due at 12:00][812 is delayed]
  *     save              [955 in $results][812 has the copy 955, and 940 no more]
  *     checkpoint        [960 in $results][812 has the checkpoint 960]
+ *     complete          [970 in $results][the group must not run 812][812 is done, with the result 970]
  */
 export class JobUpdater {
   readonly #context: EngineContext
@@ -162,6 +164,30 @@ export class JobUpdater {
     )
   }
 
+  /**
+   * Makes a waiting job done. Like an update, it first takes the job back from a worker that has only fetched it. So
+   * either that worker starts the job, or this call ends it.
+   * @param result  as msgpack
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT, MESSAGE_TOO_LARGE
+   */
+  complete(
+    principal: Principal,
+    address: JobAddress,
+    result: Uint8Array | null,
+    reply: Reply<ChangedJobs | GomqError>,
+  ): void {
+    const { jobs, state } = this.#context
+    const { key, kind, stage } = findJob(jobs, principal, address)
+    checkCompletesJob(principal, kind, state.groups.get(kind.group))
+    if (!jobRulesOf(kind.group).ownsMessages) refuse('only the job of a queue can be completed')
+    if (result !== null) this.#checkSize('result', result)
+    this.#inOrder(key, kind, true, reply, (end) =>
+      this.#parts.waits.whenSure(kind.group, mayBeHeld(stage), () =>
+        this.#whenFree(key, kind.group, () => orFail(end, () => this.#storeCompleted(key, result, reply, end))),
+      ),
+    )
+  }
+
   /** Runs the updates of a job one by one. No worker gets the job meanwhile. @throws GomqError LIMIT_EXCEEDED */
   #inOrder(
     key: number,
@@ -212,18 +238,17 @@ export class JobUpdater {
     const { groups } = this.#parts
     const job = jobs.get(key)
     if (job === undefined || state.erasures.has(offset)) throw noLongerKept()
-    if (job.offset !== offset || job.stage === 'delayed' || job.stage === 'cancelled') throw lost(job)
+    if (job.offset !== offset || !(isPublished(job) || job.stage === 'done')) throw lost(job)
     if (reserve.noRoom !== undefined) throw reserve.noRoom
     const { batch, recordAt } = savedOf(job)
     groups.flush()
-    groups.write(
-      [{ batch, topic: topicOf(batch) }],
-      [recordAt(queue.logEndOffset), ...recordsOf(reply, UPDATED)],
-      () => {
-        groups.of(job.kind.group).handleUpdated(offset, { priority: false, value: true })
-        end()
-      },
-    )
+    const record = recordAt(queue.logEndOffset)
+    if (record.kind === 'jobUpdated') jobs.savedValues.set(key, queue.logEndOffset)
+    groups.write([{ batch, topic: topicOf(batch) }], [record, ...recordsOf(reply, UPDATED)], () => {
+      jobs.savedValues.delete(key)
+      groups.of(job.kind.group).handleUpdated(offset, { priority: false, value: true })
+      end()
+    })
   }
 
   #savedValue({ key, offset, kind, wait }: JobRow, batch: Uint8Array): Saved {
@@ -269,23 +294,20 @@ export class JobUpdater {
 
   #check({ group }: JobAttributes, { value, delay, priority, checkpoint }: JobUpdate): void {
     const { nowMs } = this.#context.delivery
-    const { messageBytesMax } = this.#context.options.limits
     if (!jobRulesOf(group).ownsMessages)
       refuse('only the job of a queue can be updated; cancel this one, and add a new job')
     if (checkpoint && value) refuse('save either a checkpoint or a new value')
-    if (checkpoint && checkpoint.byteLength > JOB_CHECKPOINT_BYTES_MAX)
-      throw new GomqError(
-        'MESSAGE_TOO_LARGE',
-        `the checkpoint has ${checkpoint.byteLength} bytes; the limit is ${JOB_CHECKPOINT_BYTES_MAX}`,
-      )
+    if (checkpoint) checkCheckpointSize(checkpoint)
     if ((checkpoint ?? value ?? delay ?? priority) === null)
       refuse('the update is empty; give a value, a time or a priority')
     if (endOfDelay(delay ?? 0, nowMs) - nowMs > DELAY_MS_MAX) refuse('a job can be delayed for at most ten years')
-    if (value !== null && value.bytes.byteLength > messageBytesMax)
-      throw new GomqError(
-        'MESSAGE_TOO_LARGE',
-        `the value has ${value.bytes.byteLength} bytes; the limit is ${messageBytesMax}`,
-      )
+    if (value !== null) this.#checkSize('value', value.bytes)
+  }
+
+  #checkSize(what: string, { byteLength }: Uint8Array): void {
+    const { messageBytesMax } = this.#context.options.limits
+    if (byteLength > messageBytesMax)
+      throw new GomqError('MESSAGE_TOO_LARGE', `the ${what} has ${byteLength} bytes; the limit is ${messageBytesMax}`)
   }
 
   /** A batch for the results, with the key, headers and time of the job's message. */
@@ -361,6 +383,34 @@ export class JobUpdater {
     }
     const records = [...this.#step(jobs.get(key)!, change), ...recordsOf(reply, UPDATED)]
     cancelling.flush(records, delivery.nowMs, handleCommitted, batch && [{ batch, topic: topicOf(batch) }])
+  }
+
+  /** @throws GomqError  nothing is changed */
+  #storeCompleted(key: number, value: Uint8Array | null, reply: Reply<ChangedJobs>, then: () => void): void {
+    const { jobs, delivery, reserve } = this.#context
+    const { groups, delayed, cancelling } = this.#parts
+    const job = jobs.get(key)
+    if (job === undefined) throw noLongerKept()
+    const { state, offset, attempt, kind } = job
+    if (state === 'inWork' || isJobEnd(state))
+      throw new GomqError('WRONG_JOB_STATE', `only a waiting job can be completed, and this one is ${stateWord(state)}`)
+    // After WRONG_JOB_STATE the caller would drop an answer that the job may still take.
+    const busy = groups.of(kind.group).notesOf(offset).isDying ? BEING_CHANGED : this.#whyBusy(key)
+    if (busy !== undefined) throw new GomqError('UNAVAILABLE', busy)
+    const refusal = this.#refusalOf(job)
+    if (refusal !== undefined) throw new GomqError('WRONG_JOB_STATE', refusal)
+    const result = value && { offset, value, code: null, error: null }
+    if (result && reserve.resultToStore(result).value === null) throw reserve.noRoom
+    groups.flush()
+    jobs.step(job, { type: 'finish', attempt, finisher: KEYLESS_FINISHER })
+    if (result) jobs.results.add(job, result)
+    if (isPublished(job)) cancelling.withdraw(job)
+    const free = delayed.takeOut(key)
+    const records = isPublished(job) ? [] : [endOfWait([key])]
+    cancelling.flush([...records, ...recordsOf(reply, UPDATED)], delivery.nowMs, () => {
+      free()
+      then()
+    })
   }
 
   /** @throws GomqError DISK_FULL, LIMIT_EXCEEDED */

@@ -90,6 +90,11 @@ export class QueueRequests {
       case 'update':
         if (holder) return once((reply) => updater.save(principal, address, updateOf(packet), holder, reply))
         return once((reply) => updater.update(principal, address, updateOf(packet), reply))
+      case 'complete':
+        // The bytes are a view of a frame.
+        return once((reply) =>
+          updater.complete(principal, address, packet.result ? new Uint8Array(packet.result) : null, reply),
+        )
       case 'list':
         return queries.list(principal, group, { ...selectionOf(packet), before: packet.before }, answer)
       case 'get':

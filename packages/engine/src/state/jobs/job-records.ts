@@ -19,6 +19,9 @@ import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
 /** Feature level of a log that may hold jobs. */
 export const JOBS_LEVEL = 4
 
+/** The lowest feature level at which a running job may get children. */
+export const SUSPENSIONS_LEVEL = 10
+
 /** The number of the record `jobsFailed`, and of its part of a snapshot. */
 export const JOB_FAILURES_TYPE = 215
 
@@ -88,6 +91,8 @@ export type JobRecord =
   /** The same for the lines of logs. */
   | { readonly kind: 'jobsLogged'; readonly lines: readonly KeptLocation[] }
   | JobUpdatedRecord
+  /** The job has these children in place of its earlier ones. Its step follows in the same batch. */
+  | { readonly kind: 'jobSuspended'; readonly key: number; readonly wait: JobWait }
   | JobCheckpointRecord
   | JobsOutputRecord
   | FlowEndedRecord
@@ -238,6 +243,16 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       dueMs,
       copies,
       placedAt,
+    }),
+  },
+  jobSuspended: {
+    type: 89,
+    level: SUSPENSIONS_LEVEL,
+    toBody: ({ key, wait }) => [key, wait.after, wait.onChildFailure ?? null, wait.borrowed ?? null],
+    fromBody: ([key, after, rule, borrowed]) => ({
+      kind: 'jobSuspended',
+      key,
+      wait: { after, dueMs: 0, onChildFailure: rule ?? undefined, borrowed: borrowed ?? undefined },
     }),
   },
   jobCheckpoint: {

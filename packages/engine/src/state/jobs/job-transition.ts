@@ -1,6 +1,6 @@
 import { invariant } from '@gomq/protocol'
 import type { JobState } from '@gomq/protocol/internal'
-import type { JobAttributes } from './job.js'
+import type { JobAttributes, JobWait } from './job.js'
 import { afterStep, type CancelReason, DOOMED, detailOfReason, type Job, JobCopy, NO_DETAIL } from './job.js'
 
 type Next = JobState | 'waiting' | 'same'
@@ -9,6 +9,7 @@ const IN_GROUP = {
   wait: 'waiting',
   begin: 'inWork',
   finish: 'done',
+  suspend: 'blocked',
   die: 'dead',
   cancel: 'cancelled',
   log: 'same',
@@ -21,7 +22,7 @@ const UPDATES = { edit: 'same', requeue: 'waiting' } as const
  */
 const STEPS: { readonly [S in JobState]: { readonly [E in JobEvent['type']]?: Next } } = {
   /** Waits for its children. */
-  blocked: { unblock: 'waiting', edit: 'same', requeue: 'blocked', cancel: 'cancelled' },
+  blocked: { unblock: 'waiting', edit: 'same', requeue: 'blocked', finish: 'done', cancel: 'cancelled' },
   /** Waits for its time. One that a worker has postponed may be handed out before it is seen to be due. */
   delayed: { publish: 'queued', ...IN_GROUP, ...UPDATES },
   /** Waits for a worker, or in one that has fetched it. A quick handler reports only its end. */
@@ -54,6 +55,8 @@ export type JobEvent =
       readonly dueMs: number
       readonly childLetterOffset?: number | undefined
     }
+  /** Its handler lets it wait for children. Like a requeued job, it waits under its key and is published again. */
+  | { readonly type: 'suspend'; readonly wait: JobWait }
   /** Its handler writes lines, which are kept beside the row. */
   | { readonly type: 'log'; readonly attempt: number; readonly lines: readonly string[] }
   /** It gets another value, or while dead or retrying another priority. It keeps its place and its attempts. */
@@ -113,6 +116,8 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
         detail: event.childLetterOffset ?? detail,
       })
     }
+    case 'suspend':
+      return afterStep({ ...row, wait: event.wait }, { stage: 'blocked', offset: row.key, atMs, attempt: 0, detail })
     case 'publish':
       return afterStep(row, { stage: 'queued', offset: event.offset, atMs, attempt: 0, detail: row.detail })
     case 'edit':

@@ -204,7 +204,7 @@ export class Jobs implements Feature {
     return this.#groups.keys()
   }
 
-  /** The keys of the jobs that were added with `after`. */
+  /** The keys of the jobs that have children. */
   get parents(): Iterable<number> {
     return this.#waits.keys()
   }
@@ -310,6 +310,7 @@ export class Jobs implements Feature {
       for (const [key, , at] of record.failures) this.#pin(this.#failures, key, [at])
     else if (record.kind === 'jobsLogged') for (const [key, , at] of record.lines) this.#pin(this.#lines, key, [at])
     else if (record.kind === 'jobUpdated') this.#resize(record.key, () => this.#update(record))
+    else if (record.kind === 'jobSuspended') this.#setWait(record.key, record.wait)
     else if (record.kind === 'jobCheckpoint') this.#setCheckpoint(record.key, record.at)
     else if (record.kind === 'jobsOutput') for (const step of record.steps) this.#changeOutput(partOfStep(step))
     else if (record.kind === 'flowEnded') this.ending.apply(record)
@@ -410,6 +411,10 @@ export class Jobs implements Feature {
     this.kinds.remove(kind)
     if (wait !== undefined) this.#waits.set(key, { ...wait, dueMs })
     this.updates.set(key, record)
+  }
+
+  #setWait(key: number, wait: JobWait): void {
+    this.#resize(key, () => (wait.after.length > 0 ? this.#waits.set(key, wait) : this.#waits.delete(key)))
   }
 
   #setCheckpoint(key: number, at: number | null): void {

@@ -1,0 +1,44 @@
+import type { StoppingRule } from '../jobs/flows.js'
+import { bytes, type Field, integer, list, nullable, oneOf, text, u32 } from './field.js'
+import { JOB_AFTER_MAX, JOB_NAME_BYTES_MAX } from './job.js'
+import { tuple } from './tuple.js'
+
+/** The feature of a broker that knows `suspensions` in TRANSACT, and the action `complete` of QUEUEREQ. */
+export const JOB_WAITS_FEATURE = 'job-waits'
+
+/** The most jobs that one transaction suspends. */
+export const SUSPENSIONS_MAX = 1_000
+
+/** What a suspended job waits for, and where it goes on. */
+export interface SuspensionTerms {
+  /** The ids of its children: jobs of the same transaction, or those that the broker knows. May be empty. */
+  readonly after: string[]
+  /** As in `BatchJobs`. */
+  readonly borrowed: number[]
+  readonly onChildFailure: StoppingRule | null
+  /** As msgpack; nil: the job keeps the one that it has. */
+  readonly checkpoint: Uint8Array | null
+}
+
+/** Ends the attempt at a job of a queue, and makes the job `blocked`. */
+export interface Suspension extends SuspensionTerms {
+  readonly subscriptionId: number
+  readonly handout: number
+  readonly offset: number
+}
+
+const counter = integer(0, Number.MAX_SAFE_INTEGER)
+
+/** The {@link Suspension suspensions} of a transaction. */
+export const suspensionsField: Field<Suspension[]> = list(
+  tuple<Suspension>({
+    subscriptionId: u32,
+    handout: counter,
+    offset: counter,
+    after: list(text(JOB_NAME_BYTES_MAX), JOB_AFTER_MAX),
+    borrowed: list(integer(0, JOB_AFTER_MAX), JOB_AFTER_MAX),
+    onChildFailure: nullable(oneOf('wait', 'fail')),
+    checkpoint: nullable(bytes),
+  }),
+  SUSPENSIONS_MAX,
+)
