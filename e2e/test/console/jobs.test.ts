@@ -554,3 +554,15 @@ test("a job's page shows its output live, as text", async () => {
   await expectAccessible(page)
   await worker.close()
 })
+
+test('a waiting job is completed with a result, after a confirmation', async () => {
+  const job = await mq.queue('approvals').add(1, { delayMs: 3_600_000 })
+  const page = await open(`jobs/${job.id}`)
+  await page.getByRole('button', { name: 'Complete' }).click()
+  await page.getByLabel('Result as JSON').fill('{')
+  await see(page, /not valid JSON/)
+  await expectAccessible(page)
+  await page.getByLabel('Result as JSON').fill('{"approved": true}')
+  await change(page, 'Mark as done', 'Its handler will not run.')
+  expect(await job.result()).toEqual({ approved: true })
+})

@@ -180,3 +180,12 @@ test('jobs output prints what a job has written, and follows it to its end', asy
   mq.queue('written').work((own) => Promise.all([own.write('rows: '), own.write({ n: 2 }), own.fail()]))
   expect(await following).toMatchObject({ code: 65, out: 'rows: {"n":2}' })
 })
+
+test('jobs complete gives a waiting job its result, once', async () => {
+  await using mq = await connect(broker.url)
+  const job = await mq.queue('approvals').add(1)
+  expect((await run(`jobs complete ${job.id} --json-value yes`)).err).toContain('not valid JSON')
+  expect(await run(`jobs complete ${job.id} --json-value [7]`)).toMatchObject({ code: 0 })
+  expect((await run(`jobs complete ${job.id} no`)).err).toContain('this one is done')
+  expect(await job.result()).toEqual([7])
+})

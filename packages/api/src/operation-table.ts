@@ -8,6 +8,7 @@ import * as groupMessages from './operations/group-messages.js'
 import * as groups from './operations/groups.js'
 import * as history from './operations/history.js'
 import * as jobOutput from './operations/job-output.js'
+import * as jobWaits from './operations/job-waits.js'
 import * as jobs from './operations/jobs.js'
 import * as messages from './operations/messages.js'
 import * as policies from './operations/policies.js'
@@ -33,6 +34,7 @@ export type Operations = typeof messages &
   typeof delayed &
   typeof jobs &
   typeof jobOutput &
+  typeof jobWaits &
   typeof queues &
   typeof groups &
   typeof groupMessages &
@@ -58,6 +60,7 @@ export const OPERATIONS: Operations = {
   ...delayed,
   ...jobs,
   ...jobOutput,
+  ...jobWaits,
   ...queues,
   ...groups,
   ...groupMessages,

@@ -53,6 +53,7 @@ const OF_QUEUES = {
   runNow: 'runJob',
   remove: 'removeJob',
   update: 'updateJob',
+  complete: 'completeJob',
   logs: 'getJob',
   queues: 'countJobs',
 } as const

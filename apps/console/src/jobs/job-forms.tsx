@@ -53,6 +53,38 @@ function RetryForm({ job, onClose }: FormProps & { readonly job: JobInfo }): JSX
   )
 }
 
+/** Makes a waiting job of a queue done, with a result. */
+export function CompleteForm({ id, onClose }: FormProps & { readonly id: string }): JSX.Element {
+  const [text, setText] = useState('')
+  const given = resultIn(text)
+  const error = given === undefined ? 'This is not valid JSON.' : undefined
+  const field = <Field label="Result as JSON" placeholder="none" value={text} error={error} onText={setText} />
+  return (
+    <Form title="Complete the job" fields={field} onClose={onClose}>
+      <Change
+        key={text}
+        isMain
+        label="Mark as done"
+        isDisabled={given === undefined}
+        question="Complete it with this result? Its handler will not run."
+        operation="completeJob"
+        input={{ id, ...given }}
+        done={() => 'The job is done.'}
+        onDone={onClose}
+      />
+    </Form>
+  )
+}
+
+/** Undefined: the text is not valid JSON. */
+function resultIn(text: string): { readonly result?: unknown } | undefined {
+  try {
+    return text.trim() === '' ? {} : { result: JSON.parse(text) }
+  } catch {
+    return undefined
+  }
+}
+
 const NAMES = [
   ['kind', 'Kind'],
   ['tenant', 'Tenant'],

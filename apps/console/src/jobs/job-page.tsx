@@ -13,7 +13,7 @@ import { JobButtons } from './job-buttons.js'
 import { JobChildren } from './job-children.js'
 import { filterIn } from './job-filter.js'
 import { JobFlow } from './job-flow.js'
-import { AgainForm, useFormButton } from './job-forms.js'
+import { AgainForm, CompleteForm, useFormButton } from './job-forms.js'
 import { JobOutput } from './job-output.js'
 import { JobSteps } from './job-steps.js'
 import { StateMark } from './job-table.js'
@@ -31,6 +31,7 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
   const { state, queue, topic, encoding } = job.answer ?? {}
   const { mayPublish } = usePermissions(topic)
   const [button, close] = useFormButton(state === 'dead' ? 'Edit and retry' : 'Repeat')
+  const [completeButton, closeComplete] = useFormButton('Complete')
   return (
     <>
       <header>
@@ -38,7 +39,8 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
         {job.answer?.mayChange && (
           <div class="buttons">
             {mayPublish && queue != null && encoding !== undefined && isJobEnd(job.answer.state) && button}
-            {!close && <JobButtons job={job.answer} onDone={job.refresh} />}
+            {queue != null && state !== 'inWork' && !isJobEnd(job.answer.state) && completeButton}
+            {!close && !closeComplete && <JobButtons job={job.answer} onDone={job.refresh} />}
           </div>
         )}
       </header>
@@ -47,6 +49,15 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
           id={id}
           onClose={() => {
             close()
+            job.refresh()
+          }}
+        />
+      )}
+      {closeComplete && (
+        <CompleteForm
+          id={id}
+          onClose={() => {
+            closeComplete()
             job.refresh()
           }}
         />

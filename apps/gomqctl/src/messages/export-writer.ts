@@ -13,8 +13,8 @@ export class ExportWriter {
   hasReader = true
   readonly #reporter: Reporter
   readonly #output = new Output(process.stdout, () => (this.hasReader = false))
-  /** The lines of blocked jobs. They come last, because a child that was delayed follows its parent in the log. */
-  readonly #parents: string[] = []
+  /** The lines of blocked jobs, by id. They come last, because a child may follow its parent in the log. */
+  readonly #parents = new Map<string, { readonly line: string; readonly children: string[] }>()
   readonly #filters: readonly string[]
   readonly #origin: readonly string[] | undefined
   /** The filters that have matched nothing yet. */
@@ -69,7 +69,8 @@ export class ExportWriter {
     // An ended job is imported only after a user has changed its state.
     const notInto = job && (this.#filters.includes(job.queue) || isJobEnd(job.state) ? [] : this.#origin)
     const line = `${JSON.stringify({ ...exportedMessage(batch, record, dueMs, job), notInto })}\n`
-    return job?.state === 'blocked' ? void this.#parents.push(line) : this.#output.write(line)
+    if (job?.state !== 'blocked') return this.#output.write(line)
+    this.#parents.set(job.id, { line, children: [...(job.after ?? [])] })
   }
 
   /** An imported job that is delayed holds no key. So the jobs behind it get its time, which keeps their order. */
@@ -81,8 +82,18 @@ export class ExportWriter {
   }
 
   async flush(): Promise<void> {
-    for (const line of this.#parents.splice(0)) await this.#output.write(line)
+    for (const line of this.#takeParents()) await this.#output.write(line)
     await this.#output.flush()
+  }
+
+  /** An import needs each child before its parent, and a suspended job is older than its children. */
+  *#takeParents(): Generator<string> {
+    for (const id of this.#parents.keys())
+      for (const path = [id]; path.length > 0; ) {
+        const parent = this.#parents.get(path.at(-1)!)
+        if (parent?.children.length) path.push(parent.children.shift()!)
+        else if (this.#parents.delete(path.pop()!)) yield parent!.line
+      }
   }
 
   /** Reports the count. Exits with code 65 if the export lacks messages. */

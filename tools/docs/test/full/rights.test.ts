@@ -66,6 +66,10 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'jobs wait': { line: 'jobs wait n --group j', before: job },
   'jobs output': { line: 'jobs output n --group j', before: job },
   'jobs update': { line: 'jobs update late new --queue q', before: ['jobs add --queue q 1 --unique late --delay 1h'] },
+  'jobs complete': {
+    line: 'jobs complete asked yes --queue q',
+    before: ['jobs add --queue q 1 --unique asked --delay 1h'],
+  },
   'jobs cancel': { line: 'jobs cancel n --group j', before: job },
   'jobs retry': {
     line: 'jobs retry dead --queue q',

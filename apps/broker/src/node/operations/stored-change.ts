@@ -12,6 +12,7 @@ export const STORED_CHANGES: ReadonlySet<OperationName> = new Set<OperationName>
   'retryJob',
   'runJob',
   'updateJob',
+  'completeJob',
   'removeJob',
   'retryJobs',
   'runJobs',

@@ -152,6 +152,12 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     retryJob: unknownJob(ofQueue, 'retry'),
     runJob: unknownJob(ofQueue, 'runNow'),
     updateJob: unknownJob(ofQueue, 'update'),
+    completeJob: unknownJob(ofQueue, 'complete'),
+    suspendJob: {
+      input: { receipt: 'a', after: [] },
+      outcomes: ['INVALID_ARGUMENT', 'INVALID_ARGUMENT', 'INVALID_ARGUMENT'],
+      allowed: 'INVALID_ARGUMENT',
+    },
     removeJob: unknownJob(ofQueue, 'remove'),
     listQueues: { outcomes: ALL },
     countJobs: { input: { group: QUEUE }, outcomes: [OK, OK, NO], packet: ofQueue('counts', inStates()) },
@@ -359,6 +365,7 @@ function twinsOf(made: Scene): Twin[] {
     get: [['getJob', byId(3), ofQueue('get', byId(3))]],
     retry: [['retryJob', byId(3), ofQueue('retry', byId(3))]],
     runNow: [['runJob', byId(3), ofQueue('runNow', byId(3))]],
+    complete: [['completeJob', byId(3), ofQueue('complete', byId(3))]],
     update: [
       [
         'updateJob',

@@ -2,6 +2,7 @@ import { chunkText, type JobInfo, type JobOwner, type JobsPage, type NewJob, typ
 import { GomqError } from '@gomq/protocol'
 import {
   CHILD_FAILURE_RULES,
+  errorMessage,
   groupOfQueue,
   isJobEnd,
   JOB_STATES,
@@ -217,6 +218,7 @@ Then it enqueues up to 1,000 in each call.
   for (const command of [show, wait]) addOwnerOptions(command).argument('<job>', JOB_HELP)
   addOutput(jobs)
   addUpdate(jobs)
+  addComplete(jobs)
   addJobChanges(jobs)
 }
 
@@ -297,6 +299,34 @@ To edit a payload and keep its dates, bytes and bigints:
     .option('--priority <n>', '0 to 9; higher priorities run first', parseLimit)
     .option('--delay <time>', 'make it due after this time: 10m, 12h, 7d', parseMaxAgeMs)
     .option('--at <time>', 'make it due at this time: 2027-03-01T09:00:00Z')
+}
+
+function addComplete(jobs: Command): void {
+  const complete = addAdminCommand(jobs, 'complete', {
+    operation: 'completeJob',
+    permissionRemark: 'work on its queue, or administer it',
+    description: 'make a waiting job done with a result, without running it',
+    help: `
+Examples:
+  gomqctl jobs complete --queue approvals refund-1007 --json-value '{"approved": true}'
+`,
+    action: async ({ call, report }, job: string, text: string | undefined, options: AddOptions & JobOwner) => {
+      const result = text !== undefined && options.jsonValue ? resultIn(text) : text
+      await report('the job is done', await forJob(job, options, (choice) => call({ ...choice, result })))
+    },
+  })
+  addOwnerOptions(complete)
+    .argument('<job>', JOB_HELP)
+    .argument('[result]', 'its result, as text')
+    .option('--json-value', 'parse the result as JSON')
+}
+
+function resultIn(json: string): unknown {
+  try {
+    return JSON.parse(json)
+  } catch (cause) {
+    throw usageError(`the result is not valid JSON: ${errorMessage(cause)}`, cause)
+  }
 }
 
 function addCounts(jobs: Command): void {
@@ -399,7 +429,11 @@ async function* firstOf<Entry>(pages: AsyncIterable<readonly Entry[]>, countMax 
   }
 }
 
-async function aboutChildren(globals: GlobalOptions, { id: parent, children, mayChange }: JobInfo): Promise<string[]> {
+/** The lines that count the children of a job by state, and name the first of them. */
+export async function aboutChildren(
+  globals: GlobalOptions,
+  { id: parent, children, mayChange }: JobInfo,
+): Promise<string[]> {
   // A broker before 0.5.0 sends no `mayChange`, and does not count children.
   if (children === 0 || mayChange === undefined) return []
   const counts = await ask(globals, 'countJobs', { parent })

@@ -11,6 +11,7 @@ import { addAdminCommand } from '../../program/command.js'
 import { parseOffsetOrJob } from '../../program/job-ids.js'
 import { parseTopicName } from '../../program/options.js'
 import { jobLines } from '../jobs/job-text.js'
+import { aboutChildren } from '../jobs/jobs.js'
 
 /** Adds `why`. */
 export function addWhy(program: Command): void {
@@ -37,7 +38,9 @@ Examples:
       if (history.job && isOfQueue(history.job.group) && process.stdout.isTTY && !globals.json) {
         const job = await ask(globals, 'getJob', { id: history.job.id })
         const advice = job.state === 'dead' ? [`  gomqctl jobs retry ${job.id}   runs it again`] : []
-        return print(`${[...jobLines(job), ...advice].map(printable).join('\n')}\n`)
+        return print(
+          `${[...jobLines(job), ...(await aboutChildren(globals, job)), ...advice].map(printable).join('\n')}\n`,
+        )
       }
       await print(`${globals.json ? JSON.stringify(history) : historyText(history, Date.now())}\n`)
     },

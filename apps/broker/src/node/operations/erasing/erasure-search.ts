@@ -326,6 +326,7 @@ export class ErasureSearch {
         this.#unknown?.handleBatch(batch)
         if (!isControl(batch)) {
           unit.push(batch)
+          if (this.#query.isKey === undefined) this.#findOtherRuns(batch)
           for (const { offset, record } of mayHaveLetters(batch) ? messagesOf(batch) : []) {
             if (this.#isLetter(record, offset >= this.#progress.end)) this.#add(batch, offset, true)
             this.#noteLetter(offset, record)
@@ -527,6 +528,7 @@ export class ErasureSearch {
       if (isControl(batch)) return this.#findResults(batch)
       const mayHaveKey = isKey !== undefined && covers(filter, publishedTopicOf(batch))
       const hasLetters = mayHaveLetters(batch)
+      if (isKey === undefined) this.#findOtherRuns(batch)
       if (!mayHaveKey && !hasLetters) return
       for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
         const isNamed = mayHaveKey && this.#hasKey(record)
@@ -539,6 +541,16 @@ export class ErasureSearch {
         if (hasLetters) this.#noteLetter(offset, record)
       }
     })
+  }
+
+  /** A job gets a new message after each suspension, and keeps no list of the earlier ones. Each names the job. */
+  #findOtherRuns(batch: Uint8Array): void {
+    if (!isOfQueue(topicOf(batch)) || !(isOwn(batch) || this.#jobKeys.size > 0)) return
+    if (!covers(this.#query.filter, topicOf(batch))) return
+    for (const { offset, record } of messagesOf(batch)) {
+      const key = isOwn(batch) && typeof record.origin === 'number' ? record.origin : offset
+      if (this.#jobKeys.has(key) || this.#asked.has(key)) this.#add(batch, offset, true)
+    }
   }
 
   /** A dead letter leads to the errors of its message, or shows that the message has another key. */

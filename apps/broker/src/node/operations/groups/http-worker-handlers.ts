@@ -26,7 +26,7 @@ type Worker = Parameters<Commands['taking']['settle']>[0]
 export function httpWorkerHandlers(
   broker: Broker,
   messageBytesMax: number,
-): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages'> {
+): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages' | 'suspendJob'> {
   return {
     takeMessages: async ({ name: group, queue, kinds, max, waitMs, leaseMs, host, pid }, caller) => {
       const name = groupNamedBy({ queue, group }, 'name')
@@ -86,6 +86,20 @@ export function httpWorkerHandlers(
       const warning = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields`
       return progress === bytes ? answers : { ...answers, warning }
     },
+    suspendJob: async ({ receipt, after, duplicates, onChildFailure = 'run', checkpoint }, caller) => {
+      const spared = new Set(duplicates)
+      const terms = {
+        after: [...after],
+        borrowed: after.flatMap((id, i) => (spared.has(id) ? i : [])),
+        onChildFailure: onChildFailure === 'run' ? null : onChildFailure,
+        checkpoint: checkpoint === undefined ? null : packValue(checkpoint, { name: 'checkpoint' }),
+      }
+      await commandAnswer<undefined>(broker, ({ taking }, nowMs, then) =>
+        taking.suspend(workerOf(caller), receipt, terms, nowMs, then),
+      )
+      return { isChanged: true }
+    },
+
     settleMessages: ({ items }, caller) => {
       const settlements = items.map((item) => ('error' in item ? item : settlementOf(item, messageBytesMax)))
       return answersFor<Settlement>(broker, settlements, (valid, { taking }, nowMs, then) =>

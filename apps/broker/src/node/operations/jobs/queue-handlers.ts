@@ -76,6 +76,7 @@ export function queueHandlers(
   | 'runJob'
   | 'removeJob'
   | 'updateJob'
+  | 'completeJob'
   | 'retryJobs'
   | 'runJobs'
   | 'cancelJobs'
@@ -191,6 +192,16 @@ export function queueHandlers(
           receipt === undefined
             ? jobUpdating.update(requester, addressOf(input), updateOf(input), reply)
             : jobUpdating.save(requester, addressOf(input), updateOf(input), receipt, reply),
+      )
+      return answer
+    },
+    completeJob: async ({ result, ...choice }, { requester, memory }) => {
+      const packed = result === undefined ? null : packValue(result, { name: 'result', mendsText: true })
+      const { answer } = await storedChange(
+        broker,
+        memory,
+        (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
+        ({ jobUpdating }, _, reply) => jobUpdating.complete(requester, addressOf(choice), packed, reply),
       )
       return answer
     },

@@ -56,6 +56,8 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /v1/jobs/counts': { query: '?queue=q' },
   'GET /v1/jobs/list': { query: '?queue=q' },
   'PUT /v1/jobs/update': { body: { queue: 'q', name: 'n', body: 'new' }, before: queueJobAdded },
+  'PUT /v1/jobs/complete': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
+  'POST /v1/jobs/suspend': { body: { receipt: 'a', after: [] } },
   'PUT /v1/jobs/run': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
   // The job is not dead, but the broker checks the right first.
   'PUT /v1/jobs/retry': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
@@ -148,9 +150,11 @@ const OF_ANOTHER =
   /^(DELETE \/v1\/(sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens)|(\w+ \/v1\/jobs.*))$/
 /** A group, and a job that is asked for by its name, look missing to users who may not see their topics. */
 const HIDDEN =
-  /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|chunks|output|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
+  /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|chunks|complete|output|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
 /** These check the right for each item, and answer for each; see `http-worker-handlers.test.ts`. */
 const BY_ITEM = /^POST \/v1\/groups\/(extend|settle)$/
+/** Only a valid receipt names the queue whose right it needs; see `queue-handlers.test.ts`. */
+const BY_RECEIPT = 'POST /v1/jobs/suspend'
 const NOTHING_THERE = /^(DELETE \/v1\/(sessions|subscriptions)|POST \/v1\/jobs\/output)$/
 
 const ALL = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
@@ -202,11 +206,13 @@ test('every route refuses unknown users and users without its right and changes 
     expect(await ask(method, path + query, body, {}), `${name} of a stranger`).toBe(right === 'open' ? 200 : 401)
     const isRefused = !(right === 'open' || right === 'user') || OF_ANOTHER.test(name) || HIDDEN.test(name)
     expect(await ask(method, path + query, body, weak), `${name} without ${right}`).toBe(
-      !isRefused || BY_ITEM.test(name) ? 200 : HIDDEN.test(name) ? 404 : 403,
+      name === BY_RECEIPT ? 400 : !isRefused || BY_ITEM.test(name) ? 200 : HIDDEN.test(name) ? 404 : 403,
     )
     expect(await settled(), `${name} changes nothing`).toBe(end)
     const expected = NOTHING_THERE.test(name) ? 404 : name === 'PUT /v1/jobs/retry' ? 409 : 200
-    expect(await ask(method, path + query, body, root), `${name} with ${right}`).toBe(expected)
+    expect(await ask(method, path + query, body, root), `${name} with ${right}`).toBe(
+      name === BY_RECEIPT ? 400 : expected,
+    )
   }
   expect(Object.keys(SAMPLES).sort()).toEqual(ROUTES.map(({ name }) => name).sort())
 })

@@ -324,3 +324,23 @@ test.for(['key', 'offset'])(
     expect([keysWith('secret'), filesWith('secret')]).toEqual([[], []])
   },
 )
+
+test.for(['key', 'first offset', 'last offset'])('an erasure by %s finds each run of a suspended job', async (how) => {
+  const { disk, start, keysWith } = scene()
+  const broker = await start(disk)
+  const { id } = await broker.call('addJob', { queue: 'q', key: 'ann', body: 'secret' })
+  const first = (await broker.call('getJob', { id })).offset
+  for (let run = 0; run < 4; run++) {
+    const { receipt } = (await broker.call('takeMessages', { queue: 'q', leaseMs: 600_000 })).items[0]!
+    await broker.call('suspendJob', { receipt, after: [], checkpoint: `secret ${run}` })
+    await broker.call('startScrub', {})
+    await broker.pass(1000)
+  }
+  expect(keysWith('secret')).not.toEqual([])
+  const offsets = [how === 'first offset' ? first : (await broker.call('getJob', { id })).offset]
+  await broker.call('eraseMessages', { filter: 'q', ...(how === 'key' ? { key: 'ann' } : { offsets }) })
+  await broker.call('startScrub', {})
+  await broker.pass(1000)
+  const files = disk.list('data/log').filter((name) => Buffer.from(disk.bytesOf(`data/log/${name}`)).includes('secret'))
+  expect([keysWith('secret'), files]).toEqual([[], []])
+})

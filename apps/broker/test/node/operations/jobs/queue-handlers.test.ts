@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { basic } from '../../../harness/http-client.js'
-import { NONE, scene } from '../../../harness/queue-scene.js'
+import { type Item, NONE, scene } from '../../../harness/queue-scene.js'
 
 test('a job of a queue keeps its traits from its addition to its result', async () => {
   const { send, read, items, add, take, settle } = await scene()
@@ -368,4 +368,42 @@ test('the delayed jobs of a queue are among the delayed messages only if a filte
   expect(await items('/v1/messages/search?delayed=true')).toMatchObject([{ job: { id } }])
   expect(await items('/v1/messages/search?delayed=true&topic=q')).toMatchObject([{ job: { id: ofQueue } }])
   expect(await items('/v1/messages/search?delayed=true&topic=%23')).toHaveLength(2)
+})
+
+test('a receipt suspends its job once, and an earlier receipt cannot', async () => {
+  const { send, read, add, take, settle } = await scene()
+  const [id, child] = [await add(), await add({ queue: 'approvals' })]
+  const suspend = ({ receipt }: Item) => send('POST', '/v1/jobs/suspend', { receipt, after: [child], checkpoint: 7 })
+  const failed = await take()
+  await settle(failed, 'retry', { delayMs: 0 })
+  const held = await take()
+  expect(await suspend(failed)).toMatchObject({ code: 'MESSAGE_REASSIGNED' })
+  expect([await suspend(held), await suspend(held)]).toEqual([{ isChanged: true }, { isChanged: true }])
+  expect(await suspend(failed)).toMatchObject({ code: 'MESSAGE_REASSIGNED' })
+  expect(await read(`/v1/jobs?id=${id}`)).toMatchObject({ state: 'blocked', wait: { reason: 'children' } })
+  const complete = () => send('PUT', '/v1/jobs/complete', { id: child, result: 'yes' }, { 'idempotency-key': 'a' })
+  expect([await complete(), await complete()]).toEqual([{ isChanged: true }, { isChanged: true }])
+  const next = await take()
+  expect([next, await suspend(held)]).toMatchObject([{ attempt: 1, checkpoint: 7 }, { isChanged: true }])
+  expect(await read(`/v1/jobs?id=${id}`)).toMatchObject({ state: 'inWork', failures: [{ attempt: 1 }] })
+  await settle(next, 'done')
+  expect(await suspend(next)).toMatchObject({ code: 'MESSAGE_REASSIGNED' })
+})
+
+test('only a worker suspends or completes a job, and it waits only for children that it may see', async () => {
+  const { send, add, take } = await scene()
+  const [hidden] = [await add({ queue: 'payroll' }), await add()]
+  const { receipt } = await take()
+  const [password, all] = ['a long password', ['#']]
+  await send('POST', '/v1/users', { name: 'root', password, publish: all, subscribe: all, administer: all })
+  const [root, producer, worker] = ['root', 'producer', 'worker'].map((name) => basic(name, password))
+  await send('POST', '/v1/users', { name: 'producer', password, publish: ['q'] }, root)
+  await send('POST', '/v1/users', { name: 'worker', password, publish: ['q'], subscribe: ['q'] }, root)
+  const { id } = await send('POST', '/v1/jobs', { queue: 'q', body: 1 }, producer)
+  const refused = { code: 'NOT_AUTHORIZED' }
+  expect(await send('POST', '/v1/jobs/suspend', { receipt, after: [] }, producer)).toMatchObject(refused)
+  expect(await send('POST', '/v1/jobs/suspend', { receipt, after: [hidden] }, worker)).toMatchObject(refused)
+  expect(await send('PUT', '/v1/jobs/complete', { id }, producer)).toMatchObject(refused)
+  expect(await send('POST', '/v1/jobs/suspend', { receipt, after: [id] }, worker)).toEqual({ isChanged: true })
+  expect(await send('PUT', '/v1/jobs/complete', { id }, worker)).toEqual({ isChanged: true })
 })

@@ -1,0 +1,49 @@
+import {
+  CHILD_FAILURE_RULES,
+  JOB_AFTER_MAX,
+  JOB_CHECKPOINT_BYTES_MAX,
+  RECEIPT_LENGTH_MAX,
+} from '@gomq/protocol/internal'
+import { anyValue, oneOf, required, text } from '../field.js'
+import type { Operation } from '../operation.js'
+import { CHOICE_FIELDS, type JobChoice, jobIds } from '../parts/job-choice.js'
+import { runJob } from './queues.js'
+
+/** What a worker lets its job wait for. */
+interface NewSuspension {
+  readonly receipt: string
+  readonly after: readonly string[]
+  readonly duplicates?: readonly string[] | undefined
+  readonly onChildFailure?: (typeof CHILD_FAILURE_RULES)[number] | undefined
+  readonly checkpoint?: unknown
+}
+
+export const suspendJob: Operation<NewSuspension, { readonly isChanged: true }> = {
+  method: 'POST',
+  path: '/v1/jobs/suspend',
+  right: 'subscribe',
+  summary:
+    'Ends the lease of a running job of a queue, and blocks the job until other jobs have finished. It is safe to send again.',
+  input: {
+    receipt: required(text(RECEIPT_LENGTH_MAX, 'The receipt from `POST /v1/groups/take`.')),
+    after: required(
+      jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must finish first. They replace its earlier children.'),
+    ),
+    duplicates: jobIds(JOB_AFTER_MAX, "The ids in `after` to spare when this job's flow is cancelled or removed."),
+    onChildFailure: oneOf(CHILD_FAILURE_RULES, 'As in `POST /v1/jobs`.', 'run'),
+    checkpoint: anyValue(`Any JSON value of up to ${JOB_CHECKPOINT_BYTES_MAX} bytes, which the next run gets.`),
+  },
+  example: '{"receipt": ..., "after": [...], "checkpoint": ...}',
+  answer: runJob.answer,
+  problems: [403, 404, 409, 507],
+}
+
+export const completeJob: Operation<JobChoice & { readonly result?: unknown }, { readonly isChanged: true }> = {
+  ...runJob,
+  path: '/v1/jobs/complete',
+  summary:
+    'Makes a waiting job of a queue done, without running it. The user must be allowed to work on the queue, or to administer it.',
+  refusesDryRun: true,
+  input: { ...CHOICE_FIELDS, result: anyValue('The result of the job, as any JSON value.') },
+  example: '{"id": ..., "result": ...}',
+}
