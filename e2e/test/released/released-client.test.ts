@@ -132,6 +132,16 @@ describe.each(TESTED)('release %s', (version) => {
       await expect(job.result()).rejects.toThrow('keeps no output')
     })
 
+  if (version === '0.9.0')
+    test('its broker is too old to suspend or complete a job', async () => {
+      await using mq = await today.connect(brokers[1]!.url)
+      const queue = mq.queue('suspended', { maxAttempts: 1 })
+      const job = await queue.add(1)
+      await expect(job.complete()).rejects.toThrow('cannot suspend or complete')
+      queue.work((own) => own.suspend({ after: [] })).on('dead', () => {})
+      await expect(job.result()).rejects.toThrow('cannot suspend or complete')
+    })
+
   if (version === '0.8.0')
     test('its broker is too old for checkpoints, and its worker runs a job that has one', async () => {
       await using mq = await today.connect(brokers[1]!.url)

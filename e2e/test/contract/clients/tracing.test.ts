@@ -351,3 +351,12 @@ test("the spans of an add, of a duplicate and of a run have the job's id", async
   await spans(3)
   expect(exporter.getFinishedSpans().map(({ attributes }) => attributes['gomq.job.id'])).toEqual([id, id, id])
 })
+
+test('the trace of a suspended job goes on in its next run', async () => {
+  const queue = (await start()).queue('q')
+  queue.work((job) => job.checkpoint ?? job.suspend({ after: [], checkpoint: 1 }))
+  await (await queue.add(1)).result()
+  await spans(3)
+  const traces = exporter.getFinishedSpans().map((span) => (span.links[0]?.context ?? span.spanContext()).traceId)
+  expect(new Set(traces).size).toBe(1)
+})

@@ -10,7 +10,7 @@ async function heldQueue() {
   const options = { 'feature-level-max': '6' }
   const { broker, mq } = await queueWorld({ options })
   const lift = async () => {
-    options['feature-level-max'] = '9'
+    options['feature-level-max'] = '10'
     await broker.crash()
     await broker.start()
   }
@@ -77,4 +77,13 @@ test('a job that runs at most once dies of a refused level, and another error st
   worker.on('failed', () => {})
   await reaches(await queue.add('once', { maxAttempts: 1 }), { state: 'dead' })
   await reaches(await queue.add('quotes'), { state: 'dead' })
+})
+
+test('a job whose suspension waits for a feature level keeps its attempts', async () => {
+  const { queue, lift } = await heldQueue()
+  queue.work((own) => own.checkpoint ?? own.suspend({ after: [], checkpoint: own.attempt })).on('failed', () => {})
+  const job = await queue.add('a')
+  await reaches(job, { state: 'delayed', attempt: 0 })
+  await lift()
+  expect(await job.result()).toBe(1)
 })

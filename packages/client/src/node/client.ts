@@ -118,6 +118,7 @@ export class GomqClient {
   readonly #keepsOrder: boolean
   readonly #typedOrder: PublishOrder
   readonly #groupPort: GroupPort = {
+    messageBytesMax: () => this.#driver.encoder.messageBytesMax,
     nowMs: () => this.#driver.clock.nowMs(),
     ask: (request, timeoutMs) => this.#ask(request, timeoutMs),
     add: (group, topic, value, options) => this.#addJob(group, topic, value, options),
@@ -161,6 +162,7 @@ export class GomqClient {
     })
     this.#consumers = new Consumers(this.#driver, {
       groups: this.#groupPort,
+      commit: (message) => this.#transact({ batches: [], ids: undefined, jobs: undefined }, [message], undefined),
       settingWarnings: this.#settingWarnings,
       publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
     })

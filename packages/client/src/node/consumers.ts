@@ -7,7 +7,7 @@ import { abortError, onAbort, withSignal } from './abort.js'
 import type { ClientDriver } from './client-driver.js'
 import type { GroupPort } from './groups/group.js'
 import { type GroupOptions, groupRequest } from './groups/group-options.js'
-import { GroupSubscription } from './groups/group-subscription.js'
+import { GroupSubscription, type GroupSubscriptionOwner } from './groups/group-subscription.js'
 import { thisProcess } from './groups/this-process.js'
 import type { HookedDeliveries } from './hooks.js'
 import * as internal from './member-keys.js'
@@ -21,6 +21,8 @@ const endedMembers = new FinalizationRegistry<number>((key) => localMembers().de
 /** What subscriptions need from their client, besides its connection. */
 export interface ConsumersPort extends Pick<SubscriptionOwner, 'publish'> {
   readonly groups: GroupPort
+  /** @internal */
+  readonly commit: GroupSubscriptionOwner['commit']
   readonly settingWarnings: SettingWarnings
 }
 
@@ -106,6 +108,7 @@ export class Consumers {
         flushNow: () => this.#driver.flushNow(),
         isFlushDue: () => this.#driver.isFlushDue,
         leave,
+        commit: this.#port.commit,
         hold: (hold) => addHold(this.#driver.session, hold),
         publish: this.#port.publish,
         handleWindow: (group, isFull, openMessages) =>

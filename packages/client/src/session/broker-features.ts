@@ -18,6 +18,7 @@ import {
   isOfQueue,
   JOB_OUTPUT_FEATURE,
   JOB_ROWS_FEATURE,
+  JOB_WAITS_FEATURE,
   JOBS_FEATURE,
   type LaterTraitName,
   PINNED_SETTINGS_FEATURE,
@@ -49,6 +50,7 @@ export type Need =
   | 'queueCalls'
   | 'checkpoints'
   | 'output'
+  | 'waits'
   | 'devices'
   | 'pins'
   | LaterTraitName
@@ -106,6 +108,7 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
   ],
   checkpoints: [CHECKPOINTS_FEATURE, 'has no checkpoints; they came with @gomq/broker 0.9.0; upgrade it'],
   output: [JOB_OUTPUT_FEATURE, 'keeps no output of jobs; that came with @gomq/broker 0.10.0; upgrade it'],
+  waits: [JOB_WAITS_FEATURE, 'cannot suspend or complete jobs; that came with @gomq/broker 0.10.0; upgrade it'],
   devices: [
     DEVICES_FEATURE,
     "has no storeQos0 and no orderBy 'keyOrTopic'; they came with @gomq/broker 0.9.0; upgrade it",

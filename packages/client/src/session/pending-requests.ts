@@ -306,6 +306,7 @@ function needsOf(request: BrokerRequest): Needs {
     case PacketType.QUEUEREQ:
       return [
         request.action === 'write' && 'output',
+        request.action === 'complete' && 'waits',
         (request.update?.checkpoint || request.clearsCheckpoint) && 'checkpoints',
         (request.pin || request.unpin || request.isProvisional) && 'pins',
         (request.holder || ['set', 'workers', 'delete'].includes(request.action)) && 'queueCalls',

@@ -207,3 +207,19 @@ test('a method saves its place, and its retry waits until the daily quota is rai
   expect(await job.result()).toEqual([8, 'row 3'])
   expect((await job.output().next()).value).toMatchObject({ value: 'three rows' })
 })
+
+test('a method suspends its job until an approval is completed', async () => {
+  @Injectable()
+  class Refunds {
+    @GomqQueueWorker('refunds')
+    async run(approval: string, job: QueueJob<string>) {
+      for await (const { result } of job.results()) return result
+      return job.suspend({ after: [approval] })
+    }
+  }
+  const mq = (await startApp([Refunds])).get(GomqClient)
+  const approval = await mq.queue('approvals').add(1)
+  const job = await mq.queue('refunds').add(approval.id)
+  await approval.complete('yes')
+  expect(await job.result()).toBe('yes')
+})

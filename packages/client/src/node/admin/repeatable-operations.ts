@@ -6,6 +6,7 @@ const EXCEPTIONS: { readonly [Name in OperationName]?: (input: InputOf<Name>) =>
   addJobs: ({ jobs }) => jobs.every(isRecognisable),
   eraseMessages: () => true,
   settleMessages: () => true,
+  suspendJob: () => true,
   // Consumers would get messages a second time.
   seekGroup: () => false,
   // The new password would take the place of the old one that is kept.

@@ -1,6 +1,13 @@
 import { performance } from 'node:perf_hooks'
 import { type ErrorCode, GomqError, type SettleOutcome } from '@gomq/protocol'
-import { isOfQueue, type JobUpdate, jobTraitsOf, type ListedJob, queueOf } from '@gomq/protocol/internal'
+import {
+  isOfQueue,
+  type JobUpdate,
+  jobTraitsOf,
+  type ListedJob,
+  queueOf,
+  type SuspensionTerms,
+} from '@gomq/protocol/internal'
 import { reassigned } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
@@ -65,6 +72,8 @@ export class Attempt {
   #settlingCall: WatchedCall<unknown> | undefined
   /** What a handler in a thread has returned. It is encoded there, because a copy of it could differ. */
   #threadResult: PackedResult | undefined
+
+  #suspension: 'asked' | 'stored' | undefined
 
   #output: OutputBuffer | undefined
   #saves: JobSaves | undefined
@@ -350,6 +359,41 @@ export class Attempt {
     const transacted = this.#owner.transacted(this.held, this.packResult(result))
     const { reserve } = transacted
     return Object.assign(transacted, { reserve: () => !this.isGivenUp && !this.isSettled && reserve() })
+  }
+
+  /** How far a suspension of the job has come; undefined: the program has asked for none. */
+  get suspension(): 'asked' | 'stored' | undefined {
+    return this.#suspension
+  }
+
+  /** Wraps the message so that a transaction can suspend its job. */
+  suspending(suspension: SuspensionTerms): TransactedMessage {
+    const transacted = this.transacted()
+    this.#suspension ??= 'asked'
+    const finish = () => {
+      this.#suspension = 'stored'
+      transacted.finish()
+    }
+    return { ...transacted, result: undefined, suspension, finish }
+  }
+
+  /** See `QueueJob.suspend`. */
+  suspend(terms: SuspensionTerms): Promise<void> {
+    const commit = async () => {
+      const earlier = this.storedBeforeCommit()
+      if (earlier !== undefined) await earlier
+      await this.#owner.commit!(this.suspending(terms))
+    }
+    this.#suspension ??= 'asked'
+    const call = WatchedCall.of(this.#owner.passSuspension?.(terms) ?? commit())
+    this.#settlingCall = call
+    return call
+  }
+
+  /** What a transaction with this job waits for: its output, and the saves that its next run needs. */
+  storedBeforeCommit(): Promise<void> | undefined {
+    const saves = this.#suspension && this.#saves?.pending
+    return saves ? saves.then(() => this.outputStored()) : this.outputStored()
   }
 
   /** Called when a transaction that acknowledges the message is committed. */

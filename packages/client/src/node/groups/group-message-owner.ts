@@ -1,5 +1,5 @@
 import type { RetryDelays, SettleOutcome, TenantSettings } from '@gomq/protocol'
-import type { JobUpdate, ListedJob, OutputWrite } from '@gomq/protocol/internal'
+import type { JobUpdate, ListedJob, OutputWrite, SuspensionTerms } from '@gomq/protocol/internal'
 import type { HeldMessage } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
@@ -48,6 +48,10 @@ export interface GroupMessageOwner<Held extends HeldState = HeldMessage> {
   write?(held: Held, jobId: string, output: OutputWrite): Promise<unknown>
   /** In a thread, in place of `write`: passes a chunk to the main thread, which buffers it. @internal */
   passChunk?(chunk: PackedResult): Promise<void>
+  /** Commits a transaction with only this message. @internal */
+  commit?(message: TransactedMessage): Promise<unknown>
+  /** In a thread, in place of `commit`: lets the main thread suspend the job. @internal */
+  passSuspension?(terms: SuspensionTerms): Promise<void>
   /** Lets no worker get a job that is about to be given back, until the returned function is called or for `ms`. */
   hold?(held: Held, jobId: string, ms: number): () => void
   /** Asks for the jobs that a job has waited for, from an index on. */

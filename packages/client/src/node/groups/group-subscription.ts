@@ -6,6 +6,7 @@ import { type HeldMessage, type Membership, reassigned, type StartAnswer } from 
 import type { MembershipListener } from '../../session/groups/membership-request.js'
 import type { SettleAnswer, Settlement } from '../../session/groups/settlements.js'
 import type { BrokerRequest } from '../../session/pending-requests.js'
+import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { askAboutJob, type JobPort } from '../jobs/job.js'
 import { askAboutQueue } from '../jobs/job-details.js'
@@ -32,6 +33,8 @@ export interface GroupSubscriptionOwner extends JobPort {
   /** Whether acknowledgements are sent in the next microtasks. */
   isFlushDue(): boolean
   leave(membership: Membership): Promise<void>
+  /** Commits a transaction with only this message. @internal */
+  commit(message: TransactedMessage): Promise<unknown>
   /** See `HoldRequests.add`. @internal */
   hold(request: HoldRequest): () => void
   readonly publish: MessageOwner['publish']
@@ -142,6 +145,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         }
       },
       transacted: (held, result) => held.handout.membership.transacted(held, result),
+      commit: (message) => owner.commit(message),
       resultBytesMax: () => owner.messageBytesMax(),
       progress: (held, value) => {
         if (held.handout.membership.progress(held, value, owner.nowMs())) owner.flushNow()

@@ -128,9 +128,8 @@ export function jobRequest(
   if (rule !== 'run' && options.after == null)
     refuse('after', undefined, 'the children, because onChildFailure is an option of their parent')
   const id = chosenJobId(given) ?? newJobId()
-  const children = options.after == null ? null : listOf('after', options.after, 'an array of jobs or of their ids')
-  const after = children && idsOf(children, commit)
-  const borrowed = children?.flatMap((child, i) => (typeof child !== 'string' && child.isDuplicate ? i : []))
+  const children = options.after == null ? undefined : childrenIn(options.after, commit)
+  const after = children?.after.length ? children.after : null
   const keepMs = options.keepMs ?? (queue === undefined ? JOB_KEEP_MS_DEFAULT : 0)
   const shares = (name !== null && sharesName(given)) || undefined
   const isUniqueWhileWaiting = (!shares && options.uniqueWhile === 'waiting') || undefined
@@ -141,7 +140,7 @@ export function jobRequest(
     keepMs,
     after,
     onChildFailure: after === null || rule === 'run' ? undefined : rule,
-    borrowed: borrowed?.length ? borrowed : undefined,
+    borrowed: children?.borrowed.length ? children.borrowed : undefined,
     isUniqueWhileWaiting,
     sharesName: shares,
     laterParent: laterParentOf(given),
@@ -156,13 +155,21 @@ export function childrenWithIds(ids: readonly string[], isDuplicate: (index: num
   return ids.map((id, i) => ({ id, isDuplicate: isDuplicate(i) }) as Job)
 }
 
-function idsOf(jobs: readonly (Job | string)[], commit: JobCommit | undefined): string[] | null {
+/**
+ * The ids in the option `after`, and the indexes of the duplicates among them.
+ * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, NO_SUCH_JOB
+ */
+export function childrenIn(
+  given: Iterable<Job | string>,
+  commit: JobCommit | undefined,
+): { after: string[]; borrowed: number[] } {
+  const jobs = listOf('after', given, 'an array of jobs or of their ids')
   if (jobs.length > JOB_AFTER_MAX)
     throw new GomqError(
       'LIMIT_EXCEEDED',
       `after has ${jobs.length} jobs, and at most ${JOB_AFTER_MAX} are allowed; use two levels: a job for each part of them, and one after those`,
     )
-  const ids = jobs.map((job, i) => {
+  const after = jobs.map((job, i) => {
     const id: unknown = typeof job === 'string' ? job : job?.id
     if (typeof id !== 'string') refuse(`after[${i}]`, job, 'a job or its id; await group.add first')
     if (!JOB_ID_PATTERN.test(id)) throw noSuchJob(id)
@@ -173,5 +180,5 @@ function idsOf(jobs: readonly (Job | string)[], commit: JobCommit | undefined): 
       )
     return id
   })
-  return ids.length === 0 ? null : ids
+  return { after, borrowed: jobs.flatMap((job, i) => (typeof job !== 'string' && job.isDuplicate ? i : [])) }
 }

@@ -1,5 +1,5 @@
 import { ERROR_TABLE, type ErrorCode, GomqError, packValue, unpackValue } from '@gomq/protocol'
-import { JOB_PROGRESS_BYTES_MAX, jobErrorText, type ListedJob } from '@gomq/protocol/internal'
+import { JOB_CHECKPOINT_BYTES_MAX, JOB_PROGRESS_BYTES_MAX, jobErrorText, type ListedJob } from '@gomq/protocol/internal'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import { warnOfLoss, warnOnce } from '../options/option-rules.js'
 
@@ -45,6 +45,13 @@ export function packProgress(progress: unknown): Uint8Array | undefined {
     const message = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields, and return the rest as the result`
     return void warnOnce('large progress', message)
   }
+}
+
+/** Encodes a checkpoint. @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
+export function packCheckpoint(checkpoint: unknown): Uint8Array {
+  const bytes = packValue(checkpoint, { name: 'checkpoint', bytesMax: JOB_CHECKPOINT_BYTES_MAX, onLoss: warnOfLoss })
+  // The bytes may be a view of a large buffer.
+  return new Uint8Array(bytes)
 }
 
 /** Decodes a result or progress; undefined if there is none. */

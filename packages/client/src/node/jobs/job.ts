@@ -1,7 +1,15 @@
-import { GomqError, MESSAGE_BYTES_LIMIT, type Offset, PacketType, type TransactedPacket } from '@gomq/protocol'
+import {
+  GomqError,
+  MESSAGE_BYTES_LIMIT,
+  type Offset,
+  PacketType,
+  packValue,
+  type TransactedPacket,
+} from '@gomq/protocol'
 import {
   isJobEnd,
   JOB_ID_PATTERN,
+  JOB_STATES,
   type JobOutputItem,
   type JobreqPacket,
   type JobrespPacket,
@@ -59,6 +67,8 @@ export interface JobStatus<Progress = unknown> {
   readonly topic: string
   /** The offset of the job's message. It changes when a delayed or blocked job is published. */
   readonly offset: Offset
+  /** Only for a parent: how many of its children are in each state, as far as they are kept and you may see them. */
+  readonly children?: Readonly<Record<JobState, number>>
 }
 
 /** Options of `job.result` and `job.watch`. They end the wait, not the job. */
@@ -123,6 +133,8 @@ export interface JobPort {
   nowMs(): number
   /** @param timeoutMs  `requestTimeoutMs` by default */
   ask(request: BrokerRequest, timeoutMs?: number): Promise<BrokerAnswer>
+  /** Largest value or result, in bytes. @internal */
+  messageBytesMax?(): number
   /** See `PendingAdds.whenAdded`. */
   whenAdded?(group: string): Promise<void> | undefined
   /** Checks a job's new value, if the program has given its queue a schema or kinds. */
@@ -250,7 +262,8 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    * @throws GomqError NO_SUCH_JOB  the group has no such job, or no longer keeps it
    */
   async status(): Promise<JobStatus<Progress>> {
-    return statusOf((await this.#ask({ action: 'status' })).jobs[0]!)
+    const { jobs, childCounts } = await this.#ask({ action: 'status' })
+    return statusOf(jobs[0]!, childCounts)
   }
 
   /**
@@ -265,9 +278,10 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     const wait = this.#waitOf('job.watch', options)
     let progress: ListedJob['progress'] = null
     for (let seen: string | null = null; ; ) {
-      const job: ListedJob = (await this.#poll(wait, 'status', seen)).jobs[0]!
+      const { jobs, childCounts }: JobrespPacket = await this.#poll(wait, 'status', seen)
+      const job = jobs[0]!
       if (job.state === 'inWork' || isJobEnd(job.state)) progress = job.progress
-      if (job.version !== seen) yield statusOf({ ...job, progress })
+      if (job.version !== seen) yield statusOf({ ...job, progress }, childCounts)
       if (isJobEnd(job.state)) return
       seen = job.version
     }
@@ -347,6 +361,24 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     const checking = this.#port.checkValue?.(this, value)
     if (checking !== undefined) await checking
     await this.#do('update', { update })
+  }
+
+  /**
+   * Makes a waiting job of a queue `done`, without its handler. If a worker is about to start the job, exactly one of
+   * the two wins. Resolves when the broker has stored that.
+   *
+   *     await approvals.job(id).complete({ approved: true })
+   *
+   * @param result  what `job.result()` and the job's parents get
+   * @throws GomqError WRONG_JOB_STATE  the job is running or has finished; the message names its state
+   * @throws GomqError UNAVAILABLE      a silent worker has fetched the job; nothing is changed, so call again
+   * @throws GomqError NOT_AUTHORIZED   your user may not work on the queue
+   * @throws GomqError NO_SUCH_JOB, INVALID_ARGUMENT, MESSAGE_TOO_LARGE, DISK_FULL, UNSUPPORTED_FEATURE
+   */
+  async complete(result?: Result): Promise<void> {
+    const bytesMax = this.#port.messageBytesMax?.() ?? MESSAGE_BYTES_LIMIT
+    const options = { name: 'result', bytesMax, mendsText: true, onLoss: warnOfLoss }
+    await this.#do('complete', { result: result === undefined ? null : new Uint8Array(packValue(result, options)) })
   }
 
   /**
@@ -442,7 +474,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
 
   async #do(
     action: QueuereqPacket['action'],
-    more?: Pick<QueuereqPacket, 'update' | 'withChildren' | 'clearsCheckpoint'>,
+    more?: Pick<QueuereqPacket, 'update' | 'withChildren' | 'clearsCheckpoint' | 'result'>,
   ): Promise<QueuerespPacket> {
     if (this.#commit !== undefined) await whenCommitted(this.#commit)
     return askAboutQueue(this.#port, this.group, { action, id: this.#storedId(), ...more })
@@ -468,7 +500,18 @@ export interface FoundJob<Result = unknown, Progress = unknown, Value = unknown>
   extends Promise<Job<Result, Progress, Value>>,
     Pick<
       Job<Result, Progress, Value>,
-      'result' | 'status' | 'watch' | 'cancel' | 'get' | 'retry' | 'runNow' | 'remove' | 'update' | 'logs' | 'output'
+      | 'result'
+      | 'status'
+      | 'watch'
+      | 'cancel'
+      | 'get'
+      | 'retry'
+      | 'runNow'
+      | 'remove'
+      | 'update'
+      | 'logs'
+      | 'output'
+      | 'complete'
     > {}
 
 /** Adds the methods of a job to its promise. */
@@ -481,6 +524,7 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
     cancel: async (options?: unknown) => (await finding).cancel(options),
     get: async () => (await finding).get(),
     update: async (change: JobUpdateOptions) => (await finding).update(change),
+    complete: async (result?: Result) => (await finding).complete(result),
     logs: async () => (await finding).logs(),
     retry: async (options?: unknown) => (await finding).retry(options),
     runNow: async (...extra: []) => (await finding).runNow(...extra),
@@ -538,9 +582,12 @@ function isSet(options: unknown, name: string, rules: OptionRules): boolean {
   return false
 }
 
-function statusOf<Progress>(job: ListedJob): JobStatus<Progress> {
+function statusOf<Progress>(job: ListedJob, childCounts: JobrespPacket['childCounts']): JobStatus<Progress> {
   const { id, state, attempt, error, code, atMs, topic } = job
   const progress = unpacked(job.progress) as Progress | undefined
   const at = atMs === null ? null : new Date(atMs)
-  return { id, state, attempt, progress, error, code, at, topic, offset: job.offset as Offset }
+  const status = { id, state, attempt, progress, error, code, at, topic, offset: job.offset as Offset }
+  if (childCounts == null) return status
+  const children = Object.fromEntries(JOB_STATES.map((each, i) => [each, childCounts[i]])) as Record<JobState, number>
+  return { ...status, children }
 }

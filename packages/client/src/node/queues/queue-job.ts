@@ -1,8 +1,7 @@
 import { format, isDeepStrictEqual } from 'node:util'
-import { type DecodedRecord, MESSAGE_BYTES_LIMIT, packValue } from '@gomq/protocol'
+import { type DecodedRecord, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
 import {
   isOfQueue,
-  JOB_CHECKPOINT_BYTES_MAX,
   type JobUpdate,
   jobTraitsOf,
   jobUpdateOf,
@@ -16,8 +15,9 @@ import { encodeValue } from '../../session/value-codec.js'
 import { defineAssignable } from '../former-names.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
-import { packResult, unpacked } from '../jobs/job-results.js'
+import { packCheckpoint, packResult, unpacked } from '../jobs/job-results.js'
 import { printAs } from '../jobs/printing.js'
+import { type SuspendOptions, suspensionOf } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOfLoss } from '../options/option-rules.js'
 import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/updated-payload.js'
@@ -163,6 +163,23 @@ export class QueueJob<
   }
 
   /**
+   * Ends this run, and makes the job `blocked` until the jobs in `after` have finished. It holds no slot meanwhile.
+   * Then a handler is called again, with all attempts, and reads their ends with `job.results()`. Return after this
+   * call. To add the children in the same step, use `transaction.suspend`.
+   *
+   *     if (job.checkpoint === undefined) return job.suspend({ after: [job.value.uploadId], checkpoint: 'uploaded' })
+   *
+   * @throws GomqError INVALID_ARGUMENT  an option is wrong, or the job would wait for itself
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  a child is not kept, or your user may not see it
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is too old
+   * @throws GomqError  the other errors of `transaction.commit`
+   */
+  suspend(options: SuspendOptions<State>): Promise<void> {
+    const attempt = this[internal.attempt]
+    return attempt.unlessRefused(() => attempt.suspend(suspensionOf(options)))
+  }
+
+  /**
    * Replaces the payload that later attempts get. To resume a long job, use {@link saveCheckpoint} instead.
    *
    * Resolves when it is on disk, and `job.value`
@@ -252,9 +269,7 @@ export class QueueJob<
 
   async #saveCheckpoint(checkpoint: State): Promise<void> {
     if (checkpoint === undefined) refuse('the checkpoint', checkpoint, 'a value, such as the number of the next step')
-    const bytes = packValue(checkpoint, { name: 'checkpoint', bytesMax: JOB_CHECKPOINT_BYTES_MAX, onLoss: warnOfLoss })
-    // The bytes may be a view of a large buffer.
-    await this[internal.attempt].sendCheckpoint(new Uint8Array(bytes)).finally(() => {
+    await this[internal.attempt].sendCheckpoint(packCheckpoint(checkpoint)).finally(() => {
       this.#state = undefined
       // A value that the handler has assigned would hide the stored one.
       delete this.checkpoint

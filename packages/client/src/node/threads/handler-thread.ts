@@ -242,6 +242,7 @@ function callMethod(message: GroupMessage, method: MessageMethod, argument: unkn
   if (method === 'ackWith') return message[internal.attempt].ack(argument as never)
   if (method === 'childrenFrom') return message[internal.attempt].childrenFrom(argument as number)
   if (method === 'sendCheckpoint') return message[internal.attempt].sendCheckpoint(argument as Uint8Array)
+  if (method === 'suspend') return message[internal.attempt].suspend(argument as never)
   if (method === 'write') return message[internal.attempt].write(argument as never)
   if (method === 'saveWith') return (message as QueueJob)[internal.saveWith](argument as never, true)
   const { value, options } = argument as { value: unknown; options: ReplyOptions }

@@ -98,10 +98,14 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
     save: (_place, _jobId, update) =>
       update.checkpoint ? call(id, 'sendCheckpoint', update.checkpoint) : call(id, 'saveWith', update),
     passChunk: (chunk) => call(id, 'write', withOwnBuffer(chunk)),
+    passSuspension: async (terms) => {
+      await call(id, 'suspend', terms)
+      held.isSettled = true
+    },
     children: (_jobId, from) => call(id, 'childrenFrom', from),
     transacted: () => {
       const why = 'a message in a thread belongs to the connection of the program: it cannot be in a transaction here'
-      throw new GomqError('INVALID_ARGUMENT', why)
+      throw new GomqError('INVALID_ARGUMENT', `${why}; call the message's own ack or suspend`)
     },
   }
   const records = DeliveredRecords.ofBatch(batch, crc32)

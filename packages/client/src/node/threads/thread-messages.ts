@@ -51,6 +51,7 @@ export type MessageMethod =
   | 'reply'
   | 'saveWith'
   | 'sendCheckpoint'
+  | 'suspend'
   | 'write'
 
 /** Messages from the thread. */

@@ -7,6 +7,7 @@ import {
   type Random,
   validateGroupName,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import { outcomesOf } from '../../session/publishing/batch-ids.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
@@ -17,11 +18,13 @@ import { type AckOptions, GroupMessage, resultIn } from '../groups/group-message
 import { WatchedCall } from '../groups/watched-call.js'
 import { Job, type JobCommit, type JobPort } from '../jobs/job.js'
 import { type JobOptions, type JobRequest, jobRequest } from '../jobs/job-options.js'
+import { type SuspendOptions, suspensionOf } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
 import { checkExtraOptions } from '../options/extra-options.js'
 import type { PublishOptions } from '../options/options.js'
 import { TransactionBatches, type TransactionContent } from '../publishing/transaction-batches.js'
 import type { AddedJob, JobKinds } from '../queues/job-kinds.js'
+import type { QueueJob } from '../queues/queue-job.js'
 import {
   checkJob,
   type QueueJobOptions,
@@ -206,6 +209,30 @@ export class Transaction {
   }
 
   /**
+   * Suspends a running job of a queue, as `job.suspend` does. `after` may name jobs of this transaction, so the
+   * children, the checkpoint and the suspension are stored together. Returns the transaction.
+   *
+   *     const after = pagesOf(job.value).map((page) => tx.add(pages, page))
+   *     await tx.suspend(job, { after, checkpoint: 'split' }).commit()
+   *
+   * @throws GomqError INVALID_ARGUMENT  an option is wrong, the job is not of a queue, or its handler is in a thread
+   */
+  suspend<State>(
+    job: Pick<QueueJob<unknown, State>, 'attempt' | 'checkpoint' | 'queue'>,
+    options: SuspendOptions<NotInferred<State>>,
+  ): this {
+    this.#checkOpen()
+    if (!(job instanceof GroupMessage) || !isOfQueue(job.topic))
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        'only the job that the handler of a queue has got can be suspended; in a consumer group, add a job with after',
+      )
+    this.#done.push(job[internal.attempt].suspending(suspensionOf(options, this.#jobCommit)))
+    this.#ofGroups.push(job)
+    return this
+  }
+
+  /**
    * Sends everything and resolves when it is stored. If `commit` fails, the acknowledged messages stay with this
    * consumer, or are delivered again. If a handler does not await it, its worker does, and a failure fails the attempt.
    *
@@ -232,7 +259,7 @@ export class Transaction {
       throw new GomqError('INVALID_ARGUMENT', 'the transaction is empty; publish or acknowledge something first')
     this.#isCommitted = true
     // A message of an earlier release of the client has no such attempt.
-    this.#checks.push(...this.#ofGroups.flatMap((message) => message[internal.attempt]?.outputStored() ?? []))
+    this.#checks.push(...this.#ofGroups.flatMap((message) => message[internal.attempt]?.storedBeforeCommit() ?? []))
     const checking = this.#checks.length === 0 ? undefined : Promise.all(this.#checks)
     const committing = this.#owner.commit(content, this.#done, checking)
     if (this.#jobs.length > 0)

@@ -56,7 +56,7 @@ export class HandlerOutcomes<T> {
     if (attempt.isStoppedAtCheckpoint) return attempt.giveUp('returned', STOPPED_AT_CHECKPOINT)
     // A handler may return early because of its signal.
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
-    if (attempt.isGivenUp) return
+    if (attempt.isGivenUp || attempt.suspension === 'stored') return
     if (attempt.writeFailure !== undefined && !message.isSettled)
       return this.handleFailure(message, attempt.writeFailure)
     const hasListener =

@@ -22,7 +22,7 @@ interface RefusedSave {
 /**
  * The jobs of a worker whose saves need a feature level that not all brokers allow yet. That is not the job's fault, so
  * it is postponed. Its handler runs again only when the save is stored, so this worker does not repeat the step.
- * A job whose output is refused for that reason is postponed too, and starts again from its checkpoint.
+ * A job whose output or suspension is refused for that reason is postponed too, and starts again from its checkpoint.
  */
 export class LevelWaits {
   /** By the offset of the job. */
@@ -36,9 +36,10 @@ export class LevelWaits {
 
   /** Called with what a handler has thrown. @returns whether the job is to wait, and not to fail */
   handleThrown(job: GroupMessage, thrown: unknown): boolean {
-    const { refusedSave: update, writeFailure } = job[internal.attempt]
-    if (isLevelRefusal(writeFailure) && !runsOnce(job)) {
-      logWait(job, writeFailure)
+    const { refusedSave: update, writeFailure, suspension } = job[internal.attempt]
+    const unsaved = [writeFailure, ...(suspension ? [thrown, ...causesOf(thrown)] : [])].find(isLevelRefusal)
+    if (unsaved !== undefined && !runsOnce(job)) {
+      logWait(job, unsaved)
       return true
     }
     const refusal = update && [thrown, ...causesOf(thrown)].find(isLevelRefusal)

@@ -1,3 +1,4 @@
+import type { SuspensionTerms } from '@gomq/protocol/internal'
 import type { PackedResult } from '../groups/settlements.js'
 
 /** A message that a transaction acknowledges. */
@@ -13,6 +14,8 @@ export interface TransactedMessage {
   readonly offset: number
   /** The result that is stored with the acknowledgement of a job. */
   readonly result?: PackedResult | undefined
+  /** Set if the job is suspended, and not done. */
+  readonly suspension?: SuspensionTerms | undefined
   /**
    * Milliseconds for which the broker keeps the message for this client if the connection is lost; 0: it delivers the
    * message again.

@@ -5,6 +5,7 @@ import {
   type JobColumns,
   levelOfTraits,
   SETTLE_RESULTS_MAX,
+  SUSPENSIONS_MAX,
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
 } from '@gomq/protocol/internal'
@@ -59,6 +60,9 @@ export function needsOf({ batches, ids, jobs }: TransactionForm): Needs {
   ]
 }
 
+/** Bytes for the id of a suspended job's child, and for its index among the duplicates. */
+const CHILD_BYTES_MAX = 28
+
 /** Why a transaction is too large for a broker with these limits; undefined: it is not. */
 export function refusalOfSize(
   { batches, ids, jobs }: TransactionForm,
@@ -68,13 +72,15 @@ export function refusalOfSize(
   const bulkBytesMax = isBulk(jobs) ? limits.bulkBytesMax : undefined
   const allIds = ids?.flatMap((each) => each?.ids ?? []) ?? []
   const results = done.flatMap(({ result }) => result ?? [])
+  const suspensions = done.flatMap(({ suspension }) => suspension ?? [])
   const jobCount = sumOf(jobs, (each) => each.ids.length)
-  const childCount = sumOf(jobs, (each) => each.after?.length ?? 0)
+  const childCount = sumOf(jobs, (each) => each.after?.length ?? 0) + sumOf(suspensions, ({ after }) => after.length)
   const bytes =
     sumOf(batches, (batch) => batch.byteLength) +
     sumOf(allIds, (id) => utf8Bytes(id) + ID_BYTES_MAX) +
     sumOf(jobs, bytesOfJobs) +
     sumOf(results, resultBytes) +
+    sumOf(suspensions, ({ after, checkpoint }) => (after.length + 1) * CHILD_BYTES_MAX + (checkpoint?.length ?? 0)) +
     done.length * NAME_BYTES_MAX
   const bytesMax = bulkBytesMax ?? limits.frameBytesMax
   if (jobCount > TRANSACTION_JOBS_MAX || (jobCount > 0 && bytes > bytesMax))
@@ -84,6 +90,7 @@ export function refusalOfSize(
     )
   if (childCount > TRANSACTION_CHILDREN_MAX) return tooMany(`${childCount} jobs in after`, TRANSACTION_CHILDREN_MAX)
   if (results.length > SETTLE_RESULTS_MAX) return tooMany(`${results.length} results`, SETTLE_RESULTS_MAX)
+  if (suspensions.length > SUSPENSIONS_MAX) return tooMany(`${suspensions.length} suspended jobs`, SUSPENSIONS_MAX)
   if (bulkBytesMax !== undefined) return undefined
   if (allIds.length > REQUEST_IDS_MAX) return tooMany(`${allIds.length} messages with a dedupeId`, REQUEST_IDS_MAX)
   if (batches.length > TRANSACTION_BATCHES_MAX) {

@@ -16,7 +16,7 @@ import {
   nounsOf,
   PIPELINING_FEATURE,
 } from '@gomq/protocol/internal'
-import { refusalOfNeeds } from '../broker-features.js'
+import { type Needs, refusalOfNeeds } from '../broker-features.js'
 import { reassigned } from '../groups/membership.js'
 import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'
@@ -326,6 +326,9 @@ export class Transactions {
     const isRepeated = isDoubted || null
     const call = transaction.call?.send(this.#port.nowMs())
     const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))
+    const suspensions = done.flatMap(({ suspension, subscriptionId, handout, offset }) =>
+      suspension === undefined ? [] : { ...suspension, subscriptionId, handout: handout!, offset },
+    )
     const marks = this.#port.hasFeature(JOB_ROWS_FEATURE) && roomWait?.marks
     this.#port.send({
       type: PacketType.TRANSACT,
@@ -335,6 +338,7 @@ export class Transactions {
       ids,
       jobs,
       results: results.length > 0 ? results : undefined,
+      suspensions: suspensions.length > 0 ? suspensions : undefined,
       fence,
       isRepeated,
       call,
@@ -343,7 +347,8 @@ export class Transactions {
   }
 
   #whyNotSent({ form, done }: Pick<Pending, 'form' | 'done'>): GomqError | undefined {
-    return refusalOfNeeds(this.#port, () => needsOf(form)) ?? refusalOfSize(form, done, this.#port)
+    const needs = (): Needs => [done.some(({ suspension }) => suspension) && 'waits', ...needsOf(form)]
+    return refusalOfNeeds(this.#port, needs) ?? refusalOfSize(form, done, this.#port)
   }
 
   #find(requestId: number): Pending | undefined {
@@ -428,7 +433,8 @@ function reserveAll(done: readonly TransactedMessage[]): boolean {
 function acksOf(done: readonly TransactedMessage[]): TransactionAck[] {
   const acks: TransactionAck[] = []
   const open = new Map<number, number[]>()
-  for (const { subscriptionId, handout, offset } of done) {
+  for (const { subscriptionId, handout, offset, suspension } of done) {
+    if (suspension !== undefined) continue
     const width = handout === undefined ? 2 : 3
     let messages = open.get(subscriptionId)
     const isNeighbour = messages?.at(-1) === offset && (handout === undefined || messages.at(-3) === handout)

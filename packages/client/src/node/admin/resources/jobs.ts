@@ -71,6 +71,11 @@ export class JobsAdmin {
     await this.#calls.call('updateJob', choiceOf(job), withBase64(change))
   }
 
+  /** Makes a waiting job of a queue done, with any JSON value as its `result`. */
+  async complete(job: string | JobChoice, options?: { readonly result?: unknown } & CallOptions): Promise<void> {
+    await this.#calls.call('completeJob', choiceOf(job), options)
+  }
+
   /** Retries a dead job, with all its attempts. With `clearCheckpoint` it starts from the beginning. */
   async retry(job: string | JobChoice, options?: { readonly clearCheckpoint?: boolean } & CallOptions): Promise<void> {
     await this.#calls.call('retryJob', choiceOf(job), options)

@@ -1,0 +1,104 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { QueueJob } from '@gomq/client'
+import { expect, test } from 'vitest'
+import { allOf, gate, reaches } from '../../support/clients/job-world.js'
+import { NO_JOBS, queueWorld } from '../../support/clients/queue-world.js'
+import { raceApprovals, resultsOf } from '../../support/clients/waiting-jobs.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
+
+const LATER = { delayMs: 3_600_000 }
+
+test('a job waits for children with its own key on its only slot, and is completed once', async () => {
+  const { mq } = await queueWorld()
+  const [queue, completed] = [mq.queue<string>('q'), [] as unknown[]]
+  const worker = queue.work(async (job: QueueJob<string, 'split'>) => {
+    if (job.value.length === 1) return job.value.toUpperCase()
+    if (job.checkpoint) return (await resultsOf(job)).join('')
+    const tx = mq.transaction()
+    const after = [...job.value].map((page) => tx.add(queue, page, { key: 'k' }))
+    return void tx.suspend(job, { after, checkpoint: 'split' }).commit()
+  })
+  worker.on('completed', ({ result }) => completed.push(result))
+  expect(await (await queue.add('ab', { key: 'k', maxAttempts: 1 })).result()).toBe('AB')
+  expect(await (await queue.add('')).result()).toBe('')
+  await expect.poll(() => completed).toEqual(['A', 'B', 'AB', ''])
+})
+
+test.for(['function', 'thread', 'batch'])(
+  'a %s keeps its output, log and payload over a suspension and a crash',
+  async (how) => {
+    const { mq, broker } = await queueWorld()
+    const [queue, path] = [mq.queue('q'), join(temporaryDirectory(), 'handler.mjs')]
+    writeFileSync(
+      path,
+      `export default async (job) => {
+      for await (const { result } of job.results()) return job.write([job.checkpoint, job.value, result].join())
+      job.log('asking')
+      job.write('before')
+      job.update({ value: 'saved' })
+      job.suspend({ after: [job.value], checkpoint: 'asked' })
+    }`,
+    )
+    const handler = (await import(path)).default
+    const approval = await mq.queue('approvals').add(1, LATER)
+    const job = await queue.add(approval.id)
+    const output = allOf(job.output())
+    if (how === 'batch') queue.work((jobs) => Promise.all(jobs.map(handler)), { batch: { size: 1 } })
+    else queue.work(how === 'thread' ? path : handler)
+    await reaches(job, { state: 'blocked', attempt: 0, children: { ...NO_JOBS, delayed: 1 } })
+    await broker.crash()
+    await broker.start()
+    await approval.complete('yes')
+    expect(await output).toMatchObject([{ value: 'before' }, { value: 'asked,saved,yes' }])
+    expect(await job.logs()).toMatchObject([{ text: 'asking' }])
+  },
+)
+
+test('completing a suspended job ends its readers, and leaves its child', async () => {
+  const queue = (await queueWorld()).mq.queue('q')
+  const [child, job] = [await queue.add(1, LATER), await queue.add(2)]
+  queue.work((own) => own.write('a').then(() => own.suspend({ after: [child], checkpoint: 1 })))
+  const [output, states] = [allOf(job.output()), allOf(job.watch())]
+  await reaches(job, { state: 'blocked' })
+  await expect(job.complete(new Uint8Array(40_000_000))).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' })
+  await job.complete(new Date(7))
+  expect([await output, await job.result()]).toMatchObject([[{ value: 'a' }], new Date(7)])
+  expect((await states).at(-1)).toMatchObject({ state: 'done', children: { delayed: 1 } })
+})
+
+test('a cycle is refused with its jobs, and a refusal that is not awaited fails the attempt', async () => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q', { maxAttempts: 1 })
+  const child = await queue.add(1)
+  const parent = await queue.add(2, { after: [child], unique: 'p', ...LATER })
+  const worker = queue.work((job) => {
+    const tx = mq.transaction()
+    void tx.suspend(job, { after: [tx.add(queue, 3), tx.add(queue, 4, { unique: 'p' })] }).commit()
+  })
+  worker.on('dead', () => {})
+  await expect(child.result()).rejects.toThrow(`${child.id} -> ${parent.id} -> ${child.id}`)
+  expect(await allOf(queue.jobs())).toHaveLength(2)
+})
+
+test('a running job cannot be completed, and a cancelled one cannot be suspended', async () => {
+  const { mq } = await queueWorld()
+  const [queue, end, held] = [mq.queue('q'), gate(), [] as QueueJob[]]
+  queue.work((own) => held.push(own) && end.opened)
+  const job = await queue.add(1)
+  await reaches(job, { state: 'inWork' })
+  await expect(job.complete()).rejects.toThrow('this one is running')
+  await expect(held[0]!.suspend({} as never)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+  expect(() => mq.transaction().suspend(job as never, { after: [] })).toThrow('handler of a queue')
+  await job.cancel()
+  await expect(held[0]!.suspend({ after: [] })).rejects.toMatchObject({ code: 'JOB_CANCELLED' })
+  expect([Object.assign(held[0]!, { suspend: 1 }).suspend, Object.assign(job, { complete: 2 }).complete]).toEqual([
+    1, 2,
+  ])
+  end.open()
+})
+
+test('each approval ends one way, and its parent sees that one', async () => {
+  const { mq, other } = await queueWorld()
+  await raceApprovals(mq, other, 80)
+})

@@ -1,0 +1,36 @@
+import { CHILD_FAILURE_RULES, type SuspensionTerms } from '@gomq/protocol/internal'
+import { checkNames } from '../options/option-names.js'
+import { refuse } from '../options/option-rules.js'
+import type { Job, JobCommit } from './job.js'
+import { childrenIn } from './job-options.js'
+import { packCheckpoint } from './job-results.js'
+
+/** Options of `job.suspend` and `transaction.suspend`. */
+export interface SuspendOptions<State = unknown> {
+  /** Up to 10,000 jobs, or their ids. They replace the job's earlier children. With none, it is queued again at once. */
+  readonly after: Iterable<Job | string>
+  /** What the next run gets as `job.checkpoint`, up to 64 KiB. Without it, the job keeps the checkpoint that it has. */
+  readonly checkpoint?: State | undefined
+  /** What the job does if one of `after` is dead or cancelled, as in `add`. `'run'` by default. */
+  readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
+}
+
+/**
+ * Checks and encodes the options.
+ * @param commit  of the transaction that suspends the job
+ * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, MESSAGE_TOO_LARGE, NO_SUCH_JOB
+ */
+export function suspensionOf(options: SuspendOptions, commit?: JobCommit): SuspensionTerms {
+  const { after, checkpoint, onChildFailure } = checkNames('suspend', options, [
+    'after',
+    'checkpoint',
+    'onChildFailure',
+  ])
+  const rule = onChildFailure ?? 'run'
+  if (!CHILD_FAILURE_RULES.includes(rule)) refuse('onChildFailure', rule, "'run', 'wait' or 'fail'")
+  return {
+    ...childrenIn(after, commit),
+    onChildFailure: rule === 'run' ? null : rule,
+    checkpoint: checkpoint === undefined ? null : packCheckpoint(checkpoint),
+  }
+}
