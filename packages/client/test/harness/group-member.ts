@@ -34,6 +34,7 @@ export function memberWith(
     messageBytesMax: () => 1000,
     ask: () => Promise.reject(new Error('nobody asks here')),
     // As the client does: one microtask makes the packets, and another one writes them.
+    commit: () => Promise.resolve(),
     flushSoon: () => {
       isFlushDue = true
       queueMicrotask(() => {

@@ -10,7 +10,18 @@ import {
 import { CAUSES } from '../groups/failures/causes.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import type { CancelReason } from '../state/jobs/job.js'
-import type { Waiting, Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
+import type {
+  Action,
+  Details,
+  Filter,
+  NewJob,
+  Outcome,
+  QueueCalls,
+  Settings,
+  Status,
+  Update,
+  Waiting,
+} from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 import type { Breach } from './rules.js'
 import { checkPlace, countPass, noteOutcome } from './turns.js'
@@ -369,8 +380,7 @@ export class ModelQueue implements QueueCalls {
   }
 
   #forgetRemoved(): void {
-    for (const row of this.#parentsFirst)
-      if (row.isRemoved && this.#allows('remove', row)) this.#change('remove', row)
+    for (const row of this.#parentsFirst) if (row.isRemoved && this.#allows('remove', row)) this.#change('remove', row)
   }
 
   #change(action: Action, row: Row): void {
@@ -575,7 +585,8 @@ export class ModelQueue implements QueueCalls {
     if (!hasWorker && running.length === 0) return ['noWorker']
     const ofKey = this.rows.filter((other) => other !== row && row.key !== undefined && other.key === row.key)
     const holders = ofKey.filter(
-      (other) => this.#holdsUp(other, row) || (isWaiting(other) && (!this.#shareLine(other, row) || this.#waitsForChild(other))),
+      (other) =>
+        this.#holdsUp(other, row) || (isWaiting(other) && (!this.#shareLine(other, row) || this.#waitsForChild(other))),
     )
     const slot =
       tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)

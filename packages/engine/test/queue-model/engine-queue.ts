@@ -12,13 +12,37 @@ import {
   PacketType,
   topicOf,
 } from '@gomq/protocol'
-import { type Suspension, columnOf, type DescribedJob, JOB_STATES, type JobHolder, type JobreqPacket, type JobState, type JobWaitReason, jobTopicOf, type ListedJob, type QueuereqPacket, tenantLevelOf } from '@gomq/protocol/internal'
+import {
+  columnOf,
+  type DescribedJob,
+  JOB_STATES,
+  type JobHolder,
+  type JobreqPacket,
+  type JobState,
+  type JobWaitReason,
+  jobTopicOf,
+  type ListedJob,
+  type QueuereqPacket,
+  type Suspension,
+  tenantLevelOf,
+} from '@gomq/protocol/internal'
 import type { InternalCommands } from '../../src/commands.js'
 import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../src/jobs/operating/job-queries.js'
 import { storedRecord } from '../../src/log/stored-record.js'
-import type { Waiting, Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from '../../src/testing/calls.js'
+import type {
+  Action,
+  Details,
+  Filter,
+  NewJob,
+  Outcome,
+  QueueCalls,
+  Settings,
+  Status,
+  Update,
+  Waiting,
+} from '../../src/testing/calls.js'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
 import { CALLER, idOf, numberOf } from '../support/job-bench.js'

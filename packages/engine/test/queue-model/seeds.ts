@@ -2,7 +2,7 @@ import { seedsOf } from '@gomq/test-support/seeds'
 import fc from 'fast-check'
 import { test } from 'vitest'
 import { compare } from './comparison.js'
-import { waitingPrograms, churnPrograms, longJobPrograms, programs, sqsPrograms } from './steps.js'
+import { churnPrograms, longJobPrograms, programs, sqsPrograms, waitingPrograms } from './steps.js'
 
 /** Declares tests of random programs for each seed. Shrinking is slow, so only a single seed gets it. */
 export function testSeeds(first: number, count: number): void {

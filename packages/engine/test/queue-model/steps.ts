@@ -1,6 +1,6 @@
 import { JOB_STATES } from '@gomq/protocol/internal'
 import fc from 'fast-check'
-import type { Waiting, Action, Filter, NewJob, Outcome, Settings, Update } from '../../src/testing/calls.js'
+import type { Action, Filter, NewJob, Outcome, Settings, Update, Waiting } from '../../src/testing/calls.js'
 
 /**
  * Time passes in rounds of this many ms. Calls come at the start of a round, and every timer ends a few seconds into
@@ -256,28 +256,31 @@ const LEFT_OUT = [
 ]
 
 /** Each program uses only some of the options, or hardly any two jobs would be alike. */
-const programsOf = (someSteps: fc.Arbitrary<Step[]>): fc.Arbitrary<Program> => record({
-  steps: someSteps,
-  used: fc.subarray(LEFT_OUT),
-  settings: record<Settings>({
-    maxAttempts,
-    maxInterruptions: of<(number | false)[]>(false, 0, 1, 2),
-    rate: weighted<NonNullable<Settings['rate']>>([5, of(false)], [1, of(quotaOf(4), quotaOf(9))]),
-    ...SETTINGS,
-  }),
-  hasTinyLimits: fc.boolean(),
-}).map(({ steps, used, ...program }) => {
-  const unused = LEFT_OUT.filter((names) => !used.includes(names)).flat()
-  const plain = (plan: JobPlan) => Object.fromEntries(Object.entries(plan).filter(([key]) => !unused.includes(key)))
-  return { ...program, steps: steps.map((each) => ('jobs' in each ? { ...each, jobs: each.jobs.map(plain) } : each)) }
-})
+const programsOf = (someSteps: fc.Arbitrary<Step[]>): fc.Arbitrary<Program> =>
+  record({
+    steps: someSteps,
+    used: fc.subarray(LEFT_OUT),
+    settings: record<Settings>({
+      maxAttempts,
+      maxInterruptions: of<(number | false)[]>(false, 0, 1, 2),
+      rate: weighted<NonNullable<Settings['rate']>>([5, of(false)], [1, of(quotaOf(4), quotaOf(9))]),
+      ...SETTINGS,
+    }),
+    hasTinyLimits: fc.boolean(),
+  }).map(({ steps, used, ...program }) => {
+    const unused = LEFT_OUT.filter((names) => !used.includes(names)).flat()
+    const plain = (plan: JobPlan) => Object.fromEntries(Object.entries(plan).filter(([key]) => !unused.includes(key)))
+    return { ...program, steps: steps.map((each) => ('jobs' in each ? { ...each, jobs: each.jobs.map(plain) } : each)) }
+  })
 
 /** Random programs. */
-export const programs: fc.Arbitrary<Program> = programsOf(weighted(
+export const programs: fc.Arbitrary<Program> = programsOf(
+  weighted(
     [3, fc.array(step, { maxLength: 80, size: 'max' })],
     [1, fc.array(flowStep, { maxLength: 50, size: 'max' })],
     [2, fc.array(crashStep, { maxLength: 40, size: 'max' })],
-  ))
+  ),
+)
 
 const suspend = stepOf('suspend', {
   job,

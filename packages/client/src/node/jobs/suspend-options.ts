@@ -7,7 +7,7 @@ import { packCheckpoint } from './job-results.js'
 
 /** Options of `job.suspend` and `transaction.suspend`. */
 export interface SuspendOptions<State = unknown> {
-  /** Up to 10,000 jobs, or their ids. They replace the job's earlier children. With none, it is queued again at once. */
+  /** Up to 10,000 jobs, or their ids. They replace the job's earlier children. With none, it is queued at once. */
   readonly after: Iterable<Job | string>
   /** What the next run gets as `job.checkpoint`, up to 64 KiB. Without it, the job keeps the checkpoint that it has. */
   readonly checkpoint?: State | undefined
