@@ -42,11 +42,9 @@ test('a removal in pages takes a suspended job before its children, and its dry 
   expect(queue.list({ states: [] }, false)).toEqual([])
 })
 
-test('a debounced job that is suspended is not replaced', () => {
-  const debounced = { dedupeId: 'a', replace: true, delayMs: 10 }
-  const queue = queueWith({ id: 1, ...debounced })
-  queue.passTo(200)
+test('a job with the dedupeId of a suspended job does not replace it', () => {
+  const queue = queueWith({ id: 1, dedupeId: 'a', dedupeMs: 60_000 })
   suspendNext(queue, [2])
-  queue.add([{ id: 3, ...debounced }])
+  queue.add([{ id: 3, dedupeId: 'a', replace: true, delayMs: 10 }])
   expect(queue.status(1).state).toBe('blocked')
 })
