@@ -1,10 +1,16 @@
 import { GomqError } from '@gomq/protocol'
-import { CHUNK_OVERHEAD_BYTES, type JobHolder, type OutputWrite, refuse } from '@gomq/protocol/internal'
+import {
+  CHUNK_OVERHEAD_BYTES,
+  type JobHolder,
+  NO_ROOM_FOR_JOBS,
+  type OutputWrite,
+  refuse,
+} from '@gomq/protocol/internal'
 import { checkWorksIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
-import { JOB_OUTPUT_BYTES_MAX, PENDING_RESULTS_BYTES_MAX } from '../../limits.js'
+import { JOB_OUTPUT_BYTES_MAX, OUTPUT_RESERVE_SHARE, PENDING_RESULTS_BYTES_MAX } from '../../limits.js'
 import { JOB_OUTPUT_LEVEL } from '../../state/jobs/job-outputs.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
@@ -99,10 +105,17 @@ export class OutputWrites {
         `the output of the job would have ${bytes} bytes, with ${CHUNK_OVERHEAD_BYTES} for each chunk, and ${jobOutputBytesMax} is the limit; write less, or start the broker with a higher --job-output-bytes-max`,
       )
     if (reserve.noRoom !== undefined) throw reserve.noRoom
-    if (!jobs.watcher.admitHistory(job, chunks.length))
-      throw new GomqError(
-        'LIMIT_EXCEEDED',
-        'the memory for jobs is full, so the output is not stored; remove jobs, or give the broker more memory',
-      )
+    this.#checkMemory(job)
+  }
+
+  /** A full table still takes output, because only jobs that end make room in it. @throws GomqError LIMIT_EXCEEDED */
+  #checkMemory({ key }: JobRow): void {
+    const { budget, state } = this.#context
+    const table = budget.rooms.jobs
+    if (table.memoryFill < 1 + OUTPUT_RESERVE_SHARE) return
+    const why = 'the memory for jobs is full, so the output is not stored; remove jobs, or give the broker more memory'
+    // The worker postpones a job that lacks room. That is of no use if the job fills the table by itself.
+    const mayFit = table.memoryShareOf({ count: 1, extraBytes: state.jobs.outputs.memoryBytesOf(key) }) < 1
+    throw new GomqError('LIMIT_EXCEEDED', mayFit ? `${NO_ROOM_FOR_JOBS}: ${why}` : why)
   }
 }

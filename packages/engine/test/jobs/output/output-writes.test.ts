@@ -1,6 +1,8 @@
-import { GomqError } from '@gomq/protocol'
+import { GomqError, PacketType } from '@gomq/protocol'
+import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { newReader, OutputBench } from '../../support/output-bench.js'
+import { queueJob } from '../../support/queue-bench.js'
 
 test('a job that has output leaves the broker only when its rewind has committed', () => {
   const bench = new OutputBench()
@@ -54,4 +56,17 @@ test('a job that writes nothing causes no record of output', () => {
   bench.settle(member, [handed], 'retry')
   bench.start()
   expect(bench.controlRecords().map(({ kind }) => kind)).not.toContain('jobsOutput')
+})
+
+test.for([true, false])('output may overfill the table, and then waits only for a backlog: %s', (hasBacklog) => {
+  const bench = new OutputBench({ budgetBytes: 800_000 })
+  const run = bench.start()
+  const fill = () => bench.engine.stats['memoryFill']!
+  for (let n = 2; hasBacklog && fill() < 0.7; n += 20)
+    bench.add(...Array.from({ length: 20 }, (_, i) => queueJob(n + i, { unique: `${n + i}`.padEnd(200) })))
+  let sequence = 0
+  while (bench.write(run, sequence, Array(100).fill('a')) === 'stored') sequence += 100
+  expect(fill()).toBeCloseTo(1.26, 1)
+  const answer = bench.answerTo(bench.sendWrite(run, sequence, ['a']), run.member)
+  expect(answer?.type === PacketType.ERROR && answer.message.startsWith(NO_ROOM_FOR_JOBS)).toBe(hasBacklog)
 })
