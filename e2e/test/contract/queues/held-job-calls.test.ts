@@ -18,6 +18,8 @@ const CALLS: Record<string, (job: QueueJob, mq: GomqClient) => unknown> = {
   log: (job) => job.log('line'),
   update: (job) => job.update({ value: 'saved' }),
   saveCheckpoint: (job) => job.saveCheckpoint(1),
+  write: (job) => job.write('chunk').then(() => job.ack()),
+  suspend: (job) => job.suspend({ after: [] }),
   results: async (job) => expect(await allOf(job.results())).toMatchObject([{ result: 7 }]),
   transaction: (job, mq) => {
     const transaction = mq.transaction()

@@ -110,3 +110,9 @@ test('a program can still assign write and output', async () => {
   const job = await queue.add(1)
   expect([await allOf(job.output()), await job.result(), Object.assign(job, { output: 3 }).output]).toEqual([[], 1, 3])
 })
+
+test('an emoji may be split between chunks, and undefined writes nothing', async () => {
+  const queue = (await queueWorld()).mq.queue('q', { maxAttempts: 1 })
+  queue.work((job) => Promise.all([...'a😀b'.split(''), undefined].map((chunk) => job.write(chunk))).then(() => {}))
+  expect(await textOf(await queue.add(1))).toBe('a😀b')
+})

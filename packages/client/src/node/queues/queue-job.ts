@@ -24,6 +24,7 @@ import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/update
 import { type Objects, type Origin, objectsIn, ValueHistory } from '../payload-updates/value-history.js'
 import { silent } from '../subscribing/silent.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
+import { wholeCharacters } from './whole-characters.js'
 
 /** A handler's save. Only the handler's own thread can tell where its objects come from. */
 interface Save extends JobUpdate {
@@ -133,14 +134,16 @@ export class QueueJob<
    *
    *     for await (const token of model(job.value)) await job.write(token)
    *
-   * @param chunk  any value that a result can be
+   * @param chunk  any value that a result can be. Undefined writes nothing
    * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has an outcome, or this worker has lost the job
    * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED, DISK_FULL, UNSUPPORTED_FEATURE  this or an
    *   earlier chunk is not stored
    */
   write(chunk: Chunk): Promise<void> {
     const attempt = this[internal.attempt]
-    return attempt.write(packResult(chunk, attempt.resultBytesMax, 'chunk'))
+    if (chunk === undefined) return Promise.resolve()
+    const whole = typeof chunk === 'string' ? wholeCharacters(attempt, chunk) : chunk
+    return attempt.write(packResult(whole, attempt.resultBytesMax, 'chunk'))
   }
 
   /**
