@@ -75,7 +75,8 @@ test('a crash keeps the position and exactly the unacknowledged messages, also w
 test('acknowledgements are kept after the options have changed in place', () => {
   const { bench, ack, offsets } = backlog(100)
   ack(offsets.slice(0, 2))
-  bench.packet(1, { type: SessionPacketType.CHANGE_SUBSCRIPTION, requestId: 9, subscriptionId: 1, qos: 1, options: 1 })
+  const change = { type: SessionPacketType.CHANGE_SUBSCRIPTION, requestId: 9, subscriptionId: 1, qos: 1, options: 1 }
+  bench.engine.handlePacket(1, change, bench.nowMs)
   ack(offsets.slice(2, 5))
   expect(unackedIn(bench.state.durables)).toEqual(offsets.slice(5))
 })

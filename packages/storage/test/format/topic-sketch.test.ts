@@ -16,7 +16,7 @@ function sketchOf(topics: readonly string[], blocks: number): TopicSketch {
 
 test('a topic is never skipped for a filter that matches it', () =>
   fc.assert(
-    fc.property(fc.array(fc.constantFrom('', 'a', 'é😀'), { minLength: 2, maxLength: 12 }), (levels) => {
+    fc.property(fc.array(fc.constantFrom('', 'a', 'é😀'), { minLength: 2, maxLength: 12 }), (levels: string[]) => {
       const topic = levels.join('/')
       const sketch = sketchOf([topic], 1)
       const open = levels.map((_, at) => [...levels.slice(0, at + 1), '#'].join('/'))
