@@ -177,8 +177,9 @@ test('jobs output prints what a job has written, and follows it to its end', asy
   const job = await mq.queue('written').add(1)
   expect(await run(`jobs output ${job.id}`)).toMatchObject({ code: 0, out: '' })
   const following = run(`jobs output ${job.id} --follow`)
-  mq.queue('written').work((own) => Promise.all([own.write('rows: '), own.write({ n: 2 }), own.fail()]))
-  expect(await following).toMatchObject({ code: 65, out: 'rows: {"n":2}' })
+  const chunks = ['rows', Uint8Array.of(0xc3), Uint8Array.of(0xa9), { n: 2 }]
+  mq.queue('written').work((own) => Promise.all([...chunks.map((chunk) => own.write(chunk)), own.fail()]))
+  expect(await following).toMatchObject({ code: 65, out: 'rowsé{"n":2}' })
 })
 
 test('jobs complete gives a waiting job its result, once', async () => {

@@ -35,6 +35,7 @@ export function JobOutput({ id }: { readonly id: string }): JSX.Element | null {
 
 async function followOutput(id: string, show: (text: string) => void, signal: AbortSignal): Promise<void> {
   let text = ''
+  const decoder = new TextDecoder()
   let after: string | undefined
   while (!signal.aborted) {
     show(text)
@@ -45,7 +46,8 @@ async function followOutput(id: string, show: (text: string) => void, signal: Ab
     if (page === undefined || state === 'dead') await new Promise((resolve) => setTimeout(resolve, PAUSE_MS))
     else if (state !== undefined && isJobEnd(state)) return
     for (const item of page?.output ?? []) {
-      text = item.type === 'reset' ? '' : text + chunkText(item.value)
+      if (item.type === 'reset') decoder.decode()
+      text = item.type === 'reset' ? '' : text + chunkText(item, decoder)
       after = item.cursor
     }
     text = text.slice(-LENGTH_MAX - 1)

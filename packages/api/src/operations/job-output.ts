@@ -45,19 +45,22 @@ export const writeJobOutput: Operation<NewChunks, { readonly sequence: number }>
   problems: [403, 404, 409, 507],
 }
 
+type ItemJson = JobOutputItem & { readonly encoding?: 'base64' }
+
 /** The next part of a job's output. */
 interface JobChunks {
-  readonly output: readonly JobOutputItem[]
+  readonly output: readonly ItemJson[]
   readonly job?: JobInfo
 }
 
-const ITEM: Shape<JobOutputItem> = {
+const ITEM: Shape<ItemJson> = {
   schema: {
     type: 'object',
     required: ['type', 'cursor'],
     properties: {
       type: { enum: ['chunk', 'reset'], description: 'After `reset`, forget all earlier chunks.' },
       value: { description: 'The chunk.' },
+      encoding: { enum: ['base64'], description: 'Set if the chunk is bytes.' },
       cursor: { type: 'string', description: 'The `after` that resumes behind this item.' },
     },
   },

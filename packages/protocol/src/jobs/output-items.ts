@@ -13,10 +13,10 @@ export type JobOutputItem<Chunk = unknown> =
 export const OUTPUT_START = 0
 
 /** The items of a page, in order. */
-export function outputItemsOf(
+export function outputItemsOf<Chunk>(
   { isReset, offsets, chunks }: OutputPage,
-  decode: (chunk: Uint8Array) => unknown,
-): JobOutputItem[] {
+  decode: (chunk: Uint8Array) => Chunk,
+): JobOutputItem<Chunk>[] {
   const items = chunks.map((chunk, i) => ({ type: 'chunk', value: decode(chunk), cursor: `${offsets[i]}` }) as const)
   return isReset ? [{ type: 'reset', cursor: `${OUTPUT_START}` }, ...items] : items
 }
@@ -24,6 +24,6 @@ export function outputItemsOf(
 /** The offset of a reader's last chunk. An empty cursor is the start. @throws GomqError INVALID_ARGUMENT */
 export function offsetOfCursor(cursor: unknown): number {
   if (cursor == null || cursor === '') return OUTPUT_START
-  if (typeof cursor === 'string' && /^\d{1,16}$/.test(cursor)) return Number(cursor)
+  if (typeof cursor === 'string' && /^\d+$/.test(cursor) && Number.isSafeInteger(Number(cursor))) return Number(cursor)
   return refuse(`${shown(cursor)} is not a cursor of a job's output; pass that of the last item, or none`)
 }

@@ -232,7 +232,7 @@ function checkDone(job: JobInfo): void {
 function addOutput(jobs: Command): void {
   const command = addAdminCommand(jobs, 'output', {
     operation: 'getJobChunks',
-    description: 'print what a job has written: text as it is, other values as lines of JSON',
+    description: 'print what a job has written: text as it is, bytes as UTF-8, other values as lines of JSON',
     action: async ({ call, globals, reporter }, name: string, options: JobOwner & { readonly follow?: boolean }) => {
       const { id } = await forJob(name, options, (choice) =>
         ask(globals, 'getJob', { ...choice, valueLength: VALUE_LENGTH_MAX }),
@@ -240,6 +240,7 @@ function addOutput(jobs: Command): void {
       // A terminal would obey control characters.
       const shown = (text: string) =>
         process.stdout.isTTY ? text.replace(/[^\n\t]+/g, (part) => printable(part)) : text
+      const decoder = new TextDecoder()
       let after: string | undefined
       for (;;) {
         const { output, job } = await call({ id, after, waitMs: options.follow ? WAIT_MS : 0 })
@@ -248,7 +249,7 @@ function addOutput(jobs: Command): void {
         for (const item of output) {
           after = item.cursor
           if (globals.json) await print(`${JSON.stringify(item)}\n`)
-          else if (item.type === 'chunk') await print(shown(chunkText(item.value)))
+          else if (item.type === 'chunk') await print(shown(chunkText(item, decoder)))
           else reporter.warn('another attempt has replaced the output so far; it starts again')
         }
       }

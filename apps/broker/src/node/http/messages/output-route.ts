@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import { type AnswerOf, OPERATIONS } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import { isJobEnd, type JobOutputItem } from '@gomq/protocol/internal'
+import { isJobEnd } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { outputHandlers } from '../../operations/jobs/output-handlers.js'
 import { parseQuery } from '../fields/query.js'
@@ -30,7 +30,8 @@ export function outputRoute(broker: Broker, held: RequestMemory, waiting: Waitin
     headers: { 'Last-Event-ID': QUERY.after },
     answers: {
       200: {
-        description: '`message` events. The id is the cursor, and the data is the chunk as JSON.',
+        description:
+          '`message` events. The id is the cursor, and the data is the chunk as JSON. Bytes come as `bytes` events, in base64.',
         contentType: 'text/event-stream',
         schema: {},
       },
@@ -73,8 +74,8 @@ async function send(response: ServerResponse, first: Page, next: () => Promise<P
   }
 }
 
-function eventOf(item: JobOutputItem): string {
-  const [name, value] = item.type === 'reset' ? ['reset', null] : ['message', item.value]
+function eventOf(item: Page['output'][number]): string {
+  const [name, value] = item.type === 'reset' ? ['reset', null] : [item.encoding ? 'bytes' : 'message', item.value]
   return `id: ${item.cursor}\nevent: ${name}\ndata: ${JSON.stringify(value)}\n\n`
 }
 

@@ -30,7 +30,15 @@ export function outputHandlers(broker: Broker): Pick<Handlers, 'writeJobOutput' 
       requester.askAgain()
       if (!('chunks' in found)) return { output: [], job: jobJson(found) }
       hold(found.chunks.reduce((bytes, chunk) => bytes + chunk.byteLength, 0))
-      return { output: outputItemsOf(found, valueJson) }
+      const items = outputItemsOf(found, (chunk) => chunk)
+      return { output: items.map((item) => (item.type === 'chunk' ? { ...item, ...chunkJson(item.value) } : item)) }
     },
   }
+}
+
+/** The first bytes of `bin 8`, `bin 16` and `bin 32` in msgpack. */
+const BINARY_FORMATS: readonly unknown[] = [0xc4, 0xc5, 0xc6]
+
+function chunkJson(chunk: Uint8Array): { readonly value: unknown; readonly encoding?: 'base64' } {
+  return { value: valueJson(chunk), ...(BINARY_FORMATS.includes(chunk[0]) && { encoding: 'base64' }) }
 }
