@@ -63,7 +63,7 @@ test.for([true, false])('output may overfill the table, and then waits only for 
   const run = bench.start()
   const fill = () => bench.engine.stats['memoryFill']!
   for (let n = 2; hasBacklog && fill() < 0.7; n += 20)
-    bench.add(...Array.from({ length: 20 }, (_, i) => queueJob(n + i, { unique: `${n + i}`.padEnd(200) })))
+    bench.add(...Array.from({ length: 20 }, (_, i) => queueJob(n + i, { name: `${n + i}`.padEnd(200) })))
   let sequence = 0
   while (bench.write(run, sequence, Array(100).fill('a')) === 'stored') sequence += 100
   expect(fill()).toBeCloseTo(1.26, 1)
