@@ -811,6 +811,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     [
       ['restored', 'A failed sensor read as 0.', 'A typed topic no longer coerces the text `null`'],
       ['unsafe', 'A caller heard that a charge had failed.', 'If several groups listen to a request with `failFast`'],
+      ['unsafe', 'A flow never ended.', 'A parent that waits for a retried child lets later jobs with its key run'],
       ['restored', 'A job died at its save.', 'An object that a handler edits in place keeps the fields'],
       ['restored', 'An upload timed out.', 'The default timeout of publishes is extended while the broker stores'],
       ['unsafe', 'An upgrade killed sound jobs.', 'A job whose save needs a feature level that cannot rise yet'],

@@ -1,6 +1,8 @@
 import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { Admission } from '../../groups/job-port.js'
+import type { JobWait } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { JobTable } from '../job-table.js'
 
 /**
@@ -61,8 +63,13 @@ export class JobStartGate implements Admission {
       return 'admitted'
     }
     this.#parked.set(offset, waits ? 'child' : command ? 'command' : 'name')
-    // The child may have the parent's key, and be behind it. Only in a queue can a child get a new place.
-    return waits && (this.#needsRows || job.wait!.onChildFailure === 'fail') ? 'yielding' : 'parked'
+    return waits && this.#yieldsKey(job.wait!) ? 'yielding' : 'parked'
+  }
+
+  /** A descendant in this queue may have the parent's key, and be behind it. Other parents keep their turn. */
+  #yieldsKey({ after, onChildFailure }: JobWait): boolean {
+    const mayBeBehind = (child?: JobRow) => child?.kind.group === this.#group || child?.wait !== undefined
+    return onChildFailure === 'fail' || (this.#needsRows && after.some((key) => mayBeBehind(this.#table.get(key))))
   }
 
   otherJobOf(offset: number): 'name' | 'child' | undefined {
