@@ -366,6 +366,11 @@ export class Attempt {
     return this.#suspension
   }
 
+  /** Whether a transaction was to suspend the job, and the program has not committed it. */
+  get lacksCommit(): boolean {
+    return this.#suspension === 'asked' && this.#settlingCall === undefined && !this.isSettled
+  }
+
   /** Wraps the message so that a transaction can suspend its job. */
   suspending(suspension: SuspensionTerms): TransactedMessage {
     const transacted = this.transacted()

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import type { GomqError } from '@gomq/protocol'
+import { GomqError } from '@gomq/protocol'
 import type { GroupMessage } from '../groups/group-message.js'
 import { diesOfRefusal } from '../groups/refused-saves.js'
 import type { HookedDeliveries } from '../hooks.js'
@@ -14,6 +14,8 @@ import type { WorkerListeners } from './worker-events.js'
 
 /** Milliseconds for which a message is postponed if its handler has found no room for a job. */
 const ROOM_WAIT_MS = 2_000
+
+const NOT_COMMITTED = 'the handler has called transaction.suspend, but not commit, so nothing is stored; add .commit()'
 
 /** What the outcomes need from their worker. */
 interface OutcomeParts<T> {
@@ -57,6 +59,7 @@ export class HandlerOutcomes<T> {
     // A handler may return early because of its signal.
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
     if (attempt.isGivenUp || attempt.suspension === 'stored') return
+    if (attempt.lacksCommit) return this.handleFailure(message, new GomqError('INVALID_ARGUMENT', NOT_COMMITTED))
     if (attempt.writeFailure !== undefined && !message.isSettled)
       return this.handleFailure(message, attempt.writeFailure)
     const hasListener =
