@@ -30,7 +30,9 @@ export function exportedJobAt(
   const { jobs, delays } = state
   const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.keyAt(offset))
   if (row === undefined || (row.offset !== offset && row.offset !== row.key)) return undefined
-  const { key, kind, stage, name, wait } = row
+  const { key, kind, stage, name } = row
+  // Without its checkpoint a suspended job starts over, so it must not get the results of a later step.
+  const wait = row.wait?.suspendedAt !== undefined && hasCheckpoint(jobs, key) ? undefined : row.wait
   const job = {
     queue: queueOf(kind.group)!,
     id: jobs.idOf(key)!,
@@ -47,7 +49,7 @@ export function exportedJobAt(
     job,
     dueMs:
       stage === 'blocked'
-        ? wait?.dueMs
+        ? wait?.dueMs || undefined
         : stage === 'queued'
           ? nextAttemptMs(state, kind.group, row.offset, nowMs)
           : delays.dueMsOf(row.offset),

@@ -102,3 +102,31 @@ test('each approval ends one way, and its parent sees that one', async () => {
   const { mq, other } = await queueWorld()
   await raceApprovals(mq, other, 80)
 })
+
+test.for(['handler', 'child'])('a job that has died of its %s starts over without children', async (cause) => {
+  const { mq, broker } = await queueWorld()
+  const [queue, children] = [mq.queue('q'), mq.queue('children')]
+  let round = 1
+  children.work((job) => (round === 1 && cause === 'child' ? job.fail() : round))
+  queue.work(async (job) => {
+    for await (const { result } of job.results()) return round === 1 ? job.fail() : job.write(`got ${result}`)
+    await job.write(`asks ${round}`)
+    const tx = mq.transaction()
+    return tx.suspend(job, { after: [tx.add(children, 0)], onChildFailure: 'fail' }).commit()
+  })
+  const job = await queue.add(1)
+  await reaches(job, { state: 'dead' })
+  await broker.stop()
+  await broker.start()
+  round = 2
+  await job.retry({ clearCheckpoint: true })
+  await job.result()
+  expect(await allOf(job.output())).toMatchObject([{ value: 'asks 2' }, { value: 'got 2' }])
+})
+
+test('a suspension that is never committed fails the attempt', async () => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q', { maxAttempts: 1 })
+  queue.work((job) => void mq.transaction().suspend(job, { after: [] })).on('dead', () => {})
+  await expect((await queue.add(1)).result()).rejects.toThrow('add .commit()')
+})

@@ -320,8 +320,7 @@ export class IdFilter {
     if (this.#pendingOffsets.has(offset)) return true
     if (!this.#delayed.isWaiting(offset, atMs)) return false
     // A suspended job has begun its work, so no later one replaces it.
-    const { jobs } = this.#context
-    return jobs.runs.of(offset) === undefined || jobs.get(offset)?.wait === undefined
+    return this.#context.jobs.get(offset)?.wait?.suspendedAt === undefined
   }
 
   #countUnknown(batches: readonly IdentifiedBatch[]): number {

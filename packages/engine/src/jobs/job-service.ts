@@ -80,6 +80,8 @@ export class JobService {
     const queries = new JobQueries(context, this.#parts)
     const waits = new CommandWaits(context, this.#parts)
     const updater = new JobUpdater(context, { groups, delayed, cancelling, waits, reports, room })
+    this.enqueuer = new JobEnqueuer(context, groups, ids, { parents, room, sweep })
+    this.suspender = new JobSuspender(context, { enqueuer: this.enqueuer, room, sweep })
     const commands = new JobCommands(context, {
       groups,
       delayed,
@@ -89,13 +91,12 @@ export class JobService {
       sweep,
       reads,
       waits,
+      suspender: this.suspender,
     })
     this.#waits = waits
     this.updater = updater
     this.#sweep = sweep
     this.#deadLimits = groups.deadLimits
-    this.enqueuer = new JobEnqueuer(context, groups, ids, { parents, room, sweep })
-    this.suspender = new JobSuspender(context, { enqueuer: this.enqueuer, room, sweep })
     this.copies = new JobCopies(context, groups, this.enqueuer, room, records, cancelling)
     const redriving = { groups, waits, cancelling, copies: this.copies }
     this.moves = new JobMoves(context, redriving, reports)

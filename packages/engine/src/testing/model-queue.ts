@@ -290,7 +290,7 @@ export class ModelQueue implements QueueCalls {
     }
     this.#requeue(Object.assign(row, { state: 'blocked', attempt: 0, isRunning: false }), 0)
     Object.assign(row, { after, borrowed: after.filter((child) => !named.includes(child)), onChildFailure })
-    Object.assign(row, { retriedAfter: 0, losses: 0, returns: 0, passes: undefined })
+    Object.assign(row, { retriedAfter: 0, losses: 0, returns: 0, passes: undefined, wasSuspended: after.length > 0 })
     row.checkpoint = checkpoint ?? row.checkpoint
     this.#lastStep = this.now
     return added
@@ -376,7 +376,11 @@ export class ModelQueue implements QueueCalls {
 
   startOver(id: number): void {
     this.change('retry', id)
-    this.#row(id).checkpoint = undefined
+    const row = this.#row(id)
+    row.checkpoint = undefined
+    if (!row.wasSuspended) return
+    Object.assign(row, { state: 'queued', after: [], onChildFailure: undefined, wasSuspended: false })
+    this.#requeue(Object.assign(row, { losses: 0, returns: 0 }), 0)
   }
 
   #forgetRemoved(): void {
@@ -787,7 +791,7 @@ export class ModelQueue implements QueueCalls {
 
 /** Whether a job keeps its `dedupeId` beyond `dedupeMs`, and can be replaced. A suspended one has begun its work. */
 function holdsId(row: Row): boolean {
-  return isEarly(row) && !row.hadRun
+  return isEarly(row) && !row.wasSuspended
 }
 
 /** Without the jitter, which may shorten a backoff by half. */

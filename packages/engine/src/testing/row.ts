@@ -43,6 +43,8 @@ export interface Row extends NewJob {
   hadRun?: boolean
   /** Whether it had its place under fair shares. Ending them gives a key's jobs of different tenants no order. */
   hadFairShare?: boolean
+  /** Whether its children are those of a suspension. */
+  wasSuspended?: boolean
   /** The children that only stand in for a duplicate. */
   borrowed?: number[]
   /** How many jobs had ended when it was retried. It waits for the dead children among these. */

@@ -234,7 +234,11 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'jobsFailed', failures: [[812, 812, 940]] },
   { kind: 'flowEnded', keys: [812, 813], isRemoval: true, by: 'ann' },
   { kind: 'jobsLogged', lines: [[812, 812, 941]] },
-  { kind: 'jobSuspended', key: 812, wait: { after: [970, 971], dueMs: 0, onChildFailure: 'wait', borrowed: [971] } },
+  {
+    kind: 'jobSuspended',
+    key: 812,
+    wait: { after: [970, 971], dueMs: 0, onChildFailure: 'wait', borrowed: [971], suspendedAt: 970 },
+  },
   { kind: 'jobCheckpoint', key: 812, offset: 812, at: 960 },
   {
     kind: 'jobsOutput',

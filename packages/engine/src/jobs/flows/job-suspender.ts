@@ -72,6 +72,11 @@ export class JobSuspender {
     return () => [...byKey].flatMap(([key, terms]) => this.#suspend(key, terms, added))
   }
 
+  /** Lets a dead job run again without the children of its last suspension. Its records must be appended at once. */
+  restart(key: number): ControlRecord[] {
+    return this.#suspend(key, { after: [], borrowed: [], onChildFailure: null, checkpoint: null }, new Map())
+  }
+
   #checkedJobOf({ group, offset, checkpoint }: SuspendedMessage): JobRow {
     const { jobs, state, reserve } = this.#context
     if (!jobRulesOf(group).ownsMessages) refuse('only the job of a queue can be suspended; add a job with after')
@@ -139,6 +144,7 @@ export class JobSuspender {
     const wait = {
       after: terms.after.map(keyOf),
       dueMs: 0,
+      suspendedAt: queue.logEndOffset,
       onChildFailure: terms.onChildFailure ?? undefined,
       borrowed: enqueuer.borrowedAmong(terms.after, new Set(terms.borrowed), keyOf),
     }

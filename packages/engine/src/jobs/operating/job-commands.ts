@@ -11,6 +11,7 @@ import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/job-transition.js'
 import { flowEnding } from '../flows/flow-ending.js'
 import { withAncestorsFirst } from '../flows/flow-order.js'
+import type { JobSuspender } from '../flows/job-suspender.js'
 import type { JobSweeper, JobSweepParts } from '../maintenance/job-sweeper.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
 import { checkChangesJob, mayChangeJob } from './job-access.js'
@@ -38,6 +39,8 @@ export interface JobCommandParts extends JobSweepParts {
   readonly sweep: JobSweeper
   readonly reads: LogReads
   readonly waits: CommandWaits
+  /** @internal */
+  readonly suspender: JobSuspender
 }
 
 /** What one step of a command changes. */
@@ -245,10 +248,11 @@ export class JobCommands {
     if (dryRun || chosen.length === 0) return queue.whenCommitted(() => reply(result))
     if (action === 'remove') this.#remove(chosen, facts, [...flow, ...recordsOf(reply, result)], reply.by)
     else if (action === 'cancel') this.#cancel(chosen, recordsOf(reply, result), reply.by)
+    else if (restarts(step, chosen[0]!)) this.#restart(chosen[0]!, recordsOf(reply, result))
     else if (step.clearsCheckpoint) this.#startOver(chosen[0]!, facts, recordsOf(reply, result))
     else this.#hurry(chosen, facts, recordsOf(reply, result))
     this.#parts.groups.flush()
-    if (flow.length > 0 || (action === 'retry' && chosen.some(hasDiedOfChild)))
+    if (flow.length > 0 || (action === 'retry' && chosen.some((job) => hasDiedOfChild(job) && !restarts(step, job))))
       return this.#parts.sweep.whenSwept(() => reply(result))
     const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.key)?.stage === 'delayed'
     queue.whenCommitted(() => {
@@ -335,6 +339,19 @@ export class JobCommands {
     })
   }
 
+  /** The children of a suspension belong to the progress that is discarded. The job gets a new message. */
+  #restart({ key, offset, kind }: JobRow, records: readonly ControlRecord[]): void {
+    const { groups, suspender, cancelling } = this.#parts
+    groups.flush()
+    this.#context.jobPort.cancelCopies(kind.group, [offset])
+    const restarted = suspender.restart(key)
+    groups.of(kind.group).discard([offset])
+    cancelling.flush(
+      [...restarted, { kind: 'jobCheckpoint', key, offset, at: null }, ...records],
+      this.#context.delivery.nowMs,
+    )
+  }
+
   #cancel(chosen: readonly JobRow[], records: readonly ControlRecord[], by?: string): void {
     for (const job of chosen) this.#parts.cancelling.cancel(job, 'asked', by)
     this.#parts.cancelling.flush(records, this.#context.delivery.nowMs)
@@ -364,4 +381,8 @@ function unsureRemoval(count: number, hasMore: boolean): GomqError {
     'OUTCOME_UNKNOWN',
     `a worker that does not answer had fetched ${count} of the removed jobs; it starts none of them any more, but may have started some before${hasMore ? '; call again to remove the other jobs' : ''}`,
   )
+}
+
+function restarts({ clearsCheckpoint }: Step, { wait }: Job): boolean {
+  return clearsCheckpoint === true && wait?.suspendedAt !== undefined
 }

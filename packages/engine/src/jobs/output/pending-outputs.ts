@@ -76,11 +76,12 @@ export class PendingOutputs {
   }
 
   /**
-   * Discards the chunks behind the job's checkpoint, or all if it has none. Both are in one log, so the checkpoint's
-   * offset is its mark. It has committed, because no handler starts before that.
+   * Discards the chunks behind the job's last checkpoint or suspension, or all if it has neither. All are in one log,
+   * so offsets are the marks. They have committed, because no handler starts before that.
    */
   rewind(job: Job, writer: OutputWriter): AwaitedRecord {
-    return this.#add(job, writer, [], this.#stored.checkpoints.byKey.get(job.key) ?? OUTPUT_START)
+    const checkpointAt = this.#stored.checkpoints.byKey.get(job.key) ?? OUTPUT_START
+    return this.#add(job, writer, [], Math.max(checkpointAt, job.wait?.suspendedAt ?? OUTPUT_START))
   }
 
   /** Takes the steps, with one batch for each group that has new chunks. @param first  where the first will be */

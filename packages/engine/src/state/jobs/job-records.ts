@@ -248,11 +248,11 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobSuspended: {
     type: 89,
     level: SUSPENSIONS_LEVEL,
-    toBody: ({ key, wait }) => [key, wait.after, wait.onChildFailure ?? null, wait.borrowed ?? null],
-    fromBody: ([key, after, rule, borrowed]) => ({
+    toBody: ({ key, wait }) => [key, wait.after, wait.onChildFailure ?? null, wait.borrowed ?? null, wait.suspendedAt],
+    fromBody: ([key, after, rule, borrowed, suspendedAt]) => ({
       kind: 'jobSuspended',
       key,
-      wait: { after, dueMs: 0, onChildFailure: rule ?? undefined, borrowed: borrowed ?? undefined },
+      wait: { after, dueMs: 0, onChildFailure: rule ?? undefined, borrowed: borrowed ?? undefined, suspendedAt },
     }),
   },
   jobCheckpoint: {

@@ -32,7 +32,7 @@ const STEPS: { readonly [S in JobState]: { readonly [E in JobEvent['type']]?: Ne
   /** A handler runs. A worker that returns reports its start again. */
   inWork: IN_GROUP,
   /** Has no attempt left, until an operator retries it. */
-  dead: { retry: 'queued', block: 'blocked', ...UPDATES },
+  dead: { retry: 'queued', block: 'blocked', suspend: 'blocked', ...UPDATES },
   done: {},
   /** Also a job that is removed, just before it is forgotten. Its handler may still run. */
   cancelled: { log: 'same' },

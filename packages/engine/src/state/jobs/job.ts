@@ -53,6 +53,8 @@ export interface JobWait {
   readonly onChildFailure?: StoppingRule | undefined
   /** Those of `after` that only stand in for a duplicate. They do not end with this job's flow. */
   readonly borrowed?: readonly number[] | undefined
+  /** The end of the log when its handler suspended it; undefined: it was added with these children. */
+  readonly suspendedAt?: number | undefined
 }
 
 /** What changes in the life of a job. */

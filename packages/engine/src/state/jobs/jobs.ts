@@ -34,6 +34,7 @@ import {
   JOBS_LEVEL,
   type JobRecord,
   type JobsAddedRecord,
+  SUSPENSIONS_LEVEL,
 } from './job-records.js'
 import { JobRows } from './job-rows.js'
 import { isLasting, type JobRules, jobRulesOf } from './job-rules.js'
@@ -138,6 +139,7 @@ export class Jobs implements Feature {
     this.#columnPart(159, 'cancelledBy', (rows) => this.#sharedCanceller(rows.text())),
     { kind: 84, level: QUEUE_CALLS_LEVEL, ...this.#waitPart('onChildFailure', (rows) => rows.text() as StoppingRule) },
     { kind: 223, isSkippable: true, ...this.#waitPart('borrowed', (rows) => rows.numbers()) },
+    { kind: 89, level: SUSPENSIONS_LEVEL, ...this.#waitPart('suspendedAt', (rows) => rows.number()) },
     this.ending.snapshot,
     {
       kind: JOB_CHECKPOINT_TYPE,

@@ -39,7 +39,7 @@ test('a job has one end, unless it is dead and is retried; a blocked one cannot 
     [],
     [],
     ['retry'],
-    ['unblock', 'cancel'],
+    ['unblock', 'finish', 'cancel'],
   ])
 })
 
