@@ -6,6 +6,7 @@ import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { reaches } from '../support/clients/job-world.js'
 import { valuesOf } from '../support/clients/queue-world.js'
+import { resultsOf } from '../support/clients/waiting-jobs.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
@@ -255,6 +256,22 @@ test('an import fails if it leaves out a job whose end the user may not see', as
   const env = { GOMQ_USERNAME: 'sender', GOMQ_PASSWORD: password }
   const { code, stderr } = await gomqctl(broker, ['log', 'import'], { input, env })
   expect([code, stderr]).toEqual([65, expect.stringContaining('jobs left out: 1; they came from this log, and may')])
+})
+
+test.for([1, 3])('an imported job waits for the newer children of its suspension number %i', async (last) => {
+  await using source = await BrokerProcess.start()
+  await using target = await BrokerProcess.start()
+  await using from = await connect(source.url)
+  await using to = await connect(target.url)
+  const [documents, parts] = [from.queue('documents'), from.queue('parts')]
+  const job = await documents.add('document')
+  const chapter = await parts.add('chapter', { after: [await parts.add('page')] })
+  let runs = 0
+  documents.work((own) => own.suspend({ after: ++runs === last ? [chapter] : [] }))
+  await reaches(job, { state: 'blocked' })
+  expect(await gomqctl(target, ['log', 'import'], { input: await exportOf(source) })).toMatchObject({ code: 0 })
+  for (const name of ['documents', 'parts']) to.queue(name).work(async (own) => [own.value, ...(await resultsOf(own))])
+  expect(await to.queue('documents').job(job.id).result()).toEqual(['document', ['chapter', ['page']]])
 })
 
 test('the export of a stopped broker has the last checkpoint of each job', async () => {

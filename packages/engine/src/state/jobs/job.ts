@@ -47,7 +47,7 @@ export interface JobAttributes {
 export interface JobWait {
   /** The keys of its children; -1 for one that the broker did not know. */
   readonly after: readonly number[]
-  /** When its own delay ends, ms since 1970. */
+  /** When its own delay ends, ms since 1970; 0 after a suspension, which has no delay. */
   readonly dueMs: number
   /** Undefined: it runs however its children have ended. */
   readonly onChildFailure?: StoppingRule | undefined
