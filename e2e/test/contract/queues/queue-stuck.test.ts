@@ -133,6 +133,18 @@ test('on a terminal, why speaks of the job and not of the group behind its queue
   expect(await why()).toMatch(/^job \w+ of queue sms: dead(?!.*group \$queues).*gomqctl jobs retry/s)
 })
 
+test('on a terminal, why counts and names the children of a suspended job', async () => {
+  const { mq, ctl } = await world()
+  const [queue, pages] = [mq.queue('documents'), mq.queue('pages')]
+  const [job, open, done] = [await queue.add(1), await pages.add(2), await pages.add(3)]
+  await done.complete()
+  queue.work((own) => own.suspend({ after: [open, done] }))
+  await reaches(job, { state: 'blocked' })
+  const { stdout } = await ctl(`why ${job.id}`, true)
+  for (const line of ['children: 1 queued, 1 done', `${open.id} queued: 2`, `${done.id} done: 3`])
+    expect(stdout).toContain(line)
+})
+
 test('the lag of a group has the age of the oldest message behind a key, not of the one that holds it', async () => {
   const { broker, mq } = await world()
   const options = { group: 'g', orderBy: 'key', retry: { delaysMs: [9 * HOUR_MS] } } as const

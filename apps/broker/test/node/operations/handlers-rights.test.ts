@@ -462,6 +462,15 @@ test.each(Object.keys(USERS) as User[])('the %s gets the same answers and audit 
   }
 })
 
+test('the audit log names the user who completes a job, both ways', async () => {
+  const { http, connect, takeAudit } = await sceneWithJobs()
+  takeAudit()
+  await http('team', 'completeJob', { ...byId(1), result: 'secret' })
+  await (await connect('administrator'))(ofQueue('complete', byId(2)))
+  const line = { audit: 'changed', request: 'PUT /v1/jobs/complete' }
+  expect(takeAudit()).toMatchObject(['team', 'administrator'].map((user) => ({ ...line, user })))
+})
+
 test('a consumer that changes its group gets the audit line of that change, and another one gets none', async () => {
   const { http, connect, takeAudit } = await scene()
   const join = async (settings: object) => {
