@@ -68,6 +68,6 @@ export class WaitingMessages {
   }
 
   #needsBatch(offset: number): boolean {
-    return this.#state.delays.has(offset) && !this.#state.jobs.updates.byKey.has(offset)
+    return this.#state.delays.has(offset) && !this.#state.jobs.updates.places.has(offset)
   }
 }

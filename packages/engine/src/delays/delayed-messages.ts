@@ -359,7 +359,7 @@ export class DelayedMessages implements Timed {
 
   #updatedAt(offset: number): DueMessage['updated'] {
     const { jobs } = this.#context.state
-    if (!jobs.updates.byKey.has(offset)) return undefined
+    if (!jobs.updates.places.has(offset)) return undefined
     const { topic, ttlMs } = jobs.get(offset)!.kind
     return { source: jobs.updates.sourceOf(offset), topic: shortTopicOf(topic), ttlMs }
   }

@@ -308,7 +308,7 @@ export class Listing {
   outcomesOf(offset: number): (number | undefined)[] {
     const { jobs } = this.#context.state
     const key = jobs.updates.owners.get(offset) ?? jobs.keyAt(offset)
-    const messages = jobs.updates.byKey.has(key) ? [key, jobs.get(key)!.offset] : []
+    const messages = jobs.updates.places.has(key) ? [key, jobs.get(key)!.offset] : []
     return [this.resultOf(key), ...jobs.extrasOf(key), ...messages]
   }
 

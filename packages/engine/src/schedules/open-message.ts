@@ -21,7 +21,7 @@ export function openIn(
   if (group === undefined) return []
   const aheadFrom = firstNewIn(state, group, coordinator)(topic, key)
   return offsets.filter((offset) => {
-    if (state.jobs.updates.byKey.has(offset)) return isOpen(state.jobs.get(offset))
+    if (state.jobs.updates.places.has(offset)) return isOpen(state.jobs.get(offset))
     // The coordinator is asked directly, because no record lists a message that has just failed.
     if ((coordinator?.messages.attempts.failuresOf(offset) ?? 0) > 0) return true
     if (group.dead.has(offset)) return false

@@ -94,6 +94,10 @@ export class QueueBench extends JobBench {
     return this.ask(({ jobUpdating }, reply) => jobUpdating.update(user, addressOf(number), update, reply))
   }
 
+  complete(number: number): (ChangedJobs | GomqError)[] {
+    return this.ask(({ jobUpdating }, reply) => jobUpdating.complete(OPERATOR, addressOf(number), null, reply))
+  }
+
   changeAll(action: BulkChange['action'], ...states: JobState[]): (ChangedJobs | GomqError)[] {
     return this.ask(({ jobCommands }, reply) =>
       jobCommands.changeAll(OPERATOR, QUEUE, { ...ALL_JOBS, states, action }, reply),

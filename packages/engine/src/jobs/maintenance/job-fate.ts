@@ -25,7 +25,7 @@ export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSi
   if (state.isErased(job)) return 'erased'
   if (key < deletedBefore) return 'groupDeleted'
   if (state.jobs.ending.of(key)) return 'withParent'
-  const isPurged = key < purgedBefore && (state.jobs.updates.byKey.get(key)?.placedAt ?? key) < purgedBefore
+  const isPurged = key < purgedBefore && state.jobs.updates.placeOf(key) < purgedBefore
   if (stage !== 'queued') {
     if (isPurged) return 'skipped'
     if (key < state.delayedDeletedBefore(topic)) return 'topicDeleted'

@@ -482,7 +482,7 @@ export class JobSweeper implements Timed, TableWatcher {
   #hasSkippedChild({ key, kind, wait }: Job, waits: boolean, nowMs: number): boolean {
     const { state, jobs } = this.#context
     const { skippedBefore } = state.jobs.ofGroup(kind.group)!
-    const placedAt = state.jobs.updates.byKey.get(key)?.placedAt ?? key
+    const placedAt = state.jobs.updates.placeOf(key)
     if (placedAt >= skippedBefore || (waits && this.#checkedSeeks.get(key) === skippedBefore)) return false
     this.#checkedSeeks.set(key, skippedBefore)
     return wait!.after.some((childKey) => {

@@ -256,7 +256,7 @@ export class JobUpdater {
     const { updates } = state.jobs
     needFeatureLevel(QUEUE_CALLS_LEVEL, 'updating a running job', delivery.nowMs)
     const kept = updates.copiesOf(key).filter((copy) => copy !== updates.sources.get(offset))
-    const { placedAt = key } = updates.byKey.get(key) ?? {}
+    const placedAt = updates.placeOf(key)
     const record = { kind: 'jobUpdated', key, topic: kind.topic, placedAt, dueMs: wait?.dueMs ?? 0 } as const
     return { batch, recordAt: (at) => ({ ...record, copies: [...kept, at] }) }
   }
@@ -272,7 +272,7 @@ export class JobUpdater {
   #step(job: JobRow, { kind, dueMs, batch }: Change): ControlRecord[] {
     const { state, jobs, queue } = this.#context
     const { key, stage, offset } = job
-    const known = state.jobs.updates.byKey.get(key) ?? { copies: [], placedAt: key }
+    const known = { copies: state.jobs.updates.copiesOf(key), placedAt: state.jobs.updates.placeOf(key) }
     const left = dueMs !== undefined && isPublished(job) ? [offset] : []
     const copies = [...known.copies, ...left, ...(batch ? [queue.logEndOffset] : [])].sort((a, b) => a - b)
     const record = { kind: 'jobUpdated', key, topic: kind.topic, copies, dueMs: dueMs ?? job.wait?.dueMs ?? 0 } as const

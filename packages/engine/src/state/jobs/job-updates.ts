@@ -27,49 +27,58 @@ export const UPDATED_BYTES = 150
 
 /** The jobs that were updated. Committed state. */
 export class JobUpdates {
-  readonly byKey: Map<number, Updated> = new Map()
+  /** {@link Updated.placedAt} by key, for each of them. */
+  readonly places: OffsetNumbers = new OffsetNumbers()
   /** The key of the job of each copy. */
   readonly owners: OffsetNumbers = new OffsetNumbers()
   /** By the offset of a job's message: the newer copy that has its value. */
   readonly sources: OffsetNumbers = new OffsetNumbers()
+  /** By key, for the jobs that have copies. A job that is suspended for the first time usually has none. */
+  readonly #copies = new Map<number, readonly number[]>()
 
   /** Where the content of the message at `offset` is. */
   sourceOf(offset: number): number {
     return this.sources.get(offset) ?? offset
   }
 
+  /** See {@link Updated.placedAt}. */
+  placeOf(key: number): number {
+    return this.places.get(key) ?? key
+  }
+
   copiesOf(key: number): readonly number[] {
-    return this.byKey.get(key)?.copies ?? []
+    return this.#copies.get(key) ?? []
   }
 
   bytesOf(key: number): number {
-    return this.byKey.has(key) ? UPDATED_BYTES * (1 + this.copiesOf(key).length) : 0
+    return this.places.has(key) ? UPDATED_BYTES * (1 + this.copiesOf(key).length) : 0
   }
 
   set(key: number, { copies, placedAt }: Updated): void {
     this.forget(key)
-    this.byKey.set(key, { copies, placedAt })
+    this.places.set(key, placedAt)
+    if (copies.length > 0) this.#copies.set(key, copies)
     for (const copy of copies) this.owners.set(copy, key)
   }
 
   /** Called when the row of a job gets the offset of its message. */
   enter(key: number, offset: number): void {
-    const newest = this.byKey.size === 0 ? undefined : this.byKey.get(key)?.copies.at(-1)
+    const newest = this.#copies.size === 0 ? undefined : this.#copies.get(key)?.at(-1)
     if (newest !== undefined && newest > offset) this.sources.set(offset, newest)
   }
 
   leave(offset: number): void {
-    if (this.byKey.size > 0) this.sources.delete(offset)
+    this.sources.delete(offset)
   }
 
   forget(key: number): void {
-    if (this.byKey.size === 0) return
+    if (!this.places.delete(key)) return
     for (const copy of this.copiesOf(key)) this.owners.delete(copy)
-    this.byKey.delete(key)
+    this.#copies.delete(key)
   }
 
   *rows(): Generator<Row> {
-    for (const [key, { copies, placedAt }] of this.byKey) yield [key, copies, placedAt]
+    for (const [key, placedAt] of this.places) yield [key, this.copiesOf(key), placedAt]
   }
 }
 

@@ -502,7 +502,7 @@ export class Jobs implements Feature {
 
   /** @unstable The memory that a job takes besides its row. */
   extraBytesOf(key: number): number {
-    const placed = this.#failures.size + this.#lines.size + this.updates.byKey.size + this.checkpoints.byKey.size
+    const placed = this.#failures.size + this.#lines.size + this.updates.places.size + this.checkpoints.byKey.size
     if (this.#names.size + this.#waits.size + this.#laterParents.size + this.outputs.count + placed === 0) return 0
     const places = this.failuresOf(key).length + this.linesOf(key).length + Number(this.checkpoints.byKey.has(key))
     const more = PLACE_BYTES * places + this.updates.bytesOf(key) + (this.awaitsParent(key) ? LATER_PARENT_BYTES : 0)

@@ -30,7 +30,22 @@ test.for(['starts', 'is silent'])('a fetched job stays as it is if its worker %s
   const answers = bench.update(1, { value: 'new', priority: 9 })
   if (does === 'starts') bench.sendBegin(1, handed)
   bench.pass(FETCHED_WAIT_MS + 100)
-  expect([answers, bench.state.jobs.updates.byKey.size]).toEqual([refused('WRONG_JOB_STATE'), 0])
+  expect([answers, bench.state.jobs.updates.places.size]).toEqual([refused('WRONG_JOB_STATE'), 0])
+})
+
+test.for([
+  ['gives it back', UPDATED, 'done'],
+  ['starts', refused('WRONG_JOB_STATE'), 'queued'],
+  ['is silent', refused('UNAVAILABLE'), 'queued'],
+] as const)('completing a fetched job waits for its worker, which %s', ([does, expected, stage]) => {
+  const { bench, handed } = fetched()
+  const answers = bench.complete(1)
+  expect(answers).toEqual([])
+  if (does === 'gives it back') bench.settle(1, handed, 'returned')
+  if (does === 'starts') bench.sendBegin(1, handed)
+  bench.pass(FETCHED_WAIT_MS + 100)
+  expect([answers, bench.takeHanded(1)]).toEqual([expected, []])
+  expect([...bench.state.jobs.values()]).toMatchObject([{ stage }])
 })
 
 test('a full disk refuses the updates that need a copy, and drops lines', () => {
@@ -173,7 +188,7 @@ test('the cleaner keeps only the last checkpoint, which has no copy of the paylo
   }
   bench.clean()
   expect(bench.log.flatMap((batch) => new TextDecoder().decode(batch).match(/row \d/) ?? [])).toEqual(['row 4'])
-  expect(bench.state.jobs.updates.byKey.size).toBe(0)
+  expect(bench.state.jobs.updates.places.size).toBe(0)
 })
 
 test('the checkpoint of an old job outlasts cleaning, a snapshot and a crash', () => {
