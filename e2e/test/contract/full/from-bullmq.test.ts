@@ -830,12 +830,14 @@ const NOT_BUILT: Record<string, Check> = {
     })
     expect(await (await queue.add(data)).result()).toBe(1)
   },
-  'children for an existing parent, job.moveToWaitingChildren()': async (row, { queue }) => {
+  'children for an existing parent, job.moveToWaitingChildren()': async (row, { mq, queue }) => {
     const ran: unknown[] = []
     await queue.add('first step')
-    queue.work(async ({ value }) => {
-      ran.push(value)
-      if (value === 'first step') await queue.add('last step', row.run({ children: await addMany(queue, 2) }))
+    queue.work(async (job) => {
+      ran.push(job.checkpoint ?? job.value)
+      if (ran.at(-1) !== 'first step') return
+      const tx = mq.transaction()
+      await row.run({ tx, job, children: [tx.add(queue, 0), tx.add(queue, 1)], checkpoint: 'last step' })
     })
     await expect.poll(() => ran).toEqual(['first step', 0, 1, 'last step'])
   },
