@@ -86,6 +86,7 @@ export class EngineQueue implements QueueCalls {
   readonly #workers = new Map<number, Worker>()
   /** By job id: the delivery of its latest attempt. */
   readonly #holders = new Map<number, JobHolder>()
+  readonly #suspended = new Set<number>()
   readonly #added = new Map<number, NewJob & Pick<Update, 'value'>>()
   /** The connection of the worker that waits for a job. */
   #idle: number | undefined
@@ -179,6 +180,7 @@ export class EngineQueue implements QueueCalls {
 
   startOver(id: number): void {
     this.#askQueue('retry', { id: idOf(id), clearsCheckpoint: true })
+    if (this.#suspended.delete(id)) this.#added.set(id, { ...this.#added.get(id)!, after: [] })
   }
 
   saveCheckpoint(id: number, checkpoint: string): void {
@@ -383,6 +385,7 @@ export class EngineQueue implements QueueCalls {
     }
     const added = this.#transact(children, QUEUE, connection, [suspension])
     this.#added.set(id, { ...this.#added.get(id)!, after })
+    this.#suspended.add(id)
     this.#workers.delete(id)
     if (this.#jobsOf(connection).length === 0) this.bench.sendLeave(connection)
     return added
