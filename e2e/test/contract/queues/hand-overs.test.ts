@@ -11,6 +11,8 @@ test.for([false, true])('a running job outlives its ttlMs if its client closes; 
   const unbegun = await queue.add(2, { ttlMs: 30_000 })
   await other.close()
   await reaches(job, { state: 'queued' })
+  // This stores the hand-over too. After an earlier crash, the broker would wait `ackTimeoutMs` for the worker.
+  await mq.queue('other').add(0)
   await broker.moveClock(60_000)
   if (crashes) await broker.crash().then(() => broker.start())
   queue.work(() => 'resumed')
