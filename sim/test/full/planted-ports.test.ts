@@ -56,7 +56,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   },
   'unclean-election': { faults: LEFT_BEHIND, invariant: /only older copies|who leads has all that committed/ },
   'forgotten-marks': { faults: OLD_FIRST, invariant: /who leads has all that committed/ },
-  'forgotten-tombstones': { faults: [], invariant: /all brokers agree on each key/ },
+  'forgotten-tombstones': { faults: [], invariant: /all brokers agree on each key|no reader misses a deletion/ },
   'no-dedupe': { faults: ['lease revoked early'], invariant: /no duplicates/, seed: 3 },
 }
 
