@@ -90,6 +90,7 @@ export class ClientSession {
   /** When to ask for the lag next; undefined if no listener wants it. */
   #lagDueMs: number | undefined
   #connack: ConnackPacket | undefined
+  #features: ReadonlySet<string> = new Set()
   /** Runs of the broker's log, as the broker reported them last. */
   #logRuns: readonly LogRun[] = []
   #nowMs = 0
@@ -106,7 +107,7 @@ export class ClientSession {
     this.#keepAlive = new KeepAlive(options.patienceMs ?? PATIENCE_MS_DEFAULT)
     const isEstablished = () => this.#state === 'established'
     const connackOf = () => this.#connack
-    const hasFeature = (feature: string) => connackOf()?.features.includes(feature) ?? false
+    const hasFeature = (feature: string) => this.#features.has(feature)
     const calls = new OpenCalls(options.random)
     const port: MembershipsPort & TransactionsPort & PendingRequestsPort = {
       crc32: options.crc32,
@@ -435,6 +436,7 @@ export class ClientSession {
   #handleHandshake(packet: Packet): void {
     if (packet.type === PacketType.CONNACK) {
       this.#connack = packet
+      this.#features = new Set(packet.features)
       this.#state = 'established'
       this.#connectRequest.handleEstablished()
       this.#keepAlive.start(packet.keepAliveSec, this.#nowMs)
