@@ -176,6 +176,7 @@ export default defineConfig(({ mode }) => {
             name: 'contract',
             experimental,
             ...filesOf(testsOf('e2e').filter(isContract), ['e2e/test/contract']),
+            setupFiles: ['e2e/test/support/clients/fresh-warnings.ts'],
             unstubEnvs: true,
             // The broker is in the test's process. It is slower than the test only while Vitest transforms its source.
             ...(tier !== undefined && { expect: { poll: { timeout: 20_000 } } }),

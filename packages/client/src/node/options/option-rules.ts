@@ -1,6 +1,7 @@
 import { GomqError, isUnicode, utf8Bytes } from '@gomq/protocol'
 import { editDistance, secondsWarning, shown } from '@gomq/protocol/internal'
 import { FOREIGN_OPTIONS } from './foreign-options.js'
+import { warnedNames } from './warned-names.js'
 
 /** What an option accepts. An option that is undefined or null counts as left out and is not checked. */
 export interface OptionRule {
@@ -261,9 +262,9 @@ export function closest(name: string, names: readonly string[]): string | undefi
   return best
 }
 
-/** Names that were checked or reported before. Their number is limited, because a program may use data as names. */
-const reported = new Set<string>()
+const { options: reported, losses, misfits } = warnedNames
 const REPORTED_MAX = 1000
+const LOSSES_MAX = 50
 
 /** A program may use data as names, so these warnings must not use up the others' room. */
 const unknownNames = new Set<string>()
@@ -315,18 +316,11 @@ export function warnOfSeconds(name: string, ms: number): number {
   return ms
 }
 
-/** The paths of fields may hold ids, so these warnings must not use up the others' room. */
-const losses = new Set<string>()
-const LOSSES_MAX = 50
-
 /** Warns once for each field that is sent without its data. All items of an array count as one. */
 export function warnOfLoss(message: string): void {
   const name = message.replace(/\[\d+\]/g, '[]')
   if (losses.size < LOSSES_MAX && !losses.has(name) && losses.add(name)) warn(message)
 }
-
-/** The names of topics may hold ids too. */
-const misfits = new Set<string>()
 
 /** Warns once for each queue or topic whose payloads will not fit its schema when they arrive. */
 export function warnOfMisfit(name: string, messageOf: () => string): void {
