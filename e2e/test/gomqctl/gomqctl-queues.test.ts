@@ -1,7 +1,7 @@
 import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, onTestFinished, test } from 'vitest'
-import { gomqctl, gomqctlProcess } from '../support/clients/gomqctl.js'
+import { GomqctlProcess, gomqctl, gomqctlProcess } from '../support/clients/gomqctl.js'
 import { NO_JOBS } from '../support/clients/queue-world.js'
 import { sharedBroker } from '../support/processes/shared-broker.js'
 
@@ -177,15 +177,31 @@ test('jobs output prints what a job has written, and follows it to its end', asy
   const job = await mq.queue('written').add(1)
   expect(await run(`jobs output ${job.id}`)).toMatchObject({ code: 0, out: '' })
   const following = run(`jobs output ${job.id} --follow`)
-  const chunks = ['rows', Uint8Array.of(0xc3), Uint8Array.of(0xa9), { n: 2 }]
+  const chunks = ['rows', Uint8Array.of(0xc3), Uint8Array.of(0xa9, 0x1b), { n: 2 }]
   mq.queue('written').work((own) => Promise.all([...chunks.map((chunk) => own.write(chunk)), own.fail()]))
-  expect(await following).toMatchObject({ code: 65, out: 'rowsé{"n":2}' })
+  expect(await following).toMatchObject({ code: 65, out: 'rowsé\u001b{"n":2}' })
+  expect((await gomqctl(broker, ['jobs', 'output', job.id], { isTerminal: true })).stdout).toContain('rowsé\\u001b{')
+})
+
+test('jobs output gives a pipe the exact bytes, and fails if another attempt replaces them', async () => {
+  await using mq = await connect(broker.url)
+  const queue = mq.queue('exported', { retry: { delaysMs: [1] } })
+  const job = await queue.add(1)
+  using following = new GomqctlProcess(broker, ['jobs', 'output', job.id, '--follow'])
+  queue.work(async (own) => {
+    if (own.attempt > 1) return
+    for (const chunk of [Uint8Array.of(0xff, 0, 0x1b), '\r\n']) await own.write(chunk)
+    await following.printed(({ stdout }) => stdout.endsWith('\n'))
+    throw new Error('again')
+  })
+  expect(await following.finished).toMatchObject({ code: 75, bytes: Buffer.from('ff001b0d0a', 'hex') })
 })
 
 test('jobs complete gives a waiting job its result, once', async () => {
   await using mq = await connect(broker.url)
   const job = await mq.queue('approvals').add(1)
   expect((await run(`jobs complete ${job.id} --json-value yes`)).err).toContain('not valid JSON')
+  expect((await run(`jobs complete ${job.id} --json-value 9007199254740993`)).err).toContain('would be rounded')
   expect(await run(`jobs complete ${job.id} --json-value [7]`)).toMatchObject({ code: 0 })
   expect((await run(`jobs complete ${job.id} no`)).err).toContain('this one is done')
   expect(await job.result()).toEqual([7])

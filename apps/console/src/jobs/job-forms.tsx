@@ -1,4 +1,4 @@
-import type { JobInfo } from '@gomq/api/internal'
+import { type JobInfo, parseExactJson } from '@gomq/api/internal'
 import { CONTENT_TYPE_HEADER, MSGPACK_CONTENT_TYPE } from '@gomq/protocol'
 import { jobTraitsOf } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
@@ -57,7 +57,7 @@ function RetryForm({ job, onClose }: FormProps & { readonly job: JobInfo }): JSX
 export function CompleteForm({ id, onClose }: FormProps & { readonly id: string }): JSX.Element {
   const [text, setText] = useState('')
   const given = resultIn(text)
-  const error = given === undefined ? 'This is not valid JSON.' : undefined
+  const error = given instanceof Error ? `This is not valid JSON: ${given.message}` : undefined
   const field = <Field label="Result as JSON" placeholder="none" value={text} error={error} onText={setText} />
   return (
     <Form title="Complete the job" fields={field} onClose={onClose}>
@@ -65,7 +65,7 @@ export function CompleteForm({ id, onClose }: FormProps & { readonly id: string 
         key={text}
         isMain
         label="Mark as done"
-        isDisabled={given === undefined}
+        isDisabled={error !== undefined}
         question="Complete it with this result? Its handler will not run."
         operation="completeJob"
         input={{ id, ...given }}
@@ -76,12 +76,11 @@ export function CompleteForm({ id, onClose }: FormProps & { readonly id: string 
   )
 }
 
-/** Undefined: the text is not valid JSON. */
-function resultIn(text: string): { readonly result?: unknown } | undefined {
+function resultIn(text: string): { readonly result?: unknown } | Error {
   try {
-    return text.trim() === '' ? {} : { result: JSON.parse(text) }
-  } catch {
-    return undefined
+    return text.trim() === '' ? {} : { result: parseExactJson(text) }
+  } catch (error) {
+    return error as Error
   }
 }
 

@@ -75,11 +75,11 @@ export class Output {
 /** The outputs of {@link print}: one for a stream, because each listens to its stream for good. */
 const OUTPUTS = new WeakMap<Writable, Output>()
 
-/** Writes a text to standard output. Resolves when it was written. */
-export async function print(text: string): Promise<void> {
+/** Writes to standard output. Resolves when it was written. */
+export async function print(piece: string | Verbatim): Promise<void> {
   const output = OUTPUTS.get(process.stdout) ?? new Output(process.stdout)
   OUTPUTS.set(process.stdout, output)
-  await output.write(text)
+  await output.write(piece)
   await output.flush()
 }
 

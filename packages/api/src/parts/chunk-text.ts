@@ -1,7 +1,7 @@
 import { bytesIn } from './typed-json.js'
 
 /** A chunk of a job's output in JSON. */
-interface ChunkJson {
+export interface ChunkJson {
   readonly value: unknown
   readonly encoding?: 'base64'
 }

@@ -27,6 +27,15 @@ export function parseTypedJson(text: string): unknown {
   })
 }
 
+/** Like `JSON.parse`, but rounds no integer. @throws Error  its message says what is wrong with the text */
+export function parseExactJson(text: string): unknown {
+  return JSON.parse(text, (_name, value: unknown) => {
+    if (typeof value === 'number' && !isExact(value))
+      throw new Error('a long number would be rounded; put it in quotes')
+    return value
+  })
+}
+
 /** Bytes in base64. */
 export function base64Of(bytes: Uint8Array): string {
   return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))

@@ -1,4 +1,13 @@
-import { chunkText, type JobInfo, type JobOwner, type JobsPage, type NewJob, typedJsonOf } from '@gomq/api/internal'
+import {
+  type ChunkJson,
+  chunkText,
+  type JobInfo,
+  type JobOwner,
+  type JobsPage,
+  type NewJob,
+  parseExactJson,
+  typedJsonOf,
+} from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
 import {
   CHILD_FAILURE_RULES,
@@ -57,6 +66,8 @@ const VALUE_LENGTH_MAX = 40
 
 /** Milliseconds between two notes about a long search. */
 const PROGRESS_MS = 2_000
+
+const REPLACED = 'another attempt has replaced the output so far'
 
 interface ListOptions extends QueryOptions {
   readonly parent?: string
@@ -232,15 +243,22 @@ function checkDone(job: JobInfo): void {
 function addOutput(jobs: Command): void {
   const command = addAdminCommand(jobs, 'output', {
     operation: 'getJobChunks',
-    description: 'print what a job has written: text as it is, bytes as UTF-8, other values as lines of JSON',
+    description: 'print what a job has written: text and bytes as they are, other values as lines of JSON',
+    help: `
+A terminal gets bytes as UTF-8, and no control characters. Into a file or pipe,
+the command fails if another attempt replaces what it has printed.
+`,
     action: async ({ call, globals, reporter }, name: string, options: JobOwner & { readonly follow?: boolean }) => {
       const { id } = await forJob(name, options, (choice) =>
         ask(globals, 'getJob', { ...choice, valueLength: VALUE_LENGTH_MAX }),
       )
-      // A terminal would obey control characters.
-      const shown = (text: string) =>
-        process.stdout.isTTY ? text.replace(/[^\n\t]+/g, (part) => printable(part)) : text
       const decoder = new TextDecoder()
+      const pieceOf = (chunk: ChunkJson) => {
+        // `print` escapes the control characters of a text, which a terminal would obey.
+        if (process.stdout.isTTY) return chunkText(chunk, decoder)
+        const { value, encoding } = chunk
+        return { verbatim: encoding ? Buffer.from(String(value), encoding) : Buffer.from(chunkText(chunk, decoder)) }
+      }
       let after: string | undefined
       for (;;) {
         const { output, job } = await call({ id, after, waitMs: options.follow ? WAIT_MS : 0 })
@@ -249,8 +267,10 @@ function addOutput(jobs: Command): void {
         for (const item of output) {
           after = item.cursor
           if (globals.json) await print(`${JSON.stringify(item)}\n`)
-          else if (item.type === 'chunk') await print(shown(chunkText(item, decoder)))
-          else reporter.warn('another attempt has replaced the output so far; it starts again')
+          else if (item.type === 'chunk') await print(pieceOf(item))
+          else if (process.stdout.isTTY) reporter.warn(`${REPLACED}; it starts again`)
+          // A file would hold both versions.
+          else throw new GomqError('ABORTED', `${REPLACED}; run the command again, or use --json to follow resets`)
         }
       }
     },
@@ -324,7 +344,7 @@ Examples:
 
 function resultIn(json: string): unknown {
   try {
-    return JSON.parse(json)
+    return parseExactJson(json)
   } catch (cause) {
     throw usageError(`the result is not valid JSON: ${errorMessage(cause)}`, cause)
   }
