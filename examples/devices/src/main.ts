@@ -13,9 +13,12 @@ await policies.set('fridges/+/state', { isCompactedByTopic: true })
 const readings = mq.topic('fridges/+/reading', z.object({ celsius: z.number() }))
 const worker = readings.worker(
   { group: 'cooling', from: 'earliest', storeQos0: true, orderBy: 'keyOrTopic', concurrency: 10 },
-  async ({ topic, value: { celsius } }) => {
+  async ({ topic, offset, value: { celsius } }) => {
     const fridge = topic.split('/')[1]
-    await mq.publish(`fridges/${fridge}/state`, { celsius, isTooWarm: celsius > 8 }, { retain: true })
+    const stateTopic = `fridges/${fridge}/state`
+    // A redriven or replayed reading arrives after newer ones, and must not replace their state.
+    if (offset > (await lastReadingOffset(stateTopic)))
+      await mq.publish(stateTopic, { celsius, isTooWarm: celsius > 8, readingOffset: offset }, { retain: true })
     console.log(`${fridge}: ${celsius} °C`)
   },
 )
@@ -24,3 +27,10 @@ console.log('waiting for readings')
 
 process.once('SIGINT', () => mq.close())
 process.once('SIGTERM', () => mq.close())
+
+/** The offset of the reading that gave the retained state, or -1 if there is none. */
+async function lastReadingOffset(stateTopic: string): Promise<number> {
+  const states = await mq.subscribe<{ readingOffset?: number }>(stateTopic, { untilEnd: true })
+  for await (const { value } of states) return value.readingOffset ?? -1
+  return -1
+}
