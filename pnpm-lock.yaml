@@ -56,7 +56,7 @@ importers:
         specifier: 0.4.5
         version: link:../../packages/cluster
       '@gomq/console':
-        specifier: 0.8.0
+        specifier: 0.9.0
         version: link:../console
       '@gomq/engine':
         specifier: 0.10.0
