@@ -25,8 +25,8 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 const READ_ONLY = ['', 'json', 'toml', 'yaml', 'text', 'nginx', 'haproxy', 'python']
 /** The transcripts on this page, commands with their output, run in `gomqctl-reference.test.ts`. */
 const TRANSCRIPTS = 'docs/reference/gomqctl.md'
-/** This page is printed from comments. Its blocks are signatures and parts of programs. */
-const CLIENT_REFERENCE = 'docs/reference/client.md'
+/** These pages are printed from comments. Their blocks are signatures and parts of programs. */
+const CLIENT_REFERENCE = ['docs/reference/client.md', 'docs/reference/admin-client.md']
 /** Time limit for one module or command. */
 const RUN_MS_MAX = 30_000
 /** A command or module that waits for messages and prints nothing passes if it still runs after this time. */
@@ -41,7 +41,7 @@ const isGuide = (path: string) => path.startsWith('docs/guides/') || path === 'p
 const isForOperators = (path: string) => path.startsWith('docs/operating/')
 
 const pages = docPages()
-  .filter((path) => path !== CLIENT_REFERENCE)
+  .filter((path) => !CLIENT_REFERENCE.includes(path))
   .map((path) => ({ path, blocks: blocksOf(readPage(path)) }))
 const ran = { js: 0, sh: 0, ts: 0, compiled: 0 }
 const notRun: string[] = []

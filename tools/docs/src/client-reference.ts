@@ -1,55 +1,29 @@
+import { CLIENT_PAGES, sectionsOf } from './client-sections.js'
 import { type AddressOf, commentAsCell, commentAsMarkdown, linkTo } from './doc-comment.js'
 import { type Declaration, type Exported, exportsOf } from './exported-declarations.js'
 import { markdownTable } from './printed-block.js'
-
-/**
- * The entry points of the client, each with the sections of the page. An export stands in the first section that has
- * its name or a pattern for it, in the order of that list. The last section takes all others.
- */
-const ENTRY_POINTS: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  'packages/client/src/node/index.ts': {
-    'The client': [
-      'connect',
-      'ConnectOptions',
-      'TlsOptions',
-      'WillOptions',
-      'GomqClient',
-      'ClientEvents',
-      'CloseOptions',
-    ],
-    Publishing: [
-      'PublishOptions',
-      'PublishAck',
-      'OutgoingMessage',
-      'Publish(All.*|Source)',
-      'RequestOptions',
-      'Transaction.*',
-    ],
-    Subscribing: ['SubscribeOptions', 'SubscribeFrom', 'Subscription', 'Message', 'ReplyOptions'],
-    'Workers and groups': [
-      ...['WorkerOptions', 'GroupOptions', 'Worker', 'WorkerEvents', 'WorkHandler', 'HandlerFile', 'GroupMessage'],
-      ...['NackOptions', 'GroupSubscription', 'Group', 'Group.*', 'MessageInWork', 'WaitingMessage'],
-    ],
-    'Delays and schedules': ['Delayed.*', 'ScheduleOptions', 'Schedules', 'Schedule.*'],
-    'Typed topics': ['TypedTopic', 'Typed.*', 'OnInvalid', 'Invalid.*'],
-    Hooks: ['ClientHook', 'PublishCall', 'PublishOutcome', 'RequestCall', 'Delivery', 'ServerAddress'],
-    'Errors and other types': ['GomqError'],
-  },
-  'packages/client/src/node/admin/index.ts': {
-    'Administration: `gomq/admin`': ['admin', 'AdminOptions', 'Admin', '.*Admin'],
-    'Options and answers of `gomq/admin`': ['.*Options'],
-  },
-  'packages/client/src/node/otel.ts': { 'Tracing: `gomq/otel`': ['openTelemetry'] },
-}
+import { wordedForQueues } from './queue-wording.js'
 
 /** A comment that only points to the same member of another class. */
 const POINTER = /^See \{@link (\w+)(\.\w+)?\}\.$/
 
-/** Every export of the client, with its members and their comments. */
-export function printClient(): string {
-  const modules = exportsOf(Object.keys(ENTRY_POINTS))
-  const sections = Object.values(ENTRY_POINTS).flatMap((titles, i) => sectionsOf(titles, modules[i]!))
-  const page = new Page(modules.flat())
+/** An export, and the file that describes it: empty for the page that is being printed. */
+type Placed = Exported & { readonly file: string }
+
+/** Every export on one of the {@link CLIENT_PAGES}, with its members and their comments. */
+export function printClient(file: string): string {
+  const entries = Object.entries(CLIENT_PAGES).flatMap(([page, entryPoints]) =>
+    Object.entries(entryPoints).map(([path, titles]) => ({ page, path, titles })),
+  )
+  const modules = exportsOf(entries.map(({ path }) => path)).map((all) =>
+    all.filter((each) => !isDeprecated(each)).map(wordedForQueues),
+  )
+  const sections = entries.flatMap(({ page, titles }, i) => (page === file ? sectionsOf(titles, modules[i]!) : []))
+  // This page's exports come last, so that they win if two pages have the same name.
+  const page = new Page([
+    ...entries.flatMap(({ page }, i) => modules[i]!.map((each) => ({ ...each, file: page }))),
+    ...sections.flatMap(({ exports }) => exports.map((each) => ({ ...each, file: '' }))),
+  ])
   const contents = sections.map(({ title, exports }) => [
     title,
     exports.map(({ name }) => linkTo(name, anchorOf(name))).join(', '),
@@ -62,15 +36,6 @@ export function printClient(): string {
     .join('\n\n')
 }
 
-function sectionsOf(titles: Readonly<Record<string, readonly string[]>>, all: readonly Exported[]) {
-  const left = new Set(all.filter((each) => !isDeprecated(each)).sort((a, b) => a.name.localeCompare(b.name, 'en')))
-  const take = (pattern: string) =>
-    [...left].filter((each) => RegExp(`^${pattern}$`).test(each.name) && left.delete(each))
-  const sections = Object.entries(titles).map(([title, patterns]) => ({ title, exports: patterns.flatMap(take) }))
-  sections.at(-1)!.exports.push(...left)
-  return sections
-}
-
 const isDeprecated = ({ comment }: Declaration) => comment.includes('@deprecated')
 const anchorOf = (heading: string) => `#${heading.toLowerCase().replace(/\W/g, '')}`
 const codeBlock = (code: string) => `\`\`\`ts\n${code}\n\`\`\``
@@ -78,10 +43,10 @@ const namesOf = (members: readonly Declaration[]) => [...new Set(members.map(({ 
 
 /** Prints exports, and links them to each other. */
 class Page {
-  readonly #exports: ReadonlyMap<string, Exported>
+  readonly #exports: ReadonlyMap<string, Placed>
 
-  constructor(exports: readonly Exported[]) {
-    this.#exports = new Map(exports.filter((each) => !isDeprecated(each)).map((each) => [each.name, each]))
+  constructor(exports: readonly Placed[]) {
+    this.#exports = new Map(exports.map((each) => [each.name, each]))
   }
 
   /** The Markdown blocks of an export; some may be empty. */
@@ -118,7 +83,7 @@ class Page {
       const isPlain = !/=>|\{/.test(code)
       const [type] = isPlain ? this.#typesIn(code) : []
       const mark = isOptional === isOptions || code.startsWith('(') ? '' : isOptional ? ' (optional)' : ' (required)'
-      return [`\`${name}\`${mark}`, linkTo(code, type && anchorOf(type)), commentAsCell(comment, addressOf)]
+      return [`\`${name}\`${mark}`, linkTo(code, type && this.#placeOf(type)), commentAsCell(comment, addressOf)]
     })
     return markdownTable(['name', 'type', 'meaning'], rows)
   }
@@ -128,7 +93,7 @@ class Page {
     const others = new Set(members.map((each) => this.#describerOf(each, name)).filter((other) => other !== name))
     return [...others].map((other) => {
       const names = namesOf(members.filter((each) => this.#describerOf(each, name) === other))
-      return `As in ${linkTo(other, anchorOf(other))}: ${names}.`
+      return `As in ${linkTo(other, this.#placeOf(other))}: ${names}.`
     })
   }
 
@@ -140,7 +105,7 @@ class Page {
   /** Links the types of a signature, because a code block can have no links. */
   #typesLine({ code }: Declaration, owner: string): string {
     const types = this.#typesIn(code).filter((type) => type !== owner)
-    return types.length === 0 ? '' : `Types: ${types.map((type) => linkTo(type, anchorOf(type))).join(', ')}.`
+    return types.length === 0 ? '' : `Types: ${types.map((type) => linkTo(type, this.#placeOf(type))).join(', ')}.`
   }
 
   #typesIn(code: string): string[] {
@@ -149,11 +114,15 @@ class Page {
 
   /** The address of `Export`, `Export.member`, or a `member` of `context`. */
   #addressOf(link: string, context: Exported): string | undefined {
-    if (this.#exports.has(link)) return anchorOf(link)
+    if (this.#exports.has(link)) return this.#placeOf(link)
     const [name = '', memberName] = link.includes('.') ? link.split('.') : [context.name, link]
     const member = this.#exports.get(name)?.members.find((each) => each.name === memberName)
     if (member === undefined) return undefined
     const describer = this.#describerOf(member, name)
-    return anchorOf(member.isCallable ? describer + member.name : describer)
+    return this.#placeOf(describer, member.isCallable ? member.name : '')
+  }
+
+  #placeOf(name: string, method = ''): string {
+    return (this.#exports.get(name)?.file ?? '') + anchorOf(name + method)
   }
 }

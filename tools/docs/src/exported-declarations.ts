@@ -9,9 +9,26 @@ import {
   SyntaxKind,
   type TypeAliasDeclaration,
 } from 'typescript/unstable/ast'
-import { API, type Checker, type Symbol as Declared, SymbolFlags } from 'typescript/unstable/sync'
+import {
+  API,
+  type Checker,
+  type Symbol as Declared,
+  SymbolFlags,
+  TypeFlags,
+  type UnionType,
+} from 'typescript/unstable/sync'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
+
+/** Most values that stand in place of their type's name. More would not fit a cell of a table. */
+const VALUES_MAX = 6
+
+/** What the types allow that are `any`, so that released programs compile. */
+const LOOSE_TYPES = new Map([
+  ['AnyKey', 'string | Uint8Array | null'],
+  ['BooleanOrAlways', "boolean | 'always'"],
+  ['GroupOrder', "'none' | 'key' | 'keyOrTopic'"],
+])
 
 /** One declaration as its author wrote it. An overloaded function has several. */
 export interface Declaration {
@@ -56,30 +73,35 @@ export function exportsOf(paths: readonly string[]): Exported[][] {
 }
 
 function exportedOf(symbol: Declared, checker: Checker): Exported {
-  const hasMembers = symbol.flags & (SymbolFlags.Class | SymbolFlags.Interface)
+  const declaration = declarationsOf(symbol, checker)[0]!
+  const isPicked = /^type \w+ = Pick<[^>]*>$/.test(declaration.code)
+  const hasMembers = isPicked || symbol.flags & (SymbolFlags.Class | SymbolFlags.Interface)
   const members = hasMembers ? checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol)) : []
   return {
-    ...declarationsOf(symbol)[0]!,
+    ...declaration,
+    ...(isPicked && { code: '' }),
     members: members
-      .flatMap(declarationsOf)
+      .flatMap((member) => declarationsOf(member, checker))
       .filter(({ name, comment }) => !name.startsWith('#') && !/@internal|@unstable|@ignore/.test(comment)),
   }
 }
 
 /** Leaves out what libraries declare, such as the `stack` of an error, and the implementation of overloads. */
-function declarationsOf(symbol: Declared): Declaration[] {
+function declarationsOf(symbol: Declared, checker: Checker): Declaration[] {
   const nodes = symbol.declarations
     .filter(({ path }) => !/node_modules|^bundled:/.test(path))
     .map((each) => each.resolve()!)
   const overloads = nodes.filter((node) => isCallable(node) && node.body === undefined)
   return (overloads.length > 0 ? overloads : nodes.slice(0, 1)).map((node) => {
     const { name, postfixToken } = node as PropertyDeclaration
+    const isOptional = postfixToken?.kind === SyntaxKind.QuestionToken
+    const code = isCallable(node) ? signatureOf(node) : (allowedValuesOf(node, checker) ?? typeOf(node))
     return {
       name: name.getText(),
       comment: commentOf(node.kind === SyntaxKind.VariableDeclaration ? node.parent.parent : node),
-      code: isCallable(node) ? signatureOf(node) : typeOf(node),
+      code: isOptional && !isCallable(node) ? code.replace(/ \| undefined$/, '') : code,
       isCallable: isCallable(node),
-      isOptional: postfixToken?.kind === SyntaxKind.QuestionToken,
+      isOptional,
       owner: (node.parent as Partial<PropertyDeclaration>).name?.getText(),
     }
   })
@@ -98,6 +120,17 @@ function signatureOf(method: MethodDeclaration): string {
   })
   const line = `${head}(${list.join(', ')}): ${codeOf(type)}`
   return line.length <= 100 ? line : `${head}(\n${list.map((each) => `  ${each},\n`).join('')}): ${codeOf(type)}`
+}
+
+/** The values of a field whose type is a name for a few strings. */
+function allowedValuesOf(node: Node, checker: Checker): string | undefined {
+  const { type } = node as PropertyDeclaration
+  if (node.kind !== SyntaxKind.PropertySignature || type?.kind !== SyntaxKind.TypeReference) return undefined
+  const resolved = checker.getTypeAtLocation(type)!
+  const values = resolved.flags & TypeFlags.Union ? (resolved as UnionType).getTypes() : []
+  if (values.length === 0 || values.length > VALUES_MAX) return undefined
+  if (!values.every(({ flags }) => flags & TypeFlags.StringLiteral)) return undefined
+  return values.map((value) => checker.typeToString(value).replaceAll('"', "'")).join(' | ')
 }
 
 function typeOf(node: Node): string {
@@ -122,10 +155,11 @@ function codeOf(node: Node | undefined): string {
     .replace(/^\((.*)\) \| None$| \| WithOwnFields<\w+>/, '$1')
     .replace(/^\((\w+)\) & /, '$1 & ')
     .replace(/ \| None$/, '')
-    .replace(/^AnyKey$/, 'string | Uint8Array | null | undefined')
+    .replace(/\w+/g, (word) => LOOSE_TYPES.get(word) ?? word)
     .replace(/readonly (?=[\w']+\??:|\[|'~)/g, '')
     .replace(/(?<=[^{(|\s,])\n\s*(?=['\w])/g, '; ')
     .replace(/\s+/g, ' ')
+    .replace(/(\?: [^;{}()]+) \| undefined(?=;| \})/g, '$1')
     .replace(/^\| /, '')
 }
 

@@ -8,7 +8,8 @@ import { printErrors, printPackets } from '../src/reference.js'
 import { printCommandRights, printPacketRights, printRouteRights } from '../src/rights.js'
 
 test.each([
-  ['docs/reference/client.md', 'exports', printClient],
+  ['docs/reference/client.md', 'exports', () => printClient('client.md')],
+  ['docs/reference/admin-client.md', 'exports', () => printClient('admin-client.md')],
   ['docs/reference/protocol.md', 'packets', printPackets],
   ['docs/reference/http.md', 'operations', printOperations],
   ['docs/reference/errors.md', 'errors', printErrors],

@@ -122,7 +122,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /**
-   * Aborts when the program should stop working on the message: its job was cancelled (the reason's code is then
+   * Aborts when the program should stop working on the message: the job was cancelled (the reason's code is then
    * JOB_CANCELLED), another consumer may get it, the worker's `timeoutMs` has passed, or the worker ends. Pass it to
    * `fetch` and other calls that may take long.
    */
@@ -147,8 +147,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /**
    * Reports how far the job has come, to `job.status()` and `job.watch()`. Call it as often as you like: the client
-   * sends the last value, at most ten times a second, and the broker keeps it only in memory. Does nothing if the
-   * message is no job, or is no longer with this consumer.
+   * sends the last value, at most ten times a second, and the broker keeps it only in memory. Has an effect only for a
+   * job that is still with this consumer.
    *
    * @param value  any value that can be published. One above 1 KiB is dropped with a warning
    * @throws GomqError INVALID_ARGUMENT  the value cannot be encoded
@@ -160,7 +160,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /**
    * Yields the end of each job in this job's `after`, in that order. It reads them from the broker page by page. Yields
-   * nothing if the message is no job, or waited for none. In an outage it waits for as long as the worker has the job.
+   * nothing without `after`. In an outage it waits for as long as the worker has the job.
    *
    *     for await (const { state, result } of message.results<Page>()) if (state === 'done') pages.push(result)
    */

@@ -4,9 +4,9 @@ import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import type { SettleDetails } from '../../session/groups/settlements.js'
 import { warnOnce } from '../options/option-rules.js'
 
-/** A delay of fewer milliseconds may end before a checkpoint that directly follows it reaches the broker. */
+/** A delay of fewer milliseconds may end before a payload update that directly follows it reaches the broker. */
 export const SAVE_TIME_MS = 1_000
-/** Milliseconds after the outcome is stored within which a checkpoint counts as following directly. */
+/** Milliseconds after the outcome is stored within which a payload update counts as following directly. */
 const SAVE_START_MS = 50
 /** The least milliseconds after which the broker ends a hold by itself. They include the sync of the outcome. */
 const HOLD_MS_MIN = 5_000
@@ -26,7 +26,7 @@ interface Attempt {
   pendingSaves(): Promise<unknown> | undefined
 }
 
-/** Lets the next attempt of a job wait for a checkpoint of the handler that gives the job back. */
+/** Lets the next attempt of a job wait for a payload update of the handler that gives the job back. */
 export class JobHold {
   readonly #attempt: Attempt
   /** For how long the next attempt waits for the end of the handler; 0: it does not. */
@@ -59,17 +59,17 @@ export class JobHold {
     return stored
   }
 
-  /** Called when the handler has ended, or its time for a checkpoint is over. */
+  /** Called when the handler has ended, or its time for a payload update is over. */
   end(): void {
     this.#end?.()
   }
 
-  /** Called when the handler begins a checkpoint. Its worker's other handlers are likely to do the same. */
+  /** Called when the handler begins a payload update. Its worker's other handlers are likely to do the same. */
   handleSave(): void {
     this.#need(this.#strictMs)
   }
 
-  /** Called when a checkpoint has come too late. The worker's holds grow, or the step could repeat for ever. */
+  /** Called when a payload update has come too late. The worker's holds grow, or the step could repeat for ever. */
   handleOvertaken(queue: string): void {
     this.#need(2 * this.#ms)
     warnOnce(

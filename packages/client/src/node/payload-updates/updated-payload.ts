@@ -22,7 +22,7 @@ const CHOICES_MAX = 32
 const ISSUE_COST = 2 ** 32
 
 /** A handler's call of `job.update` in a queue with a schema. All values are as they come off the wire. */
-export interface CheckpointRequest {
+export interface UpdateRequest {
   readonly queue: string
   /** The job's payloads in this attempt, with the values that the handler has had for them. The last is stored. */
   readonly versions: ReadonlyMap<number, Parsed>
@@ -66,7 +66,7 @@ interface Candidate extends Run {
  */
 export function updatedPayloadOf(
   schema: StandardSchema,
-  request: CheckpointRequest,
+  request: UpdateRequest,
 ): UpdatedPayload | Promise<UpdatedPayload> {
   const steps = find(request)
   const advance = (step: IteratorResult<unknown, UpdatedPayload>): UpdatedPayload | Promise<UpdatedPayload> => {
@@ -85,7 +85,7 @@ export function updatedPayloadOf(
   return advance(steps.next())
 }
 
-function* find(request: CheckpointRequest): Parsing<UpdatedPayload> {
+function* find(request: UpdateRequest): Parsing<UpdatedPayload> {
   const found = yield* bestCandidate(request)
   if (found.failure !== undefined) throw found.failure.error
   const warnings: string[] = []
@@ -113,7 +113,7 @@ function* find(request: CheckpointRequest): Parsing<UpdatedPayload> {
 }
 
 /** Merges in the usual way. Unless the schema then returns the handler's value, tries each choice the other way. */
-function* bestCandidate(request: CheckpointRequest): Parsing<Candidate> {
+function* bestCandidate(request: UpdateRequest): Parsing<Candidate> {
   const { wanted } = request
   const current = currentOf(request)
   // A schema that only validates needs no merge.
@@ -171,7 +171,7 @@ function* bestCandidate(request: CheckpointRequest): Parsing<Candidate> {
   return { ...best, lost: [...best.merge.losses(), ...refused.map(([, { path }]) => columnOf(path))] }
 }
 
-function* run({ queue, isInThread }: CheckpointRequest, payload: unknown): Parsing<Run> {
+function* run({ queue, isInThread }: UpdateRequest, payload: unknown): Parsing<Run> {
   try {
     const result = yield payload
     if (result.issues === undefined) {
@@ -190,7 +190,7 @@ function* run({ queue, isInThread }: CheckpointRequest, payload: unknown): Parsi
  * The first miss that must be refused. Programs of 0.7.0 give a field in the form of the schema's input, or one that
  * the schema only tidies up or strips.
  */
-function* firstHarmful(request: CheckpointRequest, { payload, output, misses }: Candidate): Parsing<Path | undefined> {
+function* firstHarmful(request: UpdateRequest, { payload, output, misses }: Candidate): Parsing<Path | undefined> {
   const { wanted } = request
   const current = currentOf(request)
   const untidy: Path[] = []
@@ -214,7 +214,7 @@ function* firstHarmful(request: CheckpointRequest, { payload, output, misses }: 
 }
 
 /** The unchanged numbers that the schema scales only now, as the next branch of a union may. */
-function* scaledAnew(request: CheckpointRequest, { payload, output, computed }: Candidate): Parsing<Path[]> {
+function* scaledAnew(request: UpdateRequest, { payload, output, computed }: Candidate): Parsing<Path[]> {
   const numbers = computed.filter(
     (path) => typeof at(payload, path) === 'number' && at(payload, path) === at(request.wanted, path),
   )
@@ -225,7 +225,7 @@ function* scaledAnew(request: CheckpointRequest, { payload, output, computed }: 
 
 /** What the schema makes of the payload with other fields at these paths. */
 function* outputWith(
-  request: CheckpointRequest,
+  request: UpdateRequest,
   payload: unknown,
   paths: Path[],
   fieldAt: (path: Path) => unknown,
@@ -237,7 +237,7 @@ function* outputWith(
   return (yield* run(request, probe.payload)).output
 }
 
-function currentOf({ versions }: CheckpointRequest): Parsed {
+function currentOf({ versions }: UpdateRequest): Parsed {
   return [...versions.values()].at(-1)!
 }
 

@@ -185,10 +185,9 @@ export class QueueJob<
   /**
    * Replaces the payload that later attempts get. To resume a long job, use {@link saveCheckpoint} instead.
    *
-   * Resolves when it is on disk, and `job.value`
-   * then has it too. Call it as often as you like; each value replaces the one before. It waits during an
-   * outage, and works until the handler returns or another attempt has the job. If the handler does not catch
-   * INVALID_ARGUMENT or MESSAGE_TOO_LARGE, the job is dead at once.
+   * Resolves when it is on disk, and `job.value` then has it too. Call it as often as you like; each value replaces the
+   * one before. It waits during an outage, and works until the handler returns or another attempt has the job. If the
+   * handler does not catch INVALID_ARGUMENT or MESSAGE_TOO_LARGE, the job is dead at once.
    *
    *     await job.update({ value: { ...job.value, nextPage: 8 } })
    *

@@ -1,9 +1,10 @@
-import { completeGroupSettings, type GroupSettingsPart, type TenantSettings } from '@gomq/protocol'
+import { completeGroupSettings, type GroupSettingsPart, type Rate, type TenantSettings } from '@gomq/protocol'
 import {
   groupOfQueue,
   JOB_TRAIT_NAMES,
   type JobTraits,
   jobTopicOf,
+  type KeepSettings,
   queueNameWarning,
   tenantLevelOf,
 } from '@gomq/protocol/internal'
@@ -17,14 +18,25 @@ import type { StandardSchema } from '../typed/standard-schema.js'
 import type { WorkerOptions } from '../workers/worker.js'
 import { checkKinds, type JobKinds, schemaOfKind } from './job-kinds.js'
 
-/** The settings of a queue that a group has too. */
-type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'maxInterruptions' | 'retry' | 'inWorkMax' | 'rate' | 'keep'
+/** The settings of a queue that mean the same for a group. */
+type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'maxInterruptions' | 'retry' | 'inWorkMax'
 
 /**
  * The settings of a queue. The first `add` makes the queue with them. After that `queue.set` changes them, and so does
  * a worker when it starts. Those that are left out stay as they are.
  */
 export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
+  /**
+   * How many jobs start in any stretch of time, on all workers together, spread evenly: `{ count: 30, perMs: 60_000 }`.
+   * By default, or with `false`, there is no limit.
+   */
+  readonly rate?: Rate | false
+  /**
+   * Limits the number and the age of finished jobs: `{ done: { count: 1000 }, dead: { ms } }`. By default, or with
+   * `false`, the queue keeps 100,000 done or cancelled jobs for a day, and all dead jobs. Each limit that is left out
+   * stays as it is.
+   */
+  readonly keep?: KeepSettings | false
   /** A topic that gets a copy of each dead job. By default there is none: the job itself stays in the queue. */
   readonly deadLetterTopic?: string
   /**
@@ -39,15 +51,25 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   /** In place of `schema`: the kinds of its jobs, each with a schema or with `jobKind<Value, Result>()`. */
   readonly kinds?: JobKinds
   /**
-   * Makes this program's handlers refuse every checkpoint with a change that the schema converts or strips. By default
-   * some get only a warning, such as a new amount that equals the schema's input. Also, after `postpone`, `nack` or
-   * `release` the next attempt waits until the handler ends, for up to `ackTimeoutMs`, so that a checkpoint can follow.
+   * Despite its name, this concerns only payload updates with `job.update()`, and not `saveCheckpoint`. This program's
+   * handlers then refuse every update with a change that the schema converts or strips. By default some get only a
+   * warning. Also, after `postpone`, `nack` or `release` the next attempt waits until the handler ends, for up to
+   * `ackTimeoutMs`, so that an update can follow.
    */
   readonly strictCheckpoints?: boolean
 }
 
 /** Options of `queue.add`. */
 export interface QueueJobOptions extends Omit<JobOptions, 'keepMs'>, JobTraits {
+  /** Jobs with the same key, such as an account's id, run one at a time. Those of one priority keep their order. */
+  readonly key?: string | Uint8Array | null | undefined
+  /** Milliseconds for which the job is `delayed`, by the broker's clock; at most ten years. It is stored at once. */
+  readonly delayMs?: number | undefined
+  /**
+   * An id of 1 to 256 bytes in UTF-8. For `dedupeMs`, and while the first job with this id is delayed, `add` stores no
+   * other and gives the first, with `isDuplicate`. Unlike with `unique`, that holds after the job has finished.
+   */
+  readonly dedupeId?: string | undefined
   /** Replaces `keep.done.ms` of the queue for this job: a second to 30 days. */
   readonly keepMs?: number | undefined
 }

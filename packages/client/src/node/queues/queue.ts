@@ -122,9 +122,12 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    * Adds a job, and resolves with it when the broker has stored it. Calls keep their order, and calls that are not
    * awaited one by one are stored together.
    *
+   *     const job = await emails.add({ to: 'ann@example.com' }, { delayMs: 5000, unique: 'welcome-ann' })
+   *     console.log(job.id, await job.result())
+   *
    * @throws GomqError INVALID_ARGUMENT     an option is wrong, or the value does not match the schema
    * @throws GomqError LIMIT_EXCEEDED       the broker has too many jobs, or too many queues and groups
-   * @throws GomqError  as `group.add`
+   * @throws GomqError  as {@link Group.add}
    */
   add(value: Input, options: QueueJobOptions = {}): Promise<Job<Result, unknown, Input>> {
     return this.#port.addTo(this[internal.target], value, options) as Promise<Job<Result, unknown, Input>>
@@ -237,7 +240,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     return this.#group.job(id) as Job<Result, unknown, Input>
   }
 
-  /** Finds the newest job with this `unique` name, even after it has finished. See `group.find`. */
+  /** Finds the newest job with this `unique` name, even after it has finished. See {@link Group.find}. */
   find(name: string): FoundJob<Result, unknown, Input> {
     return this.#group.find(name) as FoundJob<Result, unknown, Input>
   }
@@ -285,7 +288,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     return changeJobs(this.#port, this[internal.target].group, 'retry', filter)
   }
 
-  /** Removes the jobs in some states, and resolves with their number. See `group.remove`. */
+  /** Removes the jobs in some states, and resolves with their number. See {@link Group.remove}. */
   remove(options: JobRemoveOptions): Promise<number> {
     return this.#group.remove(options)
   }
@@ -371,7 +374,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     await this.#ask('delete')
   }
 
-  /** Lists the tenants of a queue with the option `tenants`. See `group.tenants`. */
+  /** Lists the tenants of a queue with the option `tenants`. See {@link Group.tenants}. */
   async tenants(options: TenantListOptions = {}): Promise<TenantInfo[]> {
     return this.#group.tenants(options).catch((error) => {
       if (GomqError.from(error).code === 'NO_SUCH_GROUP') return []
@@ -379,7 +382,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     })
   }
 
-  /** Overrides the queue's limits for one tenant, or pauses it. See `group.setTenant`. */
+  /** Overrides the queue's limits for one tenant, or pauses it. See {@link Group.setTenant}. */
   async setTenant(tenant: string, change: TenantChange): Promise<void> {
     await askAboutQueue(this.#port, this[internal.target].group, {
       action: 'create',
