@@ -28,13 +28,15 @@ export function against(commit: string, args: readonly string[], runs: number, w
       execFileSync(process.execPath, [MAIN, ...args, '--runs', '1', '--json', file], { env, stdio: 'pipe' })
       const { comparisons } = JSON.parse(readFileSync(file, 'utf8')) as { comparisons: readonly Comparison[] }
       for (const { by, figures } of comparisons)
-        for (const { workload, system, messageBytes, ratePerSec, latency } of figures) {
+        for (const { workload, system, messageBytes, ratePerSec, latency, serverRssMiB } of figures) {
           const name = `${workload}, ${system}, ${messageBytes} B`
           const unit = by === 'rate' ? 'a second' : 'us'
           const value = by === 'rate' ? ratePerSec : latency?.p50Us
           if (value === undefined) continue
-          if (!cases.has(name)) cases.set(name, { name, unit, before: [], now: [] })
-          cases.get(name)![side].push(value)
+          if (!cases.has(name)) cases.set(name, { name, unit, before: [], now: [], peakMiB: { before: 0, now: 0 } })
+          const { [side]: values, peakMiB } = cases.get(name)!
+          values.push(value)
+          peakMiB[side] = Math.max(peakMiB[side], serverRssMiB)
         }
     }
   clearProgress()

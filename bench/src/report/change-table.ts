@@ -11,10 +11,12 @@ export interface CaseRuns {
   readonly unit: 'a second' | 'us'
   readonly before: number[]
   readonly now: number[]
+  /** The server's highest resident memory in any run. */
+  readonly peakMiB: { before: number; now: number }
 }
 
 /** A change is beyond the noise if every run of one build is better than every run of the other. */
-export function verdictOf({ unit, before, now }: CaseRuns): 'faster' | 'slower' | 'within the noise' {
+export function verdictOf({ unit, before, now }: Omit<CaseRuns, 'peakMiB'>): 'faster' | 'slower' | 'within the noise' {
   const isHigher = Math.min(...now) > Math.max(...before)
   if (!isHigher && Math.max(...now) >= Math.min(...before)) return 'within the noise'
   return isHigher === (unit === 'a second') ? 'faster' : 'slower'
@@ -26,8 +28,9 @@ export function changeTable(commit: string, cases: readonly CaseRuns[]): string 
     `${grouped(median(values))} (${grouped(Math.min(...values))} to ${grouped(Math.max(...values))})`
   const rows = cases.map((each) => {
     const ratio = (median(each.now) / median(each.before)).toFixed(2)
-    return [`${each.name} (${each.unit})`, cell(each.before), cell(each.now), ratio, verdictOf(each)]
+    const memory = `${grouped(each.peakMiB.before)}, now ${grouped(each.peakMiB.now)}`
+    return [`${each.name} (${each.unit})`, cell(each.before), cell(each.now), ratio, verdictOf(each), memory]
   })
-  const head = ['case', commit, 'this checkout', 'ratio', 'change']
+  const head = ['case', commit, 'this checkout', 'ratio', 'change', 'server MiB']
   return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |\n`).join('')
 }

@@ -6,7 +6,7 @@ import type { System } from './system.js'
 export const gomqMqtt: System = {
   ...gomq,
   name: 'gomq-mqtt',
-  only: ['mqtt'],
+  only: ['mqtt', 'million-topics'],
   setup: 'defaults; mqtt.js, MQTT 3.1.1, 1,000 unacknowledged',
   start: (workDirectory, isProfiled) => startGomq(workDirectory, isProfiled, undefined, 'mqtt'),
   ...mqttClient,

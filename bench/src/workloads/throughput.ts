@@ -33,6 +33,16 @@ export const topics: Workload = {
   },
 }
 
+/** Like {@link topics}, with far more topics than the broker remembers as live. */
+export const millionTopics: Workload = {
+  ...publishingAs(
+    'million-topics',
+    'as `topics`, but with a million topics in turn, natively and over MQTT; only GoMQ',
+    { topics: 1_000_000 },
+  ),
+  systems: ['gomq', 'gomq-mqtt'],
+}
+
 /** Like {@link publish}, with one call and one promise per message. */
 export const promises: Workload = publishingAs(
   'promises',

@@ -15,7 +15,9 @@ test.each([
 
 test('the table has the median and the range of each build', () => {
   const runs = { name: 'worker', unit: 'a second' as const, before: [900, 1000, 1200], now: [1900, 2000, 2100] }
-  expect(changeTable('abc', [runs])).toContain('| 1,000 (900 to 1,200) | 2,000 (1,900 to 2,100) | 2.00 | faster |')
+  expect(changeTable('abc', [{ ...runs, peakMiB: { before: 90, now: 95 } }])).toContain(
+    '| 1,000 (900 to 1,200) | 2,000 (1,900 to 2,100) | 2.00 | faster | 90, now 95 |',
+  )
 })
 
 test('two builds get five runs each at least', () => {

@@ -53,9 +53,16 @@ test('the demo avoids a taken port, has a shop at work, and leaves nothing behin
     await expect
       .poll(() => admin(mq).topics.why('fridges/fish/celsius'))
       .toMatchObject({
-        readers: [{ name: 'cooling' }, { clientId: 'fridge-logger', unacked: expect.toSatisfy((count) => count > 3) }],
+        readers: expect.arrayContaining([
+          expect.objectContaining({ name: 'cooling' }),
+          expect.objectContaining({ clientId: 'fridge-logger', unacked: expect.toSatisfy((count) => count > 3) }),
+          expect.objectContaining({ clientId: 'fridge-dashboard' }),
+        ]),
         nearMatches: [{ clientId: 'fridge-display' }],
       })
+    await expect
+      .poll(() => admin(mq).topics.why('fridges/meat/celsius'))
+      .toMatchObject({ live: null, nearTopics: [{ publishers: [{ clientId: 'sensor-meat' }] }] })
     await expect
       .poll(async () => (await fetch(`${demo.httpUrl}/v1/clients/history?clientId=scale`)).text())
       .toContain('same-id')

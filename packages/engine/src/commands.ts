@@ -1,6 +1,7 @@
 import type { KeyedAnswers } from './calls/keyed-answers.js'
 import type { DedupePublisher } from './dedupe/dedupe-publisher.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
+import type { LiveTopics } from './delivery/live-topics.js'
 import type { HttpWorkerCommands } from './groups/http-workers/http-worker-commands.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
 import type { GroupQueries } from './groups/operating/group-queries.js'
@@ -102,6 +103,7 @@ export interface Commands {
 
 /** The commands as our own packages see them: none is missing. Add a command that users do not need here. */
 export interface InternalCommands extends Required<Commands> {
+  readonly liveTopics: Pick<LiveTopics, 'forget'>
   readonly taking: Commands['taking'] & Pick<HttpWorkerCommands, 'suspend'>
   readonly jobUpdating: JobUpdater
   readonly outputReads: OutputReads

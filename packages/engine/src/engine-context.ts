@@ -4,6 +4,7 @@ import type { IdempotentCalls } from './calls/idempotent-calls.js'
 import type { Connection } from './connections/connection.js'
 import type { Connections } from './connections/connections.js'
 import type { Delivery } from './delivery/delivery.js'
+import type { LiveTopics } from './delivery/live-topics.js'
 import type { EngineOptions } from './engine-options.js'
 import type { JobPort } from './groups/job-port.js'
 import type { RateCharge } from './groups/rate-charge.js'
@@ -25,6 +26,8 @@ export interface EngineContext {
   /** The volatile layer, which is not stored: connections and deliveries. */
   readonly connections: Connections
   readonly delivery: Delivery
+  /** @internal */
+  readonly liveTopics: LiveTopics
   readonly turns: EventLoopTurns
   readonly reserve: DiskReserve
   readonly budget: MemoryBudget

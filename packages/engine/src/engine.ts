@@ -22,6 +22,7 @@ import { IdFilter } from './dedupe/id-filter.js'
 import { IdLimit } from './dedupe/id-limit.js'
 import { DelayedMessages, isDelayedTopic } from './delays/delayed-messages.js'
 import { Delivery } from './delivery/delivery.js'
+import { LiveTopics } from './delivery/live-topics.js'
 import { ReadableBatches } from './delivery/readable-batches.js'
 import { DeprecatedEngineMethods } from './deprecated.js'
 import type { EngineContext } from './engine-context.js'
@@ -161,6 +162,7 @@ export class Engine extends DeprecatedEngineMethods {
         crc32,
         readable: inflate && new ReadableBatches(inflate, crc32),
       }),
+      liveTopics: new LiveTopics(),
       turns,
       reserve: new DiskReserve(),
       budget: new MemoryBudget(options.limits, state, {
@@ -280,6 +282,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#commands = {
       policies: this.#retention,
       erasing: new ErasureCommands(this.#context, this.#consumerGroups, this.#delayed),
+      liveTopics: this.#context.liveTopics,
       users: this.#users,
       groups,
       groupQueries: this.#groupQueries,

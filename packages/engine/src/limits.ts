@@ -769,3 +769,18 @@ export const OUTPUT_PAGE_BYTES: number = 128 * 1024
 
 /** Bytes of the newest chunks that the leader has in memory, so that a reader that keeps up causes no disk read. */
 export const RECENT_CHUNKS_BYTES: number = 1024 * 1024
+
+/** Number of recently used topics that the leader remembers. With the next three limits it bounds their memory. */
+export const LIVE_TOPICS_MAX = 10_000
+
+/** Characters in the name of a live topic. A topic with a longer name is not remembered. */
+export const LIVE_TOPIC_LENGTH_MAX = 256
+
+/** Bytes that are kept of a live topic's last record. */
+export const LIVE_RECORD_BYTES_MAX = 512
+
+/** Number of publishers that are kept of a live topic. */
+export const LIVE_PUBLISHERS_MAX = 4
+
+/** Live topics that one publisher may replace in a second, so that its flood of new topics hides no other publisher. */
+export const LIVE_REPLACEMENTS_PER_SEC = 50

@@ -9,7 +9,7 @@ export { JOINED_BATCHES_FEATURE, joinBatches } from './batch/joined-batches.js'
 export { keepOnly } from './batch/keep-only.js'
 export { NO_PRODUCER } from './batch/no-producer.js'
 export { publishedTopicOf } from './batch/published-topic.js'
-export { lacksKey } from './batch/record-reader.js'
+export { lacksKey, valueStartIn } from './batch/record-reader.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
 export {

@@ -47,10 +47,11 @@ export class LocalPublisher extends LocalClient {
    * acknowledged, but has a request id, so that a refusal is an ERROR and does not close the connection.
    * @throws GomqError  the engine has refused the batch; SHUTTING_DOWN if the broker is stopping
    */
-  publishUnacknowledged(batch: Uint8Array): void {
+  publishUnacknowledged(batch: Uint8Array, user?: string | null): void {
     if (this.#closed !== undefined) throw this.#closed
     const refusal: { error?: GomqError } = {}
     const requestId = this.#publishNow(batch, {
+      user,
       resolve: () => undefined,
       reject: (error) => {
         refusal.error = error

@@ -47,7 +47,7 @@ export function OverviewPage(): JSX.Element {
         {health.answer !== undefined && !health.isOld && publishes === undefined && (
           <p class="sub">
             {flowText(recent?.series.publishedPerSec.at(-1), recent?.series.deliveredPerSec.at(-1))}{' '}
-            <a href={pageUrl('topics', '#')}>Watch or publish</a>
+            <a href={pageUrl('topics')}>See the topics</a>
             {diskLastsSec !== undefined && (
               <>
                 {' · '}

@@ -1,12 +1,18 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import { call } from '../broker.js'
 import { FoundMessages } from '../messages/found-messages.js'
-import { Change, Heading, Switch } from '../parts.js'
+import { Change, Heading, Loaded, Switch } from '../parts.js'
 import { usePermissions } from '../permissions.js'
+import { usePolled } from '../poll.js'
 import { bytesText, lossText, pageUrl } from '../words.js'
 import { LiveMessages } from './live-messages.js'
 import { PublishForm } from './publish-form.js'
+import { TopicPublishers } from './topic-publishers.js'
 import { TopicReaders } from './topic-readers.js'
+
+/** Each answer visits all subscriptions of the broker. */
+const INTERVAL_MS = 5000
 
 /**
  * Shows the stored messages of a topic or a topic filter, or those that arrive now. Viewing them does not affect
@@ -29,8 +35,7 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
       <Heading title={topic} />
       {!isFilter && (
         <>
-          <h2>Who gets this topic?</h2>
-          <TopicReaders topic={topic} />
+          <Explanation topic={topic} />
           <h2>Messages</h2>
         </>
       )}
@@ -71,5 +76,20 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
         />
       )}
     </>
+  )
+}
+
+function Explanation({ topic }: { readonly topic: string }): JSX.Element {
+  return (
+    <Loaded from={usePolled(call('explainTopic', { topic }), INTERVAL_MS)}>
+      {(explanation) => (
+        <>
+          <h2>Who sends to this topic?</h2>
+          <TopicPublishers explanation={explanation} />
+          <h2>Who gets this topic?</h2>
+          <TopicReaders explanation={explanation} />
+        </>
+      )}
+    </Loaded>
   )
 }

@@ -4,20 +4,16 @@ import {
   type ReaderName,
   readerStateText,
   readerText,
+  type TopicExplanation,
   type TopicReader,
   topicFacts,
   topicNotes,
 } from '@gomq/api/internal'
 import type { JSX } from 'preact'
-import { call } from '../broker.js'
 import { Facts } from '../messages/message-value.js'
 import { LAG, OLDEST } from '../pages/columns.js'
-import { type Column, Loaded, Table } from '../parts.js'
-import { usePolled } from '../poll.js'
+import { type Column, Table } from '../parts.js'
 import { AMOUNT_WORDS, countText, groupUrl, pageUrl } from '../words.js'
-
-/** Each answer visits all subscriptions of the broker. */
-const INTERVAL_MS = 5000
 
 const FILTER: Column<ReaderName> = { head: 'Filter', cell: ({ filter }) => <code>{filter}</code> }
 
@@ -37,29 +33,23 @@ const NEAR_COLUMNS: readonly Column<NearMatch>[] = [
 ]
 
 /** Who gets the messages of a topic, and what becomes of them. */
-export function TopicReaders({ topic }: { readonly topic: string }): JSX.Element {
+export function TopicReaders({ explanation }: { readonly explanation: TopicExplanation }): JSX.Element {
+  const { readers, nearMatches } = explanation
+  // A client may have two subscriptions that look alike, so the position is the key.
   return (
-    <Loaded from={usePolled(call('explainTopic', { topic }), INTERVAL_MS)}>
-      {(explanation) => {
-        const { readers, nearMatches } = explanation
-        // A client may have two subscriptions that look alike, so the position is the key.
-        return (
-          <div class="readers">
-            <Table label="Readers" columns={READER_COLUMNS} entries={readers} keyOf={(one) => readers.indexOf(one)} />
-            {topicNotes(explanation).map((note) => (
-              <p key={note}>{note}</p>
-            ))}
-            <Table
-              label="Near matches"
-              columns={NEAR_COLUMNS}
-              entries={nearMatches}
-              keyOf={(one) => nearMatches.indexOf(one)}
-            />
-            <Facts facts={topicFacts(explanation, AMOUNT_WORDS)} />
-          </div>
-        )
-      }}
-    </Loaded>
+    <div class="readers">
+      <Table label="Readers" columns={READER_COLUMNS} entries={readers} keyOf={(one) => readers.indexOf(one)} />
+      {topicNotes(explanation).map((note) => (
+        <p key={note}>{note}</p>
+      ))}
+      <Table
+        label="Near matches"
+        columns={NEAR_COLUMNS}
+        entries={nearMatches}
+        keyOf={(one) => nearMatches.indexOf(one)}
+      />
+      <Facts facts={topicFacts(explanation, AMOUNT_WORDS)} />
+    </div>
   )
 }
 

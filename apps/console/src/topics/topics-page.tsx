@@ -1,4 +1,11 @@
-import type { TopicLevel, TopicNumbers } from '@gomq/api/internal'
+import {
+  activityOf,
+  LIVE_NOTE,
+  lastValueText,
+  type TopicActivity,
+  type TopicLevel,
+  type TopicNumbers,
+} from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
@@ -6,7 +13,7 @@ import { brokerNowMs } from '../clock.js'
 import { Empty, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { useDebounced } from '../use-debounced.js'
-import { bytesText, countText, cursorBefore, messagesText, namesText, pageUrl, spanText } from '../words.js'
+import { bytesText, countText, messagesText, namesText, pageUrl, spanText } from '../words.js'
 
 /** Number of tree entries (topic levels) that one request gets. */
 const LEVELS = 100
@@ -15,12 +22,14 @@ const LEVELS = 100
  * siblings is expanded at first, because each expanded level costs a request that scans all topic names.
  */
 const FEW_LEVELS = 8
+/** A branch with more topics is never expanded at first. */
+const FEW_TOPICS = 30
 const INTERVAL_MS = 10_000
 
-/** The topics as a tree, which begins at the typed name. */
+/** The topics as a tree, limited to those that begin with the typed text. */
 export function TopicsPage(): JSX.Element {
   const [typed, setTyped] = useState('')
-  const from = useDebounced(typed)
+  const from = useDebounced(typed.replace(/[+#].*/, ''))
   const under = from.slice(0, from.lastIndexOf('/') + 1)
   return (
     <>
@@ -30,20 +39,19 @@ export function TopicsPage(): JSX.Element {
           Jump to a topic
           <input
             value={typed}
-            placeholder="orders/"
+            placeholder="orders/eu or orders/#"
             onInput={(event) => setTyped(event.currentTarget.value.trimStart())}
           />
         </label>
-        {/* A topic with only QoS 0 messages is not in the tree. */}
-        {/^[^+#]+$/.test(typed) && (
+        {typed !== '' && (
           <a class="button" href={pageUrl('topics', typed)}>
-            Who gets this topic?
+            {/[+#]/.test(typed) ? 'Watch this filter' : 'Who gets this topic?'}
           </a>
         )}
       </p>
       <div class="panel topics">
         <div class="heads" aria-hidden="true">
-          Topic
+          Topic and last value
           <p class="numbers">
             {['Stored', 'Size', 'Rate', 'Last message', 'Policy', 'Read by'].map((head) => (
               <span key={head}>{head}</span>
@@ -53,15 +61,16 @@ export function TopicsPage(): JSX.Element {
         <Levels
           key={from}
           under={under}
-          after={cursorBefore(from.slice(under.length)) || undefined}
+          prefix={from.slice(under.length) || undefined}
           openMax={FEW_LEVELS}
           empty={
             from === ''
-              ? 'Nothing is stored yet. Publish with mq.publish() or gomqctl pub.'
-              : 'No topic comes after this name.'
+              ? 'There is no topic yet. Publish with mq.publish() or gomqctl pub.'
+              : 'No topic begins with this text.'
           }
         />
       </div>
+      <p class="sub">{LIVE_NOTE}</p>
     </>
   )
 }
@@ -69,14 +78,19 @@ export function TopicsPage(): JSX.Element {
 interface LevelsProps {
   /** Prefix of the names, ending with a slash; empty for the top levels. */
   readonly under: string
+  /** Beginning of the names of the levels. */
+  readonly prefix?: string | undefined
   readonly after?: string | undefined
   /** If there are at most this many levels, all of them are expanded at first. */
   readonly openMax: number
   readonly empty?: string
 }
 
-function Levels({ under, after, openMax, empty }: LevelsProps): JSX.Element {
-  const levels = usePolled(call('listTopicLevels', { under, after, limit: LEVELS, numbers: true }), INTERVAL_MS)
+function Levels({ under, prefix, after, openMax, empty }: LevelsProps): JSX.Element {
+  const levels = usePolled(
+    call('listTopicLevels', { under, prefix, after, limit: LEVELS, numbers: true, live: true }),
+    INTERVAL_MS,
+  )
   const [nextAfter, setNextAfter] = useState<string>()
   return (
     <Loaded from={levels}>
@@ -89,7 +103,7 @@ function Levels({ under, after, openMax, empty }: LevelsProps): JSX.Element {
             ))}
           </ul>
           {nextAfter !== undefined ? (
-            <Levels under={under} after={nextAfter} openMax={0} />
+            <Levels under={under} prefix={prefix} after={nextAfter} openMax={0} />
           ) : (
             next !== undefined && (
               <p>
@@ -107,15 +121,17 @@ function Levels({ under, after, openMax, empty }: LevelsProps): JSX.Element {
 
 /** One level, with its sublevels if it is open. */
 function Branch({ level, isFirstOpen }: { readonly level: TopicLevel; readonly isFirstOpen: boolean }): JSX.Element {
-  const { name, topic, own, below } = level
-  const [isOpen, setOpen] = useState(isFirstOpen)
+  const { name, topic, own, below, live, liveBelow } = level
+  const [isOpen, setOpen] = useState(isFirstOpen && Math.max(below?.topics ?? 0, liveBelow?.topics ?? 0) <= FEW_TOPICS)
+  const value = live && lastValueText(live)
   const shown = name === '' ? '(empty)' : name
   return (
     <li>
       {own && (
         <div>
           <a href={pageUrl('topics', topic)}>{shown}</a>
-          <Numbers numbers={own} />
+          {value && <code title={value}>{value}</code>}
+          <Numbers numbers={own} live={live} />
         </div>
       )}
       {below && (
@@ -123,7 +139,7 @@ function Branch({ level, isFirstOpen }: { readonly level: TopicLevel; readonly i
           <button type="button" class="twig" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
             {shown}/
           </button>
-          <Numbers numbers={below} />
+          <Numbers numbers={below} live={liveBelow} />
         </div>
       )}
       {below && isOpen && <Levels under={`${topic}/`} openMax={1} />}
@@ -132,8 +148,16 @@ function Branch({ level, isFirstOpen }: { readonly level: TopicLevel; readonly i
 }
 
 /** The numbers of a topic or a branch. Each names its unit, because phones and screen readers get no headings. */
-function Numbers({ numbers }: { readonly numbers: TopicNumbers }): JSX.Element {
-  const { messages, isExact, bytes, perMinute, lastAt, policies, unlimitedTopics, consumers, groups } = numbers
+function Numbers({
+  numbers,
+  live,
+}: {
+  readonly numbers: TopicNumbers
+  readonly live: TopicActivity | undefined
+}): JSX.Element {
+  const { messages, isExact, bytes, policies, unlimitedTopics, consumers, groups } = numbers
+  const { perMinute, lastAt } = activityOf(numbers, live)
+  const isUnstored = live !== undefined && isExact && bytes === 0
   const kept = [...policies, ...(unlimitedTopics > 0 ? ['no policy'] : [])].join(', ')
   const readers =
     consumers === groups.length ? namesText(groups) : `${countText(consumers)} consumer${consumers === 1 ? '' : 's'}`
@@ -141,11 +165,11 @@ function Numbers({ numbers }: { readonly numbers: TopicNumbers }): JSX.Element {
     <p class="numbers">
       <span>
         {!isExact && '≈ '}
-        {messagesText(messages)}
+        {isUnstored ? 'not stored' : messagesText(messages)}
       </span>
-      <span>{bytesText(bytes)}</span>
+      <span>{!isUnstored && bytesText(bytes)}</span>
       <span>{perMinute > 0 && `${countText(perMinute)}/min`}</span>
-      <span>{lastAt !== null && `${spanText((brokerNowMs() - lastAt) / 1000)} ago`}</span>
+      <span>{lastAt !== null && `${spanText(Math.max(0, brokerNowMs() - lastAt) / 1000)} ago`}</span>
       <span title={kept}>{policies.length > 0 ? <a href={pageUrl('policies')}>{kept}</a> : kept}</span>
       <span title={readers}>{readers || 'no consumer'}</span>
     </p>

@@ -1,4 +1,12 @@
-import type { ClientEvent, ClientFilter, ClientInfo, ClientOwner, ClientSubscription } from '@gomq/api/internal'
+import {
+  type ClientEvent,
+  type ClientFilter,
+  type ClientInfo,
+  type ClientOwner,
+  type ClientSubscription,
+  type LiveTopicInfo,
+  lastValueText,
+} from '@gomq/api/internal'
 import type { Command } from 'commander'
 import { pagesOf } from '../connecting/admin.js'
 import { type Columns, placeCell, printPages, timeCell } from '../output/lists.js'
@@ -36,6 +44,13 @@ const HISTORY_COLUMNS: Columns<ClientEvent> = [
   ['REASON', ({ reason }) => reason],
   ['MESSAGE', ({ message }) => message],
   ...OWNER,
+]
+const TOPIC_COLUMNS: Columns<LiveTopicInfo> = [
+  ['TOPIC', ({ topic }) => topic],
+  ['MESSAGES', ({ messages }) => messages],
+  ['PER MINUTE', ({ perMinute }) => perMinute],
+  ['LAST', ({ lastAt }) => timeCell(lastAt)],
+  ['VALUE', lastValueText],
 ]
 const SUBSCRIPTION_COLUMNS: Columns<ClientSubscription> = [
   ['FILTERS', ({ filters }) => filters],
@@ -85,6 +100,24 @@ The history is empty after a restart or a change of the leader.
         globals,
       ),
   }).argument('[client-id]')
+  addAdminCommand(clients, 'topics', {
+    operation: 'listClientTopics',
+    description: 'print the topics to which a client has recently published',
+    permissionRemark: SHOWS_OWN,
+    help: `
+Example:
+  gomqctl clients topics till-77
+
+Lists the topics that you may read and that have the client among their last four publishers. The
+numbers and values are those of all publishers, and begin anew with each leader.
+`,
+    action: ({ globals }, clientId: string) =>
+      printPages(
+        pagesOf(globals, 'listClientTopics', { clientId }),
+        { columns: TOPIC_COLUMNS, emptyHint: `no recent publish of ${clientId} was found` },
+        globals,
+      ),
+  }).argument('<client-id>')
   addAdminCommand(clients, 'subscriptions', {
     operation: 'listClientSubscriptions',
     description: 'print the subscriptions and groups of a connected client',

@@ -33,7 +33,8 @@ A small shop is at work. Open the console:
 
 The queues shop/exports and shop/webhooks have jobs that wait, run and fail.
 Search for order-1007: the mail with its invoice fails, and is a dead letter after a few seconds.
-The topic fridges/fish/celsius has two subscribers in trouble, and the client scale keeps dropping.
+The topic fridges/fish/celsius has three subscribers in trouble, and the client scale keeps dropping.
+Nothing arrives in fridges/meat/celsius, because its sensor misspells the topic.
 
 Clients connect to ${broker.url}, and devices to ${broker.mqttUrl}. The shop takes orders at ${shop.url}/orders.
 Ctrl-C ends the demo and removes its data.`)

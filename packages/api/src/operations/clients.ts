@@ -2,6 +2,7 @@ import { required, text } from '../field.js'
 import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
 import type { Operation } from '../operation.js'
 import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
+import { LIVE_TOPIC, type LiveTopicInfo } from '../parts/live-topic.js'
 import { boolean, count, list, literal, nullable, object, optional, string } from '../shape.js'
 
 /** Narrows a list to some clients. */
@@ -122,6 +123,18 @@ export const listClientSubscriptions: Listing<{ readonly clientId: string }, Cli
         group: nullable(string('The group in which the client consumes.')),
       }),
     ),
+  },
+}
+
+export const listClientTopics: Listing<{ readonly clientId: string }, LiveTopicInfo> = {
+  method: 'GET',
+  path: '/v1/clients/topics',
+  right: 'user',
+  summary: 'The live topics that have a client among their last publishers: one of your own, or any for monitors.',
+  input: { ...PAGE_BY_NAME, clientId: required(text(NAME_LENGTH_MAX, 'The client id.')) },
+  answer: {
+    description: 'A page of the topics that you may read. Their numbers and values are those of all publishers.',
+    shape: page(object<LiveTopicInfo>(LIVE_TOPIC)),
   },
 }
 

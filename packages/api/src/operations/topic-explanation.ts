@@ -1,6 +1,7 @@
 import { digits, topicName, withDefault } from '../field.js'
 import type { Defaulted, Operation } from '../operation.js'
 import { BACKLOG, type Backlog } from '../parts/backlog.js'
+import { LIVE_TOPIC, type LiveTopicInfo } from '../parts/live-topic.js'
 import { POLICY, type PolicyInfo } from '../parts/policy-info.js'
 import { MESSAGE, type MessageJson } from '../parts/stored-message.js'
 import { boolean, count, list, literal, nullable, object, optional, type Shapes, string } from '../shape.js'
@@ -38,6 +39,12 @@ export interface NearMatch extends ReaderName {
   readonly reasons: readonly string[]
 }
 
+/** A live topic whose name is almost the one that was asked for. */
+export interface NearTopic extends LiveTopicInfo {
+  /** `case`, `slash`, `typo` or `level`. Later releases may add some. */
+  readonly reason: string
+}
+
 /** Who gets the messages of a topic, and what becomes of them. */
 export interface TopicExplanation {
   readonly topic: string
@@ -58,6 +65,10 @@ export interface TopicExplanation {
   readonly policy?: PolicyInfo | null
   /** With the first 200 characters of its value. Null: there is none. Missing: you may not read it. */
   readonly retained?: MessageJson | null
+  /** Its publishers and last value. Null: the leader remembers no publish. Missing: you may not read the topic. */
+  readonly live?: LiveTopicInfo | null
+  /** Live topics with almost this name that you may read, the closest first. */
+  readonly nearTopics?: readonly NearTopic[]
 }
 
 const READER_NAME: Shapes<ReaderName> = {
@@ -83,6 +94,11 @@ const NEAR_MATCH = object<NearMatch>({
   reasons: list(string(), '`case`, `slash`, `wildcard`, `permission` or `queue`. Later releases may add some.'),
 })
 
+const NEAR_TOPIC = object<NearTopic>({
+  ...LIVE_TOPIC,
+  reason: string('`case`, `slash`, `typo` or `level`. Later releases may add some.'),
+})
+
 type Input = { readonly topic: string; readonly top?: number | undefined }
 
 export const explainTopic: Operation<Input, TopicExplanation, Defaulted<Input, 'top'>> = {
@@ -96,7 +112,7 @@ export const explainTopic: Operation<Input, TopicExplanation, Defaulted<Input, '
   },
   answer: {
     description:
-      'The explanation. `policy` and `retained` are null if there is none, and missing if you may not see them.',
+      'The explanation. `policy`, `retained` and `live` are null if there is none, and missing if you may not see them.',
     shape: object<TopicExplanation>({
       topic: string(),
       readers: list(
@@ -116,6 +132,8 @@ export const explainTopic: Operation<Input, TopicExplanation, Defaulted<Input, '
       isDiskFull: boolean('Whether messages that must be stored are refused.'),
       policy: optional(nullable(POLICY)),
       retained: optional(nullable(MESSAGE)),
+      live: optional(nullable(object<LiveTopicInfo>(LIVE_TOPIC))),
+      nearTopics: optional(list(NEAR_TOPIC, 'Live topics with almost this name that you may read, the closest first.')),
     }),
   },
 }

@@ -2,6 +2,7 @@ import { digits, flag, text, topicName, withDefault } from '../field.js'
 import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
 import type { Defaulted, DryRunInput, Operation } from '../operation.js'
 import { DRY_RUN } from '../parts/dry-run.js'
+import { ACTIVITY, LIVE_TOPIC, type LiveTopicInfo, type TopicActivity } from '../parts/live-topic.js'
 import { LOST_WORK, type LostWork } from '../parts/unfinished.js'
 import { boolean, count, list, literal, nullable, object, optional, string } from '../shape.js'
 
@@ -79,10 +80,19 @@ export interface TopicLevel {
   readonly own?: TopicNumbers
   /** The sums of the topics below it that you may see. Present if they were asked for, and `hasLevels`. */
   readonly below?: TopicNumbers
+  /** The recent use of exactly this topic. Present if live topics were asked for, and it is one. */
+  readonly live?: LiveTopicInfo
+  /** The sums of the live topics below it, and their number. Present if they were asked for, and there are some. */
+  readonly liveBelow?: TopicActivity & { readonly topics: number }
 }
 
 export const listTopicLevels: Listing<
-  { readonly under?: string | undefined; readonly numbers?: boolean | undefined },
+  {
+    readonly under?: string | undefined
+    readonly numbers?: boolean | undefined
+    readonly prefix?: string | undefined
+    readonly live?: boolean | undefined
+  },
   TopicLevel
 > = {
   method: 'GET',
@@ -96,6 +106,8 @@ export const listTopicLevels: Listing<
       'Beginning of the topic names, with the slash at its end; by default the first levels.',
     ),
     numbers: flag('Whether to count messages and bytes, too.'),
+    prefix: text(NAME_LENGTH_MAX, 'Only levels whose name begins with this text.'),
+    live: flag('Adds the recently used topics that you may read, stored or not, and sorts `cam2` before `cam10`.'),
   },
   answer: {
     description: 'A page of levels.',
@@ -107,6 +119,10 @@ export const listTopicLevels: Listing<
         hasLevels: boolean('Whether there are topics below it: pass its `topic` and `/` as `under`.'),
         own: optional(NUMBERS),
         below: optional(NUMBERS),
+        live: optional(object<LiveTopicInfo>(LIVE_TOPIC)),
+        liveBelow: optional(
+          object<NonNullable<TopicLevel['liveBelow']>>({ topics: count('Live topics below this level.'), ...ACTIVITY }),
+        ),
       }),
     ),
   },

@@ -1,5 +1,13 @@
 import { queueOf } from '@gomq/protocol/internal'
-import type { NearMatch, ReaderName, TopicExplanation, TopicReader } from '../operations/topic-explanation.js'
+import type {
+  NearMatch,
+  NearTopic,
+  ReaderName,
+  TopicExplanation,
+  TopicReader,
+} from '../operations/topic-explanation.js'
+import type { TopicNumbers } from '../operations/topics.js'
+import type { LiveTopicInfo, TopicActivity, TopicPublisher } from './live-topic.js'
 import { type AmountWords, keptText } from './policy-info.js'
 
 const HIDDEN = 'you have no permission to see it'
@@ -10,6 +18,48 @@ const REASONS: Readonly<Record<string, string>> = {
   wildcard: '* and > are plain characters, so use + and #',
   permission: 'its user may not subscribe to this topic',
   queue: 'a queue gets jobs, not published messages',
+  typo: 'the spelling differs',
+  level: 'it has one level more or less',
+}
+
+/** What a reader of live topics must know. */
+export const LIVE_NOTE =
+  'Publishers and last values are kept in memory for recently used topics, and begin anew with each leader.'
+
+/** The name of a publisher: `client till-7 of ann`, `user ann`. */
+export function publisherText({ clientId, user }: TopicPublisher): string {
+  if (clientId === undefined) return user === undefined ? 'anonymous' : `user ${user}`
+  return `client ${clientId}${user === undefined ? '' : ` of ${user}`}`
+}
+
+/** The start of a topic's last value; undefined if it is not known. */
+export function lastValueText({ lastValue }: LiveTopicInfo): string | undefined {
+  if (lastValue === undefined) return undefined
+  const { text, encoding, isCut } = lastValue
+  return `${encoding === 'hex' ? '0x' : ''}${text}${isCut ? '…' : ''}` || '(empty)'
+}
+
+/** The rate and last time of a topic or branch. The log lacks QoS 0, and the live topics lack earlier leaders. */
+export function activityOf(
+  stored: TopicNumbers,
+  live: TopicActivity | undefined,
+): Pick<TopicNumbers, 'perMinute' | 'lastAt'> {
+  if (live === undefined) return stored
+  return { perMinute: Math.max(stored.perMinute, live.perMinute), lastAt: Math.max(stored.lastAt ?? 0, live.lastAt) }
+}
+
+/** How the name of a live topic differs from the one that was asked for. */
+export function nearTopicText({ reason }: NearTopic): string {
+  return REASONS[reason] ?? reason
+}
+
+/** The recent use of a topic, as names and texts. */
+export function liveFacts({ live }: TopicExplanation, words: AmountWords): (readonly [string, string])[] {
+  if (!live) return [['Published', live === null ? 'nothing that this leader remembers' : HIDDEN]]
+  return [
+    ['Published', `${words.messagesText(live.messages)}, about ${live.perMinute} in the last minute`],
+    ['Last value', lastValueText(live) ?? 'not kept: it is compressed, expired, removed or unreadable'],
+  ]
 }
 
 /** The name of a group or subscription: `group billing`, `client audit-1 (audit)`. */

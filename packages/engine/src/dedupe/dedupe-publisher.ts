@@ -23,7 +23,7 @@ import { publishedTopicOf } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
-import { type PublishHandler, publisherOf } from '../requests/publish-handler.js'
+import { type PublishHandler, publisherKeyOf, publisherOf } from '../requests/publish-handler.js'
 import type { PublisherRecorder } from '../requests/publisher-recorder.js'
 import { type ControlRecord, encodeControlBatch } from '../state/control-record.js'
 import type { IdentifiedBatch, IdFilter } from './id-filter.js'
@@ -126,6 +126,7 @@ export class DedupePublisher {
     if (connection !== undefined) this.#publisherRecorder.sign(batch, connection, nowMs)
     const ack = { offset: baseOffsets[0]!, epoch, durability, isDuplicate: false }
     queue.appendAtomic(batches, [...more, ...records, ...recordsOf(reply, ack)], nowMs, handleCommitted)
+    this.#context.liveTopics.handlePublished(batches[0]!.batch, topic, publisherKeyOf(connection, user), nowMs)
     return ack
   }
 
@@ -176,7 +177,10 @@ export class DedupePublisher {
       )
     }
     if (batches.length === 0) queue.appendEncoded(stored, records, nowMs, acknowledge)
-    else queue.appendAtomic(batches, records, nowMs, acknowledge)
+    else {
+      queue.appendAtomic(batches, records, nowMs, acknowledge)
+      this.#context.liveTopics.handlePublished(stored, topic, connection.clientId, nowMs)
+    }
     return stored
   }
 

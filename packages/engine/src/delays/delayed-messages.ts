@@ -424,6 +424,8 @@ export class DelayedMessages implements Timed {
       // More messages may be due, and the next tick may come only a tenth of a second later.
       this.handleTick(delivery.nowMs)
     })
+    for (const { batch, topic } of batches)
+      this.#context.liveTopics.handlePublished(batch, topic, this.#publisherRecorder.keyOf(batch) ?? '', nowMs)
   }
 }
 

@@ -1,5 +1,7 @@
-import { topicMatches } from '@gomq/protocol'
+import { NO_OFFSET, topicMatches } from '@gomq/protocol'
 import type { Identity } from '../access/authorizer.js'
+import type { LiveTopic } from '../delivery/live-topic.js'
+import type { LiveTopics } from '../delivery/live-topics.js'
 import type { Subscription } from '../delivery/subscription.js'
 import { earlierWaitMsOf } from '../delivery/unacked-wait.js'
 import type { EngineContext } from '../engine-context.js'
@@ -39,6 +41,16 @@ export class Routing {
   /** Whether publishes that must be stored are refused. */
   get isDiskFull(): boolean {
     return this.#context.reserve.noRoom !== undefined
+  }
+
+  get liveTopics(): Pick<LiveTopics, 'get' | 'names'> {
+    return this.#context.liveTopics
+  }
+
+  /** Whether retention has removed the last message of a live topic. */
+  isLastRemoved({ topic, offset }: LiveTopic): boolean {
+    const { policies, retained } = this.#context.state
+    return offset !== NO_OFFSET && offset < policies.floorOf(topic) && retained.offsetOf(topic) !== offset
   }
 
   /** Whether a group has the topic's QoS 0 messages stored. */

@@ -51,6 +51,7 @@ import {
   WILL_PRODUCER_EPOCH,
 } from '../state/producers/producers.js'
 import { extraBytesOfRetained } from '../state/retained/retained-messages.js'
+import { sessionKeyOf } from '../state/sessions/session-key.js'
 import { USERS_FEATURE_LEVEL } from '../state/users/user-records.js'
 import { isBridgeState } from './bridge-state.js'
 import type { PublisherRecorder } from './publisher-recorder.js'
@@ -139,7 +140,7 @@ export class PublishHandler {
     records: readonly ControlRecord[] = NO_RECORDS,
     storing?: BatchStoring,
   ): void {
-    const { options, state, queue, delivery } = this.#context
+    const { options, state, queue, delivery, liveTopics } = this.#context
     const user = publisherOf(connection, packet)
     const { batch, requestId, isRetainOptional, refusedTopic } = packet
     const topic = checkBatch(batch, options.limits, options.crc32)
@@ -154,6 +155,7 @@ export class PublishHandler {
     }
     if ((attributes & (Attribute.QOS_MASK | Attribute.RETAIN | Attribute.DELAYED)) === 0 && !this.#storesQos0(topic)) {
       stampUnlogged(batch, nowMs, options.crc32)
+      if (refusedTopic === undefined) liveTopics.handlePublished(batch, topic, publisherKeyOf(connection, user), nowMs)
       if (!this.#follows(connection, batch, topic)) this.#fanOut(batch, topic, connection.id)
       return
     }
@@ -202,6 +204,7 @@ export class PublishHandler {
       const holder = isDelayed(batch) ? publisherRecords(user, from, from + recordCountOf(batch)) : []
       queue.appendAtomic([{ batch, topic }], [...records, ...holder], nowMs, acknowledge)
     }
+    if (refusedTopic === undefined) liveTopics.handlePublished(batch, topic, publisherKeyOf(connection, user), nowMs)
     // A client without a producer sends single messages, and subscribers must get them in the order sent.
     if (producerId === 0 && !connection.isShared) connection.follow(queue)
     this.#remember(batch, nowMs, table)
@@ -213,8 +216,8 @@ export class PublishHandler {
    * retained. A will is never refused because the disk is nearly full: its client has gone, and each session has only
    * one.
    */
-  publishWill(will: Uint8Array, nowMs: number): void {
-    const { options, state, queue } = this.#context
+  publishWill(will: Uint8Array, nowMs: number, sessionKey = ''): void {
+    const { options, state, queue, liveTopics } = this.#context
     // Publishing changes header fields, so it uses a copy. The will in the session stays unchanged.
     const batch = will.slice()
     const topic = topicOf(batch)
@@ -222,6 +225,7 @@ export class PublishHandler {
     if (this.#clearRetainBeyondLimit(batch, topic)) this.#unretained++
     if ((attributesOf(batch) & (Attribute.QOS_MASK | Attribute.RETAIN)) === 0 && !this.#context.storesQos0(topic)) {
       stampUnlogged(batch, nowMs, options.crc32)
+      liveTopics.handlePublished(batch, topic, sessionKey, nowMs)
       // Delivered after the messages that the client has sent before, which may still be pending.
       if (queue.isEmpty) this.#fanOut(batch, topic, 0)
       else queue.followersOfNewest.push(() => this.#fanOut(batch, topic, 0))
@@ -242,6 +246,7 @@ export class PublishHandler {
       if (state.producers.judge(batch).kind === 'duplicate') return
     }
     queue.append(batch, topic, nowMs, 0, 0)
+    liveTopics.handlePublished(batch, topic, sessionKey, nowMs)
     this.#remember(batch, nowMs)
   }
 
@@ -571,6 +576,11 @@ export function publisherOf(
   packet: { readonly user?: string | null | undefined },
 ): string | null {
   return connection === undefined || connection.isOwn ? (packet.user ?? null) : connection.identity.user
+}
+
+/** The session key of a publisher. A request over HTTP has only a user. */
+export function publisherKeyOf(connection: Connection | undefined, user: string | null): string {
+  return connection === undefined || connection.isShared ? sessionKeyOf(user, '') : connection.clientId
 }
 
 /** The error for a producer that has reached a reserved epoch. Its client must use another producer id. */

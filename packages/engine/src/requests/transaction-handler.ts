@@ -274,6 +274,8 @@ export class TransactionHandler {
       }
     }
     records.write(filtered.batches, nowMs, answer, more)
+    for (const { batch, topic } of filtered.batches)
+      this.#context.liveTopics.handlePublished(batch, topic, connection.clientId, nowMs)
   }
 
   /** Whether the transaction must wait for a pending change or cancellation. If so, `again` is called afterwards. */

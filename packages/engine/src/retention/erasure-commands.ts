@@ -37,6 +37,8 @@ export class ErasureCommands {
   erase(messages: readonly ErasedMessage[], nowMs: number, onCommitted?: Reply<undefined>, task?: StoredErasure): void {
     const { state, queue, needFeatureLevel } = this.#context
     needFeatureLevel(ERASURES_LEVEL, 'erasing messages', nowMs)
+    const touched = new Set(messages.map(({ topic }) => topic))
+    this.#context.liveTopics.forget((topic) => touched.has(topic))
     const offsets = messages.map(({ offset }) => offset).sort((a, b) => a - b)
     const ranges = new OffsetRanges()
     for (const offset of offsets) ranges.add(offset, offset + 1)

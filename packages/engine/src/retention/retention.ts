@@ -264,6 +264,7 @@ export class Retention {
       queue.append(clearingBatch(topic, nowMs, options.crc32), topic, nowMs, 0, 0)
     records.push({ kind: 'retentionTick', floors: [[topic, queue.logEndOffset]], isDeletion: true })
     records.push(...this.#delayed.deletedTopics.delete(topic, queue.logEndOffset))
+    this.#context.liveTopics.forget((live) => live === topic)
     const before = queue.logEndOffset
     this.#append([...records, ...recordsOf(onCommitted, before)], nowMs, () => onCommitted?.(before))
   }

@@ -363,7 +363,7 @@ export class SessionLifecycle {
       const topic = topicOf(will)
       if (!isBridgeState(topic, clientId) && authorizer.mayPublish(owner, topic) !== undefined) return
     }
-    this.#inheritedWills.publish(will, (batch) => this.#publishHandler.publishWill(batch, nowMs))
+    this.#inheritedWills.publish(will, (batch) => this.#publishHandler.publishWill(batch, nowMs, clientId))
   }
 
   #accept(connection: Connection, packet: ConnectPacket, sessionPresent: boolean): void {

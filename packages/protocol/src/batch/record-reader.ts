@@ -40,6 +40,18 @@ export function recordHeaders(bytes: Uint8Array, start: number, end: number): He
 }
 
 /**
+ * The start of the value in the first bytes of a record, and the size of the whole value.
+ * @throws GomqError BAD_RECORD  the record is not valid, or its value does not begin within these bytes
+ */
+export function valueStartIn(head: Uint8Array): { readonly start: Uint8Array; readonly bytes: number } {
+  const reader = new RecordReader(head, 0, head.byteLength)
+  reader.arrayLength()
+  reader.integer()
+  reader.skipOptional('the key')
+  return reader.startOf('the value')
+}
+
+/**
  * Decodes the most common form of a record quickly: a timestamp delta below 128 ms, no key, a value of less than 256
  * bytes, no headers. Returns undefined for other records and for invalid ones.
  */
@@ -144,6 +156,11 @@ class RecordReader {
   bytes(what: string): Uint8Array {
     const length = this.#span(what)
     return this.#bytes.subarray(this.#at - length, this.#at)
+  }
+
+  startOf(what: string): { readonly start: Uint8Array; readonly bytes: number } {
+    const bytes = this.#length(this.#byte(), what)
+    return { start: this.#bytes.subarray(this.#at, Math.min(this.#end, this.#at + bytes)), bytes }
   }
 
   headers(): Headers | null {

@@ -89,6 +89,7 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   disk: { line: 'disk', before: published, shown: '' },
   archive: { line: 'archive' },
   clients: { line: 'clients', shown: OWN_ROWS },
+  'clients topics': { line: 'clients topics c', shown: '' },
   'clients history': { line: 'clients history', shown: OWN_ROWS },
   'clients subscriptions': { line: 'clients subscriptions c', shown: '' },
   sessions: { line: 'sessions', shown: '' },

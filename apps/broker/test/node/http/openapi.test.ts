@@ -100,6 +100,7 @@ describe('GET /v1/openapi.json', () => {
     const client = await TcpClient.open(broker.tcp.port)
     client.send(connectPacket({ clientId: 'c', will: batchOf('w', ['x']) }))
     await client.queue.take(PacketType.CONNACK)
+    await client.publish(1, batchOf('A/near', ['x']))
     await client.subscribe({ name: 'n' })
     await publish(broker, { topic: 'A', body: { n: [1] }, retain: true, key: 'k', headers: { a: 'b' }, ttlMs: 1e6 })
     const { json: stored } = await publish(broker, { topic: 'A', body: '/w==', encoding: 'base64' })
@@ -120,7 +121,8 @@ describe('GET /v1/openapi.json', () => {
       ['GET', '/v1/delayed?topic=A'],
       ['GET', '/v1/topics?limit=1'],
       ['GET', '/v1/topics/why?topic=A'],
-      ['GET', '/v1/topics/tree?numbers=true'],
+      ['GET', '/v1/topics/tree?numbers=true&live=true'],
+      ['GET', '/v1/clients/topics?clientId=c'],
       ['GET', '/v1/disk'],
       ['GET', '/v1/clients'],
       ['GET', '/v1/clients/history'],

@@ -124,6 +124,7 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     listTokens: { outcomes: ALL },
     listTopics: { outcomes: ALL },
     listTopicLevels: { input: { numbers: true }, outcomes: ALL },
+    listClientTopics: { input: { clientId: 'c' }, outcomes: ALL },
     explainTopic: { input: { topic: 'orders/1' }, outcomes: ALL },
     getDiskUsage: { outcomes: ALL },
     listPolicies: { outcomes: ALL },

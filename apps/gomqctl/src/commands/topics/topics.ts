@@ -1,10 +1,19 @@
-import { lostWorkText, sizeText, type TopicLevel, type TopicNumbers } from '@gomq/api/internal'
+import {
+  activityOf,
+  type LiveTopicInfo,
+  lastValueText,
+  lostWorkText,
+  sizeText,
+  type TopicLevel,
+  type TopicNumbers,
+} from '@gomq/api/internal'
+import { GomqError } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { pagesOf } from '../../connecting/admin.js'
 import { printable } from '../../output/format.js'
 import { bytesCell, type Columns, printPages, timeCell } from '../../output/lists.js'
 import { addAdminCommand, addListedNoun } from '../../program/command.js'
-import { parseTopicName } from '../../program/options.js'
+import { type GlobalOptions, parseTopicName } from '../../program/options.js'
 import { addErase } from './erase.js'
 import { addTopicWhy } from './topic-why.js'
 
@@ -13,6 +22,7 @@ interface TreeRow extends TopicNumbers {
   /** The name of a topic, or the beginning of the names in a branch, which ends with a slash. */
   readonly topic: string
   readonly isBranch: boolean
+  readonly live?: LiveTopicInfo | undefined
 }
 
 const TREE_COLUMNS: Columns<TreeRow> = [
@@ -26,11 +36,29 @@ const TREE_COLUMNS: Columns<TreeRow> = [
   ['CONSUMERS', ({ consumers }) => consumers],
 ]
 
+const LIVE_COLUMNS: Columns<TreeRow> = [...TREE_COLUMNS, ['VALUE', ({ live }) => live && lastValueText(live)]]
+
+async function* levelPages(
+  globals: GlobalOptions,
+  under: string | undefined,
+  live: boolean,
+): AsyncGenerator<readonly TopicLevel[]> {
+  try {
+    yield* pagesOf(globals, 'listTopicLevels', { under, numbers: true, ...(live && { live }) })
+  } catch (error) {
+    // An older broker refuses `live`.
+    if (!live || GomqError.from(error).code !== 'INVALID_ARGUMENT') throw error
+    yield* levelPages(globals, under, false)
+  }
+}
+
 async function* treeRows(pages: AsyncIterable<readonly TopicLevel[]>): AsyncGenerator<readonly TreeRow[]> {
   for await (const levels of pages)
-    yield levels.flatMap(({ topic, own, below }) => [
-      ...(own === undefined ? [] : [{ topic, isBranch: false, ...own }]),
-      ...(below === undefined ? [] : [{ topic: `${topic}/`, isBranch: true, ...below }]),
+    yield levels.flatMap(({ topic, own, below, live, liveBelow }) => [
+      ...(own === undefined ? [] : [{ topic, isBranch: false, ...own, ...activityOf(own, live), live }]),
+      ...(below === undefined
+        ? []
+        : [{ topic: `${topic}/`, isBranch: true, ...below, ...activityOf(below, liveBelow) }]),
     ])
 }
 
@@ -65,14 +93,21 @@ Examples:
   gomqctl topics tree orders/                             the level below orders
 
 A name that ends with a slash is a branch. CONSUMERS counts groups and durable subscriptions.
+TOPICS, MESSAGES and BYTES count only what is stored.
 `,
-    action: ({ globals }, branch: string | undefined) => {
+    action: (
+      { globals },
+      branch: string | undefined,
+      { live = process.stdout.isTTY && !globals.json }: { live?: boolean },
+    ) => {
       const under = branch ? `${branch.replace(/\/#?$/, '')}/` : undefined
-      const pages = treeRows(pagesOf(globals, 'listTopicLevels', { under, numbers: true }))
+      const pages = treeRows(levelPages(globals, under, live))
       const emptyHint = under === undefined ? 'the broker has no topics' : `no topic begins with ${under}`
-      return printPages(pages, { columns: TREE_COLUMNS, emptyHint }, globals)
+      return printPages(pages, { columns: live ? LIVE_COLUMNS : TREE_COLUMNS, emptyHint }, globals)
     },
-  }).argument('[branch]', 'a topic prefix, such as orders/')
+  })
+    .argument('[branch]', 'a topic prefix, such as orders/')
+    .option('--live', 'add topics that are not stored, and last values (default on a terminal)')
   addTopicWhy(topics)
   addAdminCommand(topics, 'delete', {
     operation: 'deleteTopic',

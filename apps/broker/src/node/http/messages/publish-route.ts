@@ -164,7 +164,7 @@ async function store(
   if (key === undefined) {
     const batch = batchOf(NO_PRODUCER)
     if (publish.qos === 0) {
-      broker.localPublisher.publishUnacknowledged(batch)
+      broker.localPublisher.publishUnacknowledged(batch, user)
       return undefined
     }
     markPublisher(broker, batch, user)

@@ -67,7 +67,8 @@ function recordIn(records: DeliveredRecords, index: number): DecodedRecord | und
   }
 }
 
-function valueJson(record: DecodedRecord): Pick<MessageJson, 'value' | 'encoding'> {
+/** The value of a record as JSON if it is in msgpack, or else as text, or else in base64. */
+export function valueJson(record: DecodedRecord): Pick<MessageJson, 'value' | 'encoding'> {
   if (record.headers?.[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE) {
     try {
       return { value: jsonOf(unpackValue(record.value)), encoding: 'json' }

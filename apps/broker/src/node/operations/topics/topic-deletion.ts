@@ -1,3 +1,4 @@
+import { routingOf } from '@gomq/engine/internal'
 import {
   baseOffsetOf,
   delayedTopicOf,
@@ -10,6 +11,7 @@ import {
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../maintenance/policy-dry-run.js'
+import { internalCommand } from '../../internal-command.js'
 import { givenBy } from '../given-by.js'
 import { lostWork } from '../groups/unfinished-work.js'
 import { type Handlers, StatusError } from '../handler.js'
@@ -25,12 +27,12 @@ export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined):
     requester.manages(topic)
     if (isOfQueue(topic))
       throw new GomqError('INVALID_ARGUMENT', 'this topic belongs to a queue; remove its jobs, or delete the queue')
-    if (!(await hasMessages(broker, topic)))
-      throw new StatusError(
-        404,
-        'INVALID_ARGUMENT',
-        `nothing is stored for the topic ${JSON.stringify(topic.slice(0, 80))}`,
-      )
+    if (!(await hasMessages(broker, topic))) {
+      const forgets = !isDry && routingOf(broker.listing).liveTopics.get(topic) !== undefined
+      if (forgets) await internalCommand(broker, ({ liveTopics }) => liveTopics.forget((live) => live === topic))
+      const nothing = `nothing is stored for the topic ${JSON.stringify(topic.slice(0, 80))}`
+      throw new StatusError(404, 'INVALID_ARGUMENT', forgets ? `${nothing}; its last value is now forgotten` : nothing)
+    }
     if (isDry) {
       const bytes = await whatWouldGo(topic, dryRun, broker)
       return { topic, dryRun: true, ...bytes, ...(await lostWork(broker, requester, { of: 'topic', name: topic })) }

@@ -2,23 +2,28 @@ import type { TopicExplanation } from '@gomq/api/internal'
 import { routingOf } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
+import { LongWork } from '../long-work.js'
 import { messageJson, withShortValue } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { storedRecords } from '../messages/stored-records.js'
 import type { Requester } from '../requester.js'
+import { LiveTopicView } from './live-topic-view.js'
 import { policyJson } from './policy-handlers.js'
 import { ReaderSearch } from './reader-search.js'
 
 /** Characters of the retained value. */
 const VALUE_LENGTH_MAX = 200
 
-/** The operation that says who gets the messages of a topic, and what becomes of them. */
+/** The operation that says who sends and gets the messages of a topic, and what becomes of them. */
 export function topicExplanation(broker: Broker): Handlers['explainTopic'] {
   return async ({ topic, top }, { requester, hold }) => {
     const isLimited = !requester.isMonitor
     const seesStorage = !isLimited || requester.maySee(topic) || requester.mayPublish(topic)
     const routing = routingOf(broker.listing)
     const { isDiskFull } = routing
+    const liveTopics = new LiveTopicView(broker, requester)
+    const nearTopics = await new LongWork().finish(liveTopics.near(topic, top))
+    hold(JSON.stringify(nearTopics).length)
     return {
       topic,
       ...(await new ReaderSearch(broker, { requester, hold }, topic, top).run()),
@@ -29,6 +34,8 @@ export function topicExplanation(broker: Broker): Handlers['explainTopic'] {
       isDiskFull,
       ...policyOf(broker, requester, topic),
       ...(await retainedOf(broker, requester, topic)),
+      ...(requester.mayRead(topic) && { live: liveTopics.get(topic) ?? null }),
+      nearTopics,
     }
   }
 }

@@ -8,6 +8,7 @@ import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import { type FoundNames, PagedNames } from '../paged-names.js'
 import type { Requester } from '../requester.js'
+import { LiveTopicView } from './live-topic-view.js'
 import { type Census, type Censuses, publishedTopicOf } from './topic-census.js'
 import { withNumbers } from './topic-level-counts.js'
 
@@ -21,11 +22,25 @@ const LEARNING_MS_MAX = 1000
  */
 const [IS_TOPIC, HAS_LEVELS] = ['\0', '\u0001']
 
-/** The list of topics, and the tree of their names. */
+/** An order of names, as keys that are sorted by code units. */
+interface NameOrder {
+  keyOf(name: string): string
+  nameOf(key: string): string
+}
+
+const PLAIN_ORDER: NameOrder = { keyOf: (name) => name, nameOf: (key) => key }
+
+/** `cam2` comes before `cam10`, because a zero and a character for its length are put before each number. */
+const NATURAL_ORDER: NameOrder = {
+  keyOf: (name) => name.replace(/\d+/g, (digits) => `0${String.fromCharCode(digits.length)}${digits}`),
+  nameOf: (key) => key.replace(/0.(\d+)/gs, '$1'),
+}
+
+/** The lists of topics, and the tree of their names. */
 export function topicListHandlers(
   broker: Broker,
   censuses: Censuses,
-): Pick<Handlers, 'listTopics' | 'listTopicLevels'> {
+): Pick<Handlers, 'listTopics' | 'listTopicLevels' | 'listClientTopics'> {
   const paged = new PagedNames(() => findTopics(broker))
   return {
     listTopics: ({ contains = '', after, limit }, { requester, hold }) =>
@@ -36,26 +51,42 @@ export function topicListHandlers(
         return topics.map((topic) => ({ topic, retainedOffset: broker.listing.retainedOffsetOf(topic) ?? null }))
       }),
 
-    listTopicLevels: ({ under = '', numbers, after, limit }, { requester, hold }) =>
+    listClientTopics: ({ clientId, after, limit }, { requester, hold }) =>
+      answerPage(limit, hold, cursorOfTopic, async (countMax) => {
+        const liveTopics = new LiveTopicView(broker, requester)
+        const own = onlyIf(liveTopics.names(), (topic) => liveTopics.hasPublisher(topic, clientId))
+        return (await smallestAbove(own, after, countMax)).flatMap((topic) => liveTopics.get(topic) ?? [])
+      }),
+
+    listTopicLevels: ({ under = '', prefix = '', numbers, live, after, limit }, { requester, hold }) =>
       answerPage(limit, hold, nameOf, async (countMax) => {
         const census = numbers ? await censuses.recent() : undefined
         const { names } = await findTopics(broker, census)
-        const marked = markedLevels(onlyIf(names, visibleTo(requester)), under)
-        const found = await smallestAbove(marked, after === undefined ? undefined : after + HAS_LEVELS, 2 * countMax)
+        const liveTopics = live ? new LiveTopicView(broker, requester) : undefined
+        const order = live ? NATURAL_ORDER : PLAIN_ORDER
+        const marked = markedLevels(
+          [onlyIf(names, visibleTo(requester)), liveTopics?.names() ?? []],
+          under,
+          prefix,
+          order,
+        )
+        const above = after === undefined ? undefined : order.keyOf(after) + HAS_LEVELS
+        const found = await smallestAbove(marked, above, 2 * countMax)
         const levels = new Map<string, TopicLevel>()
         for (const each of found) {
-          const name = each.slice(0, -1)
+          const name = order.nameOf(each.slice(0, -1))
           const level = levels.get(name) ?? { name, topic: under + name, isTopic: false, hasLevels: false }
           levels.set(name, { ...level, [each.endsWith(IS_TOPIC) ? 'isTopic' : 'hasLevels']: true })
         }
         const first = [...levels.values()].slice(0, countMax)
-        if (census === undefined) return first
-        return new LongWork().finish(withNumbers(first, under, { broker, census, requester }))
+        const work = new LongWork()
+        const counted = census ? await work.finish(withNumbers(first, under, { broker, census, requester })) : first
+        return liveTopics ? work.finish(liveTopics.addTo(counted, under)) : counted
       }),
   }
 }
 
-const cursorOfTopic = ({ topic }: TopicInfo): string => topic
+const cursorOfTopic = ({ topic }: Pick<TopicInfo, 'topic'>): string => topic
 
 function visibleTo(requester: Requester): (topic: string) => boolean {
   const { isAdministrator } = requester
@@ -96,13 +127,20 @@ function isInternal(topic: string): boolean {
   return topic.startsWith(RESULTS_PREFIX) || isOfQueue(topic)
 }
 
-function* markedLevels(topics: Iterable<string | undefined>, under: string): Generator<string | undefined> {
-  for (const topic of topics) {
-    if (topic?.startsWith(under) !== true) {
-      yield undefined
-      continue
+function* markedLevels(
+  sources: readonly Iterable<string | undefined>[],
+  under: string,
+  prefix: string,
+  { keyOf }: NameOrder,
+): Generator<string | undefined> {
+  const start = under + prefix
+  for (const topics of sources)
+    for (const topic of topics) {
+      if (topic?.startsWith(start) !== true) {
+        yield undefined
+        continue
+      }
+      const end = topic.indexOf('/', under.length)
+      yield end < 0 ? keyOf(topic.slice(under.length)) + IS_TOPIC : keyOf(topic.slice(under.length, end)) + HAS_LEVELS
     }
-    const end = topic.indexOf('/', under.length)
-    yield end < 0 ? topic.slice(under.length) + IS_TOPIC : topic.slice(under.length, end) + HAS_LEVELS
-  }
 }

@@ -69,6 +69,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'PUT /v1/jobs/remove-all': { body: { queue: 'q', states: ['done'] } },
   'GET /v1/queues': {},
   'GET /v1/topics': {},
+  'GET /v1/clients/topics': { query: '?clientId=c' },
   'GET /v1/topics/why': { query: '?topic=a' },
   'GET /v1/topics/tree': {},
   'GET /v1/disk': {},

@@ -1,0 +1,41 @@
+import type { ValueStart } from '@gomq/api/internal'
+import { decodeRecord, GomqError } from '@gomq/protocol'
+import { valueStartIn } from '@gomq/protocol/internal'
+import { valueJson } from '../messages/message-json.js'
+
+const LENGTH_MAX = 200
+
+/** Control characters, except for white space. Small binary numbers are valid UTF-8, and consist of these. */
+const BINARY = /[^\P{Cc}\t\n\r]/u
+
+/** The start of the value in the first bytes of a record; undefined if they cannot be decoded. */
+export function valueStartOf(head: Uint8Array, isWhole: boolean): ValueStart | undefined {
+  try {
+    const whole = isWhole ? valueJson(decodeRecord(head, 0, head.byteLength)) : undefined
+    if (whole?.encoding === 'json') return shortened(JSON.stringify(whole.value ?? null), 'json', false)
+    const { start, bytes } = valueStartIn(head)
+    const isCut = start.byteLength < bytes
+    const text = textIn(start, isCut)
+    return text === undefined
+      ? shortened(Buffer.from(start).toString('hex'), 'hex', isCut)
+      : shortened(text, 'text', isCut)
+  } catch (error) {
+    if (error instanceof GomqError) return undefined
+    throw error
+  }
+}
+
+/** Undefined: the bytes are binary. If they are cut, they may end within a character. */
+function textIn(bytes: Uint8Array, isCut: boolean): string | undefined {
+  try {
+    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: isCut })
+    return BINARY.test(text) ? undefined : text
+  } catch {
+    return undefined
+  }
+}
+
+function shortened(text: string, encoding: ValueStart['encoding'], isCut: boolean): ValueStart {
+  const characters = [...text]
+  return { text: characters.slice(0, LENGTH_MAX).join(''), encoding, isCut: isCut || characters.length > LENGTH_MAX }
+}

@@ -1,0 +1,64 @@
+import type { Page, TopicExplanation, TopicLevel } from '@gomq/api/internal'
+import { expect, test } from 'vitest'
+import { subscriberScene } from '../../../harness/subscriber-scene.js'
+
+async function liveScene(users?: Record<string, object>) {
+  const scene = await subscriberScene(users)
+  const why = (topic: string, user?: string) => scene.get<TopicExplanation>(`/v1/topics/why?topic=${topic}`, user)
+  const tree = (query: string, user?: string) => scene.get<Page<TopicLevel>>(`/v1/topics/tree?${query}`, user)
+  return { ...scene, why, tree }
+}
+
+test('the last value is text, JSON or hex, until it expires', async () => {
+  const { publish, why, scheduler } = await liveScene()
+  for (const [fields, text, encoding, isCut] of [
+    [{ body: '€'.repeat(1000), key: 'key' }, '€'.repeat(167), 'text', true],
+    [{ body: { celsius: 4 }, qos: 0 }, '{"celsius":4}', 'json', false],
+    [{ body: '/wA=', encoding: 'base64', dedupeId: 'd' }, 'ff00', 'hex', false],
+    [{ body: '\u001b[', ttlMs: 600_000 }, '1b5b', 'hex', false],
+  ] as const) {
+    await publish('a', fields)
+    expect((await why('a')).live).toMatchObject({
+      publishers: [{ user: 'root' }],
+      lastValue: { text, encoding, isCut },
+    })
+  }
+  scheduler.move(600_000)
+  const { live } = await why('a')
+  expect([live!.messages, live!.perMinute, live!.lastValue]).toEqual([4, 0, undefined])
+})
+
+test('a delayed message counts when it is due', async () => {
+  const { publish, why, scheduler } = await liveScene()
+  await publish('a', { delayMs: 600_000 })
+  expect((await why('a')).live).toBeNull()
+  scheduler.move(600_000)
+  await expect.poll(() => why('a')).toMatchObject({ live: { publishers: [{ user: 'root' }] } })
+})
+
+test('on request the tree has unstored topics, and pages through them in natural order', async () => {
+  const { publish, tree } = await liveScene()
+  for (const topic of ['cam10', 'cam9']) await publish(topic)
+  for (const topic of ['cam2/a', 'cam2/b', 'cam100']) await publish(topic, { qos: 0 })
+  expect((await tree('')).items).toMatchObject([{ name: 'cam10' }, { name: 'cam9' }])
+  const { items, next } = await tree('live=true&limit=2')
+  expect(items).toMatchObject([
+    { name: 'cam2', liveBelow: { topics: 2 } },
+    { name: 'cam9', live: { messages: 1 } },
+  ])
+  for (const query of [`after=${next}`, 'prefix=cam1'])
+    expect((await tree(`live=true&${query}`)).items).toMatchObject([{ name: 'cam10' }, { name: 'cam100' }])
+})
+
+test('users see only the live topics that they may read', async () => {
+  const { publish, why, tree } = await liveScene({
+    ann: { subscribe: ['shop/#'], deny: ['shop/wages'] },
+    mona: { roles: ['monitor'] },
+  })
+  for (const topic of ['shop/wages', 'shop/pages']) await publish(topic, { qos: 0 })
+  expect((await why('shop/cages', 'ann')).nearTopics).toMatchObject([{ topic: 'shop/pages', reason: 'typo' }])
+  expect((await tree('live=true', 'ann')).items).toMatchObject([{ liveBelow: { topics: 1 } }])
+  expect(await why('shop/wages', 'ann')).not.toHaveProperty('live')
+  const { live, nearTopics } = await why('shop/pages', 'mona')
+  expect([live, nearTopics, (await tree('live=true', 'mona')).items]).toEqual([undefined, [], []])
+})

@@ -1,0 +1,59 @@
+import {
+  LIVE_NOTE,
+  type LiveTopicInfo,
+  lastValueText,
+  liveFacts,
+  type NearTopic,
+  nearTopicText,
+  publisherText,
+  type TopicExplanation,
+  type TopicPublisher,
+} from '@gomq/api/internal'
+import type { JSX } from 'preact'
+import { Facts } from '../messages/message-value.js'
+import { type Column, Moment, Table } from '../parts.js'
+import { AMOUNT_WORDS, pageUrl } from '../words.js'
+
+const LAST: Column<{ readonly lastAt: number }> = { head: 'Last message', cell: ({ lastAt }) => <Moment at={lastAt} /> }
+const VALUE: Column<LiveTopicInfo> = {
+  head: 'Last value',
+  cell: (live) => <code class="last-value">{lastValueText(live) ?? '–'}</code>,
+}
+
+const PUBLISHER_COLUMNS: readonly Column<TopicPublisher>[] = [{ head: 'Publisher', cell: publisherLink }, LAST]
+
+const NEAR_COLUMNS: readonly Column<NearTopic>[] = [
+  { head: 'Similar topic', cell: topicLink },
+  { head: 'Difference', cell: (near) => <span class="warn">{nearTopicText(near)}</span> },
+  { head: 'Publisher', cell: ({ publishers }) => publisherLink(publishers[0]!) },
+  VALUE,
+  LAST,
+]
+
+/** Who has recently published to a topic, or to one with almost its name. */
+export function TopicPublishers({ explanation }: { readonly explanation: TopicExplanation }): JSX.Element {
+  const { live, nearTopics = [] } = explanation
+  const publishers = live?.publishers ?? []
+  return (
+    <div class="readers">
+      <Facts facts={liveFacts(explanation, AMOUNT_WORDS)} />
+      <Table
+        label="Publishers"
+        columns={PUBLISHER_COLUMNS}
+        entries={publishers}
+        keyOf={(one) => publishers.indexOf(one)}
+      />
+      <Table label="Similar topics" columns={NEAR_COLUMNS} entries={nearTopics} keyOf={({ topic }) => topic} />
+      <p class="sub">{LIVE_NOTE}</p>
+    </div>
+  )
+}
+
+function topicLink({ topic }: LiveTopicInfo): JSX.Element {
+  return <a href={pageUrl('topics', topic)}>{topic}</a>
+}
+
+function publisherLink(publisher: TopicPublisher): JSX.Element {
+  const text = publisherText(publisher)
+  return publisher.clientId ? <a href={pageUrl('clients', publisher.clientId)}>{text}</a> : <span>{text}</span>
+}

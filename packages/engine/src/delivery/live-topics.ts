@@ -1,0 +1,80 @@
+import { isReplyTopic } from '@gomq/protocol'
+import { LIVE_REPLACEMENTS_PER_SEC, LIVE_TOPIC_LENGTH_MAX, LIVE_TOPICS_MAX } from '../limits.js'
+import { LiveTopic } from './live-topic.js'
+
+/**
+ * The topics to which clients have recently published, at any QoS. Nothing of it is stored, so it begins empty with
+ * each leader. Private replies and the broker's own topics, which hold jobs and their output, are left out.
+ *
+ * In a full table, a new topic replaces one that was not used again (the CLOCK algorithm). Each publisher may replace
+ * only a few topics a second. So a flood of new topics costs two lookups for each batch, and steady topics stay.
+ */
+export class LiveTopics {
+  readonly #topicsMax: number
+  readonly #byName = new Map<string, LiveTopic>()
+  #ring: LiveTopic[] = []
+  #hand = 0
+  /** Number of topics that each publisher has replaced in {@link #second}. */
+  readonly #replaced = new Map<string, number>()
+  #second = 0
+
+  constructor(topicsMax: number = LIVE_TOPICS_MAX) {
+    this.#topicsMax = topicsMax
+  }
+
+  get(topic: string): LiveTopic | undefined {
+    return this.#byName.get(topic)
+  }
+
+  /** A copy of the names, so that the caller can pause while it visits them. */
+  names(): string[] {
+    return [...this.#byName.keys()]
+  }
+
+  /**
+   * Notes an accepted batch, after it was appended or stamped as unlogged.
+   * @param publisher  a session key
+   */
+  handlePublished(batch: Uint8Array, topic: string, publisher: string, nowMs: number): void {
+    if (topic.length > LIVE_TOPIC_LENGTH_MAX || topic.startsWith('$')) return
+    const known = this.#byName.get(topic)
+    if (known !== undefined) {
+      known.isReused = true
+      known.handlePublished(batch, publisher, nowMs)
+      return
+    }
+    const isFull = this.#ring.length === this.#topicsMax
+    if ((isFull && !this.#mayReplace(publisher, nowMs)) || isReplyTopic(topic)) return
+    const added = new LiveTopic(topic, batch, publisher, nowMs)
+    this.#ring[isFull ? this.#evictFor(publisher) : this.#ring.length] = added
+    this.#byName.set(topic, added)
+  }
+
+  /** Forgets topics with their values and publishers, until they are used again. */
+  forget(isForgotten: (topic: string) => boolean): void {
+    for (const { topic } of this.#ring) if (isForgotten(topic)) this.#byName.delete(topic)
+    if (this.#byName.size < this.#ring.length) this.#ring = this.#ring.filter(({ topic }) => this.#byName.has(topic))
+  }
+
+  #mayReplace(publisher: string, nowMs: number): boolean {
+    const second = Math.floor(nowMs / 1000)
+    if (second !== this.#second) this.#replaced.clear()
+    this.#second = second
+    return (this.#replaced.get(publisher) ?? 0) < LIVE_REPLACEMENTS_PER_SEC
+  }
+
+  /** @returns the free place in the ring */
+  #evictFor(publisher: string): number {
+    this.#replaced.set(publisher, (this.#replaced.get(publisher) ?? 0) + 1)
+    for (;;) {
+      const place = this.#hand
+      const candidate = this.#ring[place]!
+      this.#hand = (place + 1) % this.#topicsMax
+      if (!candidate.isReused) {
+        this.#byName.delete(candidate.topic)
+        return place
+      }
+      candidate.isReused = false
+    }
+  }
+}

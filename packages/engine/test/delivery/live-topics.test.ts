@@ -1,0 +1,79 @@
+import { BatchBuilder, decodeUtf8, stampUnlogged } from '@gomq/protocol'
+import { NO_PRODUCER, valueStartIn } from '@gomq/protocol/internal'
+import { crc32 } from '@gomq/protocol/node'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { LiveTopics } from '../../src/delivery/live-topics.js'
+import { LIVE_PUBLISHERS_MAX, LIVE_RECORD_BYTES_MAX, LIVE_TOPIC_LENGTH_MAX } from '../../src/limits.js'
+
+/** Publishes the values, and then overwrites the batch, as the next frame may. */
+function publish(table: LiveTopics, topic: string, publisher: string, nowMs: number, values = ['x']): void {
+  const builder = new BatchBuilder(topic, 0, 0)
+  for (const value of values) builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
+  const batch = builder.finish({ baseTimestampMs: nowMs, ...NO_PRODUCER, firstSequence: 0 }, crc32)
+  stampUnlogged(batch, nowMs, crc32)
+  table.handlePublished(batch, topic, publisher, nowMs)
+  batch.fill(0)
+}
+
+const TOPICS = ['a', 'a/1', 'a/2', 'b', 'c']
+const LEFT_OUT = ['reply/inbox:ann:7', '$results/q', 'x'.repeat(LIVE_TOPIC_LENGTH_MAX + 1)]
+const PUBLISH = fc.record({
+  topic: fc.constantFrom(...TOPICS, ...LEFT_OUT),
+  publisher: fc.constantFrom(...'pqrstu'),
+  values: fc.array(fc.oneof(fc.string(), fc.constant('long'.repeat(200))), { minLength: 1, maxLength: 3 }),
+})
+/** One topic as in a deletion, or several as in an erasure. */
+const FORGET = fc.record({ forgotten: fc.subarray(TOPICS) })
+const STEPS = fc.array(fc.oneof({ arbitrary: PUBLISH, weight: 9 }, FORGET), { maxLength: 40, size: 'max' })
+
+test('the table agrees with a list of all publishes since each topic was last forgotten or replaced', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 6 }), STEPS, (topicsMax, steps) => {
+      const table = new LiveTopics(topicsMax)
+      let all: { topic: string; publisher: string; values: string[]; nowMs: number }[] = []
+      for (const [i, step] of steps.entries()) {
+        const nowMs = 1000 * i
+        if ('forgotten' in step) {
+          table.forget((topic) => step.forgotten.includes(topic))
+          all = all.filter(({ topic }) => !step.forgotten.includes(topic))
+        } else {
+          publish(table, step.topic, step.publisher, nowMs, step.values)
+          if (TOPICS.includes(step.topic)) all.unshift({ ...step, nowMs })
+        }
+        expect(table.names()).toHaveLength(Math.min(topicsMax, new Set(all.map(({ topic }) => topic)).size))
+        if (all[0]?.nowMs === nowMs) expect(table.names()).toContain(all[0].topic)
+        all = all.filter(({ topic }) => table.get(topic))
+        for (const name of table.names()) {
+          const [live, own] = [table.get(name)!, all.filter(({ topic }) => topic === name)]
+          const latest = own.filter((one) => one === own.find(({ publisher }) => publisher === one.publisher))
+          expect([
+            live.messages,
+            live.publishers,
+            decodeUtf8(valueStartIn(live.lastRecord(nowMs)!.head).start),
+          ]).toEqual([
+            own.flatMap(({ values }) => values).length,
+            latest.slice(0, LIVE_PUBLISHERS_MAX).map((one) => ({ key: one.publisher, lastMs: one.nowMs })),
+            // Six bytes come before a long value.
+            own[0]!.values.at(-1)!.slice(0, LIVE_RECORD_BYTES_MAX - 6),
+          ])
+        }
+      }
+    }),
+  )
+})
+
+test('a sensor enters a flooded table with its first message, and stays', () => {
+  const table = new LiveTopics(200)
+  for (let nowMs = 0; nowMs < 20_000; nowMs += 2) {
+    publish(table, `once/${nowMs}`, 'flood', nowMs)
+    if (nowMs % 2000 === 1500) publish(table, 'steady', 'sensor', nowMs)
+  }
+  expect([table.names().length, table.get('steady')?.messages]).toEqual([200, 10])
+})
+
+test('the rate covers the last minute', () => {
+  const table = new LiveTopics()
+  for (let second = 0; second < 150; second++) publish(table, 'a', 'p', 1000 * second)
+  expect([150, 180, 210].map((second) => table.get('a')!.perMinute(1000 * second))).toEqual([60, 30, 0])
+})
