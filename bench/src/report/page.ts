@@ -52,7 +52,7 @@ export function renderPage(results: Results): Map<string, string> {
     ),
     ...sectionOf(
       'A backlog after a restart',
-      'Each job and message of 450 bytes was stored by itself, between those of other topics, and is read by a restarted broker. The others have [an easier task](../../bench/README.md#a-cold-backlog): they hold only that backlog, and are not restarted. BullMQ runs plain jobs on a Redis that syncs. The last row is a time, so a lower ratio is better.',
+      'Each job and message of 450 bytes was stored by itself, between those of other topics, and is read by a restarted broker. The others have an easier task: they hold only that backlog, and are not restarted. BullMQ runs plain jobs on a Redis that syncs. The last row is a time, so a lower ratio is better.',
       tables['cold-backlog'],
     ),
     ...sectionOf(
@@ -85,7 +85,7 @@ export function renderPage(results: Results): Map<string, string> {
         settings: setup,
       })),
     ),
-    '[The harness](../../bench/README.md) says why the comparison is fair, and has more workloads. [results.json](results.json) has every system and run, and the CPU time for each message.',
+    '`bench/README.md` in the repository says why the comparison is fair, and has more workloads. [results.json](results.json) has every system and run, and the CPU time for each message.',
   ]
   return new Map([...charts.map(({ file, svg }) => [file, svg] as const), ['index.md', `${page.join('\n\n')}\n`]])
 }
