@@ -11,6 +11,8 @@ export interface Run {
   readonly args: string
   /** Number of runs of each system. */
   readonly runs: number
+  /** The version of each peer, by its name. Undefined in old results. */
+  readonly versions?: Readonly<Record<string, string>>
 }
 
 /** Result of one workload. */

@@ -10,6 +10,7 @@ import { PROFILE_ABOUT, profileTable } from './report/profile-table.js'
 import { clearProgress, showProgress } from './report/progress.js'
 import { readReported, writeReport } from './report/report-files.js'
 import { type Results, toResults } from './report/results.js'
+import { withReplaced } from './report/runs.js'
 import { comparisonTable, grouped } from './report/table.js'
 import type { Row } from './state/state-context.js'
 import { STATE_WORKLOADS } from './state/state-workloads.js'
@@ -32,7 +33,8 @@ Measures GoMQ with its defaults (fdatasync before every ack) beside the floor, a
   --compression how    none or deflate, of JSON messages and of GoMQ alone: publish, end-to-end, catch-up
   --time-limit sec     for one measurement                          (default: 60)
   --json file          write the results there as well
-  --report             measure all workloads of docs/benchmarks, and write it and the README's table
+  --report             measure all workloads of docs/benchmarks, and write it and the README's table;
+                       with --workloads, replace only their rows
   --reprint            write both again from docs/benchmarks/results.json, and measure nothing
   --profile            show where the time goes: another run of GoMQ and the floor, profiled
   --no-install         leave out peers that are not installed; otherwise root gets them from Debian
@@ -87,7 +89,7 @@ if (options.against !== undefined) {
 
 const chosen = WORKLOADS.filter(({ name }) => names.includes(name))
 const peers = options.peers ?? (options.report ? REPORTED_PEERS : PEER_NAMES)
-const systems = chosen.length === 0 ? [] : await systemsFor(peers).catch(failUsage)
+const systems = chosen.length === 0 && !options.report ? [] : await systemsFor(peers).catch(failUsage)
 const ofBuild = systems.filter(({ name }) => OTHER_BUILD === undefined || name.startsWith('gomq'))
 const measured = options.compression ? ofBuild.filter(({ name }) => name === 'gomq') : ofBuild
 const missing = new Map<string, string>()
@@ -96,6 +98,10 @@ for (const system of measured) {
   const reason = system.missing(options.mayInstall)
   if (reason !== undefined) missing.set(system.name, reason)
 }
+
+const installedPeers = measured.filter(({ name, role }) => role === 'peer' && !missing.has(name))
+const versions = Object.fromEntries(installedPeers.map((peer) => [peer.name, peer.version()]))
+const run = { machine, args: repeatable(process.argv.slice(2)).join(' '), runs: options.runs, versions }
 
 const tables: Record<string, readonly Row[]> = {}
 for (const name of names.filter((each) => each in STATE_WORKLOADS))
@@ -122,7 +128,6 @@ for (const workload of chosen) {
     const found = await compare(workload, compared, missing, options.runs, runOf)
     const profiled = options.profile ? compared.filter(({ isNode }) => isNode) : []
     const profiles = await profile(workload, profiled, (system) => contextOf(system, 'profile', true))
-    const run = { machine, args: repeatable(process.argv.slice(2)).join(' '), runs: options.runs }
     const comparison = { ...found, profiles, run }
     clearProgress()
     process.stdout.write(`${workload.name}, ${comparison.messageBytes} B: ${workload.about}\n\n`)
@@ -138,12 +143,12 @@ const beside = besideTable(comparisons)
 if (beside !== '') process.stdout.write(`${BESIDE_ABOUT}\n\n${beside}\n`)
 
 const results = saveResults()
-if (options.report) writeReport(results)
+if (options.report) writeReport(options.workloads ? orUsage(() => withReplaced(readReported(), results)) : results)
 const failed = comparisons.flatMap(({ gaps }) => gaps).filter(({ reason }) => reason.startsWith('failed:'))
 process.exit(failed.length > 0 ? 1 : 0)
 
 function saveResults(): Results {
-  const all = toResults({ systems: measured, missing, comparisons, tables })
+  const all = toResults({ systems: measured, missing, comparisons, tables, run })
   if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(all, null, 2)}\n`)
   return all
 }

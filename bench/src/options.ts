@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util'
+import { REPORTED_WORKLOADS } from './report/cases.js'
 import { AGAINST_RUNS_MIN } from './report/change-table.js'
 import { REPORTED_RUNS_MIN } from './report/stored.js'
 import { VALUE_BYTES_MIN } from './workers/values.js'
@@ -66,11 +67,13 @@ export function parseOptions(args: readonly string[]): Options {
   const { compression } = values
   if (compression !== undefined && compression !== 'none' && compression !== 'deflate')
     throw new Error(`there is no compression '${compression}'; none or deflate`)
-  if (values.report && values.workloads !== undefined)
-    throw new Error('all figures of a --report come from one run; leave out --workloads')
+  const workloads = values.workloads?.split(',')
+  const unreported = workloads?.find((name) => !REPORTED_WORKLOADS.includes(name))
+  if (values.report && unreported !== undefined)
+    throw new Error(`the report has no workload '${unreported}'; one of: ${REPORTED_WORKLOADS.join(', ')}`)
   return {
     help: values.help,
-    workloads: values.workloads?.split(','),
+    workloads,
     peers: values.peers === 'none' ? [] : values.peers?.split(','),
     runs: runsOf(values),
     against: values.against,

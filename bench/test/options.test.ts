@@ -55,6 +55,7 @@ test('the arguments on the page of results contain no path of this machine', () 
   ])
 })
 
-test('a report of only some workloads is refused', () => {
-  expect(() => parseOptions(['--report', '--workloads', 'add'])).toThrow('one run')
+test('a report takes only the workloads that it shows', () => {
+  expect(parseOptions(['--report', '--workloads', 'add']).workloads).toEqual(['add'])
+  expect(() => parseOptions(['--report', '--workloads', 'add,qos0'])).toThrow("no workload 'qos0'")
 })

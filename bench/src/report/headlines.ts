@@ -1,5 +1,6 @@
 import { labelOf, measuredCases, rangeOf, roughly, syncs } from './cases.js'
 import type { Results } from './results.js'
+import { runsOf } from './runs.js'
 import { markdownTable } from './table.js'
 
 /** The markers before and after the table in the README. */
@@ -40,8 +41,13 @@ export function withHeadlines(readme: string, results: Results): string {
   const rows = Object.entries(HEADLINES)
     .map(([title, read]) => rowOf(title, read(results), results))
     .filter((row) => row !== undefined)
-  const { runs, machine } = results.comparisons[0]!.run
-  const method = `Each figure is the median of ${runs} short runs, on ${machine.cores} cores (${machine.cpu}, Node.js ${machine.node}), which broker and clients share. The best figure of a row is bold; \`-\` has no result.`
+  const [main, ...others] = runsOf(results)
+  const { runs, machine } = main!.run
+  const subject =
+    others.length === 0
+      ? 'Each'
+      : 'Unless its whole row was [measured separately](docs/benchmarks/index.md#method), each'
+  const method = `${subject} figure is the median of ${runs} short runs, on ${machine.cores} cores (${machine.cpu}, Node.js ${machine.node}), which broker and clients share. The best figure of a row is bold; \`-\` has no result.`
   return `${before}${BEGIN}\n\n${markdownTable(rows)}\n\n${method}\n\n${END}${after}`
 }
 

@@ -2,6 +2,7 @@ import type { Comparison } from '../compare.js'
 import { labelOf, measuredCases, roughly } from './cases.js'
 import { chartOf } from './chart.js'
 import type { Results } from './results.js'
+import { runsOf } from './runs.js'
 import { clusterTable, summaryTable } from './summary.js'
 import { grouped, markdownTable } from './table.js'
 
@@ -76,7 +77,7 @@ export function renderPage(results: Results): Map<string, string> {
       tables['outbox'],
     ),
     '## Method',
-    ...methodOf(comparisons[0]!.run),
+    ...methodOf(results),
     markdownTable(
       systems.map(({ name, version, durability, setup }) => ({
         system: `${labelOf(name)} (\`${name}\`)`,
@@ -100,12 +101,20 @@ function gapsOf(comparisons: readonly Comparison[]): string[] {
   return [...workloads].map(([key, names]) => `- **No result** in ${names.join(', ')}: ${key}.`)
 }
 
-function methodOf({ machine, args, runs }: Comparison['run']): string[] {
-  const load = machine.loadBefore === undefined ? '' : ` The load average before the start was ${machine.loadBefore}.`
-  return [
-    `All figures come from this command, at commit ${machine.commit}, on ${machine.cores} x ${machine.cpu} with ${machine.memoryGiB} GiB and Node.js ${machine.node}. Unless a section says otherwise, each is the median of ${runs} short runs. One small append with \`fdatasync\` took ${grouped(machine.fdatasyncUs)} µs.${load}`,
-    `    npm run bench -- ${args}`,
-  ]
+/** The command, commit and machine of each run. */
+function methodOf(results: Results): string[] {
+  return runsOf(results).flatMap(({ run: { machine, args, runs, versions = {} }, workloads }, i, all) => {
+    const most = all.length === 1 ? 'All figures' : 'Compare figures only within a row. Most'
+    const subject = i === 0 ? most : `The figures of all systems in \`${workloads.join('`, `')}\``
+    const load = machine.loadBefore === undefined ? '' : ` The load average before the start was ${machine.loadBefore}.`
+    const otherVersions = results.systems
+      .filter(({ name, version }) => (versions[name] ?? version) !== version)
+      .map(({ name }) => ` The version of \`${name}\` was ${versions[name]}.`)
+    return [
+      `${subject} come from this command, at commit ${machine.commit}, on ${machine.cores} x ${machine.cpu} with ${machine.memoryGiB} GiB and Node.js ${machine.node}. Unless a section says otherwise, each is the median of ${runs} short runs. One small append with \`fdatasync\` took ${grouped(machine.fdatasyncUs)} µs.${load}${otherVersions.join('')}`,
+      `    npm run bench -- ${args}`,
+    ]
+  })
 }
 
 /** A section with a table; nothing if the table was not measured. */

@@ -1,4 +1,4 @@
-import type { Comparison } from '../compare.js'
+import type { Comparison, Run } from '../compare.js'
 import type { Row } from '../state/state-context.js'
 import type { System } from '../systems/system.js'
 
@@ -8,6 +8,8 @@ export interface Results {
   readonly comparisons: readonly Comparison[]
   /** Tables of the workloads about the broker's state. */
   readonly tables: Readonly<Record<string, readonly Row[]>>
+  /** The run that has measured each of the {@link tables}. */
+  readonly tableRuns: Readonly<Record<string, Run>>
 }
 
 /** A system with the version that was measured. */
@@ -18,20 +20,28 @@ export interface MeasuredSystem extends Pick<System, 'name' | 'role' | 'durabili
 }
 
 /** Builds the {@link Results} of a run, with the version of each system that is installed. */
-export function toResults(run: {
+export function toResults({
+  systems,
+  missing,
+  comparisons,
+  tables,
+  run,
+}: {
   readonly systems: readonly System[]
   readonly missing: ReadonlyMap<string, string>
   readonly comparisons: readonly Comparison[]
   readonly tables: Results['tables']
+  readonly run: Run
 }): Results {
   return {
-    systems: run.systems.map((system) => {
+    systems: systems.map((system) => {
       const { name, role, durability, setup } = system
-      const reason = run.missing.get(name)
+      const reason = missing.get(name)
       const version = reason === undefined ? system.version() : ''
       return { name, role, durability, setup, version, ...(reason !== undefined && { missing: reason }) }
     }),
-    comparisons: run.comparisons,
-    tables: run.tables,
+    comparisons,
+    tables,
+    tableRuns: Object.fromEntries(Object.keys(tables).map((name) => [name, run])),
   }
 }

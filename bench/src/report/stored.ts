@@ -14,12 +14,12 @@ export function storedText(results: Results): string {
   const comparisons = repeated.filter((each) => shown.has(each)).map((each) => ({ ...each, profiles: [] }))
   const measured = new Set(comparisons.flatMap(({ figures }) => figures.map(({ system }) => system)))
   const systems = results.systems.filter(({ name }) => measured.has(name))
-  const tables = JSON.stringify(
-    Object.fromEntries(Object.keys(REPORTED_TABLES).map((name) => [name, results.tables[name]])),
-  )
+  const reported = (byTable: Readonly<Record<string, unknown>>) =>
+    JSON.stringify(Object.fromEntries(Object.keys(REPORTED_TABLES).map((name) => [name, byTable[name]])))
   const lines = (items: readonly object[]) => items.map((item) => JSON.stringify(item, shortened)).join(',\n')
   return [
-    `{"generatedBy":"npm run bench -- --report","tables":${tables},"systems":[`,
+    `{"generatedBy":"npm run bench -- --report","tables":${reported(results.tables)},`,
+    `"tableRuns":${reported(results.tableRuns)},"systems":[`,
     lines(systems),
     '],"comparisons":[',
     lines(comparisons),

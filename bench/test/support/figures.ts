@@ -54,5 +54,5 @@ export function resultsOf(comparisons: readonly Comparison[]): Results {
     setup: 'as it comes',
     version: '1',
   }))
-  return { systems, comparisons, tables: {} }
+  return { systems, comparisons, tables: {}, tableRuns: {} }
 }
