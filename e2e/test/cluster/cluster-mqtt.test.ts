@@ -43,7 +43,7 @@ test('QoS 2 messages that MQTT clients exchange through a member arrive once and
   expect(received).toEqual(published)
 }, 600_000)
 
-test('the history has the address and protocol of a client that a follower has forwarded', async () => {
+test('a client that a follower has forwarded has its address and protocol in the history, and can be disconnected', async () => {
   await using cluster = await ClusterProcesses.start({ args: ['--mqtt', '127.0.0.1:0'] })
   const { httpUrl, mqttUrl } = cluster.others(await cluster.leader())[0]!
   const options = { clientId: 'till', reconnectPeriod: 0 }
@@ -59,4 +59,8 @@ test('the history has the address and protocol of a client that a follower has f
         { protocol: 'websocket', reason: 'same-id' },
       ],
     })
+  const client = await connectMqtt(mqttUrl, { ...options, protocolVersion: 5 })
+  const told = new Promise((resolve) => client.once('disconnect', resolve))
+  expect((await fetch(`${httpUrl}/v1/clients?clientId=till`, { method: 'DELETE' })).status).toBe(200)
+  expect(await told).toMatchObject({ reasonCode: 0x98 })
 })

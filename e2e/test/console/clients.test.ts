@@ -45,6 +45,25 @@ test('the page Clients and the search field find an absent device, and two that 
   expect(stdout).toMatch(/^till-77\tno\tmqtt\t127.0.0.1:\d+\t1\t0\t\S+\tlost\n$/)
 })
 
+test('the overview leads to a device that keeps dropping, whose page shows its will and disconnects it', async () => {
+  const will = { topic: 'lamps/7/state', payload: Buffer.from('offline'), qos: 1, retain: false } as const
+  const lamp = () => connectMqtt(broker.mqttUrl, { clientId: 'lamp-7', reconnectPeriod: 0, keepalive: 600, will })
+  for (let i = 0; i < 3; i++) await lamp()
+  await (await lamp()).subscribeAsync('lamps/7/set', { qos: 1 })
+  const page = await openConsole(browser, broker.httpUrl)
+  await see(page, 'Keeps dropping')
+  await expectAccessible(page)
+  await follow(page, 'lamp-7')
+  await see(page, 'offline to lamps/7/state, QoS 1')
+  await expect.poll(() => page.locator('main h2').allTextContents()).toContain('Subscriptions')
+  expect(await page.locator('main .empty').count()).toBe(0)
+  await press(page, 'Disconnect')
+  await see(page, 'This triggers its will.')
+  await expectAccessible(page)
+  await press(page, 'Yes')
+  for (const text of ['Not connected.', 'Disconnected: by an operator']) await see(page, text)
+})
+
 test('the search goes on by itself, and can be stopped and continued', async () => {
   await gomqctl(broker, ['-t', 'orders', '-q', '1', 'pub', 'order-1007'])
   const page = await openConsole(browser, broker.httpUrl)

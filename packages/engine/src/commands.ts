@@ -108,4 +108,9 @@ export interface InternalCommands extends Required<Commands> {
   readonly jobUpdating: JobUpdater
   readonly outputReads: OutputReads
   readonly outputWrites: OutputWrites
+  /**
+   * Ends a client's connection as if it were lost: its will is due, and its workers have their grace period.
+   * @throws GomqError NO_SUCH_SUBSCRIPTION  the client is not connected
+   */
+  disconnectClient(sessionKey: string, nowMs: number): void
 }

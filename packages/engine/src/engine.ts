@@ -1,6 +1,7 @@
 import {
   baseOffsetOf,
   type CreditPacket,
+  type DisconnectPacket,
   type EngineRequest,
   type ErrorCode,
   GomqError,
@@ -11,7 +12,7 @@ import {
   SessionPacketType,
   topicOf,
 } from '@gomq/protocol'
-import { RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { OPERATOR_DISCONNECT, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { IdempotentCalls } from './calls/idempotent-calls.js'
 import { KeyedAnswers } from './calls/keyed-answers.js'
 import type { Commands, InternalCommands } from './commands.js'
@@ -288,6 +289,7 @@ export class Engine extends DeprecatedEngineMethods {
       groupQueries: this.#groupQueries,
       taking: this.#httpWorkers,
       sessions: this.#sessions,
+      disconnectClient: (sessionKey, nowMs) => this.#disconnectClient(sessionKey, nowMs),
       subscriptions: this.#subscribeHandler,
       publishing: this.#publishHandler,
       naming: this.#publisherRecorder,
@@ -830,7 +832,18 @@ export class Engine extends DeprecatedEngineMethods {
   }
 
   #disconnect(connection: Connection, code: ErrorCode, message: string, end: ConnectionEnd, nowMs: number): void {
-    this.#context.send(connection.id, { type: PacketType.DISCONNECT, code, message })
+    this.#close(connection, { type: PacketType.DISCONNECT, code, message }, end, nowMs)
+  }
+
+  #disconnectClient(sessionKey: string, nowMs: number): void {
+    const connection = this.#context.connections.ofClient(sessionKey)
+    if (connection?.state !== 'established' || connection.isShared)
+      throw new GomqError('NO_SUCH_SUBSCRIPTION', 'no client with this id is connected; see the list of clients')
+    this.#close(connection, OPERATOR_DISCONNECT, 'lost', nowMs)
+  }
+
+  #close(connection: Connection, packet: DisconnectPacket, end: ConnectionEnd, nowMs: number): void {
+    this.#context.send(connection.id, packet)
     this.#forget(connection, end, nowMs)
     this.#context.options.outbox.close(connection.id)
   }

@@ -1,4 +1,5 @@
 import type { EngineAnswer, EngineRequest, GomqError, Offset, Packet } from '@gomq/protocol'
+import type { PeerFacts } from './connections/peer-facts.js'
 import type { GroupHistory } from './state/groups/group-history.js'
 
 /** A request to read stored batches. */
@@ -79,6 +80,8 @@ export interface Outbox {
    * count.
    */
   silentMs?(connectionId: number): number
+  /** For lists; undefined for a client inside the broker. @internal */
+  factsOf?(connectionId: number): PeerFacts | undefined
   /**
    * Stops passing packets of the connection to the engine until {@link release}, or for at most `msMax`. If that time
    * runs out, the driver calls `handleHoldOver`.

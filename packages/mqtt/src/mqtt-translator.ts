@@ -14,7 +14,7 @@ import {
   randomInteger,
   SessionPacketType,
 } from '@gomq/protocol'
-import { BoundedMap, TopicCaches } from '@gomq/protocol/internal'
+import { BoundedMap, OPERATOR_DISCONNECT, TopicCaches } from '@gomq/protocol/internal'
 import { MqttError } from './codec/mqtt-error.js'
 import type { MqttAnswer, MqttConnect, MqttDisconnect, MqttPublish, MqttRequest } from './codec/mqtt-packet.js'
 import { PacketSplitter } from './codec/packet-splitter.js'
@@ -262,6 +262,11 @@ export class MqttTranslator {
     if (returnCode !== undefined && !isLetIn) this.#send({ cmd: 'connack', sessionPresent: false, returnCode })
   }
 
+  /** See {@link Deliveries.unackedOffsets}. @internal */
+  unackedOffsets(): Map<number, number[]> {
+    return this.#deliveries.unackedOffsets()
+  }
+
   /** Returns the output since the last call, in order. */
   take(): Uint8Array[] {
     this.#tellEngine()
@@ -378,6 +383,7 @@ export class MqttTranslator {
           this.#subscribing.handleTail(packet.subscriptionId),
         )
       case PacketType.DISCONNECT:
+        if (packet === OPERATOR_DISCONNECT) this.#reasonCode = ReasonCode.ADMINISTRATIVE_ACTION
         if (packet.code !== null) this.refuse(packet.code, packet.message)
         return
       default:

@@ -143,6 +143,7 @@ export {
   type OutputPage,
   type OutputWrite,
 } from './packets/job-output.js'
+export { OPERATOR_DISCONNECT } from './packets/operator-disconnect.js'
 export { encodeAroundPayload } from './packets/packet.js'
 export { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 export type { DeathreqPacket, DeathsPacket, JobHolder, JobUpdate, ListedWorker, LoggedLine } from './packets/queue.js'

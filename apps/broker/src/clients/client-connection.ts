@@ -6,7 +6,7 @@ import {
   PENDING_OUTPUT_BYTES_MAX,
   RECEIVING_INTERVAL_MS,
 } from '../limits.js'
-import type { Traffic } from '../measuring/traffic.js'
+import { messageCountOf, type Traffic } from '../measuring/traffic.js'
 import type { Translator } from '../protocols/protocol.js'
 import { type LeaderAddress, leaderFor } from './leader-address.js'
 import type { PartialFrames } from './partial-frames.js'
@@ -61,6 +61,10 @@ export class ClientConnection implements Peer, WireHandler {
   readonly traffic: Traffic
   /** When the connection began. This time and all others that this class stores are from the monotonic clock. */
   startedMs: number
+  /** See `PeerFacts`. @internal */
+  publishedMessages = 0
+  /** See `PeerFacts`. @internal */
+  deliveredMessages = 0
   readonly #wire: Wire
   readonly #host: ConnectionHost
   readonly #translator: Translator
@@ -152,6 +156,11 @@ export class ClientConnection implements Peer, WireHandler {
     return this.#pauseReasons === 0 && !this.hasUnhandled ? this.#host.monotonicMs() - this.#heardMs : 0
   }
 
+  /** See `PeerFacts`. @internal */
+  unackedOffsets(): ReadonlyMap<number, readonly number[]> | undefined {
+    return this.#translator.unackedOffsets?.()
+  }
+
   /** The broker did not run for `lostMs`. That time counts toward none of this connection's timeouts. @internal */
   handleStall(lostMs: number): void {
     const nowMs = this.#host.monotonicMs()
@@ -190,6 +199,7 @@ export class ClientConnection implements Peer, WireHandler {
       this.#clientId = packet.clientId
       this.#host.handleEstablished(this)
     }
+    this.deliveredMessages += messageCountOf(packet)
     this.#translator.add(packet)
   }
 

@@ -1,6 +1,9 @@
-import type { ClientEvent } from '@gomq/api/internal'
+import { type ClientEvent, type ClientOwner, isDrop } from '@gomq/api/internal'
 import { CLIENT_HISTORY_ENTRIES_MAX, CLIENT_HISTORY_TEXT_LENGTH_MAX } from '../limits.js'
 import { FairMap } from './fair-map.js'
+
+/** A client keeps dropping if it has lost this many connections within this time. */
+const DROPPING = { count: 3, withinMs: 15 * 60_000 }
 
 /** An entry of the history. */
 export interface HistoryEntry {
@@ -9,6 +12,8 @@ export interface HistoryEntry {
   /** False: the user of the event is only what the client has claimed. */
   readonly isAuthenticated: boolean
   readonly event: ClientEvent
+  /** The times of its last repetitions, ms since 1970. */
+  readonly timesMs: readonly number[]
 }
 
 /**
@@ -30,11 +35,27 @@ export class ClientHistory {
     const clientId = shortened(given.clientId)
     // Only their hosts distinguish clients without an id.
     const host = clientId === '' ? hostOf(remote) : ''
-    const key = [user, host, kind, code, clientId].join('\0')
-    const { count = 0, firstAt = nowMs } = entries.get(key)?.event ?? {}
+    const key = [user, host, kind, reason, code, clientId].join('\0')
+    const known = entries.get(key)
+    const { count = 0, firstAt = nowMs } = known?.event ?? {}
     const event = { ...given, clientId, message: shortened(given.message), count: count + 1, firstAt, lastAt: nowMs }
     const rank = ++this.#sequence + (part === 'closed' ? Number.MIN_SAFE_INTEGER : 0)
-    entries.set(key, { rank, isAuthenticated, event })
+    const timesMs = [...(known?.timesMs ?? []), nowMs].slice(-DROPPING.count)
+    entries.set(key, { rank, isAuthenticated, event, timesMs })
+  }
+
+  /** The clients with an id that keep dropping, for whichever reasons. */
+  *dropping(nowMs: number): Generator<ClientOwner> {
+    const counts = new Map<string, number>()
+    for (const { event, timesMs } of this.#parts.troubled.values()) {
+      const { clientId, user } = event
+      if (clientId === '' || !isDrop(event)) continue
+      const key = [user, clientId].join('\0')
+      const before = counts.get(key) ?? 0
+      const count = before + timesMs.filter((atMs) => atMs > nowMs - DROPPING.withinMs).length
+      counts.set(key, count)
+      if (before < DROPPING.count && count >= DROPPING.count) yield { clientId, ...(user !== undefined && { user }) }
+    }
   }
 
   /** All entries, the greatest rank first. */

@@ -297,7 +297,9 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     } else {
       if (packet.type === PacketType.DISCONNECT) this.recorder.handleDisconnect(connection, packet)
       this.measures.publishTimes.handleReceived(connection.heardMs)
+      const before = connection.traffic.publishedMessages
       this.#handle(connection, packet, nowMs)
+      connection.publishedMessages += connection.traffic.publishedMessages - before
     }
   }
 

@@ -137,6 +137,11 @@ export class EngineOutbox implements Outbox {
     return this.#parts.peers.get(connectionId)?.silentMs ?? 0
   }
 
+  factsOf(connectionId: number): ClientConnection | undefined {
+    const peer = this.#parts.peers.get(connectionId)
+    return peer instanceof ClientConnection ? peer : undefined
+  }
+
   hold(connectionId: number, msMax: number): void {
     const { host, peers, scheduler } = this.#parts
     peers.get(connectionId)?.pause(PauseReason.SUBSCRIBER)

@@ -1,5 +1,6 @@
 import type { ClientEvent } from '@gomq/api/internal'
 import { type DisconnectPacket, type ErrorCode, type ErrorPacket, PacketType } from '@gomq/protocol'
+import { OPERATOR_DISCONNECT } from '@gomq/protocol/internal'
 import { ClientHistory } from './client-history.js'
 import type { Peer } from './peer.js'
 
@@ -56,8 +57,12 @@ export class HistoryRecorder {
   }
 
   /** The engine refuses a request or ends the connection. Most errors of requests are ordinary answers. */
-  handleRefusal(peer: Peer, { type, code, message }: ErrorPacket | DisconnectPacket): void {
-    if (type === PacketType.DISCONNECT) this.handleOver(peer, code, message)
+  handleRefusal(peer: Peer, packet: ErrorPacket | DisconnectPacket): void {
+    const { type, code, message } = packet
+    if (packet === OPERATOR_DISCONNECT) {
+      this.#add(peer, 'disconnected', 'operator', null, message)
+      this.#clients.delete(peer)
+    } else if (type === PacketType.DISCONNECT) this.handleOver(peer, code, message)
     else if (code === 'NOT_AUTHORIZED') this.#add(peer, 'request-refused', 'permission', code, message)
   }
 

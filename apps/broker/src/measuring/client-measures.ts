@@ -1,4 +1,5 @@
 import { appendTimeMsOf, type EngineAnswer, type ErrorCode, type HandoutPacket, PacketType } from '@gomq/protocol'
+import { OPERATOR_DISCONNECT } from '@gomq/protocol/internal'
 import { Histogram, WAIT_BOUNDS } from './histogram.js'
 import { JobMeasures } from './job-measures.js'
 import { PublishTimes } from './publish-times.js'
@@ -113,7 +114,7 @@ export class ClientMeasures {
     // HTTP counts its own refusals, because the engine does not see all of them.
     if (traffic === this.trafficOf(HTTP) || packet.code === null) return
     if (packet.type === PacketType.ERROR) this.handleRefusal(packet.code)
-    else this.handleClosed(packet.code, isConnected)
+    else if (packet !== OPERATOR_DISCONNECT) this.handleClosed(packet.code, isConnected)
   }
 
   handleRefusal(code: ErrorCode): void {

@@ -1,3 +1,4 @@
+import { countOf } from '@gomq/engine/internal'
 import { type EngineAnswer, type EngineRequest, PacketType, recordCountOf, SessionPacketType } from '@gomq/protocol'
 import type { Stats } from './stats.js'
 import type { TopicCounts } from './topic-counts.js'
@@ -39,6 +40,11 @@ export class Traffic {
     } satisfies Stats
   }
 
+  /** @internal */
+  get publishedMessages(): number {
+    return this.#publishedMessages
+  }
+
   /** Counts a packet from a client. If `isRefused`, its messages do not count as published. */
   handleRequest(packet: EngineRequest, isRefused: boolean): void {
     this.#receivedPackets++
@@ -63,12 +69,9 @@ export class Traffic {
   handleAnswer(packet: EngineAnswer): number {
     this.#sentPackets++
     if (packet.type !== PacketType.DELIVER && packet.type !== PacketType.HANDOUT) return 0
-    const { ranges, payload } = packet
-    let messages = 0
-    if (ranges === null) messages = recordCountOf(payload)
-    else for (let i = 0; i < ranges.length; i += 2) messages += ranges[i + 1]! - ranges[i]!
+    const messages = messageCountOf(packet)
     this.#deliveredMessages += messages
-    this.#deliveredBytes += payload.byteLength
+    this.#deliveredBytes += packet.payload.byteLength
     return messages
   }
 
@@ -77,4 +80,10 @@ export class Traffic {
     this.#publishedBytes += batch.byteLength
     this.#topics.handlePublished(batch)
   }
+}
+
+/** Number of messages that a packet delivers. */
+export function messageCountOf(packet: EngineAnswer): number {
+  if (packet.type !== PacketType.DELIVER && packet.type !== PacketType.HANDOUT) return 0
+  return packet.ranges === null ? recordCountOf(packet.payload) : countOf(packet.ranges)
 }

@@ -58,6 +58,8 @@ export interface Translator {
    * report refusals to their clients have this method.
    */
   takeRefusal?(): Pick<GomqError, 'code' | 'message'> | undefined
+  /** See `PeerFacts`. Only for a protocol that acknowledges more than the engine learns. @internal */
+  unackedOffsets?(): ReadonlyMap<number, readonly number[]>
   /** Adds an answer of the engine to the output. */
   add(packet: EngineAnswer): void
   /** Adds a notice that the broker is still receiving a large request, if the protocol has such a notice. */

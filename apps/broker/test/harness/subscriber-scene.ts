@@ -1,9 +1,11 @@
 import { PacketType, type SubscribePacket } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
+import type { IClientOptions } from 'mqtt'
 import { expect } from 'vitest'
 import { TestScheduler } from '../../src/node/testing/test-scheduler.js'
 import { startBroker } from './broker-process.js'
 import { basic, call } from './http-client.js'
+import { MqttTestClient } from './mqtt-client.js'
 import { TcpClient } from './tcp-client.js'
 
 const PASSWORD = 'a long password'
@@ -11,7 +13,7 @@ const PASSWORD = 'a long password'
 /** A broker with a clock that the test moves, and subscribers that acknowledge nothing by themselves. */
 export async function subscriberScene(users: Record<string, object> = {}) {
   const scheduler = new TestScheduler()
-  const broker = await startBroker([], undefined, undefined, { scheduler })
+  const broker = await startBroker(['--mqtt', '127.0.0.1:0'], undefined, undefined, { scheduler })
   const [root, all] = [basic('root', PASSWORD), ['#']]
   await call(broker, 'POST', '/v1/users', {
     name: 'root',
@@ -44,6 +46,8 @@ export async function subscriberScene(users: Record<string, object> = {}) {
       await client.subscribe(fields)
       return client
     },
+    device: (clientId: string, options: IClientOptions = {}) =>
+      MqttTestClient.connect(broker, { clientId, keepalive: 0, username: 'root', password: PASSWORD, ...options }),
     leave: async (client: TcpClient) => {
       const count = () => [...broker.broker.listing.clients()].length
       const before = count()

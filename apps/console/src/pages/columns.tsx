@@ -22,10 +22,20 @@ export const TOPICS: Column<{ readonly filters: readonly string[] }> = {
 }
 
 /** The column of a reader's lag, which may be an upper bound. */
-export const LAG: Column<{ readonly lag: number; readonly isLagExact: boolean }> = {
+export const LAG: Column<{ readonly lag?: number; readonly isLagExact?: boolean }> = {
   head: 'Lag',
   isNumber: true,
-  cell: ({ lag, isLagExact }) => `${isLagExact ? '' : '≤ '}${countText(lag)}`,
+  cell: ({ lag, isLagExact }) => (lag === undefined ? '–' : `${isLagExact ? '' : '≤ '}${countText(lag)}`),
+}
+
+/** The column of the messages in flight, which also marks a client or subscription that is stuck. */
+export const UNACKED: Column<{ readonly unacked?: number | null; readonly isStuck?: boolean }> = {
+  head: 'Unacked',
+  isNumber: true,
+  cell: ({ unacked, isStuck }) => {
+    if (isStuck) return <span class="bad">{unacked ? `${countText(unacked)}, stuck` : 'stuck'}</span>
+    return unacked == null ? '–' : countText(unacked)
+  },
 }
 
 /** The column of the age of the oldest message that a reader has not got or not acknowledged. */

@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { call, HEALTH } from '../broker.js'
 import { OverviewCharts, useRecent } from '../charts/overview-charts.js'
+import { ClientsLine } from '../clients/clients-line.js'
 import { GroupTable } from '../groups/group-table.js'
 import { headlineOf } from '../headline.js'
 import { Failure, Heading } from '../parts.js'
@@ -56,6 +57,7 @@ export function OverviewPage(): JSX.Element {
             )}
           </p>
         )}
+        <ClientsLine />
         <ArchiveLine />
         <AlertCards troubles={needs?.troubles ?? []} />
       </div>

@@ -4,16 +4,17 @@ import {
   type ClientInfo,
   type ClientOwner,
   type ClientSubscription,
+  isDrop,
   type LiveTopicInfo,
   lastValueText,
 } from '@gomq/api/internal'
 import type { Command } from 'commander'
 import { pagesOf } from '../connecting/admin.js'
-import { type Columns, placeCell, printPages, timeCell } from '../output/lists.js'
+import { type Columns, lagCell, oldestCell, placeCell, printPages, timeCell } from '../output/lists.js'
 import { yesOrNo } from '../output/table.js'
 import { addAdminCommand, withListWord } from '../program/command.js'
 import type { GlobalOptions } from '../program/options.js'
-import { OWNER, SHOWS_OWN } from './sessions.js'
+import { OWNER, SHOWS_OWN, STUCK } from './sessions.js'
 
 /** A client that is connected, or has a history. */
 interface Client extends ClientOwner, Partial<Omit<ClientInfo, keyof ClientOwner>> {
@@ -26,13 +27,12 @@ const CLIENT_COLUMNS: Columns<Client> = [
   ['CONNECTED', ({ connected }) => yesOrNo(connected)],
   ['PROTOCOL', ({ protocol }) => protocol],
   ['ADDRESS', ({ remote }) => remote],
-  [
-    'DROPS',
-    ({ history }) => sumOf(history.filter(({ kind, reason }) => kind === 'disconnected' && reason !== 'closed')),
-  ],
+  ['DROPS', ({ history }) => sumOf(history.filter(isDrop))],
   ['REFUSALS', ({ history }) => sumOf(history.filter(({ kind }) => kind !== 'disconnected'))],
   ['LAST', ({ history }) => timeCell(history[0]?.lastAt)],
   ['REASON', ({ history }) => history[0]?.reason],
+  ['UNACKED', ({ unacked }) => unacked, ({ unacked = 0 }, isTable) => isTable && unacked > 0],
+  ...STUCK,
   ...OWNER,
 ]
 const HISTORY_COLUMNS: Columns<ClientEvent> = [
@@ -57,6 +57,10 @@ const SUBSCRIPTION_COLUMNS: Columns<ClientSubscription> = [
   ['QOS', ({ qos }) => qos],
   ['NAME', ({ name }) => name],
   ['GROUP', ({ group }, isTable) => placeCell(group, isTable)],
+  ['LAG', ({ lag, isLagExact = true }) => lag && lagCell({ lag, isLagExact }, true), (_, isTable) => isTable],
+  ['UNACKED', ({ unacked }) => unacked, (_, isTable) => isTable],
+  ['OLDEST', oldestCell, (_, isTable) => isTable],
+  ...STUCK,
   ...OWNER,
 ]
 
@@ -72,8 +76,10 @@ Examples:
   gomqctl clients
   gomqctl clients --contains till-
 
-DROPS: connections that did not end with a normal DISCONNECT of the client.
+DROPS: connections that neither a normal DISCONNECT of the client nor an operator has ended.
 LAST and REASON: the first entry of 'gomqctl clients history'.
+UNACKED: messages in flight. STUCK: one has waited for over five minutes. Only a terminal gets
+these two columns (JSON: unacked, isStuck).
 `,
     action: ({ globals }, { contains }: ClientFilter) =>
       printPages(
@@ -133,6 +139,21 @@ Example:
         globals,
       ),
   }).argument('<client-id>')
+  addAdminCommand(clients, 'disconnect', {
+    operation: 'disconnectClient',
+    description: "end a client's connection as if it were lost",
+    permissionRemark: "only an administrator may disconnect another user's",
+    help: `
+Example:
+  gomqctl clients disconnect till-77
+
+Its will is due, and a persistent session stays. Most clients connect again by themselves.
+`,
+    action: async ({ call, report }, clientId: string, { owner }: { owner?: string }) =>
+      report(`${clientId} is disconnected`, await call({ clientId, user: owner })),
+  })
+    .argument('<client-id>')
+    .option('--owner <user>', 'the user of the client, if several users have its id')
 }
 
 /** One page: the connected clients by id, then the absent ones in the order of the history. */

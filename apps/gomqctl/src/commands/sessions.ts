@@ -8,6 +8,11 @@ import { addAdminCommand, addListedNoun } from '../program/command.js'
 /** Left out for brokers without users, because scripts count the columns. */
 export const OWNER: Columns<ClientOwner> = [['USER', ({ user }) => user, ({ user }) => user !== undefined]]
 
+/** Only for a terminal, and only if an entry is stuck. */
+export const STUCK: Columns<{ readonly isStuck?: boolean }> = [
+  ['STUCK', ({ isStuck = false }) => yesOrNo(isStuck), ({ isStuck = false }, isTable) => isTable && isStuck],
+]
+
 /** What the help says about the permission to list clients. */
 export const SHOWS_OWN = 'only monitors and administrators see those of other users'
 const REMOVES_OWN = "only an administrator may remove another user's"
@@ -83,6 +88,7 @@ gets this column, once a message is a minute old.
       ['UNACKED', ({ unacked }) => unacked],
       ['OLDEST', oldestCell, (entry, isTable) => isTable && (oldestSecOf(entry) ?? 0) >= OLD_SEC],
       ['ATTACHED', ({ attached }) => yesOrNo(attached)],
+      ...STUCK,
       ...OWNER,
     ],
   })

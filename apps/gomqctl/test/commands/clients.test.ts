@@ -13,3 +13,8 @@ test('a client has one line, whose drops leave out normal disconnects, and whose
   const { stdout } = await against('clients ls', [{ items: [client] }, { items: history }])
   expect(stdout).toBe('a\\tb\tyes\tmqtt\th:1\t30\t2\t1970-01-01T00:00:00.000Z\tlost\n')
 })
+
+test('a pipe gets no new columns for a stuck subscription', async () => {
+  const items = [{ filters: ['a'], qos: 1, name: 'n', group: 'g', lag: 5, unacked: 3, isStuck: true }]
+  expect((await against('clients subscriptions c', [{ items }])).stdout).toBe('a\t1\tn\tg\n')
+})

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module'
 import { startTestBroker, type TestBroker } from '@gomq/broker/testing'
 import { connect, type GomqClient } from '@gomq/client'
 import { type Admin, admin, type PolicyInfo, type PolicyPreview } from '@gomq/client/admin'
-import { afterAll, beforeAll, expect, expectTypeOf, test } from 'vitest'
+import { afterAll, beforeAll, expect, expectTypeOf, onTestFinished, test } from 'vitest'
 import { allOf } from '../../support/clients/all-of.js'
 
 let broker: TestBroker
@@ -110,6 +110,20 @@ test('clients, sessions and durable subscriptions are listed and removed', async
   await api.sessions.delete('audit')
   expect(await allOf(api.sessions.list())).toEqual([])
   expect(await api.cluster.get()).toMatchObject({ role: 'leader', publishes: 'taken' })
+})
+
+test('a worker that an operator disconnects comes back, and finishes its running job once', async () => {
+  const other = await connect(broker.url, { clientId: 'printer' })
+  onTestFinished(() => other.close())
+  const finishes: ((result: string) => void)[] = []
+  other.queue('prints').work(() => new Promise<string>((resolve) => finishes.push(resolve)))
+  const job = await mq.queue('prints').add('page')
+  await expect.poll(() => finishes).toHaveLength(1)
+  await api.clients.disconnect('printer')
+  finishes[0]!('printed')
+  expect(await job.result()).toBe('printed')
+  expect(finishes).toHaveLength(1)
+  await expect(api.clients.disconnect('absent')).rejects.toMatchObject({ code: 'NO_SUCH_SUBSCRIPTION' })
 })
 
 test.each<[string, () => unknown]>([

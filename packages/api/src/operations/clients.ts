@@ -1,8 +1,9 @@
 import { required, text } from '../field.js'
 import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
-import type { Operation } from '../operation.js'
+import type { NoInput, Operation } from '../operation.js'
 import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
 import { LIVE_TOPIC, type LiveTopicInfo } from '../parts/live-topic.js'
+import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
 import { boolean, count, list, literal, nullable, object, optional, string } from '../shape.js'
 
 /** Narrows a list to some clients. */
@@ -19,6 +20,28 @@ const PAGE_OF_CLIENTS = {
 
 const PROTOCOL = string('`native`, `mqtt`, or `websocket` for MQTT over WebSocket.')
 
+const IS_STUCK = optional(boolean('Set if a message has waited for the connected client for over five minutes.'))
+
+/** The message that the broker publishes when a client's connection is lost. */
+export interface ClientWill extends Pick<MessageJson, 'qos' | 'retain' | 'value' | 'encoding' | 'length'> {
+  readonly topic: string
+  /** Seconds that the broker waits for the client to return. */
+  readonly delaySec: number
+}
+
+const WILL = object<ClientWill>(
+  {
+    topic: string(),
+    qos: MESSAGE_SHAPES.qos,
+    retain: MESSAGE_SHAPES.retain,
+    delaySec: count('Seconds that the broker waits for the client to return.'),
+    value: MESSAGE_SHAPES.value,
+    encoding: MESSAGE_SHAPES.encoding,
+    length: optional(count('Characters of the whole value, if it is truncated.')),
+  },
+  'With the first 200 characters of its value. Null: there is none. Missing: you may not read its topic.',
+)
+
 /** A native or MQTT client that is connected. */
 export interface ClientInfo extends ClientOwner {
   /** Its address. */
@@ -31,6 +54,18 @@ export interface ClientInfo extends ClientOwner {
   readonly consumers?: number
   /** `native`, `mqtt`, or `websocket` for MQTT over WebSocket. */
   readonly protocol?: string
+  /** The keep-alive that the broker applies. */
+  readonly keepAliveSec?: number
+  /** Messages and jobs that it has sent on this connection. */
+  readonly publishedMessages?: number
+  /** Messages and jobs that were delivered to this connection. */
+  readonly deliveredMessages?: number
+  /** Messages in flight in its subscriptions. */
+  readonly unacked?: number
+  /** Set if a message has waited for the connected client for over five minutes. */
+  readonly isStuck?: boolean
+  /** With the first 200 characters of its value. Null: there is none. Missing: you may not read its topic. */
+  readonly will?: ClientWill | null
 }
 
 export const listClients: Listing<ClientFilter, ClientInfo> = {
@@ -50,13 +85,56 @@ export const listClients: Listing<ClientFilter, ClientInfo> = {
         subscriptions: count('Subscriptions of the connection, without consumer groups.'),
         consumers: optional(count('Its consumers in groups, such as workers.')),
         protocol: optional(PROTOCOL),
+        keepAliveSec: optional(count('The keep-alive that the broker applies.')),
+        publishedMessages: optional(count('Messages and jobs that it has sent on this connection.')),
+        deliveredMessages: optional(count('Messages and jobs that were delivered to this connection.')),
+        unacked: optional(count('Messages in flight in its subscriptions.')),
+        isStuck: IS_STUCK,
+        will: optional(nullable(WILL)),
       }),
     ),
   },
 }
 
+/** How many clients are connected, and which ones need help. */
+export interface ClientSummary {
+  readonly connected: number
+  readonly dropping: readonly ClientOwner[]
+  readonly droppingCount: number
+  readonly stuck: readonly ClientOwner[]
+  readonly stuckCount: number
+}
+
+export const getClientSummary: Operation<NoInput, ClientSummary> = {
+  method: 'GET',
+  path: '/v1/clients/summary',
+  right: 'user',
+  summary: 'Counts connected clients, and names those that keep dropping or are stuck: your own, or all for monitors.',
+  input: {},
+  answer: {
+    description: 'The summary.',
+    shape: object<ClientSummary>({
+      connected: count('Native and MQTT clients that are connected.'),
+      dropping: list(object<ClientOwner>(CLIENT_OWNER), 'The first ten by client id.'),
+      droppingCount: count('Clients that have lost three connections in the last 15 minutes.'),
+      stuck: list(object<ClientOwner>(CLIENT_OWNER), 'The first ten by client id.'),
+      stuckCount: count('Connected clients for which a message has waited for over five minutes.'),
+    }),
+  },
+}
+
 const EVENT_KINDS = ['disconnected', 'connection-refused', 'request-refused'] as const
-const EVENT_REASONS = ['closed', 'lost', 'keep-alive', 'same-id', 'slow', 'password', 'permission', 'error'] as const
+const EVENT_REASONS = [
+  'closed',
+  'lost',
+  'keep-alive',
+  'same-id',
+  'slow',
+  'password',
+  'permission',
+  'error',
+  'operator',
+] as const
 
 /** The disconnects or refusals of one client for one reason. Address, protocol and message are those of the last. */
 export interface ClientEvent extends ClientOwner {
@@ -104,6 +182,12 @@ export interface ClientSubscription extends ClientOwner {
   readonly qos: number | null
   readonly name: string | null
   readonly group: string | null
+  readonly lag?: number
+  readonly lagSec?: number
+  readonly isLagExact?: boolean
+  readonly unacked?: number | null
+  readonly unackedSec?: number
+  readonly isStuck?: boolean
 }
 
 export const listClientSubscriptions: Listing<{ readonly clientId: string }, ClientSubscription> = {
@@ -121,6 +205,12 @@ export const listClientSubscriptions: Listing<{ readonly clientId: string }, Cli
         qos: nullable(count('Null for a group.')),
         name: nullable(string('The name of a durable subscription.')),
         group: nullable(string('The group in which the client consumes.')),
+        lag: optional(count('Messages that are still to come. Missing for a group, or if you may not see the topics.')),
+        lagSec: optional(count('Age of the oldest message in `lag`.')),
+        isLagExact: optional(boolean('False: `lag` and `lagSec` are upper bounds.')),
+        unacked: optional(nullable(count('Messages in flight, as in `GET /v1/topics/why`.'))),
+        unackedSec: optional(count('Age of the oldest message in `unacked`. Missing for a group.')),
+        isStuck: IS_STUCK,
       }),
     ),
   },
@@ -187,6 +277,17 @@ interface ClientInput {
 const CLIENT_ID = required(text(NAME_LENGTH_MAX, 'The client id of the session.'))
 const USER = text(1024, 'The user that the client id belongs to; needed only where several users have it.')
 
+export const disconnectClient: Operation<ClientInput, { readonly clientId: string }> = {
+  method: 'DELETE',
+  path: '/v1/clients',
+  right: 'user',
+  summary:
+    "Ends a client's connection as if it were lost: one of your own, or any for administrators. The client may connect again.",
+  input: { clientId: CLIENT_ID, user: USER },
+  answer: { description: 'The connection has ended.', shape: object({ clientId: string() }) },
+  problems: [404],
+}
+
 export const deleteSession: Operation<ClientInput, { readonly clientId: string }> = {
   method: 'DELETE',
   path: '/v1/sessions',
@@ -215,6 +316,8 @@ export interface SubscriptionInfo extends ClientOwner {
   readonly unackedSec?: number
   /** Whether a connection has it. */
   readonly attached: boolean
+  /** Set if a message has waited for the connected client for over five minutes. */
+  readonly isStuck?: boolean
 }
 
 export const listSubscriptions: Listing<ClientFilter, SubscriptionInfo> = {
@@ -242,6 +345,7 @@ export const listSubscriptions: Listing<ClientFilter, SubscriptionInfo> = {
         lagSec: optional(count('Age of the oldest message in `lag`; an upper bound if `isLagExact` is false.')),
         unackedSec: optional(count('Age of the oldest message in `unacked`.')),
         attached: boolean('Whether a client is attached.'),
+        isStuck: IS_STUCK,
       }),
     ),
   },

@@ -23,10 +23,15 @@ export interface ReaderName {
 export interface TopicReader extends ReaderName, Backlog {
   /** Whether a client has the subscription open, or the group has a consumer. */
   readonly connected: boolean
-  /** Number of delivered messages that are not acknowledged; null: the broker keeps no acknowledgements for it. */
+  /**
+   * Number of delivered messages that are not acknowledged. For a client that sends no acknowledgements it is null
+   * until its prefetch is full, and then an upper bound.
+   */
   readonly unacked: number | null
   /** Seconds since the oldest of them was stored; for a group, since it was delivered. */
   readonly unackedSec: number
+  /** Set if a message has waited for the connected client for over five minutes. */
+  readonly isStuck?: boolean
   /** Only for a group. */
   readonly isPaused?: boolean
   /** Number of QoS 0 messages that a group has missed under this leader; missing: none. */
@@ -83,8 +88,13 @@ const READER = object<TopicReader>({
   ...READER_NAME,
   ...BACKLOG,
   connected: boolean('Whether a client has the subscription open, or the group has a consumer.'),
-  unacked: nullable(count('Delivered messages that are not acknowledged; null: no acknowledgements are kept.')),
+  unacked: nullable(
+    count(
+      'Delivered messages that are not acknowledged. For a client that sends no acknowledgements it is null until its prefetch is full, and then an upper bound.',
+    ),
+  ),
   unackedSec: count('Seconds since the oldest of them was stored; for a group, since it was delivered.'),
+  isStuck: optional(boolean('Set if a message has waited for the connected client for over five minutes.')),
   isPaused: optional(boolean('Only for a group.')),
   missedQos0: optional(count('QoS 0 messages that a group has missed under this leader; missing: none.')),
 })

@@ -69,16 +69,18 @@ export function readerText({ type, name, clientId, user }: Omit<ReaderName, 'fil
 }
 
 /** Whether a reader is there, and what else keeps messages from it. */
-export function readerStateText({ connected, isPaused, missedQos0 }: TopicReader, words: AmountWords): string {
+export function readerStateText({ connected, isStuck, isPaused, missedQos0 }: TopicReader, words: AmountWords): string {
   const missed = missedQos0 && `missed ${words.messagesText(missedQos0)} of QoS 0`
-  return [connected ? 'connected' : 'not connected', isPaused && 'paused', missed].filter(Boolean).join(', ')
+  return [connected ? 'connected' : 'not connected', isStuck && 'stuck', isPaused && 'paused', missed]
+    .filter(Boolean)
+    .join(', ')
 }
 
 /** Age of the oldest message that a reader has not got or not acknowledged; undefined if there is none. */
 export function oldestSecOf(
-  reader: Pick<TopicReader, 'lag' | 'unacked'> & Partial<Pick<TopicReader, 'lagSec' | 'unackedSec'>>,
+  reader: Partial<Pick<TopicReader, 'lag' | 'unacked' | 'lagSec' | 'unackedSec'>>,
 ): number | undefined {
-  const { lag, unacked, lagSec, unackedSec = 0 } = reader
+  const { lag = 0, unacked, lagSec, unackedSec = 0 } = reader
   return lagSec !== undefined && (lag > 0 || unacked) ? Math.max(lagSec, unackedSec) : undefined
 }
 

@@ -501,6 +501,7 @@ export class Delivery {
   }
 
   #send(subscription: Subscription, header: Uint8Array | null, ranges: number[] | null, payload: Uint8Array): void {
+    subscription.deliveredMs = this.nowMs
     this.#offsetSkipper.sendMissed(subscription)
     this.#outbox.send(subscription.connection.id, {
       type: PacketType.DELIVER,

@@ -7,4 +7,6 @@ export interface OpenSubscription {
   readonly qos: number | null
   readonly name: string | null
   readonly group: string | null
+  /** Number of messages that a consumer holds. */
+  readonly heldCount?: number
 }

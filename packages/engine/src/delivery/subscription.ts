@@ -67,6 +67,8 @@ export class Subscription {
   readToken: number = 0
   /** When its deliveries began, ms since 1970. @internal */
   attachedMs = 0
+  /** When it last got a delivery, ms since 1970. @internal */
+  deliveredMs = 0
   /** What the previous connection has handed on. @internal */
   earlierWait: UnackedWait | undefined
   /** Whether its last read had small batches. @internal */
@@ -168,6 +170,11 @@ export class Subscription {
 
   get hasCredit(): boolean {
     return this.creditMessages > 0 && this.creditBytes > 0
+  }
+
+  /** Number of delivered messages whose credit the client has not granted again. @internal */
+  get usedCredit(): number {
+    return this.#fullMessages - this.creditMessages
   }
 
   /** Whether most of the credit is used or the connection is blocked. */

@@ -225,9 +225,10 @@ export class Listing {
       for (const [id, { asked, qos, name }] of this.#context.connections.ofClient(sessionKey)?.subscriptions ?? [])
         yield { sessionKey, id, filters: asked, qos, name, group: null }
     for (const group of this.groupNames())
-      for (const { id, connection, filters = this.filtersOf(group)! } of this.#coordinatorOf(group)?.members ?? [])
+      for (const { id, connection, heldCount, filters = this.filtersOf(group)! } of this.#coordinatorOf(group)
+        ?.members ?? [])
         if (sessionKeys.has(connection.clientId))
-          yield { sessionKey: connection.clientId, id, filters, qos: null, name: null, group }
+          yield { sessionKey: connection.clientId, id, filters, qos: null, name: null, group, heldCount }
   }
 
   /** Connected clients without a user. */

@@ -1,5 +1,8 @@
 import { NO_OFFSET, topicMatches } from '@gomq/protocol'
 import type { Identity } from '../access/authorizer.js'
+import { countOf } from '../collections/flat-ranges.js'
+import type { Connection } from '../connections/connection.js'
+import type { PeerFacts } from '../connections/peer-facts.js'
 import type { LiveTopic } from '../delivery/live-topic.js'
 import type { LiveTopics } from '../delivery/live-topics.js'
 import type { Subscription } from '../delivery/subscription.js'
@@ -7,6 +10,7 @@ import { earlierWaitMsOf } from '../delivery/unacked-wait.js'
 import type { EngineContext } from '../engine-context.js'
 import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
+import type { Session } from '../state/sessions/sessions.js'
 
 /** A subscription, durable or not, and how far it has come. */
 export interface SubscriptionProgress {
@@ -22,12 +26,24 @@ export interface SubscriptionProgress {
   readonly lag: number
   /** Delivered and not acknowledged offsets, as flat half-open ranges. */
   readonly unacked: readonly number[]
+  /**
+   * Number of messages in flight. Null: it is not known. A client without acknowledgements grants credit in large
+   * steps, so its used credit counts only once no credit is left.
+   */
+  readonly inFlight: number | null
+  /** Since when a client without acknowledgements has had no credit left, ms since 1970. */
+  readonly exhaustedMs?: number | undefined
   /** Since when a connection has had it, ms since 1970; undefined: none has it. */
   readonly attachedMs: number | undefined
   /** How long its oldest unacknowledged message has waited on earlier connections. */
   readonly earlierWaitMs?: number
   /** Whether a filter matches the topic, and the client may read it. */
   wants(topic: string): boolean
+}
+
+/** The settings and counts of a client's connection. */
+export interface ConnectionDetails extends Omit<PeerFacts, 'unackedOffsets'>, Pick<Session, 'will' | 'willDelaySec'> {
+  readonly keepAliveSec: number
 }
 
 /** Read-only access to where messages go. Iterators read the state while they are iterated. */
@@ -74,18 +90,42 @@ export class Routing {
     }
   }
 
-  /** The subscriptions that connections have, durable or not. */
-  *attached(): Generator<SubscriptionProgress> {
+  /** The durable subscriptions that connections have. */
+  *attachedDurables(): Generator<SubscriptionProgress> {
     for (const { subscriptions } of this.#context.connections.values())
-      for (const live of subscriptions.values()) if (isActive(live)) yield this.#ofLive(live)
+      for (const live of subscriptions.values()) if (live.name !== null && isActive(live)) yield this.#ofLive(live)
+  }
+
+  /** The subscriptions of a connected client, durable or not, by their ids. */
+  attachedOf(sessionKey: string): Map<number, SubscriptionProgress> {
+    const connection = this.#context.connections.ofClient(sessionKey)
+    return new Map(connection && this.#ofConnection(connection, isActive))
+  }
+
+  /** Undefined: the client is not connected. */
+  detailsOf(sessionKey: string): ConnectionDetails | undefined {
+    const { connections, state, options } = this.#context
+    const connection = connections.ofClient(sessionKey)
+    if (connection === undefined) return undefined
+    const { publishedMessages = 0, deliveredMessages = 0 } = options.outbox.factsOf?.(connection.id) ?? {}
+    const { will = null, willDelaySec = 0 } = state.sessions.get(sessionKey) ?? {}
+    return {
+      keepAliveSec: connection.keepAliveMs / 1000,
+      publishedMessages,
+      deliveredMessages,
+      will,
+      willDelaySec: Math.min(willDelaySec, connection.sessionExpirySec),
+    }
   }
 
   /** All subscriptions, also those that an MQTT client has asked for without the permission. These want nothing. */
   *subscriptions(): Generator<SubscriptionProgress> {
     const { state, connections, delivery } = this.#context
     for (const sessionKey of state.durables.clientIds()) yield* this.durablesOf(sessionKey)
-    for (const { clientId, identity, subscriptions, refused } of connections.values()) {
-      for (const live of subscriptions.values()) if (live.name === null && isActive(live)) yield this.#ofLive(live)
+    for (const connection of connections.values()) {
+      const { clientId, identity, refused } = connection
+      for (const [, progress] of this.#ofConnection(connection, (live) => live.name === null && isActive(live)))
+        yield progress
       for (const [name, { asked: filters }] of refused) {
         if (state.durables.get(clientId, name) !== undefined) continue
         const stored = { clientId, name, filters, qos: 0, position: delivery.highWatermark, unacked: [] }
@@ -94,10 +134,28 @@ export class Routing {
     }
   }
 
-  #ofLive(live: Subscription): SubscriptionProgress {
+  *#ofConnection(
+    connection: Connection,
+    isWanted: (live: Subscription) => boolean,
+  ): Generator<[number, SubscriptionProgress]> {
+    let offsets: ReturnType<PeerFacts['unackedOffsets']>
+    for (const [id, live] of connection.subscriptions) {
+      if (!isWanted(live)) continue
+      if (live.name === null && live.qos > 0) {
+        offsets ??= this.#context.options.outbox.factsOf?.(connection.id)?.unackedOffsets()
+        yield [id, this.#ofLive(live, offsets && (offsets.get(id) ?? []))]
+      } else yield [id, this.#ofLive(live)]
+    }
+  }
+
+  /** @param ofPeer  its unacknowledged offsets, if the driver tracks them and the engine does not */
+  #ofLive(live: Subscription, ofPeer?: readonly number[]): SubscriptionProgress {
     const { delivery } = this.#context
     const { connection, name, asked, readable, qos, attachedMs } = live
     const position = live.cursorPosition(delivery.highWatermark)
+    const unacked = ofPeer ?? live.unacked.toArray()
+    const hasAcks = live.keepsAcks || ofPeer !== undefined
+    const isExhausted = !hasAcks && !live.hasCredit && live.usedCredit > 0
     return {
       clientId: partsOfSessionKey(connection.clientId).clientId,
       user: connection.identity.user,
@@ -106,7 +164,9 @@ export class Routing {
       qos,
       position,
       lag: delivery.lagFrom(position),
-      unacked: live.unacked.toArray(),
+      unacked,
+      inFlight: hasAcks ? countOf(unacked) : isExhausted ? live.usedCredit : null,
+      exhaustedMs: isExhausted ? live.deliveredMs : undefined,
       attachedMs,
       earlierWaitMs: earlierWaitMsOf(live),
       // `live.wants` would cache each topic in each subscription.
@@ -125,7 +185,8 @@ export class Routing {
       return owner !== undefined && authorizer.maySubscribe(owner, topic) === undefined
     }
     const lag = delivery.lagFrom(position)
-    return { clientId, user, name, filters, qos, position, lag, unacked, attachedMs: undefined, wants }
+    const inFlight = qos > 0 ? countOf(unacked) : null
+    return { clientId, user, name, filters, qos, position, lag, unacked, inFlight, attachedMs: undefined, wants }
   }
 }
 

@@ -5,6 +5,7 @@ import {
   type HandoutPacket,
   NO_OFFSET,
   type Offset,
+  OffsetRanges,
   type SentPacketId,
   ttlMsOf,
 } from '@gomq/protocol'
@@ -154,6 +155,22 @@ export class Deliveries {
         for (const part of parts) yield* part
       },
     }
+  }
+
+  /**
+   * The offsets that are in flight or wait for room, as flat half-open ranges by subscription id. Durable
+   * subscriptions and groups are left out, because the engine gets their acknowledgements.
+   * @internal
+   */
+  unackedOffsets(): Map<number, number[]> {
+    const byId = new Map<number, OffsetRanges>()
+    for (const { copies } of [...this.#inflight.values(), ...this.#waiting])
+      for (const { subscription, offset } of copies) {
+        if (subscription.name !== null || offset < 0) continue
+        if (!byId.has(subscription.id)) byId.set(subscription.id, new OffsetRanges())
+        byId.get(subscription.id)!.add(offset, offset + 1)
+      }
+    return new Map([...byId].map(([id, offsets]) => [id, offsets.toArray()]))
   }
 
   /** Frees the packet ids that were kept for a subscription that has caught up or ended. */

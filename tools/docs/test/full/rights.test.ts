@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { startBroker } from '../../../../apps/broker/test/harness/broker-process.js'
 import { call } from '../../../../apps/broker/test/harness/http-client.js'
+import { MqttTestClient } from '../../../../apps/broker/test/harness/mqtt-client.js'
 import { explain } from '../../../../apps/gomqctl/src/output/exit.js'
 import { ownVersion } from '../../../../apps/gomqctl/src/own-version.js'
 import { buildProgram, parse } from '../../../../apps/gomqctl/src/program/program.js'
@@ -92,6 +93,7 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'clients topics': { line: 'clients topics c', shown: '' },
   'clients history': { line: 'clients history', shown: OWN_ROWS },
   'clients subscriptions': { line: 'clients subscriptions c', shown: '' },
+  'clients disconnect': { line: 'clients disconnect lamp' },
   sessions: { line: 'sessions', shown: '' },
   'sessions delete': { line: 'sessions delete c' },
   subscriptions: { line: 'subscriptions', shown: '' },
@@ -197,7 +199,7 @@ test('every command is refused and changes nothing without its right, and succee
   onTestFinished(() => {
     for (const file of [EXPORTED, PASSWORDS]) rmSync(file)
   })
-  const broker = await startBroker()
+  const broker = await startBroker(['--mqtt', '127.0.0.1:0'])
   const add = async (fields: object, as = { name: '', password: '' }) => {
     const headers = as.name === '' ? {} : { authorization: `Basic ${btoa(`${as.name}:${as.password}`)}` }
     const { json } = await call(broker, 'POST', '/v1/users', JSON.stringify(fields), headers)
@@ -205,6 +207,7 @@ test('every command is refused and changes nothing without its right, and succee
   }
   const root = await add({ name: 'root', publish: ['#'], subscribe: ['#'], administer: ['#'] })
   const weak = await add({ name: 'weak', publish: ['other'], subscribe: ['other'], administer: ['other'] }, root)
+  await MqttTestClient.connect(broker, { clientId: 'lamp', keepalive: 0, username: root.name, password: root.password })
   const connections = broker.broker.stats['connections']
   for (const line of SUBSCRIPTIONS) expect((await gomqctl(broker, line, root)).code, line).toBe(0)
   // The log also records that these clients have left. That must happen before the next message.

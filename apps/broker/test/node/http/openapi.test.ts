@@ -125,6 +125,7 @@ describe('GET /v1/openapi.json', () => {
       ['GET', '/v1/clients/topics?clientId=c'],
       ['GET', '/v1/disk'],
       ['GET', '/v1/clients'],
+      ['GET', '/v1/clients/summary'],
       ['GET', '/v1/clients/history'],
       ['GET', '/v1/clients/subscriptions?clientId=c'],
       ['GET', '/v1/sessions'],

@@ -4,6 +4,7 @@ export type {
   BrokerInfo,
   CancelResult,
   ClientInfo,
+  ClientWill,
   ClusterInfo,
   ConsumerInfo,
   DeadLetterInfo,

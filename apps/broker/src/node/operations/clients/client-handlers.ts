@@ -9,6 +9,7 @@ import type { Requester } from '../requester.js'
 import { clientMatcher } from './client-filter.js'
 import { chooseSession } from './session-choice.js'
 import { decodeCursor, encodeCursor } from './subscription-cursor.js'
+import { isStuck } from './subscription-waits.js'
 
 /** The lag shown for topics that the requester may no longer see. */
 const HIDDEN_LAG = { lag: 0, lagSec: 0, isLagExact: false }
@@ -61,7 +62,8 @@ function keyOf({ user, clientId }: ClientOwner): string {
   return sessionKeyOf(user ?? null, clientId)
 }
 
-function ownerOf(key: string): ClientOwner {
+/** The client id and the user in a session key. */
+export function ownerOf(key: string): ClientOwner {
   const { user, clientId } = partsOfSessionKey(key)
   return user === null ? { clientId } : { clientId, user }
 }
@@ -119,6 +121,7 @@ async function subscriptionsOfClient(requester: Requester, broker: Broker, clien
       ...{ name: name!, filters, qos, position, lag, unacked: countOf(unacked), isLagExact, lagSec },
       unackedSec: isShown ? await lags.unackedSecOf(progress) : 0,
       attached: attachedMs !== undefined,
+      ...((await isStuck(broker, lags, progress)) && { isStuck: true }),
     })
   }
   return found.sort((a, b) => byCodeUnit(a.name, b.name))

@@ -2,25 +2,40 @@ import type { Page } from '@gomq/api/internal'
 import { partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
 import { openSubscriptionsOf } from '@gomq/engine/internal'
 import { type Broker, clientHistoryOf } from '../../../broker.js'
+import { internalCommand } from '../../internal-command.js'
 import type { Handlers } from '../handler.js'
 import { pageOf, smallestAbove } from '../listing-page.js'
 import { clientMatcher } from './client-filter.js'
+import { ConnectedClients } from './connected-clients.js'
+import { chooseSession } from './session-choice.js'
 
 /** The operations on present and past connections. */
 export function connectionHandlers(
   broker: Broker,
-): Pick<Handlers, 'listClients' | 'listClientHistory' | 'listClientSubscriptions'> {
+): Pick<
+  Handlers,
+  'listClients' | 'getClientSummary' | 'disconnectClient' | 'listClientHistory' | 'listClientSubscriptions'
+> {
   return {
     listClients: async (input, { requester, hold }) => {
       const clients = [...broker.listing.clients()].filter(clientMatcher(requester, input))
-      const page = await sortedPage(clients, ({ clientId, remote }) => `${clientId} ${remote}`, input, hold)
-      const items = page.items.map(({ user, connectedAtMs, protocol = 'other', ...client }) => ({
-        ...client,
-        ...(user !== null && { user }),
-        connectedAt: connectedAtMs,
-        protocol,
-      }))
-      return { ...page, items }
+      const connected = new ConnectedClients(broker, requester)
+      return sortedPage(
+        clients,
+        ({ clientId, remote }) => `${clientId} ${remote}`,
+        (client) => connected.clientJson(client),
+        input,
+        hold,
+      )
+    },
+
+    getClientSummary: (_, { requester }) => new ConnectedClients(broker, requester).summary(),
+
+    disconnectClient: async ({ clientId, user }, { requester }) => {
+      const keys = [...broker.listing.clients()].map((client) => sessionKeyOf(client.user, client.clientId))
+      const key = chooseSession(keys, clientId, user, requester)
+      await internalCommand(broker, (commands, nowMs) => commands.disconnectClient(key, nowMs))
+      return { clientId }
     },
 
     listClientHistory: async (input, { requester, hold }) => {
@@ -37,29 +52,27 @@ export function connectionHandlers(
     listClientSubscriptions: async (input, { requester, hold }) => {
       const clients = [...broker.listing.clients()].filter(clientMatcher(requester, input))
       const keys = new Set(clients.map(({ user, clientId }) => sessionKeyOf(user, clientId)))
-      const page = await sortedPage(
+      const connected = new ConnectedClients(broker, requester)
+      return sortedPage(
         openSubscriptionsOf(broker.listing, keys),
         ({ sessionKey, id, group }) =>
           `${group ?? ''} ${String(id).padStart(16, '0')} ${partsOfSessionKey(sessionKey).user ?? ''}`,
+        (open) => connected.subscriptionJson(open),
         input,
         hold,
       )
-      const items = page.items.map(({ sessionKey, filters, qos, name, group }) => {
-        const { clientId, user } = partsOfSessionKey(sessionKey)
-        return { clientId, ...(user !== null && { user }), filters, qos, name, group }
-      })
-      return { ...page, items }
     },
   }
 }
 
 /** Sorts in several turns of the event loop. */
-async function sortedPage<Entry>(
+async function sortedPage<Entry, Json>(
   entries: Iterable<Entry>,
   placeOf: (entry: Entry) => string,
+  jsonOf: (entry: Entry) => Promise<Json>,
   { after, limit }: { readonly after?: string | undefined; readonly limit: number },
   hold: (bytes: number) => void,
-): Promise<Page<Entry>> {
+): Promise<Page<Json>> {
   const byPlace = new Map<string, Entry>()
   function* places() {
     for (const entry of entries) {
@@ -68,6 +81,9 @@ async function sortedPage<Entry>(
       yield place
     }
   }
-  const found = (await smallestAbove(places(), after, limit + 1)).map((place) => byPlace.get(place)!)
-  return pageOf(found, limit, placeOf, hold)
+  const found: (readonly [place: string, json: Json])[] = []
+  for (const place of await smallestAbove(places(), after, limit + 1))
+    found.push([place, await jsonOf(byPlace.get(place)!)])
+  const page = pageOf(found, limit, ([place]) => place, hold)
+  return { ...page, items: page.items.map(([, json]) => json) }
 }

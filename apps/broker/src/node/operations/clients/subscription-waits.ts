@@ -1,3 +1,4 @@
+import type { TopicReader } from '@gomq/api/internal'
 import { countOf, routingOf, type SubscriptionProgress } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
@@ -6,6 +7,8 @@ import { LongWork } from '../long-work.js'
 
 /** A subscription is behind when a message has waited longer. Groups have the same limit. */
 export const BEHIND_SEC = 300
+
+type InFlight = Pick<TopicReader, 'unacked' | 'unackedSec' | 'isStuck'>
 
 /** A durable subscription for which a message waits. */
 export interface SubscriptionWait extends Pick<SubscriptionProgress, 'clientId' | 'user' | 'filters'> {
@@ -31,23 +34,52 @@ export interface SubscriptionWaits {
 export async function subscriptionWaits(broker: Broker): Promise<SubscriptionWaits> {
   const [lags, work] = [new LagCounter(broker), new LongWork()]
   const waits = { behind: [] as SubscriptionWait[], waitSecMax: 0, unacked: 0 }
-  for (const progress of routingOf(broker.listing).attached()) {
+  for (const progress of routingOf(broker.listing).attachedDurables()) {
     if (work.isPauseDue) await work.pause()
-    const { clientId, user, name, filters, wants, lag, attachedMs, earlierWaitMs = 0 } = progress
-    const [position, unacked] = [progress.position as Offset, countOf(progress.unacked)]
-    if (name === null || unacked + lag === 0) continue
+    const { clientId, user, name, filters, lag } = progress
+    const unacked = countOf(progress.unacked)
+    if (unacked + lag === 0) continue
     waits.unacked += unacked
-    const sinceMs = Math.max(
-      attachedMs! - earlierWaitMs,
-      broker.timeBefore((progress.unacked[0] ?? position) as Offset),
-    )
-    const boundSec = Math.floor((broker.nowMs() - sinceMs) / 1000)
-    // The log is searched only if the result can matter.
-    if (boundSec <= Math.min(waits.waitSecMax, BEHIND_SEC)) continue
-    const ageSec = (await lags.unackedSecOf(progress)) || (await lags.lagSecOf([{ position, filters, wants }]))
-    const waitSec = Math.min(boundSec, ageSec)
+    const waitSec = await waitSecOf(broker, lags, progress, Math.min(waits.waitSecMax, BEHIND_SEC))
     waits.waitSecMax = Math.max(waits.waitSecMax, waitSec)
-    if (waitSec > BEHIND_SEC) waits.behind.push({ clientId, user, name, filters, unacked, waitSec })
+    if (waitSec > BEHIND_SEC) waits.behind.push({ clientId, user, name: name!, filters, unacked, waitSec })
   }
   return waits
+}
+
+/** Whether a message has waited for a connected client for over {@link BEHIND_SEC}, in any kind of subscription. */
+export async function isStuck(broker: Broker, lags: LagCounter, progress: SubscriptionProgress): Promise<boolean> {
+  const { attachedMs, exhaustedMs, unacked, lag } = progress
+  // Messages of QoS 0 leave no lag.
+  if (exhaustedMs !== undefined && broker.nowMs() - exhaustedMs > 1000 * BEHIND_SEC) return true
+  if (attachedMs === undefined || unacked.length + lag === 0) return false
+  return (await waitSecOf(broker, lags, progress, BEHIND_SEC)) > BEHIND_SEC
+}
+
+/** What a subscription has in flight, and whether it is stuck. */
+export async function inFlightOf(broker: Broker, lags: LagCounter, progress: SubscriptionProgress): Promise<InFlight> {
+  const { inFlight, exhaustedMs } = progress
+  let unackedSec = 0
+  if (exhaustedMs !== undefined) unackedSec = Math.max(0, Math.floor((broker.nowMs() - exhaustedMs) / 1000))
+  else if (inFlight !== null) unackedSec = await lags.unackedSecOf(progress)
+  return { unacked: inFlight, unackedSec, ...((await isStuck(broker, lags, progress)) && { isStuck: true }) }
+}
+
+/**
+ * See {@link SubscriptionWait.waitSec}.
+ * @param ignoredSec  a wait that cannot be longer counts as 0, which saves a search of the log
+ */
+async function waitSecOf(
+  broker: Broker,
+  lags: LagCounter,
+  progress: SubscriptionProgress,
+  ignoredSec: number,
+): Promise<number> {
+  const { filters, wants, unacked, attachedMs, earlierWaitMs = 0 } = progress
+  const position = progress.position as Offset
+  const sinceMs = Math.max(attachedMs! - earlierWaitMs, broker.timeBefore((unacked[0] ?? position) as Offset))
+  const boundSec = Math.floor((broker.nowMs() - sinceMs) / 1000)
+  if (boundSec <= ignoredSec) return 0
+  const ageSec = (await lags.unackedSecOf(progress)) || (await lags.lagSecOf([{ position, filters, wants }]))
+  return Math.min(boundSec, ageSec)
 }

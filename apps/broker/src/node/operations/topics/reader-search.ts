@@ -1,8 +1,9 @@
 import type { NearMatch, ReaderName, TopicExplanation, TopicReader } from '@gomq/api/internal'
-import { countOf, maySeeGroup, maySeeReader, routingOf, type SubscriptionProgress } from '@gomq/engine/internal'
+import { maySeeGroup, maySeeReader, routingOf, type SubscriptionProgress } from '@gomq/engine/internal'
 import { topicMatches } from '@gomq/protocol'
 import { mistakesOf, queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
+import { inFlightOf } from '../clients/subscription-waits.js'
 import { measure } from '../groups/measured-group.js'
 import type { Caller } from '../handler.js'
 import { LagCounter, placeOf } from '../lag-counter.js'
@@ -70,14 +71,13 @@ export class ReaderSearch {
   }
 
   #visitSubscription(progress: SubscriptionProgress): void {
-    const { clientId, user, name, filters, qos, position, lag, unacked, attachedMs } = progress
+    const { clientId, user, name, filters, position, lag, unacked, attachedMs } = progress
     if (!maySeeReader(this.#caller.requester, { filters, owner: progress })) return
     const who = { type: 'subscription', name, clientId, ...(user !== null && { user }) } as const
     const filter = this.#matchingFilter(who, filters)
     if (filter === undefined) return
     if (!progress.wants(this.#topic)) return this.#addNear({ ...who, filter, reasons: ['permission'] })
     const connected = attachedMs !== undefined
-    const keepsAcks = name !== null && qos > 0
     this.#add({
       rank: connected ? RANKS.connected : RANKS.absent,
       offset: unacked[0] ?? position,
@@ -86,8 +86,7 @@ export class ReaderSearch {
         filter,
         connected,
         ...(await this.#lags.backlogOf([placeOf(progress)], lag)),
-        unacked: keepsAcks ? countOf(unacked) : null,
-        unackedSec: keepsAcks ? await this.#lags.unackedSecOf(progress) : 0,
+        ...(await inFlightOf(this.#broker, this.#lags, progress)),
       }),
     })
   }

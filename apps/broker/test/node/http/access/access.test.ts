@@ -74,6 +74,8 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /v1/topics/tree': {},
   'GET /v1/disk': {},
   'GET /v1/clients': {},
+  'GET /v1/clients/summary': {},
+  'DELETE /v1/clients': { query: '?clientId=c&user=root' },
   'GET /v1/clients/history': {},
   'GET /v1/clients/subscriptions': { query: '?clientId=c' },
   'GET /v1/sessions': {},
@@ -148,7 +150,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
 }
 /** Routes that users may call for their own data. Here they are refused, because the samples name another user. */
 const OF_ANOTHER =
-  /^(DELETE \/v1\/(sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens)|(\w+ \/v1\/jobs.*))$/
+  /^(DELETE \/v1\/(clients|sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens)|(\w+ \/v1\/jobs.*))$/
 /** A group, and a job that is asked for by its name, look missing to users who may not see their topics. */
 const HIDDEN =
   /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|chunks|complete|output|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
@@ -156,7 +158,7 @@ const HIDDEN =
 const BY_ITEM = /^POST \/v1\/groups\/(extend|settle)$/
 /** Only a valid receipt names the queue whose right it needs; see `queue-handlers.test.ts`. */
 const BY_RECEIPT = 'POST /v1/jobs/suspend'
-const NOTHING_THERE = /^(DELETE \/v1\/(sessions|subscriptions)|POST \/v1\/jobs\/output)$/
+const NOTHING_THERE = /^(DELETE \/v1\/(clients|sessions|subscriptions)|POST \/v1\/jobs\/output)$/
 
 const ALL = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
 

@@ -15,7 +15,7 @@ test('a subscriber that hangs shows in the list, the metrics and an alert, until
   expect(await get('/v1/troubles')).toMatchObject({ count: 0 })
   scheduler.move(HOUR_MS)
   const [listed] = (await get<Page<SubscriptionInfo>>('/v1/subscriptions')).items
-  expect(listed).toMatchObject({ lag: 0, lagSec: 0, unacked: 1 })
+  expect(listed).toMatchObject({ lag: 0, lagSec: 0, unacked: 1, isStuck: true })
   expect(listed!.unackedSec).toBeGreaterThanOrEqual(3600)
   expect((await get<Troubles>('/v1/troubles', 'ann')).troubles).toMatchObject([
     {

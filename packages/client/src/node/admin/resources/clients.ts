@@ -21,6 +21,11 @@ export class ClientsAdmin {
   list(options?: CallOptions): AsyncIterableIterator<ClientInfo> {
     return this.#calls.list('listClients', {}, options)
   }
+
+  /** Ends a client's connection as if it were lost. The client may connect again. */
+  disconnect(clientId: string, options?: ClientIdOptions): Promise<{ readonly clientId: string }> {
+    return this.#calls.call('disconnectClient', { clientId }, options)
+  }
 }
 
 /** Sessions: what the broker keeps for a client id. */

@@ -1,0 +1,118 @@
+import type { ClientInfo, Page } from '@gomq/api/internal'
+import { PacketType } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { subscriberScene } from '../../../harness/subscriber-scene.js'
+
+const HOUR_MS = 3_600_000
+const SUMMARY = '/v1/clients/summary'
+const WHY = '/v1/topics/why?topic=orders'
+const WILL = { topic: 'state', payload: Buffer.from('off'), qos: 1, retain: true } as const
+
+test.each([4, 5] as const)(
+  'a hung clean session of protocol level %i is stuck until it acknowledges',
+  async (protocolVersion) => {
+    const { scheduler, get, publish, device } = await subscriberScene({ bob: {} })
+    const { client } = await device('board', { protocolVersion, properties: { receiveMaximum: 1 } })
+    await client.subscribeAsync(['orders', 'bills'], { qos: 1 })
+    const hung = new Promise<() => void>((resolve) => {
+      client.handleMessage = (_, done) => resolve(done)
+    })
+    for (let i = 0; i < 3; i++) await publish('orders')
+    const resume = await hung
+    await expect.poll(() => get(WHY)).toMatchObject({ readers: [{ lag: 0, unacked: 3 }] })
+    expect(await get(SUMMARY)).toMatchObject({ connected: 1, stuck: [] })
+
+    scheduler.move(HOUR_MS)
+    const stuck = { clientId: 'board', unacked: 3, isStuck: true }
+    expect(await get(WHY)).toMatchObject({ readers: [stuck] })
+    expect(await get('/v1/clients')).toMatchObject({ items: [stuck] })
+    expect(await get('/v1/clients/subscriptions?clientId=board')).toMatchObject({ items: [stuck, { unacked: 0 }] })
+    expect(await get(SUMMARY)).toMatchObject({ stuck: [{ clientId: 'board' }], stuckCount: 1 })
+    expect(await get(SUMMARY, 'bob')).toMatchObject({ connected: 0, stuckCount: 0 })
+    expect(await get('/v1/troubles')).toMatchObject({ count: 0 })
+
+    client.handleMessage = (_, done) => done()
+    resume()
+    await expect.poll(() => get(WHY)).toMatchObject({ readers: [{ unacked: 0 }] })
+    expect(await get(SUMMARY)).toMatchObject({ stuckCount: 0 })
+  },
+)
+
+test('a subscriber without acknowledgements is stuck only once it has had no credit for long', async () => {
+  const { scheduler, get, publish, subscribe } = await subscriberScene()
+  const client = await subscribe('tail', { creditMessages: 2 })
+  await publish('orders')
+  await client.values(1)
+  scheduler.move(HOUR_MS)
+  expect(await get(WHY)).toMatchObject({ readers: [{ unacked: null }] })
+  await publish('orders')
+  await client.values(1)
+  expect(await get(SUMMARY)).toMatchObject({ stuckCount: 0 })
+  scheduler.move(HOUR_MS)
+  expect(await get(WHY)).toMatchObject({ readers: [{ lag: 0, unacked: 2, isStuck: true }] })
+  client.send({ type: PacketType.CREDIT, subscriptionId: 1, messages: 2, bytes: 0 })
+  await expect.poll(() => get(SUMMARY)).toMatchObject({ stuckCount: 0 })
+})
+
+test('a client has its keep-alive and counts, and its will only for users that may read the topic', async () => {
+  const { get, device } = await subscriberScene({ mona: { roles: ['monitor'] } })
+  const lamp = await device('lamp', { keepalive: 600, will: WILL })
+  await device('plain')
+  await lamp.client.subscribeAsync('a', { qos: 1 })
+  for (const topic of ['a', 'b']) await lamp.client.publishAsync(topic, 'x', { qos: 1 })
+  await lamp.received(1)
+  const seenBy = async (user: string) => (await get<Page<ClientInfo>>('/v1/clients', user)).items
+  expect(await seenBy('root')).toMatchObject([
+    {
+      keepAliveSec: 600,
+      publishedMessages: 2,
+      deliveredMessages: 1,
+      will: { topic: 'state', value: 'off', qos: 1, retain: true },
+    },
+    { publishedMessages: 0, deliveredMessages: 0 },
+  ])
+  expect((await seenBy('mona')).map(({ will }) => will)).toEqual([undefined, null])
+})
+
+test('three recent drops name a client, and disconnects by an operator are no drops', async () => {
+  const { scheduler, send, get, subscribe, leave } = await subscriberScene({ bob: {} })
+  await leave(await subscribe('meter', {}))
+  scheduler.move(HOUR_MS)
+  for (const droppingCount of [0, 0, 1, 1]) {
+    await leave(await subscribe('meter', {}))
+    await subscribe('kicked', {})
+    await send('DELETE', '/v1/clients?clientId=kicked')
+    expect(await get(SUMMARY)).toMatchObject({ droppingCount })
+  }
+  expect(await get(SUMMARY)).toMatchObject({ dropping: [{ clientId: 'meter', user: 'root' }] })
+  expect(await get(SUMMARY, 'bob')).toMatchObject({ dropping: [], droppingCount: 0 })
+  scheduler.move(HOUR_MS)
+  expect(await get(SUMMARY)).toMatchObject({ droppingCount: 0 })
+})
+
+test('[MQTT-3.1.2-8] a client that an operator disconnects gets 0x98, its will is published, and its session stays', async () => {
+  const { send, get, publish, device, subscribe } = await subscriberScene()
+  const kept = { protocolVersion: 5, clean: false, properties: { sessionExpiryInterval: 3600 } } as const
+  const watcher = await subscribe('watcher', { filters: ['state'] })
+  const { client } = await device('lamp', { ...kept, will: WILL })
+  await client.subscribeAsync('orders', { qos: 1 })
+  const told = new Promise((resolve) => client.once('disconnect', resolve))
+  await send('DELETE', '/v1/clients?clientId=lamp')
+  expect(await told).toMatchObject({ reasonCode: 0x98 })
+  expect(await watcher.values(1)).toEqual(['off'])
+  expect(await get('/v1/clients/history')).toMatchObject({
+    items: [{ clientId: 'lamp', reason: 'operator', count: 1 }],
+  })
+  await publish('orders')
+  expect(await (await device('lamp', kept)).texts(1)).toEqual(['x'])
+})
+
+test('a client of another user is disconnected although it does not read its socket', async () => {
+  const { send, get, publish, device } = await subscriberScene({ ann: { subscribe: ['#'] } })
+  const { client } = await device('board', { username: 'ann' })
+  await client.subscribeAsync('orders')
+  client.stream.unpipe().pause()
+  for (let i = 0; i < 12; i++) await publish('orders', { body: 'x'.repeat(900_000) })
+  await send('DELETE', '/v1/clients?clientId=board')
+  expect(await get(SUMMARY)).toMatchObject({ connected: 0 })
+})

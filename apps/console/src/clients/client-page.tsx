@@ -1,0 +1,85 @@
+import type { ClientInfo } from '@gomq/api/internal'
+import type { JSX } from 'preact'
+import { Facts } from '../messages/message-value.js'
+import { Change, Heading, Moment, Paged } from '../parts.js'
+import { usePermissions } from '../permissions.js'
+import { signedInUser } from '../session.js'
+import { messagesText, pageUrl, spanText, valueText } from '../words.js'
+import { ClientHistory, KeptState, OpenSubscriptions, protocolText } from './client-lists.js'
+
+/** The connection, subscriptions, history and session of one client id. Several users may have the id. */
+export function ClientPage({ clientId }: { readonly clientId: string }): JSX.Element {
+  return (
+    <>
+      <Heading title={`Client ${clientId}`} />
+      <Paged list="listClients" input={{ clientId }}>
+        {(clients, refresh) =>
+          clients.length === 0 ? (
+            <p class="sub">Not connected{signedInUser() !== undefined && ', or you have no permission to see it'}.</p>
+          ) : (
+            clients.map((client) => <Connection key={client.user ?? ''} client={client} onEnded={refresh} />)
+          )
+        }
+      </Paged>
+      <OpenSubscriptions clientId={clientId} />
+      <ClientHistory clientId={clientId} />
+      <KeptState clientId={clientId} />
+    </>
+  )
+}
+
+function Connection({ client, onEnded }: { readonly client: ClientInfo; readonly onEnded: () => void }): JSX.Element {
+  const {
+    clientId,
+    user,
+    remote,
+    connectedAt,
+    will,
+    keepAliveSec = 0,
+    publishedMessages = 0,
+    deliveredMessages = 0,
+  } = client
+  const { mayAdminister } = usePermissions('#')
+  return (
+    <>
+      <Facts
+        facts={[
+          ['Connected at', <Moment key="since" at={connectedAt} />],
+          ...(user === undefined ? [] : [['User', user] as const]),
+          ['Protocol', protocolText(client)],
+          ['Address', remote],
+          ['Keep-alive', spanText(keepAliveSec)],
+          ['Will', willOf(client)],
+          ['Published', messagesText(publishedMessages)],
+          ['Delivered to it', messagesText(deliveredMessages)],
+        ]}
+      />
+      {(mayAdminister || (user !== undefined && user === signedInUser())) && (
+        <div class="buttons">
+          <Change
+            label="Disconnect"
+            operation="disconnectClient"
+            input={{ clientId, user }}
+            question={`Disconnect ${clientId}? ${will === null ? '' : 'This triggers its will. '}It may connect again.`}
+            done={() => `${clientId} was disconnected.`}
+            onDone={onEnded}
+          />
+        </div>
+      )}
+    </>
+  )
+}
+
+function willOf({ will }: ClientInfo): JSX.Element | string {
+  if (will === undefined) return 'you have no permission to see it'
+  if (will === null) return 'none'
+  const { topic, qos, retain, delaySec, encoding, length } = will
+  return (
+    <>
+      <code>{`${valueText(will)}${length === undefined ? '' : '…'}`}</code>
+      {encoding === 'base64' && ' (base64)'} to <a href={pageUrl('topics', topic)}>{topic}</a>, QoS {qos}
+      {retain && ', retained'}
+      {delaySec > 0 && `, after ${spanText(delaySec)}`}
+    </>
+  )
+}

@@ -1,0 +1,50 @@
+import type { ClientOwner } from '@gomq/api/internal'
+import { Fragment, type JSX } from 'preact'
+import { call } from '../broker.js'
+import { usePolled } from '../poll.js'
+import { countText, pageUrl } from '../words.js'
+
+/** Each answer visits all subscriptions of the broker. */
+const INTERVAL_MS = 5000
+
+/** How many clients are connected, and which ones keep dropping or are stuck. Nothing if the user sees none. */
+export function ClientsLine(): JSX.Element | null {
+  const { answer, isOld } = usePolled(call('getClientSummary', {}), INTERVAL_MS)
+  if (answer === undefined || isOld || answer.connected + answer.droppingCount === 0) return null
+  const { connected, dropping, droppingCount, stuck, stuckCount } = answer
+  return (
+    <p class="sub">
+      <a href={pageUrl('clients')}>
+        {connected === 1 ? '1 client is' : `${countText(connected)} clients are`} connected
+      </a>
+      <Named
+        label={droppingCount === 1 ? 'Keeps dropping' : 'Keep dropping'}
+        clients={dropping}
+        count={droppingCount}
+      />
+      <Named label="Stuck" clients={stuck} count={stuckCount} />
+    </p>
+  )
+}
+
+function Named(props: {
+  readonly label: string
+  readonly clients: readonly ClientOwner[]
+  readonly count: number
+}): JSX.Element | null {
+  const { label, clients, count } = props
+  if (count === 0) return null
+  return (
+    <>
+      {' · '}
+      <span class="warn">{label}:</span>
+      {clients.map(({ clientId, user }, at) => (
+        <Fragment key={`${clientId} ${user}`}>
+          {at === 0 ? ' ' : ', '}
+          <a href={pageUrl('clients', clientId)}>{clientId}</a>
+        </Fragment>
+      ))}
+      {count > clients.length && ` and ${countText(count - clients.length)} more`}
+    </>
+  )
+}

@@ -1,0 +1,25 @@
+import { Fragment, type JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { Field } from '../fields.js'
+import { Heading } from '../parts.js'
+import { useDebounced } from '../use-debounced.js'
+import { ClientHistory, Connections, KeptState } from './client-lists.js'
+
+/** All clients, connected or absent, with a filter. */
+export function ClientsPage(): JSX.Element {
+  const [typed, setTyped] = useState('')
+  const contains = useDebounced(typed.trim()) || undefined
+  return (
+    <>
+      <Heading title="Clients" />
+      <div class="fields">
+        <Field label="Filter clients" value={typed} placeholder="id, user or address" onText={setTyped} />
+      </div>
+      <Fragment key={contains}>
+        <ClientHistory contains={contains} />
+        <Connections contains={contains} />
+        <KeptState contains={contains} />
+      </Fragment>
+    </>
+  )
+}
