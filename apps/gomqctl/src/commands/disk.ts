@@ -34,11 +34,7 @@ const COLUMNS: Columns<DiskShare> = [
 ]
 
 /** On a terminal the commands follow the table, because a command that is wrapped in a cell cannot be pasted. */
-const SCREEN_COLUMNS: Columns<DiskShare> = [
-  COLUMNS[0]!,
-  ['IN', ({ topic, topics }) => `${placeText(topic)}${topics > 1 ? ` and ${topics - 1} more` : ''}`],
-  ['KEPT BY', keeperText],
-]
+const SCREEN_COLUMNS: Columns<DiskShare> = [COLUMNS[0]!, ['IN', topicsText], ['KEPT BY', keeperText]]
 
 /** Adds `disk`. */
 export function addDisk(program: Command): void {
@@ -54,11 +50,12 @@ Examples:
 
 A topic has one line for each reason why its messages are kept. The commands that it names
 only show what would be removed, where they can; 'jobs remove' removes at once.
+On a terminal, many small topics with one prefix share a line.
 `,
     action: async ({ call, globals, reporter }, { top, sum }: { top?: number; sum?: boolean }) => {
-      const usage = await call({ top })
+      const { prefixes, ...usage } = await call({ top })
       if (globals.json) return print(`${JSON.stringify(usage)}\n`)
-      const shares = sum ? usage.keepers : usage.topics
+      const shares = sum ? usage.keepers : (process.stdout.isTTY && prefixes) || usage.topics
       if (shares.length > 0)
         await print(`${process.stdout.isTTY ? screenText(shares) : pageText(COLUMNS, shares, false)}\n`)
       const parts = [
@@ -87,6 +84,11 @@ function screenText(shares: readonly DiskShare[]): string {
   )
 }
 
+function topicsText({ topic, topics, prefix }: DiskShare): string {
+  if (prefix !== undefined) return `${prefix}# (${topics} topics)`
+  return `${placeText(topic)}${topics > 1 ? ` and ${topics - 1} more` : ''}`
+}
+
 function keeperText({ keeper, name, topic }: DiskShare): string {
   const text = KEEPERS[keeper] ?? keeper
   if (queueBehind(topic) === undefined) return name ? `${text}: ${placeText(name)}` : text
@@ -103,6 +105,8 @@ function remedyOf({ keeper, name, clientId, topic }: DiskShare, isTable: boolean
   if (keeper === 'noPolicy') return `gomqctl policy set ${shellWord(name ?? topic)} --max-age 7d --dry-run`
   if (name === null) return 'ask an administrator'
   if (keeper === 'policy') return `lower the limits: gomqctl policy get ${shellWord(name)}`
+  if (queueOf(name) !== undefined)
+    return `gomqctl jobs list ${ownerOption(name)}${keeper === 'deadLetters' ? ' --state dead' : ''}`
   if (keeper === 'deadLetters') return `gomqctl groups discard ${shellWord(name)} --dry-run`
   if (keeper !== 'subscription') return `gomqctl groups purge ${shellWord(name)} --dry-run`
   return `gomqctl subscriptions delete ${shellWord(clientId ?? '')} ${shellWord(name)}`

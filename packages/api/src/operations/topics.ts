@@ -152,6 +152,8 @@ export interface DiskShare {
   /** Number of topics. */
   readonly topics: number
   readonly bytes: number
+  /** For a sum in `prefixes`: what its topics begin with. */
+  readonly prefix?: string
 }
 
 /** What fills the disk, as far as you may see its topics. */
@@ -175,6 +177,8 @@ export interface DiskUsage {
   readonly keepers: readonly DiskShare[]
   /** The largest shares of single topics. */
   readonly topics: readonly DiskShare[]
+  /** Like `topics`, but many small topics with one prefix are summed. */
+  readonly prefixes?: readonly DiskShare[]
 }
 
 const SHARE = object<DiskShare>({
@@ -203,6 +207,7 @@ const SHARE = object<DiskShare>({
   topic: string('The topic; of several, the one with the most bytes.'),
   topics: count('Number of topics.'),
   bytes: count('Bytes on the disk.'),
+  prefix: optional(string('For a sum in `prefixes`: what its topics begin with.')),
 })
 
 type DiskInput = { readonly top?: number | undefined }
@@ -228,6 +233,7 @@ export const getDiskUsage: Operation<DiskInput, DiskUsage, Defaulted<DiskInput, 
       ),
       keepers: list(SHARE, 'The largest shares, summed over their topics.'),
       topics: list(SHARE, 'The largest shares of single topics.'),
+      prefixes: optional(list(SHARE, 'Like `topics`, but many small topics with one prefix are summed.')),
     }),
   },
 }

@@ -1,7 +1,9 @@
 import { DELAYED_PREFIX, type RetentionPolicy } from '@gomq/protocol'
 import { isOfQueue, laneOf, queueTopics, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import { TopicTrie } from '../../delivery/topic-trie.js'
 import type { CommittedState } from '../committed-state.js'
+import { OffsetNumbers } from '../offset-numbers.js'
 import { partsOfSessionKey } from '../sessions/session-key.js'
 
 /** A group or a durable subscription. */
@@ -38,6 +40,10 @@ export interface TopicKeeping {
   readonly slowest: Reader | undefined
 }
 
+type Kept = readonly [keeper: Keeper, messages: number]
+
+const OFFSETS_PER_STEP = 1024
+
 /** The keeper of messages that no reader gets any more, and that wait for the cleaner. */
 export const REMOVED: Keeper = { kind: 'removed' }
 const RETAINED: Keeper = { kind: 'retained' }
@@ -63,32 +69,55 @@ export function* readersOf({ groups, durables }: CommittedState): Generator<Read
   }
 }
 
-/** Tells for one walk over the log why each batch is kept. It is for people: the cleaner has its own rules. */
+/** Tells for one walk over the log why each batch is kept. It must know each kind of pin in `pinnedOffsetsOf`. */
 export class RetentionReasons {
   readonly #state: CommittedState
   readonly #slowestByFilter = new Map<string, Reader>()
   readonly #filters = new TopicTrie<string>()
   readonly #byName = new Map<string, Keeper>()
-  /** The failed messages of each group that has some. The list that has matched last comes first. */
-  readonly #failed: { readonly keeper: Keeper; readonly offsets: { countIn(from: number, to: number): number } }[] = []
+  /** The failed messages of each group. The list that has matched last comes first. */
+  readonly #failed: { readonly keeper: Keeper; readonly offsets: OffsetNumbers }[] = []
+  /** The dead letters and the messages in work of all groups, each with the index of its keeper in `#holders`. */
+  readonly #held = new OffsetNumbers()
+  readonly #holders: Keeper[] = []
 
   constructor(state: CommittedState) {
     this.#state = state
   }
 
-  /** Must be run to its end first. Yields after each reader, so that the caller can let other work run. */
+  /** Must be run to its end first. Yields often, so that the caller can let other work run. */
   *learnReaders(): Generator<void> {
     for (const reader of readersOf(this.#state)) {
-      const { kind, name, filters, position } = reader
+      const { kind, filters, position } = reader
       for (const filter of filters) {
         const known = this.#slowestByFilter.get(filter)
         if (known === undefined) this.#filters.add(filter, filter)
         if (known === undefined || position < known.position) this.#slowestByFilter.set(filter, reader)
       }
-      const group = kind === 'group' ? this.#state.groups.get(name) : undefined
-      if (group?.dead.size) this.#failed.push({ keeper: { kind: 'deadLetters', name, filters }, offsets: group.dead })
-      if (group?.waiting.size) this.#failed.push({ keeper: { kind: 'retries', name, filters }, offsets: group.waiting })
+      if (kind === 'group') yield* this.#learnGroup(reader)
       yield
+    }
+  }
+
+  *#learnGroup(reader: Reader): Generator<void> {
+    const { name, filters } = reader
+    const { dead, waiting, open } = this.#state.groups.get(name)!
+    const deadLetters: Keeper = { kind: 'deadLetters', name, filters }
+    this.#byName.set(`group ${name}`, reader)
+    this.#failed.push(
+      { keeper: deadLetters, offsets: dead },
+      { keeper: { kind: 'retries', name, filters }, offsets: waiting },
+    )
+    yield* this.#hold(reader, offsetsOf(open.toArray()))
+    yield* this.#hold(deadLetters, dead.values())
+  }
+
+  *#hold(keeper: Keeper, offsets: Iterable<number>): Generator<void> {
+    const index = this.#holders.push(keeper) - 1
+    let count = 0
+    for (const offset of offsets) {
+      this.#held.set(offset, index)
+      if (++count % OFFSETS_PER_STEP === 0) yield
     }
   }
 
@@ -96,7 +125,7 @@ export class RetentionReasons {
   ofTopic(topic: string): TopicKeeping {
     if (topic.startsWith(DELAYED_PREFIX)) return OF_DELAYED
     if (topic.startsWith(RESULTS_PREFIX)) return OF_RESULTS
-    if (isOfQueue(topic)) return { ...OF_DELAYED, keeper: this.#ofQueue(laneOf(topic)) }
+    if (isOfQueue(topic)) return { ...OF_DELAYED, keeper: this.#ofGroup(laneOf(topic)) }
     const { policies, retained } = this.#state
     const entry = policies.for(topic)
     const slash = topic.indexOf('/')
@@ -111,41 +140,66 @@ export class RetentionReasons {
   }
 
   /** Who keeps the batch with the offsets in [from, to), and at most how many of its messages. */
-  ofBatch(topic: TopicKeeping, from: number, to: number): readonly [keeper: Keeper, messages: number] {
+  ofBatch(topic: TopicKeeping, from: number, to: number): Kept {
     const { floor, deletedBefore, retainedOffset = -1, keeper, slowest } = topic
     const left = to - from - this.#state.erasures.countIn(from, to)
     if (left === 0) return [REMOVED, 0]
     if (to > floor) return [slowest !== undefined && slowest.position < to ? slowest : keeper, left]
     if (to <= deletedBefore) return [REMOVED, 0]
     if (from <= retainedOffset && retainedOffset < to) return [RETAINED, 1]
-    if (keeper.kind === 'group') {
-      const kept = this.#jobsIn(keeper.name, from, to) || this.#state.pins.countIn(from, to)
-      return [kept === 0 ? REMOVED : keeper, kept]
-    }
-    const pinned = (keeper === DELAYED ? this.#state.delays : this.#state.pins).countIn(from, to)
-    if (pinned === 0) return [REMOVED, 0]
-    return [keeper === DELAYED ? DELAYED : this.#pinnerOf(from, to), pinned]
+    const delayed = keeper === DELAYED ? this.#state.delays.countIn(from, to) : 0
+    if (delayed > 0) return [DELAYED, delayed]
+    if (keeper.kind !== 'group')
+      return this.#failedIn(from, to) ?? this.#heldIn(from, to) ?? this.#jobsIn(from, to) ?? [REMOVED, 0]
+    const kept = this.#jobsIn(from, to) ?? this.#failedIn(from, to) ?? this.#heldIn(from, to)
+    return kept === undefined ? [REMOVED, 0] : [keeper, kept[1]]
   }
 
-  #jobsIn(group: string, from: number, to: number): number {
-    let count = 0
-    for (let offset = from; offset < to; offset++) if (this.#state.jobs.ofMessage(group, offset) !== undefined) count++
-    return count
-  }
-
-  #ofQueue(name: string): Keeper {
-    let keeper = this.#byName.get(name)
-    if (keeper === undefined)
-      this.#byName.set(name, (keeper = { kind: 'group', name, filters: queueTopics(name).filters, position: 0 }))
-    return keeper
-  }
-
-  #pinnerOf(from: number, to: number): Keeper {
-    const failed = this.#failed
-    const at = failed.findIndex(({ offsets }) => offsets.countIn(from, to) > 0)
-    if (at < 0) return REMOVED
+  #failedIn(from: number, to: number): Kept | undefined {
+    const [failed, count] = [this.#failed, this.#state.pins.countIn(from, to)]
+    const at = count === 0 ? -1 : failed.findIndex(({ offsets }) => offsets.countIn(from, to) > 0)
+    if (at < 0) return undefined
     if (at > 0) failed.unshift(...failed.splice(at, 1))
-    return failed[0]!.keeper
+    return [failed[0]!.keeper, count]
+  }
+
+  #heldIn(from: number, to: number): Kept | undefined {
+    const offsets = this.#held.keysIn(from, to)
+    return offsets.length === 0 ? undefined : [this.#holders[this.#held.get(offsets[0]!)!]!, offsets.length]
+  }
+
+  #jobsIn(from: number, to: number): Kept | undefined {
+    if (this.#state.jobs.pinnedCount === 0) return undefined
+    const groups: string[] = []
+    for (let offset = from; offset < to; offset++) {
+      const group = this.#groupOfJobAt(offset)
+      if (group !== undefined) groups.push(group)
+    }
+    return groups.length === 0 ? undefined : [this.#ofGroup(groups[0]!), groups.length]
+  }
+
+  /** The group of the job that pins a message: an open job, any job of a queue, or one whose update it is. */
+  #groupOfJobAt(offset: number): string | undefined {
+    const { jobs } = this.#state
+    const updated = jobs.updates.owners.get(offset)
+    const job = jobs.get(updated ?? jobs.keyAt(offset))
+    if (job === undefined) return undefined
+    const { group } = job.kind
+    const isPinned = isOfQueue(group) ? job.offset === offset : jobs.ofGroup(group)?.open.has(offset)
+    return isPinned || updated !== undefined ? group : undefined
+  }
+
+  /** Jobs may name a group that does not exist yet. Its topics are unknown, unless it is a queue. */
+  #ofGroup(name: string): Keeper {
+    const key = `group ${name}`
+    if (!this.#byName.has(key))
+      this.#byName.set(key, {
+        kind: 'group',
+        name,
+        filters: isOfQueue(name) ? queueTopics(name).filters : ['#'],
+        position: 0,
+      })
+    return this.#byName.get(key)!
   }
 
   #slowestOf(topic: string): Reader | undefined {

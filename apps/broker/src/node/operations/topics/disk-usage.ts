@@ -5,21 +5,15 @@ import { statsOf } from '../../../measuring/stats.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
+import { PrefixSums, rank, type Share } from './disk-shares.js'
 import { type Census, type Censuses, publishedTopicOf } from './topic-census.js'
-
-interface Share {
-  readonly keeper: Keeper
-  topic: string
-  topics: number
-  bytes: number
-}
 
 /** Says what fills the disk. */
 export function diskUsage(broker: Broker, censuses: Censuses): Handlers['getDiskUsage'] {
   return async ({ top }, { requester, hold }) => {
     const census = await censuses.recent()
     const { isComplete } = census
-    const { bytes, keepers, topics } = await new LongWork().finish(largestShares(census, top, requester))
+    const { bytes, keepers, topics, prefixes } = await new LongWork().finish(largestShares(census, top, requester))
     const usage = {
       countedAt: census.countedAtMs,
       isComplete,
@@ -29,6 +23,7 @@ export function diskUsage(broker: Broker, censuses: Censuses): Handlers['getDisk
       lastsSec: (requester.isMonitor ? statsOf(broker).diskLastsSec : null) ?? null,
       keepers: keepers.map((share) => shareJson(share, requester)),
       topics: topics.map((share) => shareJson(share, requester)),
+      prefixes: prefixes.map((share) => shareJson(share, requester)),
     }
     hold(JSON.stringify(usage).length)
     return usage
@@ -39,7 +34,8 @@ export function diskUsage(broker: Broker, censuses: Censuses): Handlers['getDisk
 function* largestShares(census: Census, top: number, requester: Requester) {
   const { isAdministrator } = requester
   const sums = new Map<Keeper, Share & { topicBytes: number }>()
-  const [keepers, topics]: [Share[], Share[]] = [[], []]
+  const byPrefix = new PrefixSums()
+  const [keepers, topics, prefixes]: [Share[], Share[], Share[]] = [[], [], []]
   let [total, step] = [0, 0]
   for (const [stored, { shares }] of census.topics) {
     if (++step % 64 === 0) yield
@@ -47,7 +43,9 @@ function* largestShares(census: Census, top: number, requester: Requester) {
     if (!isAdministrator && !requester.maySee(topic)) continue
     for (const { keeper, bytes } of shares) {
       total += bytes
-      rank(topics, { keeper, topic, topics: 1, bytes }, top)
+      const share = { keeper, topic, topics: 1, bytes }
+      rank(topics, share, top)
+      if (!byPrefix.add(share)) rank(prefixes, share, top)
       const sum = sums.get(keeper) ?? { keeper, topic, topics: 0, bytes: 0, topicBytes: 0 }
       sums.set(keeper, sum)
       sum.topics++
@@ -59,16 +57,14 @@ function* largestShares(census: Census, top: number, requester: Requester) {
     if (++step % 64 === 0) yield
     rank(keepers, sum, top)
   }
-  return { bytes: total, keepers, topics }
+  for (const share of byPrefix.shares()) {
+    if (++step % 64 === 0) yield
+    rank(prefixes, share, top)
+  }
+  return { bytes: total, keepers, topics, prefixes }
 }
 
-/** Puts a share into the list of the `top` largest, if it is one of them. */
-function rank(largest: Share[], share: Share, top: number): void {
-  largest.splice(largest.findLastIndex(({ bytes }) => bytes >= share.bytes) + 1, 0, share)
-  if (largest.length > top) largest.pop()
-}
-
-function shareJson({ keeper, topic, topics, bytes }: Share, requester: Requester): DiskShare {
+function shareJson({ keeper, topic, topics, bytes, prefix }: Share, requester: Requester): DiskShare {
   const name = visibleName(keeper, requester)
   const owner = name !== null && keeper.kind === 'subscription' ? keeper.owner : undefined
   return {
@@ -79,6 +75,7 @@ function shareJson({ keeper, topic, topics, bytes }: Share, requester: Requester
     topic,
     topics,
     bytes,
+    ...(prefix !== undefined && { prefix }),
   }
 }
 

@@ -110,6 +110,34 @@ test('retention leaves dead letters, retries and the retained message, each with
   expect((await levelsOf(broker)).map(({ own }) => own?.messages)).toEqual([undefined, 2, 1])
 })
 
+test('the copy of a dead message, a message in work and an open job are kept below the floor', async () => {
+  const broker = await startBroker(['--clean-interval-ms', '100'])
+  const worker = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['a/+'], ackTimeoutMs: 600_000 }, 'worker')
+  for (const topic of ['a/held', 'a/dead']) await publish(broker, { topic, body: 'x' })
+  await worker.settle((await worker.take(2)).slice(1), 'dead', 'bad')
+  await put(broker, '/v1/groups', { name: 'idle', filters: ['b'] })
+  await call(broker, 'POST', '/v1/jobs', { group: 'idle', topic: 'b', body: 'x' })
+  for (const filter of ['a/#', 'b', 'dead/#']) await put(broker, '/v1/policies', { filter, maxAgeMs: 1 })
+  await expect
+    .poll(async () =>
+      (await diskOf(broker)).topics.map(({ topic, keeper, name }) => `${topic} ${keeper} ${name}`).sort(),
+    )
+    .toEqual(['a/dead deadLetters g', 'a/held group g', 'b group idle', 'dead/g deadLetters g'])
+})
+
+test('many small topics are summed by their prefix, without a large one among them', async () => {
+  const broker = await startBroker()
+  for (let i = 0; i < 8; i++) await publish(broker, { topic: `site/cams/${i}/frame`, body: 'x'.repeat(1000) })
+  const sizes = { 'site/cams/all': 5000, orders: 4000, 'logs/a': 3000, 'logs/b': 10 }
+  for (const [topic, size] of Object.entries(sizes)) await publish(broker, { topic, body: 'x'.repeat(size) })
+  const { prefixes, bytes } = await diskOf(broker)
+  expect(prefixes).toMatchObject([
+    { prefix: 'site/cams/', topics: 8 },
+    ...Object.keys(sizes).map((topic) => ({ topic, topics: 1 })),
+  ])
+  expect(prefixes!.reduce((sum, share) => sum + share.bytes, 0)).toBe(bytes)
+})
+
 test('the numbers of a log with several segments are the same after a restart', async () => {
   const [args, directory] = [['--segment-bytes', '1MiB'], await temporaryDirectory()]
   const first = await startBroker(args, directory)
