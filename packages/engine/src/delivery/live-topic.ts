@@ -13,17 +13,26 @@ import { LIVE_PUBLISHERS_MAX, LIVE_RECORD_BYTES_MAX } from '../limits.js'
 const MINUTE_MS = 60_000
 const NO_BYTES = new Uint8Array(0)
 
+/** A session key, and when its client last published to the topic, ms since 1970. */
+interface Publisher {
+  readonly key: string
+  readonly lastMs: number
+}
+
 /** What the leader remembers of a recently used topic. It decodes no record, and keeps no reference to a batch. */
 export class LiveTopic {
   readonly topic: string
-  /** The last publishers by their session keys, the most recent first. Times are in ms since 1970. */
-  readonly publishers: { key: string; lastMs: number }[]
+  /** When the last message came, ms since 1970. */
+  lastMs: number
   /** Number of messages since the topic entered the table. */
   messages = 0
   /** Offset of the last message; `NO_OFFSET`: it is not stored. */
   offset: number = NO_OFFSET
   /** Whether the topic was used again since the table last considered replacing it. */
   isReused = false
+  /** Kept apart from the earlier ones, which saves most publishes some cache misses. */
+  #publisher: string
+  #earlier: readonly Publisher[] = []
   #head = NO_BYTES
   /** Size of the whole last record; 0: it is compressed. */
   #recordBytes = 0
@@ -35,13 +44,14 @@ export class LiveTopic {
 
   constructor(topic: string, batch: Uint8Array, publisher: string, nowMs: number) {
     this.topic = topic
-    this.publishers = [{ key: publisher, lastMs: nowMs }]
+    this.lastMs = nowMs
+    this.#publisher = publisher
     this.handlePublished(batch, publisher, nowMs)
   }
 
-  /** When the last message came, ms since 1970. */
-  get lastMs(): number {
-    return this.publishers[0]!.lastMs
+  /** The last publishers, the most recent first. */
+  get publishers(): Publisher[] {
+    return [{ key: this.#publisher, lastMs: this.lastMs }, ...this.#earlier]
   }
 
   /** Messages in the last 60 seconds, estimated from the counts of two whole minutes. */
@@ -65,7 +75,8 @@ export class LiveTopic {
     this.offset = baseOffset === NO_OFFSET ? NO_OFFSET : baseOffset + count - 1
     this.#ttlMs = ttlMsOf(batch)
     this.#count(count, nowMs)
-    this.#putFirst(publisher, nowMs)
+    if (publisher !== this.#publisher) this.#changePublisher(publisher)
+    this.lastMs = nowMs
     if (compressionOf(batch) === Compression.NONE) this.#copyLast(batch, count)
     else this.#recordBytes = 0
   }
@@ -81,16 +92,11 @@ export class LiveTopic {
     this.messages += count
   }
 
-  /** Reuses the entries, because many publishers may take turns. */
-  #putFirst(key: string, nowMs: number): void {
-    const { publishers } = this
-    let at = 0
-    while (at < publishers.length && at < LIVE_PUBLISHERS_MAX - 1 && publishers[at]!.key !== key) at++
-    const entry = publishers[at] ?? { key, lastMs: nowMs }
-    for (; at > 0; at--) publishers[at] = publishers[at - 1]!
-    entry.key = key
-    entry.lastMs = nowMs
-    publishers[0] = entry
+  #changePublisher(next: string): void {
+    const earlier = [{ key: this.#publisher, lastMs: this.lastMs }]
+    for (const one of this.#earlier) if (one.key !== next && earlier.length < LIVE_PUBLISHERS_MAX - 1) earlier.push(one)
+    this.#earlier = earlier
+    this.#publisher = next
   }
 
   #copyLast(batch: Uint8Array, count: number): void {

@@ -28,6 +28,18 @@ test('the last value is text, JSON or hex, until it expires', async () => {
   expect([live!.messages, live!.perMinute, live!.lastValue]).toEqual([4, 0, undefined])
 })
 
+test('a value that retention has removed is not shown', async () => {
+  const { send, publish, why, scheduler } = await liveScene()
+  await publish('a')
+  await send('PUT', '/v1/policies', { filter: 'a', maxAgeMs: '1s' })
+  const later = async () => {
+    scheduler.move(10_000)
+    const { live } = await why('a')
+    return [live?.messages, live?.lastValue]
+  }
+  await expect.poll(later).toEqual([1, undefined])
+})
+
 test('a delayed message counts when it is due', async () => {
   const { publish, why, scheduler } = await liveScene()
   await publish('a', { delayMs: 600_000 })
