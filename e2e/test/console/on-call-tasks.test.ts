@@ -297,6 +297,47 @@ test('on-call finds the subscriber with a misspelt filter, in a topic that store
   await expectAccessible(page)
 })
 
+test('on-call finds a sensor with a misspelt topic, its last value, and a hung clean session', async () => {
+  const [sensor, dashboard] = [await device('sensor-17'), await device('dashboard')]
+  await dashboard.subscribeAsync('shop/fridges/+/celsius', { qos: 1 })
+  dashboard.handleMessage = () => {}
+  await sensor.publishAsync('shop/fridges/fish/celcius', MARKUP)
+  await sensor.publishAsync('payroll/ann', 'not for on-call')
+  // The acknowledgement shows that the broker has handled the sensor's earlier messages.
+  await sensor.publishAsync('shop/fridges/fish/raw', Buffer.of(0xff, 1), { qos: 1 })
+  await mq.publishAll('shop/fridges/milk/celsius', ['4', '5', '6'])
+
+  const page = await openTopic('shop/fridges/fish/celsius')
+  await expect
+    .poll(() => rowsOf(page, 'Similar topics'))
+    .toEqual([expect.stringContaining(`fish/celcius the spelling differs client sensor-17 of ann ${MARKUP}`)])
+  await expect
+    .poll(() => rowsOf(page, 'Readers'))
+    .toContainEqual(expect.stringMatching(/^client dashboard of ann \S+ connected 0 3 /))
+  await expectAccessible(page)
+
+  await follow(page, 'client sensor-17 of ann')
+  await expect
+    .poll(() => rowsOf(page, 'Recently published to'))
+    .toEqual([expect.stringContaining(`celcius ${MARKUP}`), expect.stringContaining('raw 0xff01')])
+  await expectAccessible(page)
+
+  await follow(page, 'Topics')
+  await page.getByLabel('Jump to a topic').fill('shop/fridges/fish/c')
+  await expect
+    .poll(() => page.locator('.tree li').allTextContents())
+    .toEqual([expect.stringContaining(`celcius${MARKUP}not stored`)])
+  await see(page, 'begin anew with each leader')
+  await expectAccessible(page)
+
+  for (const line of [
+    'topics why shop/fridges/fish/celsius --live',
+    'topics tree shop/fridges/fish --live',
+    'clients topics sensor-17',
+  ])
+    expect(await asAnn(line)).toMatch(/fish\/celcius.*<img src=x>/)
+})
+
 test('on-call finds two devices that share an id', async () => {
   for (let i = 0; i < 3; i++) await device('scale')
   const page = await open('')

@@ -13,6 +13,7 @@ import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { CLIENT, LAG, OLDEST, TOPICS, UNACKED } from '../pages/columns.js'
 import { type Column, Moment, Paged, Table } from '../parts.js'
+import { LIVE_TOPIC_COLUMNS } from '../topics/topic-publishers.js'
 import { countText, groupText, groupUrl, momentText, spanText } from '../words.js'
 
 const PROTOCOLS: Readonly<Record<string, string>> = { mqtt: 'MQTT', websocket: 'MQTT/WebSocket' }
@@ -33,8 +34,8 @@ const REASONS: Readonly<Record<ClientEvent['reason'], string>> = {
   operator: 'by an operator',
 }
 
-/** Rows of the history on one page. More would push the connected clients out of sight. */
-const HISTORY_ROWS = 10
+/** Rows of the history or of topics on one page. More would push the next list out of sight. */
+const SHORT_LIST_ROWS = 10
 
 const USER: Column<{ readonly user?: string }> = { head: 'User', cell: ({ user }) => user ?? '–' }
 const PEER_COLUMNS: readonly Column<ClientInfo | ClientEvent>[] = [
@@ -115,7 +116,7 @@ export function ClientHistory(filter: ClientFilter): JSX.Element {
     <Section
       title="Recent disconnects and refusals"
       list="listClientHistory"
-      input={{ ...filter, limit: HISTORY_ROWS }}
+      input={{ ...filter, limit: SHORT_LIST_ROWS }}
       keyOf={({ clientId, user, kind, reason, code, remote, firstAt }) =>
         [clientId || remote, user, kind, reason, code, firstAt].join()
       }
@@ -142,6 +143,18 @@ export function Connections(filter: ClientFilter): JSX.Element {
 /** What a connected client reads. */
 export function OpenSubscriptions({ clientId }: { readonly clientId: string }): JSX.Element {
   return <Section title="Subscriptions" list="listClientSubscriptions" input={{ clientId }} columns={OPEN_COLUMNS} />
+}
+
+/** The live topics to which a client has published. */
+export function PublishedTopics({ clientId }: { readonly clientId: string }): JSX.Element {
+  return (
+    <Section
+      title="Recently published to"
+      list="listClientTopics"
+      input={{ clientId, limit: SHORT_LIST_ROWS }}
+      columns={LIVE_TOPIC_COLUMNS}
+    />
+  )
 }
 
 /** Durable subscriptions and sessions. */

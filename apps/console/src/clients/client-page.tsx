@@ -5,9 +5,9 @@ import { Change, Heading, Moment, Paged } from '../parts.js'
 import { usePermissions } from '../permissions.js'
 import { signedInUser } from '../session.js'
 import { messagesText, pageUrl, spanText, valueText } from '../words.js'
-import { ClientHistory, KeptState, OpenSubscriptions, protocolText } from './client-lists.js'
+import { ClientHistory, KeptState, OpenSubscriptions, PublishedTopics, protocolText } from './client-lists.js'
 
-/** The connection, subscriptions, history and session of one client id. Several users may have the id. */
+/** The connection, subscriptions, topics, history and session of one client id. Several users may have the id. */
 export function ClientPage({ clientId }: { readonly clientId: string }): JSX.Element {
   return (
     <>
@@ -22,6 +22,7 @@ export function ClientPage({ clientId }: { readonly clientId: string }): JSX.Ele
         }
       </Paged>
       <OpenSubscriptions clientId={clientId} />
+      <PublishedTopics clientId={clientId} />
       <ClientHistory clientId={clientId} />
       <KeptState clientId={clientId} />
     </>

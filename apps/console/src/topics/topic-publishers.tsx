@@ -12,7 +12,7 @@ import {
 import type { JSX } from 'preact'
 import { Facts } from '../messages/message-value.js'
 import { type Column, Moment, Table } from '../parts.js'
-import { AMOUNT_WORDS, pageUrl } from '../words.js'
+import { AMOUNT_WORDS, countText, pageUrl } from '../words.js'
 
 const LAST: Column<{ readonly lastAt: number }> = { head: 'Last message', cell: ({ lastAt }) => <Moment at={lastAt} /> }
 const VALUE: Column<LiveTopicInfo> = {
@@ -21,6 +21,15 @@ const VALUE: Column<LiveTopicInfo> = {
 }
 
 const PUBLISHER_COLUMNS: readonly Column<TopicPublisher>[] = [{ head: 'Publisher', cell: publisherLink }, LAST]
+
+/** The columns of a list of live topics. */
+export const LIVE_TOPIC_COLUMNS: readonly Column<LiveTopicInfo>[] = [
+  { head: 'Topic', cell: topicLink },
+  VALUE,
+  { head: 'Last publisher', cell: ({ publishers }) => publisherText(publishers[0]!) },
+  LAST,
+  { head: 'Rate of the topic', isNumber: true, cell: ({ perMinute }) => `${countText(perMinute)}/min` },
+]
 
 const NEAR_COLUMNS: readonly Column<NearTopic>[] = [
   { head: 'Similar topic', cell: topicLink },
