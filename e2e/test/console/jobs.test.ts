@@ -461,6 +461,7 @@ test('no queue of a narrow overview moves under the pointer when one gets into t
   await see(page, 'Throughput')
   const last = page.getByRole('link', { name: 'c', exact: true })
   await see(page, 'No alerts')
+  await see(page, /(client is|clients are) connected/)
   await last.hover()
   const place = await last.boundingBox()
   const tableTop = async () => (await page.getByRole('table', { name: 'Queues' }).boundingBox())!.y

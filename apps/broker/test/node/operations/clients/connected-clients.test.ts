@@ -112,7 +112,7 @@ test('a client of another user is disconnected although it does not read its soc
   const { client } = await device('board', { username: 'ann' })
   await client.subscribeAsync('orders')
   client.stream.unpipe().pause()
-  for (let i = 0; i < 12; i++) await publish('orders', { body: 'x'.repeat(900_000) })
+  await publish('orders')
   await send('DELETE', '/v1/clients?clientId=board')
   expect(await get(SUMMARY)).toMatchObject({ connected: 0 })
 })

@@ -110,19 +110,19 @@ test('retention leaves dead letters, retries and the retained message, each with
   expect((await levelsOf(broker)).map(({ own }) => own?.messages)).toEqual([undefined, 2, 1])
 })
 
-test('the copy of a dead message, a message in work and an open job are kept below the floor', async () => {
+test('the copy of a dead message, a message in work and a cancelled delayed job do not count as removed', async () => {
   const broker = await startBroker(['--clean-interval-ms', '100'])
   const worker = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['a/+'], ackTimeoutMs: 600_000 }, 'worker')
   for (const topic of ['a/held', 'a/dead']) await publish(broker, { topic, body: 'x' })
   await worker.settle((await worker.take(2)).slice(1), 'dead', 'bad')
-  await put(broker, '/v1/groups', { name: 'idle', filters: ['b'] })
-  await call(broker, 'POST', '/v1/jobs', { group: 'idle', topic: 'b', body: 'x' })
-  for (const filter of ['a/#', 'b', 'dead/#']) await put(broker, '/v1/policies', { filter, maxAgeMs: 1 })
+  const { json: job } = await call(broker, 'POST', '/v1/jobs', { queue: 'q', body: 'x', delayMs: 3_600_000 })
+  await call(broker, 'DELETE', `/v1/jobs?id=${job['id']}`)
+  for (const filter of ['a/#', 'dead/#']) await put(broker, '/v1/policies', { filter, maxAgeMs: 1 })
   await expect
     .poll(async () =>
       (await diskOf(broker)).topics.map(({ topic, keeper, name }) => `${topic} ${keeper} ${name}`).sort(),
     )
-    .toEqual(['a/dead deadLetters g', 'a/held group g', 'b group idle', 'dead/g deadLetters g'])
+    .toEqual(['$queues/q group $queues/q', 'a/dead deadLetters g', 'a/held group g', 'dead/g deadLetters g'])
 })
 
 test('many small topics are summed by their prefix, without a large one among them', async () => {
