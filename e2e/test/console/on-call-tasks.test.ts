@@ -248,7 +248,13 @@ test('a user with fewer rights is offered only what these allow', async () => {
 })
 
 function device(clientId: string) {
-  return connectMqtt(broker.mqttUrl, { clientId, username: 'ann', password: passwords.ann, reconnectPeriod: 0 })
+  return connectMqtt(broker.mqttUrl, {
+    clientId,
+    username: 'ann',
+    password: passwords.ann,
+    reconnectPeriod: 0,
+    keepalive: 0,
+  })
 }
 
 async function openTopic(topic: string): Promise<Page> {

@@ -47,7 +47,7 @@ async function* levelPages(
     yield* pagesOf(globals, 'listTopicLevels', { under, numbers: true, ...(live && { live }) })
   } catch (error) {
     // An older broker refuses `live`.
-    if (!live || GomqError.from(error).code !== 'INVALID_ARGUMENT') throw error
+    if (!live || GomqError.from(error).code !== 'UNSUPPORTED_FEATURE') throw error
     yield* levelPages(globals, under, false)
   }
 }
