@@ -1,4 +1,4 @@
-import type { Health, Trouble, Troubles } from '@gomq/api/internal'
+import type { ClientSummary, Health, Trouble, Troubles } from '@gomq/api/internal'
 import { countText, namesText, sentenceOf } from './words.js'
 
 /** What the overview knows from one request. */
@@ -9,7 +9,12 @@ export interface Evidence<Answer> {
 }
 
 /** The first sentence of the overview. It says that all is well only if fresh answers of the broker say so. */
-export function headlineOf(health: Evidence<Health>, known: Evidence<Troubles>, queues: Evidence<unknown>): string {
+export function headlineOf(
+  health: Evidence<Health>,
+  known: Evidence<Troubles>,
+  queues: Evidence<unknown>,
+  clients?: Pick<ClientSummary, 'stuckCount' | 'droppingCount'>,
+): string {
   if (health.error !== undefined) return 'The broker does not answer.'
   if (health.answer === undefined || health.isOld) return 'Overview'
   if (health.answer.publishes === 'refused') return 'Publishes are refused.'
@@ -21,6 +26,7 @@ export function headlineOf(health: Evidence<Health>, known: Evidence<Troubles>, 
     // A queue is stuck for a while before it has an alert.
     if (queues.error !== undefined) return 'The state of the queues is not known.'
     if (queues.answer === undefined || queues.isOld) return 'Overview'
+    if (clients?.stuckCount || clients?.droppingCount) return 'No alerts, but some clients need attention.'
     return isLimited ? 'No alerts for what you have access to.' : 'All is well.'
   }
   const needy = bySubject(troubles).map(([first]) => first!)

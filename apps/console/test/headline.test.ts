@@ -44,3 +44,11 @@ test('subscriptions that are behind are counted, and not blamed on the broker', 
   const troubles = answer.troubles.map((one, at) => ({ ...one, subscription: { clientId: `c${at}`, name: 'n' } }))
   expect(headlineOf(HEALTH, { answer: { ...answer, troubles } }, {})).toBe('2 subscriptions need attention.')
 })
+
+test.each([
+  [0, 0, 'All is well.'],
+  [1, 0, 'No alerts, but some clients need attention.'],
+  [0, 1, 'No alerts, but some clients need attention.'],
+])('%i stuck and %i dropping clients: %s', (stuckCount, droppingCount, headline) => {
+  expect(headlineOf(HEALTH, NONE, { answer: [] }, { stuckCount, droppingCount })).toBe(headline)
+})

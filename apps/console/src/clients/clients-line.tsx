@@ -1,4 +1,4 @@
-import type { ClientOwner } from '@gomq/api/internal'
+import type { ClientOwner, ClientSummary } from '@gomq/api/internal'
 import { Fragment, type JSX } from 'preact'
 import { call } from '../broker.js'
 import { usePolled } from '../poll.js'
@@ -7,11 +7,16 @@ import { countText, pageUrl } from '../words.js'
 /** Each answer visits all subscriptions of the broker. */
 const INTERVAL_MS = 5000
 
-/** How many clients are connected, and which ones keep dropping or are stuck. Nothing if the user sees none. */
-export function ClientsLine(): JSX.Element | null {
+/** Undefined: the broker has given no fresh answer. */
+export function useClientSummary(): ClientSummary | undefined {
   const { answer, isOld } = usePolled(call('getClientSummary', {}), INTERVAL_MS)
-  if (answer === undefined || isOld || answer.connected + answer.droppingCount === 0) return null
-  const { connected, dropping, droppingCount, stuck, stuckCount } = answer
+  return isOld ? undefined : answer
+}
+
+/** How many clients are connected, and which ones keep dropping or are stuck. Nothing if the user sees none. */
+export function ClientsLine({ summary }: { readonly summary: ClientSummary | undefined }): JSX.Element | null {
+  if (summary === undefined || summary.connected + summary.droppingCount === 0) return null
+  const { connected, dropping, droppingCount, stuck, stuckCount } = summary
   return (
     <p class="sub">
       <a href={pageUrl('clients')}>

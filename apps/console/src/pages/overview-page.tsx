@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { call, HEALTH } from '../broker.js'
 import { OverviewCharts, useRecent } from '../charts/overview-charts.js'
-import { ClientsLine } from '../clients/clients-line.js'
+import { ClientsLine, useClientSummary } from '../clients/clients-line.js'
 import { GroupTable } from '../groups/group-table.js'
 import { headlineOf } from '../headline.js'
 import { Failure, Heading } from '../parts.js'
@@ -29,6 +29,7 @@ export function OverviewPage(): JSX.Element {
   const rows = useQueueRows(known.answer?.troubles)
   const queues = rows.answer ?? []
   const groups = usePolled(call('listGroups', { limit: 1000 }))
+  const clients = useClientSummary()
   const recent = useRecent('15m')
   const { publishes, diskLastsSec } = health.answer ?? {}
   const needs = known.answer && withHeldQueues(known.answer, queues)
@@ -38,7 +39,7 @@ export function OverviewPage(): JSX.Element {
   const [frozenPx, setFrozenPx] = useState<number>()
   return (
     <>
-      <Heading title="Overview">{headlineOf(health, { ...known, answer: needs }, rows)}</Heading>
+      <Heading title="Overview">{headlineOf(health, { ...known, answer: needs }, rows, clients)}</Heading>
       <Failure error={health.error ?? known.error ?? rows.error ?? groups.error} />
       <div
         ref={cards}
@@ -57,7 +58,7 @@ export function OverviewPage(): JSX.Element {
             )}
           </p>
         )}
-        <ClientsLine />
+        <ClientsLine summary={clients} />
         <ArchiveLine />
         <AlertCards troubles={needs?.troubles ?? []} />
       </div>
