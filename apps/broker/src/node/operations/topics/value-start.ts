@@ -2,6 +2,7 @@ import type { ValueStart } from '@gomq/api/internal'
 import { decodeRecord, GomqError } from '@gomq/protocol'
 import { valueStartIn } from '@gomq/protocol/internal'
 import { valueJson } from '../messages/message-json.js'
+import { jsonStartOf } from './json-start.js'
 
 const LENGTH_MAX = 200
 
@@ -16,9 +17,11 @@ export function valueStartOf(head: Uint8Array, isWhole: boolean): ValueStart | u
     const { start, bytes } = valueStartIn(head)
     const isCut = start.byteLength < bytes
     const text = textIn(start, isCut)
-    return text === undefined
-      ? shortened(Buffer.from(start).toString('hex'), 'hex', isCut)
-      : shortened(text, 'text', isCut)
+    if (text !== undefined) return shortened(text, 'text', isCut)
+    // The header with the content type is behind the value, so a long record has lost it.
+    const json = isWhole ? undefined : jsonStartOf(start)
+    if (json !== undefined) return shortened(json, 'json', true)
+    return shortened(Buffer.from(start).toString('hex'), 'hex', isCut)
   } catch (error) {
     if (error instanceof GomqError) return undefined
     throw error

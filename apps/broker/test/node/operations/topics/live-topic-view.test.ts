@@ -14,6 +14,7 @@ test('the last value is text, JSON or hex, until it expires', async () => {
   for (const [fields, text, encoding, isCut] of [
     [{ body: '€'.repeat(1000), key: 'key' }, '€'.repeat(167), 'text', true],
     [{ body: { celsius: 4 }, qos: 0 }, '{"celsius":4}', 'json', false],
+    [{ body: { a: 'x'.repeat(900) } }, '{"a":"'.padEnd(200, 'x'), 'json', true],
     [{ body: '/wA=', encoding: 'base64', dedupeId: 'd' }, 'ff00', 'hex', false],
     [{ body: '\u001b[', ttlMs: 600_000 }, '1b5b', 'hex', false],
   ] as const) {
@@ -25,7 +26,7 @@ test('the last value is text, JSON or hex, until it expires', async () => {
   }
   scheduler.move(600_000)
   const { live } = await why('a')
-  expect([live!.messages, live!.perMinute, live!.lastValue]).toEqual([4, 0, undefined])
+  expect([live!.messages, live!.perMinute, live!.lastValue]).toEqual([5, 0, undefined])
 })
 
 test('a value that retention has removed is not shown', async () => {
