@@ -1,4 +1,4 @@
-import { connect } from '@gomq/client'
+import { connect, Queue, Worker } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { afterEach, expect, test, vi } from 'vitest'
 import { queueWorld } from '../../support/clients/queue-world.js'
@@ -175,4 +175,9 @@ test('a queue that was deleted with its events off does not get them for an earl
   }
   await mq.queue('q').add(1)
   expect(JSON.stringify(await admin(mq).groups.get('$queues/q'))).not.toContain('"events":true')
+})
+
+test('the constructors of BullMQ say what to write instead', () => {
+  expect(() => Reflect.construct(Queue, ['emails'])).toThrow('.queue(name)')
+  expect(() => Reflect.construct(Worker, ['emails', () => {}])).toThrow('.work(handler)')
 })

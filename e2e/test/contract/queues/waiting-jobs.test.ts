@@ -130,3 +130,11 @@ test('a suspension that is never committed fails the attempt', async () => {
   queue.work((job) => void mq.transaction().suspend(job, { after: [] })).on('dead', () => {})
   await expect((await queue.add(1)).result()).rejects.toThrow('add .commit()')
 })
+
+test.for(['job', 'transaction'])('a checkpoint that is too large for %s.suspend is not tried again', async (caller) => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q', { maxAttempts: 2, retry: { delaysMs: [1] } })
+  const options = { after: [], checkpoint: 'x'.repeat(66_000) }
+  queue.work((own) => (caller === 'job' ? own.suspend(options) : mq.transaction().suspend(own, options).commit()))
+  await reaches(await queue.add(1), { state: 'dead', attempt: 1 })
+})

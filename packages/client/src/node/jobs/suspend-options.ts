@@ -1,4 +1,5 @@
 import { CHILD_FAILURE_RULES, type SuspensionTerms } from '@gomq/protocol/internal'
+import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { checkNames } from '../options/option-names.js'
 import { refuse } from '../options/option-rules.js'
 import type { Job, JobCommit } from './job.js'
@@ -16,11 +17,20 @@ export interface SuspendOptions<State = unknown> {
 }
 
 /**
- * Checks and encodes the options.
+ * Checks and encodes the options. A refusal counts as a refused save of the job.
  * @param commit  of the transaction that suspends the job
  * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, MESSAGE_TOO_LARGE, NO_SUCH_JOB
  */
-export function suspensionOf(options: SuspendOptions, commit?: JobCommit): SuspensionTerms {
+export function suspensionOf(job: object, options: SuspendOptions, commit?: JobCommit): SuspensionTerms {
+  try {
+    return termsOf(options, commit)
+  } catch (error) {
+    if (isPermanent(error)) markRefused(job, error)
+    throw error
+  }
+}
+
+function termsOf(options: SuspendOptions, commit: JobCommit | undefined): SuspensionTerms {
   const { after, checkpoint, onChildFailure } = checkNames('suspend', options, [
     'after',
     'checkpoint',

@@ -179,7 +179,7 @@ export class QueueJob<
    */
   suspend(options: SuspendOptions<State>): Promise<void> {
     const attempt = this[internal.attempt]
-    return attempt.unlessRefused(() => attempt.suspend(suspensionOf(options)))
+    return attempt.unlessRefused(() => attempt.suspend(suspensionOf(this, options)))
   }
 
   /**

@@ -110,6 +110,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
 
   /** @ignore */
   constructor(port: QueuePort, target: QueueTarget) {
+    if (typeof port === 'string') throw new TypeError('a client makes queues; write (await connect(url)).queue(name)')
     this.name = target.name
     this[internal.target] = target
     this.kinds = target.kinds

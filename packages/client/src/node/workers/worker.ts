@@ -138,6 +138,7 @@ export class Worker<T = unknown> {
     handler: WorkHandler<T> | HandlerFile | CheckedFile,
     hooks?: HookedDeliveries,
   ) {
+    if (typeof subscribe === 'string') throw new TypeError('a queue makes workers; write mq.queue(name).work(handler)')
     const { concurrency, timeoutMs, signal, batch, ...rest } = checkOptions(given, workerRules)
     const options = batch == null ? rest : { ...rest, prefetch: prefetchFor(batch, concurrency ?? 1, rest.prefetch) }
     const { handle, threads } = openHandler(handler, batch != null, hooks)
