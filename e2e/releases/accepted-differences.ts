@@ -818,6 +818,20 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['wrong', 'A majority must stay available.', 'An absent broker of this release no longer keeps the level'],
     ],
   ),
+  {
+    ground: 'added',
+    reason: 'The old test lists all methods of a job, which now has `write` and `suspend`.',
+    line: 'A program may still assign fields of these names.',
+    releases: ['0.9.0'],
+    shownBy: ['every call on a held job outlasts an outage that is longer than the timeout of requests'],
+  },
+  {
+    ground: 'words',
+    reason: 'The old test compares the text.',
+    line: 'The error for an invalid message says so if its payload is broken JSON',
+    releases: ['0.9.0'],
+    shownBy: ['a typed topic tries refused text as JSON, and a refused empty payload as null'],
+  },
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 
