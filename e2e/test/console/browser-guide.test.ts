@@ -90,6 +90,19 @@ test("the guide's page shows the exact output of a job across a reload, a retry 
   expect((await page.request.get(`${origin}/output?job=${id}`)).status()).toBe(404)
 })
 
+test("the guide's stream of output does not end for good when its server shuts down", async () => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const text = blocksOf(readPage('docs/guides/queues/output.md'))[0]!
+    .text.replace('(await connect(', '(globalThis.mq = await connect(')
+    .replace('for await (const item', 'setImmediate(() => mq.close())\n$&')
+  const { origin, serve } = await serverOf(text, broker)
+  await serve()
+  const { id } = await mq.queue('answers').add({ user: 'ann' }, { delayMs: 3_600_000 })
+  const answer = await fetch(`${origin}/output?job=${id}`, { headers: { cookie: 'session=demo' } })
+  expect([answer.status, await answer.text()]).toEqual([200, ''])
+})
+
 test("the guide's page follows only its user's job, across restarts of broker and server", async ({ skip }) => {
   skip(browserMissing !== undefined, browserMissing)
   await using broker = await BrokerProcess.start()
