@@ -782,5 +782,11 @@ export const LIVE_RECORD_BYTES_MAX = 512
 /** Number of publishers that are kept of a live topic. */
 export const LIVE_PUBLISHERS_MAX = 4
 
-/** Live topics that one publisher may replace in a second, so that its flood of new topics hides no other publisher. */
+/** Live topics that one publisher may replace in a second, so that a flood of new topics costs little. */
 export const LIVE_REPLACEMENTS_PER_SEC = 50
+
+/** A publisher that has added this share of the live topics spares those of smaller publishers. */
+export const LIVE_LARGE_SHARE = 0.1
+
+/** How long after its last message a live topic is spared. */
+export const LIVE_SPARED_MS = 3_600_000

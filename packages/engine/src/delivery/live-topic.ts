@@ -22,6 +22,8 @@ interface Publisher {
 /** What the leader remembers of a recently used topic. It decodes no record, and keeps no reference to a batch. */
 export class LiveTopic {
   readonly topic: string
+  /** The publisher of its first message. */
+  readonly addedBy: string
   /** When the last message came, ms since 1970. */
   lastMs: number
   /** Number of messages since the topic entered the table. */
@@ -44,6 +46,7 @@ export class LiveTopic {
 
   constructor(topic: string, batch: Uint8Array, publisher: string, nowMs: number) {
     this.topic = topic
+    this.addedBy = publisher
     this.lastMs = nowMs
     this.#publisher = publisher
     this.handlePublished(batch, publisher, nowMs)

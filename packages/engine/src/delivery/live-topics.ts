@@ -1,5 +1,11 @@
 import { isReplyTopic } from '@gomq/protocol'
-import { LIVE_REPLACEMENTS_PER_SEC, LIVE_TOPIC_LENGTH_MAX, LIVE_TOPICS_MAX } from '../limits.js'
+import {
+  LIVE_LARGE_SHARE,
+  LIVE_REPLACEMENTS_PER_SEC,
+  LIVE_SPARED_MS,
+  LIVE_TOPIC_LENGTH_MAX,
+  LIVE_TOPICS_MAX,
+} from '../limits.js'
 import { LiveTopic } from './live-topic.js'
 
 /**
@@ -7,13 +13,16 @@ import { LiveTopic } from './live-topic.js'
  * each leader. Private replies and the broker's own topics, which hold jobs and their output, are left out.
  *
  * In a full table, a new topic replaces one that was not used again (the CLOCK algorithm). Each publisher may replace
- * only a few topics a second. So a flood of new topics costs two lookups for each batch, and steady topics stay.
+ * only a few topics a second, so a flood of new topics costs two lookups for each batch. A publisher of many topics
+ * spares those of the small ones, so its flood hides no slow sensor.
  */
 export class LiveTopics {
   readonly #topicsMax: number
   readonly #byName = new Map<string, LiveTopic>()
   #ring: LiveTopic[] = []
   #hand = 0
+  /** Number of topics in the table by {@link LiveTopic.addedBy}. */
+  readonly #added = new Map<string, number>()
   /** Number of topics that each publisher has replaced in {@link #second}. */
   readonly #replaced = new Map<string, number>()
   #second = 0
@@ -46,13 +55,14 @@ export class LiveTopics {
     const isFull = this.#ring.length === this.#topicsMax
     if ((isFull && !this.#mayReplace(publisher, nowMs)) || isReplyTopic(topic)) return
     const added = new LiveTopic(topic, batch, publisher, nowMs)
-    this.#ring[isFull ? this.#evictFor(publisher) : this.#ring.length] = added
+    this.#ring[isFull ? this.#evictFor(publisher, nowMs) : this.#ring.length] = added
     this.#byName.set(topic, added)
+    this.#added.set(publisher, (this.#added.get(publisher) ?? 0) + 1)
   }
 
   /** Forgets topics with their values and publishers, until they are used again. */
   forget(isForgotten: (topic: string) => boolean): void {
-    for (const { topic } of this.#ring) if (isForgotten(topic)) this.#byName.delete(topic)
+    for (const live of this.#ring) if (isForgotten(live.topic)) this.#remove(live)
     if (this.#byName.size < this.#ring.length) this.#ring = this.#ring.filter(({ topic }) => this.#byName.has(topic))
   }
 
@@ -64,17 +74,30 @@ export class LiveTopics {
   }
 
   /** @returns the free place in the ring */
-  #evictFor(publisher: string): number {
+  #evictFor(publisher: string, nowMs: number): number {
     this.#replaced.set(publisher, (this.#replaced.get(publisher) ?? 0) + 1)
+    const spares = this.#isLarge(publisher)
     for (;;) {
       const place = this.#hand
       const candidate = this.#ring[place]!
       this.#hand = (place + 1) % this.#topicsMax
+      if (spares && !this.#isLarge(candidate.addedBy) && nowMs < candidate.lastMs + LIVE_SPARED_MS) continue
       if (!candidate.isReused) {
-        this.#byName.delete(candidate.topic)
+        this.#remove(candidate)
         return place
       }
       candidate.isReused = false
     }
+  }
+
+  #isLarge(publisher: string): boolean {
+    return (this.#added.get(publisher) ?? 0) >= LIVE_LARGE_SHARE * this.#topicsMax
+  }
+
+  #remove({ topic, addedBy }: LiveTopic): void {
+    this.#byName.delete(topic)
+    const left = this.#added.get(addedBy)! - 1
+    if (left === 0) this.#added.delete(addedBy)
+    else this.#added.set(addedBy, left)
   }
 }

@@ -72,6 +72,21 @@ test('a sensor enters a flooded table with its first message, and stays', () => 
   expect([table.names().length, table.get('steady')?.messages]).toEqual([200, 10])
 })
 
+test('a flood spares the topics of a small publisher for an hour, also if that was large before', () => {
+  const table = new LiveTopics(200)
+  const flood = (publisher: string, fromMs: number) => {
+    for (let nowMs = fromMs; nowMs < fromMs + 20_000; nowMs += 20) publish(table, `once/${nowMs}`, publisher, nowMs)
+  }
+  flood('sensor', 0)
+  flood('other', 20_000)
+  table.forget(() => true)
+  publish(table, 'quiet', 'sensor', 40_000)
+  flood('other', 40_000)
+  expect(table.names()).toContain('quiet')
+  flood('other', 3_640_000)
+  expect(table.names()).not.toContain('quiet')
+})
+
 test('the rate covers the last minute', () => {
   const table = new LiveTopics()
   for (let second = 0; second < 150; second++) publish(table, 'a', 'p', 1000 * second)
