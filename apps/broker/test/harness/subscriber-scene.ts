@@ -35,6 +35,8 @@ export async function subscriberScene(users: Record<string, object> = {}) {
     scheduler,
     send,
     get,
+    remove: async (path: string, user = 'root') =>
+      (await call(broker, 'DELETE', path, undefined, basic(user, PASSWORD))).json,
     publish: async (topic: string, more = {}) =>
       (await send('POST', '/pub', { topic, body: 'x', ...more }))['offset'] as number,
     metrics: async () => (await fetch(`http://127.0.0.1:${broker.http!.port}/metrics`, { headers: root })).text(),

@@ -60,7 +60,7 @@ export interface ClientInfo extends ClientOwner {
   readonly publishedMessages?: number
   /** Messages and jobs that were delivered to this connection. */
   readonly deliveredMessages?: number
-  /** Messages in flight in its subscriptions. */
+  /** Messages and jobs in flight. Missing: it has no subscription for which that is known. */
   readonly unacked?: number
   /** Set if a message has waited for the connected client for over five minutes. */
   readonly isStuck?: boolean
@@ -88,7 +88,9 @@ export const listClients: Listing<ClientFilter, ClientInfo> = {
         keepAliveSec: optional(count('The keep-alive that the broker applies.')),
         publishedMessages: optional(count('Messages and jobs that it has sent on this connection.')),
         deliveredMessages: optional(count('Messages and jobs that were delivered to this connection.')),
-        unacked: optional(count('Messages in flight in its subscriptions.')),
+        unacked: optional(
+          count('Messages and jobs in flight. Missing: it has no subscription for which that is known.'),
+        ),
         isStuck: IS_STUCK,
         will: optional(nullable(WILL)),
       }),

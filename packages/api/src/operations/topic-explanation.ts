@@ -46,7 +46,7 @@ export interface NearMatch extends ReaderName {
 
 /** A live topic whose name is almost the one that was asked for. */
 export interface NearTopic extends LiveTopicInfo {
-  /** `case`, `slash`, `typo` or `level`. Later releases may add some. */
+  /** `case`, `slash`, `space`, `typo` or `level`. Later releases may add some. */
   readonly reason: string
 }
 
@@ -106,7 +106,7 @@ const NEAR_MATCH = object<NearMatch>({
 
 const NEAR_TOPIC = object<NearTopic>({
   ...LIVE_TOPIC,
-  reason: string('`case`, `slash`, `typo` or `level`. Later releases may add some.'),
+  reason: string('`case`, `slash`, `space`, `typo` or `level`. Later releases may add some.'),
 })
 
 type Input = { readonly topic: string; readonly top?: number | undefined }

@@ -18,6 +18,7 @@ const REASONS: Readonly<Record<string, string>> = {
   wildcard: '* and > are plain characters, so use + and #',
   permission: 'its user may not subscribe to this topic',
   queue: 'a queue gets jobs, not published messages',
+  space: 'a space differs',
   typo: 'the spelling differs',
   level: 'it has one level more or less',
 }

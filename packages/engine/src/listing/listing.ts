@@ -225,10 +225,13 @@ export class Listing {
       for (const [id, { asked, qos, name }] of this.#context.connections.ofClient(sessionKey)?.subscriptions ?? [])
         yield { sessionKey, id, filters: asked, qos, name, group: null }
     for (const group of this.groupNames())
-      for (const { id, connection, heldCount, filters = this.filtersOf(group)! } of this.#coordinatorOf(group)
-        ?.members ?? [])
-        if (sessionKeys.has(connection.clientId))
-          yield { sessionKey: connection.clientId, id, filters, qos: null, name: null, group, heldCount }
+      for (const member of this.#coordinatorOf(group)?.members ?? []) {
+        const { id, connection, heldCount, isSubscriber, servedMs, settledMs } = member
+        if (!sessionKeys.has(connection.clientId)) continue
+        const filters = member.filters ?? this.filtersOf(group)!
+        const stalledMs = isSubscriber && heldCount > 0 ? Math.max(servedMs, settledMs) : undefined
+        yield { sessionKey: connection.clientId, id, filters, qos: null, name: null, group, heldCount, stalledMs }
+      }
   }
 
   /** Connected clients without a user. */

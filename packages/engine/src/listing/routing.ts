@@ -155,7 +155,9 @@ export class Routing {
     const position = live.cursorPosition(delivery.highWatermark)
     const unacked = ofPeer ?? live.unacked.toArray()
     const hasAcks = live.keepsAcks || ofPeer !== undefined
-    const isExhausted = !hasAcks && !live.hasCredit && live.usedCredit > 0
+    // Some bytes of credit may be left, but too few for the next stored message.
+    const isFull = !live.hasCredit || (live.state === 'catchingUp' && live.isShort)
+    const isExhausted = !hasAcks && isFull && live.usedCredit > 0
     return {
       clientId: partsOfSessionKey(connection.clientId).clientId,
       user: connection.identity.user,

@@ -5,6 +5,7 @@ import {
   type ConnectionDetails,
   maySeeGroup,
   type OpenSubscription,
+  openSubscriptionsOf,
   routingOf,
   type SubscriptionProgress,
 } from '@gomq/engine/internal'
@@ -18,12 +19,17 @@ import { storedRecords } from '../messages/stored-records.js'
 import type { Requester } from '../requester.js'
 import { clientMatcher } from './client-filter.js'
 import { ownerOf } from './client-handlers.js'
-import { inFlightOf, isStuck } from './subscription-waits.js'
+import { inFlightOf, isLongAgo, isStuck } from './subscription-waits.js'
 
 /** Characters of a will's value. */
 const VALUE_LENGTH_MAX = 200
 /** Clients in each list of a summary. */
 const NAMED_MAX = 10
+
+interface Held {
+  readonly unacked?: number
+  readonly hasStuck?: boolean
+}
 
 /** Describes connected clients and their subscriptions for one answer. */
 export class ConnectedClients {
@@ -33,6 +39,8 @@ export class ConnectedClients {
   readonly #work = new LongWork()
   /** By session key, so that a connection is visited once for all its subscriptions. */
   readonly #attached = new Map<string, ReadonlyMap<number, SubscriptionProgress>>()
+  /** What the consumers of groups hold, by session key; undefined until it is needed. */
+  #held: Map<string, Held> | undefined
 
   constructor(broker: Broker, requester: Requester) {
     this.#broker = broker
@@ -53,9 +61,16 @@ export class ConnectedClients {
     }
   }
 
-  async subscriptionJson({ sessionKey, id, heldCount, ...open }: OpenSubscription): Promise<ClientSubscription> {
+  async subscriptionJson({
+    sessionKey,
+    id,
+    heldCount,
+    stalledMs,
+    ...open
+  }: OpenSubscription): Promise<ClientSubscription> {
     const json = { ...ownerOf(sessionKey), ...open }
-    if (heldCount !== undefined) return { ...json, unacked: heldCount }
+    if (heldCount !== undefined)
+      return { ...json, unacked: heldCount, ...(isLongAgo(this.#broker, stalledMs) && { isStuck: true }) }
     if (!this.#attached.has(sessionKey))
       this.#attached.set(sessionKey, routingOf(this.#broker.listing).attachedOf(sessionKey))
     const progress = this.#attached.get(sessionKey)!.get(id)
@@ -74,9 +89,9 @@ export class ConnectedClients {
     const clients = [...this.#broker.listing.clients()].filter(isShown)
     const dropping = [...clientHistoryOf(this.#broker).dropping(this.#broker.nowMs())].filter(isShown)
     const stuck: ClientOwner[] = []
-    for (const { user, clientId, subscriptions } of clients) {
+    for (const { user, clientId } of clients) {
       const key = sessionKeyOf(user, clientId)
-      if (subscriptions > 0 && (await this.#inFlightOfClient(key)).isStuck) stuck.push(ownerOf(key))
+      if ((await this.#inFlightOfClient(key)).isStuck) stuck.push(ownerOf(key))
     }
     return {
       connected: clients.length,
@@ -89,12 +104,24 @@ export class ConnectedClients {
 
   async #inFlightOfClient(sessionKey: string): Promise<Pick<ClientInfo, 'unacked' | 'isStuck'>> {
     if (this.#work.isPauseDue) await this.#work.pause()
-    let [unacked, hasStuck] = [0, false]
+    let { unacked, hasStuck } = (this.#held ??= this.#findHeld()).get(sessionKey) ?? {}
     for (const progress of routingOf(this.#broker.listing).attachedOf(sessionKey).values()) {
-      unacked += progress.inFlight ?? 0
+      if (progress.inFlight !== null) unacked = (unacked ?? 0) + progress.inFlight
       hasStuck ||= await isStuck(this.#broker, this.#lags, progress)
     }
-    return { unacked, ...(hasStuck && { isStuck: true }) }
+    return { ...(unacked !== undefined && { unacked }), ...(hasStuck && { isStuck: true }) }
+  }
+
+  #findHeld(): Map<string, Held> {
+    const { listing } = this.#broker
+    const consuming = [...listing.clients()].filter(({ consumers }) => consumers > 0)
+    const keys = new Set(consuming.map(({ user, clientId }) => sessionKeyOf(user, clientId)))
+    const held = new Map<string, Held>()
+    for (const { sessionKey, heldCount = 0, stalledMs } of openSubscriptionsOf(listing, keys)) {
+      const { unacked = 0, hasStuck } = held.get(sessionKey) ?? {}
+      held.set(sessionKey, { unacked: unacked + heldCount, hasStuck: hasStuck || isLongAgo(this.#broker, stalledMs) })
+    }
+    return held
   }
 
   #detailsJson({ will, willDelaySec, ...details }: ConnectionDetails): Partial<ClientInfo> {

@@ -7,7 +7,7 @@ import type { Handlers } from '../handler.js'
 import { pageOf, smallestAbove } from '../listing-page.js'
 import { clientMatcher } from './client-filter.js'
 import { ConnectedClients } from './connected-clients.js'
-import { chooseSession } from './session-choice.js'
+import { ambiguousClientId, chooseSession } from './session-choice.js'
 
 /** The operations on present and past connections. */
 export function connectionHandlers(
@@ -32,8 +32,10 @@ export function connectionHandlers(
     getClientSummary: (_, { requester }) => new ConnectedClients(broker, requester).summary(),
 
     disconnectClient: async ({ clientId, user }, { requester }) => {
-      const keys = [...broker.listing.clients()].map((client) => sessionKeyOf(client.user, client.clientId))
-      const key = chooseSession(keys, clientId, user, requester)
+      const isVisible = clientMatcher(requester, {})
+      const named = [...broker.listing.clients()].filter((client) => client.clientId === clientId && isVisible(client))
+      if (user === undefined && named.length > 1) throw ambiguousClientId(named.length)
+      const key = chooseSession([], clientId, user ?? named[0]?.user ?? undefined, requester)
       await internalCommand(broker, (commands, nowMs) => commands.disconnectClient(key, nowMs))
       return { clientId }
     },

@@ -28,10 +28,11 @@ export function chooseSession(
   requester.managesUser(null)
   const found = [...keys].filter((key) => partsOfSessionKey(key).clientId === clientId)
   if (found.includes(own)) return own
-  if (found.length > 1)
-    throw new GomqError(
-      'INVALID_ARGUMENT',
-      `${found.length} users have this client id; say which with the parameter user`,
-    )
+  if (found.length > 1) throw ambiguousClientId(found.length)
   return found[0] ?? clientId
+}
+
+/** The error for a client id that this many users have. */
+export function ambiguousClientId(count: number): GomqError {
+  return new GomqError('INVALID_ARGUMENT', `${count} users have this client id; say which with the parameter user`)
 }

@@ -47,11 +47,16 @@ export async function subscriptionWaits(broker: Broker): Promise<SubscriptionWai
   return waits
 }
 
+/** Whether a time is over {@link BEHIND_SEC} ago. */
+export function isLongAgo(broker: Broker, atMs: number | undefined): boolean {
+  return atMs !== undefined && broker.nowMs() - atMs > 1000 * BEHIND_SEC
+}
+
 /** Whether a message has waited for a connected client for over {@link BEHIND_SEC}, in any kind of subscription. */
 export async function isStuck(broker: Broker, lags: LagCounter, progress: SubscriptionProgress): Promise<boolean> {
   const { attachedMs, exhaustedMs, unacked, lag } = progress
   // Messages of QoS 0 leave no lag.
-  if (exhaustedMs !== undefined && broker.nowMs() - exhaustedMs > 1000 * BEHIND_SEC) return true
+  if (isLongAgo(broker, exhaustedMs)) return true
   if (attachedMs === undefined || unacked.length + lag === 0) return false
   return (await waitSecOf(broker, lags, progress, BEHIND_SEC)) > BEHIND_SEC
 }

@@ -1,7 +1,7 @@
 import { editDistance } from '@gomq/protocol/internal'
 
 /** How the names of two topics can differ by mistake, the surest sign first. */
-export const NAME_DIFFERENCES = ['case', 'slash', 'typo', 'level'] as const
+export const NAME_DIFFERENCES = ['case', 'slash', 'space', 'typo', 'level'] as const
 
 /** Shorter levels, such as `eu` and `es`, differ on purpose. Longer ones are ids, and costly to compare. */
 const [WORD_LENGTH_MIN, WORD_LENGTH_MAX] = [4, 24]
@@ -11,6 +11,7 @@ const LONG_WORD_LENGTH = 10
 /** The mistake that can explain why two topic names differ; undefined if there is none, or if they are equal. */
 export function nameDifference(one: string, other: string): (typeof NAME_DIFFERENCES)[number] | undefined {
   if (one === other) return undefined
+  if (one.replace(/\s/g, '') === other.replace(/\s/g, '')) return 'space'
   const [a, b] = [one.toLowerCase().split('/'), other.toLowerCase().split('/')]
   const [short, long] = a.length <= b.length ? [a, b] : [b, a]
   const extra = long.length - short.length

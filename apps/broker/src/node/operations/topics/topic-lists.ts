@@ -30,10 +30,12 @@ interface NameOrder {
 
 const PLAIN_ORDER: NameOrder = { keyOf: (name) => name, nameOf: (key) => key }
 
-/** `cam2` comes before `cam10`, because a zero and a character for its length are put before each number. */
+const lengthOf = (text: string): string => String.fromCharCode(text.length)
+
+/** `cam2` comes before `cam10`: each number gets its length before it, and its count of leading zeros behind it. */
 const NATURAL_ORDER: NameOrder = {
-  keyOf: (name) => name.replace(/\d+/g, (digits) => `0${String.fromCharCode(digits.length)}${digits}`),
-  nameOf: (key) => key.replace(/0.(\d+)/gs, '$1'),
+  keyOf: (name) => name.replace(/(0*)(\d+)/g, (_, zeros, digits) => `0${lengthOf(digits)}${digits}:${lengthOf(zeros)}`),
+  nameOf: (key) => key.replace(/0.(\d+):(.)/gs, (_, digits, zeros) => '0'.repeat(zeros.charCodeAt(0)) + digits),
 }
 
 /** The lists of topics, and the tree of their names. */
@@ -55,7 +57,9 @@ export function topicListHandlers(
       answerPage(limit, hold, cursorOfTopic, async (countMax) => {
         const liveTopics = new LiveTopicView(broker, requester)
         const own = onlyIf(liveTopics.names(), (topic) => liveTopics.hasPublisher(topic, clientId))
-        return (await smallestAbove(own, after, countMax)).flatMap((topic) => liveTopics.get(topic) ?? [])
+        const { keyOf, nameOf } = NATURAL_ORDER
+        const found = await smallestAbove(keysOf(own), after && keyOf(after), countMax)
+        return found.flatMap((key) => liveTopics.get(nameOf(key)) ?? [])
       }),
 
     listTopicLevels: ({ under = '', prefix = '', numbers, live, after, limit }, { requester, hold }) =>
@@ -143,4 +147,8 @@ function* markedLevels(
       const end = topic.indexOf('/', under.length)
       yield end < 0 ? keyOf(topic.slice(under.length)) + IS_TOPIC : keyOf(topic.slice(under.length, end)) + HAS_LEVELS
     }
+}
+
+function* keysOf(names: Iterable<string | undefined>): Generator<string | undefined> {
+  for (const name of names) yield name && NATURAL_ORDER.keyOf(name)
 }

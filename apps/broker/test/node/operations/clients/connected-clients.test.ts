@@ -1,6 +1,7 @@
 import type { ClientInfo, Page } from '@gomq/api/internal'
 import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
+import { batchOf } from '../../../harness/packets.js'
 import { subscriberScene } from '../../../harness/subscriber-scene.js'
 
 const HOUR_MS = 3_600_000
@@ -115,4 +116,35 @@ test('a client of another user is disconnected although it does not read its soc
   await publish('orders')
   await send('DELETE', '/v1/clients?clientId=board')
   expect(await get(SUMMARY)).toMatchObject({ connected: 0 })
+})
+
+test('a disconnect needs the user of a shared id, and tells a monitor that it lacks the permission', async () => {
+  const { send, get, remove, device } = await subscriberScene({ ann: {}, mona: { roles: ['monitor'] } })
+  await device('twin', { username: 'ann' })
+  expect(await remove('/v1/clients?clientId=twin', 'mona')).toMatchObject({ code: 'NOT_AUTHORIZED' })
+  await device('twin')
+  expect(await remove('/v1/clients?clientId=twin')).toMatchObject({ code: 'INVALID_ARGUMENT' })
+  await send('DELETE', '/v1/clients?clientId=twin&user=ann')
+  expect(await get('/v1/clients')).toMatchObject({ items: [{ user: 'root' }] })
+})
+
+test('a hung shared subscriber is stuck', async () => {
+  const { scheduler, get, publish, device } = await subscriberScene()
+  const { client } = await device('board')
+  await client.subscribeAsync('$share/g/orders', { qos: 1 })
+  const hung = new Promise((resolve) => (client.handleMessage = resolve))
+  await Promise.all([publish('orders'), hung])
+  expect(await get(SUMMARY)).toMatchObject({ stuckCount: 0 })
+  scheduler.move(400_000)
+  for (const path of ['/v1/clients', '/v1/clients/subscriptions?clientId=board'])
+    expect((await get<Page<object>>(path)).items.at(-1)).toMatchObject({ unacked: 1, isStuck: true })
+  expect(await get(SUMMARY)).toMatchObject({ stuckCount: 1 })
+})
+
+test('a subscriber has no count until its credit in bytes is too small for the next message', async () => {
+  const { get, subscribe } = await subscriberScene()
+  const client = await subscribe('tail', { creditBytes: 2100 })
+  expect((await get<Page<ClientInfo>>('/v1/clients')).items[0]).not.toHaveProperty('unacked')
+  await client.publish(9, batchOf('orders', Array(3).fill('x'.repeat(1000))))
+  await expect.poll(() => get('/v1/clients')).toMatchObject({ items: [{ unacked: 2 }] })
 })

@@ -75,3 +75,13 @@ test('users see only the live topics that they may read', async () => {
   const { live, nearTopics } = await why('shop/pages', 'mona')
   expect([live, nearTopics, (await tree('live=true', 'mona')).items]).toEqual([undefined, [], []])
 })
+
+test('numbers with leading zeros are sorted by value, and a stray space is named', async () => {
+  const { device, get, tree, why } = await liveScene()
+  const { client } = await device('hub')
+  const names = ['0', '00', '007', '08', '9', '10', 'a ']
+  for (const name of [...names].reverse()) await client.publishAsync(name, 'x', { qos: 1 })
+  const items = names.map((topic) => ({ topic }))
+  expect([await tree('live=true'), await get('/v1/clients/topics?clientId=hub')]).toMatchObject([{ items }, { items }])
+  expect((await why('a')).nearTopics).toMatchObject([{ topic: 'a ', reason: 'space' }])
+})
