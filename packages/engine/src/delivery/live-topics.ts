@@ -19,6 +19,8 @@ import { LiveTopic } from './live-topic.js'
 export class LiveTopics {
   readonly #topicsMax: number
   readonly #byName = new Map<string, LiveTopic>()
+  /** Number of topics by {@link hashOf}. It rules out most new names much faster than the map does. */
+  readonly #byHash = new Uint16Array(2 ** 16)
   #ring: LiveTopic[] = []
   #hand = 0
   /** Number of topics in the table by {@link LiveTopic.addedBy}. */
@@ -46,7 +48,8 @@ export class LiveTopics {
    */
   handlePublished(batch: Uint8Array, topic: string, publisher: string, nowMs: number): void {
     if (topic.length > LIVE_TOPIC_LENGTH_MAX || topic.startsWith('$')) return
-    const known = this.#byName.get(topic)
+    const hash = hashOf(topic)
+    const known = this.#byHash[hash] === 0 ? undefined : this.#byName.get(topic)
     if (known !== undefined) {
       known.isReused = true
       known.handlePublished(batch, publisher, nowMs)
@@ -57,6 +60,7 @@ export class LiveTopics {
     const added = new LiveTopic(topic, batch, publisher, nowMs)
     this.#ring[isFull ? this.#evictFor(publisher, nowMs) : this.#ring.length] = added
     this.#byName.set(topic, added)
+    this.#byHash[hash]!++
     this.#added.set(publisher, (this.#added.get(publisher) ?? 0) + 1)
   }
 
@@ -96,8 +100,16 @@ export class LiveTopics {
 
   #remove({ topic, addedBy }: LiveTopic): void {
     this.#byName.delete(topic)
+    this.#byHash[hashOf(topic)]!--
     const left = this.#added.get(addedBy)! - 1
     if (left === 0) this.#added.delete(addedBy)
     else this.#added.set(addedBy, left)
   }
+}
+
+/** 16 bits. A collision only costs a lookup. */
+function hashOf(topic: string): number {
+  let hash = 0
+  for (let i = 0; i < topic.length; i++) hash = Math.imul(hash ^ topic.charCodeAt(i), 0x9e3779b1)
+  return hash >>> 16
 }
