@@ -77,14 +77,6 @@ export function readerStateText({ connected, isStuck, isPaused, missedQos0 }: To
     .join(', ')
 }
 
-/** Age of the oldest message that a reader has not got or not acknowledged; undefined if there is none. */
-export function oldestSecOf(
-  reader: Partial<Pick<TopicReader, 'lag' | 'unacked' | 'lagSec' | 'unackedSec'>>,
-): number | undefined {
-  const { lag = 0, unacked, lagSec, unackedSec = 0 } = reader
-  return lagSec !== undefined && (lag > 0 || unacked) ? Math.max(lagSec, unackedSec) : undefined
-}
-
 /** Why a reader does not get the topic. */
 export function nearMatchText({ reasons }: NearMatch): string {
   return reasons.map((reason) => REASONS[reason] ?? reason).join('; ')
