@@ -74,7 +74,7 @@ test('the overview leads to refused MQTT messages', async (context) => {
   await mq.publish('dead/mqtt/refused', 'the beginning of a picture')
   const page = await open()
   await page.getByRole('link', { name: 'dead/mqtt/refused' }).click()
-  await page.getByText('the beginning of a picture').waitFor()
+  await page.getByRole('table', { name: 'Messages' }).getByText('the beginning of a picture').waitFor()
 })
 
 test('a password keeps the spaces at its ends', async (context) => {

@@ -57,7 +57,8 @@ function RetryForm({ job, onClose }: FormProps & { readonly job: JobInfo }): JSX
 export function CompleteForm({ id, onClose }: FormProps & { readonly id: string }): JSX.Element {
   const [text, setText] = useState('')
   const given = resultIn(text)
-  const error = given instanceof Error ? `This is not valid JSON: ${given.message}` : undefined
+  const advice = given instanceof SyntaxError ? 'This is not valid JSON.' : 'Put long numbers in quotes.'
+  const error = given instanceof Error ? advice : undefined
   const field = <Field label="Result as JSON" placeholder="none" value={text} error={error} onText={setText} />
   return (
     <Form title="Complete the job" fields={field} onClose={onClose}>
