@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { missing } from '@gomq/test-support/node'
 import { expect, onTestFinished, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
@@ -46,7 +47,7 @@ test("the example handles each device's readings in order, and keeps only its la
   ])
 })
 
-test('a redriven old reading does not replace the last state', async () => {
+test('a redriven old reading does not replace the last state, and leaves no subscription open', async () => {
   await using broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)
   await mq.publish('fridges/fish/reading', { celsius: 1 })
@@ -60,6 +61,7 @@ test('a redriven old reading does not replace the last state', async () => {
   await expect.poll(() => lines).toContain('fish: 9 °C')
   await gomqctl(broker, ['groups', 'redrive', 'cooling'])
   await expect.poll(() => lines).toContain('fish: 1 °C')
+  for await (const { subscriptions } of admin(mq).clients.list()) expect(subscriptions).toBe(0)
 
   const states = await readMessages(broker.url, 'fridges/fish/state')
   expect(states.map(({ value }) => value)).toMatchObject([{ celsius: 9, isTooWarm: true }])

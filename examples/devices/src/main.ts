@@ -31,6 +31,10 @@ process.once('SIGTERM', () => mq.close())
 /** The offset of the reading that gave the retained state, or -1 if there is none. */
 async function lastReadingOffset(stateTopic: string): Promise<number> {
   const states = await mq.subscribe<{ readingOffset?: number }>(stateTopic, { untilEnd: true })
-  for await (const { value } of states) return value.readingOffset ?? -1
-  return -1
+  try {
+    for await (const { value } of states) return value.readingOffset ?? -1
+    return -1
+  } finally {
+    await states.close()
+  }
 }
