@@ -14,7 +14,7 @@ export interface TopicPublisher {
 export interface ValueStart {
   /** At most 200 characters. */
   readonly text: string
-  /** `json`: the value is in msgpack. `hex`: it is binary, or in msgpack and too long to decode. */
+  /** `json`: the value is in msgpack. `hex`: it is binary. */
   readonly encoding: 'text' | 'json' | 'hex'
   /** Whether the value is longer than the text. */
   readonly isCut: boolean
@@ -61,10 +61,7 @@ export const LIVE_TOPIC: Shapes<LiveTopicInfo> = {
   lastValue: optional(
     object<ValueStart>({
       text: string('At most 200 characters of the last value, unless that is compressed, expired or removed.'),
-      encoding: literal(
-        ['text', 'json', 'hex'],
-        '`json`: msgpack. `hex`: binary, or msgpack that is too long to decode.',
-      ),
+      encoding: literal(['text', 'json', 'hex'], '`json`: msgpack. `hex`: binary.'),
       isCut: boolean('Whether the value is longer than the text.'),
     }),
   ),
