@@ -226,10 +226,9 @@ export class Listing {
         yield { sessionKey, id, filters: asked, qos, name, group: null }
     for (const group of this.groupNames())
       for (const member of this.#coordinatorOf(group)?.members ?? []) {
-        const { id, connection, heldCount, isSubscriber, servedMs, settledMs } = member
+        const { id, connection, heldCount, stalledMs } = member
         if (!sessionKeys.has(connection.clientId)) continue
         const filters = member.filters ?? this.filtersOf(group)!
-        const stalledMs = isSubscriber && heldCount > 0 ? Math.max(servedMs, settledMs) : undefined
         yield { sessionKey: connection.clientId, id, filters, qos: null, name: null, group, heldCount, stalledMs }
       }
   }

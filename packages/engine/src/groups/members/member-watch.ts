@@ -32,8 +32,7 @@ export class MemberWatch {
     const silenceMsMax = Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN)
     this.#nextLookMs = nowMs + silenceMsMax / 4
     this.#hasSilentMember = false
-    const isStalled = ({ isSubscriber, heldCount, servedMs, settledMs }: Member) =>
-      isSubscriber && heldCount > 0 && nowMs - Math.max(servedMs, settledMs) >= silenceMsMax
+    const isStalled = ({ stalledMs }: Member) => stalledMs !== undefined && nowMs - stalledMs >= silenceMsMax
     let areAllStalled: boolean | undefined
     for (const member of this.#memberSet.members) {
       if (member.pace !== undefined && isStalled(member)) {

@@ -140,6 +140,11 @@ export class Member {
     this.claimedBelow = this.sentFrom = this.#nextHandout
   }
 
+  /** For a subscriber that holds messages: when it last got or acknowledged one, ms since 1970. @internal */
+  get stalledMs(): number | undefined {
+    return this.isSubscriber && this.heldCount > 0 ? Math.max(this.servedMs, this.settledMs) : undefined
+  }
+
   /** Whether the member can get messages now. */
   get isReady(): boolean {
     if (!this.isStored) return false

@@ -32,8 +32,7 @@ export function connectionHandlers(
     getClientSummary: (_, { requester }) => new ConnectedClients(broker, requester).summary(),
 
     disconnectClient: async ({ clientId, user }, { requester }) => {
-      const isVisible = clientMatcher(requester, {})
-      const named = [...broker.listing.clients()].filter((client) => client.clientId === clientId && isVisible(client))
+      const named = [...broker.listing.clients()].filter(clientMatcher(requester, { clientId }))
       if (user === undefined && named.length > 1) throw ambiguousClientId(named.length)
       const key = chooseSession([], clientId, user ?? named[0]?.user ?? undefined, requester)
       await internalCommand(broker, (commands, nowMs) => commands.disconnectClient(key, nowMs))
