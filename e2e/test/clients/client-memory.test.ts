@@ -6,6 +6,8 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const VALUE_BYTES = 16 * 1024
 const MIB = 2 ** 20
+/** More values than the client's buffer holds. */
+const OVERFLOWING_COUNT = 20_000
 
 /**
  * Publishes while its broker is down, and reports how its publishes settled and how much memory it used meanwhile. At
@@ -47,6 +49,8 @@ await away
 for (let i = 0; i < Number(count); i++) {
   publish()
   if (mode === 'paced') await mq.writable()
+  // No timeout can make room before the buffer is full, however slow the machine is.
+  else if (i < ${OVERFLOWING_COUNT}) continue
   else if (i % 100 === 0) await new Promise(setImmediate)
   if (i % 4000 === 0) peak = Math.max(peak, await used())
 }
@@ -128,7 +132,7 @@ test('a producer continues when the publishes that were under way as its broker 
 })
 
 test('BUFFER_FULL stops a producer that awaits nothing before large messages fill its memory', async () => {
-  const count = isLong ? 400_000 : 20_000
+  const count = isLong ? 400_000 : OVERFLOWING_COUNT
   const { outcomes, grownBytes, keptBytes } = await publishWhileAway('unpaced', count, 8_000)
   expect(outcomes['BUFFER_FULL']).toBeGreaterThan(0)
   expect(outcomes['TIMEOUT']).toBeGreaterThan(0)
