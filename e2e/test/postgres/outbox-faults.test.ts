@@ -95,11 +95,16 @@ test(
     }
     const ids = async (table: string) =>
       (await pool.query(`select id from ${table} order by id`)).rows.map(({ id }) => id)
+    const suffered: string[] = []
     const progress = async () => {
       const from = next
-      const isBilled = async () =>
-        (await pool.query('select from effects where id > $1 limit 1', [from])).rowCount === 1
-      await expect.poll(async () => ends.length > 0 || isBilled().catch(() => false), { interval: 200 }).toBe(true)
+      const holdUp = async () => {
+        const [{ last }] = (await pool.query('select max(id) as last from effects')).rows
+        if (last > from || ends.length > 0) return undefined
+        return { from, last, next, outbox: await outbox.status(pool) }
+      }
+      const message = `seed ${seed}, after: ${suffered.join('; ')}`
+      await expect.poll(() => holdUp().catch(String), { interval: 200, message }).toEqual(undefined)
       expect(ends).toEqual([])
     }
     /** Long enough that the relay gives up: on the broker after 5 s, and on the database after 15 s. */
@@ -188,7 +193,8 @@ test(
     for (let round = 0; round < rounds(8); round++)
       for (const left = Object.keys(faults); left.length > 0; ) {
         await progress()
-        await faults[left.splice(random.below(left.length), 1)[0]!]!()
+        suffered.push(...left.splice(random.below(left.length), 1))
+        await faults[suffered.at(-1)!]!()
       }
     await progress()
     isWriting = false

@@ -91,7 +91,7 @@ test('a relay that starts later gives a cluster what its restored log lacks', as
   const args = ['--etcd', etcd.url, '--cluster', 'restored', '--node-id', 'b1', '--replicas', '1']
   args.push('--replication', `127.0.0.1:${await freePort()}`, '--recover-at')
   await spare.restart({ args: [...args, '0'] }).catch(() => {})
-  expect(await spare.ended).toBe(78)
+  expect(await spare.ended, spare.stderr).toBe(78)
   await spare.restart({ args: [...args, /--recover-at (\d+@\d+)/.exec(spare.stderr)![1]!] })
   await send([spare.url], 'later')
   expect(await readAll(spare.url, 'orders')).toEqual(['archived', 'lost', 'later'])
