@@ -10,7 +10,7 @@ import { ReceivedParts } from './received-parts.js'
 import { snapshotOf } from './value-copy.js'
 import type { Origin } from './value-history.js'
 
-const WAY_OUT = 'keep the checkpoint in a field that the schema does not convert'
+const WAY_OUT = 'keep the progress in a field that the schema does not convert'
 
 /** Tells a schema that rounds or limits a number from one that scales it. Both may leave 0 as it is. */
 const PROBE = 7
@@ -105,7 +105,7 @@ function* find(request: UpdateRequest): Parsing<UpdatedPayload> {
     )
   }
   for (const column of found.lost) {
-    const advice = 'add the field to the schema, or keep the checkpoint outside that object'
+    const advice = 'add the field to the schema, or keep the progress outside that object'
     warn(`strips value${column}, and job.update drops it, because its object may be another now`, advice, advice)
   }
   for (const warning of warnings) warnOfLoss(warning)

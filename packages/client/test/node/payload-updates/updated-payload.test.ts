@@ -377,7 +377,7 @@ test.for<[string, z.ZodType, unknown, unknown]>([
   ],
 ])('a change of %s that the schema would not give back is refused', async ([field, schema, stored, wanted]) => {
   await expect(save(schema, stored, wanted)).rejects.toThrow(field)
-  await expect(save(schema, stored, wanted)).rejects.toThrow('nothing was saved; keep the checkpoint in')
+  await expect(save(schema, stored, wanted)).rejects.toThrow('nothing was saved; keep the progress in')
 })
 
 test.for<[string, z.ZodType, object, object]>([
