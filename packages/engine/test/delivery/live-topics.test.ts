@@ -87,6 +87,20 @@ test('a flood spares the topics of a small publisher for an hour, also if that w
   expect(table.names()).not.toContain('quiet')
 })
 
+test('among small publishers, a new topic replaces the oldest that was not used again', () => {
+  const table = new LiveTopics(200)
+  for (const i of [...Array(200).keys(), 0, 200]) publish(table, `cam/${i}`, `cam${i}`, 0)
+  expect([0, 1, 200].map((i) => table.get(`cam/${i}`)?.messages)).toEqual([2, undefined, 1])
+})
+
+test('topics keep their counts when so many others are forgotten that some share their hash', () => {
+  const table = new LiveTopics()
+  for (let i = 0; i < 2000; i++) for (const kind of ['kept', 'gone']) publish(table, `${kind}/${i}`, 'p', 0)
+  table.forget((topic) => topic.startsWith('gone'))
+  for (const topic of table.names()) publish(table, topic, 'p', 0)
+  expect(table.names().map((topic) => table.get(topic)!.messages)).toEqual(Array(2000).fill(2))
+})
+
 test('the rate covers the last minute', () => {
   const table = new LiveTopics()
   for (let second = 0; second < 150; second++) publish(table, 'a', 'p', 1000 * second)

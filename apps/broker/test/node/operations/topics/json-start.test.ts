@@ -17,6 +17,9 @@ test('the JSON ends before a binary field', () => {
   expect(jsonStartOf(packValue({ id: 2n ** 60n, photo: new Uint8Array(9) }))).toBe(`{"id":${2n ** 60n},"photo":`)
 })
 
-test.for(['89504e470d0a', 'ffd8ffe0', '91010203', '91c4050000', 'a5616263', '81a1ff01'])('%s is binary', (hex) => {
-  expect(jsonStartOf(Buffer.from(hex, 'hex'))).toBeUndefined()
-})
+test.for(['89504e470d0a', 'ffd8ffe0', '91010203', '91c4050000', 'a5616263', '81a1ff01', '81a1610102'])(
+  '%s is binary',
+  (hex) => {
+    expect(jsonStartOf(Buffer.from(hex, 'hex'))).toBeUndefined()
+  },
+)
