@@ -12,6 +12,7 @@ const LONG_WORD_LENGTH = 10
 export function nameDifference(one: string, other: string): (typeof NAME_DIFFERENCES)[number] | undefined {
   if (one === other) return undefined
   if (one.replace(/\s/g, '') === other.replace(/\s/g, '')) return 'space'
+  if (one.normalize() === other.normalize()) return 'typo'
   const [a, b] = [one.toLowerCase().split('/'), other.toLowerCase().split('/')]
   const [short, long] = a.length <= b.length ? [a, b] : [b, a]
   const extra = long.length - short.length

@@ -21,3 +21,7 @@ test.each([
     difference,
   ])
 })
+
+test('an accent that is encoded as a separate character is a typo', () => {
+  expect(nameDifference('küche/öl', 'küche/öl'.normalize('NFD'))).toBe('typo')
+})
