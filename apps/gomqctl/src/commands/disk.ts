@@ -96,7 +96,8 @@ function keeperText({ keeper, name, topic }: DiskShare): string {
 }
 
 function remedyOf({ keeper, name, clientId, topic }: DiskShare, isTable: boolean): string {
-  if (keeper === 'removed') return 'wait for the cleaner'
+  if (keeper === 'removed')
+    return `wait for the cleaner${isTable ? ', which leaves small amounts for up to a day' : ''}`
   if (keeper === 'results') return `gomqctl jobs remove ${ownerOption(topic.slice(RESULTS_PREFIX.length))} --state done`
   if (queueOf(topic) !== undefined)
     return `gomqctl jobs list ${ownerOption(topic)}${keeper === 'delayed' ? ' --state delayed,blocked' : ''}${isTable ? '' : ', then remove'}`

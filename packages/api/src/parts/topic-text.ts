@@ -25,7 +25,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /** What a reader of live topics must know. */
 export const LIVE_NOTE =
-  'Publishers and last values are kept in memory for recently used topics, and begin anew with each leader.'
+  'Publishers and last values are kept in memory for up to 10,000 recent topics, and begin anew with each leader.'
 
 /** The name of a publisher: `client till-7 of ann`, `user ann`. */
 export function publisherText({ clientId, user }: TopicPublisher): string {
