@@ -819,6 +819,7 @@ export class Engine extends DeprecatedEngineMethods {
     const subscription = connection.subscriptions.get(packet.subscriptionId)
     if (subscription === undefined) return // The subscription has ended meanwhile.
     subscription.addCredit(packet.messages, packet.bytes)
+    if (!subscription.keepsAcks) subscription.ackedMs = this.#context.delivery.nowMs
     this.#context.delivery.pump(subscription)
   }
 

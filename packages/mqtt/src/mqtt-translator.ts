@@ -132,6 +132,8 @@ export class MqttTranslator {
   /** Whether the client wants the session to outlive the connection. */
   #isKept = false
   #nowMs = 0
+  /** When the last PUBACK or PUBREC arrived, ms since 1970. @internal */
+  ackedMs = 0
   /** Sorts messages while the subscriptions of a resumed session catch up; undefined afterwards. */
   #logOrder: LogOrder | undefined
   /** Why the connection is to be closed. The requests before the error are carried out first. */
@@ -301,8 +303,10 @@ export class MqttTranslator {
   #handle(packet: Exclude<MqttRequest, MqttPublish>): void {
     switch (packet.cmd) {
       case 'puback':
+        this.ackedMs = this.#nowMs
         return this.#deliveries.handlePuback(packet)
       case 'pubrec':
+        this.ackedMs = this.#nowMs
         if ((packet.reasonCode ?? 0) >= ReasonCode.UNSPECIFIED) return this.#deliveries.handleRefusal(packet.messageId)
         return this.#deliveries.handlePubrec(packet.messageId)
       case 'pubcomp':

@@ -161,6 +161,11 @@ export class ClientConnection implements Peer, WireHandler {
     return this.#translator.unackedOffsets?.()
   }
 
+  /** See `PeerFacts`. @internal */
+  get ackedMs(): number {
+    return this.#translator.ackedMs ?? 0
+  }
+
   /** The broker did not run for `lostMs`. That time counts toward none of this connection's timeouts. @internal */
   handleStall(lostMs: number): void {
     const nowMs = this.#host.monotonicMs()

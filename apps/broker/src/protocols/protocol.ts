@@ -60,6 +60,8 @@ export interface Translator {
   takeRefusal?(): Pick<GomqError, 'code' | 'message'> | undefined
   /** See `PeerFacts`. Only for a protocol that acknowledges more than the engine learns. @internal */
   unackedOffsets?(): ReadonlyMap<number, readonly number[]>
+  /** See `PeerFacts`. Only with {@link unackedOffsets}. @internal */
+  readonly ackedMs?: number
   /** Adds an answer of the engine to the output. */
   add(packet: EngineAnswer): void
   /** Adds a notice that the broker is still receiving a large request, if the protocol has such a notice. */

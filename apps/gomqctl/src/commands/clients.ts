@@ -78,7 +78,7 @@ Examples:
 
 DROPS: connections that neither a normal DISCONNECT of the client nor an operator has ended.
 LAST and REASON: the first entry of 'gomqctl clients history'.
-UNACKED: messages in flight. STUCK: one has waited for over five minutes. Only a terminal gets
+UNACKED: messages in flight. STUCK: none acknowledged for five minutes. Only a terminal gets
 these two columns (JSON: unacked, isStuck).
 `,
     action: ({ globals }, { contains }: ClientFilter) =>

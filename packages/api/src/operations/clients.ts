@@ -20,7 +20,9 @@ const PAGE_OF_CLIENTS = {
 
 const PROTOCOL = string('`native`, `mqtt`, or `websocket` for MQTT over WebSocket.')
 
-const IS_STUCK = optional(boolean('Set if a message has waited for the connected client for over five minutes.'))
+const IS_STUCK = optional(
+  boolean('Set if the client has acknowledged nothing for five minutes while a message waited.'),
+)
 
 /** The message that the broker publishes when a client's connection is lost. */
 export interface ClientWill extends Pick<MessageJson, 'qos' | 'retain' | 'value' | 'encoding' | 'length'> {
@@ -62,7 +64,7 @@ export interface ClientInfo extends ClientOwner {
   readonly deliveredMessages?: number
   /** Messages and jobs in flight. Missing: it has no subscription for which that is known. */
   readonly unacked?: number
-  /** Set if a message has waited for the connected client for over five minutes. */
+  /** Set if the client has acknowledged nothing for five minutes while a message waited. */
   readonly isStuck?: boolean
   /** With the first 200 characters of its value. Null: there is none. Missing: you may not read its topic. */
   readonly will?: ClientWill | null
@@ -120,7 +122,7 @@ export const getClientSummary: Operation<NoInput, ClientSummary> = {
       dropping: list(object<ClientOwner>(CLIENT_OWNER), 'The first ten by client id.'),
       droppingCount: count('Clients that have lost three connections in the last 15 minutes.'),
       stuck: list(object<ClientOwner>(CLIENT_OWNER), 'The first ten by client id.'),
-      stuckCount: count('Connected clients for which a message has waited for over five minutes.'),
+      stuckCount: count('Connected clients that have acknowledged nothing for five minutes while a message waited.'),
     }),
   },
 }
@@ -318,7 +320,7 @@ export interface SubscriptionInfo extends ClientOwner {
   readonly unackedSec?: number
   /** Whether a connection has it. */
   readonly attached: boolean
-  /** Set if a message has waited for the connected client for over five minutes. */
+  /** Set if the client has acknowledged nothing for five minutes while a message waited. */
   readonly isStuck?: boolean
 }
 

@@ -30,7 +30,7 @@ export interface TopicReader extends ReaderName, Backlog {
   readonly unacked: number | null
   /** Seconds since the oldest of them was stored; for a group, since it was delivered. */
   readonly unackedSec: number
-  /** Set if a message has waited for the connected client for over five minutes. */
+  /** Set if the client has acknowledged nothing for five minutes while a message waited. */
   readonly isStuck?: boolean
   /** Only for a group. */
   readonly isPaused?: boolean
@@ -94,7 +94,7 @@ const READER = object<TopicReader>({
     ),
   ),
   unackedSec: count('Seconds since the oldest of them was stored; for a group, since it was delivered.'),
-  isStuck: optional(boolean('Set if a message has waited for the connected client for over five minutes.')),
+  isStuck: optional(boolean('Set if the client has acknowledged nothing for five minutes while a message waited.')),
   isPaused: optional(boolean('Only for a group.')),
   missedQos0: optional(count('QoS 0 messages that a group has missed under this leader; missing: none.')),
 })

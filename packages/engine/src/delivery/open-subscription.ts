@@ -9,6 +9,6 @@ export interface OpenSubscription {
   readonly group: string | null
   /** Number of messages that a consumer holds. */
   readonly heldCount?: number
-  /** For a shared subscription of MQTT that holds messages: when it last got or acknowledged one, ms since 1970. */
-  readonly stalledMs?: number | undefined
+  /** For a shared subscription of MQTT that holds messages: since when it has acknowledged none, ms since 1970. */
+  readonly unansweredMs?: number | undefined
 }

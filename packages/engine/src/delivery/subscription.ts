@@ -69,6 +69,8 @@ export class Subscription {
   attachedMs = 0
   /** When it last got a delivery, ms since 1970. @internal */
   deliveredMs = 0
+  /** When its client last acknowledged a message, or granted credit instead, ms since 1970. @internal */
+  ackedMs = 0
   /** What the previous connection has handed on. @internal */
   earlierWait: UnackedWait | undefined
   /** Whether its last read had small batches. @internal */

@@ -226,10 +226,11 @@ export class Listing {
         yield { sessionKey, id, filters: asked, qos, name, group: null }
     for (const group of this.groupNames())
       for (const member of this.#coordinatorOf(group)?.members ?? []) {
-        const { id, connection, heldCount, stalledMs } = member
+        const { id, connection, heldCount, isSubscriber, settledMs } = member
         if (!sessionKeys.has(connection.clientId)) continue
         const filters = member.filters ?? this.filtersOf(group)!
-        yield { sessionKey: connection.clientId, id, filters, qos: null, name: null, group, heldCount, stalledMs }
+        const unansweredMs = isSubscriber && heldCount > 0 ? Math.max(member.heldSinceMs!, settledMs) : undefined
+        yield { sessionKey: connection.clientId, id, filters, qos: null, name: null, group, heldCount, unansweredMs }
       }
   }
 

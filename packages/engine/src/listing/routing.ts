@@ -33,6 +33,8 @@ export interface SubscriptionProgress {
   readonly inFlight: number | null
   /** Since when a client without acknowledgements has had no credit left, ms since 1970. */
   readonly exhaustedMs?: number | undefined
+  /** When its client last acknowledged a message, or granted credit instead, ms since 1970. */
+  readonly ackedMs?: number
   /** Since when a connection has had it, ms since 1970; undefined: none has it. */
   readonly attachedMs: number | undefined
   /** How long its oldest unacknowledged message has waited on earlier connections. */
@@ -42,7 +44,9 @@ export interface SubscriptionProgress {
 }
 
 /** The settings and counts of a client's connection. */
-export interface ConnectionDetails extends Omit<PeerFacts, 'unackedOffsets'>, Pick<Session, 'will' | 'willDelaySec'> {
+export interface ConnectionDetails
+  extends Omit<PeerFacts, 'unackedOffsets' | 'ackedMs'>,
+    Pick<Session, 'will' | 'willDelaySec'> {
   readonly keepAliveSec: number
 }
 
@@ -150,7 +154,7 @@ export class Routing {
 
   /** @param ofPeer  its unacknowledged offsets, if the driver tracks them and the engine does not */
   #ofLive(live: Subscription, ofPeer?: readonly number[]): SubscriptionProgress {
-    const { delivery } = this.#context
+    const { delivery, options } = this.#context
     const { connection, name, asked, readable, qos, attachedMs } = live
     const position = live.cursorPosition(delivery.highWatermark)
     const unacked = ofPeer ?? live.unacked.toArray()
@@ -169,6 +173,7 @@ export class Routing {
       unacked,
       inFlight: hasAcks ? countOf(unacked) : isExhausted ? live.usedCredit : null,
       exhaustedMs: isExhausted ? live.deliveredMs : undefined,
+      ackedMs: ofPeer === undefined ? live.ackedMs : options.outbox.factsOf!(connection.id)!.ackedMs,
       attachedMs,
       earlierWaitMs: earlierWaitMsOf(live),
       // `live.wants` would cache each topic in each subscription.

@@ -200,7 +200,7 @@ export class AckHandler {
   /** Marks offsets as acknowledged. @returns the position that the cursor must reach to include all of them */
   #take(subscription: Subscription, ranges: readonly number[]): number {
     const known = Math.max(subscription.resumeAt, subscription.cursorPosition(this.#context.delivery.highWatermark))
-    const { highWatermark } = this.#context.delivery
+    const { highWatermark, nowMs } = this.#context.delivery
     let removed = 0
     let position = 0
     for (let i = 0; i < ranges.length; i += 2) {
@@ -217,7 +217,10 @@ export class AckHandler {
       subscription.earlyAcks.add(Math.max(from, known), earlyTo)
       position = Math.max(position, earlyTo)
     }
-    if (removed > 0) subscription.isCursorDirty = true
+    if (removed > 0) {
+      subscription.isCursorDirty = true
+      subscription.ackedMs = nowMs
+    }
     return position
   }
 

@@ -63,14 +63,17 @@ export class LagCounter {
     return (await this.#count(cursors, 1)).lagSec
   }
 
-  /** Age of a subscription's oldest unacknowledged message. Expired ones and those of former topics do not count. */
-  async unackedSecOf({ unacked, filters, wants }: SubscriptionProgress): Promise<number> {
+  /**
+   * Age of a subscription's oldest unacknowledged message. Those of former topics do not count. Nor do the expired ones
+   * of a durable subscription, because they may be left from an earlier connection.
+   */
+  async unackedSecOf({ name, unacked, filters, wants }: SubscriptionProgress): Promise<number> {
     const nowMs = this.#broker.nowMs()
     // A subscriber that hangs still holds the messages that a policy has removed since.
     const floorOf = (topic: string) => (wants(topic) ? 0 : Number.POSITIVE_INFINITY)
     for (let at = 0; at < unacked.length && at < 2 * RANGES_MAX; at += 2) {
       const [from, to] = unacked.slice(at, at + 2) as [Offset, Offset]
-      const request = { from, to, filters, floorOf, countMax: 1, stepsMax: STEPS_MIN, nowMs }
+      const request = { from, to, filters, floorOf, countMax: 1, stepsMax: STEPS_MIN, nowMs: name === null ? 0 : nowMs }
       const { oldestMs, isExact } = await this.#countFrom(request, undefined)
       if (oldestMs !== undefined || !isExact)
         return Math.max(0, Math.floor((nowMs - (oldestMs ?? this.#broker.timeBefore(from))) / 1000))

@@ -9,7 +9,7 @@ import {
   routingOf,
   type SubscriptionProgress,
 } from '@gomq/engine/internal'
-import { topicOf } from '@gomq/protocol'
+import { sharedParts, topicOf } from '@gomq/protocol'
 import { type Broker, clientHistoryOf } from '../../../broker.js'
 import { LagCounter, placeOf } from '../lag-counter.js'
 import { byCodeUnit } from '../listing-page.js'
@@ -65,12 +65,14 @@ export class ConnectedClients {
     sessionKey,
     id,
     heldCount,
-    stalledMs,
+    unansweredMs,
     ...open
   }: OpenSubscription): Promise<ClientSubscription> {
     const json = { ...ownerOf(sessionKey), ...open }
     if (heldCount !== undefined)
-      return { ...json, unacked: heldCount, ...(isLongAgo(this.#broker, stalledMs) && { isStuck: true }) }
+      return { ...json, unacked: heldCount, ...(isLongAgo(this.#broker, unansweredMs) && { isStuck: true }) }
+    // Such a subscription gets no messages itself. The entry of its group has the numbers.
+    if (open.filters.every(sharedParts)) return json
     if (!this.#attached.has(sessionKey))
       this.#attached.set(sessionKey, routingOf(this.#broker.listing).attachedOf(sessionKey))
     const progress = this.#attached.get(sessionKey)!.get(id)
@@ -117,9 +119,12 @@ export class ConnectedClients {
     const consuming = [...listing.clients()].filter(({ consumers }) => consumers > 0)
     const keys = new Set(consuming.map(({ user, clientId }) => sessionKeyOf(user, clientId)))
     const held = new Map<string, Held>()
-    for (const { sessionKey, heldCount = 0, stalledMs } of openSubscriptionsOf(listing, keys)) {
+    for (const { sessionKey, heldCount = 0, unansweredMs } of openSubscriptionsOf(listing, keys)) {
       const { unacked = 0, hasStuck } = held.get(sessionKey) ?? {}
-      held.set(sessionKey, { unacked: unacked + heldCount, hasStuck: hasStuck || isLongAgo(this.#broker, stalledMs) })
+      held.set(sessionKey, {
+        unacked: unacked + heldCount,
+        hasStuck: hasStuck || isLongAgo(this.#broker, unansweredMs),
+      })
     }
     return held
   }

@@ -52,9 +52,13 @@ export function isLongAgo(broker: Broker, atMs: number | undefined): boolean {
   return atMs !== undefined && broker.nowMs() - atMs > 1000 * BEHIND_SEC
 }
 
-/** Whether a message has waited for a connected client for over {@link BEHIND_SEC}, in any kind of subscription. */
+/**
+ * Whether a message has waited for a connected client for over {@link BEHIND_SEC}, in any kind of subscription, and the
+ * client has acknowledged nothing in that time. One that acknowledges is only behind.
+ */
 export async function isStuck(broker: Broker, lags: LagCounter, progress: SubscriptionProgress): Promise<boolean> {
-  const { attachedMs, exhaustedMs, unacked, lag } = progress
+  const { attachedMs, exhaustedMs, ackedMs = 0, unacked, lag } = progress
+  if (!isLongAgo(broker, ackedMs)) return false
   // Messages of QoS 0 leave no lag.
   if (isLongAgo(broker, exhaustedMs)) return true
   if (attachedMs === undefined || unacked.length + lag === 0) return false

@@ -1,5 +1,6 @@
 import type { ClientInfo, Page } from '@gomq/api/internal'
 import { PacketType } from '@gomq/protocol'
+import type { MqttClient } from 'mqtt'
 import { expect, test } from 'vitest'
 import { batchOf } from '../../../harness/packets.js'
 import { subscriberScene } from '../../../harness/subscriber-scene.js'
@@ -8,6 +9,14 @@ const HOUR_MS = 3_600_000
 const SUMMARY = '/v1/clients/summary'
 const WHY = '/v1/topics/why?topic=orders'
 const WILL = { topic: 'state', payload: Buffer.from('off'), qos: 1, retain: true } as const
+
+/** Acknowledges the next message `x` of `orders` for a client whose stream is paused. */
+async function acknowledgeNext({ stream }: MqttClient, qos = 1): Promise<void> {
+  const [publishBytes, puback, pubrec] = [13, 0x40, 0x50]
+  await expect.poll(() => stream.readableLength).toBeGreaterThanOrEqual(publishBytes)
+  const packetId = (stream.read(publishBytes) as Buffer).subarray(-3, -1)
+  stream.write(Buffer.of(qos === 1 ? puback : pubrec, 2, ...packetId))
+}
 
 test.each([4, 5] as const)(
   'a hung clean session of protocol level %i is stuck until it acknowledges',
@@ -38,6 +47,40 @@ test.each([4, 5] as const)(
     expect(await get(SUMMARY)).toMatchObject({ stuckCount: 0 })
   },
 )
+
+test.each([
+  { clean: true, qos: 1 },
+  { clean: true, qos: 2 },
+  { clean: false, qos: 1 },
+] as const)('a slow session is not stuck while it acknowledges: %o', async ({ clean, qos }) => {
+  const { scheduler, get, device } = await subscriberScene()
+  const { client } = await device('board', { clean })
+  const sensor = await device('sensor')
+  await client.subscribeAsync('orders', { qos })
+  client.stream.unpipe().pause()
+  for (let i = 0; i < 3; i++) await sensor.client.publishAsync('orders', 'x', { qos })
+  await expect.poll(() => get(WHY)).toMatchObject({ readers: [{ unacked: 3 }] })
+  for (let i = 0; i < 2; i++) {
+    scheduler.move(HOUR_MS)
+    expect(await get(SUMMARY)).toMatchObject({ stuckCount: 1 })
+    await acknowledgeNext(client, qos)
+    await expect.poll(() => get(SUMMARY)).toMatchObject({ connected: 2, stuckCount: 0 })
+  }
+})
+
+test.each([
+  { name: null, stuckCount: 0 },
+  { name: 'durable', stuckCount: 1 },
+])('new credit is progress only where nothing is acknowledged: %o', async ({ name, stuckCount }) => {
+  const { scheduler, get, publish, subscribe } = await subscriberScene()
+  const client = await subscribe('tail', { name, creditMessages: 1 })
+  for (let i = 0; i < 3; i++) await publish('orders')
+  await client.values(1)
+  scheduler.move(HOUR_MS)
+  client.send({ type: PacketType.CREDIT, subscriptionId: 1, messages: 1, bytes: 0 })
+  await client.values(1)
+  expect(await get(SUMMARY)).toMatchObject({ stuckCount })
+})
 
 test('a subscriber without acknowledgements is stuck only once it has had no credit for long', async () => {
   const { scheduler, get, publish, subscribe } = await subscriberScene()
@@ -128,17 +171,35 @@ test('a disconnect needs the user of a shared id, and tells a monitor that it la
   expect(await get('/v1/clients')).toMatchObject({ items: [{ user: 'root' }] })
 })
 
-test('a hung shared subscriber is stuck', async () => {
+test('a hung shared subscriber is stuck although it still gets messages, until it acknowledges one', async () => {
   const { scheduler, get, publish, device } = await subscriberScene()
   const { client } = await device('board')
-  await client.subscribeAsync('$share/g/orders', { qos: 1 })
-  const hung = new Promise((resolve) => (client.handleMessage = resolve))
-  await Promise.all([publish('orders'), hung])
-  expect(await get(SUMMARY)).toMatchObject({ stuckCount: 0 })
-  scheduler.move(400_000)
-  for (const path of ['/v1/clients', '/v1/clients/subscriptions?clientId=board'])
-    expect((await get<Page<object>>(path)).items.at(-1)).toMatchObject({ unacked: 1, isStuck: true })
-  expect(await get(SUMMARY)).toMatchObject({ stuckCount: 1 })
+  for (const filter of ['$share/g/orders', '$share/idle/bills']) await client.subscribeAsync(filter, { qos: 1 })
+  client.stream.unpipe().pause()
+  for (const unacked of [1, 2, 3]) {
+    await publish('orders')
+    await expect.poll(() => get('/v1/clients')).toMatchObject({ items: [{ unacked }] })
+    expect(await get(SUMMARY)).toMatchObject({ stuckCount: unacked === 3 ? 1 : 0 })
+    scheduler.move(200_000)
+  }
+  const { items } = await get<Page<object>>('/v1/clients/subscriptions?clientId=board')
+  expect(items.filter((item) => 'unacked' in item)).toMatchObject([
+    { group: 'g', unacked: 3, isStuck: true },
+    { group: 'idle', unacked: 0 },
+  ])
+  await acknowledgeNext(client)
+  await expect.poll(() => get(SUMMARY)).toMatchObject({ connected: 1, stuckCount: 0 })
+})
+
+test('a hung clean session is stuck although its messages have expired', async () => {
+  const { scheduler, get, publish, device } = await subscriberScene()
+  const { client } = await device('board')
+  await client.subscribeAsync('orders', { qos: 1 })
+  client.stream.unpipe().pause()
+  await publish('orders', { ttlMs: 200_000 })
+  await expect.poll(() => get(WHY)).toMatchObject({ readers: [{ unacked: 1 }] })
+  scheduler.move(HOUR_MS)
+  expect(await get(WHY)).toMatchObject({ readers: [{ isStuck: true }] })
 })
 
 test('a subscriber has no count until its credit in bytes is too small for the next message', async () => {
@@ -147,4 +208,12 @@ test('a subscriber has no count until its credit in bytes is too small for the n
   expect((await get<Page<ClientInfo>>('/v1/clients')).items[0]).not.toHaveProperty('unacked')
   await client.publish(9, batchOf('orders', Array(3).fill('x'.repeat(1000))))
   await expect.poll(() => get('/v1/clients')).toMatchObject({ items: [{ unacked: 2 }] })
+})
+
+test('a user gets no lag for its own subscription to topics that it may read only in part', async () => {
+  const { get, device } = await subscriberScene({ ann: { subscribe: ['orders/ann'] } })
+  const { client } = await device('board', { username: 'ann' })
+  await client.subscribeAsync(['orders/ann', 'orders/#'], { qos: 1 })
+  const { items } = await get<Page<{ lag?: number }>>('/v1/clients/subscriptions?clientId=board', 'ann')
+  expect(items.map(({ lag }) => lag)).toEqual([0, undefined])
 })
