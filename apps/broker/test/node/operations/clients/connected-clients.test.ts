@@ -182,6 +182,7 @@ test('a hung shared subscriber is stuck although it still gets messages, until i
     expect(await get(SUMMARY)).toMatchObject({ stuckCount: unacked === 3 ? 1 : 0 })
     scheduler.move(200_000)
   }
+  expect(await get('/v1/clients')).toMatchObject({ items: [{ unacked: 3, isStuck: true }] })
   const { items } = await get<Page<object>>('/v1/clients/subscriptions?clientId=board')
   expect(items.filter((item) => 'unacked' in item)).toMatchObject([
     { group: 'g', unacked: 3, isStuck: true },
