@@ -50,28 +50,28 @@ importers:
   apps/broker:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.2
+        specifier: 0.1.3
         version: link:../../packages/api
       '@gomq/cluster':
-        specifier: 0.4.5
+        specifier: 0.4.6
         version: link:../../packages/cluster
       '@gomq/console':
         specifier: 0.9.0
         version: link:../console
       '@gomq/engine':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../../packages/engine
       '@gomq/mqtt':
-        specifier: 0.3.7
+        specifier: 0.3.8
         version: link:../../packages/mqtt
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../../packages/protocol
       '@gomq/sqs':
-        specifier: 0.2.2
+        specifier: 0.2.3
         version: link:../../packages/sqs
       '@gomq/storage':
-        specifier: 0.4.5
+        specifier: 0.4.6
         version: link:../../packages/storage
       commander:
         specifier: ^14.0.3
@@ -126,10 +126,10 @@ importers:
   apps/console:
     devDependencies:
       '@gomq/api':
-        specifier: ^0.1.2
+        specifier: ^0.1.3
         version: link:../../packages/api
       '@gomq/protocol':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../../packages/protocol
       preact:
         specifier: ^11.3.0
@@ -144,19 +144,19 @@ importers:
   apps/gomqctl:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.2
+        specifier: 0.1.3
         version: link:../../packages/api
       '@gomq/client':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../../packages/client
       '@gomq/engine':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../../packages/engine
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../../packages/protocol
       '@gomq/storage':
-        specifier: 0.4.5
+        specifier: 0.4.6
         version: link:../../packages/storage
       cli-progress:
         specifier: ^3.12.0
@@ -178,10 +178,10 @@ importers:
   bench:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../packages/client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -191,7 +191,7 @@ importers:
         specifier: ^3.1193.0
         version: 3.1193.0
       '@gomq/postgres':
-        specifier: ^0.3.4
+        specifier: ^0.3.5
         version: link:../packages/postgres
       '@nats-io/jetstream':
         specifier: ^3.4.0
@@ -233,31 +233,31 @@ importers:
   e2e:
     dependencies:
       '@gomq/api':
-        specifier: ^0.1.2
+        specifier: ^0.1.3
         version: link:../packages/api
       '@gomq/broker':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.5
+        specifier: ^0.4.6
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.5
+        specifier: ^0.4.6
         version: link:../packages/storage
       '@gomq/test-support':
         specifier: ^0.0.0
         version: link:../tools/test-support
       gomqctl:
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../apps/gomqctl
     devDependencies:
       '@arethetypeswrong/core':
@@ -270,7 +270,7 @@ importers:
         specifier: ^3.1193.0
         version: 3.1193.0
       '@gomq/postgres':
-        specifier: ^0.3.4
+        specifier: ^0.3.5
         version: link:../packages/postgres
       '@opentelemetry/api':
         specifier: ~1.9.0
@@ -324,10 +324,10 @@ importers:
   examples/nest:
     dependencies:
       '@gomq/client':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../../packages/client
       '@gomq/nestjs':
-        specifier: ^0.3.4
+        specifier: ^0.3.5
         version: link:../../packages/nestjs
       '@nestjs/common':
         specifier: ^12.8.0
@@ -352,7 +352,7 @@ importers:
         version: 7.8.2
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../../apps/broker
       '@nestjs/testing':
         specifier: ^12.8.0
@@ -386,10 +386,10 @@ importers:
   examples/postgres:
     dependencies:
       '@gomq/client':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../../packages/client
       '@gomq/postgres':
-        specifier: ^0.3.4
+        specifier: ^0.3.5
         version: link:../../packages/postgres
       pg:
         specifier: ^8.23.1
@@ -402,7 +402,7 @@ importers:
   packages/api:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../protocol
     devDependencies:
       rolldown:
@@ -412,10 +412,10 @@ importers:
   packages/client:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.2
+        specifier: 0.1.3
         version: link:../api
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -440,7 +440,7 @@ importers:
   packages/cluster:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../protocol
       etcd3:
         specifier: ^1.1.2
@@ -449,7 +449,7 @@ importers:
   packages/engine:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -459,11 +459,11 @@ importers:
   packages/mqtt:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../protocol
     devDependencies:
       '@gomq/engine':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../engine
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -475,10 +475,10 @@ importers:
   packages/nestjs:
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -517,14 +517,14 @@ importers:
   packages/postgres:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../protocol
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -578,16 +578,16 @@ importers:
   packages/sqs:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.2
+        specifier: 0.1.3
         version: link:../api
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../protocol
 
   packages/storage:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.10.0
+        specifier: 0.11.0
         version: link:../protocol
     devDependencies:
       '@aws-sdk/client-s3':
@@ -600,22 +600,22 @@ importers:
   sim:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.5
+        specifier: ^0.4.6
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.10.0
+        specifier: ^0.11.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.5
+        specifier: ^0.4.6
         version: link:../packages/storage
       commander:
         specifier: ^14.0.3

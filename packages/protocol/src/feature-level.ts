@@ -16,6 +16,7 @@ const RELEASES: readonly string[] = [
   '0.8.0',
   '0.9.0',
   '0.10.0',
+  '0.11.0',
 ]
 
 /** The highest feature level that this version can read. */
