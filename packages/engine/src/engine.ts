@@ -404,8 +404,12 @@ export class Engine extends DeprecatedEngineMethods {
    */
   handleRoom(noRoom: GomqError | undefined, spareBytes: number = 0): void {
     this.#delayed.handleRoom(noRoom === undefined ? Number.POSITIVE_INFINITY : spareBytes)
-    const { reserve } = this.#context
+    const { reserve, delivery } = this.#context
     const didLettersWait = reserve.letterBytes <= 0
+    if (reserve.noRoom !== undefined && noRoom === undefined) {
+      reserve.freedMs = delivery.nowMs
+      this.#consumerGroups.retryRefused()
+    }
     reserve.noRoom = noRoom
     reserve.letterBytes = noRoom === undefined ? Number.POSITIVE_INFINITY : spareBytes / 2
     if (didLettersWait && reserve.letterBytes > 0) this.#consumerGroups.handleRoom()

@@ -716,6 +716,9 @@ export const PREVIEW_KEY_BYTES_MAX: number = 20 * 1024 * 1024
 /** Largest number of topics with a retained message, by default. Keeps random topics from filling the memory. */
 export const RETAINED_TOPICS_MAX = 1_000_000
 
+/** Milliseconds that a worker has to report a refusal, if the broker has room again. */
+export const REFUSING_MS = 5_000
+
 /** Memory beyond the limit of the table of jobs that output may take, as a share of it. Lets a full backlog drain. */
 export const OUTPUT_RESERVE_SHARE: number = 1 / 4
 

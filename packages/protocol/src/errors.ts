@@ -236,6 +236,7 @@ export class GomqError extends Error {
     this.code = code
     // A private field would make the types of two copies of this class incompatible.
     if (code === 'OUTCOME_UNKNOWN' && options?.retriable) Object.defineProperty(this, 'retriable', { value: true })
+    if (code === 'DISK_FULL' && options?.retriable === false) Object.defineProperty(this, 'retriable', { value: false })
   }
 
   /**
@@ -254,6 +255,7 @@ export class GomqError extends Error {
    * Whether the same request may succeed later without changes. This does not mean that the first attempt had no
    * effect: after the `TIMEOUT` of a publish the message may be stored, and a second publish may store it twice.
    * `OUTCOME_UNKNOWN` is retriable only if the call is safe to repeat, such as `cancel`, or `add` with a `dedupeId`.
+   * `DISK_FULL` is not retriable for a result that was dropped.
    */
   get retriable(): boolean {
     return ERROR_TABLE[this.code].retriable

@@ -130,6 +130,7 @@ export {
   logLineOf,
   NO_ROOM_FOR_JOBS,
   type ProgressPacket,
+  quotesFullDisk,
   RESULTS_PREFIX,
   SETTLE_RESULTS_MAX,
   SQS_HEADER_PREFIX,

@@ -290,6 +290,17 @@ test.for([true, false])('an HTTP worker says whether its job lacks room: %s', as
   expect((await tree.job(id).get()).state === 'retrying').toBe(!lacksRoom)
 })
 
+test.for([1, 2])('a refusal costs an HTTP worker its last attempt only with maxAttempts 1: %i', async (maxAttempts) => {
+  const { tree, post, take } = await treeWorld(maxAttempts)
+  let { id, receipt } = (await take())!
+  for (let attempt = 1; attempt < maxAttempts; attempt++) {
+    await post('groups/settle', { items: [{ receipt, outcome: 'retry', delayMs: 0 }] })
+    ;({ id, receipt } = (await take())!)
+  }
+  await post('groups/settle', { items: [{ receipt, outcome: 'retry', lacksRoom: true }] })
+  expect(await tree.job(id).get()).toMatchObject({ state: maxAttempts === 1 ? 'dead' : 'retrying' })
+})
+
 test('only a running job has follow-up jobs, and a promotion keeps keys and higher priorities', async () => {
   const { tree, post, take } = await treeWorld()
   const { id } = (await take())!

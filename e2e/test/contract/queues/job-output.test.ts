@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Job, QueueJob } from '@gomq/client'
-import { expect, test } from 'vitest'
+import type { Job, Queue, QueueJob } from '@gomq/client'
+import { SimDisk } from '@gomq/storage/testing'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { allOf, gate, reaches } from '../../support/clients/job-world.js'
 import { queueWorld } from '../../support/clients/queue-world.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
@@ -74,6 +75,56 @@ test('a chunk that is not stored fails its attempt, even if the handler ignores 
     await expect((await queue.add(value)).result()).rejects.toThrow(
       value === 'odd' ? /chunk/ : /--job-output-bytes-max/,
     )
+})
+
+/** Starts a worker of this kind, whose handler has this body. */
+async function workAs(how: string, queue: Queue, body: string) {
+  const path = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(path, `export default async (job) => { ${body} }`)
+  const handler = (await import(path)).default
+  return how === 'batch'
+    ? queue.work((batch) => Promise.all(batch.map(handler)).then(() => {}), { batch: { size: 5, waitMs: 10 } })
+    : queue.work(how === 'thread' ? path : handler)
+}
+
+/** What a handler may make of a refused chunk. It fails once if its value says so. */
+const WRITER = `
+  if (job.value.failsOnce && job.attempt === 1) throw new Error('down')
+  void job.write('x'.repeat(1000))
+  if (job.value.ends === 'acks') await job.ack()
+  if (job.value.ends === 'saves') await job.saveCheckpoint(1)
+  if (job.value.ends === 'hides') await job.saveCheckpoint(1).catch(() => Promise.reject(new Error('no answer')))`
+const ENDS = ['returns', 'acks', 'saves', 'hides']
+
+test.for(['function', 'thread', 'batch'])('output above the limit makes the job of a %s dead at once', async (how) => {
+  const queue = (await queueWorld({ options: { 'job-output-bytes-max': '1KiB' } })).mq.queue('q', { retry })
+  const jobs = await queue.addAll(ENDS.map((ends) => ({ value: { ends } })))
+  const deaths: unknown[] = []
+  ;(await workAs(how, queue, WRITER)).on('dead', (event) => deaths.push(event))
+  for (const job of jobs) {
+    await expect(job.result()).rejects.toThrow(/--job-output-bytes-max/)
+    expect(await job.status()).toMatchObject({ state: 'dead', attempt: 1 })
+  }
+  await expect.poll(() => deaths).toHaveLength(ENDS.length)
+})
+
+test.for(['function', 'thread', 'batch'])('a full disk costs a %s no attempt, not even the last', async (how) => {
+  const { mq, broker } = await queueWorld()
+  const queue = mq.queue('q', { retry, maxAttempts: 2 })
+  const jobs = await queue.addAll(
+    ENDS.flatMap((ends) => [false, true].map((failsOnce) => ({ value: { ends, failsOnce } }))),
+  )
+  const full = vi.spyOn(SimDisk.prototype, 'freeBytes').mockReturnValue(200 * 2 ** 20)
+  onTestFinished(() => full.mockRestore())
+  await broker.crash()
+  await broker.start()
+  const deaths: unknown[] = []
+  ;(await workAs(how, queue, WRITER)).on('dead', (event) => deaths.push(event))
+  const countOf = async (state: 'delayed' | 'retrying') => (await allOf(queue.jobs({ states: [state] }))).length
+  await expect.poll(() => Promise.all([countOf('delayed'), countOf('retrying')])).toEqual([4, 4])
+  full.mockRestore()
+  await Promise.all(jobs.map((job) => job.result()))
+  expect(deaths).toEqual([])
 })
 
 test('a reader resumes, aborts and hears of a cancellation, after which a write rejects', async () => {

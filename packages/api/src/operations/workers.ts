@@ -211,7 +211,7 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
   causes: cutText(GROUP_DETAIL_LENGTH_MAX, 'With `reason`: its causes, one in each line, the nearest first'),
   lacksRoom: oneOf(
     [true, false],
-    'For `retry` without `delayMs`: whether the attempt has failed because a full broker refused a job. It then does not count, unless it is the last.',
+    'For `retry` without `delayMs`: whether the attempt has failed because the broker lacked memory or disk space. It then does not count, unless `maxAttempts` is 1.',
   ),
   late: oneOf(
     [true, false],

@@ -742,7 +742,7 @@ export class GomqClient {
     return new Promise((answer, fail) => {
       this.#driver.assertOpen()
       const reject = (cause: unknown) => {
-        if (lacksRoom(cause)) followUps.handleRefused()
+        if (lacksRoom(cause)) followUps.handleRefused(cause)
         // A refused login is the reason why nothing was sent.
         fail(this.#driver.loginRefusal ?? cause)
       }

@@ -471,6 +471,11 @@ export class ConsumerGroups {
       if (coordinator.messages.ready.backlogs.table.size > 0) this.handOutLater(coordinator)
   }
 
+  /** Called when the disk has room for all that handlers store. */
+  retryRefused(): void {
+    for (const { messages } of this.#coordinators.values()) messages.retryRefused()
+  }
+
   /** Called when the disk has room for dead letters again. */
   handleRoom(): void {
     for (const coordinator of this.#coordinators.values())

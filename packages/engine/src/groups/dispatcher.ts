@@ -39,7 +39,7 @@ export class Dispatcher {
   readonly #authorizer: Authorizer
   readonly #readable: ReadableBatches | undefined
   readonly #memberSet: MemberSet
-  readonly #isNearlyFull: () => boolean
+  readonly #isNearlyFull: (attempt: number) => boolean
   readonly #rounds = new Map<Member, Round>()
   #unloggedCount = 0
 
@@ -48,7 +48,7 @@ export class Dispatcher {
     authorizer: Authorizer,
     readable: ReadableBatches | undefined,
     memberSet: MemberSet,
-    isNearlyFull: () => boolean,
+    isNearlyFull: (attempt: number) => boolean,
   ) {
     this.#isNearlyFull = isNearlyFull
     this.#outbox = outbox
@@ -166,7 +166,7 @@ export class Dispatcher {
 
   #send(member: Member, handout: Omit<HandoutPacket, 'type' | 'subscriptionId'>, record?: AwaitedRecord): void {
     if (member instanceof HttpWorker) return member.receive(handout)
-    const isNearlyFull = (member.connection.knowsJobRows && this.#isNearlyFull()) || undefined
+    const isNearlyFull = (member.connection.knowsJobRows && this.#isNearlyFull(handout.attempt)) || undefined
     const packet = {
       type: PacketType.HANDOUT,
       subscriptionId: member.id,

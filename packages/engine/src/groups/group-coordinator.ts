@@ -627,7 +627,8 @@ export class GroupCoordinator {
       context.authorizer,
       this.#port.readable,
       this.#memberSet,
-      context.jobPort.isNearlyFull,
+      // The mark slows a worker down. It must know of a full disk only to spare a last attempt, which is not the first.
+      (attempt) => context.jobPort.isNearlyFull() || (attempt > 1 && context.reserve.noRoom !== undefined),
     )
   }
 

@@ -189,8 +189,8 @@ export interface WaitFacts {
   stateOf(offset: number): HandedState | undefined
   /** Whether it waits because its handler has asked for that. */
   isPostponed(offset: number): boolean
-  /** Whether it was postponed for lack of room, which is still short. */
-  lacksRoom(offset: number): boolean
+  /** What is still short, if the message was postponed for lack of room. */
+  shortageOf(offset: number): 'disk' | 'memory' | undefined
   /** For a message in work: when its worker was last heard, if that worker is lost. */
   lostSinceMs(offset: number): number | undefined
   /** For a message that is due. Of several causes it is the one that an operator must end first. */

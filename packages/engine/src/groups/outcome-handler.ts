@@ -150,7 +150,7 @@ export class OutcomeHandler {
       if (outcome === 'done') {
         const count = packet.isSuspension ? 0 : countOf(ranges)
         counts.done += count
-        groupMessages.capacityWaits.handleDone()
+        groupMessages.capacityWaits.handleProgress()
         if (count > 0) counts.failedBeforeDone = counts.failed
         counts.workMs += count * (nowMs - handedMs)
         // An only member tells the next leader of both jobs of a key, or of neither.
@@ -174,11 +174,12 @@ export class OutcomeHandler {
     const letterCause = reason === null ? undefined : this.#withheldReason(member)
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const why = isPostponed ? 'postponed' : 'retry'
-    const lacksRoom = !isPostponed && reportsNoRoom(packet, this.#port.context.jobPort)
+    const lacksRoom = isPostponed ? packet.lacksRoom === true : reportsNoRoom(packet, this.#port.context)
     const how = {
       clientId,
       reason: why,
       lacksRoom,
+      isOverHttp: member.isRequest,
       isFinal: outcome === 'dead',
       delayMs,
       atMs: nowMs,

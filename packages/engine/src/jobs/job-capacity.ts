@@ -3,7 +3,7 @@ import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import { tableFull } from '../connections/fenced-request.js'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'
-import { QUEUE_RESERVE, TABLE_RESERVE_SHARE } from '../limits.js'
+import { QUEUE_RESERVE, REFUSING_MS, TABLE_RESERVE_SHARE } from '../limits.js'
 import type { TableCapacity } from '../memory/table-capacity.js'
 import { reserveDepthOf, TableReserve } from '../memory/table-reserve.js'
 import type { JobAttributes } from '../state/jobs/job.js'
@@ -19,9 +19,6 @@ const DEPTH_MAX = { history: 1 / 8, smallerBacklogs: 1 / 2 }
 
 /** Workers are warned when a backlog that is so many times as large would be refused. */
 const WARNING_GROWTH = 1.25
-
-/** Milliseconds that a worker has to report a refusal, if the table has room again. */
-const REFUSING_MS = 5_000
 
 /** The new jobs of one request. */
 export interface JobsToBook extends JobSender {

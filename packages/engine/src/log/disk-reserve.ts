@@ -1,5 +1,6 @@
 import type { FailureDetails, GomqError } from '@gomq/protocol'
 import type { JobResult } from '@gomq/protocol/internal'
+import { REFUSING_MS } from '../limits.js'
 
 /** A result of at most this many bytes is always stored. The note that it was left out would take as much space. */
 const SMALL_RESULT_BYTES = 128
@@ -18,8 +19,16 @@ export class DiskReserve {
   /** Why publishes are refused; undefined while the disk has room. */
   noRoom: GomqError | undefined = undefined
 
+  /** When {@link noRoom} has last ended. */
+  freedMs: number = Number.NEGATIVE_INFINITY
+
   /** Bytes of dead letters and schedules that may still be stored. Further letters wait for room. */
   letterBytes: number = Number.POSITIVE_INFINITY
+
+  /** Whether publishes are refused, or were a moment ago. */
+  isRefusingAt(nowMs: number): boolean {
+    return this.noRoom !== undefined || nowMs < this.freedMs + REFUSING_MS
+  }
 
   /**
    * A program puts its schedules before it starts the workers that free the disk, so schedules may use spare bytes.

@@ -292,8 +292,8 @@ export interface SettlePacket {
    */
   readonly canWait?: boolean | null | undefined
   /**
-   * For `retry` and `dead`: whether the error is a full broker's refusal of a job, or was caused by one. Missing or
-   * null: the broker looks for the refusal in `reason` and `details`, but only while it refuses jobs.
+   * Except for `done`: whether the error is a refusal for lack of memory or disk space, or was caused by one. Missing
+   * or null: the broker looks for the refusal in `reason` and `details` of a failure, but only while room is short.
    */
   readonly lacksRoom?: boolean | null | undefined
   /** For `returned`: whether the program never got the messages. They then do not count for a quota. */

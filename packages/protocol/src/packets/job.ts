@@ -63,6 +63,14 @@ export function isNoRoomForJobs(message: string): boolean {
 }
 
 /**
+ * Whether a text has the code or the message of a refusal for lack of disk space. It is for errors that have lost their
+ * code, such as what a program has printed.
+ */
+export function quotesFullDisk(text: string): boolean {
+  return /\bDISK_FULL\b|the disk of (the broker|broker \S+) is (nearly )?full/.test(text)
+}
+
+/**
  * The most bytes of a _bulk_, a transaction whose messages are all jobs of queues: 32 MiB of values, and 800 bytes for
  * the options of each job. With its control records it must fit into a frame between brokers.
  */

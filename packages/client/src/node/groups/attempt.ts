@@ -8,7 +8,7 @@ import {
   queueOf,
   type SuspensionTerms,
 } from '@gomq/protocol/internal'
-import { reassigned } from '../../session/groups/membership.js'
+import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { lacksRoom } from '../jobs/follow-ups.js'
@@ -25,7 +25,11 @@ import { nextTurn } from '../timer.js'
 import type { GroupMessageOwner, GroupTraits, HeldState } from './group-message-owner.js'
 import { JobSaves } from './job-saves.js'
 import { OutputBuffer } from './output-buffer.js'
+import { exceedsOutputLimit, waitsForRoom } from './refused-saves.js'
 import { WatchedCall } from './watched-call.js'
+
+/** How a last attempt that has found no room is postponed. From 0.11.0 on the broker chooses the delay. */
+const ROOM_WAIT = { delayMs: 2_000, reason: null, lacksRoom: true } as const
 
 /** What an attempt reads of the object that the program has got. */
 interface AttemptedMessage extends Message {
@@ -288,6 +292,7 @@ export class Attempt {
 
   fail(outcome: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
     if (reason === undefined || reason === null) return this.settle(outcome, { delayMs, reason: null })
+    if (outcome === 'retry' && delayMs === null && this.#waitsForRoom(reason)) return this.settle('returned', ROOM_WAIT)
     return this.settle(outcome, { delayMs, reason: messageOf(reason), ...factsOf(reason) }, reason)
   }
 
@@ -314,7 +319,8 @@ export class Attempt {
    */
   giveUp(outcome: SettleOutcome, thrown: unknown): void {
     const reason = reasonOf(thrown)
-    void silent(this.#report(outcome, { delayMs: null, reason, ...factsOf(thrown) }))
+    if (outcome === 'retry' && this.#waitsForRoom(thrown)) void silent(this.#report('returned', ROOM_WAIT))
+    else void silent(this.#report(outcome, { delayMs: null, reason, ...factsOf(thrown) }))
     this.#givenUpBy = this.#reassigned(reason)
   }
 
@@ -343,15 +349,25 @@ export class Attempt {
     return this.#stored
   }
 
-  /** A job whose output lacks a chunk is not done. */
+  /** For a handler in a thread, the main thread decides. */
+  #waitsForRoom(thrown: unknown): boolean {
+    return this.group !== undefined && waitsForRoom(this.held as HeldMessage, thrown)
+  }
+
+  /** A job whose output lacks a chunk is not done. If the output is too large, no other attempt follows. */
   async #reportAfterOutput(details: SettleDetails | undefined, result: PackedResult | undefined): Promise<void> {
     if (this.writing !== undefined) await this.writing
     const failure = this.writeFailure
-    if (failure === undefined || this.#outcome !== 'done' || this.#loss !== undefined)
+    const isFinal = exceedsOutputLimit(failure)
+    // The refusal is why the attempt fails, whatever the handler has made of it.
+    const isCause = this.#outcome === 'retry' && (isFinal || (details?.delayMs == null && lacksRoom(failure)))
+    const isOverruled = this.#outcome === 'done' || isCause
+    if (failure === undefined || !isOverruled || this.#loss !== undefined)
       return this.#owner.settle(this.held, this.#outcome!, details, result)
-    this.#outcome = 'retry'
     this.#failure = failure
-    return this.#owner.settle(this.held, 'retry', { delayMs: null, reason: reasonOf(failure), ...factsOf(failure) })
+    this.#outcome = isFinal ? 'dead' : this.#waitsForRoom(failure) ? 'returned' : 'retry'
+    const facts = { delayMs: null, reason: reasonOf(failure), ...factsOf(failure) }
+    return this.#owner.settle(this.held, this.#outcome, this.#outcome === 'returned' ? ROOM_WAIT : facts)
   }
 
   /** Wraps the message so that a transaction can acknowledge it. */

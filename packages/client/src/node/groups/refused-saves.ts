@@ -1,3 +1,7 @@
+import { diesOfFailure } from '@gomq/protocol/internal'
+import type { HeldMessage } from '../../session/groups/membership.js'
+import { limitsOf } from '../../session/groups/start-reports.js'
+import { followUps, lacksRoom, quotesRefusal } from '../jobs/follow-ups.js'
 import { causesOf, fieldOf } from '../thrown-value.js'
 
 /** Each attempt would get these refusals again, after it has repeated the step before the save. */
@@ -9,6 +13,19 @@ const refusedJobs = new WeakSet<object>()
 /** Whether no retry can mend this error of a save. */
 export function isPermanent(error: unknown): boolean {
   return fieldOf(error, 'name') === 'GomqError' && PERMANENT_CODES.includes(fieldOf(error, 'code'))
+}
+
+/** Whether this error of a write says that the job's output is too large, as it would be in each attempt. */
+export function exceedsOutputLimit(error: unknown): boolean {
+  return fieldOf(error, 'code') === 'LIMIT_EXCEEDED' && !lacksRoom(error)
+}
+
+/** Whether a last attempt has found no room, and may run again. The broker postpones earlier ones itself. */
+export function waitsForRoom({ handout }: HeldMessage, thrown: unknown): boolean {
+  const limits = limitsOf(handout, handout.membership.settings!)
+  if (!diesOfFailure(handout, limits) || limits.maxAttempts === 1) return false
+  // As in the broker, a quoted refusal counts only while the broker is full.
+  return lacksRoom(thrown) || ((handout.isNearlyFull || followUps.isRefused) && quotesRefusal(thrown))
 }
 
 /** Remembers that a save of the job was refused for good. */

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { performance } from 'node:perf_hooks'
-import { isNoRoomForJobs, NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { isNoRoomForJobs, NO_ROOM_FOR_JOBS, quotesFullDisk } from '@gomq/protocol/internal'
 import { setTimeout } from '@gomq/protocol/node/internal'
 import { causesOf, fieldOf, messageOf, reasonOf } from '../thrown-value.js'
 import { handlerThread, type TrackedJob } from './tracked-job.js'
@@ -34,9 +34,10 @@ class FollowUps {
     return (this.isTracking ? this.#inHandler.getStore() : undefined) ?? handlerThread.running
   }
 
-  handleRefused(): void {
+  /** Called with an error for which {@link lacksRoom} is true. A full disk keeps no room for follow-up jobs. */
+  handleRefused(refusal: unknown): void {
     this.#refusedMs = performance.now()
-    this.handleNearlyFull()
+    if (fieldOf(refusal, 'code') !== 'DISK_FULL') this.handleNearlyFull()
   }
 
   handleNearlyFull(): void {
@@ -55,21 +56,22 @@ class FollowUps {
 /** One for the process, because a handler may add jobs with any client. */
 export const followUps: FollowUps = new FollowUps()
 
-/** Whether the error, or one of its causes, is a full broker's refusal of a job. An error that quotes one is not. */
+/** Whether the error, or one of its causes, is a refusal for lack of memory or disk space. A quote of one is not. */
 export function lacksRoom(thrown: unknown): boolean {
   return [thrown, ...causesOf(thrown)].some(isRefusal)
 }
 
 /** Whether the text of the error, or of one of its causes, contains such a refusal. It may be an old one. */
 export function quotesRefusal(thrown: unknown): boolean {
-  return [thrown, ...causesOf(thrown)].some((each) => reasonOf(each).includes(NO_ROOM_FOR_JOBS))
+  return [thrown, ...causesOf(thrown)]
+    .map(reasonOf)
+    .some((text) => text.includes(NO_ROOM_FOR_JOBS) || quotesFullDisk(text))
 }
 
 /** Goes by the fields that an error keeps when it comes from a thread. Other limits have the same code. */
 function isRefusal(error: unknown): boolean {
-  return (
-    fieldOf(error, 'name') === 'GomqError' &&
-    fieldOf(error, 'code') === 'LIMIT_EXCEEDED' &&
-    isNoRoomForJobs(messageOf(error))
-  )
+  const code = fieldOf(error, 'name') === 'GomqError' && fieldOf(error, 'code')
+  // The result of a child that a full disk has dropped does not come back with the space.
+  if (code === 'DISK_FULL') return fieldOf(error, 'retriable') !== false
+  return code === 'LIMIT_EXCEEDED' && isNoRoomForJobs(messageOf(error))
 }

@@ -72,7 +72,7 @@ export function resultOf({ id, state, result, error, code }: ListedJob, group: s
     )
   if (result !== null || code === null) return unpacked(result)
   const known = Object.hasOwn(ERROR_TABLE, code) ? (code as ErrorCode) : 'INVALID_ARGUMENT'
-  throw new GomqError(known, `job ${id} is done, but has no result: ${error}`)
+  throw new GomqError(known, `job ${id} is done, but has no result: ${error}`, { retriable: false })
 }
 
 /**

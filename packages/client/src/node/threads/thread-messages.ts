@@ -91,6 +91,8 @@ export type PlainError =
       readonly message: string
       readonly stack: string | undefined
       readonly code: string | number | undefined
+      /** See `GomqError.retriable`. */
+      readonly retriable?: boolean
       /** The chain of causes, the nearest first. */
       readonly causes: readonly PlainError[]
     }
@@ -98,12 +100,13 @@ export type PlainError =
 /** Converts a thrown value to a form that can be sent to another thread. Never throws. */
 export function plainError(error: unknown, causes: readonly unknown[] = causesOf(error)): PlainError {
   if (Object(error) !== error) return { value: messageOf(error) }
-  const [name, stack, code] = ['name', 'stack', 'code'].map((field) => fieldOf(error, field))
+  const [name, stack, code, retriable] = ['name', 'stack', 'code', 'retriable'].map((field) => fieldOf(error, field))
   return {
     name: typeof name === 'string' ? name : undefined,
     message: messageOf(error),
     stack: typeof stack === 'string' ? stack : undefined,
     code: typeof code === 'string' || typeof code === 'number' ? code : undefined,
+    ...(name === 'GomqError' && retriable === false && { retriable }),
     causes: causes.map((cause) => plainError(cause, [])),
   }
 }
@@ -114,7 +117,7 @@ export function plainError(error: unknown, causes: readonly unknown[] = causesOf
  */
 export function errorFrom(plain: PlainError): unknown {
   if ('value' in plain) return plain.value
-  const { name, message, stack, code, causes } = plain
+  const { name, message, stack, code, retriable, causes } = plain
   const [next, ...causesOfNext] = causes
   const options = next && { cause: errorFrom({ ...next, causes: causesOfNext }) }
   const coded = code === undefined ? {} : { code }
@@ -122,5 +125,6 @@ export function errorFrom(plain: PlainError): unknown {
   const error = new Error(message, options)
   Object.defineProperty(error, 'name', { value: name, configurable: true, writable: true })
   error.stack = stack ?? ''
+  if (retriable === false) Object.defineProperty(error, 'retriable', { value: false })
   return Object.assign(error, coded)
 }

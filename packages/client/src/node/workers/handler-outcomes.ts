@@ -6,14 +6,11 @@ import type { HookedDeliveries } from '../hooks.js'
 import * as internal from '../member-keys.js'
 import { asError } from '../thrown-value.js'
 import type { DrainedEvent } from './drained-event.js'
-import { isLastAttempt, runsOnce, waitsForRoom } from './last-attempt.js'
+import { isLastAttempt, runsOnce } from './last-attempt.js'
 import type { LevelWaits } from './level-waits.js'
 import { UnheardErrors } from './unheard-errors.js'
 import { STOPPED_AT_CHECKPOINT, type WorkerClosing } from './worker-closing.js'
 import type { WorkerListeners } from './worker-events.js'
-
-/** Milliseconds for which a message is postponed if its handler has found no room for a job. */
-const ROOM_WAIT_MS = 2_000
 
 const NOT_COMMITTED = 'the handler has called transaction.suspend, but not commit, so nothing is stored; add .commit()'
 
@@ -38,7 +35,7 @@ interface OutcomeParts<T> {
  *     it was stopped at a checkpoint            goes back
  *     interrupted, or it threw after an abort   see `abandon`
  *     it returned, and its output is stored     done             completed
- *     a save was refused for good               dead letter      dead
+ *     a save or a write was refused for good    dead letter      dead
  *     it needs room or a feature level          postponed        failed
  *     any other error                           retry            failed; dead after the last attempt
  */
@@ -127,7 +124,6 @@ export class HandlerOutcomes<T> {
   #settleFailed(message: GroupMessage<T>, error: unknown): void {
     const { levelWaits } = this.#parts
     if (diesOfRefusal(message, error)) message[internal.attempt].giveUp('dead', error)
-    else if (waitsForRoom(message, error)) message.postpone(ROOM_WAIT_MS).catch(() => {})
     else if (levelWaits.handleThrown(message, error))
       message.postpone(levelWaits.nextWaitMs(performance.now())).catch(() => {})
     else message[internal.attempt].giveUp('retry', error)

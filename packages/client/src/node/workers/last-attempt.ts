@@ -2,7 +2,6 @@ import { bearsNoInterruption, diesOfFailure, diesOfInterruption } from '@gomq/pr
 import type { HeldMessage } from '../../session/groups/membership.js'
 import { limitsOf } from '../../session/groups/start-reports.js'
 import type { GroupMessage } from '../groups/group-message.js'
-import { followUps, lacksRoom, quotesRefusal } from '../jobs/follow-ups.js'
 import * as internal from '../member-keys.js'
 
 /** Whether the message is dead if this attempt fails. */
@@ -23,14 +22,6 @@ export function isLastStart(message: GroupMessage<unknown>): boolean {
 /** Whether the message must not begin again after its worker was closed. */
 export function runsOnce(message: GroupMessage<unknown>): boolean {
   return bearsNoInterruption(countsOf(message)[1])
-}
-
-/** Whether a last attempt has found no room for a job, and may run again. The broker postpones earlier ones itself. */
-export function waitsForRoom(message: GroupMessage<unknown>, thrown: unknown): boolean {
-  const [{ isNearlyFull }, { maxAttempts }] = countsOf(message)
-  if (!isLastAttempt(message) || maxAttempts === 1) return false
-  // As in the broker, a quoted refusal counts only while the broker is full.
-  return lacksRoom(thrown) || ((isNearlyFull || followUps.isRefused) && quotesRefusal(thrown))
 }
 
 function countsOf({ [internal.attempt]: attempt }: GroupMessage<unknown>) {

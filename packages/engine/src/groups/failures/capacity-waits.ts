@@ -1,11 +1,11 @@
 import type { SettlePacket } from '@gomq/protocol'
-import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
-import type { JobPort } from '../job-port.js'
+import { NO_ROOM_FOR_JOBS, quotesFullDisk } from '@gomq/protocol/internal'
+import type { EngineContext } from '../../engine-context.js'
 import type { Failure } from './failure-queue.js'
 
 const [WAIT_MS_MIN, WAIT_MS_MAX] = [2_000, 300_000]
 
-/** Postpones the messages of a group whose handlers have found no room for a job. */
+/** Postpones the messages of a group whose handlers were refused for lack of memory or disk space. */
 export class CapacityWaits {
   /** The first such failure since a message was last done. */
   #sinceMs: number | undefined
@@ -15,7 +15,8 @@ export class CapacityWaits {
     return this.#sinceMs !== undefined
   }
 
-  handleDone(): void {
+  /** Called when a message is done, and when there may be room again. */
+  handleProgress(): void {
     this.#sinceMs = undefined
   }
 
@@ -23,12 +24,12 @@ export class CapacityWaits {
    * The failure as it counts. The wait grows while nothing gets done. Otherwise postponed jobs of a long queue would
    * keep its workers from ever reaching the follow-up jobs at its end.
    *
-   * @param isLast  whether the attempt is the last. Its worker takes the message for dead, so it must die
+   * @param mustCount  whether the message must not run twice, or its worker takes it for dead
    */
-  review(failure: Failure, isLast: boolean): Failure {
-    const { cause, details, isFinal, delayMs, atMs } = failure
+  review(failure: Failure, mustCount: boolean): Failure {
+    const { reason, cause, details, isFinal, delayMs, atMs } = failure
     if (!failure.lacksRoom) return failure
-    if (isLast || isFinal || delayMs !== null) {
+    if (reason === 'retry' && (mustCount || isFinal || delayMs !== null)) {
       const causes = details?.causes ? asPast(details.causes) : null
       return { ...failure, cause: asPast(cause), details: details && { ...details, causes } }
     }
@@ -38,12 +39,20 @@ export class CapacityWaits {
   }
 }
 
-/** Whether a worker reports a refused job. Up to 0.6.0 workers send only the text, which any error may quote. */
+/**
+ * Whether a worker reports a refusal for lack of room. Without `lacksRoom` there are only the codes and texts, which
+ * any error may quote. Workers send no more for memory up to 0.6.0, and for the disk up to 0.10.0.
+ */
 export function reportsNoRoom(
   { lacksRoom, reason, details }: Pick<SettlePacket, 'lacksRoom' | 'reason' | 'details'>,
-  jobs: Pick<JobPort, 'isRefusing'>,
+  { jobPort, reserve, delivery }: Pick<EngineContext, 'jobPort' | 'reserve' | 'delivery'>,
 ): boolean {
-  return lacksRoom ?? ([reason, details?.causes].some((text) => text?.includes(NO_ROOM_FOR_JOBS)) && jobs.isRefusing())
+  if (lacksRoom != null) return lacksRoom
+  const text = [reason, details?.code, details?.causes].join('\n')
+  return (
+    (text.includes(NO_ROOM_FOR_JOBS) && jobPort.isRefusing()) ||
+    (reserve.isRefusingAt(delivery.nowMs) && quotesFullDisk(text))
+  )
 }
 
 /** A parent may throw the stored error of its dead child. A worker of 0.6.0 would postpone that parent for ever. */

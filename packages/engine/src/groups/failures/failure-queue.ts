@@ -17,6 +17,8 @@ export interface Failure extends Cause {
   readonly crash?: Crash | undefined
   /** Whether a full broker has refused a job of the handler. */
   readonly lacksRoom?: boolean
+  /** Such a worker does not conclude from the attempt's number that the message is dead. */
+  readonly isOverHttp?: boolean
   /** Whether there is no further attempt. */
   readonly isFinal: boolean
   /** Milliseconds from {@link atMs} until the next attempt; null: according to the settings. */

@@ -62,7 +62,8 @@ export class Retries {
     const interruptions = attempts.interruptionsOf(offset)
     const hasCrashed = isInterruption(reported.reason) && attempts.hasCrashed(offset)
     const attempt = failures + 1
-    const failure = capacityWaits.review(reported, diesOfFailure({ attempt, interruptions }, limits))
+    const mustCount = reported.isOverHttp ? limits.maxAttempts === 1 : diesOfFailure({ attempt, interruptions }, limits)
+    const failure = capacityWaits.review(reported, mustCount)
     attempts.handleReleased(offset)
     leases.forget(offset, offset + 1)
     if (!isPostponement(failure.reason)) this.noteFailure(failedDeliveryOf(offset, attempt, failure))

@@ -223,6 +223,8 @@ export class MessageStates {
       resumeLater: () => this.#continueLater(),
     })
     this.#loading.push(recover(group, this, this.#retries, delivery))
+    // This leader may have the room that an earlier one lacked.
+    if (!context.jobPort.isNearlyFull()) this.#loading.push(this.#retryRefused())
     this.#setOrder([])
   }
 
@@ -530,6 +532,21 @@ export class MessageStates {
       if (this.#back.delete(offset)) this.ready.addGivenBack(offset, offset + 1)
     }
     this.#port.handleProgress()
+  }
+
+  /** Waiting -> ready, for the messages that were postponed for lack of room. */
+  retryRefused(): void {
+    this.capacityWaits.handleProgress()
+    if (this.#group.waiting.size > 0) this.load(this.#retryRefused())
+  }
+
+  *#retryRefused(): Generator<void> {
+    const { delivery, reserve } = this.#port.context
+    for (const [offset] of this.#group.waiting) {
+      if (reserve.noRoom !== undefined) return
+      if (this.attempts.waitOf(offset)?.reason === 'noRoom') this.retryNow([offset], delivery.nowMs)
+      yield
+    }
   }
 
   /** Waiting, ready, parked or set aside -> waiting, for a message that has failed. @returns false in other states */

@@ -139,7 +139,7 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   waitsOf(offsets: readonly number[], nowMs: number): WaitFacts {
-    return new MessageWaitReasons(this.#context.jobPort, this.#at(nowMs)!, offsets)
+    return new MessageWaitReasons(this.#context, this.#at(nowMs)!, offsets)
   }
 
   whyStranded(topic: string, offset: number, nowMs: number): string | undefined {

@@ -1,9 +1,9 @@
 import type { JobTraits } from '@gomq/protocol/internal'
 import { offsetsOf } from '../../collections/flat-ranges.js'
 import { workerNameOf } from '../../connections/worker-name.js'
+import type { EngineContext } from '../../engine-context.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { WaitCause, WaitFacts, Worker } from '../group-port.js'
-import type { JobPort } from '../job-port.js'
 import type { Member } from '../members/member.js'
 import { limitsOf, type TenantBlock } from '../tenants/tenant-scheduler.js'
 import { MessageBlockers } from './message-blockers.js'
@@ -14,7 +14,7 @@ type KindWorkers = 'missing' | 'busy' | 'isolating' | 'free'
 
 /** Why some messages of a group wait at one moment. It needs no record and no read. */
 export class MessageWaitReasons implements WaitFacts {
-  readonly #jobs: JobPort
+  readonly #context: EngineContext
   readonly #now: GroupNow
   readonly #blockers: MessageBlockers
   readonly #disconnected: ReadonlySet<Member>
@@ -23,8 +23,8 @@ export class MessageWaitReasons implements WaitFacts {
   #cancelled: ReadonlyMap<number, Member> | undefined
 
   /** @param offsets  all that will be asked about */
-  constructor(jobs: JobPort, now: GroupNow, offsets: readonly number[]) {
-    this.#jobs = jobs
+  constructor(context: EngineContext, now: GroupNow, offsets: readonly number[]) {
+    this.#context = context
     this.#now = now
     this.#blockers = new MessageBlockers(now.coordinator, offsets)
     this.#disconnected = new Set(now.coordinator?.holders.disconnected.members)
@@ -39,8 +39,13 @@ export class MessageWaitReasons implements WaitFacts {
     return currentWaitOf(this.#now, offset)?.reason === 'postponed'
   }
 
-  lacksRoom(offset: number): boolean {
-    return currentWaitOf(this.#now, offset)?.reason === 'noRoom' && this.#jobs.isNearlyFull()
+  shortageOf(offset: number): 'disk' | 'memory' | undefined {
+    return currentWaitOf(this.#now, offset)?.reason === 'noRoom' ? this.#shortage : undefined
+  }
+
+  get #shortage(): 'disk' | 'memory' | undefined {
+    const { reserve, jobPort } = this.#context
+    return reserve.noRoom !== undefined ? 'disk' : jobPort.isNearlyFull() ? 'memory' : undefined
   }
 
   lostSinceMs(offset: number): number | undefined {
@@ -60,7 +65,8 @@ export class MessageWaitReasons implements WaitFacts {
     // More workers would not help while handlers are refused.
     const isStalled =
       (cause.reason === 'busy' || cause.reason === 'window') && coordinator?.messages.capacityWaits.isStalled
-    if (isStalled && this.#jobs.isNearlyFull()) return { reason: 'memory' }
+    const shortage = isStalled && this.#shortage
+    if (shortage) return { reason: shortage }
     if (cause.reason === 'limit' && this.#haveAbsentAllSlots(cause.tenant, coordinator!))
       return { reason: 'lostWorker' }
     if ((cause.reason !== 'busy' && cause.reason !== 'limit') || cause.isIsolating) return cause
@@ -131,7 +137,8 @@ export class MessageWaitReasons implements WaitFacts {
 
   #otherJobOf(offset: number, coordinator: GroupCoordinator): WaitCause | undefined {
     const holder = this.#blockers.keyHolders.get(offset) ?? offset
-    if (holder !== offset && this.lacksRoom(holder)) return { reason: 'memory' }
+    const shortage = holder !== offset && this.shortageOf(holder)
+    if (shortage) return { reason: shortage }
     if (holder !== offset) return { reason: 'key', behind: holder }
     const other = coordinator.messages.locks.otherJobOf(offset)
     return other && { reason: other === 'name' ? 'name' : 'children' }

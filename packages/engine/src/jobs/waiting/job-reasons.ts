@@ -33,7 +33,8 @@ export class JobReasons {
     const message = isPublished ? facts.stateOf(job.offset) : undefined
     if (message?.state === 'inWork') return this.#withWorker(job, message.member, message.isBegun, lastMs)
     const dueMs = message?.state === 'waiting' ? message.dueMs : (state.delays.dueMsOf(job.key) ?? 0)
-    if (dueMs > nowMs && facts.lacksRoom(job.offset)) return { reason: 'memory', since: lastMs }
+    const shortage = dueMs > nowMs && facts.shortageOf(job.offset)
+    if (shortage) return { reason: shortage, since: lastMs }
     if (dueMs > nowMs) {
       const wait = { reason: job.state === 'retrying' ? 'retry' : 'delay', since: lastMs, until: dueMs } as const
       // Brokers before 0.7.0 have stored no count.

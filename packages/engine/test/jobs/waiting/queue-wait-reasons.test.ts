@@ -104,6 +104,17 @@ test('a refused job and those behind its key wait for memory, also under a new l
   expect(reasons()).toEqual(['delay', 'retry', 'key', undefined])
 })
 
+test('a full disk holds up the jobs whose handlers it refuses, and those behind them', () => {
+  const bench = new QueueBench()
+  bench.add(queueJob(1, { keys: ['a'] }), queueJob(2, { keys: ['a'] }), queueJob(3), queueJob(4))
+  bench.work(1, { settings: {}, messages: 2 }, QUEUE)
+  const [first, third] = bench.takeHanded(1)
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.settle(1, [first!], 'retry', { lacksRoom: true })
+  bench.settle(1, [third!], 'returned', { lacksRoom: true, delayMs: 2_000 })
+  expect([1, 2, 3, 4].map((number) => reasonOf(bench, number))).toEqual(['disk', 'disk', 'disk', 'disk'])
+})
+
 test('a refused job does not hide a rate limit', () => {
   const bench = new QueueBench({ jobsMax: 2 })
   bench.add(queueJob(1), queueJob(2))
