@@ -84,6 +84,7 @@ export {
   TAKE_WAIT_MS_MAX,
 } from './limits.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './log/former-floor.js'
+export { type OffsetPage, OffsetSet, visitOffsetPage } from './log/offset-set.js'
 export { type Column, columnOf, valueAt } from './packets/column.js'
 export { SESSION_NEVER_EXPIRES } from './packets/connect.js'
 export {

@@ -12,11 +12,13 @@ import { DISK_TAIL_BYTES_MIN, DISK_TAIL_SHARE, SCRUB_WITHIN_MS_DEFAULT } from '.
 import type { Stats } from '../measuring/stats.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import { ExpiredRetained } from './expired-retained.js'
-import { gatherPinned } from './pinned-offsets.js'
+import { gatherPages, gatherPinned } from './pinned-offsets.js'
 import type { PolicyDryRun } from './policy-dry-run.js'
 import { agedFloors, halved, type PolicyCommand, raiseFloors } from './raise-floors.js'
 import { Scrubs, type ScrubsOptions } from './scrubs.js'
 import type { SnapshotWriter } from './snapshot-writer.js'
+
+type Pins = Pick<CleaningRules, 'pinned' | 'pinnedPages'>
 
 /** Options and dependencies of the cleaning. */
 export interface CleaningSchedulerOptions {
@@ -91,7 +93,7 @@ export class CleaningScheduler {
   /** Bytes that the cleaner may still rewrite. Starts at one segment, and grows by the bytes that are appended. */
   #budgetBytes: number
   /** The pinned offsets of the last cleaning, and the numbers that change when they do. */
-  readonly #pinned = new WeakMap<CommittedState, { readonly version: string; readonly offsets: Float64Array }>()
+  readonly #pinned = new WeakMap<CommittedState, { readonly version: string; readonly pins: Pins }>()
 
   constructor(options: CleaningSchedulerOptions) {
     this.#options = options
@@ -296,22 +298,24 @@ export class CleaningScheduler {
     // meanwhile is above `cleanableTo`, and is not removed.
     const rules = { ...this.#surveyRules(retentionRulesOf(state)), cleanableTo }
     const { ranges: erased, erasedAt } = state.erasures
-    const pinned = await this.#pinnedBelow(cleanableTo, state)
-    return pinned && { ...rules, pinned, erased, erasedAt }
+    const pins = await this.#pinnedBelow(cleanableTo, state)
+    return pins && { ...rules, ...pins, erased, erasedAt }
   }
 
   /** Collects the pinned offsets only if they may have changed, so that an idle broker does not visit its jobs. */
-  async #pinnedBelow(before: Offset, state: CommittedState): Promise<Float64Array | undefined> {
-    if (before === 0) return new Float64Array(0)
+  async #pinnedBelow(before: Offset, state: CommittedState): Promise<Pins | undefined> {
+    if (before === 0) return { pinned: new Float64Array(0) }
     const { log, scheduler, appliedOffset } = this.#options
-    const pinned = pinnedOffsetsOf(state)
+    const pinned = pinnedOffsetsOf(state, false)
     // A leader applies some records when it appends them, and a retained message expires without any record.
     const version = [before, appliedOffset?.() ?? log.highWatermark, log.logEndOffset, pinned.count].join()
     const known = this.#pinned.get(state)
-    if (known?.version === version) return known.offsets
+    if (known?.version === version) return known.pins
     const offsets = await gatherPinned(pinned, before, scheduler, () => this.#isStopped)
-    if (offsets !== undefined) this.#pinned.set(state, { version, offsets })
-    return offsets
+    if (offsets === undefined) return undefined
+    const pins = { pinned: offsets, pinnedPages: await gatherPages(state.jobs.outputs.pinned.pages(), scheduler) }
+    this.#pinned.set(state, { version, pins })
+    return pins
   }
 
   /**

@@ -1,10 +1,14 @@
 import type { PinnedOffsets } from '@gomq/engine'
 import type { Offset } from '@gomq/protocol'
+import type { OffsetPage } from '@gomq/protocol/internal'
 import { PINNED_SLICE_OFFSETS } from '../limits.js'
 import type { Scheduler } from '../scheduler.js'
 
 /** Number of offsets between two checks of the clock. */
 const STEPS_PER_LOOK = 64
+
+/** Size of one buffer for the copies of pages, in bytes. */
+const SLAB_BYTES = 256 * 1024
 
 /**
  * Collects the offsets of the pinned messages below `before`. A pinned message is kept even below the floor of its
@@ -47,6 +51,21 @@ export async function gatherPinned(
     sliceMs = scheduler.nowMs()
   }
   return pinned.subarray(0, found)
+}
+
+/** Like {@link gatherPinned}, for the pages of a set. It pauses whenever it has filled a buffer. */
+export async function gatherPages(pages: Iterable<OffsetPage>, scheduler: Scheduler): Promise<OffsetPage[]> {
+  const copies: OffsetPage[] = []
+  let room = new Uint16Array(new SharedArrayBuffer(0))
+  for (const [base, words] of pages) {
+    const isFull = words.length > room.length
+    if (isFull) room = new Uint16Array(new SharedArrayBuffer(SLAB_BYTES))
+    room.set(words)
+    copies.push([base, room.subarray(0, words.length)])
+    room = room.subarray(words.length)
+    if (isFull && copies.length > 1) await new Promise<void>((resolve) => scheduler.schedule(0, resolve))
+  }
+  return copies
 }
 
 function sharedNumbers(count: number): Float64Array {

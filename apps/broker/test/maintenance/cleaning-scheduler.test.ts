@@ -67,7 +67,11 @@ function makeTurns(
         groups: { count: 0, openOffsets: () => [], letterOffsets: () => [] },
         erasures: { ranges: new Float64Array(0), erasedAt: 0, scrubAt: 0 },
         delays: { count: 0, offsets: () => [] },
-        jobs: { pinnedCount: 0, pinnedOffsets: () => [] },
+        jobs: {
+          pinnedCount: 0,
+          pinnedOffsets: () => [],
+          outputs: { pinned: { pages: () => [[0, Uint16Array.of(7)]] } },
+        },
       }) as never,
     policies: async (run) => run(policies as never, 5),
     handleLogStart: (offset) => said.push(['log start', offset]),
@@ -114,6 +118,7 @@ test('cleaning keeps retained messages and those that a group needs below the ol
   }
   await makeTurns({ clean }).turns.run()
   expect([...seen[0]!.pinned]).toEqual([50, 55])
+  expect(seen[0]!.pinnedPages).toEqual([[0, Uint16Array.of(7)]])
 })
 
 test('after a failed run, which is logged, the engine learns where the log begins, and the next run starts from the beginning', async () => {

@@ -1,7 +1,7 @@
 import type { Offset } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { PINNED_SLICE_OFFSETS } from '../../src/limits.js'
-import { gatherPinned } from '../../src/maintenance/pinned-offsets.js'
+import { gatherPages, gatherPinned } from '../../src/maintenance/pinned-offsets.js'
 
 /**
  * Returns the offsets from `count` - 1 down to 0. The clock advances by `stepMs` with each of them. Also records how
@@ -58,4 +58,15 @@ describe('retained messages are collected', () => {
     )
     expect(slices).toHaveLength(4)
   })
+})
+
+test('the pages of output are copied into shared memory in steps, and later changes do not reach the copies', async () => {
+  const { scheduler, slices } = makeWalk(0, 0)
+  const pageAt = (i: number) => [65_536 * i, new Uint16Array(i % 2 === 0 ? 4096 : 1000).fill(i)] as const
+  const pages = Array.from({ length: 100 }, (_, i) => pageAt(i))
+  const copies = await gatherPages(pages, scheduler)
+  for (const [, words] of pages) words.fill(0)
+  expect(copies.map(String)).toEqual(pages.map((_, i) => String(pageAt(i))))
+  expect(new Set(copies.map(([, words]) => words.buffer.constructor))).toEqual(new Set([SharedArrayBuffer]))
+  expect(slices).toHaveLength(2)
 })

@@ -316,9 +316,10 @@ export class Listing {
     return [this.resultOf(key), ...jobs.extrasOf(key), ...messages]
   }
 
-  /** Whether a kept job has its result or a failed attempt at this offset. @unstable */
+  /** Whether a kept job has its result, a failed attempt or a chunk at this offset. @unstable */
   keepsResult(offset: number): boolean {
-    return this.#context.state.jobs.resultsIn(offset, offset + 1) > 0
+    const { jobs } = this.#context.state
+    return jobs.resultsIn(offset, offset + 1) > 0 || jobs.outputs.pinned.has(offset)
   }
 
   /** The jobs outside queues whose message key has one of these hashes, and undefined for each other. @unstable */

@@ -7,7 +7,7 @@ export const JOB_OUTPUT_FEATURE = 'job-output'
 /** The most chunks in one write, and in one page. */
 export const OUTPUT_CHUNKS_MAX = 1_000
 
-/** Bytes that a chunk counts besides its value. The broker needs about as much memory for it. */
+/** Bytes that a chunk counts besides its value, against the limits of an output, a page and a buffer. */
 export const CHUNK_OVERHEAD_BYTES = 64
 
 /** Chunks that a worker adds to the output of its job. */

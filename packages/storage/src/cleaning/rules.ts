@@ -1,5 +1,5 @@
 import { invariant, type Offset, PolicyTable, type RetentionPolicy, topicMatches } from '@gomq/protocol'
-import { type FormerFloor, FormerFloors } from '@gomq/protocol/internal'
+import { type FormerFloor, FormerFloors, type OffsetPage, visitOffsetPage } from '@gomq/protocol/internal'
 
 /** Topics that keep their messages longer than the other topics of their policy. */
 export interface KeptTopics {
@@ -57,6 +57,8 @@ export interface CleaningRules extends SurveyRules {
    * SharedArrayBuffer, a million offsets can be sent to a worker quickly; the buffer must not change during the call.
    */
   readonly pinned: Float64Array
+  /** Further pinned offsets, as pages of an `OffsetSet` in any order. They must not change either. @unstable */
+  readonly pinnedPages?: readonly OffsetPage[]
   /** Messages that were erased, as ascending half-open ranges of offsets. They are dead, even if they are pinned. */
   readonly erased?: Float64Array
   /** Control batches that begin below this offset may quote erased messages, so a scrub removes them. 0 by default. */
@@ -86,6 +88,9 @@ export class RuleBook {
   readonly isDiskLow: boolean
   readonly #erased: Float64Array
   readonly #sorted: Float64Array | undefined
+  readonly #pages: readonly OffsetPage[]
+  /** Of the pages, ascending. */
+  readonly #bases: Float64Array
   readonly #table: PolicyTable<{ readonly filter: string; readonly index: number }>
 
   /** @param from  a survey passes no `pinned`; then the methods about pinned messages must not be called */
@@ -96,11 +101,14 @@ export class RuleBook {
     // Copied before sorting, because the array may be shared.
     this.#sorted = 'pinned' in from ? from.pinned.slice().sort() : undefined
     const {
+      pinnedPages = [],
       erased = new Float64Array(0),
       erasedAt = 0,
       isScrub = false,
       isDiskLow = false,
     } = 'pinned' in from ? from : {}
+    this.#pages = [...pinnedPages].sort(([a], [b]) => a - b)
+    this.#bases = Float64Array.from(this.#pages, ([base]) => base)
     this.#erased = erased
     this.erasedAt = erasedAt
     this.isScrub = isScrub
@@ -171,7 +179,9 @@ export class RuleBook {
 
   /** Whether any message in [from, to) is pinned. */
   hasPinnedWithin(from: number, to: number): boolean {
-    return this.#pinned[firstFrom(this.#pinned, from)]! < to
+    let isFound = this.#pinned[firstFrom(this.#pinned, from)]! < to
+    if (!isFound && this.#pages.length > 0) this.#visitPages(from, to, () => (isFound = true))
+    return isFound
   }
 
   /**
@@ -183,8 +193,20 @@ export class RuleBook {
     const start = firstFrom(pinned, from)
     let at = start
     let hash = 0x811c_9dc5
-    for (; at < pinned.length && pinned[at]! < to; at++) hash = Math.imul(hash ^ (pinned[at]! - from), 0x0100_0193)
-    return { count: at - start, hash }
+    const mix = (value: number) => (hash = Math.imul(hash ^ value, 0x0100_0193))
+    for (; at < pinned.length && pinned[at]! < to; at++) mix(pinned[at]! - from)
+    let count = at - start
+    this.#visitPages(from, to, (first, bits) => {
+      mix(first - from)
+      mix(bits)
+      for (let rest = bits; rest !== 0; rest &= rest - 1) count++
+    })
+    return { count, hash }
+  }
+
+  #visitPages(from: number, to: number, visit: (first: number, bits: number) => void): void {
+    for (let at = Math.max(firstFrom(this.#bases, from) - 1, 0); this.#bases[at]! < to; at++)
+      visitOffsetPage(this.#pages[at]!, from, to, visit)
   }
 
   get #pinned(): Float64Array {

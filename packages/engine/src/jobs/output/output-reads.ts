@@ -77,7 +77,7 @@ export class OutputReads {
       const found = find(first)
       if (found instanceof GomqError) return then(found)
       // A chunk that was discarded during the read is no loss: the reader asks again.
-      if (found === null && state.jobs.resultsIn(first, first + 1) > 0)
+      if (found === null && state.jobs.outputs.pinned.has(first))
         return then(new GomqError('OFFSET_OUT_OF_RANGE', 'a part of the output of the job is no longer in the log'))
       answer(whileFound(offsets, (offset) => decodedAt(offset, find, ({ value }) => value)))
     })

@@ -1,7 +1,7 @@
-import { CHUNK_OVERHEAD_BYTES, type JobHolder, OUTPUT_START } from '@gomq/protocol/internal'
+import { type JobHolder, OffsetSet, OUTPUT_START } from '@gomq/protocol/internal'
 import type { RecordFormat } from '../feature.js'
-import type { OffsetNumbers } from '../offset-numbers.js'
 import type { Row, StateRows } from '../state-rows.js'
+import { ChunkList } from './chunk-list.js'
 
 /** The number of the record `jobsOutput`, and of its part of a snapshot. */
 export const JOB_OUTPUT_TYPE = 88
@@ -10,10 +10,10 @@ export const JOB_OUTPUT_TYPE = 88
 export const JOB_OUTPUT_LEVEL = 10
 
 /** Memory for an output without its chunks. */
-const OUTPUT_BYTES = 350
+const OUTPUT_BYTES = 500
 
-/** Most chunks in one row of a snapshot, so that a block takes only a small part of a turn. */
-const CHUNKS_PER_ROW = 256
+/** Memory for the pin of a chunk, with the cleaner's copy. It is up to five where other records fill most of the log. */
+const PIN_BYTES = 1
 
 /** The delivery of a job that may add to its output. */
 export interface OutputWriter extends JobHolder {
@@ -78,35 +78,34 @@ export interface OutputPart extends Omit<OutputStep, 'offset'> {
   readonly offsets: readonly number[]
 }
 
-interface Output {
-  writer: OutputWriter
-  /** Of the valid chunks, ascending. */
-  readonly offsets: number[]
-  bytes: number
+/** The valid chunks of a job. */
+class Output extends ChunkList {
+  writer!: OutputWriter
 }
 
 /** The valid output of each job that has written some. Committed state. */
 export class JobOutputs {
+  /** The offsets of all valid chunks, which the cleaner must keep. */
+  readonly pinned: OffsetSet = new OffsetSet()
   readonly #byKey = new Map<number, Output>()
-  readonly #pinned: OffsetNumbers
-
-  /** @param pinned  the offsets that the cleaner must keep. The value of a chunk is its size */
-  constructor(pinned: OffsetNumbers) {
-    this.#pinned = pinned
-  }
 
   get count(): number {
     return this.#byKey.size
   }
 
   /** Undefined: the job has never written. */
-  of(key: number): Readonly<Output> | undefined {
+  of(key: number): Readonly<Pick<Output, 'writer' | 'bytes' | 'last'>> | undefined {
     return this.#byKey.get(key)
+  }
+
+  /** Of the valid chunks, ascending. */
+  offsetsOf(key: number): number[] {
+    return [...(this.#byKey.get(key)?.blocksFrom(OUTPUT_START) ?? [])].flatMap(({ offsets }) => offsets)
   }
 
   memoryBytesOf(key: number): number {
     const output = this.count === 0 ? undefined : this.#byKey.get(key)
-    return output === undefined ? 0 : OUTPUT_BYTES + CHUNK_OVERHEAD_BYTES * output.offsets.length
+    return output === undefined ? 0 : OUTPUT_BYTES + output.memoryBytes + PIN_BYTES * output.count
   }
 
   /**
@@ -114,51 +113,48 @@ export class JobOutputs {
    * end, and no offset is used twice. So if the reader's last chunk is valid, all its chunks are.
    */
   after(key: number, last: number, countMax: number, bytesMax: number): { isReset: boolean; offsets: number[] } {
-    const all = this.#byKey.get(key)?.offsets ?? []
-    const index = countBelow(all, last)
-    const isValid = all[index] === last
-    const offsets: number[] = []
-    for (let i = isValid ? index + 1 : 0, bytes = 0; i < all.length && bytes < bytesMax; i++) {
-      if (offsets.push(all[i]!) === countMax) break
-      bytes += this.#pinned.get(all[i]!)!
-    }
-    return { isReset: !isValid && last !== OUTPUT_START, offsets }
+    const output = this.#byKey.get(key)
+    const [block] = output?.blocksFrom(last) ?? []
+    const isValid = block?.offsets.includes(last) === true
+    const from = isValid ? last + 1 : OUTPUT_START
+    const page = { isReset: !isValid && last !== OUTPUT_START, offsets: [] as number[] }
+    let bytes = 0
+    for (const { offsets, sizes } of output?.blocksFrom(from) ?? [])
+      for (let i = 0; i < offsets.length; i++) {
+        if (offsets[i]! < from) continue
+        bytes += sizes[i]!
+        if (page.offsets.push(offsets[i]!) === countMax || bytes >= bytesMax) return page
+      }
+    return page
   }
 
   apply({ key, member, handout, sequence, from, offsets, sizes }: OutputPart): void {
-    const writer = { member, handout, sequence }
     let output = this.#byKey.get(key)
-    if (output === undefined) this.#byKey.set(key, (output = { writer, offsets: [], bytes: 0 }))
-    output.writer = writer
+    if (output === undefined) this.#byKey.set(key, (output = new Output()))
+    output.writer = { member, handout, sequence }
     this.#discard(output, from)
-    for (const [i, offset] of offsets.entries()) {
-      output.offsets.push(offset)
-      output.bytes += sizes[i]!
-      this.#pinned.set(offset, sizes[i]!)
-    }
+    output.append({ offsets, sizes })
+    for (const offset of offsets) this.pinned.add(offset)
   }
 
   forget(key: number): void {
-    if (this.count === 0) return
-    for (const offset of this.#byKey.get(key)?.offsets ?? []) this.#pinned.delete(offset)
+    const output = this.count === 0 ? undefined : this.#byKey.get(key)
+    if (output === undefined) return
+    this.#discard(output, OUTPUT_START)
     this.#byKey.delete(key)
   }
 
   /** Reads the state while it is iterated. The steps that are applied meanwhile correct these rows in a replay. */
   *rows(): Generator<Row> {
-    for (const [key, { writer, offsets: all }] of this.#byKey)
-      for (let i = 0; i === 0 || (i < all.length && this.#byKey.has(key)); i += CHUNKS_PER_ROW) {
-        const offsets = all.slice(i, i + CHUNKS_PER_ROW)
-        yield [key, writer.member, writer.handout, writer.sequence, offsets, offsets.map((at) => this.#pinned.get(at))]
-      }
+    for (const [key, output] of this.#byKey) {
+      const { member, handout, sequence } = output.writer
+      const blocks = output.count === 0 ? [{ offsets: [], sizes: [] }] : output.blocksFrom(OUTPUT_START)
+      for (const { offsets, sizes } of blocks) yield [key, member, handout, sequence, offsets, sizes]
+    }
   }
 
   #discard(output: Output, from: number): void {
-    while (output.offsets.at(-1)! >= from) {
-      const offset = output.offsets.pop()!
-      output.bytes -= this.#pinned.get(offset)!
-      this.#pinned.delete(offset)
-    }
+    for (const offset of output.discardFrom(from)) this.pinned.delete(offset)
   }
 }
 
@@ -172,14 +168,4 @@ export function readOutputPart(rows: StateRows): OutputPart {
 /** A step with the offsets of its chunks. */
 export function partOfStep({ key, member, handout, sequence, from, sizes }: OutputStep): OutputPart {
   return { key, member, handout, sequence, from, sizes, offsets: sizes.map((_, i) => from + i) }
-}
-
-function countBelow(ascending: readonly number[], bound: number): number {
-  let [low, high] = [0, ascending.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (ascending[middle]! < bound) low = middle + 1
-    else high = middle
-  }
-  return low
 }

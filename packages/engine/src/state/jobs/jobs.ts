@@ -167,12 +167,12 @@ export class Jobs implements Feature {
   readonly #moved = new OffsetNumbers()
   readonly #failures = new Map<number, readonly number[]>()
   readonly #lines = new Map<number, readonly number[]>()
-  /** The offsets of the results, the failed attempts, the lines, the checkpoints and the chunks of output. */
+  /** The offsets of the results, the failed attempts, the lines and the checkpoints. */
   readonly #results = new OffsetNumbers()
   /** @internal */
   readonly checkpoints: JobCheckpoints = new JobCheckpoints(this.#results)
-  /** @internal */
-  readonly outputs: JobOutputs = new JobOutputs(this.#results)
+  /** @unstable */
+  readonly outputs: JobOutputs = new JobOutputs()
   /** @unstable */
   readonly kinds: JobKinds = new JobKinds()
   readonly #onCancelled: (group: string, offset: number) => void
@@ -287,7 +287,7 @@ export class Jobs implements Feature {
     return this.#openCount + this.#pinnedByQueues + this.#results.size + this.updates.owners.size
   }
 
-  /** The messages of open jobs and of queues, and the kept results. Reads the state while it is iterated. */
+  /** The messages of open jobs and of queues, and kept results, but no output. Reads the state while it is iterated. */
   *pinnedOffsets(): Generator<Offset> {
     for (const { open, rules } of this.#groups.values()) if (!rules.ownsMessages) yield* open.keys() as Iterable<Offset>
     // A job keeps its row in every state, so none is missed while it ends or is retried.
@@ -527,7 +527,7 @@ export class Jobs implements Feature {
   extrasOf(key: number): number[] {
     return [...this.failuresOf(key), ...this.linesOf(key), ...this.updates.copiesOf(key)].concat(
       this.checkpoints.byKey.get(key) ?? [],
-      this.outputs.of(key)?.offsets ?? [],
+      this.outputs.offsetsOf(key),
     )
   }
 

@@ -34,7 +34,7 @@ function* verifyRow(jobs: Jobs, job: Job, pinned: ReadonlySet<number>): Generato
 function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, counted: number, found: number]> {
   yield ['open jobs', jobs.openCount, all.filter(isOpen).length]
   const needed = new Set(all.flatMap((job) => neededBy(jobs, job)))
-  yield ['pins', new Set(jobs.pinnedOffsets()).size, needed.size]
+  yield ['pins', new Set(jobs.pinnedOffsets()).size + jobs.outputs.pinned.size, needed.size]
   const lasting = new Set(all.filter(({ stage, kind }) => isLasting(stage, jobRulesOf(kind.group))))
   for (const what of ['kept', 'lasting'] as const) {
     const found = new JobUsage()

@@ -52,11 +52,15 @@ export interface PinnedOffsets {
  * - If a group pins a message that is above the floors, the floors do not remove it.
  * - If a group pins a message that is below the floors, another broker may already have removed it. So the group cannot
  *   rely on that message anyway.
+ *
+ * @param withOutput  false leaves out the chunks of jobs' output, for a caller that copies their set by pages
  */
-export function pinnedOffsetsOf(state: CommittedState): PinnedOffsets {
+export function pinnedOffsetsOf(state: CommittedState, withOutput = true): PinnedOffsets {
+  const { retained, pins, delays, jobs } = state
+  const chunks = withOutput ? jobs.outputs.pinned : new Set<number>()
   return {
-    count: state.retained.count + state.pins.count + state.delays.count + state.jobs.pinnedCount,
-    offsets: offsetsOf(state),
+    count: retained.count + pins.count + delays.count + jobs.pinnedCount + chunks.size,
+    offsets: offsetsOf(state, chunks),
   }
 }
 
@@ -64,9 +68,13 @@ export function pinnedOffsetsOf(state: CommittedState): PinnedOffsets {
  * Yields the open messages of groups before the pins. If an open message fails meanwhile, it moves to the pins and is
  * found there.
  */
-function* offsetsOf({ retained, groups, pins, delays, jobs }: CommittedState): Generator<Offset> {
+function* offsetsOf(
+  { retained, groups, pins, delays, jobs }: CommittedState,
+  chunks: Iterable<number>,
+): Generator<Offset> {
   yield* retained.offsets()
   yield* jobs.pinnedOffsets()
+  yield* chunks as Iterable<Offset>
   yield* groups.openOffsets()
   yield* pins.offsets()
   yield* groups.letterOffsets()
