@@ -63,6 +63,11 @@ const SCRIPTS: Readonly<Record<number, string>> = {
     clients --contains till-7; clients history meter; clients subscriptions till-7
     queues set scans --max-attempts 1; jobs add --queue scans page --unique one; work --queue scans -n 1 -- false
     jobs retry --queue scans one --clear-checkpoint`,
+  10: `
+    jobs add --queue approvals refund --unique one --delay 1h; jobs update --queue approvals one --typed-json {"$bigint":"7"}
+    jobs show --queue approvals one --typed-json; jobs complete --queue approvals one --json-value true
+    jobs wait --queue approvals one; jobs output --queue drafts written; jobs output --queue drafts written --follow
+    topics tree m --live; topics why m/a --live; clients topics meter; clients disconnect till-7`,
 }
 
 const FILES = {
@@ -105,6 +110,7 @@ async function transcriptOf(lines: readonly string[], release?: Release): Promis
   let transcript = ''
   for (const line of lines) {
     await using _ = line.includes('till-7') ? await connectTill(broker) : undefined
+    if (line.startsWith('jobs output')) await writeOutput(broker)
     // `work` passes its own standard output on.
     const run = line.startsWith('work') ? gomqctlProcess : gomqctl
     const { code, stdout, stderr } = await run(broker, line.split(' '), options)
@@ -119,6 +125,16 @@ async function connectTill({ url }: BrokerProcess): Promise<AsyncDisposable> {
   const mq = await connect(url, { clientId: 'till-7', username: ROOT.name, password: ROOT.password })
   await mq.subscribe('prices/+')
   return mq
+}
+
+/** Runs the job whose output `jobs output` prints. */
+async function writeOutput({ url }: BrokerProcess): Promise<void> {
+  await using mq = await connect(url, { username: ROOT.name, password: ROOT.password })
+  const drafts = mq.queue('drafts')
+  drafts.work(async (job) => {
+    for (const chunk of ['text', Buffer.from('bytes'), { at: new Date(0) }]) await job.write(chunk)
+  })
+  await (await drafts.add('draft', { unique: 'written' })).result()
 }
 
 /** Hides what differs between two runs: ids, secrets, builds, numbers and durations. */

@@ -41,6 +41,7 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
     'saved-places',
     'typed-topics',
   ],
+  '0.10.0': ['hand-overs', 'job-output', 'parent-keys', 'postponed-jobs', 'requests', 'typed-payloads', 'waiting-jobs'],
 }
 
 /** Matches the examples of old pages that are not about publishing and consuming. The others always run. */

@@ -15,6 +15,7 @@ import { DEVICES_ARGS, expectDevices, leaveDevices } from '../../support/release
 import { expectJobRows, leaveJobRows } from '../../support/released/job-row-uses.js'
 import { expectJobs, leaveJobs } from '../../support/released/job-uses.js'
 import { EVERYTHING_ARGS, soonAfter } from '../../support/released/one-of-everything.js'
+import { expectOutputs, leaveOutputs } from '../../support/released/output-uses.js'
 import { expectPins, leavePins } from '../../support/released/pin-uses.js'
 import { expectQueueCalls, leaveQueueCalls } from '../../support/released/queue-call-uses.js'
 import { expectQueues, leaveQueues, QUEUES_ARGS } from '../../support/released/queue-uses.js'
@@ -22,6 +23,7 @@ import { hasArchive, levelOf, pack, Release, unpack, WRITTEN } from '../../suppo
 import { expectSignOn, leaveSignOn } from '../../support/released/sign-on-uses.js'
 import { expectSqsRules, leaveSqsRules } from '../../support/released/sqs-rule-uses.js'
 import { expectSqs, leaveSqs } from '../../support/released/sqs-uses.js'
+import { expectSuspensions, leaveSuspensions } from '../../support/released/suspension-uses.js'
 import { expectTombstones, leaveTombstones } from '../../support/released/tombstone-uses.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
@@ -121,6 +123,22 @@ const USES: readonly Uses[] = [
     checkArgs: DEVICES_ARGS,
     leave: leaveDevices,
     check: expectDevices,
+  },
+  {
+    level: 10,
+    directory: 'outputs',
+    archive: 'outputs-archive',
+    args: QUEUES_ARGS,
+    leave: leaveOutputs,
+    check: expectOutputs,
+  },
+  {
+    level: 10,
+    directory: 'suspensions',
+    archive: 'suspensions-archive',
+    args: QUEUES_ARGS,
+    leave: leaveSuspensions,
+    check: expectSuspensions,
   },
 ]
 

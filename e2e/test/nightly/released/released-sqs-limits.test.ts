@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest'
-import { TESTED } from '../../releases/versions.js'
-import { SQS_ARGS, sqsClient } from '../support/clients/sqs.js'
-import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
-import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
-import { Release } from '../support/released/release.js'
+import { SQS_ARGS, sqsClient } from '../../support/clients/sqs.js'
+import { addUser, authorizationOf, ROOT } from '../../support/clients/users.js'
+import { BROKER_MAIN, BrokerProcess } from '../../support/processes/broker-process.js'
+import { Release } from '../../support/released/release.js'
 
 /** The releases that kept the two limits of a queue in another way. */
-const VERSIONS = ['0.7.0', '0.8.0'].filter((version) => TESTED.includes(version))
+const VERSIONS = ['0.7.0', '0.8.0']
 const args = [...SQS_ARGS, '--mqtt', 'off']
 const policy = (maxReceiveCount: number) => ({
   RedrivePolicy: JSON.stringify({ deadLetterTargetArn: 'arn:aws:sqs:us-east-1:000000000000:dead', maxReceiveCount }),
@@ -57,26 +56,25 @@ test.each(VERSIONS)('an SQS application starts beside a worker after each upgrad
   }
 })
 
-if (TESTED.includes('0.8.0'))
-  test('an application that may only send starts although 0.8.0 has overwritten its count, and changes nothing', async () => {
-    using release = new Release('0.8.0')
-    await using broker = await BrokerProcess.start({ main: release.broker, args })
-    const { create, work } = programsOf(broker, release)
-    await create('dead')
-    await create('mail', policy(3))
-    await work(5)
-    await broker.restart({ main: BROKER_MAIN })
-    await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
-    await addUser(broker.httpUrl, { name: 'sender', password: ROOT.password, publish: ['#'] }, ROOT)
-    const answer = await fetch(`${broker.httpUrl}/v1/tokens`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json', authorization: authorizationOf(ROOT) },
-      body: JSON.stringify({ user: 'sender', name: 'sdk', sqs: true }),
-    })
-    const sender = programsOf(broker, release, (await answer.json()) as object)
-    await sender.create('mail', policy(3))
-    expect(await sender.policyOf('mail')).toEqual(policy(5))
+test('an application that may only send starts although 0.8.0 has overwritten its count, and changes nothing', async () => {
+  using release = new Release('0.8.0')
+  await using broker = await BrokerProcess.start({ main: release.broker, args })
+  const { create, work } = programsOf(broker, release)
+  await create('dead')
+  await create('mail', policy(3))
+  await work(5)
+  await broker.restart({ main: BROKER_MAIN })
+  await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
+  await addUser(broker.httpUrl, { name: 'sender', password: ROOT.password, publish: ['#'] }, ROOT)
+  const answer = await fetch(`${broker.httpUrl}/v1/tokens`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', authorization: authorizationOf(ROOT) },
+    body: JSON.stringify({ user: 'sender', name: 'sdk', sqs: true }),
   })
+  const sender = programsOf(broker, release, (await answer.json()) as object)
+  await sender.create('mail', policy(3))
+  expect(await sender.policyOf('mail')).toEqual(policy(5))
+})
 
 test.each(VERSIONS)('a retry cancels the dead-letter copy that %s has made, and no other', async (version) => {
   using release = new Release(version)
