@@ -832,6 +832,17 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     releases: ['0.9.0'],
     shownBy: ['a typed topic tries refused text as JSON, and a refused empty payload as null'],
   },
+  {
+    ground: 'restored',
+    reason: 'Beside an audit group, a service of 0.9.0 charged four times.',
+    line: 'A request with `failFast` is never retried, by any group.',
+    releases: ['0.10.0'],
+    shownBy: ['with several groups, the error of one neither ends a failFast request nor its own retries'],
+  },
+  ...withoutCalls(
+    ['0.9.0', '0.10.0'],
+    [['unsafe', 'Another worker repeated the charge.', 'Nor does such a request run again after its worker was lost']],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

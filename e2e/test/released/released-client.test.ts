@@ -37,6 +37,30 @@ async function outcomes(client: ClientModule, { url }: BrokerProcess): Promise<R
   return found
 }
 
+/** Starts a service and an audit group. A request names the one that fails. The service replies after the audit. */
+async function auditedService(mq: today.GomqClient, caller: today.GomqClient, topic: string) {
+  const runs: unknown[] = []
+  const options = (group: string) => ({ group: `${topic}-${group}`, retry: { delaysMs: [0] } })
+  const audit = mq.worker(topic, options('audit'), ({ value }) => {
+    if (value === 'audit') throw new Error('no disk')
+  })
+  const audited = new Promise((resolve) => audit.on('dead', resolve))
+  const service = mq.worker(topic, options('service'), async (request) => {
+    runs.push(request.value)
+    if (request.value === 'service') throw new Error('no receipt')
+    await audited
+    await request.reply('charged')
+  })
+  const dead = new Promise((resolve) => service.on('dead', resolve))
+  await Promise.all([audit.ready, service.ready])
+  const ask = (failing: string, signal = new AbortController().signal) =>
+    caller.request(topic, failing, { failFast: true, signal }).then(
+      ({ value }) => value,
+      ({ code }) => code,
+    )
+  return { runs, ask, dead }
+}
+
 /**
  * Release 0.1.0 rejects a publish with such a timeout when it next checks the clock. Whether the broker has answered by
  * then depends on the speed of the machine, so there is no fixed outcome to compare with.
@@ -140,6 +164,34 @@ describe.each(TESTED)('release %s', (version) => {
       await expect(job.complete()).rejects.toThrow('cannot suspend or complete')
       queue.work((own) => own.suspend({ after: [] })).on('dead', () => {})
       await expect(job.result()).rejects.toThrow('cannot suspend or complete')
+    })
+
+  if (levelOf(version) >= 9)
+    test.each([
+      ['its requester', 'its own', 'ours'],
+      ['its workers', 'ours', 'its own'],
+      ['its requester and workers', 'its own', 'its own'],
+    ] as const)('failFast runs a service once, and a bystander cannot fail it, with %s', async (name, ...clients) => {
+      const [requester, responder] = clients.map((client) => (client === 'ours' ? today : released))
+      await using caller = await requester!.connect(brokers[2]!.url, { requestTimeoutMs: 60_000 })
+      await using mq = await responder!.connect(brokers[2]!.url)
+      const { runs, ask } = await auditedService(mq, caller, name.replaceAll(' ', '-'))
+      expect(await ask('audit')).toBe('charged')
+      expect(await ask('service')).toBe('RESPONDER_FAILED')
+      expect(runs).toEqual(['audit', 'service'])
+    })
+
+  if (version === '0.10.0')
+    test('its broker holds back no error, so failFast waits for its timeout, but runs a service once', async () => {
+      await using mq = await today.connect(brokers[1]!.url, { requestTimeoutMs: 60_000 })
+      const { runs, ask, dead } = await auditedService(mq, mq, 'charge')
+      expect(await ask('audit')).toBe('charged')
+      const abort = new AbortController()
+      const asked = ask('service', abort.signal)
+      await dead
+      abort.abort()
+      expect(await asked).toBe('ABORTED')
+      expect(runs).toEqual(['audit', 'service'])
     })
 
   if (version === '0.8.0')

@@ -28,6 +28,8 @@ export interface EngineContext {
   readonly delivery: Delivery
   /** @internal */
   readonly liveTopics: LiveTopics
+  /** @internal */
+  readonly failFast: FailFastPort
   readonly turns: EventLoopTurns
   readonly reserve: DiskReserve
   readonly budget: MemoryBudget
@@ -61,4 +63,11 @@ export interface EngineContext {
   disconnect(connection: Connection, code: ErrorCode, message: string, nowMs: number): void
   /** See `Outbox.requestEnded`. */
   tellEnded(connection: Connection, request: EngineRequest, error?: GomqError, answer?: Packet): void
+}
+
+/** What the parts need of `FailFastRequests`. */
+interface FailFastPort {
+  has(offset: number): boolean
+  handleInterest(): void
+  withoutEarlyReports(batch: Uint8Array, topic: string): Uint8Array | undefined
 }

@@ -53,6 +53,7 @@ import { MemoryBudget } from './memory/memory-budget.js'
 import type { EngineReadResult } from './outbox.js'
 import { AckHandler } from './requests/ack-handler.js'
 import { checkInTurns, needsTurns } from './requests/bulk-checks.js'
+import { FailFastRequests } from './requests/fail-fast-requests.js'
 import { Fences } from './requests/fences.js'
 import { answerInterest } from './requests/interest.js'
 import { OutboxLookback } from './requests/outbox-lookback.js'
@@ -112,6 +113,7 @@ export class Engine extends DeprecatedEngineMethods {
   readonly #joinHandler: JoinHandler
   readonly #transactionHandler: TransactionHandler
   readonly #fences: Fences
+  readonly #failFast: FailFastRequests
   readonly #jobs: JobService
   readonly #httpWorkers: HttpWorkerCommands
   readonly #reads: LogReads
@@ -143,6 +145,10 @@ export class Engine extends DeprecatedEngineMethods {
     const events = new QueueEvents(() => this.#context)
     const jobs = new JobTable(state, crc32, () => this.#context.delivery.nowMs, outbox, events)
     const updatedReads = new UpdatedPayloads(state, options, this.#reads)
+    this.#failFast = new FailFastRequests(
+      () => this.#context,
+      (topic) => this.#consumerGroups.coordinatorsFor(topic),
+    )
     const held = new DeferredPackets((connectionId, packet) => {
       if (connections.get(connectionId) !== undefined) outbox.send(connectionId, packet)
     })
@@ -164,6 +170,7 @@ export class Engine extends DeprecatedEngineMethods {
         readable: inflate && new ReadableBatches(inflate, crc32),
       }),
       liveTopics: new LiveTopics(),
+      failFast: this.#failFast,
       turns,
       reserve: new DiskReserve(),
       budget: new MemoryBudget(options.limits, state, {
@@ -270,6 +277,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#timed = [
       this.#sessions,
       this.#consumerGroups,
+      this.#failFast,
       this.#delayed,
       this.#producerSweep,
       this.#scheduleRunner,
@@ -504,6 +512,7 @@ export class Engine extends DeprecatedEngineMethods {
         if (isControl(batch) || topic.startsWith(RESULTS_PREFIX)) delivery.handleSkipped(nextOffsetOf(batch))
         else {
           delivery.handleCommitted(batch, topic)
+          this.#failFast.handleCommitted(batch, topic, nowMs)
           this.#consumerGroups.handleCommitted(batch, topic, nowMs)
           this.#publishHandler.acknowledge(pending.connectionId, pending.requestId, baseOffsetOf(batch))
         }

@@ -793,3 +793,18 @@ export const LIVE_LARGE_SHARE = 0.1
 
 /** How long after its last message a live topic is spared. */
 export const LIVE_SPARED_MS = 3_600_000
+
+/** How often the leader checks whether all groups have ended a request with `failFast`, in ms. */
+export const FAIL_FAST_CHECK_MS = 50
+
+/**
+ * Requests with `failFast` that the leader checks at a time. With the next limit it bounds their memory. For further
+ * ones it holds back no error.
+ */
+export const FAIL_FAST_UNANSWERED_MAX = 5000
+
+/** Characters in the topic, key, inbox and correlation id of such a request together. */
+export const FAIL_FAST_NAME_LENGTH_MAX = 2048
+
+/** Unexpired requests with `failFast` whose offsets the leader keeps. Beyond it, the older half is forgotten. */
+export const FAIL_FAST_OFFSETS_MAX = 100_000

@@ -210,7 +210,7 @@ export { markedVariable, unmarkVariables } from './text/marked-variable.js'
 export { queueInOption, queueOption, shellOption, shellWord } from './text/shell-words.js'
 export { shown } from './text/shown-value.js'
 export { mistakesOf, withOwnWildcards } from './topics/filter-mistakes.js'
-export { inboxOf, ownerOfInbox } from './topics/inbox.js'
+export { FAIL_FAST_HEADER, FAILED_REQUEST_HEADER, inboxOf, ownerOfInbox } from './topics/inbox.js'
 export { compactionKeyOf } from './topics/policy.js'
 export {
   groupOfQueue,

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -37,14 +38,38 @@ test.each(['function', 'file', 'nack'])('failFast gives the error of a %s, and n
   expect((await (await mq.subscribe('dead/g', { from: 'earliest' })).next()).value!.value).toBe(7)
 })
 
-test('with several groups, the error of one neither ends a failFast request nor its own retries', async () => {
+test('with several groups, the error of a bystander does not end a failFast request', async () => {
   const mq = await start()
-  const audit = mq.worker('#', { ...GROUP, retry: { delaysMs: [0] } }, ({ attempt }) => attempt > 1 || refuse())
-  audit.on('failed', () => {})
-  const audited = new Promise((resolve) => audit.on('completed', resolve))
+  const audit = mq.worker('charge', { ...GROUP, retry: { delaysMs: [0] } }, refuse)
+  const audited = new Promise((resolve) => audit.on('dead', ({ message }) => resolve(message.attempt)))
   const service = mq.worker('charge', { group: 'billing' }, (request) => audited.then(() => request.reply('charged')))
   await Promise.all([audit.ready, service.ready])
   expect((await mq.request('charge', 7, FAST)).value).toBe('charged')
+  expect(await audited).toBe(1)
+})
+
+test('beside a healthy group and a subscriber, a service that fails is not retried, and rejects the request', async () => {
+  const mq = await start()
+  const service = mq.worker('charge', { group: 'billing', retry: { delaysMs: [0] } }, refuse)
+  const lastAttempt = new Promise((resolve) => service.on('dead', ({ message }) => resolve(message.attempt)))
+  await Promise.all([service.ready, mq.worker('#', GROUP, () => {}).ready, mq.subscribe('#')])
+  await expect(mq.request('charge', 7, FAST)).rejects.toMatchObject({
+    code: 'RESPONDER_FAILED',
+    message: expect.stringContaining('no such account'),
+  })
+  expect(await lastAttempt).toBe(1)
+})
+
+test('a worker that closes during a failFast request does not hand it over', async () => {
+  const mq = await start()
+  const worker = mq.worker('charge', GROUP, async ({ signal }) => {
+    worker.close({ timeoutMs: 1 }).catch(() => {})
+    await once(signal, 'abort')
+    throw signal.reason
+  })
+  worker.on('dead', () => {})
+  await worker.ready
+  await expect(mq.request('charge', 7, FAST)).rejects.toMatchObject({ code: 'RESPONDER_FAILED' })
 })
 
 test('failFast sends nothing while no client listens, even if the topic has a group', async () => {

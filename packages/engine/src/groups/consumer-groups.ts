@@ -487,9 +487,14 @@ export class ConsumerGroups {
     this.qos0.handleUnlogged(batch, topic)
   }
 
-  /** Number of the groups of this topic that have a connected member. @internal */
-  listeningTo(topic: string): number {
-    return new Set(this.#matching(topic).filter(({ members }) => members.size > 0)).size
+  /** Whether a group of this topic has a connected member. @internal */
+  hasMemberFor(topic: string): boolean {
+    return this.#matching(topic).some(({ members }) => members.size > 0)
+  }
+
+  /** The groups of this topic that have a {@link GroupCoordinator}, each once. @internal */
+  coordinatorsFor(topic: string): GroupCoordinator[] {
+    return [...new Set(this.#matching(topic))]
   }
 
   /** Reads committed batches of the wanted topics. */

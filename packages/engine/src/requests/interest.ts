@@ -6,19 +6,14 @@ import type { EngineContext } from '../engine-context.js'
 
 /** Handles INTERESTREQ. @throws GomqError INVALID_TOPIC, NOT_AUTHORIZED */
 export function answerInterest(
-  { authorizer, delivery, send }: EngineContext,
-  groups: { listeningTo(topic: string): number },
+  { authorizer, delivery, failFast, send }: EngineContext,
+  groups: { hasMemberFor(topic: string): boolean },
   connection: Connection,
   { requestId, topic }: InterestreqPacket,
 ): void {
   validateTopicName(topic)
   new Principal(authorizer, connection.identity).publishes(topic)
-  const groupCount = groups.listeningTo(topic)
-  const hasListener = groupCount > 0 || delivery.isWanted(topic)
-  send(connection.id, {
-    type: PacketType.INTERESTRESP,
-    requestId,
-    hasListener,
-    ...(groupCount > 1 && { hasSeveralGroups: true }),
-  })
+  failFast.handleInterest()
+  const hasListener = delivery.isWanted(topic) || groups.hasMemberFor(topic)
+  send(connection.id, { type: PacketType.INTERESTRESP, requestId, hasListener })
 }

@@ -449,7 +449,9 @@ export class PublishHandler {
    * Delivers an unlogged batch to the current subscribers and groups.
    * @param publisherId  its connection; 0: none
    */
-  #fanOut(batch: Uint8Array, topic: string, publisherId: number): void {
+  #fanOut(published: Uint8Array, topic: string, publisherId: number): void {
+    const batch = this.#context.failFast.withoutEarlyReports(published, topic)
+    if (batch === undefined) return
     this.#context.delivery.fanOut(batch, topic, publisherId)
     this.#context.shareUnlogged(batch, topic)
   }

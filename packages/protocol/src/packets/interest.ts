@@ -19,7 +19,7 @@ export interface InterestrespPacket {
   readonly requestId: number
   /** Whether the topic has a subscriber, or a group with a consumer. */
   readonly hasListener: boolean
-  /** True if more than one group of the topic has a consumer. */
+  /** True if an error in the inbox may be that of only one of several groups. Only a broker of 0.10.0 sets it. */
   readonly hasSeveralGroups?: boolean | null | undefined
 }
 

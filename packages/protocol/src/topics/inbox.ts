@@ -14,3 +14,9 @@ export function inboxOf(user: string, id: string): string {
 export function ownerOfInbox(topic: string): string | undefined {
   return INBOX.exec(topic)?.[1]
 }
+
+/** Marks a request whose caller gives up at the first report of an error. */
+export const FAIL_FAST_HEADER = 'fail-fast'
+
+/** Holds the correlation id in a report of an error. So a requester that does not know reports sees no reply. */
+export const FAILED_REQUEST_HEADER = 'failed-request'

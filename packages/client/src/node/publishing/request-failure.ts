@@ -1,14 +1,8 @@
 import { CORRELATION_ID_HEADER, type Headers, REASON_LENGTH_MAX, REPLY_TO_HEADER } from '@gomq/protocol'
-import { ownerOfInbox } from '@gomq/protocol/internal'
+import { FAIL_FAST_HEADER, FAILED_REQUEST_HEADER, ownerOfInbox } from '@gomq/protocol/internal'
 import * as internal from '../member-keys.js'
 import type { Message } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
-
-/** Marks a request whose caller gives up at the first error. */
-export const FAIL_FAST_HEADER = 'fail-fast'
-
-/** Holds the correlation id in a report of an error. So a requester that does not know reports sees no reply. */
-export const FAILED_REQUEST_HEADER = 'failed-request'
 
 /**
  * Sends the reason for a failed attempt to the requester. Does nothing unless the message asks for a reply in an inbox.
@@ -16,17 +10,30 @@ export const FAILED_REQUEST_HEADER = 'failed-request'
  * @returns whether the requester gives up, so that the request must not run again
  */
 export function reportFailure(message: Message, reason: string | null | undefined): boolean {
+  const request = requestOf(message)
+  if (request === undefined) return false
+  const { inbox, id } = request
+  const [, , owner] = message[internal.origin]
+  const text = Buffer.from((reason ?? 'the handler gave no reason').slice(0, REASON_LENGTH_MAX))
+  void silent(owner.publish(inbox, text, { qos: 0, headers: { [FAILED_REQUEST_HEADER]: id } }, message))
+  return request.failsFast
+}
+
+/** Whether the message is a request with `failFast`. */
+export function failsFast(message: Message): boolean {
+  return requestOf(message)?.failsFast === true
+}
+
+/** Undefined unless the message asks for a reply in an inbox. */
+function requestOf(message: Message) {
   let headers: Headers | null
   try {
     headers = message.headers
   } catch {
-    return false
+    return undefined
   }
   const inbox = headers?.[REPLY_TO_HEADER]
   const id = headers?.[CORRELATION_ID_HEADER]
-  if (typeof inbox !== 'string' || id === undefined || ownerOfInbox(inbox) === undefined) return false
-  const [, , owner] = message[internal.origin]
-  const text = Buffer.from((reason ?? 'the handler gave no reason').slice(0, REASON_LENGTH_MAX))
-  void silent(owner.publish(inbox, text, { qos: 0, headers: { [FAILED_REQUEST_HEADER]: id } }, message))
-  return headers?.[FAIL_FAST_HEADER] !== undefined
+  if (typeof inbox !== 'string' || id === undefined || ownerOfInbox(inbox) === undefined) return undefined
+  return { inbox, id, failsFast: headers?.[FAIL_FAST_HEADER] !== undefined }
 }

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { CORRELATION_ID_HEADER, GomqError, PacketType, REPLY_TO_HEADER, validateTopicName } from '@gomq/protocol'
-import { type InterestrespPacket, inboxOf } from '@gomq/protocol/internal'
+import { FAIL_FAST_HEADER, FAILED_REQUEST_HEADER, type InterestrespPacket, inboxOf } from '@gomq/protocol/internal'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import { PENDING_REQUESTS_MAX } from '../../session/limits.js'
 import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
@@ -10,7 +10,6 @@ import { checkOptions, flag, integer, optionRules, type RulesOf } from '../optio
 import { PUBLISH_RULES, type PublishOptions, type SubscribeOptions } from '../options/options.js'
 import type { Message } from '../subscribing/message.js'
 import type { Subscription } from '../subscribing/subscription.js'
-import { FAIL_FAST_HEADER, FAILED_REQUEST_HEADER } from './request-failure.js'
 
 /** Options of `request`. With `qos: 0`, a worker gets the request only if its group has `storeQos0`. */
 export interface RequestOptions extends Pick<PublishOptions, 'qos' | 'key' | 'headers' | 'signal'> {
@@ -21,8 +20,8 @@ export interface RequestOptions extends Pick<PublishOptions, 'qos' | 'key' | 'he
   readonly timeoutMs?: number
   /**
    * If true, the request rejects at once with NO_RESPONDERS if no client listens to the topic, and with
-   * RESPONDER_FAILED if a handler of the only listening group fails. That group then does not retry it. Costs one more
-   * round trip to the broker. By default the request waits for a reply until its timeout.
+   * RESPONDER_FAILED if a handler has failed and all groups have ended without a reply. No group retries it. Costs one
+   * more round trip to the broker. By default the request waits for a reply until its timeout.
    */
   readonly failFast?: boolean
 }
@@ -50,7 +49,7 @@ export interface RequesterPort {
 }
 
 interface PendingRequest extends Waiter<Message> {
-  /** Whether the first failed attempt rejects the request. */
+  /** Whether a report of an error rejects the request. */
   endsAtFailure: boolean
   /** Called when a responder reports a failed attempt. */
   handleFailure(reason: string): void
@@ -119,13 +118,13 @@ export class Requester {
     const pending = this.#pending.get(id)
     // The request was aborted or timed out in the meantime.
     if (pending === undefined) return
-    // Of several groups, the one that fails may be a bystander.
+    // A broker of 0.10.0 passes on the error of a bystander while another group may still reply.
     pending.endsAtFailure = listeners !== undefined && !listeners.hasSeveralGroups
     const headers = {
       ...options.headers,
       [REPLY_TO_HEADER]: inbox,
       [CORRELATION_ID_HEADER]: id,
-      ...(pending.endsAtFailure && { [FAIL_FAST_HEADER]: 'true' }),
+      ...(options.failFast && { [FAIL_FAST_HEADER]: 'true' }),
     }
     const { qos, key, signal } = options
     await this.#port.publish(topic, value, {

@@ -3,6 +3,7 @@ import type { HeldMessage } from '../../session/groups/membership.js'
 import { limitsOf } from '../../session/groups/start-reports.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'
+import { failsFast } from '../publishing/request-failure.js'
 
 /** Whether the message is dead if this attempt fails. */
 export function isLastAttempt(message: GroupMessage<unknown>): boolean {
@@ -21,7 +22,7 @@ export function isLastStart(message: GroupMessage<unknown>): boolean {
 
 /** Whether the message must not begin again after its worker was closed. */
 export function runsOnce(message: GroupMessage<unknown>): boolean {
-  return bearsNoInterruption(countsOf(message)[1])
+  return bearsNoInterruption(countsOf(message)[1]) || failsFast(message)
 }
 
 function countsOf({ [internal.attempt]: attempt }: GroupMessage<unknown>) {

@@ -1,5 +1,5 @@
 import { bearsNoInterruption, GROUP_NOUNS, isOfQueue } from '@gomq/protocol/internal'
-import { countOf, filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
+import { countOf, differenceOf, filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
 import { GROUP_AWAY_MS, SETTLE_DOUBT_MS } from '../../limits.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES, type CauseText } from '../failures/causes.js'
@@ -79,7 +79,11 @@ export class Departures {
     const { context, counts, holders, memberSet, name, sharedLosses } = this.#parts
     const messages = this.#parts.messages()
     const loss = member.reportsStarts ? sharedLosses.of(name, member.connection) : undefined
-    const { begun: started, waiting, all } = memberSet.lose(member)
+    const { begun: reported, waiting: unreported, all } = memberSet.lose(member)
+    // The report of a start may be lost with its member, and a request with `failFast` must not run again.
+    const mayHaveBegun = (offset: number) => cause !== CAUSES.left && context.failFast.has(offset)
+    const waiting = filterRanges(unreported, (offset) => !mayHaveBegun(offset))
+    const started = countOf(waiting) === countOf(unreported) ? reported : differenceOf(all, waiting)
     const begun = filterRanges(started, (offset) => !isHandedOver(offset))
     const handedOver = filterRanges(started, isHandedOver)
     if (memberSet.members.has(member)) holders.roster.add(member)

@@ -5,24 +5,37 @@ import type { JobsOfGroup } from '../job-port.js'
 import type { Attempts } from './attempts.js'
 import type { Cause, CauseText } from './causes.js'
 
+type FailFastOffsets = Pick<ReadonlySet<number>, 'has'>
+
+const ONE_ATTEMPT: AttemptLimits = { maxAttempts: 1, maxInterruptions: undefined }
+
 /** How often a message is tried, and what is told of its failures. */
 export class RetryPolicy {
   readonly #settings: () => GroupSettings
   readonly #jobs: JobsOfGroup
   readonly #attempts: Attempts
   readonly #group: Group
+  readonly #failFast: FailFastOffsets
   /** Saves parsing a redrive policy for each message. */
   #known: { readonly settings: GroupSettings; readonly attemptsMax: number } | undefined
 
-  constructor(settings: () => GroupSettings, jobs: JobsOfGroup, attempts: Attempts, group: Group) {
+  constructor(
+    settings: () => GroupSettings,
+    jobs: JobsOfGroup,
+    attempts: Attempts,
+    group: Group,
+    failFast: FailFastOffsets,
+  ) {
     this.#settings = settings
     this.#jobs = jobs
     this.#attempts = attempts
     this.#group = group
+    this.#failFast = failFast
   }
 
-  /** Those of the group, unless the message is a job with its own. */
+  /** Those of the group, unless the message is a job with its own, or a request with `failFast`. */
   limitsOf(offset: number): AttemptLimits {
+    if (this.#failFast.has(offset)) return ONE_ATTEMPT
     const settings = this.#settings()
     if (this.#known?.settings !== settings)
       this.#known = { settings, attemptsMax: attemptsMaxOf(this.#group.name, settings) }

@@ -186,7 +186,7 @@ export class MessageStates {
       port.perTurn,
       (offset) => this.#backPolicy.urgentMsOf(offset),
     )
-    this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group)
+    this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group, context.failFast)
     this.suspects = new CrashSuspects(this.attempts, this.policy)
     const retriesPort = { ...port, pending: this.#pending, back: this.#back, backPolicy: this.#backPolicy }
     this.#retries = new Retries(this, retriesPort)
