@@ -574,6 +574,21 @@ tests:
               summary: The unfinished and dead jobs of gomq are at 99.9% of their limit.
               runbook: docs/operating/monitoring.md#gomqjobsnearlimit
 
+  - name: finished jobs give way for ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'gomq_jobs_dropped_early_total{job="gomq"}', values: 0x9 10+10x9 100x70 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: GomqJobsDroppedEarly, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: GomqJobsDroppedEarly
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gomq }
+            exp_annotations:
+              summary: Finished jobs of gomq are removed before their time, because the memory for jobs is full.
+              runbook: docs/operating/monitoring.md#gomqjobsdroppedearly
+      - { eval_time: 85m, alertname: GomqJobsDroppedEarly, exp_alerts: [] }
+
   - name: the memory for the tables fills
     interval: 1m
     input_series:

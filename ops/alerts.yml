@@ -273,6 +273,17 @@ groups:
           summary: The unfinished and dead jobs of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their limit.
           runbook: docs/operating/monitoring.md#gomqjobsnearlimit
 
+      - alert: GomqJobsDroppedEarly
+        expr: |
+          max by (job) (
+            increase(gomq_jobs_dropped_early_total[1h]) > 0
+            or (gomq_jobs_dropped_early_total > 0 unless gomq_jobs_dropped_early_total offset 1h)
+          )
+        labels: { severity: warning }
+        annotations:
+          summary: Finished jobs of {{ $labels.job }} are removed before their time, because the memory for jobs is full.
+          runbook: docs/operating/monitoring.md#gomqjobsdroppedearly
+
       - alert: GomqMemoryNearLimit
         expr: max by (job) (gomq_memory_fill_ratio) >= 0.8
         labels: { severity: warning }

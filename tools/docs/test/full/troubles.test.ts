@@ -33,7 +33,7 @@ interface Scene {
   readonly hasExpiredJobs?: boolean
   /** What happens in each minute. */
   readonly each?: Partial<
-    Record<'done' | 'failed' | 'dead' | 'missed' | 'expired' | 'quick' | 'slow' | 'bytes', number>
+    Record<'done' | 'failed' | 'dead' | 'missed' | 'expired' | 'dropped' | 'quick' | 'slow' | 'bytes', number>
   >
 }
 
@@ -61,6 +61,7 @@ const SCENES: Readonly<Record<string, readonly Scene[]>> = {
   diskLastsDays: [{ stats: { diskLastsSec: 14 * DAY_SEC - 1 }, minutes: 370 }],
   archive: [{ stats: { isArchiveFailing: 1 } }, { stats: { archiveLagSeconds: 121 } }],
   jobsNearLimit: [{ stats: { lastingJobs: 800 } }],
+  jobsDroppedEarly: [{ each: { dropped: 1 } }],
   idsNearLimit: [{ stats: { dedupeIds: 800 } }],
   memoryNearLimit: [{ stats: { memoryFill: 0.8 } }],
   certificate: [{ certificateSec: 7 * DAY_SEC }],
@@ -167,6 +168,7 @@ function factsOf(scene: Scene, minute: number): { readonly broker: BrokerFacts; 
   const stats: Record<string, number> = {
     ...{ clusterRole: 2, replicas: 3, inSyncBrokers: 3, jobsMax: 1000, dedupeIdsMax: 1000 },
     ...{ diskFreeBytes: 1e9 - total('bytes'), diskReserveBytes: 1, expiredSubscriptions: total('expired') },
+    jobsDroppedEarly: total('dropped'),
     ...scene.stats,
   }
   const brokers = Array.from({ length: stats['inSyncBrokers']! }, () => ({ role: 'member', isInSync: true }))
@@ -176,7 +178,7 @@ function factsOf(scene: Scene, minute: number): { readonly broker: BrokerFacts; 
     alarms: stats['etcdAlarms'] ? ['NOSPACE'] : [],
   }
   const broker: BrokerFacts = {
-    ...{ nowMs, stats, expired: total('expired') },
+    ...{ nowMs, stats, expired: total('expired'), droppedEarly: total('dropped') },
     outage: stats['isWriteOutage'] ? { publishes: 'refused', reason: 'why' } : undefined,
     cluster: { trouble: undefined, replicas: 3, brokers, etcd } as unknown as BrokerFacts['cluster'],
     logFault: scene.stats?.['isDiskStalled'] || scene.stats?.['damagedSegments'] ? 'the disk fails' : undefined,

@@ -36,7 +36,7 @@ export class AlertMonitor {
   readonly #certificates: { readonly endMs: number | undefined } | undefined
   readonly #attempts = new RecentGrowth(600_000)
   readonly #publishes = new RecentGrowth(300_000)
-  readonly #expired = new RecentGrowth(3_600_000)
+  readonly #losses = new RecentGrowth(3_600_000)
   /** Since when each rule about the broker has held, by its kind. */
   readonly #sinceMs = new Map<string, number>()
   #last: readonly ReaderAlert[] = []
@@ -149,7 +149,8 @@ export class AlertMonitor {
       certificateEndMs: this.#certificates?.endMs,
       leftUsers: this.#broker.users?.declared(false) ?? [],
       publishes: { all: recent('all', seconds?.count), slow: recent('slow', seconds?.countAbove(SLOW_SEC)) },
-      expired: this.#expired.of('', stats.expiredSubscriptions ?? 0, nowMs),
+      expired: this.#losses.of('expired', stats.expiredSubscriptions ?? 0, nowMs),
+      droppedEarly: this.#losses.of('dropped', stats.jobsDroppedEarly ?? 0, nowMs),
     }
   }
 }

@@ -35,6 +35,8 @@ export interface BrokerFacts {
   readonly publishes: { readonly all: number; readonly slow: number }
   /** Durable subscriptions that have expired with messages within the last hour. */
   readonly expired: number
+  /** Finished jobs that were removed for lack of room within the last hour. */
+  readonly droppedEarly: number
 }
 
 /** What the rules know of a group. */
@@ -158,6 +160,14 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     textOf: ({ stats: { lastingJobs = 0, jobsMax = Number.POSITIVE_INFINITY } }) =>
       lastingJobs / jobsMax >= NEAR_SHARE &&
       `${counted(lastingJobs, 'job')} are unfinished or dead; at ${countText(jobsMax)} new ones are refused`,
+  },
+  {
+    kind: 'jobsDroppedEarly',
+    alert: 'GomqJobsDroppedEarly',
+    subject: 'broker',
+    textOf: ({ droppedEarly }) =>
+      droppedEarly > 0 &&
+      `the memory for jobs is full, so the broker has removed ${counted(droppedEarly, 'finished job')} earlier than keep says, with results and output; keep fewer, or add memory`,
   },
   {
     kind: 'idsNearLimit',

@@ -123,3 +123,26 @@ test('a queue has a worker between two polls, until the polls stop', async () =>
   scheduler.move(HOUR_MS)
   expect(await texts()).toContain('The queue q has no worker, and 1 job waits.')
 })
+
+test('finished jobs that go for lack of room are a trouble for an hour at most, and those that keep removes are none', async () => {
+  const { scheduler, send, texts, add, take, settle } = await scene(['--jobs-max', '10'])
+  const finish = async (count: number, queue: string) => {
+    for (let i = 0; i < count; i++) {
+      await add({ queue })
+      await settle(await take({ queue }), 'done')
+      scheduler.move(2_000)
+    }
+  }
+  await send('PUT', '/v1/groups', { name: '$queues/few', keep: { done: { count: 1 } } })
+  await finish(12, 'few')
+  expect(await texts()).toEqual([])
+  await finish(12, 'q')
+  expect(await texts()).toEqual([
+    expect.stringMatching(/^The memory for jobs is full, .* finished jobs earlier than keep/),
+  ])
+  for (let i = 0; i < 2; i++) {
+    scheduler.move(HOUR_MS / 2)
+    await texts()
+  }
+  expect(await texts()).toEqual([])
+})
