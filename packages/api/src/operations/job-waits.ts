@@ -7,6 +7,7 @@ import {
 import { anyValue, oneOf, required, text } from '../field.js'
 import type { Operation } from '../operation.js'
 import { CHOICE_FIELDS, type JobChoice, jobIds } from '../parts/job-choice.js'
+import { writtenOutput } from '../parts/written-output.js'
 import { runJob } from './queues.js'
 
 /** What a worker lets its job wait for. */
@@ -16,6 +17,7 @@ interface NewSuspension {
   readonly duplicates?: readonly string[] | undefined
   readonly onChildFailure?: (typeof CHILD_FAILURE_RULES)[number] | undefined
   readonly checkpoint?: unknown
+  readonly sequence?: number | undefined
 }
 
 export const suspendJob: Operation<NewSuspension, { readonly isChanged: true }> = {
@@ -32,6 +34,7 @@ export const suspendJob: Operation<NewSuspension, { readonly isChanged: true }> 
     duplicates: jobIds(JOB_AFTER_MAX, "The ids in `after` to spare when this job's flow is cancelled or removed."),
     onChildFailure: oneOf(CHILD_FAILURE_RULES, 'As in `POST /v1/jobs`.', 'run'),
     checkpoint: anyValue(`Any JSON value of up to ${JOB_CHECKPOINT_BYTES_MAX} bytes, which the next run gets.`),
+    sequence: writtenOutput,
   },
   example: '{"receipt": ..., "after": [...], "checkpoint": ...}',
   answer: runJob.answer,

@@ -40,6 +40,7 @@ import type { MessageContent } from '../parts/message-fields.js'
 import { CONTENT_FIELDS } from '../parts/message-fields.js'
 import { TOPIC_FIELDS } from '../parts/publish-fields.js'
 import { refusingSeconds } from '../parts/time-unit.js'
+import { writtenOutput } from '../parts/written-output.js'
 import { boolean, count, literal, object, optional, type Shape, type Shapes, series, string } from '../shape.js'
 
 /** The number of jobs in each state. */
@@ -319,6 +320,8 @@ export interface JobUpdateInput extends Partial<Pick<MessageContent, 'body' | 'e
   readonly receipt?: string | undefined
   /** With `receipt`: any JSON value, which later attempts get beside the payload. */
   readonly checkpoint?: unknown
+  /** With `receipt`: the `sequence` from the answer to the last write of output. */
+  readonly sequence?: number | undefined
 }
 
 export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChanged: true }> = {
@@ -345,6 +348,7 @@ export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChang
     checkpoint: anyValue(
       `With \`receipt\`: any JSON value of up to ${JOB_CHECKPOINT_BYTES_MAX} bytes, which later attempts get.`,
     ),
+    sequence: writtenOutput,
   },
   example: '{"id": ..., "body": ...}',
 }

@@ -38,6 +38,7 @@ import type { Defaulted, Fields, Operation } from '../operation.js'
 import { milliseconds } from '../parts/amount.js'
 import { groupName, queueName } from '../parts/group-fields.js'
 import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
+import { writtenOutput } from '../parts/written-output.js'
 import { boolean, count, list, nullable, object, optional, type Shape, string } from '../shape.js'
 
 /** Which messages a worker wants, and for how long. */
@@ -115,6 +116,8 @@ export interface SettleItem {
   readonly late?: boolean | undefined
   /** For `done`: the result of a job, as any JSON value. */
   readonly result?: unknown
+  /** For `done`: the `sequence` from the answer to the last write of output. */
+  readonly sequence?: number | undefined
   /** Lines for the log of a job. */
   readonly log?: readonly string[] | undefined
 }
@@ -218,6 +221,7 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
     'For `done`: whether it counts although later attempts have begun. It does not while a worker with a connection has the message, or any worker has one with a key.',
   ),
   result: anyValue('For `done`: the result of a job, as any JSON value. Ignored if the message is not a job.'),
+  sequence: writtenOutput,
 }
 
 const RECEIPT_ANSWERS: Shape<ReceiptAnswers> = object<ReceiptAnswers>({

@@ -124,8 +124,16 @@ export interface JobsOfGroup {
   /** The records that end the jobs below `before`, for an operator's change of the group. */
   dropping(change: 'seek' | 'purge' | 'delete', before: number, by?: string): ControlRecord[]
 
-  /** @internal Whether the job's output belongs to another delivery, so that this one must not get the job back. */
+  /**
+   * @internal Whether this delivery must not get the job back: the job's output belongs to another, or a restore may
+   * have lost a part of it.
+   */
   isSuperseded(offset: number, delivery: JobHolder): boolean
+  /**
+   * @internal Whether an unfinished job lacks chunks that were confirmed to its worker.
+   * @param written  the sequence of the worker's next write; undefined: it has not said
+   */
+  lacksOutput(offset: number, written: number | undefined): boolean
   /**
    * @internal The output of these jobs now belongs to this delivery, and goes on from their checkpoints.
    * @returns the record that must commit before the worker gets them; undefined: none of them has output

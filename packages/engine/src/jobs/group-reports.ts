@@ -9,6 +9,7 @@ import { cancelReasonOf, hasDiedOfChild, type Job, type JobRun, KEYLESS_FINISHER
 import { type JobRules, jobRulesOf } from '../state/jobs/job-rules.js'
 import { allows, type JobEvent, type JobRow, ownStateOf } from '../state/jobs/job-transition.js'
 import type { GroupJobs } from '../state/jobs/jobs.js'
+import type { SkippedOffsets } from '../state/skipped-offsets.js'
 import { childFailureText } from './flows/child-failure.js'
 import { JobStartGate } from './flows/job-start-gate.js'
 import type { JobTable } from './job-table.js'
@@ -18,8 +19,11 @@ export class GroupReports implements JobsOfGroup {
   readonly rules: JobRules
   readonly #table: JobTable
   readonly #name: string
+  readonly #lossEnd: number
 
-  constructor(table: JobTable, group: string) {
+  /** @param skipped  the ranges that the log has skipped */
+  constructor(table: JobTable, group: string, skipped: readonly SkippedOffsets[] = []) {
+    this.#lossEnd = skipped.findLast(({ isLossless }) => !isLossless)?.to ?? 0
     this.rules = jobRulesOf(group)
     this.#table = table
     this.#name = group
@@ -127,7 +131,15 @@ export class GroupReports implements JobsOfGroup {
 
   isSuperseded(offset: number, delivery: JobHolder): boolean {
     const { outputs, stored } = this.#table
-    return this.rules.ownsMessages && outputs.isOfAnother(stored.keyAt(offset), delivery)
+    if (!this.rules.ownsMessages) return false
+    const key = stored.keyAt(offset)
+    return outputs.isOfAnother(key, delivery) || outputs.mayLackChunks(key, this.#lossEnd)
+  }
+
+  lacksOutput(offset: number, written: number | undefined): boolean {
+    if (written === undefined) return false
+    const job = this.#table.ofMessage(this.#name, offset)
+    return job?.stage === 'queued' && this.#table.outputs.lacks(job.key, written)
   }
 
   handleDelivered(ranges: readonly number[], delivery: JobHolder): AwaitedRecord | undefined {

@@ -63,6 +63,7 @@ export interface JoinOptions {
   slots?: number
   keepsSlots?: boolean
   lastHandout?: number | undefined
+  written?: number[] | undefined
 }
 
 /** An {@link EngineBench} whose clients are members of groups. */
@@ -100,6 +101,7 @@ export class GroupBench extends EngineBench {
       slots,
       keepsSlots,
       lastHandout,
+      written,
     }: JoinOptions = {},
   ): void {
     this.packet(connectionId, {
@@ -121,6 +123,7 @@ export class GroupBench extends EngineBench {
       slots,
       keepsSlots,
       lastHandout,
+      written,
       claims: claims?.flatMap(claimOf),
       givenUp: givenUp?.flatMap(claimOf),
       done: done?.flatMap(claimOf),

@@ -47,9 +47,10 @@ export class OutputBench extends QueueBench {
     throw new Error(`the job does not start: it is ${this.status(1)}`)
   }
 
-  /** The worker connects again, and claims the job. */
-  rejoin({ member, handed }: Run): void {
-    this.work(member, { settings: {}, messages: 0, claims: [handed] }, QUEUE)
+  /** The worker connects again, and claims the job. @param sequence  how much it says that it has written */
+  rejoin({ member, handed }: Run, sequence?: number): void {
+    const written = sequence === undefined ? undefined : [handed.offset, sequence]
+    this.work(member, { settings: {}, messages: 0, claims: [handed], written }, QUEUE)
   }
 
   /** Nothing commits. */

@@ -149,6 +149,11 @@ export interface JoinPacket {
   readonly keepsSlots?: boolean | null | undefined
   /** The last handout that has arrived since a JOIN was last answered; 0: none. Later ones count against no quota. */
   readonly lastHandout?: number | null | undefined
+  /**
+   * Two numbers for each job in `claims` or `done` that has written output: its offset, and the sequence behind its last
+   * confirmed write. If the broker has less of that output, the member loses the job.
+   */
+  readonly written?: number[] | null | undefined
 }
 
 /**
@@ -481,6 +486,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     slots: addedLater(u32),
     keepsSlots: addedLater(bool),
     lastHandout: addedLater(counter),
+    written: addedLater(list(counter, 2 * ACK_RANGES_MAX)),
   },
 }
 

@@ -159,9 +159,11 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         const holder = { member: membership.key, handout: number }
         await askAboutQueue(patientPort, membership.request.group, { action: 'update', id, update, holder })
       },
-      write: ({ handout: { membership, number } }, id, output) => {
+      write: async (held, id, output) => {
+        const { membership, number } = held.handout
         const holder = { member: membership.key, handout: number }
-        return askAboutQueue(patientPort, membership.request.group, { action: 'write', id, output, holder })
+        await askAboutQueue(patientPort, membership.request.group, { action: 'write', id, output, holder })
+        held.written = output.sequence + Math.max(1, output.chunks.length)
       },
       hold: ({ handout: { membership, number } }, id, holdMs) => {
         const end = owner.hold({ group: membership.request.group, member: membership.key, handout: number, id, holdMs })

@@ -9,6 +9,7 @@ interface Claimable {
   readonly handout: NumberedHandout
   readonly offset: Offset
   readonly isInDoubt: boolean
+  readonly written?: number
 }
 
 /**
@@ -22,10 +23,11 @@ export function claimsOf<M extends Claimable>(
   revoked: Iterable<M>,
   held: readonly M[],
   onExcess: (message: M) => void,
-): Required<Pick<JoinPacket, 'claims' | 'givenUp' | 'done'>> {
+): Required<Pick<JoinPacket, 'claims' | 'givenUp' | 'done'>> & Pick<JoinPacket, 'written'> {
   const claims: number[] = []
   const givenUp: number[] = []
   const done: number[] = []
+  const written = unconfirmed.flatMap((settlement) => settlement.written)
   for (const { outcome, messages, attempts } of unconfirmed)
     for (const [i, attempt] of attempts.entries())
       (outcome === 'done' ? done : givenUp).push(
@@ -36,11 +38,17 @@ export function claimsOf<M extends Claimable>(
     if (claims.length < CLAIMS_MAX) claims.push(handout.number, 1, offset, offset + 1)
   for (const message of held) {
     const { handout, offset, isInDoubt } = message
+    if (message.written !== undefined) written.push(offset, message.written)
     const list = isInDoubt ? done : claims
     const at = list.length - 4
     if (list[at] === handout.number && list[at + 3] === offset) list[at + 3] = offset + 1
     else if (list.length < CLAIMS_MAX) list.push(handout.number, handout.attempt, offset, offset + 1)
     else onExcess(message)
   }
-  return { claims, givenUp: givenUp.slice(0, CLAIMS_MAX), done: done.slice(0, CLAIMS_MAX) }
+  return {
+    claims,
+    givenUp: givenUp.slice(0, CLAIMS_MAX),
+    done: done.slice(0, CLAIMS_MAX),
+    ...(written.length > 0 && { written: written.slice(0, 2 * ACK_RANGES_MAX) }),
+  }
 }

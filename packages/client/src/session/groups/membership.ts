@@ -68,6 +68,8 @@ export interface HeldMessage extends Startable {
   cancelledBy: GomqError | undefined
   /** Whether the broker has stored its failure, and has no room yet to store its death. */
   isDying?: boolean
+  /** The sequence behind the last write of output that the broker has confirmed. */
+  written?: number
   /** Called when `lostBy` or `cancelledBy` is set. */
   onLost: ((error: GomqError) => void) | undefined
   /** Called when the wait for the broker's permission to start has ended, in whatever way. */
@@ -581,6 +583,7 @@ export class Membership {
     this.#prefetch.handleFinished()
     this.#markDirty()
     const settlement = this.#settlements.add(message.handout, message.offset, outcome, details, result)
+    if (outcome === 'done' && message.written !== undefined) settlement.written.push(message.offset, message.written)
     if (outcome === 'retry' || outcome === 'dead')
       settlement.onFinished(() => (message.isDying = rangesOf(settlement.dying).has(message.offset)))
     // The pause is for the messages in the inbox, too.

@@ -67,6 +67,8 @@ export class Settlement {
   takesBackStart = false
   /** The results of those messages that are jobs. */
   readonly results: JobResult[] = []
+  /** See `JoinPacket.written`. */
+  readonly written: number[] = []
   /** See `SettledPacket.dying`. Known when the broker has answered. */
   dying: readonly number[] = []
   #resultsBytes = 0

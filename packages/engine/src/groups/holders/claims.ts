@@ -112,7 +112,7 @@ export class Claims {
    * Gives a member that joined under an earlier leader the messages that it claims.
    * @returns half-open ranges of the messages that it has lost
    */
-  #restore(member: Member, { claims, givenUp, done }: SessionJoinPacket, nowMs: number): readonly number[] {
+  #restore(member: Member, { claims, givenUp, done, written }: SessionJoinPacket, nowMs: number): readonly number[] {
     const { highWatermark } = this.#port.context.delivery
     const messages = this.#port.messages()
     const { attempts } = messages
@@ -125,6 +125,7 @@ export class Claims {
     const begun: Claim[] = []
     const firstHandout = this.#port.inheritedMembers.firstHandoutOf(member.key)
     const hasRivals = this.#port.inheritedMembers.hasOthersThan(member.key, nowMs)
+    const sequences = new Map(pairsOf(written ?? []))
     const restore = ([handout, attempt, from, to]: Claim, what: Claimed) => {
       left -= to - from
       if (to > highWatermark || left < 0) {
@@ -137,7 +138,9 @@ export class Claims {
         if (what !== 'given up' || attempts.failuresOf(offset) === attempt)
           begun.push([handout, attempt, offset, offset + 1])
         const isStale =
-          (hasRivals && handout < firstHandout) || messages.jobs.isSuperseded(offset, deliveryTo(member, handout))
+          (hasRivals && handout < firstHandout) ||
+          messages.jobs.isSuperseded(offset, deliveryTo(member, handout)) ||
+          messages.jobs.lacksOutput(offset, sequences.get(offset))
         const outcome = own.has(offset) ? 'answered' : this.#decide(what, offset, attempt, member, isStale)
         if (outcome === 'held' && what === 'given up') this.#port.inheritedMembers.handleGivenUp(offset)
         const limit = outcome === 'held' ? messages.suspects.limitOf(offset) : undefined

@@ -12,7 +12,7 @@ import {
 } from '../../state/groups/stored-http-leases.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES } from '../failures/causes.js'
-import { httpDelivery } from '../holders/deliveries.js'
+import { httpDelivery, outputLost } from '../holders/deliveries.js'
 import { HttpWorker } from './http-worker.js'
 import type { HttpWorkersPort } from './http-workers-port.js'
 import { PendingLeases } from './pending-leases.js'
@@ -33,6 +33,8 @@ export type Verdict = Pick<
 > & {
   /** For `done`: whether it counts although later attempts have begun. */
   readonly mayBeLate?: boolean | undefined
+  /** For `done`: the sequence of the worker's next write of output. */
+  readonly written?: number | undefined
   /** @internal For `done`: the job goes on with another message. */
   readonly isSuspension?: boolean | undefined
 }
@@ -240,6 +242,10 @@ export class HttpLeases {
     const { offset, delivery } = receipt
     const revoked = this.#revoked.get(offset)
     if (revoked?.delivery.number === delivery) this.#endRevoked(revoked)
+    if (verdict.outcome === 'done' && this.#port.messages().jobs.lacksOutput(offset, verdict.written)) {
+      onNoted()
+      return outputLost()
+    }
     const isLate = verdict.mayBeLate && verdict.outcome === 'done' && this.#endOf(delivery, offset)?.outcome !== 'lost'
     const lease = this.#find(receipt, holder) ?? (isLate ? this.#findLate(receipt, holder, nowMs) : undefined)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {

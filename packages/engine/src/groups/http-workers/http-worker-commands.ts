@@ -150,7 +150,18 @@ export class HttpWorkerCommands {
     delivery.nowMs = nowMs
     const holder = holderOf(worker)
     const step: ReceiptStep = (coordinator, receipt, index, onNoted) => {
-      const { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, result: value, log } = items[index]!
+      const {
+        outcome,
+        delayMs,
+        reason,
+        details,
+        lacksRoom,
+        pauses,
+        mayBeLate,
+        written,
+        result: value,
+        log,
+      } = items[index]!
       if (pauses === 'tenant' && coordinator.settings.tenants === undefined) {
         onNoted()
         return new GomqError(
@@ -162,7 +173,17 @@ export class HttpWorkerCommands {
         this.#reports.addLines(coordinator.name, receipt.offset, log)
       const result = value && { offset: receipt.offset, value, code: null, error: null }
       if (result && jobPort.changes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
-      const verdict = { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, results: result && [result] }
+      const verdict = {
+        outcome,
+        delayMs,
+        reason,
+        details,
+        lacksRoom,
+        pauses,
+        mayBeLate,
+        written,
+        results: result && [result],
+      }
       return coordinator.httpLeases.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)
@@ -174,14 +195,14 @@ export class HttpWorkerCommands {
   suspend(
     worker: Worker,
     text: string,
-    terms: SuspensionTerms,
+    { written, ...terms }: SuspensionTerms & Pick<Verdict, 'written'>,
     nowMs: number,
     then: (error?: GomqError) => void,
   ): void {
     this.#context.delivery.nowMs = nowMs
     const step: ReceiptStep = (coordinator, receipt, _, onNoted) => {
       try {
-        return this.#suspend(coordinator, worker, receipt, terms)
+        return this.#suspend(coordinator, worker, receipt, terms, written)
       } catch (error) {
         if (error instanceof GomqError) return error
         throw error
@@ -197,10 +218,12 @@ export class HttpWorkerCommands {
     worker: Worker,
     receipt: Receipt,
     terms: SuspensionTerms,
+    written: number | undefined,
   ): GomqError | undefined {
     const [{ delivery, jobPort }, { records }] = [this.#context, this.#groups]
     const { name, httpLeases, messages } = coordinator
-    const settle = () => httpLeases.settle(receipt, SUSPENDED, holderOf(worker), delivery.nowMs, () => {})
+    const settle = () =>
+      httpLeases.settle(receipt, { ...SUSPENDED, written }, holderOf(worker), delivery.nowMs, () => {})
     // The request is repeated, or the job has ended in another way.
     if (messages.jobs.isObsolete(receipt.offset, false)) {
       const isAcked = messages.jobs.isDone(receipt.offset) && messages.jobs.storedAt(receipt.offset)?.attempt !== 0

@@ -31,11 +31,13 @@ import type { Reply } from '../../calls/reply.js'
 import { recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { Saver } from '../../groups/group-port.js'
+import { outputLost } from '../../groups/holders/deliveries.js'
 import { JOB_COPIES_MAX, WAITING_UPDATES_MAX } from '../../limits.js'
 import { storedRecord } from '../../log/stored-record.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { endOfWait } from '../../state/delays/delays.js'
 import { DOOMED, hasDiedOfChild, type JobAttributes, KEYLESS_FINISHER } from '../../state/jobs/job.js'
+import { NO_WRITER } from '../../state/jobs/job-outputs.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { allows } from '../../state/jobs/job-transition.js'
@@ -122,6 +124,7 @@ export class JobUpdater {
   /**
    * Stores a value or a checkpoint for the worker that runs the job. It counts if the worker has the job when it
    * arrives. A value also counts if the worker has run the job last. The next attempt waits for it.
+   * @param written  the sequence of the worker's next write of output
    * @throws GomqError  as {@link update}
    */
   save(
@@ -130,6 +133,7 @@ export class JobUpdater {
     update: JobUpdate,
     holder: Saver,
     reply: Reply<ChangedJobs | GomqError>,
+    written = 0,
   ): void {
     const { jobs, state } = this.#context
     const { key, kind, offset } = findJob(jobs, principal, address)
@@ -139,6 +143,7 @@ export class JobUpdater {
     this.#check(kind, update)
     if ((update.delay ?? update.priority) !== null)
       refuse('a running job takes only a new value; to let it wait, postpone it')
+    if (jobs.outputs.lacks(key, written)) throw outputLost()
     const { checkpoint } = update
     let isHeld = group.isHeldBy(offset, holder)
     const isUnknown = () => (isHeld ??= group.isHeldBy(offset, holder)) === undefined
@@ -166,7 +171,7 @@ export class JobUpdater {
 
   /**
    * Makes a waiting job done. Like an update, it first takes the job back from a worker that has only fetched it. So
-   * either that worker starts the job, or this call ends it.
+   * either that worker starts the job, or this call ends it. The output ends at the job's checkpoint.
    * @param result  as msgpack
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT, MESSAGE_TOO_LARGE
    */
@@ -404,6 +409,7 @@ export class JobUpdater {
     groups.flush()
     jobs.step(job, { type: 'finish', attempt, finisher: KEYLESS_FINISHER })
     if (result) jobs.results.add(job, result)
+    if (jobs.outputs.of(key) !== undefined) jobs.outputs.rewind(job, NO_WRITER)
     if (isPublished(job)) cancelling.withdraw(job)
     const free = delayed.takeOut(key)
     const records = isPublished(job) ? [] : [endOfWait([key])]

@@ -70,6 +70,17 @@ export class PendingOutputs {
     return writer !== undefined && (writer.member !== member || writer.handout !== handout)
   }
 
+  /** Whether the job has chunks, and none since the log lost its end and went on at `lossEnd`. */
+  mayLackChunks(key: number, lossEnd: number): boolean {
+    const last = this.#stored.outputs.of(key)?.last ?? -1
+    return last >= 0 && last < lossEnd && !this.#latest.has(key)
+  }
+
+  /** Whether a worker has had more steps confirmed than the output has. @param written  its next sequence */
+  lacks(key: number, written: number): boolean {
+    return written > (this.of(key)?.writer.sequence ?? 0)
+  }
+
   /** @param writer  as it is after the step */
   append(job: Job, writer: OutputWriter, chunks: readonly Uint8Array[]): AwaitedRecord {
     return this.#add(job, writer, chunks, undefined)

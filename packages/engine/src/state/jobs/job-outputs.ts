@@ -21,6 +21,9 @@ export interface OutputWriter extends JobHolder {
   readonly sequence: number
 }
 
+/** The writer of an output that no delivery may continue. No member has the key 0. */
+export const NO_WRITER: OutputWriter = { member: 0, handout: 0, sequence: 0 }
+
 /**
  * Replaces the chunks of a job from an offset on. A write replaces none, and a rewind adds none.
  *

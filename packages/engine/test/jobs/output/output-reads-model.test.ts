@@ -98,7 +98,7 @@ const STEPS: Record<string, (world: World, choice: number) => unknown> = {
   },
   failOver: (world, choice) => {
     world.failOver(choice % 2 === 0)
-    world.bench.rejoin(world.run)
+    world.bench.rejoin(world.run, world.sequence)
   },
   snapshot: ({ bench }, choice) => (choice % 2 === 0 ? bench.snapshot() : bench.takeSnapshot()),
   clean: ({ bench }) => bench.clean(),
@@ -109,18 +109,22 @@ const STEPS: Record<string, (world: World, choice: number) => unknown> = {
 const step = fc.tuple(fc.constantFrom(...Object.keys(STEPS), 'write', 'write', 'write', 'read', 'read'), fc.nat(11))
 
 test('each reader ends with exactly the valid output, and a removal frees all of it', () => {
-  const ends = fc.constantFrom('done', 'dead', 'cancelled')
+  const ends = fc.constantFrom('done', 'dead', 'cancelled', 'completed')
   const property = fc.property(fc.array(step, { maxLength: 40, size: 'max' }), ends, (steps, end) => {
     const world = new World()
     const { bench } = world
     for (const [name, choice] of steps) STEPS[name]!(world, choice)
     world.flush()
     if (end === 'cancelled') bench.cancel(1)
-    bench.settle(world.run.member, [world.run.handed], end === 'dead' ? end : 'done')
+    if (end === 'completed') {
+      bench.settle(world.run.member, [world.run.handed], 'retry', { delayMs: 60_000 })
+      bench.complete(1)
+      world.rewind()
+    } else bench.settle(world.run.member, [world.run.handed], end === 'dead' ? end : 'done')
     bench.pass(RETURN_MS)
     for (const reader of [...world.readers, newReader()]) {
       const last = Array.from({ length: 6 }, () => bench.read(reader)).at(-1)
-      expect([last, reader.chunks]).toEqual([end, world.valid])
+      expect([last, reader.chunks]).toEqual([end === 'completed' ? 'done' : end, world.valid])
       expect(reader.resets).toBeLessThanOrEqual(world.discards)
     }
     expect(bench.engine.commands.verify!(bench.nowMs) ?? []).toEqual([])
@@ -128,7 +132,12 @@ test('each reader ends with exactly the valid output, and a removal frees all of
     bench.clean()
     expect(bench.read(newReader())).toBe('NO_SUCH_JOB')
     const { outputs, kept, pinnedCount } = bench.state.jobs
-    expect([outputs.count, kept.extraBytes, pinnedCount, bench.stored(RESULTS_PREFIX + QUEUE)]).toEqual([0, 0, 0, []])
+    expect([
+      outputs.count + outputs.pinned.size,
+      kept.extraBytes,
+      pinnedCount,
+      bench.stored(RESULTS_PREFIX + QUEUE),
+    ]).toEqual([0, 0, 0, []])
   })
   fc.assert(property, { numRuns: 60 })
 })

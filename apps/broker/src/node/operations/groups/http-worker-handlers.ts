@@ -86,13 +86,14 @@ export function httpWorkerHandlers(
       const warning = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields`
       return progress === bytes ? answers : { ...answers, warning }
     },
-    suspendJob: async ({ receipt, after, duplicates, onChildFailure = 'run', checkpoint }, caller) => {
+    suspendJob: async ({ receipt, after, duplicates, onChildFailure = 'run', checkpoint, sequence }, caller) => {
       const spared = new Set(duplicates)
       const terms = {
         after: [...after],
         borrowed: after.flatMap((id, i) => (spared.has(id) ? i : [])),
         onChildFailure: onChildFailure === 'run' ? null : onChildFailure,
         checkpoint: checkpoint === undefined ? null : packValue(checkpoint, { name: 'checkpoint' }),
+        written: sequence,
       }
       await commandAnswer<undefined>(broker, ({ taking }, nowMs, then) =>
         taking.suspend(workerOf(caller), receipt, terms, nowMs, then),
@@ -168,6 +169,7 @@ function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | In
       details: stack || causes ? { code: null, causes: causes || null, stack: stack || null } : undefined,
       lacksRoom: item.lacksRoom,
       mayBeLate: item.late,
+      written: item.sequence,
       pauses,
       log: item.log,
       result: isKept ? packed(result, 'result', resultBytesMax) : null,

@@ -183,7 +183,7 @@ export function queueHandlers(
       }
     },
 
-    updateJob: async ({ receipt, ...input }, { requester, memory }) => {
+    updateJob: async ({ receipt, sequence, ...input }, { requester, memory }) => {
       const { answer } = await storedChange(
         broker,
         memory,
@@ -191,7 +191,7 @@ export function queueHandlers(
         ({ jobUpdating }, _, reply) =>
           receipt === undefined
             ? jobUpdating.update(requester, addressOf(input), updateOf(input), reply)
-            : jobUpdating.save(requester, addressOf(input), updateOf(input), receipt, reply),
+            : jobUpdating.save(requester, addressOf(input), updateOf(input), receipt, reply, sequence),
       )
       return answer
     },
