@@ -25,3 +25,14 @@ test('complete causes no record of output for a job that has written nothing', (
   expect(bench.status(1)).toBe('done')
   expect(bench.controlRecords().map(({ kind }) => kind)).not.toContain('jobsOutput')
 })
+
+test('an erasure learns which chunks are valid, so that it takes no other for a stray result', () => {
+  const [bench, reader] = [new OutputBench(), newReader()]
+  const run = bench.start()
+  bench.write(run, 0, ['a'])
+  bench.read(reader)
+  const isKept = () => bench.engine.listing.keepsResult(Number(reader.cursor))
+  expect(isKept()).toBe(true)
+  bench.write(run, 1, [])
+  expect(isKept()).toBe(false)
+})

@@ -52,3 +52,15 @@ test('a job with output runs through a skip of offsets that has lost nothing', (
   bench.settle(run.member, [run.handed])
   expect(bench.status(1)).toBe('done')
 })
+
+test('a job whose output is empty runs through a restore', () => {
+  const bench = new OutputBench()
+  const first = bench.start()
+  bench.write(first, 0, ['discarded'])
+  bench.settle(first.member, [first.handed], 'returned')
+  const run = bench.start()
+  bench.restore(bench.logEnd, LOSS_END)
+  bench.rejoin(run)
+  bench.settle(run.member, [run.handed])
+  expect(bench.status(1)).toBe('done')
+})
