@@ -843,6 +843,20 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     ['0.9.0', '0.10.0'],
     [['unsafe', 'Another worker repeated the charge.', 'Nor does such a request run again after its worker was lost']],
   ),
+  ...withoutCalls(
+    ['0.10.0'],
+    [
+      [
+        'restored',
+        'In 0.9.0 an outage kept the order.',
+        'An outage no longer reorders a queue whose handlers pause it',
+      ],
+      ['unsafe', 'A backlog never finished.', 'A job that has waited for a child takes its old place'],
+      ['unsafe', 'An approved job was cancelled.', '`ttlMs` no longer cancels a job that has suspended'],
+      ['unsafe', 'A change was lost.', 'a suspended job does not take its name again'],
+      ['unsafe', 'Ten were approved, and 10,000 paid.', 'A user who may only enqueue cannot update a job'],
+    ],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

@@ -159,7 +159,13 @@ export {
   type QueuerespPacket,
 } from './packets/queue.js'
 export type { ChangeSubscriptionPacket } from './packets/session.js'
-export { JOB_WAITS_FEATURE, SUSPENSIONS_MAX, type Suspension, type SuspensionTerms } from './packets/suspension.js'
+export {
+  EXCLUSIVE_JOBS_FEATURE,
+  JOB_WAITS_FEATURE,
+  SUSPENSIONS_MAX,
+  type Suspension,
+  type SuspensionTerms,
+} from './packets/suspension.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
 export { refuse } from './refuse.js'
 export { dedupeFor } from './settings/dedupe-options.js'

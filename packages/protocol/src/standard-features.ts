@@ -22,7 +22,7 @@ import { JOB_OUTPUT_FEATURE } from './packets/job-output.js'
 import { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 import { QUEUES_FEATURE } from './packets/queue.js'
 import { SCHEDULES_FEATURE } from './packets/schedule.js'
-import { JOB_WAITS_FEATURE } from './packets/suspension.js'
+import { EXCLUSIVE_JOBS_FEATURE, JOB_WAITS_FEATURE } from './packets/suspension.js'
 import { TENANTS_FEATURE } from './packets/tenant.js'
 
 /** The features that every client of this release asks for, and that every broker of it grants. */
@@ -52,4 +52,5 @@ export const STANDARD_FEATURES: readonly string[] = [
   JOINED_BATCHES_FEATURE,
   JOB_OUTPUT_FEATURE,
   JOB_WAITS_FEATURE,
+  EXCLUSIVE_JOBS_FEATURE,
 ]

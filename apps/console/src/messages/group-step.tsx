@@ -154,8 +154,7 @@ export function waitReasonText(group: MessageInGroup): string {
   ]
   return [
     waitsFor !== undefined && `, as message ${waitsFor} has the same key`,
-    waitsForJob &&
-      (waitsForJob === 'name' ? ', as a job with the same unique name is running' : ', as a child was retried'),
+    waitsForJob && (waitsForJob === 'name' ? ', as another job has the same unique name' : ', as a child was retried'),
     reasons.find(Boolean),
   ]
     .filter(Boolean)

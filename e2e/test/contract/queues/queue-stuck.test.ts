@@ -24,7 +24,7 @@ interface Way {
 const WAYS: readonly Way[] = [
   { text: 'a busy worker', concurrency: 1 },
   { text: 'another job with the same key', job: { key: 'k' } },
-  { text: 'a running job with the same unique name', job: { unique: 'u', uniqueWhile: 'waiting' } },
+  { text: 'another job with the same unique name', job: { unique: 'u', uniqueWhile: 'waiting' } },
   { text: 'the end of the pause of the queue', command: 'queues pause q', mends: true },
   {
     text: 'the end of the pause of tenant acme',

@@ -2,28 +2,33 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { QueueJob } from '@gomq/client'
 import { expect, test } from 'vitest'
+import { gomqctl } from '../../support/clients/gomqctl.js'
 import { allOf, gate, reaches } from '../../support/clients/job-world.js'
 import { NO_JOBS, queueWorld } from '../../support/clients/queue-world.js'
 import { raceApprovals, resultsOf } from '../../support/clients/waiting-jobs.js'
+import { collectWarnings } from '../../support/clients/warnings.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const LATER = { delayMs: 3_600_000 }
 
-test('a job waits for children with its own key on its only slot, and is completed once', async () => {
-  const { mq } = await queueWorld()
-  const [queue, completed] = [mq.queue<string>('q'), [] as unknown[]]
-  const worker = queue.work(async (job: QueueJob<string, 'split'>) => {
-    if (job.value.length === 1) return job.value.toUpperCase()
-    if (job.checkpoint) return (await resultsOf(job)).join('')
-    const tx = mq.transaction()
-    const after = [...job.value].map((page) => tx.add(queue, page, { key: 'k' }))
-    return void tx.suspend(job, { after, checkpoint: 'split' }).commit()
-  })
-  worker.on('completed', ({ result }) => completed.push(result))
-  expect(await (await queue.add('ab', { key: 'k', maxAttempts: 1 })).result()).toBe('AB')
-  expect(await (await queue.add('')).result()).toBe('')
-  await expect.poll(() => completed).toEqual(['A', 'B', 'AB', ''])
-})
+test.for([false, true])(
+  'a job waits for children with its own key on its only slot; exclusive: %s',
+  async (exclusive) => {
+    const { mq } = await queueWorld()
+    const [queue, completed] = [mq.queue<string>('q'), [] as unknown[]]
+    const worker = queue.work(async (job: QueueJob<string, 'split'>) => {
+      if (job.value.length === 1) return job.value.toUpperCase()
+      if (job.checkpoint) return (await resultsOf(job)).join('')
+      const tx = mq.transaction()
+      const after = [...job.value].map((page) => tx.add(queue, page, { key: 'k' }))
+      return void tx.suspend(job, { after, checkpoint: 'split', exclusive }).commit()
+    })
+    worker.on('completed', ({ result }) => completed.push(result))
+    expect(await (await queue.add('ab', { key: 'k', maxAttempts: 1 })).result()).toBe('AB')
+    expect(await (await queue.add('')).result()).toBe('')
+    await expect.poll(() => completed).toEqual(['A', 'B', 'AB', ''])
+  },
+)
 
 test.for(['function', 'thread', 'batch'])(
   'a %s keeps its output, log and payload over a suspension and a crash',
@@ -54,6 +59,50 @@ test.for(['function', 'thread', 'batch'])(
     expect(await job.logs()).toMatchObject([{ text: 'asking' }])
   },
 )
+
+test.for(['function', 'thread'])('a %s that suspends exclusively keeps its key and name over a crash', async (how) => {
+  const { mq, broker } = await queueWorld()
+  const [queue, path, completed] = [mq.queue('q'), join(temporaryDirectory(), 'handler.mjs'), [] as unknown[]]
+  writeFileSync(
+    path,
+    `export default (job) =>
+      job.checkpoint || !job.value.after ? job.value.name : job.suspend({ ...job.value.after, checkpoint: 1 })`,
+  )
+  const approval = await mq.queue('approvals').add(1, LATER)
+  const named = { unique: 'n', uniqueWhile: 'waiting' } as const
+  const after = { after: [approval.id], exclusive: true }
+  const first = await queue.add({ name: 'first', after }, { key: 'k', ...named })
+  const worker = queue.work(how === 'thread' ? path : (await import(path)).default, { concurrency: 2 })
+  worker.on('completed', ({ result }) => completed.push(result))
+  await reaches(first, { state: 'blocked' })
+  const [sameKey, sameName] = [
+    await queue.add({ name: 'later' }, { key: 'k' }),
+    await queue.add({ name: 'later' }, named),
+  ]
+  await broker.crash()
+  await broker.start()
+  await (await queue.add({ name: 'other' })).result()
+  const why = async ({ id }: { id: string }) => (await gomqctl({ tcp: broker.url }, ['why', id])).stdout
+  expect(await why(sameKey)).toMatch(new RegExp(`same key.*${first.id}`, 's'))
+  expect(await why(sameName)).toMatch(new RegExp(`same unique name.*${first.id}`, 's'))
+  await approval.complete()
+  await expect.poll(() => completed).toEqual(['other', 'first', 'later', 'later'])
+})
+
+test('a queue whose jobs have keys, and do not say whether they keep them, gets one warning', async () => {
+  const { mq } = await queueWorld()
+  const warnings = collectWarnings()
+  const run = async (name: string, options: object, exclusive?: boolean) => {
+    const queue = mq.queue(name)
+    queue.work((job) => job.checkpoint ?? job.suspend({ after: [], checkpoint: 1, exclusive }))
+    for (const value of [1, 2]) await (await queue.add(value, options)).result()
+  }
+  await run('keyless', {})
+  await run('said', { key: 'k' }, false)
+  await run('keyed', { key: 'k' })
+  await run('named', { unique: 'n' })
+  expect(warnings).toEqual([expect.stringMatching(/keyed.*exclusive/), expect.stringMatching(/named.*exclusive/)])
+})
 
 test('completing a suspended job ends its readers, and leaves its child', async () => {
   const queue = (await queueWorld()).mq.queue('q')
@@ -89,6 +138,7 @@ test('a running job cannot be completed, and a cancelled one cannot be suspended
   await reaches(job, { state: 'inWork' })
   await expect(job.complete()).rejects.toThrow('this one is running')
   await expect(held[0]!.suspend({} as never)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+  await expect(held[0]!.suspend({ after: [], exclusive: 'yes' as never })).rejects.toThrow('true or false')
   expect(() => mq.transaction().suspend(job as never, { after: [] })).toThrow('handler of a queue')
   await job.cancel()
   await expect(held[0]!.suspend({ after: [] })).rejects.toMatchObject({ code: 'JOB_CANCELLED' })

@@ -8,6 +8,7 @@ import { anyValue, oneOf, required, text } from '../field.js'
 import type { Operation } from '../operation.js'
 import { CHOICE_FIELDS, type JobChoice, jobIds } from '../parts/job-choice.js'
 import { writtenOutput } from '../parts/written-output.js'
+import { literal, object, optional, string } from '../shape.js'
 import { runJob } from './queues.js'
 
 /** What a worker lets its job wait for. */
@@ -18,9 +19,15 @@ interface NewSuspension {
   readonly onChildFailure?: (typeof CHILD_FAILURE_RULES)[number] | undefined
   readonly checkpoint?: unknown
   readonly sequence?: number | undefined
+  readonly exclusive?: boolean | undefined
 }
 
-export const suspendJob: Operation<NewSuspension, { readonly isChanged: true }> = {
+interface Suspended {
+  readonly isChanged: true
+  readonly warning?: string | undefined
+}
+
+export const suspendJob: Operation<NewSuspension, Suspended> = {
   method: 'POST',
   path: '/v1/jobs/suspend',
   right: 'subscribe',
@@ -35,9 +42,21 @@ export const suspendJob: Operation<NewSuspension, { readonly isChanged: true }> 
     onChildFailure: oneOf(CHILD_FAILURE_RULES, 'As in `POST /v1/jobs`.', 'run'),
     checkpoint: anyValue(`Any JSON value of up to ${JOB_CHECKPOINT_BYTES_MAX} bytes, which the next run gets.`),
     sequence: writtenOutput,
+    exclusive: oneOf(
+      [true, false],
+      "Whether the job keeps its key and its `unique` name until it has finished. By default the job's last choice holds, or else `false`.",
+    ),
   },
   example: '{"receipt": ..., "after": [...], "checkpoint": ...}',
-  answer: runJob.answer,
+  answer: {
+    description: runJob.answer.description,
+    shape: object<Suspended>({
+      isChanged: literal([true]),
+      warning: optional(
+        string('Set if the job has a key or a `unique` name, and has never said whether it is `exclusive`.'),
+      ),
+    }),
+  },
   problems: [403, 404, 409, 507],
 }
 

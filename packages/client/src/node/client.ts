@@ -36,7 +36,7 @@ import type { TrackedJob } from './jobs/tracked-job.js'
 import * as internal from './member-keys.js'
 import { CLOSE_RULES, type CloseOptions } from './options/close-options.js'
 import { checkExtraOptions } from './options/extra-options.js'
-import { checkOptions, flag, optionRules, refuse, warnOfIgnored } from './options/option-rules.js'
+import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './options/option-rules.js'
 import {
   MESSAGE_RULES,
   type OutgoingMessage,
@@ -749,7 +749,10 @@ export class GomqClient {
       const handleNoRoom = () => {
         for (const group of groupsOf(jobs)) this.#pendingAdds.handleNoRoom(group)
       }
-      const resolve = (packet: Transacted) => answer(this.#settingWarnings.handleAnswer(packet))
+      const resolve = (packet: Transacted) => {
+        if (packet.warning) warnOnce(packet.warning, packet.warning)
+        return answer(this.#settingWarnings.handleAnswer(packet))
+      }
       const nowMs = this.#driver.clock.nowMs()
       const followUp = running && {
         ...running,

@@ -11,6 +11,7 @@ import {
 import {
   CHECKPOINTS_FEATURE,
   DEVICES_FEATURE,
+  EXCLUSIVE_JOBS_FEATURE,
   FENCES_FEATURE,
   hasBurst,
   hasQuota,
@@ -51,6 +52,7 @@ export type Need =
   | 'checkpoints'
   | 'output'
   | 'waits'
+  | 'exclusive'
   | 'devices'
   | 'pins'
   | LaterTraitName
@@ -109,6 +111,10 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
   checkpoints: [CHECKPOINTS_FEATURE, 'has no checkpoints; they came with @gomq/broker 0.9.0; upgrade it'],
   output: [JOB_OUTPUT_FEATURE, 'keeps no output of jobs; that came with @gomq/broker 0.10.0; upgrade it'],
   waits: [JOB_WAITS_FEATURE, 'cannot suspend or complete jobs; that came with @gomq/broker 0.10.0; upgrade it'],
+  exclusive: [
+    EXCLUSIVE_JOBS_FEATURE,
+    'has no option exclusive for suspend; it came with @gomq/broker 0.11.0; upgrade it',
+  ],
   devices: [
     DEVICES_FEATURE,
     "has no storeQos0 and no orderBy 'keyOrTopic'; they came with @gomq/broker 0.9.0; upgrade it",

@@ -320,7 +320,7 @@ export class IdFilter {
     if (this.#pendingOffsets.has(offset)) return true
     if (!this.#delayed.isWaiting(offset, atMs)) return false
     // A suspended job has begun its work, so no later one replaces it.
-    return this.#context.jobs.get(offset)?.wait?.suspendedAt === undefined
+    return !this.#context.jobs.hasSuspended(offset)
   }
 
   #countUnknown(batches: readonly IdentifiedBatch[]): number {

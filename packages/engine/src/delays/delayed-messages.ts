@@ -360,8 +360,8 @@ export class DelayedMessages implements Timed {
   #updatedAt(offset: number): DueMessage['updated'] {
     const { jobs } = this.#context.state
     if (!jobs.updates.places.has(offset)) return undefined
-    const { topic, ttlMs } = jobs.get(offset)!.kind
-    return { source: jobs.updates.sourceOf(offset), topic: shortTopicOf(topic), ttlMs }
+    const job = jobs.get(offset)!
+    return { source: jobs.updates.sourceOf(offset), topic: shortTopicOf(job.kind.topic), ttlMs: jobs.ttlMsOf(job) }
   }
 
   /** The time to live of such a parent begins only when it is published after a retry. */

@@ -67,6 +67,8 @@ export interface MessagesOfGroup {
   workers(): ListedWorker[]
   /** What the group is doing with the message that the log does not show yet. */
   notesOf(offset: number): MessageNotes
+  /** @internal The group's name for the key of a message that is in work; undefined: it has no key. */
+  orderNameOf(offset: number): string | undefined
   /** The attempt of a message that is in work. */
   attemptOf(offset: number): number
   /** Whether the log says that a policy has removed the message before the group delivered it. */
@@ -93,6 +95,9 @@ export interface MessagesOfGroup {
   /** Asks the members to give back those of the messages that they have fetched and not started. */
   recall(offsets: readonly number[]): void
 
+  /** @internal Called when the job that keeps a key, or its flow, has changed. @param offsets  may use the key now */
+  reviewKey(orderName: string, offsets: readonly number[]): void
+
   /** Begins to load the group if need be. @returns whether its messages can be changed now */
   prepare(): boolean
   /** Calls `run` as soon as they can, perhaps at once. */
@@ -110,6 +115,8 @@ export interface MessagesOfGroup {
   retryAt(offset: number, dueMs: number): boolean
   /** Hands out messages that are dead, or that the group has passed. @param isAlone  see `handleRevived` */
   revive(offsets: readonly number[], isAlone?: boolean): void
+  /** @internal Takes the message of a suspended job back. @returns a function to call when that has committed */
+  resume(offset: number): () => void
   /** Gives up the message of a queue's job that a child has failed. */
   failByChild(offset: number): void
   /** Forgets dead messages. */
@@ -180,7 +187,10 @@ export interface LetterError {
 
 /** What holds up a message. */
 export interface WaitCause extends Omit<JobWaitFacts, 'since' | 'heldBy'> {
-  /** For the reason `key`: the message that has the turn. For `busy` and `limit`: a cancelled one that has the slot. */
+  /**
+   * For the reason `key`: the message that has the turn, or the row of the suspended job that keeps the key. For `busy`
+   * and `limit`: a cancelled message that has the slot.
+   */
   readonly behind?: number
 }
 

@@ -35,12 +35,8 @@ export interface JobPort {
   ): TakenChanges | undefined
   /** @internal Must be called just before dead messages run again. The end of their copies joins the next record. */
   cancelCopies(group: string, offsets: readonly number[]): void
-  /**
-   * @internal Checks that the job of a message can be suspended.
-   * @returns a function to call when the message is settled. Its records must be appended at once
-   * @throws GomqError
-   */
-  prepareSuspension(principal: Principal, group: string, offset: number, terms: SuspensionTerms): () => ControlRecord[]
+  /** @internal Checks that the job of a message can be suspended. Its key must be read. @throws GomqError */
+  prepareSuspension(principal: Principal, group: string, offset: number, terms: SuspensionTerms): PreparedSuspension
   /** What the reports have changed. Groups store it in one atomic unit with their progress. */
   readonly changes: {
     readonly hasChanges: boolean
@@ -55,6 +51,14 @@ export interface JobPort {
     /** @param offset  where the first of the batches will be */
     takeChanges(offset: number): TakenChanges | undefined
   }
+}
+
+/** The suspensions of one request, which have passed their checks. @internal */
+export interface PreparedSuspension {
+  /** For the worker. */
+  readonly warning: string | undefined
+  /** Call it in the same turn, when the messages are settled and the jobs added. Append its records at once. */
+  suspend(): ControlRecord[]
 }
 
 /** What is to be appended for changes of jobs. */
@@ -111,7 +115,11 @@ export interface JobsOfGroup {
   pausesInRowAt(offset: number): number
   /** @internal Whether a worker has handed the job over, and no other has started it since. */
   isHandedOver(offset: number): boolean
-  /** @internal The job's time to live; 0: it has none. */
+  /** @internal Whether a handler has ever suspended the job. */
+  hasSuspended(offset: number): boolean
+  /** @internal Undefined: no suspended job keeps the key with this order name. */
+  holderOfKey(orderName: string): KeyHolder | undefined
+  /** @internal The job's time to live; 0: it has none, or has suspended. */
   ttlMsAt(offset: number): number
   /** Why the job must die without an attempt; undefined: no child has failed it. */
   childFailureAt(offset: number): { readonly cause: string } | undefined
@@ -170,13 +178,23 @@ export interface JobsOfGroup {
   handlePassed(ranges: readonly number[], level?: number): void
 }
 
+/** A job that has suspended, and keeps its key until it ends. @internal */
+export interface KeyHolder {
+  /** That of the job's row. */
+  readonly key: number
+  /** Whether the message may use the key: it is that of the job, or of a descendant. */
+  allows(offset: number): boolean
+  /** All messages for which {@link allows} is true, whichever keys they have. */
+  allowed(): number[]
+}
+
 /** Lets the messages of jobs through when their rows allow it, and parks the others. */
 export interface Admission {
   /** Whether each message in [from, to) passes, so that {@link admit} is not needed. */
   admitsAll(from: number, to: number): boolean
   /** `refused`: the message must not be handed out. `yielding`: it is parked, and leaves the line of its key. */
   admit(offset: number): 'admitted' | 'parked' | 'yielding' | 'refused'
-  /** For which other job a free message waits: one in work with its `unique` name, or a redriven child. */
+  /** For which other job a free message waits: one that has its `unique` name, or a redriven child. */
   otherJobOf(offset: number): 'name' | 'child' | undefined
   /** The message is in work, and was not admitted here. */
   start(offset: number): void

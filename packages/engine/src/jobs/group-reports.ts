@@ -1,7 +1,7 @@
 import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
 import type { JobHolder, JobResult, JobTraits } from '@gomq/protocol/internal'
 import { offsetsOf } from '../collections/flat-ranges.js'
-import type { Admission, JobsOfGroup, ReturnCause, WorkerRun } from '../groups/job-port.js'
+import type { Admission, JobsOfGroup, KeyHolder, ReturnCause, WorkerRun } from '../groups/job-port.js'
 import type { AwaitedRecord } from '../log/awaited-record.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { FailedDelivery } from '../state/groups/failed-attempts.js'
@@ -95,8 +95,16 @@ export class GroupReports implements JobsOfGroup {
     return this.#runAt(offset)?.handedOverOffset === offset
   }
 
+  hasSuspended(offset: number): boolean {
+    return this.#table.hasSuspended(this.#table.stored.keyAt(offset))
+  }
+
+  holderOfKey(orderName: string): KeyHolder | undefined {
+    return this.#table.exclusive.holderOfKey(this.#name, orderName)
+  }
+
   ttlMsAt(offset: number): number {
-    return this.#table.stored.kindAt(offset)?.ttlMs ?? 0
+    return this.hasSuspended(offset) ? 0 : (this.#table.stored.kindAt(offset)?.ttlMs ?? 0)
   }
 
   childFailureAt(offset: number): ReturnType<JobsOfGroup['childFailureAt']> {

@@ -81,7 +81,7 @@ export class JobService {
     const waits = new CommandWaits(context, this.#parts)
     const updater = new JobUpdater(context, { groups, delayed, cancelling, waits, reports, room })
     this.enqueuer = new JobEnqueuer(context, groups, ids, { parents, room, sweep })
-    this.suspender = new JobSuspender(context, { enqueuer: this.enqueuer, room, sweep })
+    this.suspender = new JobSuspender(context, { groups, enqueuer: this.enqueuer, room, sweep })
     const commands = new JobCommands(context, {
       groups,
       delayed,

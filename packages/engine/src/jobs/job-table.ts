@@ -28,6 +28,7 @@ import {
 import type { Jobs } from '../state/jobs/jobs.js'
 import { NO_ROW } from '../state/producers/row-index.js'
 import type { QueueEvents } from './events/queue-events.js'
+import { ExclusiveJobs } from './flows/exclusive-jobs.js'
 import { JobParents } from './flows/job-parents.js'
 import { bytesOfResult, JobResults } from './job-results.js'
 import { JobStates } from './job-states.js'
@@ -49,6 +50,8 @@ export interface TableWatcher {
   isOutlived(job: Job): boolean
   /** Whether there is memory for more failed attempts of the job, and lines of its log. */
   admitHistory(job: Job, count: number): boolean
+  /** @internal See `MessagesOfGroup.reviewKey`. */
+  reviewKey(group: string, orderName: string, offsets: readonly number[]): void
   /** See {@link JobsOfGroup.handlePassed}. */
   handlePassed(group: string, ranges: readonly number[], level: number | undefined): void
 }
@@ -76,6 +79,8 @@ export class JobTable {
   readonly outputs: PendingOutputs
   readonly events: QueueEvents
   readonly parents: JobParents
+  /** @internal */
+  readonly exclusive: ExclusiveJobs
   readonly results: JobResults = new JobResults()
   /** By key, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
   readonly withheld: Map<number, { count: number; readonly waiting: (() => void)[] }> = new Map()
@@ -113,6 +118,12 @@ export class JobTable {
     this.events = events
     this.stored = stored
     this.parents = new JobParents(state, (key) => this.hasEnded(key))
+    this.exclusive = new ExclusiveJobs({
+      parents: this.parents,
+      get: (key) => (this.isPending(key) ? this.#pending.get(key)!.job : stored.get(key)),
+      keyAt: (offset) => stored.keyAt(offset),
+      reviewKey: (...change) => this.watcher.reviewKey(...change),
+    })
     this.states = new JobStates(stored.rows, delays)
     this.runs = new PendingJobRuns(stored.runs, nowMs, outbox)
     this.outputs = new PendingOutputs(stored, crc32, nowMs)
@@ -137,6 +148,11 @@ export class JobTable {
 
   idOf(key: number): string | undefined {
     return this.#pending.get(key)?.id ?? this.stored.idOf(key)
+  }
+
+  /** @internal Whether a handler has ever suspended the job, or is doing so. */
+  hasSuspended(key: number): boolean {
+    return this.stored.hasSuspended(key) || this.#pending.get(key)?.job?.wait?.suspendedAt !== undefined
   }
 
   /** Whether a change of the job has not committed. */

@@ -85,6 +85,7 @@ export class TransactionHandler {
     const { requestId } = packet
     const { epoch, durability } = this.#context.options
     const unapplied = () => (packet.jobs ? unappliedIn(this.#context.state.groups, packet.jobs) : undefined)
+    let warning: string | undefined
     const answerOf = (stored: Stored) => ({
       type: PacketType.TRANSACTED,
       requestId,
@@ -92,10 +93,13 @@ export class TransactionHandler {
       epoch,
       durability,
       unapplied: unapplied() ?? null,
+      warning,
     })
     this.#context.calls.once(connection, packet, answerOf, (reply) =>
       this.#refused.watch(connection, packet, () =>
-        runFenced(connection, packet.fence, () => this.#store(connection, packet, nowMs, reply)),
+        runFenced(connection, packet.fence, () =>
+          this.#store(connection, packet, nowMs, reply, (given) => (warning = given)),
+        ),
       ),
     )
   }
@@ -210,7 +214,13 @@ export class TransactionHandler {
     })
   }
 
-  #store(connection: Connection, packet: TransactPacket, nowMs: number, reply: Reply<Stored>): void {
+  #store(
+    connection: Connection,
+    packet: TransactPacket,
+    nowMs: number,
+    reply: Reply<Stored>,
+    warn: (warning: string | undefined) => void,
+  ): void {
     const { ids, call, isRepeated, results, addedBy } = packet
     const principal = new Principal(this.#context.authorizer, connection.identity)
     const { given, checked } = this.#check(principal, connection, packet, nowMs)
@@ -226,7 +236,8 @@ export class TransactionHandler {
       return
     const done = [...ofGroups.map((ack) => this.#checkHeld(connection, ack)), ...suspended]
     for (const [subscription, ranges] of own) this.#ackHandler.checkTransacted(subscription, ranges)
-    const suspend = suspended.length > 0 ? this.#suspender.prepare(principal, suspended, checked) : undefined
+    const prepared = suspended.length > 0 ? this.#suspender.prepare(principal, suspended, checked) : undefined
+    warn(prepared?.warning)
     this.#refused.storeBefore(connection, packet, nowMs)
     for (const { batch } of given) this.#publisherRecorder.sign(batch, connection, nowMs)
     const { records } = this.#consumerGroups
@@ -261,7 +272,7 @@ export class TransactionHandler {
       duplicates: ids == null ? null : duplicates,
       knownJobs: knownJobs.length === 0 ? null : knownJobs,
     }
-    const more = [...cursors, ...filtered.records, ...(suspend?.() ?? []), ...recordsOf(reply, stored)]
+    const more = [...cursors, ...filtered.records, ...(prepared?.suspend() ?? []), ...recordsOf(reply, stored)]
     // Only duplicates, of a client that wants no answer remembered.
     if (filtered.batches.length + more.length + done.length === 0)
       return this.#context.queue.whenCommitted(() => reply(stored))
@@ -278,10 +289,15 @@ export class TransactionHandler {
       this.#context.liveTopics.handlePublished(batch, topic, connection.clientId, nowMs)
   }
 
-  /** Whether the transaction must wait for a pending change or cancellation. If so, `again` is called afterwards. */
+  /** Whether the transaction must wait for a pending change, a cancellation or a key. If so, it calls `again`. */
   #defers(connection: Connection, packet: TransactPacket, again: () => void): boolean {
     const later = () => answerErrors(this.#context, connection.id, packet.requestId, again)
     const { state, queue } = this.#context
+    const isUnread = ({ subscriptionId, offset }: Suspension) =>
+      this.#consumerGroups
+        .membershipOf(connection, subscriptionId)
+        ?.coordinator.holders.claims.knowsKeyOf(offset, later) === false
+    if (packet.suspensions?.some(isUnread)) return true
     return settledBy(packet).some(({ subscriptionId, messages }) => {
       const coordinator = this.#consumerGroups.membershipOf(connection, subscriptionId)?.coordinator
       if (coordinator === undefined) return false

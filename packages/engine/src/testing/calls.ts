@@ -50,6 +50,7 @@ export interface Waiting {
   readonly after: readonly number[]
   readonly onChildFailure: StoppingRule | undefined
   readonly checkpoint: string | undefined
+  readonly exclusive?: boolean | undefined
 }
 
 /** Chooses jobs. No states: all. `error` is a part of the last error. */

@@ -24,7 +24,7 @@ import type {
 } from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 import type { Breach } from './rules.js'
-import { checkPlace, countPass, noteOutcome } from './turns.js'
+import { checkPlace, countPass, noteOutcome, takeTry } from './turns.js'
 
 /** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
 export type Choice = (id: number) => BrokerJob | undefined
@@ -57,6 +57,7 @@ export class ModelQueue implements QueueCalls {
   readonly #choice: Choice
   readonly #perStep: number
   #ends = 0
+  #exclusions = 0
   #lastStep = this.now
 
   /** @param perStep  how many new jobs the broker sorts by tenant in one step */
@@ -88,7 +89,7 @@ export class ModelQueue implements QueueCalls {
   ): Row | undefined {
     const takesName = (row: Row) =>
       isOpen(row) &&
-      !(uniqueWhile === 'waiting' && row.isRunning) &&
+      !(uniqueWhile === 'waiting' && (row.isRunning || row.hasSuspended)) &&
       (added.has(row.id) || this.#fatalChildrenOf(row).length === 0)
     if (unique !== undefined) return this.rows.findLast((row) => row.unique === unique && takesName(row))
     const known = this.#ids.get(dedupeId)
@@ -158,10 +159,25 @@ export class ModelQueue implements QueueCalls {
 
   /** The breaches if this job starts before jobs that have kept their places. */
   placesTakenBy(started: Row, couldStart: (row: Row) => boolean): Breach[] {
-    if (started.hasRun) return []
-    return this.rows
-      .filter((row) => row.backBy && couldStart(row) && this.#shareLine(row, started) && this.#isBefore(row, started))
-      .flatMap((row) => checkPlace(row, started))
+    const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
+    const isBack = (row: Row) => row.backBy && row !== started && !this.#hasJustResumed(row)
+    const passed = line.filter((row) => isBack(row) && couldStart(row) && this.#isBefore(row, started))
+    const isTry = passed.some(({ backBy }) => backBy === 'pause') && takeTry(line)
+    // Jobs that have paused keep their order among each other, and so do those that have suspended.
+    const isPeer = ({ backBy }: Row) => backBy === started.backBy && (backBy === 'pause' || backBy === 'suspension')
+    const isJudged = (row: Row) => (!started.hasRun || isPeer(row)) && !(isTry && row.backBy === 'pause')
+    return passed.filter(isJudged).flatMap((row) => checkPlace(row, started))
+  }
+
+  /** While the broker stores that a suspended job goes on, a free worker may take another. */
+  #hasJustResumed({ resumed }: Row): boolean {
+    return resumed?.turn === this.now.turn - 1
+  }
+
+  /** A new leader gives a try again that the last one has given. */
+  handleCrash(): void {
+    for (const row of this.rows)
+      Object.assign(row, { pausesAtTry: undefined, passes: row.passes && { ...row.passes, pausesLeft: NEVER } })
   }
 
   /** Whether a job with the same key waits with another priority or tenant. */
@@ -195,6 +211,7 @@ export class ModelQueue implements QueueCalls {
     if (tenants && this.paused.has(row.tenant ?? '')) return false
     if (tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)) return false
     if (this.#spentQuotasOf(row).length > 0) return false
+    if (this.#keeperOf(row, 'key') ?? this.#keeperOf(row, 'unique')) return false
     return !this.rows.some((other) => other !== row && this.#holdsUp(other, row))
   }
 
@@ -209,11 +226,22 @@ export class ModelQueue implements QueueCalls {
     ]
   }
 
+  /** The suspended job that keeps this one from using its key or name. Its descendants may use both. */
+  #keeperOf(row: Row, what: 'key' | 'unique'): Row | undefined {
+    const keepers = this.rows.filter(
+      (each) => each.exclusiveNumber && row[what] !== undefined && each[what] === row[what],
+    )
+    const [last] = withLeast(keepers, (each) => -each.exclusiveNumber!)
+    return last && !this.#withAncestors(row).includes(last) ? last : undefined
+  }
+
   #holdsUp(other: Row, row: Row): boolean {
     const hasKey = row.key !== undefined && other.key === row.key
     if (other.isRunning) return hasKey || (row.unique !== undefined && other.unique === row.unique)
+    if (this.#hasJustResumed(other)) return false
     // A parent that waits for a retried child gives up its turn, because that child may be behind it.
-    if (!hasKey || (other.dueMs <= this.now.ms && this.#waitsForChild(other))) return false
+    if (!hasKey || this.#keeperOf(other, 'key') || (other.dueMs <= this.now.ms && this.#waitsForChild(other)))
+      return false
     return isWaiting(other) && this.#shareLine(other, row) && this.#isBefore(other, row)
   }
 
@@ -277,8 +305,8 @@ export class ModelQueue implements QueueCalls {
     this.#wait(row, outcome.delayMs ?? delayOf(retry!, failures))
   }
 
-  /** The job becomes a parent as if it were added now. Each child's name is judged while the job still runs. */
-  suspend(id: number, { children, after: named, onChildFailure, checkpoint }: Waiting): (number | null)[] {
+  /** The job becomes a parent. Each child's name is judged while the job still runs. */
+  suspend(id: number, { children, after: named, onChildFailure, checkpoint, exclusive }: Waiting): (number | null)[] {
     const [row, rows] = [this.#row(id), [...this.rows]]
     this.save(id)
     for (const child of named) if (!children.some((job) => job.id === child)) this.#row(child)
@@ -288,12 +316,21 @@ export class ModelQueue implements QueueCalls {
       this.rows = rows
       refuse('INVALID_ARGUMENT')
     }
+    const { queued, hadFairShare } = row
+    this.#noteFinished(row)
     this.#requeue(Object.assign(row, { state: 'blocked', attempt: 0, isRunning: false }), 0)
     Object.assign(row, { after, borrowed: after.filter((child) => !named.includes(child)), onChildFailure })
     Object.assign(row, { retriedAfter: 0, losses: 0, returns: 0, passes: undefined, wasSuspended: after.length > 0 })
+    Object.assign(row, { hasSuspended: true, hadFairShare, oldPlace: this.#waitsForChild(row) ? queued : undefined })
+    row.exclusiveNumber = (exclusive ?? row.exclusiveNumber) ? ++this.#exclusions : undefined
     row.checkpoint = checkpoint ?? row.checkpoint
     this.#lastStep = this.now
     return added
+  }
+
+  /** The job has not paused, so those of its line that go on pausing may be bad. */
+  #noteFinished(row: Row): void {
+    for (const other of this.rows) if (this.#shareLine(other, row)) other.mayBeBad = true
   }
 
   /** The attempt does not count. */
@@ -414,7 +451,7 @@ export class ModelQueue implements QueueCalls {
   /** The job waits as if it were added now. */
   #requeue(row: Row, delayMs: number): void {
     Object.assign(row, { delayMs, dueMs: this.now.ms + delayMs, queued: undefined, movedMs: this.now.ms })
-    row.hadFairShare = false
+    Object.assign(row, { hadFairShare: false, oldPlace: undefined })
     if (row.state !== 'blocked') row.retriedAfter = 0
     if (row.isFailedByChild) this.#blockAgain(row)
     Object.assign(row, { interruptions: 0, isUnheard: false, hadRun: row.hadRun || row.hasRun, hasRun: false })
@@ -422,7 +459,7 @@ export class ModelQueue implements QueueCalls {
   }
 
   #blockAgain(row: Row): void {
-    Object.assign(row, { state: 'blocked', isFailedByChild: false })
+    Object.assign(row, { state: 'blocked', isFailedByChild: false, oldPlace: undefined })
   }
 
   #allows(action: Action, row: Row): boolean {
@@ -450,7 +487,8 @@ export class ModelQueue implements QueueCalls {
   }
 
   configure(settings: Settings): void {
-    if (this.settings.tenants) for (const row of this.rows) row.hadFairShare = row.queued !== undefined
+    if (this.settings.tenants)
+      for (const row of this.rows) row.hadFairShare = (row.queued ?? row.oldPlace) !== undefined
     // The tenants' lines become one, so each job has others before it.
     if (this.settings.tenants && !settings.tenants) for (const row of this.rows) row.passes = undefined
     this.settings = settings
@@ -548,8 +586,8 @@ export class ModelQueue implements QueueCalls {
       if (this.#mayForget(row)) this.#forget(row)
   }
 
-  hasExpired({ queued, ttlMs = NEVER }: Row): boolean {
-    return queued !== undefined && this.now.ms >= queued.ms + ttlMs
+  hasExpired({ queued, hasSuspended, ttlMs = NEVER }: Row): boolean {
+    return queued !== undefined && !hasSuspended && this.now.ms >= queued.ms + ttlMs
   }
 
   /** A job that is not in line may end only at its turn. One that has run may be dead, and is if it has failed. */
@@ -600,8 +638,10 @@ export class ModelQueue implements QueueCalls {
           : !hasIdleWorker && 'busy'
     const cancelled = slot && !running.some(isOpen) ? running : []
     // The broker learns of a key or a retried child when it comes to the job, and a long backlog hides the holder.
+    const [ofItsKey, ofItsName] = [this.#keeperOf(row, 'key'), this.#keeperOf(row, 'unique')]
     return [
-      ...holders.flatMap(({ id }) => [`key ${id}`, 'key']),
+      ...[...holders, ...(ofItsKey ? [ofItsKey] : [])].flatMap(({ id }) => [`key ${id}`, 'key']),
+      ofItsName !== undefined && `name ${ofItsName.id}`,
       ...running.map(({ id, unique }) => unique !== undefined && unique === row.unique && `name ${id}`),
       this.#waitsForChild(row) && 'children',
       ...this.#spentQuotasOf(row),
@@ -693,11 +733,19 @@ export class ModelQueue implements QueueCalls {
     if (row.state === 'blocked') row.movedMs = this.now.ms
     Object.assign(row, { state, attempt, dueMs: this.now.ms + delayMs })
     if (state !== 'delayed') this.#lastStep = this.now
-    if (state === 'queued') row.queued ??= this.now
+    if (state !== 'queued' || row.queued !== undefined) return
+    if (row.oldPlace)
+      Object.assign(row, { queued: row.oldPlace, oldPlace: undefined, resumed: this.now, backBy: 'suspension' })
+    else Object.assign(row, { queued: this.now, wasLate: (row.delayMs ?? row.after) !== undefined })
   }
 
   #end(row: Row, state: JobState, more: Partial<Row> = {}): void {
-    Object.assign(row, { state, backBy: undefined, ended: { ...this.now, number: ++this.#ends } }, more)
+    this.#noteFinished(row)
+    Object.assign(
+      row,
+      { state, backBy: undefined, exclusiveNumber: undefined, ended: { ...this.now, number: ++this.#ends } },
+      more,
+    )
     this.#publish(state === 'done' ? 'completed' : state, row)
     this.#lastStep = this.now
   }
@@ -784,14 +832,13 @@ export class ModelQueue implements QueueCalls {
   /** The broker chooses the order of jobs whose waits end together. */
   #isBefore(a: Row, b: Row): boolean {
     if (a.queued!.turn !== b.queued!.turn) return a.queued!.turn < b.queued!.turn
-    const haveWaited = (a.delayMs ?? a.after ?? b.delayMs ?? b.after) !== undefined
-    return haveWaited ? this.#choice(a.id)!.offset < this.#choice(b.id)!.offset : a.id < b.id
+    return a.wasLate || b.wasLate ? this.#choice(a.id)!.offset < this.#choice(b.id)!.offset : a.id < b.id
   }
 }
 
 /** Whether a job keeps its `dedupeId` beyond `dedupeMs`, and can be replaced. A suspended one has begun its work. */
 function holdsId(row: Row): boolean {
-  return isEarly(row) && !row.wasSuspended
+  return isEarly(row) && !row.hasSuspended
 }
 
 /** Without the jitter, which may shorten a backoff by half. */

@@ -25,16 +25,22 @@ export interface Row extends NewJob {
   isRunning?: boolean
   hasRun?: boolean
   /**
-   * Set while other jobs pass it. `left`: how many more starts it may have to wait for. `pausers`: the jobs that have
-   * passed it although their pauses had sent them to the back.
+   * Set while other jobs pass it. `left`: how many more starts it may have to wait for. `pausesLeft`: the same for
+   * the starts of jobs that have paused.
    */
-  passes?: { left: number; readonly pausers: number[] } | undefined
+  passes?: { left: number; pausesLeft: number } | undefined
+  /** Whether it had waited for a time or for children when it got that place. */
+  wasLate?: boolean
   /** How it came back from its last attempt, if that may keep its place. Set only until it starts or is moved. */
-  backBy?: 'release' | 'pause' | 'handOver' | undefined
+  backBy?: 'release' | 'pause' | 'handOver' | 'suspension' | undefined
   /** The number of its failures, postponements and releases. */
   returns?: number
   handOvers?: number
   pausesInRow?: number
+  /** The `pausesInRow` of the job that had the last try of its line, under this leader. */
+  pausesAtTry?: number | undefined
+  /** Whether a job of its line has ended or suspended since it began to pause. */
+  mayBeBad?: boolean
   /** Whether another pause has begun or was lifted since its own ended. */
   hasSeenLaterPause?: boolean
   /** Whether an SQS worker has its running or last attempt. */
@@ -45,6 +51,14 @@ export interface Row extends NewJob {
   hadFairShare?: boolean
   /** Whether its children are those of a suspension. */
   wasSuspended?: boolean
+  /** Whether a handler has ever suspended it. */
+  hasSuspended?: boolean
+  /** While it is suspended for a child: the place that it gets back. */
+  oldPlace?: Moment | undefined
+  /** When it last got that place back. */
+  resumed?: Moment
+  /** Set while it keeps its key and name through suspensions. Of several such jobs, the highest number decides. */
+  exclusiveNumber?: number | undefined
   /** The children that only stand in for a duplicate. */
   borrowed?: number[]
   /** How many jobs had ended when it was retried. It waits for the dead children among these. */

@@ -3,9 +3,11 @@ export const RULES = [
   'each job gets its turn',
   'a job keeps its place for two releases',
   'a job keeps its place for ten pauses in a row',
+  'an outage keeps the order',
   'a later pause does not cost a job its place',
   'a job that keeps pausing lets the others run',
   'a hand-over does not cost a job its place',
+  'a job that has waited for a child takes its old place',
   'a hand-over does not make a job expire',
 ] as const
 

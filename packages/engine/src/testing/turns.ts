@@ -4,7 +4,7 @@ import type { Breach, Rule } from './rules.js'
 
 /** How many failures, postponements and releases leave a job its place. */
 const RETURNS_IN_PLACE = 2
-/** How many pauses in a row leave a job its place. */
+/** After this many pauses in a row, and each time after as many more, a later job gets a try. */
 const PAUSES_IN_PLACE = 10
 /** How often a job may start while another waits: three times from its own place, and once from the back. */
 const STARTS_PER_TURN = 4
@@ -21,6 +21,19 @@ export function noteOutcome(row: Row, outcome: Outcome): void {
   if (outcome.is === 'returned' && outcome.pauses) row.backBy = 'pause'
   row.hasSeenLaterPause = false
   row.pausesInRow = row.backBy === 'pause' ? (row.pausesInRow ?? 0) + 1 : 0
+  if (row.pausesInRow <= 1) Object.assign(row, { mayBeBad: false, pausesAtTry: undefined })
+}
+
+/**
+ * Whether a start may pass pausing jobs. It is a try, which it uses up, or other jobs have got through.
+ * @param line  the open jobs with its priority and tenant
+ */
+export function takeTry(line: readonly Row[]): boolean {
+  const pausers = line.filter(({ pausesInRow = 0 }) => pausesInRow > PAUSES_IN_PLACE)
+  const triesOf = (pauses = 0) => Math.floor((pauses - 1) / PAUSES_IN_PLACE)
+  const owing = pausers.filter((row) => triesOf(row.pausesInRow) > Math.max(0, triesOf(row.pausesAtTry)))
+  for (const row of owing) row.pausesAtTry = row.pausesInRow
+  return owing.length > 0 || pausers.some(({ mayBeBad }) => mayBeBad)
 }
 
 /** The breach, if any, when a job has its first start while an earlier one of its line could start. */
@@ -36,7 +49,9 @@ function ruleOfPlace({
   pausesInRow = 0,
   hasSeenLaterPause,
 }: Row): Rule | undefined {
-  if (backBy === undefined || (backBy === 'pause' && pausesInRow > PAUSES_IN_PLACE)) return undefined
+  if (backBy === undefined) return undefined
+  if (backBy === 'suspension') return 'a job that has waited for a child takes its old place'
+  if (backBy === 'pause' && pausesInRow > PAUSES_IN_PLACE) return 'an outage keeps the order'
   if (backBy === 'pause')
     return hasSeenLaterPause
       ? 'a later pause does not cost a job its place'
@@ -52,13 +67,13 @@ function ruleOfPlace({
  * @returns the breach if that job has now waited for too many starts
  */
 export function countPass(passed: Row, started: Row, lineLength: number): Breach[] {
-  const passes = (passed.passes ??= { left: STARTS_PER_TURN * lineLength, pausers: [] })
-  const { id, backBy, pausesInRow = 0 } = started
+  // Each other job of the line may cause a try before this one gets it, and the judgment of a try takes two pauses.
+  const pausesLeft = (PAUSES_IN_PLACE + 3) * (lineLength - 1)
+  const passes = (passed.passes ??= { left: STARTS_PER_TURN * lineLength, pausesLeft })
+  const { id, backBy } = started
   const text = `job ${id} starts, and job ${passed.id} has waited for too long`
   // The job only goes on with the turn that it had.
-  if (backBy === 'handOver') return []
+  if (backBy === 'handOver' || backBy === 'suspension') return []
   if (backBy !== 'pause') return --passes.left < 0 ? [{ rule: 'each job gets its turn', text }] : []
-  if (passes.pausers.includes(id)) return [{ rule: 'a job that keeps pausing lets the others run', text }]
-  if (pausesInRow > PAUSES_IN_PLACE) passes.pausers.push(id)
-  return []
+  return --passes.pausesLeft < 0 ? [{ rule: 'a job that keeps pausing lets the others run', text }] : []
 }

@@ -52,7 +52,8 @@ function run(program: Program, tolerated: readonly string[]): Comparison {
   }
 }
 
-class Comparison {
+/** A model and an engine that get the same calls. */
+export class Comparison {
   /** What has happened, for people. */
   readonly calls: unknown[][] = []
   readonly #model: ModelQueue
@@ -74,6 +75,10 @@ class Comparison {
     )
   }
 
+  get rows(): readonly Row[] {
+    return this.#model.rows
+  }
+
   get ends(): string[] {
     return this.#model.rows.map(({ id, state, attempt }) => `job ${id} is ${state} after ${attempt} attempts`)
   }
@@ -87,10 +92,23 @@ class Comparison {
     }
     engine.limitErrors(3)
     this.#run(step)
+    if (step.does.startsWith('crash') || step.crashesAfter !== undefined) this.#model.handleCrash()
     engine.crashesAfter = undefined
     if (step.ending === 'hurry' && this.#mayHurry()) return void this.calls.push(['hurry'])
     this.#rest()
     if (step.ending === 'compare') this.#compareAll()
+  }
+
+  /** For a program that chooses its calls while it runs. */
+  call(...call: Call): void {
+    this.#both(...call)
+    this.#rest()
+  }
+
+  /** Starts every job that may start, each in a worker of its own. */
+  startAll(): void {
+    while (!this.#engine.hasIdleWorker) this.#startWorker()
+    this.#engine.stopIdleWorker()
   }
 
   /** @returns the tolerated breaches so far. @throws  if there is another */
@@ -148,12 +166,19 @@ class Comparison {
       else if (!model.rows.some(isOpen)) return this.#compareAll()
       else {
         this.#removeFailedChildren()
+        if (waits > 3) this.#cancelKeeper()
         this.#wait()
         waits++
       }
       this.#rest()
     }
     assert.fail('some jobs never end')
+  }
+
+  /** Jobs that keep their keys can wait for each other's keys, as handlers that await their children can. */
+  #cancelKeeper(): void {
+    const keeper = this.#model.rows.find(({ exclusiveNumber }) => exclusiveNumber)
+    if (keeper !== undefined) this.#both('cancel', keeper.id)
   }
 
   #removeFailedChildren(): void {
@@ -380,13 +405,16 @@ class Comparison {
     this.#both('settle', id, outcome)
   }
 
-  #suspend(id: number, { jobs, others, onChildFailure, checkpoint }: Extract<Step, { does: 'suspend' }>): void {
+  #suspend(
+    id: number,
+    { jobs, others, onChildFailure, checkpoint, exclusive }: Extract<Step, { does: 'suspend' }>,
+  ): void {
     // The model cannot take a `dedupeId` back if it finds a cycle.
     const children = this.#jobsOf(jobs.map(({ dedupeId: _, dedupeMs, replace, maxWaitMs, ...job }) => job))
     const after = [...children.map((job) => job.id), ...others.map((n) => this.#withJob(n, Boolean, Number)!)]
     // It could get the job's slot before the children have committed.
     this.#engine.stopIdleWorker()
-    this.#both('suspend', id, { children, after, onChildFailure, checkpoint })
+    this.#both('suspend', id, { children, after, onChildFailure, checkpoint, exclusive })
   }
 
   /** The open jobs keep coming back. Jobs that are added meanwhile succeed. */

@@ -376,12 +376,13 @@ export class EngineQueue implements QueueCalls {
     if (this.#jobsOf(connection).length === 0) this.bench.sendLeave(connection)
   }
 
-  suspend(id: number, { children, after, onChildFailure, checkpoint }: Waiting): (number | null)[] {
+  suspend(id: number, { children, after, onChildFailure, checkpoint, exclusive }: Waiting): (number | null)[] {
     const { connection, job } = this.#workers.get(id)!
     const suspension = {
       ...{ subscriptionId: 1, handout: job.handout, offset: job.offset, after: after.map(idOf), borrowed: [] },
       onChildFailure: onChildFailure ?? null,
       checkpoint: checkpoint === undefined ? null : utf8(checkpoint),
+      exclusive,
     }
     const added = this.#transact(children, QUEUE, connection, [suspension])
     this.#added.set(id, { ...this.#added.get(id)!, after })

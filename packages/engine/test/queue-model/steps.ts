@@ -44,7 +44,7 @@ export type Deed =
     }
 
 /** A running job waits for new `jobs`, and for `others` that exist. */
-interface SuspendDeed extends Pick<Waiting, 'onChildFailure' | 'checkpoint'> {
+interface SuspendDeed extends Pick<Waiting, 'onChildFailure' | 'checkpoint' | 'exclusive'> {
   readonly does: 'suspend'
   readonly job: number
   readonly jobs: readonly JobPlan[]
@@ -288,6 +288,7 @@ const suspend = stepOf('suspend', {
   others: fc.oneof(of([]), fc.array(job, { maxLength: 2 })),
   onChildFailure: of(undefined, undefined, 'wait', 'fail'),
   checkpoint: of(undefined, ...NAMES),
+  exclusive: of(undefined, true, true, false),
 })
 const waitingStep = weighted(
   [8, step],
@@ -303,6 +304,36 @@ const waitingStep = weighted(
 export const waitingPrograms: fc.Arbitrary<Program> = programsOf(
   fc.tuple(stepOf('add', { jobs }), fc.array(waitingStep, { maxLength: 50, size: 'max' })).map((steps) => steps.flat()),
 )
+
+const rivals = fc.array(
+  someOf<JobPlan>(2, [
+    record({ key: name }),
+    record({ key: of('a') }),
+    record({ unique: name, uniqueWhile: of('waiting') }),
+    someOf<JobPlan>(4, [
+      record({ ttlMs: ms }),
+      record({ tenant: name }),
+      record({ priority: of(3) }),
+      record({ delayMs: ms }),
+    ]),
+  ]),
+  { minLength: 1, maxLength: 4 },
+)
+const rivalStep = weighted(
+  [5, waitingStep],
+  [2, stepOf('add', { jobs: rivals })],
+  [5, fc.tuple(suspend, rivals).map(([step, jobs]): Step => ({ ...step, jobs: jobs.slice(1) }) as Step)],
+  [5, stepOf('work', { job, outcome: record({ is: of('done'), result: of(null) }) })],
+)
+
+/** Random programs in which suspended jobs, their children and other jobs mostly share keys and names. */
+export const exclusivePrograms: fc.Arbitrary<Program> = record<Program>({
+  steps: fc
+    .tuple(stepOf('add', { jobs: rivals }), fc.array(rivalStep, { maxLength: 40, size: 'max' }))
+    .map((steps) => steps.flat()),
+  settings: record<Settings>({ ...SETTINGS, maxAttempts }),
+  hasTinyLimits: fc.boolean(),
+})
 
 const sqsJob = someOf<JobPlan>(3, [
   record({ maxAttempts: of(9) }),
@@ -383,7 +414,7 @@ const longJobStep = weighted(
 const longJobSteps = (maxLength: number) => fc.array(longJobStep, { maxLength, size: 'max' })
 const longChurn = fc.oneof(
   stepOf('churn', { rounds: of(2, 5), outcome: handOver, newJob: fc.oneof(of(undefined), longJob) }),
-  stepOf('churn', { rounds: of(3, 16, 16), outcome: pauseOf(of(1_000)), newJob: of(undefined) }),
+  stepOf('churn', { rounds: of(3, 16, 28), outcome: pauseOf(of(1_000)), newJob: of(undefined) }),
 )
 
 /** Random programs whose jobs save checkpoints, are handed over, and pause their queue or tenant. */

@@ -52,6 +52,17 @@ describe('control records', () => {
     expect(levelOf(record)).toBe(7)
   })
 
+  test.for([
+    ['place', { resumesAt: 812 }, 10],
+    ['name', { exclusion: { since: 970, keyHash: undefined } }, 11],
+    ['key', { resumesAt: 812, exclusion: { since: 970, keyHash: 2 ** 52 } }, 11],
+  ] as const)('say that a suspended job keeps its %s', ([what, last, level]) => {
+    const record = { ...RECORDS.find((each) => each.kind === 'jobSuspended')!, last }
+    golden.expectBytes(`control-jobSuspended-${what}`, encodeControlBatch([record], 1_700_000_000_000, crc32))
+    expect(decodeControlBatch(new Uint8Array(golden.readBytes(`control-jobSuspended-${what}`)))).toEqual([record])
+    expect(levelOf(record)).toBe(level)
+  })
+
   test('keep who has cancelled a job', () => {
     const step = { stage: 'cancelled', offset: 812, atMs: 1_700_000_000_000, attempt: 0, detail: 0 } as const
     const changes = ['ann', undefined, 'bob', 'ann'].map((cancelledBy, key) => ({ ...step, key, cancelledBy }))

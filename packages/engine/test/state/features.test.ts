@@ -97,7 +97,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('packetIds'), sending: [9, 812], identifiers: [9, 3], filterTags: [9, 2 ** 32] }),
   control({ ...sample('jobRuns'), runs: [{ ...sample('jobRuns').runs[0]!, pausesInRow: 2, handedOverOffset: 812 }] }),
   control(sample('jobsOutput')),
-  control(sample('jobSuspended')),
+  control({ ...sample('jobSuspended'), last: { resumesAt: 812, exclusion: { since: 970, keyHash: 7 } } }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

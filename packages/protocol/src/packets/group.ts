@@ -390,6 +390,8 @@ export interface TransactedPacket {
   readonly knownJobs?: string[] | null | undefined
   /** The queues that have other settings than their jobs name. Missing: none. */
   readonly unapplied?: UnappliedSettings[] | null | undefined
+  /** For the programmer, about a suspension. Missing: none. */
+  readonly warning?: string | null | undefined
 }
 
 /** A flat array of triples: a handout and a half-open range of offsets. */
@@ -603,6 +605,7 @@ export const TRANSACTED: PacketTable<TransactedPacket> = {
     duplicates: addedLater(list(duplicatesField, TRANSACTION_JOBS_MAX)),
     knownJobs: addedLater(knownJobsField),
     unapplied: addedLater(unappliedField),
+    warning: addedLater(message(GROUP_DETAIL_LENGTH_MAX)),
   },
 }
 

@@ -1,10 +1,13 @@
 import type { StoppingRule } from '../jobs/flows.js'
-import { bytes, type Field, integer, list, nullable, oneOf, text, u32 } from './field.js'
+import { addedLater, bool, bytes, type Field, integer, list, nullable, oneOf, text, u32 } from './field.js'
 import { JOB_AFTER_MAX, JOB_NAME_BYTES_MAX } from './job.js'
 import { tuple } from './tuple.js'
 
 /** The feature of a broker that knows `suspensions` in TRANSACT, and the action `complete` of QUEUEREQ. */
 export const JOB_WAITS_FEATURE = 'job-waits'
+
+/** The feature of a broker that knows `exclusive` in a suspension. */
+export const EXCLUSIVE_JOBS_FEATURE = 'exclusive-jobs'
 
 /** The most jobs that one transaction suspends. */
 export const SUSPENSIONS_MAX = 1_000
@@ -18,6 +21,8 @@ export interface SuspensionTerms {
   readonly onChildFailure: StoppingRule | null
   /** As msgpack; nil: the job keeps the one that it has. */
   readonly checkpoint: Uint8Array | null
+  /** Whether the job keeps its key and its name until it ends. Missing: as in its last suspension, or else no. */
+  readonly exclusive?: boolean | null | undefined
 }
 
 /** Ends the attempt at a job of a queue, and makes the job `blocked`. */
@@ -39,6 +44,7 @@ export const suspensionsField: Field<Suspension[]> = list(
     borrowed: list(integer(0, JOB_AFTER_MAX), JOB_AFTER_MAX),
     onChildFailure: nullable(oneOf('wait', 'fail')),
     checkpoint: nullable(bytes),
+    exclusive: addedLater(bool),
   }),
   SUSPENSIONS_MAX,
 )

@@ -38,6 +38,7 @@ export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
   /**
    * How long a job takes its `unique` name: while it is `'open'` (default), or only while it is `'waiting'`. Then a job
    * that is added while another one runs is stored, and runs after it. So a name has one running and one waiting job.
+   * A job that has suspended no longer counts as waiting.
    */
   readonly uniqueWhile?: 'open' | 'waiting' | undefined
   /**

@@ -14,6 +14,11 @@ export interface SuspendOptions<State = unknown> {
   readonly checkpoint?: State | undefined
   /** What the job does if one of `after` is dead or cancelled, as in `add`. `'run'` by default. */
   readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
+  /**
+   * With `true` the job keeps its key and its `unique` name until it has finished, and only its own descendants may use
+   * them. With `false` other jobs may run meanwhile. By default the job's last choice holds, or else `false`.
+   */
+  readonly exclusive?: boolean | undefined
 }
 
 /**
@@ -31,14 +36,17 @@ export function suspensionOf(job: object, options: SuspendOptions, commit?: JobC
 }
 
 function termsOf(options: SuspendOptions, commit: JobCommit | undefined): SuspensionTerms {
-  const { after, checkpoint, onChildFailure } = checkNames('suspend', options, [
+  const { after, checkpoint, onChildFailure, exclusive } = checkNames('suspend', options, [
     'after',
     'checkpoint',
     'onChildFailure',
+    'exclusive',
   ])
   const rule = onChildFailure ?? 'run'
   if (!CHILD_FAILURE_RULES.includes(rule)) refuse('onChildFailure', rule, "'run', 'wait' or 'fail'")
+  if (exclusive != null && typeof exclusive !== 'boolean') refuse('exclusive', exclusive, 'true or false')
   return {
+    exclusive,
     ...childrenIn(after, commit),
     onChildFailure: rule === 'run' ? null : rule,
     checkpoint: checkpoint === undefined ? null : packCheckpoint(checkpoint),

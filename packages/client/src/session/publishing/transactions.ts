@@ -347,7 +347,11 @@ export class Transactions {
   }
 
   #whyNotSent({ form, done }: Pick<Pending, 'form' | 'done'>): GomqError | undefined {
-    const needs = (): Needs => [done.some(({ suspension }) => suspension) && 'waits', ...needsOf(form)]
+    const needs = (): Needs => [
+      done.some(({ suspension }) => suspension) && 'waits',
+      done.some(({ suspension }) => suspension?.exclusive) && 'exclusive',
+      ...needsOf(form),
+    ]
     return refusalOfNeeds(this.#port, needs) ?? refusalOfSize(form, done, this.#port)
   }
 

@@ -61,13 +61,22 @@ export class HandoutLoop {
         continue
       }
       if (messages.resumeBefore(firstOffset, wants) || messages.advanceBack(demand, firstOffset)) continue
+      const { awaitsTry } = messages.pausing
+      if (awaitsTry && messages.pausing.yieldsTurn(firstOffset)) continue
       if (turns === 0 || turns > readyCount) turns = readyCount
       const share = Math.ceil(source.count / turns--)
       // Splitting a batch costs more than sending it. So a batch that is not much larger than the share stays whole.
       const fitting = count <= WHOLE_SHARE_MAX * share ? count : share
       // The number of messages that tenants may get is not known ahead, so several members take turns.
       const wanted = source instanceof TenantTurn ? (readyCount > 1 ? 1 : source.count) : fitting
-      const given = this.#dispatcher.give(member, messages, source, Math.min(quota, wanted, room), nowMs)
+      const given = this.#dispatcher.give(
+        member,
+        messages,
+        source,
+        Math.min(quota, awaitsTry ? 1 : wanted, room),
+        nowMs,
+      )
+      if (awaitsTry && given > 0) messages.pausing.handleHandedOut(firstOffset)
       leaseWatch.handleServed(member, nowMs)
       counts.handedOut += given
       rates.take(given, nowMs)
@@ -86,6 +95,8 @@ export class HandoutLoop {
     if (this.#window.isFull || this.#limits.quotaAt(nowMs) < 1) return false
     // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
     if (messages.locks.isOrdered && (holders.inWork > 0 || this.#parts.group().waiting.size > 0)) return false
+    const lines = [offset, ...Array.from(messages.locks.keyLines(), ([first]) => first)]
+    if (lines.some((inLine) => messages.locks.keyHolderOf(offset, inLine) !== undefined)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
     const need = { topic, kind: messages.jobs.kindAt(offset), suspectLimit: messages.suspects.limitOf(offset) }

@@ -35,7 +35,7 @@ export interface ClaimsPort {
 export class Claims {
   readonly #port: ClaimsPort
   #hasMoved = false
-  /** JOINs that wait in {@link knowsClaimed} or {@link waitsForReturn}. */
+  /** Requests that wait in {@link knowsClaimed}, {@link knowsKeyOf} or {@link waitsForReturn}. */
   readonly #waiting: (() => void)[] = []
 
   constructor(port: ClaimsPort) {
@@ -70,6 +70,14 @@ export class Claims {
     return false
   }
 
+  /** Whether the group knows the key of a message that is in work. If not, `again` is called when it does. */
+  knowsKeyOf(offset: number, again: () => void): boolean {
+    const { isLoading, locks } = this.#port.messages()
+    if (!isLoading && (!locks.isUnread(offset) || locks.readKeys())) return true
+    this.#waiting.push(again)
+    return false
+  }
+
   /** Whether members that joined under an earlier leader may still come back. If so, `again` is called later. */
   waitsForReturn(nowMs: number, again: () => void): boolean {
     if (nowMs >= this.#port.inheritedMembers.returnUntilMs && !this.#port.inheritedMembers.isUnsure(nowMs)) return false
@@ -78,8 +86,7 @@ export class Claims {
   }
 
   /**
-   * Continues the JOINs that wait in {@link knowsClaimed} or {@link waitsForReturn}. Called when the group has loaded
-   * its unfinished messages, or was deleted.
+   * Continues the requests that wait. Called when the group has loaded its unfinished messages, or was deleted.
    */
   runWaiting(): void {
     for (const run of this.#waiting.splice(0)) run()

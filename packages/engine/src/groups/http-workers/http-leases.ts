@@ -35,7 +35,7 @@ export type Verdict = Pick<
   readonly mayBeLate?: boolean | undefined
   /** For `done`: the sequence of the worker's next write of output. */
   readonly written?: number | undefined
-  /** @internal For `done`: the job goes on with another message. */
+  /** @internal For `done`: the job goes on later. */
   readonly isSuspension?: boolean | undefined
 }
 
@@ -115,6 +115,14 @@ export class HttpLeases {
     if ((this.#endOf(delivery, offset)?.outcome ?? 'lost') === 'lost') return false
     for (const end of stored.ends.values()) if (end.offset === offset && end.delivery > delivery) return false
     return (stored.leases.get(offset)?.number ?? delivery) === delivery
+  }
+
+  /** Whether the receipt was settled as `done`, or so long ago that the group has forgotten how. */
+  wasDone({ offset, delivery }: Receipt): boolean {
+    const outcome = this.#endOf(delivery, offset)?.outcome ?? 'done'
+    return (
+      outcome === 'done' && delivery <= this.#lastDelivery && this.#leases.get(offset)?.delivery.number !== delivery
+    )
   }
 
   /** When {@link lapse} must be called; infinity: never. */
@@ -242,7 +250,13 @@ export class HttpLeases {
     const { offset, delivery } = receipt
     const revoked = this.#revoked.get(offset)
     if (revoked?.delivery.number === delivery) this.#endRevoked(revoked)
-    if (verdict.outcome === 'done' && this.#port.messages().jobs.lacksOutput(offset, verdict.written)) {
+    // A suspension counts as `done`, and its message may be unfinished again.
+    const wasSuspended = this.#port.messages().jobs.hasSuspended(offset) && this.wasDone(receipt)
+    if (
+      verdict.outcome === 'done' &&
+      !wasSuspended &&
+      this.#port.messages().jobs.lacksOutput(offset, verdict.written)
+    ) {
       onNoted()
       return outputLost()
     }
@@ -261,7 +275,8 @@ export class HttpLeases {
     if (lease !== undefined) this.#drop(lease)
     onNoted()
     if (isLate && (this.#port.messages().jobs.isDone(offset) ?? this.#isFinished(offset))) return undefined
-    const outcome = this.#endOf(delivery, offset)?.outcome ?? (this.#isFinished(offset) ? 'done' : 'lost')
+    const outcome =
+      this.#endOf(delivery, offset)?.outcome ?? (wasSuspended || this.#isFinished(offset) ? 'done' : 'lost')
     return outcome === verdict.outcome ? undefined : this.refusalOf(receipt)
   }
 

@@ -188,21 +188,25 @@ export class HttpWorkerCommands {
     }
     const receipts = items.map(({ receipt }) => receipt)
     const pauses = items.some((item) => item.pauses != null)
-    this.#forEach(worker.principal, receipts, step, then, pauses)
+    this.#forEach(worker.principal, receipts, step, then, { pauses })
   }
 
-  /** Suspends the job of a receipt. The same request may be sent again, and has the same answer. */
+  /**
+   * Suspends the job of a receipt. The same request may be sent again.
+   * @param then  gets the refusal, or a warning if there is one
+   */
   suspend(
     worker: Worker,
     text: string,
     { written, ...terms }: SuspensionTerms & Pick<Verdict, 'written'>,
     nowMs: number,
-    then: (error?: GomqError) => void,
+    then: (answer: GomqError | string | undefined) => void,
   ): void {
     this.#context.delivery.nowMs = nowMs
+    let warning: string | undefined
     const step: ReceiptStep = (coordinator, receipt, _, onNoted) => {
       try {
-        return this.#suspend(coordinator, worker, receipt, terms, written)
+        return this.#suspend(coordinator, worker, receipt, terms, written, (given) => (warning = given))
       } catch (error) {
         if (error instanceof GomqError) return error
         throw error
@@ -210,7 +214,9 @@ export class HttpWorkerCommands {
         onNoted()
       }
     }
-    this.#forEach(worker.principal, [text], step, (errors) => then(errors instanceof GomqError ? errors : errors[0]))
+    const answer = (errors: ReceiptErrors | GomqError) =>
+      then(errors instanceof GomqError ? errors : (errors[0] ?? warning))
+    this.#forEach(worker.principal, [text], step, answer, { needsKeys: true })
   }
 
   #suspend(
@@ -219,17 +225,19 @@ export class HttpWorkerCommands {
     receipt: Receipt,
     terms: SuspensionTerms,
     written: number | undefined,
+    warn: (warning: string | undefined) => void,
   ): GomqError | undefined {
     const [{ delivery, jobPort }, { records }] = [this.#context, this.#groups]
     const { name, httpLeases, messages } = coordinator
     const settle = () =>
       httpLeases.settle(receipt, { ...SUSPENDED, written }, holderOf(worker), delivery.nowMs, () => {})
     // The request is repeated, or the job has ended in another way.
-    if (messages.jobs.isObsolete(receipt.offset, false)) {
+    if (messages.jobs.isObsolete(receipt.offset, false) || httpLeases.wasDone(receipt)) {
       const isAcked = messages.jobs.isDone(receipt.offset) && messages.jobs.storedAt(receipt.offset)?.attempt !== 0
       return settle() ?? (isAcked ? httpLeases.refusalOf(receipt) : undefined)
     }
-    const suspend = jobPort.prepareSuspension(worker.principal, name, receipt.offset, terms)
+    const { suspend, warning } = jobPort.prepareSuspension(worker.principal, name, receipt.offset, terms)
+    warn(warning)
     records.flush(delivery.nowMs)
     const refusal = settle()
     if (refusal === undefined) records.write([], delivery.nowMs, undefined, suspend())
@@ -245,14 +253,14 @@ export class HttpWorkerCommands {
   /**
    * Runs `step` for each valid receipt, as soon as its group is ready.
    * @param principal  undefined: the broker itself
-   * @param pauses  whether a step may pause a tenant or a group
+   * @param needs  `pauses`: a step may pause a tenant or a group. `needsKeys`: it asks for the key of its message
    */
   #forEach(
     principal: Principal | undefined,
     texts: readonly string[],
     step: ReceiptStep,
     then: (errors: ReceiptErrors | GomqError) => void,
-    pauses = false,
+    { pauses = false, needsKeys = false } = {},
   ): void {
     const { delivery, state } = this.#context
     const { records } = this.#groups
@@ -262,8 +270,12 @@ export class HttpWorkerCommands {
     this.#open.add(end)
     const names = new Set(receipts.filter((receipt) => receipt !== undefined).map(({ group }) => group))
     const handleGroupEnded = countdown(names.size + 1, () => end(errors))
-    for (const name of names)
+    const handleGroup = (name: string): void =>
       this.#groups.whenReady(name, (coordinator) => {
+        const isUnread = (receipt?: Receipt) =>
+          receipt?.group === name &&
+          coordinator?.holders.claims.knowsKeyOf(receipt.offset, () => handleGroup(name)) === false
+        if (needsKeys && receipts.some(isUnread)) return
         const salt = state.taken.of(name)?.salt
         const refusal = coordinator && principal && refusalToWork(principal, coordinator)
         const valid: number[] = []
@@ -282,6 +294,7 @@ export class HttpWorkerCommands {
         onNoted()
         this.#groups.handOutLater(coordinator)
       })
+    for (const name of names) handleGroup(name)
     handleGroupEnded()
   }
 }

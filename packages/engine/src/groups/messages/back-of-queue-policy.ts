@@ -9,9 +9,6 @@ import type { MessageParts } from './message-parts.js'
 /** A job goes to the back from its third failure, postponement or release on, as in Amazon SQS. */
 const RETURNS_TO_BACK = 3
 
-/** A job keeps its place for this many pauses in a row. With no limit, one job that always pauses stops its queue. */
-const PAUSES_IN_PLACE = 10
-
 interface BackOfQueuePolicyPort {
   readonly group: Group
   readonly pauses: Pauses
@@ -39,14 +36,14 @@ export class BackOfQueuePolicy {
     deleteOffsets(this.#releases, from, to)
   }
 
-  /** Whether a due message lets older jobs go first. */
+  /** Must be called once when a message is due. @returns whether it lets older jobs go first */
   goesToBack(offset: number, { reason, dueMs }: Wait): boolean {
-    const { jobs } = this.#states
+    const { jobs, pausing } = this.#states
     const hasRun = reason === 'retry' || isPostponement(reason) || isInterruption(reason)
-    if (!hasRun || !this.keepsComingBack(offset) || jobs.isHandedOver(offset)) return false
+    if (!hasRun || !jobs.rules.ownsMessages || jobs.isHandedOver(offset)) return false
+    if (reason === 'postponed' && jobs.pausesInRowAt(offset) > 0) return pausing.handleDue(offset)
+    if (!this.keepsComingBack(offset)) return false
     if (reason !== 'postponed') return true
-    const pausesInRow = jobs.pausesInRowAt(offset)
-    if (pausesInRow > 0) return pausesInRow > PAUSES_IN_PLACE
     // A delay that ends within a pause costs no place. Up to 0.9.0, that was all that the log said of a pausing job.
     const { pauses } = this.#port
     return dueMs > Math.max(pauses.untilMsOf(null), pauses.untilMsOf(jobs.traitsAt(offset)?.tenant ?? ''))
@@ -61,7 +58,7 @@ export class BackOfQueuePolicy {
   /** When half of the job's own time to live has passed. Below `fromOffset`, that stands for the retention period. */
   urgentMsOf(offset: number): number | undefined {
     // Each start of such a job stops the whole queue, so the others would expire in its place.
-    if (this.#states.jobs.pausesInRowAt(offset) > PAUSES_IN_PLACE) return undefined
+    if (this.#states.jobs.pausesInRowAt(offset) > 0) return undefined
     const ttlMs = this.#states.jobs.ttlMsAt(offset)
     if (ttlMs === 0 || offset < (retentionOf(this.#port.group.name, this.#port.settings().labels)?.fromOffset ?? 0))
       return undefined

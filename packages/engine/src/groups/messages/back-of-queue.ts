@@ -46,6 +46,12 @@ export class BackOfQueue {
     return this.#places.size === 0
   }
 
+  /** The same for all jobs that have one priority and, with fair shares, one tenant. */
+  lineIdOf(offset: number): string {
+    const { level, tenant } = this.#traitsAt(offset)
+    return `${level} ${tenant}`
+  }
+
   add(offset: number, dueMs: number): void {
     const { level: index, tenant, kind } = this.#traitsAt(offset)
     const level: Level = this.#levels.get(index) ?? { lines: new Map(), awake: new Set() }

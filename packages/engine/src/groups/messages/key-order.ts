@@ -1,6 +1,7 @@
 import { baseOffsetOf, OffsetRanges } from '@gomq/protocol'
 import { countOf, filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
 import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
+import type { KeyHolder } from '../job-port.js'
 
 /** Number of offsets in a page, and so the most keys that the search for a parked message checks. */
 const PAGE_OFFSETS = 256
@@ -9,6 +10,8 @@ const PAGE_OFFSETS = 256
 export interface KeyOrderPort {
   /** The key of a record as a string; undefined: it has none. @param batch  not compressed */
   nameAt(batch: Uint8Array, index: number): string | undefined
+  /** Undefined: no suspended job keeps the key. */
+  holderOf(key: string): KeyHolder | undefined
   /** Called for each message with a key that {@link KeyOrder.admit} lets through. */
   handleAdmitted(key: string, offset: number): void
   /** Gets a parked message whose turn has come. It must be passed to {@link KeyOrder.admit} again. */
@@ -26,6 +29,8 @@ interface KeyQueue {
    * the group kept an order.
    */
   inWork: number
+  /** While a suspended job keeps the key: the messages that may use it, and perhaps some that no longer do. */
+  allowed?: OffsetRanges
 }
 
 /**
@@ -33,6 +38,8 @@ interface KeyQueue {
  * others are _parked_ here until that is so. Messages without a key are never parked.
  *
  *     admit a1 b2 a3 -> a1 b2      finish a1 -> a3
+ *
+ * While a suspended job keeps a key, only the messages of that job and its descendants count for this order.
  */
 export class KeyOrder {
   readonly #queues = new Map<string, KeyQueue>()
@@ -87,7 +94,7 @@ export class KeyOrder {
     return (this.#queueOf(offset)?.inWork ?? 0) > 0
   }
 
-  /** Adds a message of a key that has no other. It must be passed to {@link admit}. */
+  /** Adds a message that has left the backlog of its key. It must be passed to {@link admit}. */
   addFirst(key: string, offset: number): void {
     this.#unparked.set(offset, this.#enqueue(key, offset)!)
   }
@@ -117,7 +124,7 @@ export class KeyOrder {
       const { min } = queue.offsets
       if (min === undefined || queue.offsets.firstFrom(min + 1) === undefined) continue
       running ??= new Map(Array.from(offsetsOf(this.inWork), (offset) => [this.#unparked.get(offset), offset]))
-      yield [running.get(queue) ?? min, queue.offsets.toArray()]
+      yield [running.get(queue) ?? this.#firstOf(queue) ?? min, queue.offsets.toArray()]
     }
   }
 
@@ -138,8 +145,10 @@ export class KeyOrder {
       const offset = base + index
       const queue = this.#enqueue(this.#port.nameAt(batch, index), offset)
       if (queue === undefined) return true
-      if (queue.inWork > 0 || queue.offsets.min !== offset) {
+      if (this.#firstOf(queue, [offset]) !== offset || queue.inWork > 0) {
         this.#park(offset, queue)
+        // The message may have lost its turn on the way here.
+        if (queue.allowed !== undefined) this.#advance(queue)
         return false
       }
       this.#unparked.set(offset, queue)
@@ -158,8 +167,9 @@ export class KeyOrder {
     const offset = baseOffsetOf(batch) + index
     const queue = this.#enqueue(this.#port.nameAt(batch, index), offset)
     if (queue === undefined || this.#unparked.has(offset)) return
+    const first = this.#firstOf(queue, [offset])
     if (this.#inWork.has(offset)) queue.inWork++
-    else if (queue.offsets.min !== offset && park(offset)) return this.#park(offset, queue)
+    else if (first !== offset && park(offset)) return this.#park(offset, queue)
     this.#unparked.set(offset, queue)
   }
 
@@ -214,6 +224,14 @@ export class KeyOrder {
     }
   }
 
+  /** Must be called when the job that keeps a key, or its flow, has changed. @param offsets  may use the key now */
+  review(key: string, offsets: readonly number[]): void {
+    const queue = this.#queues.get(key)
+    if (queue === undefined) return
+    this.#firstOf(queue, offsets)
+    this.#advance(queue)
+  }
+
   /** Takes out a parked message before its turn. @returns whether the message was parked */
   unpark(offset: number): boolean {
     const queue = this.#unparked.has(offset) ? undefined : this.#queueOf(offset)
@@ -263,14 +281,28 @@ export class KeyOrder {
     return queue
   }
 
+  /**
+   * The message that has the next turn; undefined: all wait for a suspended job.
+   * @param candidates  messages that such a job may allow, and that this order does not know as allowed yet
+   */
+  #firstOf(queue: KeyQueue, candidates: readonly number[] = []): number | undefined {
+    const holder = this.#port.holderOf(queue.key)
+    if (holder === undefined) return queue.offsets.min
+    const allowed = (queue.allowed ??= new OffsetRanges())
+    const isAllowed = (offset: number) => queue.offsets.has(offset) && holder.allows(offset)
+    for (const offset of candidates) if (isAllowed(offset)) allowed.add(offset, offset + 1)
+    while (allowed.min !== undefined && !isAllowed(allowed.min)) allowed.remove(allowed.min, allowed.min + 1)
+    return allowed.min
+  }
+
   #advance(queue: KeyQueue): void {
     if (queue.inWork > 0) return
-    const first = queue.offsets.min
-    if (first === undefined) {
+    if (queue.offsets.isEmpty) {
       this.#queues.delete(queue.key)
       return this.#port.handleFree(queue.key)
     }
-    if (this.#unparked.has(first)) return
+    const first = this.#firstOf(queue)
+    if (first === undefined || this.#unparked.has(first)) return
     this.#unparked.set(first, queue)
     this.#port.handleUnparked(first, queue.offsets)
   }

@@ -54,18 +54,18 @@ export class MessageExpiry {
 
   /**
    * Whether messages that were handed out before cannot be handed out again.
-   * @param slice  has these messages. If one was handed over, the others expire singly: see {@link outlasts}
+   * @param slice  has these messages. If one has started, the others expire singly: see {@link outlasts}
    */
   isEnding({ batch, topic }: TopicBatch, nowMs: number, slice?: Pick<BatchSlice, 'offsets'>): boolean {
     if (this.#port.context.state.isDeleted(topic, batch) || !this.#port.mayRead(topic)) return true
     if (!this.#hasExpired(batch, nowMs)) return false
-    for (const offset of offsetsOf(slice?.offsets ?? [])) if (this.#jobs.isHandedOver(offset)) return false
+    for (const offset of offsetsOf(slice?.offsets ?? [])) if (this.#hasStarted(offset)) return false
     return true
   }
 
-  /** Whether a message of an expired batch is still delivered. A job that was handed over has started in time. */
+  /** Whether a message of an expired batch is still delivered. */
   outlasts(offset: number, isLastingTombstone: boolean): boolean {
-    return this.#jobs.hasOpen(offset, offset + 1) ? this.#jobs.isHandedOver(offset) : isLastingTombstone
+    return this.#jobs.hasOpen(offset, offset + 1) ? this.#hasStarted(offset) : isLastingTombstone
   }
 
   /** Positions of the tombstones that the group still gets from an expired batch; undefined if it has not expired. */
@@ -73,6 +73,11 @@ export class MessageExpiry {
     const lasting = this.#port.context.delivery.lasting.in(batch, nowMs)
     // An absent member may have got the messages before their time to live ended.
     return lasting === undefined || this.#port.inheritedMembers.isUnsure(nowMs) ? undefined : lasting
+  }
+
+  /** Such a job has started in time. */
+  #hasStarted(offset: number): boolean {
+    return this.#jobs.isHandedOver(offset) || this.#jobs.hasSuspended(offset)
   }
 
   /** A job expires even if it has a key and no payload. */

@@ -130,6 +130,27 @@ export class MessageLocks {
     this.#keys?.unknown.unread.add(from, to)
   }
 
+  /** The order name of an unfinished message; undefined: it has no key, or that is not read yet. */
+  keyOf(offset: number): string | undefined {
+    return this.#keys?.order.keyOf(offset)
+  }
+
+  /** See `MessagesOfGroup.reviewKey`. */
+  reviewKey(key: string, offsets: readonly number[]): void {
+    this.#keys?.order.review(key, offsets)
+    this.#keys?.backlogs.pull(key, offsets)
+  }
+
+  /**
+   * The row of the suspended job that keeps a message from using its key; undefined: there is none.
+   * @param inLine  an unfinished message with the same key
+   */
+  keyHolderOf(offset: number, inLine: number): number | undefined {
+    const key = this.keyOf(inLine)
+    const holder = key === undefined ? undefined : this.#port.jobs.holderOfKey(key)
+    return holder?.allows(offset) ? undefined : holder?.key
+  }
+
   /** See {@link Admission.otherJobOf}. */
   otherJobOf(offset: number): 'name' | 'child' | undefined {
     return this.#admission.otherJobOf(offset)
@@ -137,7 +158,7 @@ export class MessageLocks {
 
   /** See {@link RepeatedKeys.mustRepeat}. */
   mustRepeat(offset: number): boolean {
-    return this.#repeated.mustRepeat(offset, (at) => this.#keys?.order.keyOf(at))
+    return this.#repeated.mustRepeat(offset, (at) => this.keyOf(at))
   }
 
   /** Whether messages wait for earlier ones with their key. */
@@ -185,9 +206,14 @@ export class MessageLocks {
     return oldest
   }
 
+  /** Whether {@link readKeys} has yet to find the key of an unfinished message. */
+  isUnread(offset: number): boolean {
+    return this.#keys?.unknown.unread.has(offset) ?? false
+  }
+
   /** Whether an unfinished message has a key that keeps its order, or is not read yet. */
   mayHaveKey(offset: number): boolean {
-    return this.#keys?.unknown.unread.has(offset) || this.#keys?.order.keyOf(offset) !== undefined
+    return this.isUnread(offset) || this.keyOf(offset) !== undefined
   }
 
   /** Whether it is known that the key and name of a free message are free, and that its tenant is below its limit. */
@@ -279,7 +305,9 @@ export class MessageLocks {
       const topic = needsTopic ? jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)) : ''
       return orderNameOf(settings, topic, key)
     }
+    const holderOf = (key: string) => jobs.holderOfKey(key)
     const order = new KeyOrder({
+      holderOf,
       nameAt: jobs.rules.ownsMessages ? (batch, index) => orderNameOf({}, '', keyAt(batch, index)) : nameAt,
       handleAdmitted: (name, offset) => this.#repeated.handleHandedOut(name, offset),
       handleUnparked: (offset, line) => {
@@ -294,6 +322,8 @@ export class MessageLocks {
       order,
       ahead: this.#ahead,
       nameAt,
+      holderOf,
+      isUnfinished: (offset) => group.open.has(offset) || attempts.has(offset),
       isCrowded,
       handleReleased,
       keyOf: (name) => this.#keyOf(name),

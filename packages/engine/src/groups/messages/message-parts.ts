@@ -7,6 +7,7 @@ import type { RevokedMessages } from '../holders/revoked-messages.js'
 import type { JobsOfGroup } from '../job-port.js'
 import type { CrashSuspects } from './crash-suspects.js'
 import type { MessageLocks } from './message-locks.js'
+import type { PausingJobs } from './pausing-jobs.js'
 import type { ReadyQueue } from './ready-queue.js'
 
 /** `MessageStates`, as the classes that it consists of see it. */
@@ -17,6 +18,7 @@ export interface MessageParts {
   readonly jobs: JobsOfGroup
   readonly leases: Leases
   readonly locks: MessageLocks
+  readonly pausing: PausingJobs
   readonly policy: RetryPolicy
   readonly ready: ReadyQueue
   readonly revoked: RevokedMessages

@@ -4,7 +4,7 @@ import { countOf, filterRanges, offsetsOf, pairsOf, shifted } from '../../collec
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import { BACKLOG_QUEUE_RANGES_MAX, GROUP_BACKLOGS_MAX, GROUP_ERRORS_MAX, JOB_BACKLOG_RANGES_MAX } from '../../limits.js'
 import { deleteOffsets, type Group } from '../../state/groups/groups.js'
-import { FIXED_DUE_MS, isInterruption, NO_CRASHES } from '../../state/groups/waits.js'
+import { FIXED_DUE_MS, isInterruption, NO_CRASHES, type Wait } from '../../state/groups/waits.js'
 import { type Floors, thinnedBounds } from '../../state/retention/policies.js'
 import { Attempts } from '../failures/attempts.js'
 import { CapacityWaits } from '../failures/capacity-waits.js'
@@ -32,11 +32,15 @@ import { MessageExpiry, type MessageExpiryPort } from './message-expiry.js'
 import { MessageLocks, type MessageLocksPort } from './message-locks.js'
 import { MessageProgress } from './message-progress.js'
 import type { Need } from './need.js'
+import { PausingJobs } from './pausing-jobs.js'
 import { PendingProgress } from './pending-progress.js'
 import { PriorityLevel } from './priority-level.js'
 import { ReadyQueue, type ReadyQueuePort, type Source } from './ready-queue.js'
 import { recover } from './recovery.js'
 import { SetAside, type Wants } from './set-aside.js'
+
+/** The wait of a message that begins with its first attempt again. */
+const REDRIVEN: Wait = { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, ...NO_CRASHES }
 
 /** What the group gives the {@link ReadyQueue} through {@link MessageStates}. */
 type ForReading = 'reads' | 'buffers' | 'readBytesMax' | 'bufferBytes' | 'backlogsFill'
@@ -90,7 +94,7 @@ export interface MessageStatesPort
  *
  * - _new_: never handed out. If the group has read past it, it is in the _backlog_ of its tenant or key.
  * - _ready_: the next free member gets it ({@link ready}).
- * - _parked_: it waits for another message with its key or `unique` name, or for a redriven child ({@link locks}).
+ * - _parked_: it waits for another job with its key or `unique` name, or for a redriven child ({@link locks}).
  * - _set aside_: no free member can take it, for example because none handles its kind ({@link SetAside}).
  * - _in work_: a _member_, which is a worker or consumer, holds it.
  * - _waiting_: it has failed or was postponed, and has a due time ({@link Retries}).
@@ -101,6 +105,8 @@ export interface MessageStatesPort
  * - _at the back_: it is due, but has come back often, and lets older jobs go first ({@link BackOfQueue}).
  * - _inherited_: a member of an earlier leader has it, or may have it ({@link inherited}).
  * - _revoked_: a seek has taken it from a member whose handler may still run ({@link revoked}).
+ *
+ * The message of a suspended job is done, and becomes ready again when the job goes on ({@link resume}).
  *
  * A cancelled message that is new, in work, inherited or dying is only marked. It is done instead of its next step.
  *
@@ -147,6 +153,8 @@ export class MessageStates {
   readonly suspects: CrashSuspects
   readonly policy: RetryPolicy
   readonly capacityWaits: CapacityWaits = new CapacityWaits()
+  /** @internal */
+  readonly pausing: PausingJobs
   readonly #backPolicy: BackOfQueuePolicy
   readonly #expiry: MessageExpiry
   /** The last checks before a message goes to a member. They may park it or end it. */
@@ -186,6 +194,12 @@ export class MessageStates {
       port.perTurn,
       (offset) => this.#backPolicy.urgentMsOf(offset),
     )
+    this.pausing = new PausingJobs({
+      jobs: this.jobs,
+      back: this.#back,
+      takeOut: (offset) => this.ready.removeAgain(offset, offset + 1).length > 0,
+      putBack: (offset) => this.ready.addGivenBack(offset, offset + 1),
+    })
     this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group, context.failFast)
     this.suspects = new CrashSuspects(this.attempts, this.policy)
     const retriesPort = { ...port, pending: this.#pending, back: this.#back, backPolicy: this.#backPolicy }
@@ -359,6 +373,7 @@ export class MessageStates {
       this.locks.leave(from, to)
       this.ready.addGivenBack(from, to)
       this.leases.release(from, to)
+      this.pausing.handleGivenBack(from, to)
       this.#reportReady([from, to])
       // A cancelled message would keep its key until its turn. It must, while an inherited member may still work on it.
       if (!this.#port.hasCancelled(from, to) || this.#port.inheritedMembers.areAwaited(nowMs)) continue
@@ -428,6 +443,7 @@ export class MessageStates {
       return false
     const offsets = [...this.#back.takeUrgent(this.#port.context.delivery.nowMs), ...this.#back.take(demand, next)]
     for (const offset of offsets) ready.addGivenBack(offset, offset + 1)
+    this.pausing.handleLeftBack(offsets)
     return offsets.length > 0
   }
 
@@ -621,12 +637,22 @@ export class MessageStates {
         continue
       }
       this.#port.roster.recordFirst([offset, offset + 1])
-      this.#retries.noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, ...NO_CRASHES })
+      this.#retries.noteWait(offset, REDRIVEN)
       this.ready.addAgain(offset, offset + 1)
       // It gets its place in its key back before a later message is handed out.
       this.locks.lineUp(offset, offset + 1)
     }
     this.#port.handleProgress()
+  }
+
+  /**
+   * Done -> ready, for the message of a job that has suspended.
+   * @returns a function to call when the next record has committed. Only then does the message have its job again
+   */
+  resume(offset: number): () => void {
+    this.#retries.noteWait(offset, REDRIVEN)
+    this.#port.handleProgress()
+    return () => void (this.finishIfCancelled(offset) || this.ready.addGivenBack(offset, offset + 1))
   }
 
   /** Dead -> done. */
@@ -815,6 +841,7 @@ export class MessageStates {
   #forget(from: number, to: number): void {
     this.attempts.finish(from, to)
     this.#backPolicy.forget(from, to)
+    this.pausing.forget(from, to)
     this.suspects.remove(from, to)
     this.locks.forget(from, to)
   }

@@ -22,7 +22,8 @@ export function* recover(
     if (isDelayedAfterCrash(wait, clock.nowMs)) suspects.waiting.add(offset)
     const isFree = !isLease(reason) && !suspects.waiting.has(offset) && !isSpent(wait, policy.limitsOf(offset))
     if (reason === 'dying') dying.add(offset, jobs.childFailureAt(offset) ?? policy.lastCauseOf(offset))
-    else if (isFree && (reason === 'returned' || reason === 'requeued')) ready.addGivenBack(offset, offset + 1)
+    else if (isFree && (reason === 'returned' || reason === 'requeued' || reason === 'redriven'))
+      ready.addGivenBack(offset, offset + 1)
     // Until the next tick, messages of a lower priority would pass it.
     else if (isFree && dueMs <= clock.nowMs) retries.handleDue(offset)
     else retries.schedule(offset, wait)

@@ -121,6 +121,10 @@ export class JobMessages implements MessagesOfGroup {
     }
   }
 
+  orderNameOf(offset: number): string | undefined {
+    return this.#coordinator?.messages.locks.keyOf(offset)
+  }
+
   attemptOf(offset: number): number {
     return this.#coordinator!.messages.attempts.attemptOf(offset)
   }
@@ -182,6 +186,12 @@ export class JobMessages implements MessagesOfGroup {
     this.#groups.handOutLater(this.#coordinator)
   }
 
+  reviewKey(orderName: string, offsets: readonly number[]): void {
+    if (this.#coordinator === undefined) return
+    this.#coordinator.messages.locks.reviewKey(orderName, offsets)
+    this.#groups.handOutLater(this.#coordinator)
+  }
+
   prepare(): boolean {
     return this.#groups.ifReady(this.#name, this.#nowMs) !== undefined
   }
@@ -211,6 +221,15 @@ export class JobMessages implements MessagesOfGroup {
   revive(offsets: readonly number[], isAlone?: boolean): void {
     this.#coordinator!.messages.revive(offsets, isAlone)
     this.#groups.handOutLater(this.#coordinator!)
+  }
+
+  resume(offset: number): () => void {
+    const coordinator = this.#coordinator!
+    const makeReady = coordinator.messages.resume(offset)
+    return () => {
+      makeReady()
+      if (coordinator === this.#coordinator) this.#groups.handOutLater(coordinator)
+    }
   }
 
   failByChild(offset: number): void {

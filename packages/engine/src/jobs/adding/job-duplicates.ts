@@ -35,7 +35,7 @@ export interface KnownJobs {
   holdersOf(group: string, name: string, topic: string): Job[]
   /** Whether the transaction itself may end this job, which frees its name. */
   isEnding(job: Job): boolean
-  /** Whether a worker may have begun this open job. */
+  /** Whether a worker may be running this open job, or has suspended it. */
   mayRun(job: Job): boolean
 }
 

@@ -231,8 +231,9 @@ export class JobEnqueuer {
 
   #known(principal: Principal, heldMs: number, hasAcks: boolean, nowMs: number): KnownJobs {
     const isEnding = ({ stage, kind }: Job) => hasAcks && stage === 'queued' && maySeeJob(principal, kind)
-    const mayRun = ({ stage, offset, kind }: Job) =>
-      stage === 'queued' && (this.#groups.awaitsMembers || this.#groups.of(kind.group).holderOf(offset).isInWork)
+    const mayRun = ({ key, stage, offset, kind }: Job) =>
+      this.#context.jobs.hasSuspended(key) ||
+      (stage === 'queued' && (this.#groups.awaitsMembers || this.#groups.of(kind.group).holderOf(offset).isInWork))
     const holdersOf = (group: string, name: string, topic: string) =>
       this.#holdersOf(principal, group, name, topic, nowMs).filter(({ kind }) => mayNameJob(principal, kind))
     return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holdersOf, isEnding }

@@ -7,7 +7,8 @@ import type { JobTable } from '../job-table.js'
 
 /**
  * A job waits while another with its `unique` name is in work, which happens after a redrive and while the handler of
- * a cancelled job still runs. It also waits for a dead child that was redriven, and while it is being changed.
+ * a cancelled job still runs, or while a suspended job keeps that name. It also waits for a dead child that was
+ * redriven, and while it is being changed.
  */
 export class JobStartGate implements Admission {
   readonly #table: JobTable
@@ -58,6 +59,7 @@ export class JobStartGate implements Admission {
     const namesake = this.#byName.get(job.name ?? '')
     const free = () => void (this.unpark(offset) && this.#handleFree(offset))
     if (waits) table.parents.park(job.key, free)
+    else if (!command && table.exclusive.holderOfName(job) !== undefined) table.exclusive.parkForName(job, free)
     else if (!(command ?? namesake)?.waiting.push(free)) {
       this.start(offset)
       return 'admitted'
@@ -74,7 +76,10 @@ export class JobStartGate implements Admission {
 
   otherJobOf(offset: number): 'name' | 'child' | undefined {
     if (this.#parked.get(offset) === 'child') return 'child'
-    return this.#byName.has(this.#table.stored.nameAt(this.#group, offset) ?? '') ? 'name' : undefined
+    const { stored, exclusive } = this.#table
+    const job = stored.ofMessage(this.#group, offset)
+    if (job?.name === undefined) return undefined
+    return this.#byName.has(job.name) || exclusive.holderOfName(job) !== undefined ? 'name' : undefined
   }
 
   start(offset: number): void {

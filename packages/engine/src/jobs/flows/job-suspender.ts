@@ -1,12 +1,16 @@
 import { GomqError } from '@gomq/protocol'
-import { BLOCKED_DUE_MS, refuse, type SuspensionTerms } from '@gomq/protocol/internal'
+import { BLOCKED_DUE_MS, queueOf, refuse, type SuspensionTerms, shown } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import type { PreparedSuspension } from '../../groups/job-port.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { SUSPENSIONS_LEVEL } from '../../state/jobs/job-records.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import { EXCLUSIVE_JOBS_LEVEL } from '../../state/jobs/job-suspensions.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { extraBytesOfJob } from '../../state/jobs/job-usage.js'
+import { hashOfMessageKey } from '../../state/jobs/message-keys.js'
 import type { NewJob } from '../adding/job-duplicates.js'
 import type { CheckedJobs, JobEnqueuer } from '../adding/job-enqueuer.js'
 import type { JobCapacity } from '../job-capacity.js'
@@ -28,15 +32,23 @@ export interface SuspendedMessage extends SuspensionTerms {
 /** The key of a stored job, or a job that the same transaction adds. */
 type JobRef = number | NewJob
 
+/** A job's key and `unique` name. Its row has the name. */
+interface Locks {
+  /** Undefined: it has no key. */
+  readonly orderName: string | undefined
+}
+
 interface JobSuspenderParts {
+  readonly groups: GroupPort
   readonly enqueuer: JobEnqueuer
   readonly room: JobCapacity
   readonly sweep: JobSweeper
 }
 
 /**
- * Makes running jobs blocked parents, for packets and for HTTP. The job's message is finished, which frees its slot,
- * lease and key. When the children have ended the job gets a new message, as any parent does.
+ * Makes running jobs blocked parents, for packets and for HTTP. The group is done with the job's message, which frees
+ * its slot and lease, and unless the job is `exclusive` its key. When the children have ended, the job goes on with
+ * that message: see `resumeInPlace`. A job with nothing to wait for gets a new message at once.
  *
  *     [children 960, 961][962 in $results][812 waits for 960, 961][the group is done with 812][812 is blocked]
  */
@@ -52,29 +64,42 @@ export class JobSuspender {
   /**
    * Checks the suspensions of one request, and raises the feature level for them.
    * @param added  the jobs that the request adds
-   * @returns a function that takes the steps. Call it in this turn, when the messages are settled and the jobs added,
-   *   and append its records at once
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, JOB_CANCELLED, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED,
    *   DISK_FULL, UNSUPPORTED_FEATURE
    */
-  prepare(
-    principal: Principal,
-    all: readonly SuspendedMessage[],
-    added: CheckedJobs = new Map(),
-  ): () => ControlRecord[] {
+  prepare(principal: Principal, all: readonly SuspendedMessage[], added: CheckedJobs = new Map()): PreparedSuspension {
     const { delivery, needFeatureLevel } = this.#context
     const byKey = new Map(all.map((each) => [this.#checkedJobOf(each).key, each]))
     for (const { after } of all) this.#parts.enqueuer.checkChildren(principal, after, added)
     this.#checkCycles(byKey, added)
+    const kept = new Map([...byKey].map(([key, terms]) => [key, this.#keptBy(key, terms)]))
+    if ([...kept.values()].some(Boolean))
+      needFeatureLevel(EXCLUSIVE_JOBS_LEVEL, 'an exclusive suspension', delivery.nowMs)
     needFeatureLevel(SUSPENSIONS_LEVEL, 'suspending a job', delivery.nowMs)
     // New children have just shown that the table has room.
     if (added.size === 0) for (const [key, { after }] of byKey) this.#book(key, after.length)
-    return () => [...byKey].flatMap(([key, terms]) => this.#suspend(key, terms, added))
+    const unsaid = [...byKey].find(([key, { exclusive }]) => exclusive == null && !kept.get(key) && this.#locksOf(key))
+    return {
+      warning: unsaid && warningOf(unsaid[1].group),
+      suspend: () => [...byKey].flatMap(([key, terms]) => this.#suspend(key, terms, added, kept.get(key))),
+    }
   }
 
   /** Lets a dead job run again without the children of its last suspension. Its records must be appended at once. */
   restart(key: number): ControlRecord[] {
     return this.#suspend(key, { after: [], borrowed: [], onChildFailure: null, checkpoint: null }, new Map())
+  }
+
+  /** Undefined: the running job has neither a key nor a name. */
+  #locksOf(key: number): Locks | undefined {
+    const { kind, offset, name } = this.#context.jobs.get(key)!
+    const orderName = this.#parts.groups.of(kind.group).orderNameOf(offset)
+    return (orderName ?? name) === undefined ? undefined : { orderName }
+  }
+
+  /** Without the option, a job keeps what an earlier suspension has let it keep. */
+  #keptBy(key: number, { exclusive }: SuspensionTerms): Locks | undefined {
+    return (exclusive ?? this.#context.jobs.exclusive.has(key)) ? this.#locksOf(key) : undefined
   }
 
   #checkedJobOf({ group, offset, checkpoint }: SuspendedMessage): JobRow {
@@ -132,7 +157,7 @@ export class JobSuspender {
     if (extraBytes > 0) this.#parts.room.book({ user: kind.user, isFollowUp: true, byGroup })
   }
 
-  #suspend(key: number, terms: SuspensionTerms, added: CheckedJobs): ControlRecord[] {
+  #suspend(key: number, terms: SuspensionTerms, added: CheckedJobs, kept?: Locks): ControlRecord[] {
     const { jobs, queue, delivery } = this.#context
     const { enqueuer, sweep } = this.#parts
     const job = jobs.get(key)!
@@ -153,6 +178,12 @@ export class JobSuspender {
     sweep.release(key)
     if (isParent) jobs.parents.register(key, wait)
     else jobs.step(jobs.get(key)!, { type: 'unblock' })
+    const keyHash = kept?.orderName === undefined ? undefined : hashOfMessageKey(kept.orderName)
+    const exclusion = kept && { since: wait.suspendedAt, keyHash }
+    jobs.exclusive.delete(key)
+    if (exclusion !== undefined) jobs.exclusive.add(job, exclusion, kept!.orderName)
+    jobs.exclusive.handleSuspended(key)
+    const last = { resumesAt: jobs.parents.waits(jobs.get(key)!) ? offset : undefined, exclusion }
     if (terms.checkpoint !== null)
       jobs.results.add(job, { offset, value: terms.checkpoint, code: null, error: null }, 'checkpoint')
     // Only the newest message and payload stay pinned. An erasure finds the earlier messages by their origin.
@@ -161,7 +192,11 @@ export class JobSuspender {
     return [
       { kind: 'delays', due: [key, key + 1, isParent ? BLOCKED_DUE_MS : delivery.nowMs] },
       { kind: 'jobUpdated', key, topic: kind.topic, copies, placedAt: queue.logEndOffset, dueMs: 0 },
-      { kind: 'jobSuspended', key, wait },
+      { kind: 'jobSuspended', key, wait, last },
     ]
   }
+}
+
+function warningOf(group: string): string {
+  return `a job of the queue ${shown(queueOf(group))} has a key or a unique name, and suspends without the option exclusive, so other jobs with that key or name can run before it has finished; pass exclusive: true to make them wait, or false to allow it`
 }

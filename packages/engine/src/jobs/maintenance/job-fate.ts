@@ -20,7 +20,8 @@ export type JobFate = 'open' | 'overlooked' | 'outlived' | CancelReason
  */
 export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSinceMs: number, nowMs: number): JobFate {
   const { key, offset, stage, atMs } = job
-  const { group: name, topic, ttlMs } = job.kind
+  const { group: name, topic } = job.kind
+  const ttlMs = state.jobs.ttlMsOf(job)
   const { skippedBefore, purgedBefore, deletedBefore } = state.jobs.ofGroup(name)!
   if (state.isErased(job)) return 'erased'
   if (key < deletedBefore) return 'groupDeleted'
@@ -56,7 +57,8 @@ export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSi
 /** The first time after `nowMs` at which the fate of a queued job changes without a record; infinity: never. */
 export function nextFateMs(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): number {
   const group = state.groups.get(job.kind.group)
-  const endMs = job.kind.ttlMs > 0 ? job.atMs + job.kind.ttlMs : retentionEndMs(state, job)
+  const ttlMs = state.jobs.ttlMsOf(job)
+  const endMs = ttlMs > 0 ? job.atMs + ttlMs : retentionEndMs(state, job)
   const expiryMs = endMs > nowMs ? endMs : Number.POSITIVE_INFINITY
   return group === undefined ? expiryMs : Math.min(expiryMs, topicDeadlineMs(group, topicsOf(group), job, ledSinceMs))
 }

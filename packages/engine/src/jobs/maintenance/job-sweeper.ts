@@ -3,7 +3,7 @@ import { offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { GroupPort } from '../../groups/group-port.js'
+import type { GroupPort, MessagesOfGroup } from '../../groups/group-port.js'
 import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_SWEPT_PER_TURN } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
@@ -15,6 +15,7 @@ import type { Jobs } from '../../state/jobs/jobs.js'
 import { NO_ROW } from '../../state/producers/row-index.js'
 import type { Timed } from '../../time/timed.js'
 import type { JobParents } from '../flows/job-parents.js'
+import { oldPlaceOf, resumeInPlace } from '../flows/resume-in-place.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { JobCapacity } from '../job-capacity.js'
 import type { TableWatcher } from '../job-table.js'
@@ -66,6 +67,8 @@ export class JobSweeper implements Timed, TableWatcher {
   readonly #awaitedGroups = new Set<string>()
   /** The callers of {@link whenSwept}. */
   readonly #waiting: (() => void)[] = []
+  /** What must be done when the jobs that this portion has resumed have committed. */
+  readonly #resumed: (() => void)[] = []
   #isLeading = false
   #ledSinceMs = 0
   /** The last turn whose portion was used up. */
@@ -114,6 +117,8 @@ export class JobSweeper implements Timed, TableWatcher {
     // First, so that no child is forgotten before its parent is looked at.
     for (const key of jobs.parents)
       if (needsChildren(jobs.get(key)!)) this.#parts.parents.register(key, jobs.get(key)!.wait!)
+    for (const [key, exclusion] of [...jobs.suspensions.exclusions].sort(([, a], [, b]) => a.since - b.since))
+      this.#context.jobs.exclusive.add(jobs.get(key)!, exclusion)
     this.hasFiledAll = jobs.count === 0
     if (jobs.count > 0) this.#sweeps.set(jobs, allKeys(jobs))
   }
@@ -153,9 +158,12 @@ export class JobSweeper implements Timed, TableWatcher {
       this.#spentTurn = turns.count
       turns.wake()
     }
-    // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
-    const publish = () => records.length > 0 && this.#parts.delayed.handleTick(this.#context.delivery.nowMs)
-    this.#parts.cancelling.flush(records, nowMs, publish)
+    const resumed = this.#resumed.splice(0)
+    this.#parts.cancelling.flush(records, nowMs, () => {
+      for (const handleCommitted of resumed) handleCommitted()
+      // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
+      if (records.length > 0) this.#parts.delayed.handleTick(this.#context.delivery.nowMs)
+    })
     if (this.#sweeps.size > 0 || isLookDue()) return turns.wake()
     this.hasFiledAll = true
     if (this.#overdue.size === 0) for (const then of this.#waiting.splice(0)) queue.whenCommitted(then)
@@ -173,6 +181,8 @@ export class JobSweeper implements Timed, TableWatcher {
         return this.#handleHeld(record.wait.after)
       case 'jobsChanged':
         for (const { key } of record.changes) this.#handleChanged(jobs.committed(key))
+        if (!jobs.exclusive.isEmpty)
+          for (const { key, stage } of record.changes) if (isJobEnd(stage)) jobs.exclusive.delete(key)
         if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#lookAtParents(key)
         if (state.jobs.checkpoints.byKey.size > 0) for (const { key } of record.changes) this.#rereadForCheckpoint(key)
         return
@@ -221,7 +231,7 @@ export class JobSweeper implements Timed, TableWatcher {
   #rereadForCheckpoint(key: number): void {
     const { jobs } = this.#context.state
     const job = jobs.checkpoints.byKey.has(key) ? jobs.get(key) : undefined
-    if (job?.stage === 'queued')
+    if (job?.stage === 'queued' && job.offset !== jobs.suspensions.resumesAt(key))
       this.#parts.groups.of(job.kind.group).handleUpdated(job.offset, { priority: false, value: true })
   }
 
@@ -243,6 +253,10 @@ export class JobSweeper implements Timed, TableWatcher {
 
   admitHistory({ kind }: Job, count: number): boolean {
     return this.#capacity.admitHistory(kind, count)
+  }
+
+  reviewKey(group: string, orderName: string, offsets: readonly number[]): void {
+    this.#parts.groups.of(group).reviewKey(orderName, offsets)
   }
 
   lookAt(key: number, atMs: number): void {
@@ -406,18 +420,32 @@ export class JobSweeper implements Timed, TableWatcher {
     return true
   }
 
-  #failByChild({ key, kind, offset }: Job, nowMs: number): void {
+  /** The job's group, if it can take the job's message now. Otherwise the job is looked at again. */
+  #readyGroupOf({ key, kind }: Job, nowMs: number): MessagesOfGroup | undefined {
     const messages = this.#parts.groups.of(kind.group)
     const again = () => {
       this.lookAt(key, 0)
       this.#context.turns.wake()
     }
     if (this.#parts.groups.isErasing) this.lookAt(key, nowMs + JOB_LOOK_MS)
-    else if (!messages.prepare()) messages.whenReady(again)
-    else {
-      this.#handed.add(key)
-      messages.failByChild(offset)
-    }
+    else if (messages.prepare()) return messages
+    else messages.whenReady(again)
+    return undefined
+  }
+
+  #failByChild(job: Job, nowMs: number): void {
+    const messages = this.#readyGroupOf(job, nowMs)
+    if (messages === undefined) return
+    this.#handed.add(job.key)
+    messages.failByChild(job.offset)
+  }
+
+  #resume(job: JobRow, offset: number, records: ControlRecord[], nowMs: number): void {
+    const messages = this.#readyGroupOf(job, nowMs)
+    if (messages === undefined) return
+    const resumed = resumeInPlace(this.#context, messages, job, offset)
+    records.push(...resumed.records)
+    this.#resumed.push(this.#parts.delayed.takeOut(job.key), resumed.handleCommitted)
   }
 
   #keepOpen(job: JobRow, nowMs: number): void {
@@ -457,7 +485,7 @@ export class JobSweeper implements Timed, TableWatcher {
     return isLoading ? isNoted : messages.holderOf(offset).isInWork
   }
 
-  /** Lets a blocked job be published unless it waits for a child. @returns false if that must be tried again */
+  /** Lets a blocked job go on unless it waits for a child. @returns false if that must be tried again */
   #unblock(job: JobRow, records: ControlRecord[], nowMs: number): boolean {
     const { jobs } = this.#context
     const { key, wait } = job
@@ -470,8 +498,12 @@ export class JobSweeper implements Timed, TableWatcher {
     if (isSkipped) return this.#settle(job, 'skipped')
     // Any other group than a queue gives the parent up when it comes to its message.
     const isDoomed = this.#parts.parents.isDoomed(job) && jobRulesOf(job.kind.group).ownsMessages
-    jobs.step(job, { type: 'unblock', isDoomed })
-    records.push({ kind: 'delays', due: [key, key + 1, isDoomed ? nowMs : Math.max(nowMs, wait!.dueMs)] })
+    const oldPlace = isDoomed ? undefined : oldPlaceOf(jobs.stored, job)
+    if (oldPlace !== undefined) this.#resume(job, oldPlace, records, nowMs)
+    else {
+      jobs.step(job, { type: 'unblock', isDoomed })
+      records.push({ kind: 'delays', due: [key, key + 1, isDoomed ? nowMs : Math.max(nowMs, wait!.dueMs)] })
+    }
     return true
   }
 

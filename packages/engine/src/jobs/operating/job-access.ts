@@ -68,10 +68,31 @@ export function checkChangesJob(principal: Principal, kind: JobAttributes, actio
  * @throws GomqError NOT_AUTHORIZED
  */
 export function checkCompletesJob(principal: Principal, kind: JobAttributes, group: GuardedGroup | undefined): void {
+  checkDecidesJob(principal, kind, group, 'complete a job')
+}
+
+/**
+ * Nor is it enough to update a job that has suspended, or a user could change its request after the approval.
+ * @throws GomqError NOT_AUTHORIZED
+ */
+export function checkUpdatesStartedJob(
+  principal: Principal,
+  kind: JobAttributes,
+  group: GuardedGroup | undefined,
+): void {
+  checkDecidesJob(principal, kind, group, 'update a job that has started and suspended')
+}
+
+function checkDecidesJob(
+  principal: Principal,
+  kind: JobAttributes,
+  group: GuardedGroup | undefined,
+  action: string,
+): void {
   if (principal.mayManage([kind.topic]) || (group !== undefined && mayWorkIn(principal, group))) return
   throw new GomqError(
     'NOT_AUTHORIZED',
-    'to complete a job, you need the right to work on its queue; an administrator can give it with gomqctl users',
+    `to ${action}, you need the right to work on its queue; an administrator can give it with gomqctl users`,
   )
 }
 

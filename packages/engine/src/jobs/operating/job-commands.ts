@@ -196,8 +196,9 @@ export class JobCommands {
   #change(step: Step, reply: ChangeReply): void {
     const found = this.#rowsOf(step)
     if (step.action === 'remove' && !step.dryRun) return this.#removeWhenBack(step, found, reply)
+    const { jobs } = this.#context.state
     // Only its message tells whether the `ttlMs` of a dead job has passed.
-    const offsets = found.flatMap(({ kind, offset }) => (step.action === 'retry' && kind.ttlMs > 0 ? offset : []))
+    const offsets = found.flatMap((job) => (step.action === 'retry' && jobs.ttlMsOf(job) > 0 ? job.offset : []))
     const hasExpired = (batch: Uint8Array) => isExpired(batch, this.#context.delivery.nowMs)
     this.#parts.reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) => {
       if (error) return reply(error)

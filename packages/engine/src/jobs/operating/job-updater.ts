@@ -47,7 +47,7 @@ import { checkCheckpointSize, checkpointBatch, RESULT_TTL_MS } from '../job-resu
 import { fateOf } from '../maintenance/job-fate.js'
 import type { JobSweepParts } from '../maintenance/job-sweeper.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
-import { checkChangesJob, checkCompletesJob } from './job-access.js'
+import { checkChangesJob, checkCompletesJob, checkUpdatesStartedJob } from './job-access.js'
 import type { JobAddress } from './job-address.js'
 import { findJob } from './job-address.js'
 import type { ChangedJobs } from './job-filter.js'
@@ -105,17 +105,22 @@ export class JobUpdater {
 
   /** @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
   update(principal: Principal, address: JobAddress, update: JobUpdate, reply: Reply<ChangedJobs | GomqError>): void {
-    const { jobs } = this.#context
+    const { jobs, state } = this.#context
     const { waits } = this.#parts
     const { key, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, 'update')
     if (update.checkpoint) refuse('only the worker that runs a job can save its checkpoint; send the receipt')
     this.#check(kind, update)
     if (update.value !== null) principal.publishes(kind.topic)
+    const store = (batch: Uint8Array | undefined, end: End) => {
+      // The job may suspend while the update waits.
+      if (jobs.hasSuspended(key)) checkUpdatesStartedJob(principal, kind, state.groups.get(kind.group))
+      this.#store(key, update, batch, reply, end)
+    }
     this.#inOrder(key, kind, true, reply, (end) =>
       waits.whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () =>
         this.#withBatch(principal, key, update, end, (batch) =>
-          this.#whenFree(key, kind.group, () => orFail(end, () => this.#store(key, update, batch, reply, end))),
+          this.#whenFree(key, kind.group, () => orFail(end, () => store(batch, end))),
         ),
       ),
     )

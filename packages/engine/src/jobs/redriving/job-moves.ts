@@ -120,7 +120,7 @@ export class JobMoves {
     const found = isSource || principal.mayManage([group]) ? jobs.withId(originalId) : undefined
     const isThere = found?.kind.group === group && !state.jobs.isOfDeletedQueue(found) && !state.isErased(found)
     const original = isThere && found.state !== 'cancelled' ? found : undefined
-    const mayHaveExpired = original?.state === 'dead' && original.kind.ttlMs > 0
+    const mayHaveExpired = original?.state === 'dead' && state.jobs.ttlMsOf(original) > 0
     const usesOriginal = original !== undefined && !mayHaveExpired && !state.jobs.updates.sources.has(job.offset)
     return { job, original, usesOriginal, topic, record: { ...record, headers }, timestampMs: delivery.nowMs }
   }

@@ -83,10 +83,11 @@ export class JobReasons {
     return run && workerText(run.worker, partsOfProcess(run.process))
   }
 
-  /** The id of the job in work that has the same `unique` name. */
-  #namesakeOf({ key, name, kind }: JobRow): string | undefined {
+  /** The id of the job that has the same `unique` name, and is in work or keeps the name. */
+  #namesakeOf(job: JobRow): string | undefined {
+    const { key, name, kind } = job
     const { jobs } = this.#context
     const runs = (each: Job) => each.key !== key && this.#messages.holderOf(each.offset).isInWork
-    return jobs.idOf(jobs.withName(kind.group, name!, runs).find(runs)?.key ?? -1)
+    return jobs.idOf(jobs.exclusive.holderOfName(job) ?? jobs.withName(kind.group, name!, runs).find(runs)?.key ?? -1)
   }
 }

@@ -22,7 +22,7 @@ const REASONS = [
   'returned',
   /** Like `returned`, for a message that gets a dead letter if it expires. */
   'requeued',
-  /** It was dead, or is a job that its group had passed, and begins with its first attempt. */
+  /** It was dead, or its job was suspended or passed over. It begins with its first attempt. */
   'redriven',
   /** It has no attempt left, and its dead letter is not written yet. */
   'dying',

@@ -12,6 +12,7 @@ import { FLOW_ENDED_TYPE, type FlowEndedRecord } from './ending-jobs.js'
 import { type JobAttributes, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
 import { JOB_CHECKPOINT_TYPE, type JobCheckpointRecord } from './job-checkpoints.js'
 import { JOBS_OUTPUT_FORMAT, type JobsOutputRecord } from './job-outputs.js'
+import { EXCLUSIVE_JOBS_LEVEL, type LastSuspension } from './job-suspensions.js'
 import type { JobUpdatedRecord } from './job-updates.js'
 import { JOB_UPDATES_TYPE } from './job-updates.js'
 import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
@@ -92,7 +93,13 @@ export type JobRecord =
   | { readonly kind: 'jobsLogged'; readonly lines: readonly KeptLocation[] }
   | JobUpdatedRecord
   /** The job has these children in place of its earlier ones. Its step follows in the same batch. */
-  | { readonly kind: 'jobSuspended'; readonly key: number; readonly wait: JobWait }
+  | {
+      readonly kind: 'jobSuspended'
+      readonly key: number
+      readonly wait: JobWait
+      /** @internal */
+      readonly last?: LastSuspension | undefined
+    }
   | JobCheckpointRecord
   | JobsOutputRecord
   | FlowEndedRecord
@@ -248,12 +255,21 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobSuspended: {
     type: 89,
     level: SUSPENSIONS_LEVEL,
-    toBody: ({ key, wait }) => [key, wait.after, wait.onChildFailure ?? null, wait.borrowed ?? null, wait.suspendedAt],
-    fromBody: ([key, after, rule, borrowed, suspendedAt]) => ({
-      kind: 'jobSuspended',
-      key,
-      wait: { after, dueMs: 0, onChildFailure: rule ?? undefined, borrowed: borrowed ?? undefined, suspendedAt },
-    }),
+    levelOf: ({ last }) => (last?.exclusion ? EXCLUSIVE_JOBS_LEVEL : SUSPENSIONS_LEVEL),
+    toBody: ({ key, wait, last }) => [
+      ...[key, wait.after, wait.onChildFailure ?? null, wait.borrowed ?? null, wait.suspendedAt],
+      ...(last ? [last.resumesAt ?? null] : []),
+      ...(last?.exclusion ? [last.exclusion.keyHash ?? null] : []),
+    ],
+    fromBody: ([key, after, rule, borrowed, suspendedAt, resumesAt, keyHash]) => {
+      const exclusion = keyHash === undefined ? undefined : { since: suspendedAt, keyHash: keyHash ?? undefined }
+      return {
+        kind: 'jobSuspended',
+        key,
+        wait: { after, dueMs: 0, onChildFailure: rule ?? undefined, borrowed: borrowed ?? undefined, suspendedAt },
+        last: resumesAt === undefined ? undefined : { resumesAt: resumesAt ?? undefined, exclusion },
+      }
+    },
   },
   jobCheckpoint: {
     type: JOB_CHECKPOINT_TYPE,

@@ -22,7 +22,14 @@ const UPDATES = { edit: 'same', requeue: 'waiting' } as const
  */
 const STEPS: { readonly [S in JobState]: { readonly [E in JobEvent['type']]?: Next } } = {
   /** Waits for its children. */
-  blocked: { unblock: 'waiting', edit: 'same', requeue: 'blocked', finish: 'done', cancel: 'cancelled' },
+  blocked: {
+    unblock: 'waiting',
+    resume: 'queued',
+    edit: 'same',
+    requeue: 'blocked',
+    finish: 'done',
+    cancel: 'cancelled',
+  },
   /** Waits for its time. One that a worker has postponed may be handed out before it is seen to be due. */
   delayed: { publish: 'queued', ...IN_GROUP, ...UPDATES },
   /** Waits for a worker, or in one that has fetched it. A quick handler reports only its end. */
@@ -55,8 +62,10 @@ export type JobEvent =
       readonly dueMs: number
       readonly childLetterOffset?: number | undefined
     }
-  /** Its handler lets it wait for children. Like a requeued job, it waits under its key and is published again. */
+  /** Its handler lets it wait for children. Like a requeued job, it waits under its key. */
   | { readonly type: 'suspend'; readonly wait: JobWait }
+  /** In place of `unblock` and `publish`, for a suspended job that goes on with the message that it had. */
+  | { readonly type: 'resume'; readonly offset: number }
   /** Its handler writes lines, which are kept beside the row. */
   | { readonly type: 'log'; readonly attempt: number; readonly lines: readonly string[] }
   /** It gets another value, or while dead or retrying another priority. It keeps its place and its attempts. */
@@ -118,6 +127,7 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
     }
     case 'suspend':
       return afterStep({ ...row, wait: event.wait }, { stage: 'blocked', offset: row.key, atMs, attempt: 0, detail })
+    case 'resume':
     case 'publish':
       return afterStep(row, { stage: 'queued', offset: event.offset, atMs, attempt: 0, detail: row.detail })
     case 'edit':

@@ -39,6 +39,7 @@ import {
 import { JobRows } from './job-rows.js'
 import { isLasting, type JobRules, jobRulesOf } from './job-rules.js'
 import { JobRuns } from './job-runs.js'
+import { JOB_SUSPENSIONS_KIND, JobSuspensions, type LastSuspension, readSuspension } from './job-suspensions.js'
 import type { JobUpdatedRecord } from './job-updates.js'
 import { JOB_UPDATES_TYPE, JobUpdates, readUpdated } from './job-updates.js'
 import { ENDED_JOB_BYTES, extraBytesOfJob, JobUsage } from './job-usage.js'
@@ -140,6 +141,12 @@ export class Jobs implements Feature {
     { kind: 84, level: QUEUE_CALLS_LEVEL, ...this.#waitPart('onChildFailure', (rows) => rows.text() as StoppingRule) },
     { kind: 223, isSkippable: true, ...this.#waitPart('borrowed', (rows) => rows.numbers()) },
     { kind: 89, level: SUSPENSIONS_LEVEL, ...this.#waitPart('suspendedAt', (rows) => rows.number()) },
+    {
+      kind: JOB_SUSPENSIONS_KIND,
+      isSkippable: true,
+      entries: () => this.suspensions.rows(),
+      restore: (rows) => this.#setSuspension(...readSuspension(rows)),
+    },
     this.ending.snapshot,
     {
       kind: JOB_CHECKPOINT_TYPE,
@@ -173,6 +180,8 @@ export class Jobs implements Feature {
   readonly checkpoints: JobCheckpoints = new JobCheckpoints(this.#results)
   /** @unstable */
   readonly outputs: JobOutputs = new JobOutputs()
+  /** @internal */
+  readonly suspensions: JobSuspensions = new JobSuspensions()
   /** @unstable */
   readonly kinds: JobKinds = new JobKinds()
   readonly #onCancelled: (group: string, offset: number) => void
@@ -273,6 +282,16 @@ export class Jobs implements Feature {
     return this.#names.has(this.keyAt(offset)) ? this.ofMessage(group, offset)?.name : undefined
   }
 
+  /** @internal Whether a handler has ever suspended the job. A snapshot of 0.10.0 says so only of parents. */
+  hasSuspended(key: number): boolean {
+    return this.suspensions.has(key) || this.#waits.get(key)?.suspendedAt !== undefined
+  }
+
+  /** @internal The time within which the job must start; 0: there is none. A job that has suspended has started. */
+  ttlMsOf({ key, kind }: Pick<Job, 'key' | 'kind'>): number {
+    return kind.ttlMs > 0 && this.hasSuspended(key) ? 0 : kind.ttlMs
+  }
+
   idOf(key: number): string | undefined {
     const row = this.rows.rowOfKey(key)
     return row === NO_ROW ? undefined : this.rows.idAt(row)
@@ -312,7 +331,7 @@ export class Jobs implements Feature {
       for (const [key, , at] of record.failures) this.#pin(this.#failures, key, [at])
     else if (record.kind === 'jobsLogged') for (const [key, , at] of record.lines) this.#pin(this.#lines, key, [at])
     else if (record.kind === 'jobUpdated') this.#resize(record.key, () => this.#update(record))
-    else if (record.kind === 'jobSuspended') this.#setWait(record.key, record.wait)
+    else if (record.kind === 'jobSuspended') this.#suspend(record.key, record.wait, record.last ?? {})
     else if (record.kind === 'jobCheckpoint') this.#setCheckpoint(record.key, record.at)
     else if (record.kind === 'jobsOutput') for (const step of record.steps) this.#changeOutput(partOfStep(step))
     else if (record.kind === 'flowEnded') this.ending.apply(record)
@@ -404,6 +423,8 @@ export class Jobs implements Feature {
     this.#leave(row, key)
     this.#enter(row, key, step)
     this.ending.handleChanged(key, step.stage)
+    // A dead job that is retried does not take them back: two jobs that keep one key could wait for each other.
+    if (isJobEnd(step.stage) && this.suspensions.exclusions.has(key)) this.#setSuspension(key, {})
   }
 
   #update(record: JobUpdatedRecord): void {
@@ -415,8 +436,13 @@ export class Jobs implements Feature {
     this.updates.set(key, record)
   }
 
-  #setWait(key: number, wait: JobWait): void {
+  #suspend(key: number, wait: JobWait, last: LastSuspension): void {
     this.#resize(key, () => (wait.after.length > 0 ? this.#waits.set(key, wait) : this.#waits.delete(key)))
+    this.#setSuspension(key, last)
+  }
+
+  #setSuspension(key: number, last: LastSuspension): void {
+    this.#resize(key, () => this.suspensions.set(key, last))
   }
 
   #setCheckpoint(key: number, at: number | null): void {
@@ -451,6 +477,7 @@ export class Jobs implements Feature {
     this.updates.forget(key)
     this.checkpoints.set(key, null)
     this.outputs.forget(key)
+    this.suspensions.forget(key)
     this.runs.forget(key)
     this.ending.handleChanged(key, undefined)
     this.messageKeys.forget(key)
@@ -509,6 +536,7 @@ export class Jobs implements Feature {
     return (
       extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0) +
       this.outputs.memoryBytesOf(key) +
+      this.suspensions.bytesOf(key) +
       more
     )
   }

@@ -14,18 +14,27 @@ const PAUSE: Report = ['returned', { delayMs: 100, pauses: 'group' }]
 const HAND_OVER: Report = ['returned', { reason: 'the worker is closing' }]
 const DONE: Report = ['done']
 
+/** Only these jobs pause. */
+const pausing =
+  (...bad: number[]) =>
+  (job: number) =>
+    bad.includes(job) ? PAUSE : DONE
+/** Writes a run of one job as `1x11`. */
+const short = (starts: string) =>
+  starts.replace(/(.)\1*/g, (run, job) => `${job}${run.length > 1 ? `x${run.length}` : ''} `).trim()
+
 /** A queue with the jobs 1, 2, ... Each start has a new worker with one slot. */
 function queueWith(settings: GroupSettingsPart, ...jobs: JobTraits[]) {
   const bench = new QueueBench()
   let id = 100
   bench.add(...jobs.map((traits, i) => queueJob(i + 1, {}, traits)))
-  const start = (report: Report, kinds?: string[], begins = true) => {
+  const start = (report: Report | ((job: number) => Report), kinds?: string[], begins = true) => {
     const join = { settings: { maxAttempts: 99, ...settings }, consumer: 'worker', messages: 1 } as const
     bench.work(++id, { ...join, ...(kinds && { kinds }) }, QUEUE)
     bench.pass(10)
     const handed = bench.takeHanded(id)
     if (handed.length > 0 && begins) bench.sendBegin(id, handed, 'stored')
-    if (handed.length > 0) bench.settle(id, handed, ...report)
+    if (handed.length > 0) bench.settle(id, handed, ...(Array.isArray(report) ? report : report(numberOf(handed[0]!))))
     bench.leave(id)
     bench.pass(300)
     return handed.map(numberOf).join() || '-'
@@ -80,6 +89,50 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
     run(1, DONE)
     bench.add(queueJob(2, { ttlMs: 6_000 }), queueJob(3))
     expect(run(12, PAUSE)).toBe(`${'2'.repeat(11)}3`)
+  })
+
+  test('in an outage each later job gets a try in turn, and the order stays', () => {
+    const { run } = queueWith(settings, {}, {}, {})
+    expect(short(run(38, PAUSE))).toBe('1x11 2 1x10 3 1x10 2 1x4')
+    expect(run(3, DONE)).toBe('123')
+  })
+
+  test('an outage moves only the job whose try has met its end', () => {
+    const { run } = queueWith(settings, {}, {}, {}, {})
+    run(22, PAUSE)
+    expect(run(4, DONE)).toBe('3124')
+  })
+
+  test('so does an outage that has only one gap', () => {
+    const { run } = queueWith(settings, {}, {}, {}, {})
+    expect(short(run(11, PAUSE) + run(1, DONE) + run(6, PAUSE))).toBe('1x11 2 1x2 3 1x3')
+    expect(run(3, DONE)).toBe('134')
+  })
+
+  test('a job that alone keeps pausing goes to the back', () => {
+    expect(short(queueWith(settings, {}, {}, {}, {}).run(18, pausing(1)))).toBe('1x11 2 1x2 3 4 1x2')
+  })
+
+  test('several bad jobs do not stop the queue', () => {
+    const { run } = queueWith(settings, {}, {}, {}, {}, {}, {})
+    expect(run(50, pausing(1, 2, 5)).replace(/[125]/g, '')).toBe('346')
+  })
+
+  test('a job that has paused in an outage gets another try behind a bad job', () => {
+    const { run } = queueWith(settings, {}, {})
+    expect(short(run(12, PAUSE) + run(12, pausing(1)))).toBe('1x11 2 1x10 2 1')
+  })
+
+  test('the try goes to a job with another key', () => {
+    const { bench, run } = queueWith(settings)
+    bench.add(queueJob(1, { keys: ['a'] }), queueJob(2, { keys: ['a'] }), queueJob(3))
+    expect(short(run(13, PAUSE))).toBe('1x11 3 1')
+  })
+
+  test('a job that a worker only fetches has not had its try', () => {
+    const { run } = queueWith(settings, {}, {})
+    run(11, PAUSE)
+    expect(run(2, ['returned'], undefined, false) + run(2, PAUSE)).toBe('2221')
   })
 
   test('a failure ends a row of pauses', () => {

@@ -1,7 +1,11 @@
+import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { NewJob } from '../../../src/testing/calls.js'
 import { EngineQueue, type Limits } from '../../queue-model/engine-queue.js'
 import { programOf } from '../../queue-model/steps.js'
+import type { Handed } from '../../support/group-bench.js'
+import { idOf } from '../../support/job-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 function queueWith(job: NewJob, limits: Limits = {}): EngineQueue {
   const keep = { done: { count: 1, ms: 1_000 }, dead: { count: 1, ms: 1_000 } }
@@ -11,12 +15,35 @@ function queueWith(job: NewJob, limits: Limits = {}): EngineQueue {
 }
 
 /** Starts the next job, and lets it wait for new children. */
-function suspendNext(queue: EngineQueue, ids: readonly number[]): void {
+function suspendNext(
+  queue: EngineQueue,
+  ids: readonly number[],
+  child: Partial<NewJob> = {},
+  exclusive?: boolean,
+): void {
   queue.startWorker()
   queue.rest()
-  const children = ids.map((id) => ({ id }))
-  queue.suspend(queue.begin()!.id, { children, after: ids, onChildFailure: undefined, checkpoint: 'c' })
+  const children = ids.map((id) => ({ id, ...child }))
+  queue.suspend(queue.begin()!.id, { children, after: ids, onChildFailure: undefined, checkpoint: 'c', exclusive })
 }
+
+/** Runs jobs one by one, until none may start. @returns their ids */
+function runAll(queue: EngineQueue): number[] {
+  const ids: number[] = []
+  for (;;) {
+    queue.rest()
+    queue.startWorker()
+    queue.rest()
+    const job = queue.begin()
+    if (job === undefined) break
+    ids.push(job.id)
+    queue.settle(job.id, { is: 'done', result: null })
+  }
+  queue.stopIdleWorker()
+  return ids
+}
+
+const LATER = { delayMs: 3_600_000 }
 
 test('a job that suspends again and again takes no more memory, and pins no more', () => {
   const queue = queueWith({ id: 1 })
@@ -47,4 +74,99 @@ test('a job with the dedupeId of a suspended job does not replace it', () => {
   suspendNext(queue, [2])
   queue.add([{ id: 3, dedupeId: 'a', replace: true, delayMs: 10 }])
   expect(queue.status(1).state).toBe('blocked')
+})
+
+test.for([true, false])(
+  'jobs that have waited take their old places, whichever is freed first; crash: %s',
+  (crashes) => {
+    const queue = queueWith({ id: 1 })
+    queue.add([{ id: 2 }, { id: 3 }])
+    suspendNext(queue, [4], LATER)
+    suspendNext(queue, [5], LATER)
+    for (const child of [5, 4]) queue.complete(child, null)
+    queue.rest()
+    if (crashes) queue.crash()
+    expect(runAll(queue)).toEqual([1, 2, 3])
+  },
+)
+
+test('a job goes to the back if its children have finished before it suspends', () => {
+  const queue = queueWith({ id: 1 })
+  queue.add([{ id: 2 }, { id: 3, ...LATER }])
+  queue.startWorker()
+  queue.rest()
+  queue.begin()
+  queue.complete(3, null)
+  queue.suspend(1, { children: [], after: [3], onChildFailure: undefined, checkpoint: 'c' })
+  expect(runAll(queue)).toEqual([2, 1])
+})
+
+test.for([[[]], [[2]]])('a job that has suspended for %j outlives its ttlMs, and can be retried', ([children]) => {
+  const queue = queueWith({ id: 1, ttlMs: 1_000 })
+  suspendNext(queue, children!, LATER)
+  for (const child of children!) queue.complete(child, null)
+  queue.passTo(10_000)
+  queue.bench.snapshot()
+  queue.bench.clean()
+  queue.crash()
+  queue.startWorker()
+  queue.rest()
+  queue.settle(queue.begin()!.id, { is: 'dead', error: 'no' })
+  queue.change('retry', 1)
+  expect(runAll(queue)).toEqual([1])
+})
+
+test('a log gets feature level 11 only when a job keeps a key or a name', () => {
+  const queue = queueWith({ id: 1, key: 'a' })
+  queue.add([{ id: 2 }, { id: 3, unique: 'n' }])
+  const levels = [false, true, true].map((exclusive, i) => {
+    suspendNext(queue, [4 + i], LATER, exclusive)
+    return queue.bench.state.featureLevel
+  })
+  expect(levels).toEqual([10, 10, 11])
+})
+
+test.for([true, false])('a child with the kept key leaves the backlog of that key; crash: %s', (crashes) => {
+  const queue = queueWith({ id: 1, key: 'a' }, { backlogLimits: { groupQueueRangesMax: 1, groupCrowdedRanges: 1 } })
+  for (const id of [2, 3, 4, 5]) queue.add([{ id, key: 'a' }])
+  queue.startWorker()
+  queue.rest()
+  queue.begin()
+  expect(runAll(queue)).toEqual([])
+  expect(queue.bench.state.backlogs.of(QUEUE)?.table.size).toBe(1)
+  queue.suspend(1, { children: [], after: [5], onChildFailure: undefined, checkpoint: 'c', exclusive: true })
+  if (crashes) queue.crash()
+  expect(runAll(queue)).toEqual([5, 1, 2, 3, 4])
+})
+
+test('a dead job keeps its key no longer, not even after a retry', () => {
+  const queue = queueWith({ id: 1, key: 'a' })
+  queue.add([{ id: 2, key: 'a' }])
+  suspendNext(queue, [], {}, true)
+  queue.startWorker()
+  queue.rest()
+  queue.settle(queue.begin()!.id, { is: 'dead', error: 'no' })
+  queue.change('retry', 1)
+  queue.crash()
+  expect(runAll(queue)).toEqual([2, 1])
+})
+
+test('a worker of the run before a suspension cannot claim the job', () => {
+  const bench = new QueueBench()
+  bench.add(queueJob(1), queueJob(2, { delay: 3_600_000 }))
+  bench.work(11, { settings: {}, messages: 1 }, QUEUE)
+  bench.pass(10)
+  const [handed] = bench.takeHanded(11) as [Handed]
+  const terms = { after: [idOf(2)], borrowed: [], onChildFailure: null, checkpoint: null }
+  const suspensions = [{ ...terms, subscriptionId: 1, handout: handed.handout, offset: handed.offset }]
+  bench.packet(11, { type: PacketType.TRANSACT, requestId: bench.requestId(), acks: [], batches: [], suspensions })
+  bench.commitAll()
+  bench.complete(2)
+  bench.pass(100)
+  bench.crash()
+  bench.work(12, { settings: {}, member: 11, claims: [handed], messages: 0 }, QUEUE)
+  bench.pass(5_000)
+  bench.work(13, { settings: {}, messages: 1 }, QUEUE)
+  bench.pass(100)
+  expect(bench.takeHanded(13)).toMatchObject([{ offset: handed.offset, attempt: 1 }])
 })

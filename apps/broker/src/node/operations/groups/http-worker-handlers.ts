@@ -86,7 +86,10 @@ export function httpWorkerHandlers(
       const warning = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields`
       return progress === bytes ? answers : { ...answers, warning }
     },
-    suspendJob: async ({ receipt, after, duplicates, onChildFailure = 'run', checkpoint, sequence }, caller) => {
+    suspendJob: async (
+      { receipt, after, duplicates, onChildFailure = 'run', checkpoint, sequence, exclusive },
+      caller,
+    ) => {
       const spared = new Set(duplicates)
       const terms = {
         after: [...after],
@@ -94,11 +97,12 @@ export function httpWorkerHandlers(
         onChildFailure: onChildFailure === 'run' ? null : onChildFailure,
         checkpoint: checkpoint === undefined ? null : packValue(checkpoint, { name: 'checkpoint' }),
         written: sequence,
+        exclusive,
       }
-      await commandAnswer<undefined>(broker, ({ taking }, nowMs, then) =>
+      const warning = await commandAnswer<string | undefined>(broker, ({ taking }, nowMs, then) =>
         taking.suspend(workerOf(caller), receipt, terms, nowMs, then),
       )
-      return { isChanged: true }
+      return { isChanged: true, ...(warning !== undefined && { warning }) }
     },
 
     settleMessages: ({ items }, caller) => {

@@ -82,7 +82,7 @@ export function waitWords(
       'Start a worker. If one is running, it may be frozen; otherwise check its queue name, broker address and permissions.',
     ],
     key: ['another job with the same key', holder],
-    name: ['a running job with the same unique name', holder],
+    name: ['another job with the same unique name', holder],
     window: [
       'fewer unfinished jobs',
       `Too many jobs wait for a retry or a key. Fix the cause, then run them: ${jobs('run', 'retrying')}`,

@@ -407,3 +407,34 @@ test('only a worker suspends or completes a job, and it waits only for children 
   expect(await send('POST', '/v1/jobs/suspend', { receipt, after: [id] }, worker)).toEqual({ isChanged: true })
   expect(await send('PUT', '/v1/jobs/complete', { id }, worker)).toEqual({ isChanged: true })
 })
+
+test.for([true, false])('a producer cannot update its job once it has suspended; for a child: %s', async (waits) => {
+  const { send, add } = await scene()
+  const after = waits ? [await add({ delayMs: '1h' })] : []
+  const [password, all] = ['a long password', ['#']]
+  await send('POST', '/v1/users', { name: 'root', password, publish: all, subscribe: all, administer: all })
+  const [root, producer] = ['root', 'producer'].map((name) => basic(name, password))
+  await send('POST', '/v1/users', { name: 'producer', password, publish: ['q'] }, root)
+  const { id } = await send('POST', '/v1/jobs', { queue: 'q', body: 1 }, producer)
+  const update = (user: typeof root) => send('PUT', '/v1/jobs/update', { id, body: 2 }, user)
+  expect(await update(producer)).toEqual({ isChanged: true })
+  const { items } = await send('POST', '/v1/groups/take', { queue: 'q' }, root)
+  await send('POST', '/v1/jobs/suspend', { receipt: (items as Item[])[0]!['receipt'], after }, root)
+  expect([await update(producer), await update(root)]).toMatchObject([{ code: 'NOT_AUTHORIZED' }, { isChanged: true }])
+})
+
+test('an HTTP worker keeps the key of its job, or is warned if it does not say', async () => {
+  const { send, read, add, take, settle } = await scene()
+  const [first, second] = [await add({ key: 'a' }), await add({ key: 'a' })]
+  const suspend = ({ receipt }: Item, more = {}) => send('POST', '/v1/jobs/suspend', { receipt, after: [], ...more })
+  const held = await take()
+  const child = await add({ key: 'a' })
+  expect(await suspend(held, { after: [child], exclusive: true })).toEqual({ isChanged: true })
+  await settle(await take(), 'done')
+  expect(await read(`/v1/jobs?id=${child}`)).toMatchObject({ state: 'done' })
+  expect(await suspend(await take())).toEqual({ isChanged: true })
+  expect(await read(`/v1/jobs?id=${second}`)).toMatchObject({ wait: { reason: 'key', heldBy: first } })
+  await settle(await take(), 'done')
+  expect(await read(`/v1/jobs?id=${first}`)).toMatchObject({ state: 'done' })
+  expect(await suspend(await take())).toMatchObject({ warning: expect.stringContaining('exclusive') })
+})

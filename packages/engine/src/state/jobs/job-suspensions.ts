@@ -1,0 +1,79 @@
+import { OffsetNumbers } from '../offset-numbers.js'
+import type { Row, StateRows } from '../state-rows.js'
+
+/** The kind of the snapshot's part with the last suspension of each job. */
+export const JOB_SUSPENSIONS_KIND = 243
+
+/** The lowest feature level at which a suspended job may keep its key and name. */
+export const EXCLUSIVE_JOBS_LEVEL = 11
+
+/** Memory for the {@link Exclusion} of a job, with the leader's locks. */
+const EXCLUSION_BYTES = 500
+
+/** Stands for a missing number in the table and in its rows. */
+const NONE = -1
+
+/** Says that a job keeps its key and its `unique` name until it ends. */
+export interface Exclusion {
+  /** The end of the log at the suspension. Of several jobs that keep one key, the latest decides who may use it. */
+  readonly since: number
+  /** Only messages have keys. A hash needs no read after a restart, and no erasure. Undefined: the job has no key. */
+  readonly keyHash: number | undefined
+}
+
+/** What a suspension leaves besides the job's children. Release 0.10.0 stores neither field. */
+export interface LastSuspension {
+  /** The offset of the message with which the job goes on. Undefined: it gets a new one, at the back of its queue. */
+  readonly resumesAt?: number | undefined
+  readonly exclusion?: Exclusion | undefined
+}
+
+/** The jobs that have ever suspended. Committed state. */
+export class JobSuspensions {
+  /** By key, for open jobs. */
+  readonly exclusions: Map<number, Exclusion> = new Map()
+  readonly #resumesAt = new OffsetNumbers()
+
+  has(key: number): boolean {
+    return this.#resumesAt.has(key)
+  }
+
+  /** See {@link LastSuspension.resumesAt}. */
+  resumesAt(key: number): number | undefined {
+    return optional(this.#resumesAt.get(key) ?? NONE)
+  }
+
+  bytesOf(key: number): number {
+    return this.exclusions.has(key) ? EXCLUSION_BYTES : 0
+  }
+
+  set(key: number, { resumesAt = NONE, exclusion }: LastSuspension): void {
+    this.#resumesAt.set(key, resumesAt)
+    if (exclusion === undefined) this.exclusions.delete(key)
+    else this.exclusions.set(key, exclusion)
+  }
+
+  forget(key: number): void {
+    if (this.#resumesAt.size > 0 && this.#resumesAt.delete(key)) this.exclusions.delete(key)
+  }
+
+  *rows(): Generator<Row> {
+    for (const [key, resumesAt] of this.#resumesAt) {
+      const { since = NONE, keyHash = NONE } = this.exclusions.get(key) ?? {}
+      yield [key, resumesAt, since, keyHash]
+    }
+  }
+}
+
+/** Reads the next of {@link JobSuspensions.rows}. */
+export function readSuspension(rows: StateRows): [key: number, last: LastSuspension] {
+  const key = rows.number()
+  const resumesAt = optional(rows.number())
+  const since = optional(rows.number())
+  const keyHash = optional(rows.number())
+  return [key, { resumesAt, exclusion: since === undefined ? undefined : { since, keyHash } }]
+}
+
+function optional(number: number): number | undefined {
+  return number === NONE ? undefined : number
+}
