@@ -96,7 +96,9 @@ export class KeyOrder {
 
   /** Adds a message that has left the backlog of its key. It must be passed to {@link admit}. */
   addFirst(key: string, offset: number): void {
-    this.#unparked.set(offset, this.#enqueue(key, offset)!)
+    const queue = this.#enqueue(key, offset)!
+    this.#unparked.set(offset, queue)
+    this.#firstOf(queue, [offset])
   }
 
   /** The keys with parked messages, each with their number and the first one. */
