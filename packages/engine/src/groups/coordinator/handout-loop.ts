@@ -95,11 +95,11 @@ export class HandoutLoop {
     if (this.#window.isFull || this.#limits.quotaAt(nowMs) < 1) return false
     // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
     if (messages.locks.isOrdered && (holders.inWork > 0 || this.#parts.group().waiting.size > 0)) return false
-    const lines = [offset, ...Array.from(messages.locks.keyLines(), ([first]) => first)]
-    if (lines.some((inLine) => messages.locks.keyHolderOf(offset, inLine) !== undefined)) return false
+    for (const [first] of [[offset], ...messages.locks.keyLines()])
+      if (messages.locks.keyHolderOf(offset, first) !== undefined || messages.locks.otherJobOf(first)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
     const need = { topic, kind: messages.jobs.kindAt(offset), suspectLimit: messages.suspects.limitOf(offset) }
-    return !messages.locks.otherJobOf(offset) && memberChoice.nextFor(need, nowMs) !== undefined
+    return memberChoice.nextFor(need, nowMs) !== undefined
   }
 }
