@@ -15,6 +15,7 @@ import {
   checkJob,
   HookedPublish,
   jobRequest,
+  lastSuspensionOf,
   memberOf,
   NAME_RULE,
   PublishEncoder,
@@ -107,6 +108,9 @@ const CALLS_PER_CLEANING = 100
 /** The most groups for which the calls are counted. It bounds the memory. */
 const GROUPS_COUNTED_MAX = 10_000
 
+/** The longest `step` of `once`. Its note must fit into an entry of an index. */
+const STEP_LENGTH_MAX = 200
+
 const JOB_ADDRESSES =
   '{ group, id } of a job, as add returns them, { queue, id }, { queue, unique } or { group, unique }'
 
@@ -118,6 +122,7 @@ export class Outbox {
   readonly #notifies: boolean
   readonly #onceKeepMs: number
   readonly #onceCalls = new Map<string, number>()
+  #hasWarnedOfStep = false
 
   /** The same as {@link createOutbox}. */
   constructor(options: OutboxOptions = {}) {
@@ -231,12 +236,13 @@ export class Outbox {
    * If another transaction has noted it and is still open, waits for its end.
    *
    * @param options  `group` is needed for a message that is not from a group, and in a group's handler that runs in a
-   *   thread. A job of a queue never needs it
+   *   thread. A job of a queue never needs it. `step` names one of several writes of a job, as before and after a
+   *   suspension, in 1 to 200 characters. Each step has its own note
    */
   async once(
     transaction: Database,
     message: Pick<Message, 'headers' | 'offset' | 'timestamp'>,
-    options: { readonly group?: string | undefined } = {},
+    options: { readonly group?: string | undefined; readonly step?: string | undefined } = {},
   ): Promise<boolean> {
     const run = runnerInside(transaction)
     if (!(message?.offset >= 0))
@@ -246,10 +252,24 @@ export class Outbox {
     const group: unknown = options.group ?? (isOfQueue(String(topic)) ? laneOf(topic) : memberOf(source, 'group'))
     if (typeof group !== 'string')
       throw new GomqError('INVALID_ARGUMENT', 'the message does not tell its group; pass { group } as third argument')
+    warnOfOthers(options, ['group', 'step'])
+    const { step } = options
+    if (step !== undefined && (typeof step !== 'string' || step === '' || step.length > STEP_LENGTH_MAX))
+      throw new GomqError('INVALID_ARGUMENT', `step must be text of 1 to ${STEP_LENGTH_MAX} characters, such as 'paid'`)
     const { handled } = this.#tables
-    const identities = identitiesOf(message)
-    const noted = await run(sql`insert into ${handled} (consumer, message)
-      select ${group}, unnest(${textsOf(identities)}) on conflict do nothing returning consumer`)
+    // JSON escapes what PostgreSQL's text cannot hold.
+    const identities = identitiesOf(message).map((id) =>
+      step === undefined ? id : `step ${JSON.stringify(step)} ${id}`,
+    )
+    // A further note tells a retry from the first call after a suspension.
+    const suspension = step === undefined ? lastSuspensionOf(source) : undefined
+    const resumed = suspension === undefined ? [] : [`after ${suspension} ${identities[0]}`]
+    const noted = await run<{ message: string }>(sql`insert into ${handled} (consumer, message)
+      select ${group}, unnest(${textsOf([...identities, ...resumed])}) on conflict do nothing returning message`)
+    const isResumed = noted.some((row) => row.message === resumed[0])
+    const isFirst = noted.length - Number(isResumed) === identities.length
+    // An earlier release leaves that note out, so a later attempt proves nothing.
+    if (!isFirst && isResumed && source.attempt === 1) this.#warnOfEarlierStep()
     const calls = this.#onceCalls.get(group) ?? 0
     if (this.#onceCalls.size >= GROUPS_COUNTED_MAX) this.#onceCalls.clear()
     this.#onceCalls.set(group, (calls + 1) % CALLS_PER_CLEANING)
@@ -257,7 +277,7 @@ export class Outbox {
       await run(sql`delete from ${handled} where ctid = any(array(select ctid from ${handled}
         where consumer = ${group} and handled_at < now() - ${this.#onceKeepMs}::float8 * interval '1 millisecond'
         order by handled_at limit ${CALLS_PER_CLEANING * 10}::int for update skip locked))`)
-    return noted.length === identities.length
+    return isFirst
   }
 
   /** Starts to move committed rows to the broker. Any number of processes may run a relay; one works at a time. */
@@ -323,6 +343,15 @@ export class Outbox {
     const { waiting, age, refused } = row!
     if (waiting === undefined) throw unreadableRows()
     return { waiting: Number(waiting), oldestMs: Math.ceil(Number(age) * 1000), refused: Number(refused) }
+  }
+
+  #warnOfEarlierStep(): void {
+    if (this.#hasWarnedOfStep) return
+    this.#hasWarnedOfStep = true
+    process.emitWarning(
+      "outbox.once has returned false, because the job has used it before its suspension; name each step that has writes of its own: once(tx, job, { step: 'paid' })",
+      'GomqWarning',
+    )
   }
 
   async #send(run: Run, message: Outgoing, transactionId?: string): Promise<Sending> {

@@ -373,6 +373,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       clockMs: null,
       sinceClockMs: null,
       postponements: null,
+      suspensions: null,
     },
   ],
   [
@@ -394,6 +395,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       clockMs: null,
       sinceClockMs: null,
       postponements: null,
+      suspensions: null,
     },
   ],
   [
@@ -412,6 +414,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       clockMs: null,
       sinceClockMs: null,
       postponements: null,
+      suspensions: null,
     },
   ],
   ['join-worker', { ...rejoin, requestId: 37, consumer: 'worker' }],

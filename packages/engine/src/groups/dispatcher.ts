@@ -113,9 +113,9 @@ export class Dispatcher {
     for (const part of parts) {
       const held = part.ranges ? shifted(part.ranges, base) : offsets
       const handout = this.#memberSet.hold(member, held)
-      const postponements = postponementsOf(messages.jobs, held)
+      const history = historyOf(messages.jobs, held)
       const record = reportDelivery(messages.jobs, held, member, handout)
-      this.#send(member, { handout, attempt, ...part, afterCrash, interruptions, topics, postponements }, record)
+      this.#send(member, { handout, attempt, ...part, afterCrash, interruptions, topics, ...history }, record)
     }
     return count
   }
@@ -129,10 +129,10 @@ export class Dispatcher {
         const offsets = shifted(ranges, baseOffsetOf(batch))
         const own = longTopicsOf(jobs, offsets, topic)
         const topics = own && columnOf(own)
-        const postponements = postponementsOf(jobs, offsets)
+        const history = historyOf(jobs, offsets)
         const { header, payload } = partOfBatch(batch, ranges)
         const record = reportDelivery(jobs, offsets, member, handout)
-        this.#send(member, { handout, attempt: 1, header, ranges, payload, topics, turns, postponements }, record)
+        this.#send(member, { handout, attempt: 1, header, ranges, payload, topics, turns, ...history }, record)
       }
     }
   }
@@ -192,14 +192,19 @@ function longTopicsOf(jobs: JobsOfGroup, offsets: readonly number[], ofBatch: st
   return topics.some((topic) => topic !== ofBatch) ? topics : undefined
 }
 
-/** See `HandoutPacket.postponements`. */
-function postponementsOf(jobs: JobsOfGroup, offsets: readonly number[]): number[] | undefined {
-  if (!jobs.rules.ownsMessages) return undefined
-  const pairs: number[] = []
-  for (let i = 0; i < offsets.length; i += 2)
+/** What has happened to these jobs so far. */
+function historyOf(
+  jobs: JobsOfGroup,
+  offsets: readonly number[],
+): Pick<HandoutPacket, 'postponements' | 'suspensions'> {
+  let postponements: number[] | undefined
+  let suspensions: number[] | undefined
+  for (let i = 0; jobs.rules.ownsMessages && i < offsets.length; i += 2)
     for (let offset = offsets[i]!; offset < offsets[i + 1]!; offset++) {
       const count = jobs.postponementsAt(offset)
-      if (count > 0) pairs.push(offset, count)
+      if (count > 0) (postponements ??= []).push(offset, count)
+      const suspension = jobs.suspensionAt(offset)
+      if (suspension !== undefined) (suspensions ??= []).push(offset, suspension)
     }
-  return pairs.length > 0 ? pairs : undefined
+  return { postponements, suspensions }
 }

@@ -111,6 +111,8 @@ export interface JobsOfGroup {
   isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
   /** @internal How often handlers have postponed the job. */
   postponementsAt(offset: number): number
+  /** @internal A number that differs after each suspension of the job; undefined: it has not suspended. */
+  suspensionAt(offset: number): number | undefined
   /** @internal How often in a row its handlers have ended by pausing its queue or tenant. */
   pausesInRowAt(offset: number): number
   /** @internal Whether a worker has handed the job over, and no other has started it since. */

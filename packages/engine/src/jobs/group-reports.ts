@@ -87,6 +87,12 @@ export class GroupReports implements JobsOfGroup {
     return this.#runAt(offset)?.postponements ?? 0
   }
 
+  suspensionAt(offset: number): number | undefined {
+    const { stored } = this.#table
+    const key = stored.keyAt(offset)
+    return stored.hasSuspended(key) ? stored.updates.placeOf(key) : undefined
+  }
+
   pausesInRowAt(offset: number): number {
     return this.#runAt(offset)?.pausesInRow ?? 0
   }

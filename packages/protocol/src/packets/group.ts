@@ -248,6 +248,8 @@ export interface HandoutPacket {
   readonly sinceClockMs?: number | null | undefined
   /** Two numbers for each job of a queue that was postponed: its offset, and how often. Missing or null: none. */
   readonly postponements?: number[] | null | undefined
+  /** The same for each job that has suspended: its offset, and a number that differs after each suspension. */
+  readonly suspensions?: number[] | null | undefined
 }
 
 /**
@@ -530,6 +532,7 @@ export const HANDOUT: PacketTable<HandoutPacket> = {
     clockMs: addedLater(counter),
     sinceClockMs: addedLater(counter),
     postponements: addedLater(list(counter, 2 * BATCH_RECORDS_MAX)),
+    suspensions: addedLater(list(counter, 2 * BATCH_RECORDS_MAX)),
   },
 }
 

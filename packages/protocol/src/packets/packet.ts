@@ -282,11 +282,18 @@ export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutP
 
 /** Encodes the parts of a HANDOUT's frame before and after its payload, so that the payload need not be copied. */
 export function encodeAroundPayload(packet: HandoutPacket): readonly [head: Uint8Array, tail: Uint8Array] {
-  const head = encodeFrameHead(packet)
-  const later = toArray(packet, Number.POSITIVE_INFINITY).slice(2 + layouts[packet.type]!.names.indexOf('payload'))
+  const short = encodeFrameHead(packet)
+  const all = toArray(packet, Number.POSITIVE_INFINITY)
+  const later = all.slice(2 + layouts[packet.type]!.names.indexOf('payload'))
   // These elements continue the array of the head, so they lose their own tag.
   const tail = new Uint8Array(encodeMsgpack(later).subarray(1))
-  head[FRAME_LENGTH_BYTES]! += later.length
+  // From 16 elements on, the array has a tag of three bytes.
+  const head = all.length < 16 ? short : new Uint8Array(short.byteLength + 2)
+  if (head === short) head[FRAME_LENGTH_BYTES]! += later.length
+  else {
+    head.set(short, 2)
+    head.set([0xdc, 0, all.length], FRAME_LENGTH_BYTES)
+  }
   writeU32(head, 0, head.byteLength - FRAME_LENGTH_BYTES + packet.payload.byteLength + tail.byteLength)
   return [head, tail]
 }

@@ -14,6 +14,7 @@ import {
   readU32,
 } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
+import { encodeAroundPayload } from '../../src/packets/packet.js'
 import { plainBatch } from '../arbitraries.js'
 import { samplePackets } from '../sample-packets.js'
 
@@ -67,6 +68,26 @@ describe('packets', () => {
       expect(decodePacket(Uint8Array.from(frame.subarray(4)))).toEqual(packet)
     }
   })
+
+  test.each([{ postponements: [7, 1] }, { suspensions: [7, 900] }])(
+    'a HANDOUT with %o is framed around its payload',
+    (more) => {
+      const packet = {
+        type: PacketType.HANDOUT,
+        subscriptionId: 1,
+        handout: 2,
+        attempt: 1,
+        header: null,
+        ranges: null,
+        payload: Uint8Array.of(1, 2, 3),
+        ...more,
+      }
+      const [head, tail] = encodeAroundPayload(packet)
+      const frame = Buffer.concat([head, packet.payload, tail])
+      expect(readU32(frame, 0)).toBe(frame.byteLength - 4)
+      expect(decodePacket(Uint8Array.from(frame.subarray(4)))).toMatchObject(packet)
+    },
+  )
 
   test('the payload of a decoded packet is a view on the frame', () => {
     const frame = encodeFrame({ type: PacketType.PUBLISH, requestId: 1, batch: plainBatch(1) }).subarray(4)

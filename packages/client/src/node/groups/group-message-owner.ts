@@ -19,6 +19,8 @@ export interface GroupTraits {
   readonly interruptions?: number | undefined
   /** @internal How often the job was postponed; undefined: never. */
   readonly postponements?: number | undefined
+  /** @internal A number that differs after each suspension of the job; undefined: it has not suspended. */
+  readonly suspension?: number | undefined
   /** Undefined: the group has no tenants. */
   readonly tenantsBy: TenantSettings['by'] | undefined
 }

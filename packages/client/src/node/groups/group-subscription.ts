@@ -129,7 +129,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         if (ms === Number.POSITIVE_INFINITY) held.deadlineMs = ms
         else held.deadlineMs = Math.max(held.deadlineMs, owner.nowMs() + (ms ?? this.settings!.ackTimeoutMs))
       },
-      traits: ({ offset, handout: { membership, interruptions, postponements } }) => {
+      traits: ({ offset, handout: { membership, interruptions, postponements, suspensions } }) => {
         const { canPostpone, canPause, canLog, settings } = membership
         const { maxAttempts, ackTimeoutMs, retry, tenants } = settings ?? {}
         return {
@@ -141,6 +141,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
           retry,
           interruptions,
           postponements: postponements?.get(offset),
+          suspension: suspensions?.get(offset),
           tenantsBy: tenants?.by,
         }
       },

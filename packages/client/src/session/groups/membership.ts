@@ -95,6 +95,8 @@ export interface Handout extends NumberedHandout {
   readonly interruptions?: number
   /** By offset, how often each job was postponed; undefined: none was. */
   readonly postponements?: ReadonlyMap<number, number> | undefined
+  /** By offset, see `HandoutPacket.suspensions`. */
+  readonly suspensions?: ReadonlyMap<number, number> | undefined
   readonly arrivedMs: number
   /** Whether the broker was nearly full when it sent the messages. */
   readonly isNearlyFull?: boolean
@@ -345,6 +347,7 @@ export class Membership {
       afterCrash: afterCrash ?? undefined,
       interruptions: interruptions ?? 0,
       postponements: packet.postponements ? mapOfPairs(packet.postponements) : undefined,
+      suspensions: packet.suspensions ? mapOfPairs(packet.suspensions) : undefined,
       arrivedMs: nowMs,
       isNearlyFull: isNearlyFull === true,
     }
