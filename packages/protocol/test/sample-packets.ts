@@ -521,6 +521,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       duplicates: null,
       knownJobs: null,
       unapplied: null,
+      warning: null,
       epoch: epoch(3),
       durability: 'synced',
     },
