@@ -6,7 +6,7 @@ import { archiveArgs, archivedMoment, restoreTo } from '../support/faults/restor
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
-/** Writes `before` until the moment of the restore, and then "b". Files are its signals, so that it runs in a thread too. */
+/** Writes `before` until the restore, and then "b". Files are its signals, so that it runs in a thread too. */
 const HANDLER = `
 import { existsSync, writeFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'

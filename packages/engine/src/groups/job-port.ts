@@ -1,3 +1,4 @@
+import { GomqError } from '@gomq/protocol'
 import type { JobHolder, JobResult, JobTraits, SuspensionTerms } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import type { AwaitedRecord } from '../log/awaited-record.js'
@@ -211,4 +212,12 @@ export interface QueuedOfTopic {
   readonly topic: string
   readonly count: number
   readonly first: number
+}
+
+/** The error for a worker over HTTP whose `sequence` is beyond the output of its job. @internal */
+export function outputLost(): GomqError {
+  return new GomqError(
+    'MESSAGE_REASSIGNED',
+    'the output of the job has fewer chunks than `sequence` says, as after a restore; stop the work, and the job runs again when its lease ends',
+  )
 }

@@ -150,7 +150,7 @@ export interface JoinPacket {
   /** The last handout that has arrived since a JOIN was last answered; 0: none. Later ones count against no quota. */
   readonly lastHandout?: number | null | undefined
   /**
-   * Two numbers for each job in `claims` or `done` that has written output: its offset, and the sequence behind its last
+   * Two numbers for each job in `claims` or `done` that has written: its offset, and the sequence behind its last
    * confirmed write. If the broker has less of that output, the member loses the job.
    */
   readonly written?: number[] | null | undefined

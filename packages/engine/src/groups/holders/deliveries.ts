@@ -1,4 +1,3 @@
-import { GomqError } from '@gomq/protocol'
 import type { JobHolder } from '@gomq/protocol/internal'
 
 /** These stand in for the key of a member, which is positive. */
@@ -12,12 +11,4 @@ export function deliveryTo({ key }: { readonly key: number | undefined }, handou
 /** The same for a worker over HTTP. @param number  that of the delivery in its receipts */
 export function httpDelivery(number: number): JobHolder {
   return { member: OVER_HTTP, handout: number }
-}
-
-/** The error for a worker over HTTP whose `sequence` is beyond the output of its job. */
-export function outputLost(): GomqError {
-  return new GomqError(
-    'MESSAGE_REASSIGNED',
-    'the output of the job has fewer chunks than `sequence` says, as after a restore; stop the work, and the job runs again when its lease ends',
-  )
 }

@@ -652,7 +652,7 @@ export class MessageStates {
   resume(offset: number): () => void {
     this.#retries.noteWait(offset, REDRIVEN)
     this.#port.handleProgress()
-    return () => void (this.finishIfCancelled(offset) || this.ready.addGivenBack(offset, offset + 1))
+    return () => this.ready.addGivenBack(offset, offset + 1)
   }
 
   /** Dead -> done. */

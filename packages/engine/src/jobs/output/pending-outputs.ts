@@ -70,10 +70,10 @@ export class PendingOutputs {
     return writer !== undefined && (writer.member !== member || writer.handout !== handout)
   }
 
-  /** Whether the job has chunks, and none since the log lost its end and went on at `lossEnd`. */
+  /** Whether its last attempt has written, and none since the log lost its end and went on at `lossEnd`. */
   mayLackChunks(key: number, lossEnd: number): boolean {
-    const last = this.#stored.outputs.of(key)?.last ?? -1
-    return last >= 0 && last < lossEnd && !this.#latest.has(key)
+    const { last = -1, writer } = this.#stored.outputs.of(key) ?? {}
+    return Boolean(writer?.sequence) && last >= 0 && last < lossEnd && !this.#latest.has(key)
   }
 
   /** Whether a worker has had more steps confirmed than the output has. @param written  its next sequence */

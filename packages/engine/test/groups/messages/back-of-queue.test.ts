@@ -123,6 +123,29 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
     expect(short(run(12, PAUSE) + run(12, pausing(1)))).toBe('1x11 2 1x10 2 1')
   })
 
+  test('a job that has had one pause since the last try keeps its place', () => {
+    const { run } = queueWith(settings, {}, {}, {}, {}, {})
+    run(15, pausing(1, 3))
+    expect(short(run(1, PAUSE) + run(12, pausing(1)))).toBe('1x8 4 1x2 3 5')
+  })
+
+  test('an outage costs no place because of an earlier one', () => {
+    const { bench, run } = queueWith(settings, {}, {}, {}, {})
+    run(22, PAUSE)
+    expect(run(2, DONE) + run(4, PAUSE)).toBe('312222')
+    bench.add(queueJob(5))
+    expect(run(3, DONE)).toBe('245')
+  })
+
+  test('a worker that fetches ahead gets one try, and then the jobs in their order', () => {
+    const { bench, run } = queueWith(settings, {})
+    bench.addMixed(2, [{}, {}, {}])
+    run(11, PAUSE)
+    bench.work(999, { settings: { maxAttempts: 99, ...settings }, consumer: 'worker', messages: 4 }, QUEUE)
+    bench.pass(10)
+    expect(bench.takeHanded(999).map(numberOf)).toEqual('inWorkMax' in settings ? [2] : [2, 1, 3, 4])
+  })
+
   test('the try goes to a job with another key', () => {
     const { bench, run } = queueWith(settings)
     bench.add(queueJob(1, { keys: ['a'] }), queueJob(2, { keys: ['a'] }), queueJob(3))

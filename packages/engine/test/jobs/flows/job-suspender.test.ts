@@ -5,7 +5,7 @@ import { EngineQueue, type Limits } from '../../queue-model/engine-queue.js'
 import { programOf } from '../../queue-model/steps.js'
 import type { Handed } from '../../support/group-bench.js'
 import { idOf } from '../../support/job-bench.js'
-import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 function queueWith(job: NewJob, limits: Limits = {}): EngineQueue {
   const keep = { done: { count: 1, ms: 1_000 }, dead: { count: 1, ms: 1_000 } }
@@ -169,4 +169,97 @@ test('a worker of the run before a suspension cannot claim the job', () => {
   bench.work(13, { settings: {}, messages: 1 }, QUEUE)
   bench.pass(100)
   expect(bench.takeHanded(13)).toMatchObject([{ offset: handed.offset, attempt: 1 }])
+})
+
+/** Starts the next job, which stays running. */
+function beginNext(queue: EngineQueue): ReturnType<EngineQueue['begin']> {
+  queue.rest()
+  queue.startWorker()
+  queue.rest()
+  return queue.begin()
+}
+
+test('a job that was delayed before its first run goes on with its checkpoint', () => {
+  const queue = queueWith({ id: 1, delayMs: 100 })
+  queue.passTo(1_000)
+  suspendNext(queue, [2], LATER)
+  queue.complete(2, null)
+  expect(beginNext(queue)).toMatchObject({ id: 1, checkpoint: 'c' })
+})
+
+test('a suspended job that gets a new time waits for it, and then goes to the back', () => {
+  const queue = queueWith({ id: 1 })
+  suspendNext(queue, [2], LATER)
+  queue.update(1, { delayMs: 5_000 })
+  queue.complete(2, null)
+  expect(runAll(queue)).toEqual([])
+  queue.add([{ id: 3 }])
+  queue.passTo(10_000)
+  expect(runAll(queue)).toEqual([3, 1])
+})
+
+test.for([undefined, true, false])('a later suspension with exclusive: %s keeps the key unless it is false', (again) => {
+  const queue = queueWith({ id: 1, key: 'a' })
+  queue.add([{ id: 2, key: 'a' }])
+  suspendNext(queue, [], {}, true)
+  queue.rest()
+  suspendNext(queue, [3], LATER, again)
+  const meanwhile = runAll(queue)
+  queue.complete(3, null)
+  expect([meanwhile, runAll(queue)]).toEqual(again === false ? [[2], [1]] : [[], [1, 2]])
+})
+
+test('a child that keeps the key of its parent holds up its sibling, also after a crash', () => {
+  const queue = queueWith({ id: 1, key: 'a' })
+  suspendNext(queue, [2, 3], { key: 'a' }, true)
+  suspendNext(queue, [4], LATER, true)
+  queue.bench.snapshot()
+  queue.crash()
+  expect(runAll(queue)).toEqual([])
+  queue.complete(4, null)
+  expect(runAll(queue)).toEqual([2, 3, 1])
+})
+
+test.for(['a', undefined])('only a child with the kept key empties its backlog; key of the child: %s', (key) => {
+  const queue = queueWith({ id: 1, key: 'a' }, { backlogLimits: { groupQueueRangesMax: 1, groupCrowdedRanges: 1 } })
+  const add = (...ids: number[]) => {
+    for (const id of ids) queue.add([{ id, key: 'a' }])
+  }
+  add(2, 3, 4)
+  beginNext(queue)
+  expect(runAll(queue)).toEqual([])
+  const children = [{ id: 5, ...(key && { key }) }]
+  queue.suspend(1, { children, after: [5], onChildFailure: undefined, checkpoint: 'c', exclusive: true })
+  add(6)
+  expect(beginNext(queue)?.id).toBe(5)
+  expect(runAll(queue)).toEqual([])
+  queue.crash()
+  queue.rest()
+  const left = [...(queue.bench.state.backlogs.of(QUEUE)?.table.values() ?? [])].map(({ count }) => count)
+  expect(left).toEqual(key ? [1] : [3])
+})
+
+test('a job that release 0.10.0 has suspended outlives its ttlMs too', () => {
+  const queue = queueWith({ id: 1, ttlMs: 1_000 })
+  suspendNext(queue, [2], LATER)
+  const { jobs } = queue.bench.state
+  jobs.suspensions.forget(jobs.keyOfId(idOf(1))!)
+  queue.complete(2, null)
+  queue.passTo(10_000)
+  expect(runAll(queue)).toEqual([1])
+})
+
+test('an HTTP worker keeps the key of its job, even if it asks before a new leader has read that key', () => {
+  const queue = queueWith({ id: 1, key: 'a' })
+  queue.add([{ id: 2, ...LATER }])
+  queue.receive()
+  const { bench } = queue
+  const terms = { after: [idOf(2)], borrowed: [], onChildFailure: null, checkpoint: null, exclusive: true }
+  const worker = { principal: OPERATOR, remote: 'taker' }
+  bench.crash()
+  const { receipt } = queue.receipts.get(1)![0]!
+  bench.command(({ taking }) => taking.suspend(worker, receipt, terms, bench.nowMs, () => {}))
+  queue.crash()
+  queue.add([{ id: 3, key: 'a' }])
+  expect([queue.status(1).state, runAll(queue)]).toEqual(['blocked', []])
 })

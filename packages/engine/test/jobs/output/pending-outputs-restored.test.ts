@@ -64,3 +64,18 @@ test('a job whose output is empty runs through a restore', () => {
   bench.settle(run.member, [run.handed])
   expect(bench.status(1)).toBe('done')
 })
+
+test('an attempt that begins after a restore keeps its job over a later crash, even if it writes nothing', () => {
+  const bench = new OutputBench()
+  const first = bench.start()
+  bench.write(first, 0, ['kept'])
+  bench.save(first, 'place')
+  bench.settle(first.member, [first.handed], 'returned')
+  bench.leave(first.member)
+  bench.restore(bench.logEnd, LOSS_END)
+  const run = bench.start()
+  bench.crash()
+  bench.rejoin(run)
+  bench.settle(run.member, [run.handed])
+  expect(bench.status(1)).toBe('done')
+})
