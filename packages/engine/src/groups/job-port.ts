@@ -181,7 +181,7 @@ export interface JobsOfGroup {
   handlePassed(ranges: readonly number[], level?: number): void
 }
 
-/** A job that has suspended, and keeps its key until it ends. @internal */
+/** A job that has suspended, and keeps its key and name until it ends. @internal */
 export interface KeyHolder {
   /** That of the job's row. */
   readonly key: number
@@ -199,6 +199,8 @@ export interface Admission {
   admit(offset: number): 'admitted' | 'parked' | 'yielding' | 'refused'
   /** For which other job a free message waits: one that has its `unique` name, or a redriven child. */
   otherJobOf(offset: number): 'name' | 'child' | undefined
+  /** @internal The suspended job for whose `unique` name the message is parked; undefined: there is none. */
+  nameHolderOf(offset: number): KeyHolder | undefined
   /** The message is in work, and was not admitted here. */
   start(offset: number): void
   /** The messages in [from, to) are not in work. They need not have been. */

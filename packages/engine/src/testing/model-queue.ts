@@ -235,10 +235,20 @@ export class ModelQueue implements QueueCalls {
     return last && !this.#withAncestors(row).includes(last) ? last : undefined
   }
 
+  /** A job that waits for a kept name lets the keeper's descendants use its key. So do the jobs behind it. */
+  #passesForKeeper(row: Row, other: Row): boolean {
+    if (!isWaiting(other)) return false
+    return this.rows.some((first) => {
+      const isAhead = first.key === row.key && isWaiting(first) && !this.#isBefore(other, first)
+      const keeper = isAhead ? this.#keeperOf(first, 'unique') : undefined
+      return keeper && this.#withAncestors(row).includes(keeper) && !this.#withAncestors(other).includes(keeper)
+    })
+  }
+
   #holdsUp(other: Row, row: Row): boolean {
     const hasKey = row.key !== undefined && other.key === row.key
     if (other.isRunning) return hasKey || (row.unique !== undefined && other.unique === row.unique)
-    if (this.#hasJustResumed(other)) return false
+    if (this.#hasJustResumed(other) || (hasKey && this.#passesForKeeper(row, other))) return false
     // A parent that waits for a retried child gives up its turn, because that child may be behind it.
     if (!hasKey || this.#keeperOf(other, 'key') || (other.dueMs <= this.now.ms && this.#waitsForChild(other)))
       return false

@@ -154,7 +154,7 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
       break
     default:
       if (gone === null && group.waitsForJob !== undefined) {
-        yield `group ${name}: waits for ${group.waitsForJob === 'name' ? 'a running job with its unique name' : 'a child that was redriven'}`
+        yield `group ${name}: waits for ${group.waitsForJob === 'name' ? 'another job with its unique name' : 'a child that was redriven'}`
         break
       }
       if (gone === null && group.waitsFor !== undefined) {

@@ -6,7 +6,7 @@ import type { Group } from '../../state/groups/groups.js'
 import { KeyBacklogs } from '../backlogs/key-backlogs.js'
 import type { Attempts } from '../failures/attempts.js'
 import type { TopicBatch } from '../group-reads.js'
-import type { Admission } from '../job-port.js'
+import type { Admission, KeyHolder } from '../job-port.js'
 import { KeyOrder } from './key-order.js'
 import { KeyReadAhead } from './key-read-ahead.js'
 import { hasKeys, keyAt, type MessageKey, orderNameOf } from './message-key.js'
@@ -83,7 +83,7 @@ export class MessageLocks {
     return filterRanges(positions, (position) => {
       const [offset, verdict] = [base + position, this.#admission.admit(base + position)]
       if (verdict === 'refused') onRefused(offset)
-      if (verdict === 'parked') this.leave(offset, offset + 1)
+      if (verdict === 'parked') this.#keepTurn(offset)
       if (verdict === 'yielding') this.forget(offset, offset + 1)
       return verdict === 'admitted'
     })
@@ -305,7 +305,7 @@ export class MessageLocks {
       const topic = needsTopic ? jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)) : ''
       return orderNameOf(settings, topic, key)
     }
-    const holderOf = (key: string) => jobs.holderOfKey(key)
+    const holderOf = (key: string) => this.#holderOf(key)
     const order = new KeyOrder({
       holderOf,
       nameAt: jobs.rules.ownsMessages ? (batch, index) => orderNameOf({}, '', keyAt(batch, index)) : nameAt,
@@ -334,6 +334,23 @@ export class MessageLocks {
     for (const [from, to] of pairsOf(finished)) unknown.finish(from, to)
     this.#keys = { order, backlogs, unknown }
     return [...steps, unknown.load(group, (offset) => attempts.waitOf(offset)?.reason === 'dying')]
+  }
+
+  /** For a message that its job's row has parked. It stays the first of its key. */
+  #keepTurn(offset: number): void {
+    this.leave(offset, offset + 1)
+    const key = this.keyOf(offset)
+    const holder = this.#admission.nameHolderOf(offset)
+    if (key !== undefined && holder !== undefined) this.reviewKey(key, holder.allowed())
+  }
+
+  /**
+   * The suspended job whose flow alone may use a key. That is also the job for whose name the key's first message
+   * waits: otherwise that message would hold up children of the job, and so wait for ever.
+   */
+  #holderOf(key: string): KeyHolder | undefined {
+    const first = this.#keys?.order.firstOf(key)
+    return this.#port.jobs.holderOfKey(key) ?? (first === undefined ? undefined : this.#admission.nameHolderOf(first))
   }
 
   #mayKeepOrder(batch: Uint8Array, positions: readonly number[]): boolean {

@@ -58,8 +58,10 @@ export function messageStanding(
     return { state: 'cancelled', atMs: note?.atMs || null } as const
   }
   if (barred?.has(offset)) return cancelled()
-  const waitsFor = key === undefined ? undefined : coordinator?.messages.locks.blockerOf(topic, key, offset)
-  const waitsForJob = job && coordinator?.messages.locks.otherJobOf(offset)
+  const locks = coordinator?.messages.locks
+  const waitsFor =
+    key === undefined ? undefined : (locks?.keyHolderOf(offset, offset) ?? locks?.blockerOf(topic, key, offset))
+  const waitsForJob = job && locks?.otherJobOf(offset)
   const behindKey = waitsFor !== undefined ? { waitsFor } : waitsForJob && { waitsForJob }
   const unfinished = messageState(now, offset)
   if (unfinished?.state === 'inWork') {

@@ -80,23 +80,29 @@ export class ExclusiveJobs {
     const lock = this.isEmpty ? undefined : this.#locks.get(idOfKey(group, hashOfMessageKey(orderName)))
     if (lock === undefined) return undefined
     lock.orderName = orderName
-    const key = lock.holders.at(-1)!
-    return {
-      key,
-      allows: (offset) => this.#withAncestors(this.#port.keyAt(offset)).has(key),
-      allowed: () => this.#messagesOfFlow(key, group),
-    }
+    return this.#holderOf(lock)
   }
 
-  /** The key of the job that keeps this job from using its name; undefined: there is none. */
-  holderOfName(job: Job): number | undefined {
-    const holder = this.#nameLockOf(job)?.holders.at(-1)
-    return holder === undefined || this.#withAncestors(job.key).has(holder) ? undefined : holder
+  /** The job that keeps this job from using its name; undefined: there is none. */
+  holderOfName(job: Job): KeyHolder | undefined {
+    const lock = this.#nameLockOf(job)
+    return lock === undefined || this.#withAncestors(job.key).has(lock.holders.at(-1)!)
+      ? undefined
+      : this.#holderOf(lock)
   }
 
   /** Lets `free` be called when the {@link holderOfName} of this job may have changed. */
   parkForName(job: Job, free: () => void): void {
     this.#nameLockOf(job)!.waiting.push(free)
+  }
+
+  #holderOf({ holders, group }: Lock): KeyHolder {
+    const key = holders.at(-1)!
+    return {
+      key,
+      allows: (offset) => this.#withAncestors(this.#port.keyAt(offset)).has(key),
+      allowed: () => this.#messagesOfFlow(key, group),
+    }
   }
 
   #nameLockOf({ kind, name }: Job): Lock | undefined {

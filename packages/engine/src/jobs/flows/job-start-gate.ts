@@ -1,5 +1,5 @@
 import { offsetsOf } from '../../collections/flat-ranges.js'
-import type { Admission } from '../../groups/job-port.js'
+import type { Admission, KeyHolder } from '../../groups/job-port.js'
 import type { JobWait } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
@@ -80,6 +80,11 @@ export class JobStartGate implements Admission {
     const job = stored.ofMessage(this.#group, offset)
     if (job?.name === undefined) return undefined
     return this.#byName.has(job.name) || exclusive.holderOfName(job) !== undefined ? 'name' : undefined
+  }
+
+  nameHolderOf(offset: number): KeyHolder | undefined {
+    const job = this.#parked.get(offset) === 'name' ? this.#table.stored.ofMessage(this.#group, offset) : undefined
+    return job && this.#table.exclusive.holderOfName(job)
   }
 
   start(offset: number): void {

@@ -88,6 +88,8 @@ export class JobReasons {
     const { key, name, kind } = job
     const { jobs } = this.#context
     const runs = (each: Job) => each.key !== key && this.#messages.holderOf(each.offset).isInWork
-    return jobs.idOf(jobs.exclusive.holderOfName(job) ?? jobs.withName(kind.group, name!, runs).find(runs)?.key ?? -1)
+    return jobs.idOf(
+      jobs.exclusive.holderOfName(job)?.key ?? jobs.withName(kind.group, name!, runs).find(runs)?.key ?? -1,
+    )
   }
 }

@@ -198,16 +198,19 @@ test('a suspended job that gets a new time waits for it, and then goes to the ba
   expect(runAll(queue)).toEqual([3, 1])
 })
 
-test.for([undefined, true, false])('a later suspension with exclusive: %s keeps the key unless it is false', (again) => {
-  const queue = queueWith({ id: 1, key: 'a' })
-  queue.add([{ id: 2, key: 'a' }])
-  suspendNext(queue, [], {}, true)
-  queue.rest()
-  suspendNext(queue, [3], LATER, again)
-  const meanwhile = runAll(queue)
-  queue.complete(3, null)
-  expect([meanwhile, runAll(queue)]).toEqual(again === false ? [[2], [1]] : [[], [1, 2]])
-})
+test.for([undefined, true, false])(
+  'a later suspension with exclusive: %s keeps the key unless it is false',
+  (again) => {
+    const queue = queueWith({ id: 1, key: 'a' })
+    queue.add([{ id: 2, key: 'a' }])
+    suspendNext(queue, [], {}, true)
+    queue.rest()
+    suspendNext(queue, [3], LATER, again)
+    const meanwhile = runAll(queue)
+    queue.complete(3, null)
+    expect([meanwhile, runAll(queue)]).toEqual(again === false ? [[2], [1]] : [[], [1, 2]])
+  },
+)
 
 test('a child that keeps the key of its parent holds up its sibling, also after a crash', () => {
   const queue = queueWith({ id: 1, key: 'a' })
@@ -256,10 +259,27 @@ test('an HTTP worker keeps the key of its job, even if it asks before a new lead
   const { bench } = queue
   const terms = { after: [idOf(2)], borrowed: [], onChildFailure: null, checkpoint: null, exclusive: true }
   const worker = { principal: OPERATOR, remote: 'taker' }
-  bench.crash()
+  bench.crash({ commits: false })
+  bench.commit(bench.log.length)
   const { receipt } = queue.receipts.get(1)![0]!
   bench.command(({ taking }) => taking.suspend(worker, receipt, terms, bench.nowMs, () => {}))
   queue.crash()
   queue.add([{ id: 3, key: 'a' }])
   expect([queue.status(1).state, runAll(queue)]).toEqual(['blocked', []])
 })
+
+test.for([true, false])(
+  'a job that waits for a kept name lets only the children pass in its key; crash: %s',
+  (crashes) => {
+    const named = { unique: 'n', uniqueWhile: 'waiting' } as const
+    const queue = queueWith({ id: 1, ...named })
+    beginNext(queue)
+    queue.add([{ id: 2, key: 'a', ...named }])
+    queue.add([3, 4].map((id) => ({ id, key: 'a' })))
+    expect(runAll(queue)).toEqual([])
+    const children = [{ id: 5, key: 'a' }]
+    queue.suspend(1, { children, after: [4, 5], onChildFailure: undefined, checkpoint: 'c', exclusive: true })
+    if (crashes) queue.crash()
+    expect(runAll(queue)).toEqual([4, 5, 1, 2, 3])
+  },
+)
