@@ -179,7 +179,7 @@ export class Engine extends DeprecatedEngineMethods {
       }),
       jobs,
       jobPort: {
-        of: (group) => new GroupReports(jobs, group, options.skippedOffsets),
+        of: (group) => new GroupReports(jobs, group, () => this.#jobs.started, options.skippedOffsets),
         isNearlyFull: () => this.#jobs.isNearlyFull,
         isRefusing: () => this.#jobs.isRefusing,
         withNewValues: (...given) => updatedReads.apply(...given),

@@ -63,16 +63,17 @@ export class Dispatcher {
    */
   give(member: Member, messages: MessageStates, source: Source, messagesMax: number, nowMs: number): number {
     const slice = source.slices[0]!
-    const { suspects } = messages
+    const { suspects, jobs } = messages
     const limit = suspects.limitOf(slice.firstOffset)
     const hint = limit === undefined ? slice.afterCrash : suspects.hintToSend(slice.firstOffset)
     const isSeparate = limit !== undefined && member.separatesSuspects(suspects.isAtLastStart(slice.firstOffset))
     const suspectsMax = isSeparate ? this.#memberSet.roomForSuspects(member, limit) : messagesMax
     const room = Math.min(member.roomAt(nowMs), messagesMax, suspectsMax)
     const mayFollow =
-      member.kinds === undefined && limit === undefined
+      member.kinds === undefined && limit === undefined && !jobs.holdsBack()
         ? undefined
-        : (offset: number) => member.hasKind(messages.jobs.kindAt(offset)) && suspects.limitOf(offset) === limit
+        : (offset: number) =>
+            member.hasKind(jobs.kindAt(offset)) && suspects.limitOf(offset) === limit && !jobs.isHeldBack(offset)
     if (source instanceof TenantTurn) source.mayFollow = mayFollow
     const countMax = mayFollow === undefined || source instanceof TenantTurn ? room : slice.countWhile(mayFollow, room)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate

@@ -132,6 +132,7 @@ export class GroupCoordinator {
     memberSet: this.#memberSet,
     group: () => this.#group,
     topics: () => this.#topics,
+    holdsBack: (kind) => this.#messages.jobs.holdsBack(kind),
   })
   /** Finds the members that have fallen silent. */
   readonly #memberWatch: MemberWatch

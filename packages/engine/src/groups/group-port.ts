@@ -92,6 +92,11 @@ export interface MessagesOfGroup {
   delete(reply: Reply<undefined>): void
   setPaused(isPaused: boolean, by: string | undefined, nowMs: number, reply: Reply<undefined>): void
 
+  /** @internal The messages of each key that has several, and the one among them that has the key. */
+  keyLines(): Iterable<[holder: number, ranges: readonly number[]]>
+  /** @internal Called when jobs may no longer be held back. @param offset  of one for which a started job waits now */
+  reviewHeldBack(offset?: number): void
+
   /** Asks the members to give back those of the messages that they have fetched and not started. */
   recall(offsets: readonly number[]): void
 

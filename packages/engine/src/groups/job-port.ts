@@ -104,6 +104,10 @@ export interface JobsOfGroup {
   traitsAt(offset: number): JobTraits | undefined
   /** The kind of a job; empty: it has none. Undefined: the message is no job of a queue. */
   kindAt(offset: number): string | undefined
+  /** @internal Whether jobs of this kind, or of any, must not start, because started ones need the memory. */
+  holdsBack(kind?: string): boolean
+  /** @internal Whether that applies to this job. It does not if the job has started, or a started one waits for it. */
+  isHeldBack(offset: number): boolean
   /** The topic of a message: the long one in the row of a queue's job, or else that of its batch. */
   topicAt(offset: number, ofBatch: string): string
   /** The committed job of a message; `isMissed`: a policy has cancelled it. Undefined: it is no job. */

@@ -13,16 +13,19 @@ import type { SkippedOffsets } from '../state/skipped-offsets.js'
 import { childFailureText } from './flows/child-failure.js'
 import { JobStartGate } from './flows/job-start-gate.js'
 import type { JobTable } from './job-table.js'
+import type { StartedCapacity } from './started-capacity.js'
 
 /** Answers a group's questions from the rows of its jobs, and turns its reports into their events. */
 export class GroupReports implements JobsOfGroup {
   readonly rules: JobRules
   readonly #table: JobTable
   readonly #name: string
+  readonly #started: () => StartedCapacity
   readonly #lossEnd: number
 
   /** @param skipped  the ranges that the log has skipped */
-  constructor(table: JobTable, group: string, skipped: readonly SkippedOffsets[] = []) {
+  constructor(table: JobTable, group: string, started: () => StartedCapacity, skipped: readonly SkippedOffsets[] = []) {
+    this.#started = started
     this.#lossEnd = skipped.findLast(({ isLossless }) => !isLossless)?.to ?? 0
     this.rules = jobRulesOf(group)
     this.#table = table
@@ -56,6 +59,16 @@ export class GroupReports implements JobsOfGroup {
   kindAt(offset: number): string | undefined {
     const traits = this.traitsAt(offset)
     return traits && (traits.kind ?? '')
+  }
+
+  holdsBack(kind?: string): boolean {
+    return this.#table.stored.started.bytes > 0 && this.#started().holdsBack(this.#name, kind)
+  }
+
+  isHeldBack(offset: number): boolean {
+    if (!this.holdsBack()) return false
+    const job = this.#table.ofMessage(this.#name, offset)
+    return job?.stage === 'queued' && this.holdsBack(this.kindAt(offset)) && !this.#started().isUnderWay(job.key)
   }
 
   topicAt(offset: number, ofBatch: string): string {

@@ -13,6 +13,7 @@ import { NOTHING, restOf, sumOf, type TableUsage, times, UsageByUser } from '../
 import type { JobParents } from './flows/job-parents.js'
 import { FollowUpCapacity, type JobSender } from './follow-up-capacity.js'
 import { SparedJobs } from './maintenance/spared-jobs.js'
+import { StartedCapacity } from './started-capacity.js'
 
 /** How deep into the reserve these may go. */
 const DEPTH_MAX = { history: 1 / 8, smallerBacklogs: 1 / 2 }
@@ -34,6 +35,7 @@ export class JobCapacity {
   /** What this leader has had no room for. */
   readonly counts = { jobRefusals: 0, jobNotesDropped: 0 }
   readonly spared: SparedJobs
+  readonly started: StartedCapacity
   readonly #context: EngineContext
   readonly #parents: JobParents
   readonly #capacity: TableCapacity
@@ -47,6 +49,7 @@ export class JobCapacity {
   constructor(context: EngineContext, groups: GroupPort, parents: JobParents) {
     this.#context = context
     this.spared = new SparedJobs(context, groups)
+    this.started = new StartedCapacity(context, groups, this.spared)
     this.#followUps = new FollowUpCapacity(context, groups, this.#pending, this.spared.held)
     this.#parents = parents
     this.#capacity = context.budget.rooms.jobs
@@ -144,10 +147,14 @@ export class JobCapacity {
     )
       return this.#followUps.handleRoom(backlog, sumOf(size, added))
     if (this.#followUps.admits(group, jobs, size, added, depth)) return
+    if (jobs.addedBy && this.started.admitsFollowUps(jobs.addedBy, room.memoryShareOf(total))) return
+    const startedBytes = this.#context.state.jobs.started.bytes
     const why =
-      room.depthOf(total) > 0
-        ? room.messageOf(user, total)
-        : room.messageOf(user, withEnded, 'jobs, with the finished ones that other queues keep')
+      room.depthOf(total) <= 0
+        ? room.messageOf(user, withEnded, 'jobs, with the finished ones that other queues keep')
+        : room.fillOf({ count: 0, extraBytes: startedBytes }) > room.fillOf(total) / 2
+          ? room.messageOf(user, total, `jobs, whose output and suspensions take ${startedBytes} bytes`)
+          : room.messageOf(user, total)
     this.counts.jobRefusals++
     this.#refusedMs = this.#context.delivery.nowMs
     throw tableFull(`${NO_ROOM_FOR_JOBS}: ${why}`)

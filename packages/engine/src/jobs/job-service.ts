@@ -101,7 +101,8 @@ export class JobService {
     const redriving = { groups, waits, cancelling, copies: this.copies }
     this.moves = new JobMoves(context, redriving, reports)
     this.lateFinishes = new LateFinishes(context, redriving)
-    const [outputReads, outputWrites] = [new OutputReads(context, records, waiters), new OutputWrites(context, groups)]
+    const outputReads = new OutputReads(context, records, waiters)
+    const outputWrites = new OutputWrites(context, groups, room.started)
     this.outputReads = outputReads
     this.outputWrites = outputWrites
     this.requests = new JobRequests(context, { groups, reports, waiters, cancelling, sweep, outputReads })
@@ -113,7 +114,7 @@ export class JobService {
     const holds = new JobHolds(context, groups, waits)
     this.queueRequests = new QueueRequests(context, { queries, starts, commands, updater, holds, outputWrites, groups })
     this.deaths = new DeathNotices(context, groups, reports)
-    this.timed = [this.deaths, sweep, waiters, waits, this.#deadLimits]
+    this.timed = [this.deaths, sweep, waiters, waits, this.#deadLimits, room.started]
   }
 
   /** For people and metrics. */
@@ -131,6 +132,10 @@ export class JobService {
     return this.#capacity.isNearlyFull
   }
 
+  get started(): JobCapacity['started'] {
+    return this.#capacity.started
+  }
+
   get isRefusing(): boolean {
     return this.#capacity.isRefusing
   }
@@ -142,6 +147,7 @@ export class JobService {
       this.#sweep.handleRecord(record)
       this.#deadLimits.handleRecord(record)
       if (record.kind === 'groupProgress' && record.dead.length > 0) this.deaths.review(record.name)
+      if (record.kind === 'jobSuspended') this.started.handleAwaited(record.key)
       if (record.kind === 'jobsOutput') for (const { key } of record.steps) this.#waiters.handleOutput(key)
       for (const { key } of record.kind === 'jobsChanged' ? record.changes : []) {
         this.#context.jobs.runs.forgetProgress(key)

@@ -79,11 +79,16 @@ export class MemoryBudget {
     })
   }
 
+  /** How full all tables are together: at 1 refusals begin. @internal */
+  get fill(): number {
+    return this.#usedBytes / this.#bytesMax
+  }
+
   /** For people and metrics. `memoryFill` is that of the fullest table or of all together: at 1 refusals begin. */
   get stats(): Readonly<Record<string, number>> {
     if (!Number.isFinite(this.#bytesMax)) return {}
     const memoryUsedBytes = this.#usedBytes
-    const memoryFill = Math.max(memoryUsedBytes / this.#bytesMax, ...this.#all.map((room) => room.memoryFill))
+    const memoryFill = Math.max(this.fill, ...this.#all.map((room) => room.memoryFill))
     return { memoryBudgetBytes: Math.floor(this.#bytesMax), memoryUsedBytes, memoryFill } satisfies EngineStats
   }
 

@@ -29,6 +29,11 @@ export class UsageByUser implements SharedUsage {
     return this.#byUser.keys()
   }
 
+  /** @internal */
+  get userCount(): number {
+    return this.#byUser.size
+  }
+
   /** @unstable */
   clear(): void {
     this.count = this.extraBytes = 0

@@ -50,11 +50,11 @@ export class HandoutLoop {
         if (!messages.readAhead() && !messages.advanceBack(demand)) return
         continue
       }
-      const { batch, count, firstOffset } = source.slices[0]!
+      const { batch, topic, count, firstOffset } = source.slices[0]!
       // The next leader must be able to tell from the log which messages members may have.
       const { room } = holders.roster
       if (room < 1 || holders.roster.waitsForRecord(batch)) return
-      const need = needOf(source.slices[0]!, messages.jobs, messages.suspects)
+      const need = needOf(topic, firstOffset, messages.jobs, messages.suspects)
       const member = memberChoice.nextFor(need, nowMs)
       if (member === undefined) {
         messages.setAside(source, need)
@@ -99,7 +99,6 @@ export class HandoutLoop {
       if (messages.locks.keyHolderOf(offset, first) !== undefined || messages.locks.otherJobOf(first)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
-    const need = { topic, kind: messages.jobs.kindAt(offset), suspectLimit: messages.suspects.limitOf(offset) }
-    return memberChoice.nextFor(need, nowMs) !== undefined
+    return memberChoice.nextFor(needOf(topic, offset, messages.jobs, messages.suspects), nowMs) !== undefined
   }
 }

@@ -10,6 +10,7 @@ export interface MemberChoicePort {
   readonly memberSet: MemberSet
   group(): Group
   topics(): GroupTopics
+  holdsBack(kind: string | undefined): boolean
 }
 
 /**
@@ -27,7 +28,8 @@ export class MemberChoice {
   }
 
   /** The member that gets the next such messages; undefined: no member is fit for them now. */
-  nextFor({ topic, kind, suspectLimit }: Need, nowMs: number): Member | undefined {
+  nextFor({ topic, kind, suspectLimit, isHeldBack }: Need, nowMs: number): Member | undefined {
+    if (isHeldBack && this.#port.holdsBack(kind)) return undefined
     const { memberSet } = this.#port
     const { next } = memberSet
     const isForAll = this.#isForAll(topic, nowMs)

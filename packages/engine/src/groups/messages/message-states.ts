@@ -481,7 +481,10 @@ export class MessageStates {
   setAside(source: Source, need: Need): void {
     const slice = source.slices[0]!
     const count = slice.countWhile(
-      (offset) => this.jobs.kindAt(offset) === need.kind && this.suspects.limitOf(offset) === need.suspectLimit,
+      (offset) =>
+        this.jobs.kindAt(offset) === need.kind &&
+        this.suspects.limitOf(offset) === need.suspectLimit &&
+        this.jobs.isHeldBack(offset) === need.isHeldBack,
     )
     if ((this.locks.isOrdered || count < slice.count) && this.#port.readable) slice.open(this.#port.readable)
     const { batch, topic } = slice

@@ -1,5 +1,4 @@
 import type { JobsOfGroup } from '../job-port.js'
-import type { BatchSlice } from './batch-slice.js'
 import type { CrashSuspects } from './crash-suspects.js'
 
 /** What decides which members are fit for a message. */
@@ -9,9 +8,16 @@ export interface Need {
   readonly kind: string | undefined
   /** See {@link CrashSuspects.limitOf}. */
   readonly suspectLimit: number | undefined
+  /** See {@link JobsOfGroup.isHeldBack}. No member is fit while its kind is held back. */
+  readonly isHeldBack: boolean
 }
 
-/** The need of the first message of a slice. */
-export function needOf({ topic, firstOffset }: BatchSlice, jobs: JobsOfGroup, suspects: CrashSuspects): Need {
-  return { topic, kind: jobs.kindAt(firstOffset), suspectLimit: suspects.limitOf(firstOffset) }
+/** The need of a message. */
+export function needOf(topic: string, offset: number, jobs: JobsOfGroup, suspects: CrashSuspects): Need {
+  return {
+    topic,
+    kind: jobs.kindAt(offset),
+    suspectLimit: suspects.limitOf(offset),
+    isHeldBack: jobs.isHeldBack(offset),
+  }
 }

@@ -179,6 +179,17 @@ export class JobMessages implements MessagesOfGroup {
     this.#commands.put(this.#name, { isPaused, by }, undefined, nowMs, reply)
   }
 
+  keyLines(): Iterable<[holder: number, ranges: readonly number[]]> {
+    return this.#coordinator?.messages.locks.keyLines() ?? []
+  }
+
+  reviewHeldBack(offset?: number): void {
+    const coordinator = this.#coordinator
+    if (coordinator === undefined) return
+    if (offset !== undefined && coordinator.messages.isAside(offset)) coordinator.messages.handlePriority(offset)
+    this.#groups.handOutLater(coordinator)
+  }
+
   recall(offsets: readonly number[]): void {
     if (this.#coordinator === undefined || offsets.length === 0) return
     const wanted = new Set(offsets)

@@ -108,6 +108,7 @@ export class MessageWaitReasons implements WaitFacts {
     if (this.#missingWorkers !== undefined) return this.#missingWorkers
     const workers = this.#workersOf(kind, coordinator)
     if (workers === 'missing') return { reason: 'noWorker', kind }
+    if (coordinator.messages.jobs.isHeldBack(offset)) return { reason: 'memory' }
     const cause = this.#otherJobOf(offset, coordinator)
     if (cause !== undefined) return cause
     if (isNew && coordinator.window.isFull) return { reason: 'window' }

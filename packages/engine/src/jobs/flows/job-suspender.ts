@@ -151,10 +151,11 @@ export class JobSuspender {
   }
 
   #book(key: number, childCount: number): void {
-    const { kind, wait } = this.#context.jobs.get(key)!
+    const { kind, wait, offset } = this.#context.jobs.get(key)!
     const extraBytes = extraBytesOfJob(null, childCount) - extraBytesOfJob(null, wait?.after.length ?? 0)
     const byGroup = new Map([[kind.group, { count: 0, extraBytes }]])
-    if (extraBytes > 0) this.#parts.room.book({ user: kind.user, isFollowUp: true, byGroup })
+    const addedBy = { group: kind.group, offsets: [offset] }
+    if (extraBytes > 0) this.#parts.room.book({ user: kind.user, isFollowUp: true, addedBy, byGroup })
   }
 
   #suspend(key: number, terms: SuspensionTerms, added: CheckedJobs, kept?: Locks): ControlRecord[] {

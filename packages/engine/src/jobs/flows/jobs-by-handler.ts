@@ -28,6 +28,11 @@ export class JobsByHandler {
     return this.#addedWith(key) !== undefined
   }
 
+  /** The messages of the handlers that have added the job; undefined: none of them runs. */
+  handlersOf(key: number): readonly number[] | undefined {
+    return this.#addedWith(key)?.offsets
+  }
+
   /** A job that was added before passes to these handlers. */
   add({ group, offsets }: RunningMessages, keys: readonly number[]): void {
     const handlers = { group, offsets: [...new Set(offsets)].sort((a, b) => a - b) }

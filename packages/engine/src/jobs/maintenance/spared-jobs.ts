@@ -66,6 +66,11 @@ export class SparedJobs {
     return this.#followUps.isEmpty && this.#ends.count === 0 ? undefined : this.#reviewMs
   }
 
+  /** See {@link JobsByHandler.handlersOf}. */
+  handlersOf(key: number): readonly number[] | undefined {
+    return this.#followUps.handlersOf(key)
+  }
+
   handleAdded(by: RunningMessages, keys: readonly number[]): void {
     this.#followUps.add(by, keys)
   }

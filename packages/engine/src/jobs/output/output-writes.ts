@@ -10,22 +10,30 @@ import { checkWorksIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
-import { JOB_OUTPUT_BYTES_MAX, OUTPUT_RESERVE_SHARE, PENDING_RESULTS_BYTES_MAX } from '../../limits.js'
-import { JOB_OUTPUT_LEVEL } from '../../state/jobs/job-outputs.js'
+import { JOB_OUTPUT_BYTES_MAX, PENDING_RESULTS_BYTES_MAX } from '../../limits.js'
+import { JOB_OUTPUT_LEVEL, OUTPUT_BYTES } from '../../state/jobs/job-outputs.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { findJob, type JobAddress } from '../operating/job-address.js'
 import { lost, noLongerKept, orFail } from '../operating/job-refusals.js'
+import type { StartedCapacity } from '../started-capacity.js'
 import { countedBytesOf, loggedBytesOf } from './pending-outputs.js'
+
+/** The usual memory for a small chunk. */
+const CHUNK_BYTES = 4
 
 /** Adds to the output of running jobs, for packets and for HTTP. It checks the permissions of each caller. */
 export class OutputWrites {
   readonly #context: EngineContext
   readonly #groups: GroupPort
+  readonly #started: StartedCapacity
+  /** About the memory that the writes will take which have not committed. */
+  #pendingBytes = 0
 
-  constructor(context: EngineContext, groups: GroupPort) {
+  constructor(context: EngineContext, groups: GroupPort, started: StartedCapacity) {
     this.#context = context
     this.#groups = groups
+    this.#started = started
   }
 
   /**
@@ -87,7 +95,9 @@ export class OutputWrites {
     needFeatureLevel(JOB_OUTPUT_LEVEL, 'writing the output of a job', delivery.nowMs)
     if (chunks.length === 0) return void jobs.outputs.rewind(job, writer)
     if (jobs.resultBytes + loggedBytesOf(chunks) > PENDING_RESULTS_BYTES_MAX) this.#groups.flush()
-    jobs.outputs.append(job, writer, chunks)
+    const bytes = CHUNK_BYTES * chunks.length + (jobs.outputs.of(job.key) ? 0 : OUTPUT_BYTES)
+    this.#pendingBytes += bytes
+    jobs.outputs.append(job, writer, chunks).onStored(() => (this.#pendingBytes -= bytes))
     if (jobs.isFullWith()) this.#groups.flush()
   }
 
@@ -109,13 +119,13 @@ export class OutputWrites {
   }
 
   /** A full table still takes output, because only jobs that end make room in it. @throws GomqError LIMIT_EXCEEDED */
-  #checkMemory({ key }: JobRow): void {
+  #checkMemory(job: JobRow): void {
     const { budget, state } = this.#context
     const table = budget.rooms.jobs
-    if (table.memoryFill < 1 + OUTPUT_RESERVE_SHARE) return
+    if (this.#started.admitsOutput(job, this.#pendingBytes)) return
     const why = 'the memory for jobs is full, so the output is not stored; remove jobs, or give the broker more memory'
     // The worker postpones a job that lacks room. That is of no use if the job fills the table by itself.
-    const mayFit = table.memoryShareOf({ count: 1, extraBytes: state.jobs.outputs.memoryBytesOf(key) }) < 1
+    const mayFit = table.memoryShareOf({ count: 1, extraBytes: state.jobs.outputs.memoryBytesOf(job.key) }) < 1
     throw new GomqError('LIMIT_EXCEEDED', mayFit ? `${NO_ROOM_FOR_JOBS}: ${why}` : why)
   }
 }

@@ -10,7 +10,7 @@ export const JOB_OUTPUT_TYPE = 88
 export const JOB_OUTPUT_LEVEL = 10
 
 /** Memory for an output without its chunks. */
-const OUTPUT_BYTES = 500
+export const OUTPUT_BYTES = 500
 
 /** Memory for the pin of a chunk, with the cleaner's copy. It is up to five where other records fill the log. */
 const PIN_BYTES = 1

@@ -45,6 +45,7 @@ import { JOB_UPDATES_TYPE, JobUpdates, readUpdated } from './job-updates.js'
 import { ENDED_JOB_BYTES, extraBytesOfJob, JobUsage } from './job-usage.js'
 import { KEYLESS_HASH, MessageKeys } from './message-keys.js'
 import { JOB_ROWS_KIND, readJobRow, rowOfJob } from './snapshot-job-row.js'
+import { StartedJobs } from './started-jobs.js'
 
 /** Longest batch that is searched for names and children. It is asked about again for each part that is handed out. */
 const SEARCHED_MAX = 64
@@ -97,6 +98,8 @@ export class Jobs implements Feature {
   readonly kept: JobUsage = new JobUsage()
   /** The jobs that are never forgotten to make room: the open ones, and the dead ones of queues. */
   readonly lasting: JobUsage = new JobUsage()
+  /** @internal */
+  readonly started: StartedJobs = new StartedJobs()
   readonly snapshot: readonly SnapshotPart[] = [
     {
       kind: JOB_ROWS_KIND,
@@ -454,7 +457,9 @@ export class Jobs implements Feature {
     const row = this.rows.rowOfKey(part.key)
     if (row === NO_ROW) return
     const [kind, before] = [this.rows.kindAt(row), this.outputs.memoryBytesOf(part.key)]
+    this.#countStarted(row, -1)
     this.outputs.apply(part)
+    this.#countStarted(row, 1)
     const bytes = this.outputs.memoryBytesOf(part.key) - before
     if (!this.isInherited(part.key)) this.kept.grow(kind, bytes)
     if (isLasting(this.rows.stepAt(row).stage, jobRulesOf(kind.group))) this.lasting.grow(kind, bytes)
@@ -527,6 +532,14 @@ export class Jobs implements Feature {
     return this.#names.size === 0 ? undefined : this.#names.get(key)
   }
 
+  /** @internal Whether the job has output or a checkpoint, or has suspended for children. */
+  hasStarted(key: number): boolean {
+    if (this.outputs.count + this.checkpoints.byKey.size + this.#waits.size === 0) return false
+    return (
+      this.outputs.memoryBytesOf(key) > 0 || hasCheckpoint(this, key) || this.#waits.get(key)?.suspendedAt !== undefined
+    )
+  }
+
   /** @unstable The memory that a job takes besides its row. */
   extraBytesOf(key: number): number {
     const placed = this.#failures.size + this.#lines.size + this.updates.places.size + this.checkpoints.byKey.size
@@ -594,10 +607,18 @@ export class Jobs implements Feature {
       group.scatteredBytes = bytes
     }
     if (queuedCounts === undefined) return
+    this.#countStarted(row, change, stage)
     this.#pinnedByQueues += stage === 'dead' ? 2 * change : change
     if (stage !== 'queued') return
     const { priority = 0 } = this.kinds.traitsOf(this.rows.kindAt(row))
     queuedCounts[priority] = (queuedCounts[priority] ?? 0) + change
+  }
+
+  #countStarted(row: number, change: 1 | -1, stage: JobStep['stage'] = this.rows.stepAt(row).stage): void {
+    const key = this.rows.keyAt(row)
+    if (!this.hasStarted(key) || isJobEnd(stage)) return
+    const kind = this.rows.kindAt(row)
+    this.started.add(kind.group, this.kinds.traitsOf(kind).kind ?? '', change * this.extraBytesOf(key))
   }
 
   /** Leaves later jobs to the replay, which adds them anyway. Otherwise a snapshot would chase a growing backlog. */
@@ -644,7 +665,8 @@ export class Jobs implements Feature {
       entries: () => sparseRows(this.#waits, ([key, { [field]: value }]) => (value ? [key, value] : undefined)),
       restore: (rows) => {
         const [key, value] = [rows.number(), read(rows)]
-        if (this.#waits.has(key)) this.#waits.set(key, { ...this.#waits.get(key)!, [field]: value })
+        if (this.#waits.has(key))
+          this.#resize(key, () => this.#waits.set(key, { ...this.#waits.get(key)!, [field]: value }))
       },
     }
   }

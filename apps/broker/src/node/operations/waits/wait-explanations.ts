@@ -65,8 +65,8 @@ export function waitWords(
           'The queue cannot remember more tenants with waiting jobs or a used rate limit. Give the broker more memory, or spread the tenants over several queues.',
         ]
       : [
-          'room for follow-up jobs',
-          'The broker is full, and refuses the jobs that handlers enqueue. Drain or remove jobs, or give it more memory or a higher --jobs-max.',
+          'memory for jobs',
+          'The broker holds back new jobs while started ones need the memory for their output, or it is full and refuses what handlers enqueue or write. Finish or remove jobs, or give it more memory or a higher --jobs-max.',
         ],
     disk: ['room on the disk', 'Free some space. To see what uses it: gomqctl disk'],
     pause: [
