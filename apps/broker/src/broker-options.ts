@@ -90,6 +90,7 @@ export interface BrokerOptions extends TableLimits {
     readonly groupMessagesPerTurn?: number
     readonly groupQueueRangesMax?: number
     readonly groupCrowdedRanges?: number
+    readonly budgetBytes?: number
   }
   /** 16 secret random bytes, the key for the hashes of these ids. Zeros by default, which is only safe in tests. */
   readonly dedupeKey?: Uint8Array

@@ -1,6 +1,6 @@
 import type { Membership } from '@gomq/client/testing'
 import { expect, it } from 'vitest'
-import { DistantBroker, QUEUE } from './distant-broker.js'
+import { DistantBroker, QUEUE } from '../support/distant-broker.js'
 
 const idOf = (number: number) => String(number).padStart(24, '0')
 

@@ -2,7 +2,7 @@ import type { HeldMessage, Membership } from '@gomq/client/testing'
 import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
 import { START_PERMIT_MS } from '@gomq/protocol/internal'
 import { expect, it } from 'vitest'
-import { DistantBroker, QUEUE } from './distant-broker.js'
+import { DistantBroker, QUEUE } from '../support/distant-broker.js'
 
 const [TRIP, SYNC] = [10, 3]
 

@@ -21,10 +21,13 @@ export interface Delays {
   readonly syncMs: number
 }
 
+type BrokerOptions = Partial<Parameters<typeof Broker.open>[0]>
+
 /** A real broker on a virtual clock, behind a network and on a disk with fixed delays. */
 export class DistantBroker {
   readonly clock: VirtualClock = new VirtualClock(1_700_000_000_000)
   readonly random: SeededRandom = new SeededRandom(1)
+  readonly disk: SimDisk = new SimDisk(this.random)
   readonly delays: Delays
   /** Number of syncs that have begun. */
   syncs = 0
@@ -34,10 +37,14 @@ export class DistantBroker {
     this.delays = delays
   }
 
-  static async start(delays: Delays): Promise<DistantBroker> {
+  static async start(delays: Delays, options: BrokerOptions = {}): Promise<DistantBroker> {
     const site = new DistantBroker(delays)
-    site.#broker = await site.until(site.#open())
+    site.#broker = await site.until(site.#open(options))
     return site
+  }
+
+  get stats(): Broker['stats'] {
+    return this.#broker.stats
   }
 
   async connect(options: Partial<SessionOptions> = {}): Promise<DistantClient> {
@@ -75,8 +82,8 @@ export class DistantBroker {
     }
   }
 
-  #open(): Promise<Broker> {
-    const fs = new SimDisk(this.random).mount()
+  #open(options: BrokerOptions): Promise<Broker> {
+    const fs = this.disk.mount()
     const open = fs.open.bind(fs)
     fs.open = async (...given) => {
       const file = await open(...given)
@@ -105,6 +112,7 @@ export class DistantBroker {
       unsyncedBytesMax: 1024 * 1024,
       cleanIntervalMs: 3_600_000,
       onFailure: fail,
+      ...options,
     })
   }
 }
@@ -118,6 +126,8 @@ export class DistantClient {
   #arrivalMs = 0
   /** The delay of what the broker sends from now on. Bytes keep their order. */
   downMs: number
+  /** Called for every packet before the session gets it. */
+  onPacket: (packet: Packet) => void = () => undefined
 
   constructor(site: DistantBroker, broker: Broker, options: Partial<SessionOptions>) {
     const { clock, random, delays } = site
@@ -169,8 +179,11 @@ export class DistantClient {
   #read(chunks: readonly Uint8Array[]): void {
     for (const chunk of chunks) {
       this.#splitter.push(chunk)
-      for (let frame = this.#splitter.next(); frame !== undefined; frame = this.#splitter.next())
-        this.session.handlePacket(decodePacket(frame), this.#site.clock.nowMs())
+      for (let frame = this.#splitter.next(); frame !== undefined; frame = this.#splitter.next()) {
+        const packet = decodePacket(frame)
+        this.onPacket(packet)
+        this.session.handlePacket(packet, this.#site.clock.nowMs())
+      }
     }
     this.flush()
   }
