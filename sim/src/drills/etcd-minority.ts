@@ -11,7 +11,7 @@ const STANDSTILL_MS_MAX = 15_000
 const SPLIT_MS = 2 * STANDSTILL_MS_MAX
 
 /**
- * Takes etcd from all brokers, and returns it to a minority first. By guarantee 12 a cluster needs etcd only to work
+ * Takes etcd from all brokers, and returns it to a minority first. By guarantee 14 a cluster needs etcd only to work
  * around a failed broker. So while all brokers run and reach each other, it serves, whichever of them reach etcd.
  */
 export const ETCD_MINORITY: Drill = {

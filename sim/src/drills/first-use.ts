@@ -10,7 +10,7 @@ import { DRILL_WEIGHT, type Drill, minorityOf } from './drill.js'
 const AWAY_MS = 30_000
 
 /**
- * Uses a feature for the first time while a minority is away. By guarantee 12 the majority stays available, and no
+ * Uses a feature for the first time while a minority is away. By guarantee 14 the majority stays available, and no
  * broker of the run has an older version that could excuse a refusal.
  */
 export const FIRST_USE: Drill = {

@@ -12,7 +12,7 @@ const RETURN_MS = 60_000
 
 /**
  * Gives a minority smaller disks, publishes more than they hold, and then sets a retention policy, as the manual
- * advises. The majority must serve throughout (guarantee 12). Once the log fits on every disk, all brokers must be in
+ * advises. The majority must serve throughout (guarantee 14). Once the log fits on every disk, all brokers must be in
  * sync again, or the cluster would not survive the next failure.
  */
 export const UNEQUAL_DISKS: Drill = {

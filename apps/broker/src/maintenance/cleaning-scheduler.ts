@@ -1,10 +1,5 @@
-import {
-  type CommittedState,
-  pinnedOffsetsOf,
-  type RetentionRules,
-  retentionRulesOf,
-  type WantedFloor,
-} from '@gomq/engine'
+import { type CommittedState, type RetentionRules, retentionRulesOf, type WantedFloor } from '@gomq/engine'
+import { pagedPinsOf } from '@gomq/engine/internal'
 import { GomqError, type Offset } from '@gomq/protocol'
 import type { Cleaner, CleaningRules, Log, SegmentDamage, SurveyRules } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
@@ -306,14 +301,14 @@ export class CleaningScheduler {
   async #pinnedBelow(before: Offset, state: CommittedState): Promise<Pins | undefined> {
     if (before === 0) return { pinned: new Float64Array(0) }
     const { log, scheduler, appliedOffset } = this.#options
-    const pinned = pinnedOffsetsOf(state, false)
+    const pinned = pagedPinsOf(state)
     // A leader applies some records when it appends them, and a retained message expires without any record.
     const version = [before, appliedOffset?.() ?? log.highWatermark, log.logEndOffset, pinned.count].join()
     const known = this.#pinned.get(state)
     if (known?.version === version) return known.pins
     const offsets = await gatherPinned(pinned, before, scheduler, () => this.#isStopped)
     if (offsets === undefined) return undefined
-    const pins = { pinned: offsets, pinnedPages: await gatherPages(state.jobs.outputs.pinned.pages(), scheduler) }
+    const pins = { pinned: offsets, pinnedPages: await gatherPages(pinned.pages, scheduler) }
     this.#pinned.set(state, { version, pins })
     return pins
   }

@@ -57,7 +57,7 @@ export interface CleaningRules extends SurveyRules {
    * SharedArrayBuffer, a million offsets can be sent to a worker quickly; the buffer must not change during the call.
    */
   readonly pinned: Float64Array
-  /** Further pinned offsets, as pages of an `OffsetSet` in any order. They must not change either. @unstable */
+  /** Further pinned offsets, as pages of an `OffsetSet` in any order. They must not change either. */
   readonly pinnedPages?: readonly OffsetPage[]
   /** Messages that were erased, as ascending half-open ranges of offsets. They are dead, even if they are pinned. */
   readonly erased?: Float64Array

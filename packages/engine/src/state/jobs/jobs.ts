@@ -181,7 +181,7 @@ export class Jobs implements Feature {
   readonly #results = new OffsetNumbers()
   /** @internal */
   readonly checkpoints: JobCheckpoints = new JobCheckpoints(this.#results)
-  /** @unstable */
+  /** @internal */
   readonly outputs: JobOutputs = new JobOutputs()
   /** @internal */
   readonly suspensions: JobSuspensions = new JobSuspensions()

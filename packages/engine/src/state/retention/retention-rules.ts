@@ -1,5 +1,5 @@
 import type { Offset, RetentionPolicy } from '@gomq/protocol'
-import type { FormerFloor } from '@gomq/protocol/internal'
+import type { FormerFloor, OffsetPage } from '@gomq/protocol/internal'
 import type { CommittedState } from '../committed-state.js'
 import type { PolicyFloor } from './policy-floor.js'
 
@@ -52,12 +52,18 @@ export interface PinnedOffsets {
  * - If a group pins a message that is above the floors, the floors do not remove it.
  * - If a group pins a message that is below the floors, another broker may already have removed it. So the group cannot
  *   rely on that message anyway.
- *
- * @param withOutput  false leaves out the chunks of jobs' output, for a caller that copies their set by pages
  */
-export function pinnedOffsetsOf(state: CommittedState, withOutput = true): PinnedOffsets {
+export function pinnedOffsetsOf(state: CommittedState): PinnedOffsets {
+  return withChunks(state, state.jobs.outputs.pinned)
+}
+
+/** Like {@link pinnedOffsetsOf}, but the chunks of jobs' output come as pages, which are much quicker to copy. */
+export function pagedPinsOf(state: CommittedState): PinnedOffsets & { readonly pages: Iterable<OffsetPage> } {
+  return { ...withChunks(state, new Set()), pages: state.jobs.outputs.pinned.pages() }
+}
+
+function withChunks(state: CommittedState, chunks: Iterable<number> & { readonly size: number }): PinnedOffsets {
   const { retained, pins, delays, jobs } = state
-  const chunks = withOutput ? jobs.outputs.pinned : new Set<number>()
   return {
     count: retained.count + pins.count + delays.count + jobs.pinnedCount + chunks.size,
     offsets: offsetsOf(state, chunks),
