@@ -127,6 +127,19 @@ test.for(['function', 'thread', 'batch'])('a full disk costs a %s no attempt, no
   expect(deaths).toEqual([])
 })
 
+test('a request that times out on a full disk costs its handler no attempt', async () => {
+  const { mq, broker } = await queueWorld()
+  const queue = mq.queue('q', { retry, maxAttempts: 2 })
+  const job = await queue.add(1)
+  const full = vi.spyOn(SimDisk.prototype, 'freeBytes').mockReturnValue(200 * 2 ** 20)
+  onTestFinished(() => full.mockRestore())
+  await broker.crash()
+  await broker.start()
+  await expect(mq.publish('a', 1, { qos: 1, timeoutMs: 2_000 })).rejects.toMatchObject({ code: 'DISK_FULL' })
+  queue.work(() => mq.request('a', 1, { timeoutMs: 200 }))
+  await reaches(job, { state: 'delayed', attempt: 0 })
+})
+
 test('a reader resumes, aborts and hears of a cancellation, after which a write rejects', async () => {
   const queue = (await queueWorld()).mq.queue('q')
   const running = new Promise<QueueJob>((resolve) =>

@@ -10,6 +10,7 @@ import {
 import { crc32, systemRandom } from '@gomq/protocol/node'
 import { BUFFER_SHARE, BULK_BUFFER_SHARE } from '../session/limits.js'
 import type { BrokerAnswer, BrokerRequest } from '../session/pending-requests.js'
+import { diskRefusalOf } from '../session/publishing/producer.js'
 import type { PublishAck } from '../session/publishing/publish-batch.js'
 import type { PublishRequest } from '../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../session/publishing/transacted-message.js'
@@ -139,6 +140,7 @@ export class GomqClient {
     this.#requester = new Requester({
       timeoutMs: options.requestTimeoutMs,
       publish: (topic, value, how) => this.publish(topic, value, how),
+      diskRefusal: () => diskRefusalOf(this.#driver.session.producer),
       user: () => this.#driver.session.connack?.user ?? '',
       ask: (request, timeoutMs) => this.#ask(request, timeoutMs),
       // Answers are for this process, so their subscription is never durable.

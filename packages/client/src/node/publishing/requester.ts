@@ -46,6 +46,8 @@ export interface RequesterPort {
   ask(request: BrokerRequest, timeoutMs: number): Promise<BrokerAnswer>
   publish(topic: string, value: unknown, options: PublishOptions): Promise<unknown>
   subscribe(filter: string, options: SubscribeOptions): Promise<Subscription>
+  /** Set while publishes wait because the broker's disk is full. */
+  diskRefusal(): GomqError | undefined
 }
 
 interface PendingRequest extends Waiter<Message> {
@@ -102,8 +104,11 @@ export class Requester {
         }
         const pending: PendingRequest = { resolve, reject, handleFailure, endsAtFailure: false }
         this.#pending.set(id, pending)
-        timer = setTimeout(() => reject(timeoutError(topic, timeoutMs, lastError)), timeoutMs)
-        this.#send(id, topic, value, options, timeoutMs).catch(reject)
+        let isSent = false
+        const timeOut = () =>
+          reject(timeoutError(topic, timeoutMs, lastError, isSent ? undefined : this.#port.diskRefusal()))
+        timer = setTimeout(timeOut, timeoutMs)
+        this.#send(id, topic, value, options, timeoutMs).then(() => (isSent = true), reject)
       })
     } finally {
       clearTimeout(timer)
@@ -186,7 +191,12 @@ export class Requester {
   }
 }
 
-function timeoutError(topic: string, timeoutMs: number, lastError: string | undefined): GomqError {
+/** @param cause  why the request is not stored yet. A worker then postpones the job whose handler has sent it */
+function timeoutError(topic: string, timeoutMs: number, lastError: string | undefined, cause?: GomqError): GomqError {
   const message = `no answer to the request to '${topic}' within ${timeoutMs} ms; another program may still have received it`
-  return new GomqError('TIMEOUT', lastError === undefined ? message : `${message}; its last error: ${lastError}`)
+  return new GomqError(
+    'TIMEOUT',
+    lastError === undefined ? message : `${message}; its last error: ${lastError}`,
+    cause && { cause },
+  )
 }

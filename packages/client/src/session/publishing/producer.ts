@@ -164,6 +164,11 @@ export class Producer {
     return this.#queue.length > this.#window
   }
 
+  /** @internal See {@link diskRefusalOf}. */
+  get diskRefusal(): GomqError | undefined {
+    return this.#diskFullWait.refusal
+  }
+
   /** Whether every publish has its outcome. */
   get isIdle(): boolean {
     return this.#queue.length === 0 && this.#parked.count === 0 && this.#inflight.every((batch) => batch.isSettled)
@@ -679,4 +684,9 @@ function timeoutError(timeoutMs: number, isUnknown: boolean): GomqError {
     ? `the publish was not acknowledged within ${timeoutMs} ms; the message may still be stored, and publishing it again may store it twice`
     : `no broker accepted the publish within ${timeoutMs} ms; the message is not stored`
   return new GomqError('TIMEOUT', message)
+}
+
+/** The refusal for which the producer's publishes wait, while the broker's disk is full. */
+export function diskRefusalOf(producer: Producer): GomqError | undefined {
+  return producer.diskRefusal
 }
