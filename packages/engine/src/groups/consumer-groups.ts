@@ -322,7 +322,8 @@ export class ConsumerGroups {
     if (canWait && !coordinator.messages.locks.holdsKeys) this.records.putOff(coordinator)
     // A slot stands idle until the start is stored. The record can still join the round of the outcome before it.
     if (packet.type === PacketType.BEGIN && packet.isStored) this.records.flush(nowMs)
-    if (packet.type === PacketType.BEGIN) coordinator.review(nowMs)
+    if (packet.type === PacketType.BEGIN && member.startsAlone) coordinator.handleWritable(member)
+    else if (packet.type === PacketType.BEGIN) coordinator.review(nowMs)
     else this.handOutLater(coordinator)
   }
 

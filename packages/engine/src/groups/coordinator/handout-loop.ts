@@ -76,7 +76,8 @@ export class HandoutLoop {
         Math.min(quota, awaitsTry ? 1 : wanted, room),
         nowMs,
       )
-      if (awaitsTry && given > 0) messages.pausing.handleHandedOut(firstOffset)
+      // In one batch with a bad job, the try would pause too.
+      if (awaitsTry && given > 0 && messages.pausing.handleHandedOut(firstOffset)) member.startAlone(firstOffset)
       leaseWatch.handleServed(member, nowMs)
       counts.handedOut += given
       rates.take(given, nowMs)

@@ -87,6 +87,8 @@ export class Member {
   settledMs: number = Number.NEGATIVE_INFINITY
   /** Undefined until the member gets a suspect of a crash. */
   suspects: HeldSuspects | undefined
+  /** See {@link startAlone}. */
+  #alone: number | undefined
   /** The handouts below this number are from an earlier connection. */
   readonly claimedBelow: number
   /** The first handout that is sent on the current connection. @internal */
@@ -148,6 +150,8 @@ export class Member {
   /** Whether the member can get messages now. */
   get isReady(): boolean {
     if (!this.isStored) return false
+    if (this.#alone !== undefined && this.has(this.#alone) && (this.isRequest || !this.hasBegun(this.#alone)))
+      return false
     if (this.suspects?.isOneAlone || (this.pace !== undefined && this.heldCount >= this.pace.heldMax)) return false
     return this.isReceptive
   }
@@ -297,9 +301,20 @@ export class Member {
    * @returns the number of the handout
    */
   hold(ranges: readonly number[], handout: number = this.#nextHandout): number {
+    this.#alone = undefined
     this.#held.add(handout, ranges)
     this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
     return handout
+  }
+
+  /** @internal The member gets nothing more until it has begun this message, so that no other shares its batch. */
+  startAlone(offset: number): void {
+    this.#alone = offset
+  }
+
+  /** @internal Whether the last message that it got was one for {@link startAlone}. */
+  get startsAlone(): boolean {
+    return this.#alone !== undefined
   }
 
   /** Whether the member holds all messages in [from, to) of a handout. */

@@ -78,9 +78,11 @@ export class PausingJobs {
     return true
   }
 
-  handleHandedOut(offset: number): void {
+  /** @returns whether the job gets a try */
+  handleHandedOut(offset: number): boolean {
     const line = this.#tryingLineOf(offset)
     if (line !== undefined) this.#noteTry(line, offset)
+    return line !== undefined
   }
 
   /** A job that its worker has only fetched, or has handed over, has not had its try. */

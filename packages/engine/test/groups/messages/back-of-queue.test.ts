@@ -137,13 +137,17 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
     expect(run(3, DONE)).toBe('245')
   })
 
-  test('a worker that fetches ahead gets one try, and then the jobs in their order', () => {
+  test('a worker that fetches ahead gets one try alone, and after its start the jobs in their order', () => {
     const { bench, run } = queueWith(settings, {})
     bench.addMixed(2, [{}, {}, {}])
     run(11, PAUSE)
     bench.work(999, { settings: { maxAttempts: 99, ...settings }, consumer: 'worker', messages: 4 }, QUEUE)
     bench.pass(10)
-    expect(bench.takeHanded(999).map(numberOf)).toEqual('inWorkMax' in settings ? [2] : [2, 1, 3, 4])
+    const tried = bench.takeHanded(999)
+    expect(tried.map(numberOf)).toEqual([2])
+    bench.sendBegin(999, tried)
+    bench.pass(10)
+    expect(bench.takeHanded(999).map(numberOf)).toEqual('inWorkMax' in settings ? [] : [1, 3, 4])
   })
 
   test('the try goes to a job with another key', () => {
