@@ -18,7 +18,13 @@ export { CommittedState, type CommittedStateOptions } from './state/committed-st
 export type { Schedule } from './state/delays/schedules.js'
 export type { GroupHistory } from './state/groups/group-history.js'
 export { KEY_PRODUCER_EPOCH } from './state/producers/producers.js'
-export * from './state/retention/retention-rules.js'
+export {
+  type PinnedOffsets,
+  pinnedOffsetsOf,
+  type RetentionRule,
+  type RetentionRules,
+  retentionRulesOf,
+} from './state/retention/retention-rules.js'
 export { partsOfSessionKey, sessionKeyOf } from './state/sessions/session-key.js'
 export type { SkippedOffsets } from './state/skipped-offsets.js'
 export { ANONYMOUS, MONITOR_ROLE, type Permissions, type Role, type Token, type User } from './state/users/user.js'

@@ -93,7 +93,7 @@ export class TransactionHandler {
       epoch,
       durability,
       unapplied: unapplied() ?? null,
-      warning,
+      warning: warning ?? null,
     })
     this.#context.calls.once(connection, packet, answerOf, (reply) =>
       this.#refused.watch(connection, packet, () =>

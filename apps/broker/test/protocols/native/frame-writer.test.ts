@@ -35,6 +35,7 @@ test.each([
   { isNearlyFull: true },
   { clockMs: 2 ** 40, sinceClockMs: 0 },
   { postponements: [2 ** 40, 3] },
+  { suspensions: [2 ** 40, 3] },
 ])('a handout with %j is read as it was written', (more) => {
   const writer = new FrameWriter()
   const packet = { ...delivery(10_000), type: PacketType.HANDOUT, handout: 1, attempt: 2, ...more } as Packet
@@ -49,6 +50,7 @@ test.each([
     clockMs: null,
     sinceClockMs: null,
     postponements: null,
+    suspensions: null,
     ...packet,
   })
 })
