@@ -236,10 +236,15 @@ export class MessageStates {
       hasFailuresToNote: () => !this.#failureQueue.isEmpty,
       resumeLater: () => this.#continueLater(),
     })
-    this.#loading.push(recover(group, this, this.#retries, delivery))
-    // This leader may have the room that an earlier one lacked.
-    if (!context.jobPort.isNearlyFull()) this.#loading.push(this.#retryRefused())
+    this.#loading.push(this.#recover())
     this.#setOrder([])
+  }
+
+  *#recover(): Generator<void> {
+    const { delivery, jobPort } = this.#port.context
+    const hasRefused = yield* recover(this.#group, this, this.#retries, delivery)
+    // This leader may have the room that an earlier one lacked.
+    if (hasRefused && !jobPort.isNearlyFull()) yield* this.#retryRefused()
   }
 
   // Handing out

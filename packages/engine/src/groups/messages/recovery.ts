@@ -6,15 +6,19 @@ import type { InheritedMessages } from '../holders/inherited-messages.js'
 import { isDelayedAfterCrash } from './crash-suspects.js'
 import type { MessageParts } from './message-parts.js'
 
-/** Puts the messages that the log lists as unfinished into their states. Yields after each. */
+/**
+ * Puts the messages that the log lists as unfinished into their states. Yields after each.
+ * @returns whether any was postponed for lack of room
+ */
 export function* recover(
   { open, waiting }: Group,
   states: MessageParts & { readonly inherited: InheritedMessages },
   retries: Retries,
   clock: { readonly nowMs: number },
-): Generator<void> {
+): Generator<void, boolean> {
   const { attempts, dying, inherited, jobs, locks, policy, ready, suspects } = states
   const crashedAgain: number[] = []
+  let hasRefused = false
   for (const [from, to] of pairsOf(open.toArray())) yield ready.addGivenBack(from, to)
   for (const [offset] of waiting) {
     const wait = attempts.waitOf(offset)!
@@ -28,6 +32,7 @@ export function* recover(
     else if (isFree && dueMs <= clock.nowMs) retries.handleDue(offset)
     else retries.schedule(offset, wait)
     if (reason === 'returned' || reason === 'redriven') retries.givenBack.set(offset, 0)
+    if (reason === 'noRoom') hasRefused = true
     if (hasCrashed(wait)) suspects.add([offset, offset + 1], 'begun')
     if (isLease(reason)) {
       inherited.leased.add(offset, reason === 'running')
@@ -39,4 +44,5 @@ export function* recover(
   }
   const crash = suspects.crashOf(crashedAgain, true)
   for (const offset of crashedAgain) yield suspects.halve(offset, crash)
+  return hasRefused
 }
