@@ -1,7 +1,7 @@
-import { STATUS_CODES } from 'node:http'
 import { performance } from 'node:perf_hooks'
 import { type JsonSchema, objectSchema, SIGN_IN_FINISH_ENDPOINT } from '@gomq/api/internal'
 import { ERROR_TABLE, type ErrorCode, GomqError, InvariantError } from '@gomq/protocol'
+import { problemJson } from '@gomq/protocol/node/internal'
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
 import type { BrokerLog } from '../../broker-log.js'
 import { pacedLog } from '../../paced-log.js'
@@ -33,12 +33,6 @@ const OTHER_FORMS = new WeakMap<FastifyRequest, (error: GomqError) => FastifyRep
 /** For a client that reads no problem documents: lets `send` answer all errors of its request. */
 export function answerProblemsWith(request: FastifyRequest, send: (error: GomqError) => FastifyReply): void {
   OTHER_FORMS.set(request, send)
-}
-
-/** A problem document (RFC 9457) for one of our error codes. */
-export function problemJson(code: ErrorCode, detail: string, status: number = ERROR_TABLE[code].httpStatus): string {
-  const { retriable } = ERROR_TABLE[code]
-  return JSON.stringify({ type: 'about:blank', title: STATUS_CODES[status], status, detail, code, retriable })
 }
 
 /**

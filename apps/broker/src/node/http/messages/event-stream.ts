@@ -1,25 +1,18 @@
 import type { ServerResponse } from 'node:http'
 import { DeliveredRecords, type DeliverPacket, GomqError, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import {
+  clearInterval,
+  HEARTBEAT,
+  HEARTBEAT_INTERVAL_MS,
+  problemJson,
+  STREAM_HEADERS,
+  setInterval,
+} from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import type { LocalSubscriber, SubscriptionReader } from '../../../clients/local-subscriber.js'
 import { messageJson } from '../../operations/messages/message-json.js'
 import type { RequestMemory } from '../fields/request-memory.js'
-import { problemJson } from '../problem.js'
-
-/** Interval between heartbeats. They show proxies that the stream is alive, and let the broker detect lost clients. */
-export const HEARTBEAT_INTERVAL_MS = 15_000
-
-/** The headers of an answer with server-sent events. */
-export const STREAM_HEADERS: Readonly<Record<string, string>> = {
-  'content-type': 'text/event-stream; charset=utf-8',
-  // A proxy that compresses would hold the events back.
-  'cache-control': 'no-store, no-transform',
-  // By default nginx buffers answers, so that events would arrive seconds late.
-  'x-accel-buffering': 'no',
-  connection: 'close',
-}
 
 /**
  * Limit of the messages and bytes that were delivered to a stream but not yet read by its client. Keeps slow readers
@@ -159,7 +152,7 @@ export class EventStream implements SubscriptionReader {
   #beat(): void {
     this.#subscriber?.ping()
     // No heartbeat is sent while the client does not read.
-    if (!this.#isOver && !this.#options.response.writableNeedDrain) this.#options.response.write(': heartbeat\n\n')
+    if (!this.#isOver && !this.#options.response.writableNeedDrain) this.#options.response.write(HEARTBEAT)
   }
 
   #finish(): void {

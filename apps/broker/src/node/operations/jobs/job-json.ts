@@ -1,7 +1,8 @@
 import type { JobInfo } from '@gomq/api/internal'
 import type { JobDetails } from '@gomq/engine/internal'
-import { type DeliveredRecords, jsonOf, unpackValue } from '@gomq/protocol'
+import type { DeliveredRecords } from '@gomq/protocol'
 import { JOB_HEADER, jobTraitsOf, type ListedJob, partsOfProcess, queueOf } from '@gomq/protocol/internal'
+import { packedJson } from '@gomq/protocol/node/internal'
 import { messageJson, withShortValue } from '../messages/message-json.js'
 import { storedRecords } from '../messages/stored-records.js'
 
@@ -10,8 +11,8 @@ export function jobJson({ atMs, version: _, progress, result, ...rest }: ListedJ
   return {
     ...rest,
     at: atMs,
-    progress: rest.state === 'inWork' ? valueJson(progress) : null,
-    result: valueJson(result),
+    progress: rest.state === 'inWork' ? packedJson(progress) : null,
+    result: packedJson(result),
   }
 }
 
@@ -32,7 +33,7 @@ export function wholeJobJson(details: JobDetails, nowMs: number): JobInfo {
     begunAt: begunMs,
     durationMs,
     worker,
-    lastProgress: valueJson(job.progress),
+    lastProgress: packedJson(job.progress),
     cancelledBy,
     mayChange,
     ...partsOfProcess(details.process),
@@ -71,18 +72,8 @@ function contentJson(batch: Uint8Array): Partial<JobInfo> {
 export function checkpointJson(records: DeliveredRecords, index: number): Pick<JobInfo, 'checkpoint'> {
   try {
     const { checkpoint } = records.record(index)
-    return checkpoint === undefined ? {} : { checkpoint: valueJson(checkpoint) }
+    return checkpoint === undefined ? {} : { checkpoint: packedJson(checkpoint) }
   } catch {
     return {}
-  }
-}
-
-/** The broker does not check what a worker sends, so bytes that are no msgpack are shown in base64. */
-export function valueJson(bytes: Uint8Array | null): unknown {
-  if (bytes === null) return null
-  try {
-    return jsonOf(unpackValue(bytes)) ?? null
-  } catch {
-    return Buffer.from(bytes).toString('base64')
   }
 }

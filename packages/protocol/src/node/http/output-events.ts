@@ -1,0 +1,79 @@
+import { performance } from 'node:perf_hooks'
+import { ERROR_TABLE, type ErrorCode, GomqError } from '../../errors.js'
+import { type JobOutputItem, outputItemsOf } from '../../jobs/output-items.js'
+import { isJobEnd, type ListedJob } from '../../packets/job.js'
+import type { OutputPage } from '../../packets/job-output.js'
+import { clearTimeout, setTimeout } from '../real-timers.js'
+import { chunkJson } from './packed-json.js'
+import { problemJson } from './problem-json.js'
+import { HEARTBEAT, HEARTBEAT_INTERVAL_MS } from './server-sent-events.js'
+
+/** Where the events of one reader come from. */
+export interface OutputSource {
+  /** The id of the last event that the reader has. */
+  readonly after: string | undefined
+  /** Whether the reader gets the text of errors. It always gets their codes. */
+  readonly showsErrors: boolean
+  /** The page behind a cursor. Or the job, if the reader has all its output when the job or the wait ends. */
+  read(cursor: string | undefined): Promise<OutputPage | Pick<ListedJob, 'state' | 'error' | 'code'>>
+}
+
+/** These are final for one call or client. A reader that comes again gets another one. */
+const RESUMABLE: ReadonlySet<ErrorCode> = new Set(['CLOSED', 'SESSION_TAKEN_OVER', 'LIMIT_EXCEEDED'])
+
+/**
+ * A job's output as server-sent events, for the broker's route and for the client. Never throws: the last event is
+ * `finished` or `end`, unless the reader has left. It reads one page at a time, so a reader that hangs holds one page.
+ */
+export async function* outputEvents(source: OutputSource, left: AbortSignal): AsyncGenerator<string, void, undefined> {
+  let cursor = source.after
+  // The first heartbeat takes the headers through servers and proxies, which may wait for a body.
+  yield HEARTBEAT
+  let beatAtMs = performance.now() + HEARTBEAT_INTERVAL_MS
+  try {
+    while (!left.aborted) {
+      const reading = source.read(cursor)
+      while (!(await settlesBefore(reading, beatAtMs))) {
+        if (left.aborted) return
+        yield HEARTBEAT
+        beatAtMs = performance.now() + HEARTBEAT_INTERVAL_MS
+      }
+      const found = await reading
+      if ('chunks' in found) {
+        const items = outputItemsOf(found, chunkJson)
+        cursor = items.at(-1)?.cursor ?? cursor
+        if (items.length > 0) yield items.map(itemEvent).join('')
+      } else if (isJobEnd(found.state)) {
+        const { state, error, code } = found
+        const data = JSON.stringify({ state, error: source.showsErrors ? error : null, code })
+        return yield `event: finished\ndata: ${data}\n\n`
+      }
+    }
+  } catch (error) {
+    if (!left.aborted) yield outputEndEvent(GomqError.from(error), source.showsErrors)
+  }
+}
+
+/** The event for a read that has failed. Its `retriable` tells the reader whether to resume. */
+export function outputEndEvent({ code, message }: GomqError, showsErrors: boolean): string {
+  const { summary, httpStatus, retriable } = ERROR_TABLE[code]
+  const problem = problemJson(code, showsErrors ? message : summary, httpStatus, retriable || RESUMABLE.has(code))
+  return `event: end\ndata: ${problem}\n\n`
+}
+
+function itemEvent(item: JobOutputItem<ReturnType<typeof chunkJson>>): string {
+  const [name, value] =
+    item.type === 'reset' ? ['reset', null] : [item.value.encoding ? 'bytes' : 'message', item.value.value]
+  return `id: ${item.cursor}\nevent: ${name}\ndata: ${JSON.stringify(value)}\n\n`
+}
+
+function settlesBefore(work: Promise<unknown>, atMs: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, Math.max(0, atMs - performance.now()), false)
+    const settle = () => {
+      clearTimeout(timer)
+      resolve(true)
+    }
+    work.then(settle, settle)
+  })
+}

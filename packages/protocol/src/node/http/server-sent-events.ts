@@ -1,0 +1,66 @@
+import { once } from 'node:events'
+import type { ServerResponse } from 'node:http'
+
+/** Interval between heartbeats. They show proxies that the stream is alive, and let the server detect lost clients. */
+export const HEARTBEAT_INTERVAL_MS = 15_000
+
+/** A comment, which readers ignore. */
+export const HEARTBEAT = ': heartbeat\n\n'
+
+const HTTP2_HEADERS: Readonly<Record<string, string>> = {
+  'content-type': 'text/event-stream; charset=utf-8',
+  // A proxy that compresses would hold the events back.
+  'cache-control': 'no-store, no-transform',
+  // By default nginx buffers answers, so that events would arrive seconds late.
+  'x-accel-buffering': 'no',
+}
+
+/** The headers of an answer with server-sent events. A reader of a closing server must not resume on its connection. */
+export const STREAM_HEADERS: Readonly<Record<string, string>> = { ...HTTP2_HEADERS, connection: 'close' }
+
+/** Yields the text of events. It is asked for more only when the reader has room, and `left` aborts when that leaves. */
+export type Events = (left: AbortSignal) => AsyncGenerator<string, void, undefined>
+
+/** Answers a request of Node.js with events. Resolves when they have ended, or the reader has left. */
+export async function sendEvents(response: ServerResponse, events: Events): Promise<void> {
+  const { socket, method, httpVersionMajor } = response.req
+  if (socket.destroyed) return
+  response.writeHead(200, httpVersionMajor < 2 ? STREAM_HEADERS : HTTP2_HEADERS)
+  if (method === 'HEAD') return void response.end()
+  const left = new AbortController()
+  const leave = () => left.abort()
+  // A response that waits behind another one on its connection has no events, so the socket tells of a hang-up.
+  for (const emitter of [socket, response]) emitter.once('close', leave)
+  for await (const text of events(left.signal)) {
+    if (left.signal.aborted || response.writableEnded) break
+    if (!response.write(text)) await once(response, 'drain', { signal: left.signal }).catch(leave)
+  }
+  socket.off('close', leave)
+  response.end()
+}
+
+/** Answers a web `Request` with events. They begin when the body is read, so an unused answer holds nothing. */
+export function eventsResponse({ signal }: Request, events: Events): Response {
+  const left = new AbortController()
+  const texts = events(left.signal)
+  let isCancelled = false
+  const leave = () => left.abort()
+  if (signal.aborted) leave()
+  else signal.addEventListener('abort', leave, { once: true })
+  const body = new ReadableStream<Uint8Array>(
+    {
+      async pull(controller) {
+        const { done, value } = await texts.next()
+        if (isCancelled) return
+        if (done) controller.close()
+        else controller.enqueue(Buffer.from(value))
+      },
+      cancel() {
+        isCancelled = true
+        leave()
+      },
+    },
+    { highWaterMark: 0 },
+  )
+  return new Response(body, { headers: STREAM_HEADERS })
+}
