@@ -9,6 +9,7 @@ import { jobOutput, removedOutput } from './job-output.js'
 import { jobs } from './jobs.js'
 import { memory } from './memory.js'
 import { network } from './network.js'
+import { outputReaders } from './output-readers.js'
 import { pauses } from './pauses.js'
 import { queueLists } from './queue-lists.js'
 import { recovery } from './recovery.js'
@@ -39,6 +40,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   jobs,
   'job-output': jobOutput,
   'removed-output': removedOutput,
+  'output-readers': outputReaders,
   'queue-lists': queueLists,
   'waiting-jobs': (context) => waitingJobs(context, 0),
   'waiting-tenants': (context) => waitingJobs(context, 2_000),

@@ -34,15 +34,15 @@ export {
   Job,
   type JobEndOptions,
   type JobLogLine,
-  type JobOutputOptions,
   type JobStatus,
   type JobUpdateOptions,
-  type JobWaitOptions,
 } from './jobs/job.js'
 export type { JobDetails } from './jobs/job-details.js'
 export type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } from './jobs/job-lists.js'
 export type { JobOptions } from './jobs/job-options.js'
+export type { JobOutputOptions, NodeResponse, ServeOutputOptions } from './jobs/job-output.js'
 export type { JobEnd } from './jobs/job-results.js'
+export type { JobWaitOptions } from './jobs/job-wait-options.js'
 export type { SuspendOptions } from './jobs/suspend-options.js'
 export type { CloseOptions } from './options/close-options.js'
 export type { OutgoingMessage, SubscribeFrom, SubscribeOptions } from './options/options.js'

@@ -63,6 +63,8 @@ export const open: unique symbol = Symbol.for('gomq.member.open')
 export const origin: unique symbol = Symbol.for('gomq.member.origin')
 /** A member of `GroupMessage`. */
 export const outcome: unique symbol = Symbol.for('gomq.member.outcome')
+/** A member of `Job`. */
+export const openOutput: unique symbol = Symbol.for('gomq.member.openOutput')
 /** A member of `Worker`. */
 export const parseDead: unique symbol = Symbol.for('gomq.member.parseDead')
 /** A member of `Message`. */

@@ -25,9 +25,10 @@ import {
   warnOfUndefined,
 } from '../options/option-rules.js'
 import { after, atMost } from '../timer.js'
-import type { JobPort, JobWaitOptions } from './job.js'
+import type { JobPort } from './job.js'
 import { Job, WAIT_RULES } from './job.js'
 import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
+import type { JobWaitOptions } from './job-wait-options.js'
 
 /** The number of jobs in each state. */
 export type JobCounts = Readonly<Record<JobState, number>>

@@ -18,8 +18,6 @@ import {
   jobUpdateOf,
   type ListedJob,
   nounsOf,
-  offsetOfCursor,
-  outputItemsOf,
   type QueuereqPacket,
   type QueuerespPacket,
   queueOf,
@@ -44,7 +42,16 @@ import {
   warnOfLoss,
 } from '../options/option-rules.js'
 import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
+import {
+  type JobOutputOptions,
+  type NodeResponse,
+  type OpenOutput,
+  outputItems,
+  type ServeOutputOptions,
+  serveOutput,
+} from './job-output.js'
 import { resultOf, unpacked } from './job-results.js'
+import type { JobWaitOptions } from './job-wait-options.js'
 import { printAs } from './printing.js'
 
 /** A job as the broker knows it now. */
@@ -69,20 +76,6 @@ export interface JobStatus<Progress = unknown> {
   readonly offset: Offset
   /** Only for a parent: how many of its children are in each state, as far as they are kept and you may see them. */
   readonly children?: Readonly<Record<JobState, number>>
-}
-
-/** Options of `job.result` and `job.watch`. They end the wait, not the job. */
-export interface JobWaitOptions {
-  /** Milliseconds after which the wait fails with TIMEOUT; no limit by default. */
-  readonly timeoutMs?: number | undefined
-  /** Ends the wait with ABORTED. */
-  readonly signal?: AbortSignal | undefined
-}
-
-/** Options of `job.output`. */
-export interface JobOutputOptions extends JobWaitOptions {
-  /** The `cursor` of the last item that the reader has. Without it, the output starts at the first chunk. */
-  readonly after?: string | null | undefined
 }
 
 /** What `job.update` changes. What is left out stays as it is. */
@@ -304,20 +297,27 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   async *output<Chunk = unknown>(
     options: JobOutputOptions = {},
   ): AsyncGenerator<JobOutputItem<Chunk>, void, undefined> {
-    const { after, ...waitOptions } = checkNames('output', options, ['after', 'signal', 'timeoutMs'])
-    const wait = this.#waitOf('job.output', waitOptions)
-    for (let cursor = `${offsetOfCursor(after)}`; ; ) {
-      const {
-        output,
-        jobs: [job],
-      } = await this.#poll(wait, 'output', cursor)
-      if (job && isJobEnd(job.state)) return void resultOf(job, this.group)
-      for (const item of output ? outputItemsOf(output, unpacked) : []) {
-        if (wait.signal?.aborted) throw abortError(wait.signal, wait.call)
-        cursor = item.cursor
-        yield item as JobOutputItem<Chunk>
-      }
-    }
+    yield* outputItems<Chunk>((wait) => this[internal.openOutput](wait), this.group, options)
+  }
+
+  /**
+   * Answers a page with the job's output, as the server-sent events of `GET /v1/jobs/output`. Check your user first.
+   * It sends the headers and heartbeats, resumes at `Last-Event-ID`, and reads only as fast as the page. If the job is
+   * unknown or the read fails, the page gets an event `end`, and the call does not throw.
+   *
+   *     export const GET = (request) => answers.job(id).serveOutput(request) // Next.js; in Hono pass c.req.raw
+   *
+   * @throws GomqError INVALID_ARGUMENT  an argument is wrong
+   */
+  serveOutput(request: Request, options?: ServeOutputOptions): Promise<Response>
+  /**
+   * The same for `node:http`, Express and Fastify. Resolves when the stream has ended, or the page has left.
+   *
+   *     app.get('/output/:id', (request, response) => answers.job(request.params.id).serveOutput(response))
+   */
+  serveOutput(response: NodeResponse, options?: ServeOutputOptions): Promise<void>
+  serveOutput(to: Request | NodeResponse, options: ServeOutputOptions = {}): Promise<unknown> {
+    return serveOutput((wait) => this[internal.openOutput](wait), to, options)
   }
 
   /**
@@ -427,6 +427,15 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     await this.#do('remove', scopeOf(options))
   }
 
+  /** See {@link OpenOutput}. @internal */
+  [internal.openOutput](options: JobWaitOptions): ReturnType<OpenOutput> {
+    const wait = this.#waitOf('job.output', options)
+    return async (cursor) => {
+      const { output, jobs } = await this.#poll(wait, 'output', cursor)
+      return output ?? jobs[0]!
+    }
+  }
+
   /** Whether the job belongs to another transaction, which is not stored. @internal */
   [internal.awaitsOtherThan](commit: JobCommit | undefined): boolean {
     return this.#commit !== undefined && this.#commit !== commit
@@ -511,6 +520,7 @@ export interface FoundJob<Result = unknown, Progress = unknown, Value = unknown>
       | 'update'
       | 'logs'
       | 'output'
+      | 'serveOutput'
       | 'complete'
     > {}
 
@@ -532,10 +542,24 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
     async *output<Chunk>(options?: JobOutputOptions) {
       yield* (await finding).output<Chunk>(options)
     },
+    serveOutput: ((to, options = {}) =>
+      serveOutput(
+        (wait) => {
+          let read: ReturnType<OpenOutput> | undefined
+          return async (cursor) => (read ??= (await finding)[internal.openOutput](wait))(cursor)
+        },
+        to,
+        options,
+      )) as Job['serveOutput'],
     async *watch(options?: JobWaitOptions) {
       yield* (await finding).watch(options)
     },
   })
+}
+
+/** See {@link OpenOutput}. */
+export function openOutputOf(job: Job, options: JobWaitOptions): ReturnType<OpenOutput> {
+  return job[internal.openOutput](options)
 }
 
 /** Sends a JOBREQ. */

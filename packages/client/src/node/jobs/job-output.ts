@@ -1,0 +1,125 @@
+import type { ServerResponse } from 'node:http'
+import type { Http2ServerResponse } from 'node:http2'
+import { GomqError } from '@gomq/protocol'
+import {
+  isJobEnd,
+  type JobOutputItem,
+  type ListedJob,
+  type OutputPage,
+  offsetOfCursor,
+  outputItemsOf,
+} from '@gomq/protocol/internal'
+import { type Events, eventsResponse, outputEvents, sendEvents } from '@gomq/protocol/node/internal'
+import { abortError } from '../abort.js'
+import { checkNames } from '../options/option-names.js'
+import { checkOptions, oneOf, optionRules } from '../options/option-rules.js'
+import { resultOf, unpacked } from './job-results.js'
+import type { JobWaitOptions } from './job-wait-options.js'
+
+/** Options of `job.output`. */
+export interface JobOutputOptions extends JobWaitOptions {
+  /** The `cursor` of the last item that the reader has. Without it, the output starts at the first chunk. */
+  readonly after?: string | null | undefined
+}
+
+/** Options of `job.serveOutput`. */
+export interface ServeOutputOptions {
+  /** Gives the page the text of errors, which may hold secrets or addresses. By default it gets only their codes. */
+  readonly showErrors?: boolean | undefined
+}
+
+/** The `reply` of Fastify. Its headers, such as those for CORS, are sent too. */
+interface HijackableReply {
+  readonly raw: ServerResponse | Http2ServerResponse
+  getHeaders(): Record<string, number | string | string[] | undefined>
+  hijack(): unknown
+}
+
+/** What `job.serveOutput` answers in Node.js: the `response` of `node:http` or Express, or the `reply` of Fastify. */
+export type NodeResponse = ServerResponse | Http2ServerResponse | HijackableReply
+
+/**
+ * Begins a wait, and returns its reads. Each gives the page behind a cursor; or the job, if the reader has all its
+ * output when the job or one poll ends.
+ */
+export type OpenOutput = (options: JobWaitOptions) => (cursor: string) => Promise<OutputPage | ListedJob>
+
+const LAST_ID = 'last-event-id'
+const SERVE_RULES = optionRules<ServeOutputOptions>({ showErrors: oneOf(true, false) }, 'job.serveOutput')
+
+/** Implements `job.output`. */
+export async function* outputItems<Chunk>(
+  open: OpenOutput,
+  group: string,
+  options: JobOutputOptions,
+): AsyncGenerator<JobOutputItem<Chunk>, void, undefined> {
+  const { after, ...wait } = checkNames('output', options, ['after', 'signal', 'timeoutMs'])
+  const read = open(wait)
+  for (let cursor = `${offsetOfCursor(after)}`; ; ) {
+    const found = await read(cursor)
+    if (!('chunks' in found)) {
+      if (isJobEnd(found.state)) return void resultOf(found, group)
+      continue
+    }
+    for (const item of outputItemsOf(found, unpacked)) {
+      if (wait.signal?.aborted) throw abortError(wait.signal, 'job.output')
+      cursor = item.cursor
+      yield item as JobOutputItem<Chunk>
+    }
+  }
+}
+
+/** Implements `job.serveOutput`. @throws GomqError INVALID_ARGUMENT */
+export async function serveOutput(
+  open: OpenOutput,
+  to: Request | NodeResponse,
+  options: ServeOutputOptions,
+): Promise<Response | undefined> {
+  const { showErrors = false } = checkOptions(checkNames('serveOutput', options, ['showErrors']), SERVE_RULES)
+  const eventsAfter =
+    (after: string | undefined): Events =>
+    (left) =>
+      outputEvents({ after, showsErrors: showErrors, read: readsForPage(open, left) }, left)
+  if (isWebRequest(to)) return eventsResponse(to, eventsAfter(to.headers.get(LAST_ID) ?? undefined))
+  const response = rawResponseOf(to)
+  return void (await sendEvents(response, eventsAfter(response.req.headers[LAST_ID]?.toString())))
+}
+
+function readsForPage(open: OpenOutput, signal: AbortSignal) {
+  const read = open({ signal })
+  return async (cursor: string | undefined) => {
+    try {
+      return await read(`${offsetOfCursor(cursor)}`)
+    } catch (cause) {
+      // The database of an outbox has errors of its own, and may have cancelled a job that the broker never got.
+      const error = GomqError.from(cause, 'UNAVAILABLE')
+      if (error.code === 'JOB_CANCELLED') return { state: 'cancelled', error: error.message, code: null } as const
+      throw error
+    }
+  }
+}
+
+/** Frameworks have their own classes of `Request`, so `instanceof` would miss them. */
+function isWebRequest(value: unknown): value is Request {
+  const { headers, signal } = Object(value) as Partial<Request>
+  return typeof headers?.get === 'function' && signal !== undefined
+}
+
+function rawResponseOf(to: NodeResponse): ServerResponse {
+  const isReply = (given: NodeResponse): given is HijackableReply => 'hijack' in Object(given)
+  // The response of HTTP/2 has the same methods.
+  const response = (isReply(to) ? to.raw : to) as ServerResponse
+  if (typeof response?.writeHead !== 'function')
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      'job.serveOutput takes the response of node:http or Express, the reply of Fastify, or a web Request, which is c.req.raw in Hono',
+    )
+  if (response.headersSent)
+    throw new GomqError('INVALID_ARGUMENT', 'the response has sent its headers; let job.serveOutput send them')
+  if (isReply(to)) {
+    to.hijack()
+    for (const [name, value] of Object.entries(to.getHeaders()))
+      if (value !== undefined) response.setHeader(name, value)
+  }
+  return response
+}
