@@ -66,6 +66,34 @@ test.for(Object.keys(LOSSES))('a broker that %s has each row once afterwards', a
   expect(await outbox.job(pool, mq, named).status()).toMatchObject({ id: second.id, state: 'cancelled' })
 })
 
+test('a reader of output starts again when the relay resends a lost job', async (context) => {
+  const { pool, commit } = await startDatabase(context)
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const outbox = createOutbox()
+  await outbox.migrate(pool)
+  const added = await commit((client) => outbox.add(client, { queue: 'answers' }, ''))
+  const reader = outbox.job(pool, mq, added).output()
+  const texts = ['lost', 'new']
+  mq.queue('answers').work((job) => job.write(texts.shift()))
+  const first = outbox.relay(pool, mq)
+  expect(await reader.next()).toMatchObject({ value: { value: 'lost' } })
+  await first.close()
+  await broker.kill()
+  rmSync(broker.dataDirectory, { recursive: true })
+  await broker.restart()
+
+  const next = reader.next()
+  await expect(mq.queue('answers').job(added.id).status()).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+  const second = outbox.relay(pool, mq, FORGETFUL)
+  context.onTestFinished(() => second.close())
+  expect([await next, await reader.next(), await reader.next()]).toMatchObject([
+    { value: { type: 'reset' } },
+    { value: { value: 'new' } },
+    { done: true },
+  ])
+})
+
 test('a relay that starts later gives a cluster what its restored log lacks', async (context) => {
   context.skip(missing('etcd') !== undefined, missing('etcd'))
   const { pool, commit, drained } = await startDatabase(context)

@@ -1,6 +1,16 @@
-import type { GomqClient, Job, JobStatus, JobWaitOptions } from '@gomq/client'
-import { fenceOf } from '@gomq/client/internal'
+import type {
+  GomqClient,
+  Job,
+  JobOutputItem,
+  JobOutputOptions,
+  JobStatus,
+  JobWaitOptions,
+  NodeResponse,
+  ServeOutputOptions,
+} from '@gomq/client'
+import { fenceOf, type OpenOutput, openOutputOf, outputItems, serveOutput } from '@gomq/client/internal'
 import { GomqError } from '@gomq/protocol'
+import { OUTPUT_START } from '@gomq/protocol/internal'
 import { type Run, sql } from './database/statement.js'
 import type { Tables } from './database/tables.js'
 import { endsWithin, pause, withTimeout } from './database/waiting.js'
@@ -47,15 +57,52 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
    *
    * @throws GomqError JOB_DEAD, JOB_CANCELLED, NO_SUCH_JOB, TIMEOUT, ABORTED
    */
-  async result({ timeoutMs, signal }: JobWaitOptions = {}): Promise<Result> {
-    if (timeoutMs != null && !(timeoutMs > 0))
-      throw new GomqError('INVALID_ARGUMENT', `timeoutMs is ${timeoutMs}; expected milliseconds above 0, or Infinity`)
-    const endMs = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY)
-    const leftMs = () => Math.max(0, Math.ceil(endMs - performance.now()))
-    const wait = (job: Job<Result, Progress>) =>
-      job.result({ signal, timeoutMs: timeoutMs === undefined ? undefined : leftMs() })
-    for (let [address, pollMs] = [this.#address, POLL_MS_MIN]; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
-      const asking = this.#ask(this.#run, address, wait)
+  async result(options: JobWaitOptions = {}): Promise<Result> {
+    const wait = waitOf('job.result', options)
+    return this.#whenSent(wait, this.#address, (job) => job.result(wait.options()))
+  }
+
+  /**
+   * Yields the job's output, as `job.output` does. The wait goes on while the job is unsent or refused.
+   *
+   * @throws GomqError JOB_DEAD, JOB_CANCELLED, NO_SUCH_JOB, TIMEOUT, ABORTED, INVALID_ARGUMENT
+   */
+  output<Chunk = unknown>(options: JobOutputOptions = {}): AsyncGenerator<JobOutputItem<Chunk>, void, undefined> {
+    return outputItems<Chunk>((wait) => this.#openOutput(wait), this.#address.group, options)
+  }
+
+  /** Answers a web `Request` with the job's output, as `job.serveOutput` does. */
+  serveOutput(request: Request, options?: ServeOutputOptions): Promise<Response>
+  /** The same for `node:http`, Express and Fastify. */
+  serveOutput(response: NodeResponse, options?: ServeOutputOptions): Promise<void>
+  serveOutput(to: Request | NodeResponse, options: ServeOutputOptions = {}): Promise<unknown> {
+    return serveOutput((wait) => this.#openOutput(wait), to, options)
+  }
+
+  /** Asks the database only until the broker has the job, and again if the broker loses it. */
+  #openOutput(options: JobWaitOptions): ReturnType<OpenOutput> {
+    const wait = waitOf('job.output', options)
+    let sent: Job<Result, Progress> | undefined
+    const read = (job: Job<Result, Progress>, cursor: string) => openOutputOf((sent = job), wait.options())(cursor)
+    return async (cursor) => {
+      if (sent === undefined) return this.#whenSent(wait, this.#address, (job) => read(job, cursor))
+      try {
+        return await read(sent, cursor)
+      } catch (error) {
+        if ((error as GomqError).code !== 'NO_SUCH_JOB') throw error
+        // After a restore the relay sends the job again, and its chunks may get the offsets of the lost ones.
+        const start = `${OUTPUT_START}`
+        await this.#whenSent(wait, { kind: 'cancelJob', group: sent.group, id: sent.id }, (job) => read(job, start))
+        return { isReset: cursor !== start, offsets: [], chunks: [] }
+      }
+    }
+  }
+
+  /** Waits until the broker has the job, and gives its answer. */
+  async #whenSent<T>(wait: Wait, first: JobCancellation, ask: (job: Job<Result, Progress>) => Promise<T>): Promise<T> {
+    const { call, timeoutMs, signal, leftMs } = wait
+    for (let [address, pollMs] = [first, POLL_MS_MIN]; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+      const asking = this.#ask(this.#run, address, ask)
       // The database may hang too.
       let hasEnded = false
       while (!hasEnded && leftMs() > 0 && !signal?.aborted)
@@ -64,10 +111,10 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
         asking.catch(() => {})
         if (signal?.aborted)
           throw new GomqError('ABORTED', 'the wait for the job was aborted', { cause: signal.reason })
-        throw new GomqError('TIMEOUT', `job.result saw no end of the job within ${timeoutMs} ms; the job goes on`)
+        throw new GomqError('TIMEOUT', `${call} saw no end of the job within ${timeoutMs} ms; the job goes on`)
       }
       const { status, answer } = await asking
-      if (status === undefined) return answer as Result
+      if (status === undefined) return answer as T
       if (status.state === 'cancelled') throw new GomqError('JOB_CANCELLED', `job ${status.id} was cancelled`)
       // A later job may get the same name.
       address = { kind: 'cancelJob', group: address.group, id: status.id }
@@ -146,4 +193,22 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
       throw new GomqError('UNSUPPORTED_FEATURE', message, { cause })
     }
   }
+}
+
+/** The wait of one call of `result` or `output`. */
+interface Wait extends JobWaitOptions {
+  readonly call: string
+  leftMs(): number
+  /** The options for the rest of the wait. */
+  options(): JobWaitOptions
+}
+
+/** @throws GomqError INVALID_ARGUMENT */
+function waitOf(call: string, { timeoutMs, signal }: JobWaitOptions): Wait {
+  if (timeoutMs != null && !(timeoutMs > 0))
+    throw new GomqError('INVALID_ARGUMENT', `timeoutMs is ${timeoutMs}; expected milliseconds above 0, or Infinity`)
+  const endMs = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY)
+  const leftMs = () => Math.max(0, Math.ceil(endMs - performance.now()))
+  const options = () => ({ signal, timeoutMs: timeoutMs === undefined ? undefined : Math.max(1, leftMs()) })
+  return { call, timeoutMs, signal, leftMs, options }
 }

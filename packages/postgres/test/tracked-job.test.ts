@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { TrackedJob } from '../src/tracked-job.js'
 import { usePostgres } from './harness/setting.js'
 
 const setUp = usePostgres()
@@ -100,3 +101,45 @@ test.each([{ queue: 'q' }, { queue: 'q', id: 'order-7' }, { group: 'g', unique: 
     expect(() => outbox.job(pool, mq, which as never)).toThrow('{ queue, unique }')
   },
 )
+
+const pageOf = async (job: TrackedJob) => (await job.serveOutput(new Request('http://127.0.0.1/'))).text()
+
+test('the output of a job can be read and served from its commit on', async () => {
+  const { outbox, pool, mq, commit, relay } = await setUp()
+  const added = await commit((client) => outbox.add(client, { queue: 'q' }, '', { unique: 'n' }))
+  const jobs = [added, { queue: 'q', unique: 'n' }].map((which) => outbox.job(pool, mq, which))
+  await expect(jobs[0]!.output({ timeoutMs: 30 }).next()).rejects.toMatchObject({ code: 'TIMEOUT' })
+  await expect(jobs[0]!.output({ signal: AbortSignal.timeout(30) }).next()).rejects.toMatchObject({ code: 'ABORTED' })
+  const [readers, pages] = [jobs.map((job) => job.output()), Promise.all(jobs.map(pageOf))]
+  const firsts = Promise.all(readers.map((reader) => reader.next()))
+  relay()
+  mq.queue('q').work((job) => Promise.all([job.write('a'), job.write('b')]))
+  const [first] = await firsts
+  expect(await firsts).toMatchObject([{ value: { value: 'a' } }, { value: { value: 'a' } }])
+  for (const reader of [...readers, jobs[0]!.output({ after: first!.value!.cursor })])
+    expect([await reader.next(), await reader.next()]).toMatchObject([{ value: { value: 'b' } }, { done: true }])
+  for (const page of await pages) expect(page).toMatch(/"a".*"b".*finished.*"done"/s)
+})
+
+test('a page hears that a job is unknown or was cancelled in the outbox, and resumes after a database error', async () => {
+  const { outbox, pool, mq, commit } = await setUp()
+  const added = await commit((client) => outbox.add(client, { queue: 'q' }, ''))
+  await commit((client) => outbox.cancel(client, added))
+  await expect(outbox.job(pool, mq, added).output().next()).rejects.toMatchObject({ code: 'JOB_CANCELLED' })
+  expect(await pageOf(outbox.job(pool, mq, added))).toContain('finished\ndata: {"state":"cancelled"')
+  expect(await pageOf(outbox.job(pool, mq, { queue: 'q', unique: 'n' }))).toContain('"NO_SUCH_JOB","retriable":false')
+  const page = await pageOf(outbox.job(() => Promise.reject(new Error('password')), mq, added))
+  expect([page.includes('"UNAVAILABLE","retriable":true'), page.includes('password')]).toEqual([true, false])
+})
+
+test('a reader keeps its chunks if the job is removed', async () => {
+  const { outbox, pool, mq, commit, relayAll } = await setUp()
+  const added = await commit((client) => outbox.add(client, { queue: 'q' }, ''))
+  await relayAll()
+  mq.queue('q').work((job) => job.write('lost'))
+  await outbox.job(pool, mq, added).result()
+  const reader = outbox.job(pool, mq, added).output()
+  expect(await reader.next()).toMatchObject({ value: { value: 'lost' } })
+  await mq.queue('q').job(added.id).remove()
+  await expect(reader.next()).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+})
