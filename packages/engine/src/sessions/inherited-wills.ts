@@ -1,34 +1,58 @@
-import { Attribute, attributesOf, clearRetain, recordsStartOf, topicOf } from '@gomq/protocol'
+import { Attribute, attributesOf, clearRetain, decodeRecord, recordsStartOf, topicOf } from '@gomq/protocol'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { Session } from '../state/sessions/sessions.js'
 
 /**
- * The retained wills of connections to earlier leaders. They are published late, when a device may have returned under
- * another client id. So they must not replace a value that was retained or cleared since this leader began.
+ * The wills of connections to earlier leaders. They are published late, when a device may have returned under another
+ * client id. So such a will is dropped if a connected client has left the same one since. And a retained one must not
+ * replace a value that was retained or cleared since this leader began.
  */
 export class InheritedWills {
   readonly #context: EngineContext
   /** A client that returns to its session stores a new will, which is not in here. */
   readonly #wills = new WeakSet<Uint8Array>()
-  /** Topics with wills that differ. Several devices report there, so a newer value says nothing about any one. */
+  /** Topics with retained wills that differ. Several devices report there, so a newer value says nothing about one. */
   readonly #sharedTopics = new Set<string>()
+  /** For the topic and payload of each inherited will, the number of connected clients that have left it again. */
+  readonly #returned = new Map<string, { count: number }>()
+  readonly #returnedOf = new Map<Connection, { count: number }>()
 
   constructor(context: EngineContext, sessions: Iterable<Session>) {
     this.#context = context
     const payloadCrcs = new Map<string, number>()
     for (const { will } of sessions) {
-      if (will === null || !(attributesOf(will) & Attribute.RETAIN)) continue
+      if (will === null) continue
+      this.#wills.add(will)
+      this.#returned.set(this.#keyOf(will), { count: 0 })
+      if (!(attributesOf(will) & Attribute.RETAIN)) continue
       const [topic, crc] = [topicOf(will), context.options.crc32(will.subarray(recordsStartOf(will)))]
       if ((payloadCrcs.get(topic) ?? crc) !== crc) this.#sharedTopics.add(topic)
       payloadCrcs.set(topic, crc)
-      this.#wills.add(will)
       context.queue.unchangedRetained.add(topic)
     }
+  }
+
+  /** Called when a client connects with a will. */
+  handleWill(connection: Connection, will: Uint8Array): void {
+    const returned = this.#returned.get(this.#keyOf(will))
+    if (returned === undefined) return
+    returned.count++
+    this.#returnedOf.set(connection, returned)
+  }
+
+  handleEnded(connection: Connection): void {
+    const returned = this.#returnedOf.get(connection)
+    if (returned === undefined) return
+    returned.count--
+    this.#returnedOf.delete(connection)
   }
 
   /** Publishes a will. An outdated one is dropped, or on a shared topic published without its retain flag. */
   publish(will: Uint8Array, publish: (will: Uint8Array) => void): void {
     if (!this.#wills.has(will)) return publish(will)
+    if (this.#returned.get(this.#keyOf(will))!.count > 0) return
+    if (!(attributesOf(will) & Attribute.RETAIN)) return publish(will)
     const { queue, options } = this.#context
     const topic = topicOf(will)
     if (queue.unchangedRetained.has(topic)) {
@@ -40,5 +64,10 @@ export class InheritedWills {
       clearRetain(unretained, options.crc32)
       publish(unretained)
     }
+  }
+
+  #keyOf(will: Uint8Array): string {
+    const { value } = decodeRecord(will, recordsStartOf(will), will.byteLength)
+    return `${this.#context.options.crc32(value)} ${topicOf(will)}`
   }
 }

@@ -231,6 +231,7 @@ export class SessionLifecycle {
    */
   handleEnded(connection: Connection, isGraceful: boolean, nowMs: number): void {
     if (!connection.isSessionKept) return
+    this.#inheritedWills.handleEnded(connection)
     const { state, queue } = this.#context
     const { clientId } = connection
     const session = state.sessions.get(clientId)
@@ -310,6 +311,7 @@ export class SessionLifecycle {
       }
       connection.isSessionKept = true
       const { will, willDelaySec } = packet
+      if (will !== null) this.#inheritedWills.handleWill(connection, will)
       // `will` is a view of the frame. Encoding the record copies it.
       records.push({ kind: 'session', clientId, expirySec: connection.sessionExpirySec, will, willDelaySec })
     }

@@ -402,7 +402,25 @@ describe('a will that a new leader has inherited', () => {
     expect(bench.engine.listing.retainedOffsetOf('wills/c')).toBe(offset)
   })
 
-  test('is always published if it is not retained', () => {
+  test.each([false, true])('is dropped if a connected client has left it again (retained: %s)', (retain) => {
+    const bench = restarted(will('offline', { retain }), will('other', { retain }))
+    bench.connect(3, 'new id', { will: will('offline', { retain, packedMs: 2_000_000 }) })
+    bench.pass(CLIENTS_LOST_GRACE_MS)
+    expect(wills(bench)).toEqual(['other'])
+    bench.lose(3)
+    expect(wills(bench)).toEqual(['offline'])
+  })
+
+  test('is published if the client that has left it again has gone, or has named another topic', () => {
+    const bench = restarted(will('offline'))
+    bench.connect(3, 'new id', { will: will('offline') })
+    bench.connect(4, 'neighbour', { will: batchOf('wills/d', ['offline']) })
+    bench.leave(3)
+    bench.pass(CLIENTS_LOST_GRACE_MS)
+    expect(wills(bench)).toEqual(['offline'])
+  })
+
+  test('is published after a newer retained value if it is not retained', () => {
     const bench = restarted(will('lost'))
     bench.sendPublish(9, 'wills/c', ['online'], { retain: true })
     bench.pass(CLIENTS_LOST_GRACE_MS)
