@@ -15,6 +15,8 @@ export const PROBLEM_TYPE = 'application/problem+json'
 /** Seconds after which a client should try again. An election does not take longer. */
 const RETRY_AFTER_SEC = 1
 
+const STOPPING = 'the broker is stopping; try again later'
+
 /** The refusal of a sign-in lists groups, which the operator needs in full. */
 const SIGN_IN_REASON_BYTES_MAX = 8192
 
@@ -73,7 +75,9 @@ export function sendProblem(
  */
 export function errorHandler(log: BrokerLog, onRefused: (code: ErrorCode) => void) {
   const refusals = pacedLog(log, () => performance.now())
-  return (error: FastifyError | GomqError, request: FastifyRequest, reply: FastifyReply): FastifyReply => {
+  return (thrown: FastifyError | GomqError, request: FastifyRequest, reply: FastifyReply): FastifyReply => {
+    // A long request may outlive the log. To a client, CLOSED would mean that it must not try again.
+    const error = thrown.code === 'CLOSED' ? new GomqError('SHUTTING_DOWN', STOPPING, { cause: thrown }) : thrown
     // The rest of a refused body is not read, so the connection must close.
     if (!request.raw.complete) reply.header('connection', 'close')
     if (error.code === 'AUTH_FAILED' || error.code === 'NOT_AUTHORIZED')

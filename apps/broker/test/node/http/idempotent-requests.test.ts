@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../harness/broker-process.js'
 import { call, get, type HttpTarget, put } from '../../harness/http-client.js'
 
@@ -47,4 +47,19 @@ test('a repeated publish with replace and a key does not replace a newer message
   expect(await publish('1', 'old')).toEqual(old)
   expect((await publish('1', 'other')).status).toBe(422)
   expect((await call(broker, 'DELETE', `/v1/delayed?topic=t&offset=${json['offset']}`)).json).toEqual({ count: 1 })
+})
+
+test('an erasure that is reading the log when the broker stops is told to try again, and then succeeds', async () => {
+  const directory = await temporaryDirectory()
+  const first = await startBroker([], directory)
+  await call(first, 'POST', '/pub', { topic: 'orders', key: 'ann', body: 'secret' })
+  const erase = (target: HttpTarget) => keyed(target, 'k', 'POST', '/v1/messages/erase', { filter: '#', key: 'ann' })
+  const { broker } = first
+  vi.spyOn(broker, 'read').mockImplementationOnce(async (request) => {
+    await broker.shutdown()
+    return await broker.read(request)
+  })
+  expect(await erase(first)).toMatchObject({ status: 503, json: { code: 'SHUTTING_DOWN', retriable: true } })
+  await first.stop()
+  expect(await erase(await startBroker([], directory))).toMatchObject({ status: 200, json: { messages: 1 } })
 })
