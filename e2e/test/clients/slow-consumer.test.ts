@@ -48,7 +48,7 @@ async function publish(producer: Awaited<ReturnType<typeof connect>>, count: num
   await Promise.all(acks)
 }
 
-test('a consumer that does not read loses messages of QoS 0, and delays neither publishers nor other consumers', async () => {
+test('a consumer that does not read its messages of QoS 0 delays neither publishers nor other consumers', async () => {
   await using broker = await BrokerProcess.start()
   await using stuck = await connect(broker.url)
   await stuck.subscribe('feed', { qos: 0, prefetch: { messages: 10 } })

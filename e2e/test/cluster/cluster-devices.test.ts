@@ -41,3 +41,20 @@ test('QoS 0 messages and wills that come through a follower wait for their group
   await expect.poll(() => done).toEqual(['before', 'gone', 'after', 'gone'])
   expect(await policies.get('state/+')).toMatchObject({ isCompacted: true, isCompactedByTopic: true })
 })
+
+test('a subscriber at a follower gets the QoS 0 messages that are published while it is sent retained values', async () => {
+  await using cluster = await ClusterProcesses.start({ args: ['--mqtt', '127.0.0.1:0'] })
+  const [near, far] = cluster.others(await cluster.leader())
+  const sensor = await connectMqtt(near!.mqttUrl)
+  const old = 'old'.padEnd(10_000)
+  await Promise.all(
+    Array.from({ length: 400 }, (_, i) => sensor.publishAsync(`home/${i}`, old, { qos: 1, retain: true })),
+  )
+  const dashboard = await connectMqtt(far!.mqttUrl)
+  const values: string[] = []
+  dashboard.on('message', (topic, payload) => topic === 'home/399' && values.push(String(payload).trim()))
+  await dashboard.subscribeAsync('home/#', { qos: 1 })
+  for (const value of ['1', '2']) sensor.publish('home/399', value)
+  await expect.poll(() => values).toEqual(['old', '1', '2'])
+  await Promise.all([sensor.endAsync(), dashboard.endAsync()])
+})

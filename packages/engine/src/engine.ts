@@ -152,6 +152,10 @@ export class Engine extends DeprecatedEngineMethods {
     const held = new DeferredPackets((connectionId, packet) => {
       if (connections.get(connectionId) !== undefined) outbox.send(connectionId, packet)
     })
+    const budget = new MemoryBudget(options.limits, state, {
+      logEndOffset: () => this.#context.queue.logEndOffset,
+      highWatermark: () => this.#context.delivery.highWatermark,
+    })
     this.#context = {
       options,
       authorizer,
@@ -167,16 +171,14 @@ export class Engine extends DeprecatedEngineMethods {
         highWatermark: logEndOffset,
         skipped: options.skippedOffsets ?? [],
         crc32,
+        heldMemory: budget.heldMessages,
         readable: inflate && new ReadableBatches(inflate, crc32),
       }),
       liveTopics: new LiveTopics(),
       failFast: this.#failFast,
       turns,
       reserve: new DiskReserve(),
-      budget: new MemoryBudget(options.limits, state, {
-        logEndOffset: () => this.#context.queue.logEndOffset,
-        highWatermark: () => this.#context.delivery.highWatermark,
-      }),
+      budget,
       jobs,
       jobPort: {
         of: (group) => new GroupReports(jobs, group, () => this.#jobs.started, options.skippedOffsets),
@@ -335,7 +337,7 @@ export class Engine extends DeprecatedEngineMethods {
 
   /** Current counts, for people and metrics. */
   get stats(): Readonly<Record<string, number>> {
-    const { connections, state, budget } = this.#context
+    const { connections, state, budget, delivery } = this.#context
     return {
       connections: connections.count,
       subscriptions: connections.subscriptionCount,
@@ -346,6 +348,7 @@ export class Engine extends DeprecatedEngineMethods {
       ...budget.stats,
       expiredSubscriptions: this.#expiry.count,
       droppedMessages: this.#publishHandler.dropped,
+      missedQos0Messages: delivery.missedQos0,
       deadLetteredMessages: this.#publishHandler.deadLettered,
       unretainedMessages: this.#publishHandler.unretained,
       refusedForRoom: this.#publishHandler.refusedForRoom,

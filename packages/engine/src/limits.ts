@@ -74,6 +74,21 @@ export const BACKPRESSURE_SHARE_MAX: number = 3 / 4
 export const SLOW_SUBSCRIBER_MS = 2_000
 
 /**
+ * Bytes of unlogged batches that wait for one subscription, or some 10,000 small ones. Keeps a subscriber that has
+ * stopped reading from filling the memory.
+ */
+export const HELD_BYTES_MAX: number = 4 * 1024 * 1024
+
+/** Share of the budget of memory for the unlogged batches that wait for all subscriptions together. */
+export const HELD_SHARE: number = 1 / 8
+
+/** Bytes of the objects around such a batch. */
+export const HELD_BATCH_BYTES = 320
+
+/** Bytes that such a batch takes in the queue of each subscription. */
+export const HELD_PLACE_BYTES = 16
+
+/**
  * Number of QoS 0 batches of one publisher that wait for its earlier QoS 1 and 2 messages, to keep their order. If
  * there are more, all of them are sent at once and overtake those messages. A larger burst would exceed the
  * subscribers' credit.

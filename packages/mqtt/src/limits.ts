@@ -8,8 +8,7 @@ export const EARLY_BYTES_MAX: number = 1024 * 1024
 
 /**
  * Messages that one subscription may have on their way to the client. With QoS 1 and 2 a message counts until the
- * client has acknowledged it. With QoS 0, messages beyond the credit are lost, but one read of a publisher's socket
- * rarely has more than this.
+ * client has acknowledged it. With QoS 0, messages beyond the credit wait in the engine.
  *
  * Many clients leave Nagle's algorithm on. Their last acknowledgements then wait up to 40 ms for the broker's TCP ACK,
  * so they get this many messages in that time at most.

@@ -8,7 +8,6 @@ import {
   type ErrorCode,
   frameBytesMaxFor,
   GomqError,
-  NO_OFFSET,
   type Offset,
   PacketType,
   randomInteger,
@@ -400,8 +399,8 @@ export class MqttTranslator {
   /** Calls `run` in log order while the subscriptions of a resumed session catch up, and at once afterwards. */
   #inOrder(subscriptionId: number, offset: number, run: () => void): void {
     const subscription = this.#logOrder && this.#subscriptions.get(subscriptionId)
-    // An unlogged message has no offset, so it cannot be sorted.
-    if (subscription === undefined || offset === NO_OFFSET) return run()
+    if (subscription === undefined) return run()
+    // An unlogged message has the offset -1, so it directly follows the earlier deliveries of its subscription.
     this.#logOrder!.add(subscription, offset, run)
     if (this.#logOrder!.isOver) this.#logOrder = undefined
   }

@@ -34,7 +34,7 @@ export interface TopicReader extends ReaderName, Backlog {
   readonly isStuck?: boolean
   /** Only for a group. */
   readonly isPaused?: boolean
-  /** Number of QoS 0 messages that a group has missed under this leader; missing: none. */
+  /** Number of missed QoS 0 messages, for a group under this leader, otherwise on this connection; missing: none. */
   readonly missedQos0?: number
 }
 
@@ -96,7 +96,9 @@ const READER = object<TopicReader>({
   unackedSec: count('Seconds since the oldest of them was stored; for a group, since it was delivered.'),
   isStuck: optional(boolean('Set if the client has acknowledged nothing for five minutes while a message waited.')),
   isPaused: optional(boolean('Only for a group.')),
-  missedQos0: optional(count('QoS 0 messages that a group has missed under this leader; missing: none.')),
+  missedQos0: optional(
+    count('Missed QoS 0 messages, for a group under this leader, otherwise on this connection; missing: none.'),
+  ),
 })
 
 const NEAR_MATCH = object<NearMatch>({

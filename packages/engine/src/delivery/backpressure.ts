@@ -3,8 +3,8 @@ import type { Outbox } from '../outbox.js'
 import type { Subscription } from './subscription.js'
 
 /**
- * Pauses the publishers of unlogged messages while a subscriber is briefly behind, because a subscriber without credit
- * would lose such messages.
+ * Pauses the publishers of unlogged messages while a subscriber is briefly behind, because only a limited number
+ * of such messages can wait for it.
  *
  *     credit runs short -> pause the publisher -> credit comes     -> resume it; if the budget of the subscription is used up, it is slow
  *                                              -> BACKPRESSURE_MS_MAX over -> resume it; the subscription is slow, and stalled
@@ -12,8 +12,7 @@ import type { Subscription } from './subscription.js'
  * A slow subscription pauses no publisher until SLOW_SUBSCRIBER_MS have passed. A stalled subscription must also get
  * new credit before it may pause publishers again.
  *
- * A paused publisher's packets, of any QoS, stay in its socket. A queue for each subscriber would cost memory, and only
- * put off the loss.
+ * A paused publisher's packets, of any QoS, stay in its socket.
  */
 export class Backpressure {
   readonly #outbox: Outbox

@@ -7,6 +7,7 @@ import {
   compressionOf,
   hasHoles,
   isControl,
+  isExpired,
   nextOffsetOf,
   type Offset,
   OffsetRanges,
@@ -26,10 +27,12 @@ import { offsetsOf } from '../collections/flat-ranges.js'
 import { ENDED_PER_TURN, READ_BYTES_MAX, SCANS, SHORT_READS, SPARSE_READ_BYTES_MAX } from '../limits.js'
 import type { EngineReadResult, Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
+import type { SharedMemory } from '../state/shared-memory.js'
 import { countSkipped, type SkippedOffsets } from '../state/skipped-offsets.js'
 import type { EventLoopTurns } from '../time/event-loop-turns.js'
 import { Backpressure } from './backpressure.js'
 import { BatchJoiner } from './batch-joiner.js'
+import { HeldMessages } from './held-messages.js'
 import { LastingTombstones } from './lasting-tombstones.js'
 import { OffsetSkipper } from './offset-skipper.js'
 import type { ReadableBatches } from './readable-batches.js'
@@ -50,6 +53,9 @@ const NOBODY: readonly Subscription[] = []
  * Delivers committed batches to subscriptions. A subscription that is `tailing` is found through the trie when a batch
  * commits. A subscription without credit, or with a blocked connection, goes back to `catchingUp`. It then only needs
  * memory for its position, and reads the log later.
+ *
+ * An unlogged batch has a place in the log too: the high watermark when it is published. A subscription gets it after
+ * the stored messages below that place, and before the others. Until then the batch is held in memory.
  */
 export class Delivery {
   /** Time of the current input. Messages that have expired by then are not delivered. */
@@ -64,6 +70,7 @@ export class Delivery {
   readonly #readable: ReadableBatches | undefined
   readonly #offsetSkipper: OffsetSkipper
   readonly #joiner: BatchJoiner
+  readonly #held: HeldMessages
   readonly #trie = new TopicTrie<Subscription>()
   /** Subscriptions that have ended, but are still in the trie. They get nothing, because they are not tailing. */
   readonly #ended: Subscription[] = []
@@ -91,6 +98,8 @@ export class Delivery {
     skipped: readonly SkippedOffsets[]
     /** @internal */
     crc32: Crc32
+    /** @internal */
+    heldMemory: SharedMemory
     readable: ReadableBatches | undefined
   }) {
     this.#outbox = init.outbox
@@ -103,6 +112,7 @@ export class Delivery {
     this.#readable = init.readable
     this.#offsetSkipper = new OffsetSkipper(init.outbox, init.state.policies, init.skipped)
     this.#joiner = new BatchJoiner(init.state, init.authorizer, init.crc32)
+    this.#held = new HeldMessages(init.heldMemory)
     this.#skipped = init.skipped
     this.#logStartOffset = init.logStartOffset
     this.#highWatermark = init.highWatermark
@@ -116,6 +126,11 @@ export class Delivery {
   /** Everything below this offset has committed and was offered to every subscription. */
   get highWatermark(): Offset {
     return this.#highWatermark
+  }
+
+  /** Number of unlogged messages that connected subscriptions have missed. @internal */
+  get missedQos0(): number {
+    return this.#held.missedCount
   }
 
   /** Number of offsets from `position` to the high watermark, not counting offsets that the log has skipped. */
@@ -158,6 +173,7 @@ export class Delivery {
     if (subscription.readToken !== 0) this.#reads.delete(subscription.readToken)
     subscription.readToken = 0
     this.backpressure.forget(subscription)
+    this.#held.dropAll(subscription)
     subscription.position = subscription.cursorPosition(this.#highWatermark) as Offset
     subscription.state = 'closed'
   }
@@ -186,21 +202,46 @@ export class Delivery {
   }
 
   /**
-   * Delivers an unlogged message to the tailing subscriptions that have credit. The others do not get it.
+   * Delivers an unlogged batch to the tailing subscriptions that have credit, and holds it for the others.
    * @param publisherId  connection to pause if a subscription is short of credit; 0: none
    */
   fanOut(batch: Uint8Array, topic: string, publisherId: number): void {
     for (const subscription of this.#matching(topic)) {
-      if (subscription.state !== 'tailing') continue
-      if (!subscription.connection.isBlocked && subscription.hasCredit) {
-        const readable = this.#readableFor(subscription, batch)
-        const count = recordCountOf(readable)
-        subscription.creditMessages -= count
-        subscription.creditBytes -= recordsBytesOf(readable, 0, count)
-        this.#send(subscription, null, null, readable)
+      if (subscription.state !== 'tailing') {
+        if (subscription.state === 'catchingUp') this.#hold(subscription, batch)
+        continue
       }
+      // A tailing subscription that can be sent to holds nothing, because `pump` has run.
+      if (subscription.canTake) this.#sendUnlogged(subscription, this.#readableFor(subscription, batch))
+      else this.#hold(subscription, batch)
       if (subscription.isShort) this.backpressure.hold(publisherId, subscription, this.nowMs)
     }
+  }
+
+  #hold(subscription: Subscription, batch: Uint8Array): void {
+    // The subscription gets the latest retained status when it has caught up.
+    if (subscription.getsStatus && attributesOf(batch) & Attribute.RETAIN) return
+    // MQTT recognises the copies for overlapping filters by their array, so all must get the same decompressed one.
+    this.#held.add(subscription, this.#readableFor(subscription, batch), this.#highWatermark)
+  }
+
+  /** Sends the held batches that come before the record at `offset`, as far as the credit allows. */
+  #sendHeld(subscription: Subscription, offset: Offset): void {
+    if (!this.#held.hasBefore(subscription, offset)) return
+    // Clients rely on getting only stored messages before the first TAIL.
+    if (!subscription.hasGotTail && subscription.canTake) this.#sendTail(subscription, offset)
+    while (this.#held.hasBefore(subscription, offset) && subscription.canTake) {
+      const batch = this.#held.take(subscription)
+      if (isExpired(batch, this.nowMs)) this.#held.miss(subscription, batch)
+      else this.#sendUnlogged(subscription, batch)
+    }
+  }
+
+  #sendUnlogged(subscription: Subscription, batch: Uint8Array): void {
+    const count = recordCountOf(batch)
+    subscription.creditMessages -= count
+    subscription.creditBytes -= recordsBytesOf(batch, 0, count)
+    this.#send(subscription, null, null, batch)
   }
 
   /** Publishes a status message of the broker. If it is retained, later subscriptions get it, too. */
@@ -222,16 +263,18 @@ export class Delivery {
   /** Continues the deliveries to a subscription. Call it after new credit, free output space or a new position. */
   pump(subscription: Subscription): void {
     this.backpressure.look(subscription, this.nowMs)
+    if (subscription.state === 'tailing') return this.#sendHeld(subscription, this.#highWatermark)
     if (subscription.state !== 'catchingUp' || subscription.readToken !== 0 || subscription.isSearching) return
     // First, because this warns: a client with as many gaps grants no more credit.
     const isFull = this.#isFull(subscription)
-    if (subscription.connection.isBlocked || !subscription.hasCredit)
-      return this.#offsetSkipper.sendMissed(subscription)
+    if (!subscription.canTake) return this.#offsetSkipper.sendMissed(subscription)
     this.#skipAhead(subscription)
     const { position, retainedTo, resumeAt } = subscription
     if (retainedTo < resumeAt && retainedTo <= position)
       return this.searches.find(subscription, this.nowMs, () => this.pump(subscription))
     if (position >= this.#highWatermark) return this.#becomeTailing(subscription)
+    this.#sendHeld(subscription, position)
+    if (!subscription.canTake) return
     const redelivers = position < resumeAt
     if (!redelivers && isFull) return this.#offsetSkipper.sendMissed(subscription)
     const token = this.#nextToken++
@@ -318,6 +361,7 @@ export class Delivery {
       const isWanted = subscription.wants(topic)
       if (!isWanted && !subscription.readsAllTopics) continue
       if (!this.#offsetSkipper.skipGap(subscription, baseOffsetOf(batch), isThinned)) return true
+      this.#sendHeld(subscription, baseOffsetOf(batch))
       // If the subscription no longer includes the topic, the message stays unacknowledged. It is delivered if the
       // client subscribes to the topic again.
       if (!isWanted) subscription.position = nextOffsetOf(batch)
@@ -330,6 +374,7 @@ export class Delivery {
 
   #mayJoin(subscription: Subscription, end: number, isThinned: boolean): boolean {
     const { connection, earlyAcks } = subscription
+    if (this.#held.hasBefore(subscription, end - 1)) return false
     return !connection.isBlocked && earlyAcks.isEmpty && !this.#offsetSkipper.mayMiss(subscription, end, isThinned)
   }
 
@@ -360,7 +405,7 @@ export class Delivery {
     let from = Math.max(base, subscription.position)
     const denied = hiddenLetters(this.#authorizer, subscription.connection.identity, batch)
     const hidden = lasting === undefined ? denied : (at: number) => !lasting.has(at) || denied?.(at) === true
-    batch = this.#readableFor(subscription, batch)
+    if (subscription.canTake) batch = this.#readableFor(subscription, batch)
     const isCompressed = compressionOf(batch) !== Compression.NONE
     const isWhole = !redelivers && !isSparse && from === base && subscription.earlyAcks.isEmpty
     if (isWhole && hidden === undefined && this.#fitsWhole(subscription, batch)) {
@@ -379,7 +424,7 @@ export class Delivery {
       // Each delivery of a compressed batch contains the whole batch. So all wanted ranges go into one delivery, even
       // if they exceed the credit. The excess is subtracted from later credit.
       const isUnderWay = isCompressed && i > 0
-      if (!isUnderWay && (!subscription.hasCredit || subscription.connection.isBlocked)) {
+      if (!isUnderWay && !subscription.canTake) {
         from = rangeFrom
         isComplete = false
         break
@@ -415,12 +460,10 @@ export class Delivery {
     return this.#lastPart.part
   }
 
-  /** The batch in a form that the client can read. It is not decompressed if nothing can be sent now. */
-  #readableFor(subscription: Subscription, batch: Uint8Array): Uint8Array {
-    const { connection } = subscription
+  /** The batch in a form that the client can read. */
+  #readableFor({ connection }: Subscription, batch: Uint8Array): Uint8Array {
     if (compressionOf(batch) === Compression.NONE || connection.readsDeflate || this.#readable === undefined)
       return batch
-    if (connection.isBlocked || !subscription.hasCredit) return batch
     return this.#readable.of(batch)
   }
 
@@ -484,8 +527,7 @@ export class Delivery {
   #fitsWhole(subscription: Subscription, batch: Uint8Array): boolean {
     const count = recordCountOf(batch)
     return (
-      !subscription.connection.isBlocked &&
-      subscription.hasCredit &&
+      subscription.canTake &&
       count <= subscription.creditMessages &&
       recordsBytesOf(batch, 0, count) <= subscription.creditBytes
     )
@@ -513,24 +555,25 @@ export class Delivery {
   }
 
   #becomeTailing(subscription: Subscription): void {
-    this.#offsetSkipper.sendMissed(subscription)
-    if (subscription.getsStatus) this.#sendStatus(subscription)
     subscription.state = 'tailing'
-    this.#outbox.send(subscription.connection.id, {
-      type: PacketType.TAIL,
-      subscriptionId: subscription.id,
-      offset: this.#highWatermark,
-    })
+    this.#sendTail(subscription, this.#highWatermark)
+    this.#sendHeld(subscription, this.#highWatermark)
   }
 
-  /** Sends the retained status messages of the broker to a new subscription, before it starts tailing. */
+  /** Tells the client that it has all messages below `offset`. */
+  #sendTail(subscription: Subscription, offset: Offset): void {
+    this.#offsetSkipper.sendMissed(subscription)
+    if (subscription.getsStatus) this.#sendStatus(subscription)
+    subscription.hasGotTail = true
+    this.#outbox.send(subscription.connection.id, { type: PacketType.TAIL, subscriptionId: subscription.id, offset })
+  }
+
+  /** Sends the retained status messages of the broker to a new subscription, before its first TAIL. */
   #sendStatus(subscription: Subscription): void {
     subscription.getsStatus = false
     for (const [topic, batch] of this.#status) {
       if (!subscription.wants(topic) || !subscription.hasCredit) continue
-      subscription.creditMessages--
-      subscription.creditBytes -= recordsBytesOf(batch, 0, 1)
-      this.#send(subscription, null, null, batch)
+      this.#sendUnlogged(subscription, batch)
     }
   }
 

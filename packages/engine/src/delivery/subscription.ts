@@ -3,6 +3,7 @@ import type { Readable } from '../access/authorizer.js'
 import { SHORT_CREDIT_SHARE } from '../limits.js'
 import type { Floors, ThinnedBounds } from '../state/retention/policies.js'
 import { BackpressureBudget } from './backpressure-budget.js'
+import type { HeldQueue } from './held-messages.js'
 import type { Subscriber } from './subscriber.js'
 import type { UnackedWait } from './unacked-wait.js'
 
@@ -101,6 +102,12 @@ export class Subscription {
   readsAllTopics: boolean = false
   /** Cache: `bounds` is the range in which retention may have removed wanted messages, computed from `floors`. */
   thinned: { readonly floors: Floors; readonly bounds: ThinnedBounds } | undefined
+  /** Whether TAIL was sent. @internal */
+  hasGotTail = false
+  /** The unlogged messages that wait for it; undefined: none. @internal */
+  held: HeldQueue | undefined
+  /** Number of unlogged messages that it has missed. @internal */
+  missedQos0 = 0
   /** ACKs that wait until the cursor includes them. */
   ackRequests: AckRequest[] = []
   /** Whether a publisher was paused for this subscription for the longest allowed time, with no new credit since. */
@@ -172,6 +179,11 @@ export class Subscription {
 
   get hasCredit(): boolean {
     return this.creditMessages > 0 && this.creditBytes > 0
+  }
+
+  /** Whether a delivery may be sent now. @internal */
+  get canTake(): boolean {
+    return !this.connection.isBlocked && this.hasCredit
   }
 
   /** Number of delivered messages whose credit the client has not granted again. @internal */

@@ -26,6 +26,7 @@ export type EngineStatName =
   | 'memoryFill'
   | 'expiredSubscriptions'
   | 'droppedMessages'
+  | 'missedQos0Messages'
   | 'deadLetteredMessages'
   | 'unretainedMessages'
   | 'refusedForRoom'

@@ -39,6 +39,8 @@ export interface SubscriptionProgress {
   readonly attachedMs: number | undefined
   /** How long its oldest unacknowledged message has waited on earlier connections. */
   readonly earlierWaitMs?: number
+  /** Number of QoS 0 messages that it has missed on this connection. */
+  readonly missedQos0?: number
   /** Whether a filter matches the topic, and the client may read it. */
   wants(topic: string): boolean
 }
@@ -176,6 +178,7 @@ export class Routing {
       ackedMs: ofPeer === undefined ? live.ackedMs : options.outbox.factsOf!(connection.id)!.ackedMs,
       attachedMs,
       earlierWaitMs: earlierWaitMsOf(live),
+      missedQos0: live.missedQos0,
       // `live.wants` would cache each topic in each subscription.
       wants: (topic) => isFor(topic, readable.filters) && !isFor(topic, readable.denied),
     }

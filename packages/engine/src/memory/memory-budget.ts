@@ -1,5 +1,5 @@
 import type { EngineOptions } from '../engine-options.js'
-import { BUDGET_RESERVE_SHARE, GROUP_WORK_SHARE } from '../limits.js'
+import { BUDGET_RESERVE_SHARE, GROUP_WORK_SHARE, HELD_SHARE } from '../limits.js'
 import type { EngineStats } from '../listing/engine-stats.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { SharedMemory } from '../state/shared-memory.js'
@@ -20,6 +20,8 @@ export class MemoryBudget {
   readonly waits: UsageByUser = new UsageByUser()
   /** For the unfinished messages and backlogs of groups. A group that has filled its part reads no further. */
   readonly groupWork: SharedMemory
+  /** For the QoS 0 messages that wait for subscriptions. @internal */
+  readonly heldMessages: SharedMemory
   readonly #state: CommittedState
   readonly #all: readonly TableCapacity[]
   /** The tables are full when they take this many bytes together. */
@@ -34,6 +36,7 @@ export class MemoryBudget {
     this.#state = state
     this.#bytesMax = (1 - BUDGET_RESERVE_SHARE) * budgetBytes
     this.groupWork = new SharedMemory(GROUP_WORK_SHARE * budgetBytes)
+    this.heldMessages = new SharedMemory(HELD_SHARE * budgetBytes)
     const depthWith = (bytes: number) =>
       (this.#usedBytes + bytes - this.#bytesMax) / (BUDGET_RESERVE_SHARE * budgetBytes)
     const port: TableCapacityPort = { ...log, budgetBytes, depthWith }
@@ -107,7 +110,7 @@ export class MemoryBudget {
   }
 
   get #usedBytes(): number {
-    let { bytes } = this.groupWork
+    let bytes = this.groupWork.bytes + this.heldMessages.bytes
     for (const room of this.#all) bytes += room.bytes
     return bytes
   }

@@ -48,7 +48,7 @@ describe('a publish', () => {
     expect(acks(bench)).toEqual([[third, base + 3]])
   })
 
-  test('with QoS 0 is delivered to connected subscribers, is not stored, and is lost for those without credit', () => {
+  test('with QoS 0 is delivered to connected subscribers, is not stored, and waits for those without credit', () => {
     const bench = withPublisher()
     bench.connect(2, 'listens')
     bench.sendSubscribe(2, 1, ['a'])
@@ -57,8 +57,9 @@ describe('a publish', () => {
     const batches = bench.log.length
     bench.sendPublish(1, 'a', ['now'], { qos: 0 })
     expect(bench.takeTexts(2)).toEqual(['now'])
-    bench.request(3, { type: PacketType.CREDIT, subscriptionId: 1, messages: 5, bytes: 500 })
     expect(bench.takeTexts(3)).toEqual([])
+    bench.request(3, { type: PacketType.CREDIT, subscriptionId: 1, messages: 5, bytes: 500 })
+    expect(bench.takeTexts(3)).toEqual(['now'])
     expect(bench.log.length).toBe(batches)
   })
 

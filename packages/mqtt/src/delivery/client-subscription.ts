@@ -1,4 +1,12 @@
-import { type AckPacket, NO_OFFSET, type Offset, PacketType, publisherTagOf, topicMatches } from '@gomq/protocol'
+import {
+  type AckPacket,
+  type DeliverPacket,
+  NO_OFFSET,
+  type Offset,
+  PacketType,
+  publisherTagOf,
+  topicMatches,
+} from '@gomq/protocol'
 import type { Qos } from '../codec/mqtt-packet.js'
 import { CREDIT_BYTES, CREDIT_BYTES_MIN, CREDIT_MESSAGES, CREDIT_RENEWED_SHARE } from '../limits.js'
 import type { Requests } from '../requests.js'
@@ -57,6 +65,10 @@ export class ClientSubscription {
   onSettled: (() => void)[] | undefined = []
   /** Callbacks that wait until the subscription has caught up; undefined once it has caught up or ended. */
   onTail: (() => void)[] | undefined = []
+  /** Whether it begins with retained messages. @internal */
+  getsRetained = false
+  /** Deliveries that wait for the retained messages of another subscription; undefined: none. @internal */
+  postponed: DeliverPacket[] | undefined
   /** @deprecated Always undefined, because a subscription is changed in place. */
   successor: ClientSubscription | undefined
   /** Whether an earlier connection of the session created it. */

@@ -129,6 +129,13 @@ export class ClientSubscriptions {
     )
   }
 
+  /** The subscriptions that match the topic, if there are several. @internal */
+  overlapping(topic: string): readonly ClientSubscription[] | undefined {
+    if (this.#byId.size < 2) return undefined
+    const matching = this.#matching(topic)
+    return matching.length > 1 ? matching : undefined
+  }
+
   /** The filters that match the message at `offset`, and have not delivered it yet. */
   filtersBehind(topic: string, offset: number): string[] {
     if (this.#byId.size < 2) return []

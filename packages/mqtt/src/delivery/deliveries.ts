@@ -20,6 +20,7 @@ import type { ClientSubscription } from './client-subscription.js'
 import type { ClientSubscriptions } from './client-subscriptions.js'
 import type { DeliveredBatch, DeliveredBatches } from './delivered-batch.js'
 import { LaggingFilters } from './lagging-filters.js'
+import { OverlappingFilters } from './overlapping-filters.js'
 import { SharedSubscription } from './shared-subscription.js'
 
 /** Highest packet id [MQTT-2.3.1-1]. */
@@ -66,7 +67,10 @@ interface Inflight {
   repeaters: number
 }
 
-/** A message that waits for a free packet id, or for room within the client's receive maximum. */
+/**
+ * A message that waits for a free packet id, or for room within the client's receive maximum. With QoS 0 it only waits
+ * for earlier messages of its topic.
+ */
 interface Waiting extends Pick<Inflight, 'key' | 'copies'> {
   readonly message: MqttMessage
 }
@@ -92,6 +96,7 @@ export class Deliveries {
   readonly #batches: DeliveredBatches
   readonly #subscriptions: ClientSubscriptions
   readonly #lagging: LaggingFilters
+  readonly #overlapping: OverlappingFilters
   readonly #log: PacketIdLog
   readonly #send: (packet: MqttAnswer) => void
   readonly #inflight = new Map<number, Inflight>()
@@ -106,16 +111,13 @@ export class Deliveries {
   #waiting: Waiting[] = []
   /** The messages in `#waiting` that have an offset. */
   readonly #waitingByKey = new Map<MessageKey, Waiting>()
+  /** The last message of each topic in `#waiting`. */
+  readonly #waitingByTopic = new Map<string, Waiting>()
   /**
    * Packet ids of QoS 2 messages that the client confirmed on an earlier connection, and that may still be redelivered.
    */
   readonly #restored: number[] = []
   #lastPacketId = 0
-  /**
-   * The newest unlogged batch. The engine delivers it once for each subscription, but it is sent once in each lane.
-   */
-  #lastUnlogged: Uint8Array | undefined
-  #lastUnloggedLanes: number[] = []
   /** Called for each message with several subscription identifiers. @internal */
   onIdentifierList: (() => void) | undefined
   /** The tag that identifies the client's own messages; undefined if the client cannot use `noLocal`. */
@@ -134,6 +136,7 @@ export class Deliveries {
     this.#batches = batches
     this.#subscriptions = subscriptions
     this.#lagging = new LaggingFilters(subscriptions)
+    this.#overlapping = new OverlappingFilters(subscriptions, (packet) => this.deliver(packet))
     this.#log = log
     this.#send = send
   }
@@ -255,16 +258,18 @@ export class Deliveries {
   deliver(packet: DeliverPacket): void {
     const subscription = this.#subscriptions.get(packet.subscriptionId)
     if (subscription === undefined) return
+    if (subscription.postponed !== undefined) return void subscription.postponed.push(packet)
     const batch = this.#batches.of(packet)
     const { records } = batch
-    const isUnlogged = records.offsetAt(0) === NO_OFFSET
-    if (subscription.isRetainedOnly && !subscription.isRetained(records.offsetAt(0))) return
+    const isRetained = subscription.isRetained(records.offsetAt(0))
+    const isLive = records.offsetAt(0) === NO_OFFSET && !isRetained
+    if (subscription.isRetainedOnly && !isRetained) return this.#finishAll(subscription, batch)
+    if (isLive && this.#overlapping.postpones(subscription, records.topic, packet)) return
     subscription.handleDelivered(records.offsetAt(records.count - 1))
     const isOwn = this.ownTag?.isOn(packet.header ?? packet.payload) === true
     if (isOwn && subscription.options.noLocal) return this.#passOver(subscription, batch)
     const mqtt5 = this.#link && this.#mqtt5BatchOf(this.#link, batch, packet)
-    const lane = this.#subscriptions.laneOf(subscription)
-    const isRepeated = isUnlogged && !this.#noteUnlogged(packet.payload, lane) && !subscription.isRetainedOnly
+    const isRepeated = isLive && !this.#overlapping.note(subscription, records.topic, packet.payload)
     for (let i = 0; i < records.count; i++) {
       const offset = records.offsetAt(i)
       const tag = this.#tagOf(subscription, records.topic, offset)
@@ -383,15 +388,6 @@ export class Deliveries {
     return this.#subscriptions.tagsInFlightOf(subscription, topic, offset).find(isKnown) ?? own
   }
 
-  /** Returns whether this unlogged batch is new to the lane. */
-  #noteUnlogged(payload: Uint8Array, lane: number): boolean {
-    if (payload !== this.#lastUnlogged) this.#lastUnloggedLanes = [lane]
-    else if (this.#lastUnloggedLanes.includes(lane)) return false
-    else this.#lastUnloggedLanes.push(lane)
-    this.#lastUnlogged = payload
-    return true
-  }
-
   #messageOf(copy: Copy, topic: string, attributes: number, payload: Uint8Array, isOwn: boolean): MqttMessage {
     const { subscription, offset, key } = copy
     const { isResumed, options } = subscription
@@ -415,16 +411,23 @@ export class Deliveries {
   }
 
   #publish(copy: Copy, message: MqttMessage): void {
-    if (message.qos === 0) {
-      this.#sendInOrder(message)
-      this.#subscriptions.finish(copy.subscription, copy.offset, copy.bytes)
-      return
-    }
+    if (message.qos === 0 && !this.#followsWaiting(copy, message)) return this.#sendQos0(copy, message)
     const { offset, key } = copy
     const waiting = { message, key, copies: [copy] }
     if (this.#waiting.length === 0 && this.#mayStart(key)) return this.#start(waiting)
     this.#waiting.push(waiting)
-    if (offset >= 0 && !this.#waitingByKey.has(key)) this.#waitingByKey.set(key, waiting)
+    this.#waitingByTopic.set(message.topic, waiting)
+    if (message.qos > 0 && offset >= 0 && !this.#waitingByKey.has(key)) this.#waitingByKey.set(key, waiting)
+  }
+
+  /** Whether a message of QoS 0 would overtake an older value of its topic. A group's messages have no such order. */
+  #followsWaiting({ subscription }: Copy, { topic }: MqttMessage): boolean {
+    return this.#waiting.length > 0 && !subscription.isShared && this.#waitingByTopic.has(topic)
+  }
+
+  #sendQos0({ subscription, offset, bytes }: Copy, message: MqttMessage): void {
+    this.#sendInOrder(message)
+    this.#subscriptions.finish(subscription, offset, bytes)
   }
 
   /** Whether the message was in flight with QoS 2 when the last connection ended. */
@@ -478,12 +481,16 @@ export class Deliveries {
    * Skips the client's own messages for a subscription with `noLocal` [MQTT-3.8.3-3]. Other subscriptions may deliver
    * them.
    */
-  #passOver(subscription: ClientSubscription, { records }: DeliveredBatch): void {
-    for (let i = 0; i < records.count; i++) {
-      const offset = records.offsetAt(i)
-      if (offset !== NO_OFFSET && offset >= subscription.startOffset) subscription.passedTo = offset + 1
-      this.#subscriptions.finish(subscription, offset, records.bytesAt(i))
-    }
+  #passOver(subscription: ClientSubscription, batch: DeliveredBatch): void {
+    const last = batch.records.offsetAt(batch.records.count - 1)
+    if (last >= subscription.startOffset) subscription.passedTo = last + 1
+    this.#finishAll(subscription, batch)
+  }
+
+  /** Gives back the credit of messages that this subscription does not send. */
+  #finishAll(subscription: ClientSubscription, { records }: DeliveredBatch): void {
+    for (let i = 0; i < records.count; i++)
+      this.#subscriptions.finish(subscription, records.offsetAt(i), records.bytesAt(i))
   }
 
   #start({ message, key, copies }: Waiting): void {
@@ -578,13 +585,18 @@ export class Deliveries {
 
   /** Sends waiting messages while there is room. Messages that expired while they waited are dropped [MQTT-3.3.2-5]. */
   #startWaiting(): void {
-    while (this.#waiting.length > 0 && this.#mayStart(this.#waiting[0]!.key)) {
-      const next = this.#waiting.shift()!
+    while (this.#waiting.length > 0) {
+      const next = this.#waiting[0]!
+      const { topic, qos } = next.message
+      if (qos > 0 && !this.#mayStart(next.key)) return
+      this.#waiting.shift()
+      if (this.#waitingByTopic.get(topic) === next) this.#waitingByTopic.delete(topic)
       if (this.#waitingByKey.get(next.key) === next) this.#waitingByKey.delete(next.key)
       const { subscription } = next.copies[0]!
       // The client has left the group, and another member has the message by now.
       if (subscription.isShared && this.#subscriptions.get(subscription.id) !== subscription) continue
       if (this.#link?.hasExpired(next.message as Mqtt5Message)) for (const copy of next.copies) this.#finishCopy(copy)
+      else if (qos === 0) this.#sendQos0(next.copies[0]!, next.message)
       else this.#start(next)
     }
   }

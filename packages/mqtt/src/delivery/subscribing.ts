@@ -238,6 +238,7 @@ export class Subscribing {
     onSettled: (refusal: Refusal | undefined) => void,
   ): void {
     const { id, topicFilter, qos, name, creditBytes, options } = subscription
+    subscription.getsRetained = retained
     this.#requests.ask(
       (requestId) => ({
         type: PacketType.SUBSCRIBE,

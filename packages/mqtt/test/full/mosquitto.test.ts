@@ -6,11 +6,16 @@ import { missing } from '@gomq/test-support/node'
 import { seedsOf } from '@gomq/test-support/seeds'
 import { expect, test } from 'vitest'
 import { MqttBench } from '../support/mqtt-bench.js'
+import { busyProgram } from './support/busy-program.js'
 import { Device, type Received } from './support/device.js'
 import { QOS_0_MARK, randomProgram, type Step } from './support/program.js'
 import { TcpServer } from './support/tcp-server.js'
 
 const SEEDS = seedsOf(1, process.env['GOMQ_LONG'] ? 1000 : 30)
+const BUSY_SEEDS = seedsOf(1, process.env['GOMQ_LONG'] ? 200 : 8)
+
+/** Characters of a step in the message of a failure. A flood has hundreds of messages. */
+const STEP_LENGTH_MAX = 500
 
 const CONFIGURATION = `
 set_tcp_nodelay true
@@ -23,18 +28,37 @@ const mosquittoMissing = missing('mosquitto')
 
 test.for(SEEDS)('clients get the same as from Mosquitto, seed %i', async (seed, { skip }) => {
   skip(mosquittoMissing !== undefined, mosquittoMissing)
-  const program = randomProgram(seed)
+  // MQTT orders only the messages of one such stream.
+  await compare(
+    seed,
+    randomProgram(seed),
+    ({ topic, qos, identifiers }) => `${topic} q${qos} [${identifiers.toSorted()}]`,
+  )
+})
+
+test.for(BUSY_SEEDS)(
+  'clients that catch up get the same, in the order of each topic, seed %i',
+  async (seed, { skip }) => {
+    skip(mosquittoMissing !== undefined, mosquittoMissing)
+    await compare(seed, busyProgram(seed), ({ topic }) => topic)
+  },
+)
+
+/** Names the messages whose order is compared. */
+type StreamOf = (message: Received) => string
+
+async function compare(seed: number, program: readonly Step[], streamOf: StreamOf): Promise<void> {
   const theirs = await run(program, new TcpServer(await startMosquitto(CONFIGURATION)))
   for (const copiesPerFilter of [false, true]) {
     const ours = await run(program, new MqttBench({}, { copiesPerFilter }))
     let story = `GOMQ_SEED=${seed}, copiesPerFilter: ${copiesPerFilter}\n`
     for (const [at, step] of program.entries()) {
-      story += `${JSON.stringify(step).replaceAll('"', '')}\n`
+      story += `${JSON.stringify(step).replaceAll('"', '').slice(0, STEP_LENGTH_MAX)}\n`
       const expected = theirs[at]!.map((got) => ({ ...got, messages: merge(got.messages, copiesPerFilter) }))
-      expect(linesOf(step, ours[at]!), story).toEqual(linesOf(step, expected))
+      expect(linesOf(step, ours[at]!, streamOf), story).toEqual(linesOf(step, expected, streamOf))
     }
   }
-})
+}
 
 /** What one client got because of one step. */
 interface Got {
@@ -47,7 +71,12 @@ async function run(program: readonly Step[], server: MqttServer): Promise<Got[][
   const devices = new Map(program.map(({ client }) => [client, new Device(server)]))
   const results: Got[][] = []
   for (const step of program) {
-    await devices.get(step.client)!.run(step)
+    const device = devices.get(step.client)!
+    await device.run(step)
+    if (step.meanwhile !== undefined) {
+      if (step.does === 'subscribe') await device.untilSubscribed()
+      await devices.get(step.meanwhile.client)!.run(step.meanwhile)
+    }
     // In the first quiet round, a ping may have overtaken the packet of another client.
     for (let quietRounds = 0; quietRounds < 2; ) {
       await server.settle()
@@ -74,9 +103,7 @@ function merge(copies: readonly Received[], copiesPerFilter: boolean): Received[
   return [...merged.values()]
 }
 
-function linesOf(step: Step, results: readonly Got[]): string[] {
-  // MQTT orders only the messages of one such stream.
-  const streamOf = ({ topic, qos, identifiers }: Received) => `${topic} q${qos} [${identifiers.toSorted()}]`
+function linesOf(step: Step, results: readonly Got[], streamOf: StreamOf): string[] {
   return results.flatMap(({ client, answers, messages }) => [
     // Accepted difference: GoMQ never says "no matching subscribers".
     ...answers.map((words) => `${client}: ${words.replace(/ 0x10$/, '')}`),

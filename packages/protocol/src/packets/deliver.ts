@@ -63,7 +63,7 @@ export interface CreditPacket {
 
 /**
  * The broker has sent the subscription all messages stored below `offset`; new ones follow. Sent each time the
- * subscription catches up.
+ * subscription catches up, and before its first QoS 0 message that is not stored.
  */
 export interface TailPacket {
   readonly type: typeof PacketType.TAIL

@@ -71,7 +71,7 @@ export class StatusTopics {
       'messages/sent': count('sentPackets'),
       'publish/messages/received': count('publishedMessages'),
       'publish/messages/sent': count('deliveredMessages'),
-      'publish/messages/dropped': count('droppedMessages'),
+      'publish/messages/dropped': count('droppedMessages') + count('missedQos0Messages'),
       'publish/bytes/received': count('publishedBytes'),
       'publish/bytes/sent': count('deliveredBytes'),
       'bytes/received': count('receivedBytes'),

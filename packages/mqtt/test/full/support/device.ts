@@ -43,6 +43,10 @@ export class Device {
         return wire.say({ cmd: 'unsubscribe', messageId: 1, unsubscriptions: [step.filter] })
       case 'publish':
         return wire.say(message(step.message.topic, step.message.payload, step.message))
+      case 'flood':
+        return wire.say(
+          ...step.messages.map((one, at) => message(one.topic, one.payload, { ...one, messageId: at + 1 })),
+        )
       case 'disconnect':
       case 'drop':
         if (step.does === 'disconnect') wire.say({ cmd: 'disconnect' })
@@ -51,6 +55,12 @@ export class Device {
       default:
         this.#mode = step.does
     }
+  }
+
+  /** Handles packets until SUBACK has arrived. */
+  async untilSubscribed(): Promise<void> {
+    while (!this.answers.some((words) => words.startsWith('suback')))
+      this.#handle(this.#wire!, await this.#wire!.next())
   }
 
   /** Pings the broker, and handles all packets before its answer. @returns whether nothing happened */

@@ -2,7 +2,7 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import type { ISubscription } from 'mqtt-packet'
 
 /** A message or will. No two of a program have the same topic and payload. */
-interface Message {
+export interface Message {
   readonly topic: string
   readonly payload: string
   readonly qos: 0 | 1 | 2
@@ -15,6 +15,7 @@ type Action =
   | { readonly does: 'subscribe'; readonly filter: ISubscription; readonly identifier: number }
   | { readonly does: 'unsubscribe'; readonly filter: string }
   | { readonly does: 'publish'; readonly message: Message }
+  | { readonly does: 'flood'; readonly messages: readonly Message[] }
   /** After `stall` the client acknowledges nothing, until `acknowledge` or its next connection. */
   | { readonly does: 'stall' | 'acknowledge' }
   /** Everything that the broker sends on this connection from now on is lost. */
@@ -22,7 +23,11 @@ type Action =
   | { readonly does: 'drop' | 'disconnect' }
 
 /** What one client does next. */
-export type Step = { readonly client: string } & Action
+export type Step = Action & {
+  readonly client: string
+  /** Another client's step, which begins as soon as this one has its CONNACK or SUBACK. */
+  readonly meanwhile?: Step
+}
 
 const STEPS = 60
 const QOS = [0, 1, 2] as const

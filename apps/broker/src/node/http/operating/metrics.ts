@@ -115,6 +115,10 @@ export const METRICS: { readonly [Name in StatName]: StatMetric } = {
     name: 'gomq_dropped_messages_total',
     help: 'QoS 0 messages that were refused, because of missing permissions or a full disk.',
   },
+  missedQos0Messages: {
+    name: 'gomq_missed_qos0_messages_total',
+    help: 'QoS 0 messages that connected subscriptions missed, because they were too far behind or ended first.',
+  },
   deadLetteredMessages: {
     name: 'gomq_mqtt_refused_messages_total',
     help: 'MQTT 3.1.1 messages that went to dead/mqtt/refused, because they were too large or had too many levels.',

@@ -71,7 +71,7 @@ export class ReaderSearch {
   }
 
   #visitSubscription(progress: SubscriptionProgress): void {
-    const { clientId, user, name, filters, position, lag, unacked, attachedMs } = progress
+    const { clientId, user, name, filters, position, lag, unacked, attachedMs, missedQos0 = 0 } = progress
     if (!maySeeReader(this.#caller.requester, { filters, owner: progress })) return
     const who = { type: 'subscription', name, clientId, ...(user !== null && { user }) } as const
     const filter = this.#matchingFilter(who, filters)
@@ -87,6 +87,7 @@ export class ReaderSearch {
         connected,
         ...(await this.#lags.backlogOf([placeOf(progress)], lag)),
         ...(await inFlightOf(this.#broker, this.#lags, progress)),
+        ...(missedQos0 > 0 && { missedQos0 }),
       }),
     })
   }

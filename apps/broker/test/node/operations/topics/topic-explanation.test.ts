@@ -42,6 +42,15 @@ test('a topic with only QoS 0 messages says who misses them, and whether they ar
   expect(await get(WHY)).toMatchObject({ storedQos: [0, 1, 2] })
 })
 
+test('a subscription that is too far behind says how many QoS 0 messages it has missed', async () => {
+  const { get, publish, subscribe } = await subscriberScene()
+  await subscribe('slow', { creditMessages: 0 })
+  await publish('shop/orders', { qos: 0 })
+  expect((await get<TopicExplanation>(WHY)).readers[0]).not.toHaveProperty('missedQos0')
+  for (let i = 0; i < 5; i++) await publish('shop/orders', { qos: 0, body: 'x'.repeat(1_000_000) })
+  await expect.poll(() => get(WHY)).toMatchObject({ readers: [{ clientId: 'slow', missedQos0: 2 }] })
+})
+
 test('a full disk stores nothing', async () => {
   const broker = await startBroker(['--disk-reserve-bytes', '1024GiB'])
   await expect.poll(async () => (await get(broker, WHY)).json).toMatchObject({ storedQos: [], isDiskFull: true })
