@@ -101,6 +101,10 @@ const commands = {
     const copy = copyProgram(root, 'examples/orders', DEMO_FILES)
     become([join(copy, 'examples/orders/dist/demo/main.js'), ...args], env)
   },
+  assistant: () => {
+    build(['--filter=@gomq/example-assistant'], 'build:quick')
+    become([join(root, 'examples/assistant/dist/main.js')], env)
+  },
   build: () => build([]),
   // npm and pnpm run this after an install. npm also runs it before it packs the repository for an install from a git
   // address.

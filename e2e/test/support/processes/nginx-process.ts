@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePort } from '@gomq/test-support'
 import { missing } from '@gomq/test-support/node'
-import { temporaryDirectory } from '../temporary-directory.js'
 import { until } from '../until.js'
 
 /** Why tests cannot use nginx; undefined if they can. */
@@ -12,7 +12,7 @@ export const nginxMissing: string | undefined = missing('nginx')
 
 /** Starts nginx with one server on a free port. @param directives  the content of its block `server` */
 export async function startNginx(directives: string): Promise<AsyncDisposable & { readonly url: string }> {
-  const directory = temporaryDirectory()
+  const directory = mkdtempSync(join(tmpdir(), 'gomq-nginx-'))
   const address = `127.0.0.1:${await freePort()}`
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`)
   writeFileSync(
@@ -29,6 +29,7 @@ export async function startNginx(directives: string): Promise<AsyncDisposable & 
     [Symbol.asyncDispose]: async () => {
       child.kill('SIGKILL')
       await ended
+      rmSync(directory, { recursive: true, force: true })
     },
   }
 }

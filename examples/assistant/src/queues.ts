@@ -1,0 +1,33 @@
+import type { GomqClient, Queue } from 'gomq'
+import type { Decision, ToolCall } from './tools.js'
+
+/** A message of a user. Each user has one conversation. */
+export interface Question {
+  readonly user: string
+  readonly text: string
+}
+
+/** A piece of a turn's output, which the page shows. */
+export type Chunk =
+  | { readonly type: 'text'; readonly text: string }
+  | { readonly type: 'approval'; readonly text: string; readonly id: string }
+  | { readonly type: 'result'; readonly text: string }
+
+/** The queues of the assistant with the types of their jobs and results. */
+export interface Queues {
+  /** Each job answers one question. */
+  readonly turns: Queue<Question, void>
+  readonly toolCalls: Queue<ToolCall, string>
+  /** Each job is delayed until the user completes it. Its handler is the timeout. */
+  readonly approvals: Queue<{ readonly user: string }, Decision>
+}
+
+export function queuesOf(mq: GomqClient): Queues {
+  // A user is waiting, so fail soon, and do not wait long for a worker that has crashed.
+  const settings = { maxAttempts: 5, ackTimeoutMs: 10_000 }
+  return {
+    turns: mq.queue('assistant/turns', settings),
+    toolCalls: mq.queue('assistant/tool-calls', settings),
+    approvals: mq.queue('assistant/approvals', settings),
+  }
+}
