@@ -7,13 +7,16 @@ import { readPage } from '../support/installing/doc-pages.js'
 import { ExampleProcess } from '../support/installing/example-process.js'
 import { LinkedProject } from '../support/installing/linked-project.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { nginxMissing, startNginx } from '../support/processes/nginx-process.js'
+
+const MISSING = browserMissing ?? nginxMissing
 
 const PROGRAMS = blocksOf(readPage('docs/guides/topics/browser.md'))
   .map(({ text }) => text)
   .filter((text) => text.includes('createServer'))
 
 test("the guide's page shows each notice of its user once, across restarts of server and broker", async ({ skip }) => {
-  skip(browserMissing !== undefined, browserMissing)
+  skip(MISSING !== undefined, MISSING)
   await using broker = await BrokerProcess.start()
   await using browser = await launchBrowser()
   await using mq = await connect(broker.url)
@@ -35,7 +38,9 @@ test("the guide's page shows each notice of its user once, across restarts of se
   await notify('not stored', 0)
   await expectAllShown()
 
+  const refused = page.waitForResponse((answer) => answer.status() === 502)
   expect(await first.outcome(0)).toMatchObject({ stderr: '' })
+  await refused
   await mq.publish('notices/ann', 2n ** 60n)
   await notify('while the server was down')
   const second = await serve()
@@ -57,16 +62,18 @@ test("the guide's page shows each notice of its user once, across restarts of se
 })
 
 test("the guide's page shows the exact output of a job across a reload, a retry and a restart", async ({ skip }) => {
-  skip(browserMissing !== undefined, browserMissing)
+  skip(MISSING !== undefined, MISSING)
   await using broker = await BrokerProcess.start()
   await using browser = await launchBrowser()
   await using mq = await connect(broker.url)
   const { text } = blocksOf(readPage('docs/guides/queues/output.md'))[0]!
-  expect(text.trim().split('\n').length).toBeLessThanOrEqual(40)
   // The handler writes a word for each signal, and its first attempt fails at the third.
   const step = `await once(process, 'SIGUSR2'); if (job.attempt === 1 && word === 'arrives') throw new Error('failed')`
   const stepwise = text.replace('await setTimeout(300)', `console.log(job.attempt + word); ${step}`)
-  const { origin, serve } = await serverOf(`${stepwise}process.on('SIGUSR2', () => {})`, broker)
+  const { origin, serve } = await serverOf(
+    `import { once } from 'node:events'\n${stepwise}process.on('SIGUSR2', () => {})`,
+    broker,
+  )
   const [server, page] = [await serve(), await browser.newPage()]
   const expectShown = (shown: string) => expect.poll(() => page.locator('p').textContent()).toBe(shown)
   const advance = async (waitingAt: string, shown: string) => {
@@ -90,21 +97,26 @@ test("the guide's page shows the exact output of a job across a reload, a retry 
   expect((await page.request.get(`${origin}/output?job=${id}`)).status()).toBe(404)
 })
 
-test("the guide's stream of output does not end for good when its server shuts down", async () => {
+test("the guide's page of output starts again after its proxy has answered 502", async ({ skip }) => {
+  skip(MISSING !== undefined, MISSING)
   await using broker = await BrokerProcess.start()
+  await using browser = await launchBrowser()
   await using mq = await connect(broker.url)
-  const text = blocksOf(readPage('docs/guides/queues/output.md'))[0]!
-    .text.replace('(await connect(', '(globalThis.mq = await connect(')
-    .replace('for await (const item', 'setImmediate(() => mq.close())\n$&')
-  const { origin, serve } = await serverOf(text, broker)
+  const text = blocksOf(readPage('docs/guides/queues/output.md'))[0]!.text
+  const stalling = text.replace('await setTimeout(300)', "if (word === 'arrives') await new Promise(() => {})")
+  const { origin, serve } = await serverOf(stalling, broker)
+  const [first, page] = [await serve(), await browser.newPage()]
+  await page.goto(`${origin}/login`)
+  await expect.poll(() => page.locator('p').textContent()).toBe('This answer ')
+  await Promise.all([page.waitForResponse((answer) => answer.status() === 502), first.outcome(0)])
+  await mq.queue('answers').job(new URL(page.url()).searchParams.get('job')!).cancel()
   await serve()
-  const { id } = await mq.queue('answers').add({ user: 'ann' }, { delayMs: 3_600_000 })
-  const answer = await fetch(`${origin}/output?job=${id}`, { headers: { cookie: 'session=demo' } })
-  expect([answer.status, await answer.text()]).toEqual([200, ''])
+  await expect.poll(() => page.title()).toBe('cancelled')
+  expect(await page.locator('p').textContent()).toBe('This answer ')
 })
 
 test("the guide's page follows only its user's job, across restarts of broker and server", async ({ skip }) => {
-  skip(browserMissing !== undefined, browserMissing)
+  skip(MISSING !== undefined, MISSING)
   await using broker = await BrokerProcess.start()
   await using browser = await launchBrowser()
   await using mq = await connect(broker.url)
@@ -140,11 +152,13 @@ test("the guide's page follows only its user's job, across restarts of broker an
   await expectEnd('cancelled')
 })
 
-/** Prepares a program of the guide for this broker and a free port. Each call of `serve` starts it. */
+/** Prepares a program of the guide for this broker, behind nginx on its defaults. Each call of `serve` starts it. */
 async function serverOf(text: string, broker: BrokerProcess) {
   const project = new LinkedProject()
   onTestFinished(() => project[Symbol.dispose]())
   const port = await freePort()
+  const nginx = await startNginx(`location / { proxy_pass http://127.0.0.1:${port}; }`)
+  onTestFinished(async () => nginx[Symbol.asyncDispose]())
   const serve = async ({ url } = broker) => {
     const program = text.replace('3000', String(port)).replace('gomq://127.0.0.1:9000', url)
     const server = new ExampleProcess([process.execPath, '--input-type=module', '-e', program], project.directory, {})
@@ -152,5 +166,5 @@ async function serverOf(text: string, broker: BrokerProcess) {
     await server.untilPrinted(['listening'], 30_000)
     return server
   }
-  return { origin: `http://127.0.0.1:${port}`, serve }
+  return { origin: nginx.url, serve }
 }

@@ -69,6 +69,12 @@ const nameOf = (path: string, block: DocBlock, extension: string) =>
 /** The name of an example that is a file for the next ones: it begins with `// invoice.ts`, say, and has an export. */
 const fileNameOf = ({ text }: DocBlock) => (/^export /m.test(text) ? /^\/\/ (\S+)\.ts\n/.exec(text)?.[1] : undefined)
 
+/** Gives each queue a type of results, as a user of TypeScript does. It takes plain data, but no answer of the client. */
+function withTypedQueues(text: string): string {
+  const plain = 'type Plain = string | number | boolean | null | Plain[] | { [name: string]: Plain }'
+  return `${text.replace(/\.queue\((?![^\n]*\b(kinds|schema)\b)/g, '.queue<any, Plain>(')}\n${plain}`
+}
+
 /** Compiles all examples in TypeScript, also those that do not run, and the JavaScript of the guides. */
 async function compile(project: LinkedProject): Promise<object> {
   const source = join(project.directory, 'src')
@@ -79,6 +85,7 @@ async function compile(project: LinkedProject): Promise<object> {
       const { language, notRun } = block
       if (language !== 'ts' && !(language === 'js' && isGuide(path) && notRun === undefined)) continue
       writeFileSync(join(source, nameOf(path, block, 'ts')), block.text)
+      if (language === 'js') writeFileSync(join(source, nameOf(path, block, 'typed.ts')), withTypedQueues(block.text))
       const name = fileNameOf(block)
       if (name !== undefined) writeFileSync(join(source, `${name}.ts`), block.text)
       ran.compiled++
@@ -267,7 +274,19 @@ describe('the examples of a page run as they are written', () => {
   })
 })
 
-test('all examples in TypeScript, and the JavaScript of the guides, compile with the strictest options', () => {
+test("the guide's loop over tool calls counts each result once, if a step runs again after a checkpoint", async () => {
+  const path = 'docs/guides/queues/flows.md'
+  const block = blocksOf(readPage(path)).find(({ text }) => text.includes('agents.work'))!
+  const again =
+    'if (history.length === 1 && !globalThis.isSaved) { globalThis.isSaved = true; await job.saveCheckpoint(results); return job.postpone(1) }'
+  const text = block.text.replace('  const call =', `${again}\n$&`)
+  expect(text).toContain(again)
+  await using broker = await BrokerProcess.start()
+  using project = new LinkedProject()
+  await finishModule(path, block, startModule(path, { ...block, text }, project, broker)!)
+})
+
+test('all examples in TypeScript, and the JavaScript of the guides with and without typed queues, compile with the strictest options', () => {
   expect(compiled.outcome).toEqual({ code: 0, stdout: '', stderr: '' })
   expect(ran.compiled).toBeGreaterThan(20)
 })
