@@ -69,7 +69,7 @@ const nameOf = (path: string, block: DocBlock, extension: string) =>
 /** The name of an example that is a file for the next ones: it begins with `// invoice.ts`, say, and has an export. */
 const fileNameOf = ({ text }: DocBlock) => (/^export /m.test(text) ? /^\/\/ (\S+)\.ts\n/.exec(text)?.[1] : undefined)
 
-/** Gives each queue a type of results, as a user of TypeScript does. It takes plain data, but no answer of the client. */
+/** Gives each queue a result type, which takes plain data but not what `commit` returns. */
 function withTypedQueues(text: string): string {
   const plain = 'type Plain = string | number | boolean | null | Plain[] | { [name: string]: Plain }'
   return `${text.replace(/\.queue\((?![^\n]*\b(kinds|schema)\b)/g, '.queue<any, Plain>(')}\n${plain}`

@@ -18,7 +18,7 @@ const HTTP2_HEADERS: Readonly<Record<string, string>> = {
 /** The headers of an answer with server-sent events. A reader of a closing server must not resume on its connection. */
 export const STREAM_HEADERS: Readonly<Record<string, string>> = { ...HTTP2_HEADERS, connection: 'close' }
 
-/** Yields the text of events. It is asked for more only when the reader has room, and `left` aborts when that leaves. */
+/** Yields the text of events, when the reader has room. `left` aborts when the reader leaves. */
 export type Events = (left: AbortSignal) => AsyncGenerator<string, void, undefined>
 
 /** Answers a request of Node.js with events. Resolves when they have ended, or the reader has left. */
