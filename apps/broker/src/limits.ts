@@ -166,6 +166,9 @@ export const OIDC_EXCHANGES_MAX = 32
  */
 export const CLIENT_HISTORY_ENTRIES_MAX = { troubled: 10_000, unauthenticated: 2_000, closed: 2_000 } as const
 
+/** Client ids of which the history knows whether they came again. It has at most as many entries. */
+export const CLIENT_HISTORY_IDS_MAX = 14_000
+
 /** Characters of a text in the history of clients. A refused client id, or a topic in a message, may have 64 KiB. */
 export const CLIENT_HISTORY_TEXT_LENGTH_MAX = 256
 

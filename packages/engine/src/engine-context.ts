@@ -55,8 +55,8 @@ export interface EngineContext {
   send(connectionId: number, packet: EngineAnswer, charge?: RateCharge): void
   /** Whether a group has the topic's QoS 0 messages stored. @internal */
   storesQos0(topic: string): boolean
-  /** Number of QoS 0 messages that the group has missed under this leader. @internal */
-  missedQos0(group: string): number
+  /** How many QoS 0 messages the group has missed under this leader, and when it missed the last. @internal */
+  missedQos0(group: string): { readonly count: number; readonly atMs: number } | undefined
   /** Passes an unlogged batch to the groups of its topic. */
   shareUnlogged(batch: Uint8Array, topic: string): void
   /** Ends a connection with a reason. Its will is published. */

@@ -1,9 +1,12 @@
-import { type ClientEvent, type ClientOwner, isDrop } from '@gomq/api/internal'
+import { type ClientEvent, isDrop, type TroubledClient } from '@gomq/api/internal'
 import { CLIENT_HISTORY_ENTRIES_MAX, CLIENT_HISTORY_TEXT_LENGTH_MAX } from '../limits.js'
+import { ChangingIds, type ConnectionSpan, type IdUse } from './changing-ids.js'
 import { FairMap } from './fair-map.js'
 
-/** A client keeps dropping if it has lost this many connections within this time. */
-const DROPPING = { count: 3, withinMs: 15 * 60_000 }
+/** Events count as a client's present trouble for this long. */
+const RECENT_MS = 15 * 60_000
+/** A client keeps dropping if it has recently lost this many connections. */
+const DROPS_MIN = 3
 
 /** An entry of the history. */
 export interface HistoryEntry {
@@ -14,6 +17,12 @@ export interface HistoryEntry {
   readonly event: ClientEvent
   /** The times of its last repetitions, ms since 1970. */
   readonly timesMs: readonly number[]
+  /** As in the span of its last connection. */
+  readonly endedMs: number | undefined
+  /** Undefined: the client has no id. */
+  readonly idUse: IdUse | undefined
+  /** Who loses an entry when the history is full. */
+  readonly owner: string
 }
 
 /**
@@ -26,35 +35,65 @@ export class ClientHistory {
     unauthenticated: new FairMap(CLIENT_HISTORY_ENTRIES_MAX.unauthenticated, ownerOf),
     closed: new FairMap(CLIENT_HISTORY_ENTRIES_MAX.closed, ownerOf),
   }
+  readonly #changingIds = new ChangingIds()
   #sequence = 0
 
-  add(given: Omit<ClientEvent, 'count' | 'firstAt' | 'lastAt'>, isAuthenticated: boolean, nowMs: number): void {
-    const { user, remote, kind, reason, code } = given
+  handleConnected({ clientId, user }: { readonly clientId: string; readonly user: string | undefined }): void {
+    this.#changingIds.handleConnected(idKeyOf(user, shortened(clientId)))
+  }
+
+  /** @param span  missing: the connection was never opened */
+  add(
+    given: Omit<ClientEvent, 'count' | 'firstAt' | 'lastAt'>,
+    isAuthenticated: boolean,
+    nowMs: number,
+    span?: ConnectionSpan,
+  ): void {
+    const { user, remote, reason } = given
     const part = !isAuthenticated ? 'unauthenticated' : reason === 'closed' ? 'closed' : 'troubled'
     const entries = this.#parts[part]
     const clientId = shortened(given.clientId)
+    const origin = { owner: user ?? hostOf(remote), host: hostOf(remote) }
     // Only their hosts distinguish clients without an id.
-    const host = clientId === '' ? hostOf(remote) : ''
-    const key = [user, host, kind, reason, code, clientId].join('\0')
+    const key = keyOf(given, clientId === '' ? origin.host : '', clientId)
     const known = entries.get(key)
     const { count = 0, firstAt = nowMs } = known?.event ?? {}
     const event = { ...given, clientId, message: shortened(given.message), count: count + 1, firstAt, lastAt: nowMs }
     const rank = ++this.#sequence + (part === 'closed' ? Number.MIN_SAFE_INTEGER : 0)
-    const timesMs = [...(known?.timesMs ?? []), nowMs].slice(-DROPPING.count)
-    entries.set(key, { rank, isAuthenticated, event, timesMs })
+    const idUse =
+      clientId === ''
+        ? undefined
+        : this.#changingIds.handleEvent(idKeyOf(user, clientId), origin, reason === 'same-id' ? undefined : span)
+    const earlierMs = known?.timesMs ?? []
+    // Connections without an id that were open together belong to several clients, so they count once.
+    const isOfAnother = clientId === '' && span !== undefined && span.openedMs < (known?.endedMs ?? 0)
+    const timesMs = [...(isOfAnother ? earlierMs.slice(0, -1) : earlierMs), nowMs].slice(-DROPS_MIN)
+    // Ever new ids must not push out the user's clients that have come again.
+    const owner = idUse?.only === undefined ? origin.owner : `${origin.owner}\0new`
+    entries.set(key, { rank, isAuthenticated, event, timesMs, endedMs: span?.endedMs, idUse, owner })
   }
 
-  /** The clients with an id that keep dropping, for whichever reasons. */
-  *dropping(nowMs: number): Generator<ClientOwner> {
-    const counts = new Map<string, number>()
-    for (const { event, timesMs } of this.#parts.troubled.values()) {
-      const { clientId, user } = event
-      if (clientId === '' || !isDrop(event)) continue
-      const key = [user, clientId].join('\0')
-      const before = counts.get(key) ?? 0
-      const count = before + timesMs.filter((atMs) => atMs > nowMs - DROPPING.withinMs).length
-      counts.set(key, count)
-      if (before < DROPPING.count && count >= DROPPING.count) yield { clientId, ...(user !== undefined && { user }) }
+  /** The clients that keep dropping, for whichever reasons, and those that have recently had a request refused. */
+  troubled(nowMs: number): Record<'dropping' | 'refused', TroubledClient[]> {
+    const changing = this.#changingIds.find()
+    const clients = new Map<string, { client: TroubledClient; drops: number; isRefused: boolean }>()
+    for (const { event, timesMs, idUse } of this.#parts.troubled.values()) {
+      const count = timesMs.filter((atMs) => atMs > nowMs - RECENT_MS).length
+      if (count === 0) continue
+      const { clientId, user, remote, kind } = event
+      const host = idUse === undefined || changing.has(idUse) ? hostOf(remote) : undefined
+      const key = [user, host, host === undefined ? clientId : ''].join('\0')
+      const { drops = 0, isRefused = false } = clients.get(key) ?? {}
+      clients.set(key, {
+        client: { clientId, ...(user !== undefined && { user }), ...(host !== undefined && { host }) },
+        drops: drops + (isDrop(event) ? count : 0),
+        isRefused: isRefused || kind === 'request-refused',
+      })
+    }
+    const all = [...clients.values()]
+    return {
+      dropping: all.filter(({ drops }) => drops >= DROPS_MIN).map(({ client }) => client),
+      refused: all.filter(({ isRefused }) => isRefused).map(({ client }) => client),
     }
   }
 
@@ -63,10 +102,39 @@ export class ClientHistory {
     const { troubled, unauthenticated, closed } = this.#parts
     return [...troubled.values(), ...unauthenticated.values(), ...closed.values()].sort((a, b) => b.rank - a.rank)
   }
+
+  /** Sums the entries of clients that change their ids, by user, host and reason. A sum ranks as its newest. */
+  grouped(ranked: readonly HistoryEntry[]): HistoryEntry[] {
+    const changing = this.#changingIds.find()
+    const sums = new Map<string | HistoryEntry, HistoryEntry>()
+    for (const entry of ranked) {
+      const { event, idUse } = entry
+      const key = idUse !== undefined && changing.has(idUse) ? keyOf(event, idUse.host, '') : entry
+      const sum = sums.get(key)
+      sums.set(key, sum === undefined ? entry : { ...sum, event: withEarlier(sum.event, event) })
+    }
+    return [...sums.values()]
+  }
 }
 
-function ownerOf({ event }: HistoryEntry): string {
-  return event.user ?? hostOf(event.remote)
+function withEarlier(sum: ClientEvent, { count, firstAt }: ClientEvent): ClientEvent {
+  return { ...sum, count: sum.count + count, ids: (sum.ids ?? 1) + 1, firstAt }
+}
+
+function keyOf(
+  { user, kind, reason, code }: Pick<ClientEvent, 'user' | 'kind' | 'reason' | 'code'>,
+  host: string,
+  clientId: string,
+): string {
+  return [user, host, kind, reason, code, clientId].join('\0')
+}
+
+function idKeyOf(user: string | undefined, clientId: string): string {
+  return [user, clientId].join('\0')
+}
+
+function ownerOf({ owner }: HistoryEntry): string {
+  return owner
 }
 
 function hostOf(remote: string): string {

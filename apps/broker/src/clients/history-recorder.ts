@@ -16,6 +16,7 @@ const REASONS: { readonly [Code in ErrorCode]?: ClientEvent['reason'] } = {
 interface Client {
   readonly protocol: string
   readonly remote: string
+  readonly openedMs: number
   /** Empty: it has given none. */
   clientId: string
   user: string | undefined
@@ -33,7 +34,14 @@ export class HistoryRecorder {
   }
 
   handleOpened(peer: Peer, protocol: string, remote: string): void {
-    this.#clients.set(peer, { protocol, remote, clientId: '', user: undefined, isAuthenticated: false })
+    this.#clients.set(peer, {
+      protocol,
+      remote,
+      openedMs: this.#nowMs(),
+      clientId: '',
+      user: undefined,
+      isAuthenticated: false,
+    })
   }
 
   /** A listener has refused a connection, before its client could name itself. */
@@ -53,7 +61,9 @@ export class HistoryRecorder {
   /** More is known about the client. */
   handleIdentity(peer: Peer, known: Partial<Client>): void {
     const client = this.#clients.get(peer)
-    if (client !== undefined) Object.assign(client, known)
+    if (client === undefined) return
+    Object.assign(client, known)
+    if (known.isAuthenticated) this.history.handleConnected(client)
   }
 
   /** The engine refuses a request or ends the connection. Most errors of requests are ordinary answers. */
@@ -64,6 +74,8 @@ export class HistoryRecorder {
       this.#clients.delete(peer)
     } else if (type === PacketType.DISCONNECT) this.handleOver(peer, code, message)
     else if (code === 'NOT_AUTHORIZED') this.#add(peer, 'request-refused', 'permission', code, message)
+    // The refusal of QoS 0 messages answers no request, so their publisher may never notice it.
+    else if (packet.requestId === 0) this.#add(peer, 'request-refused', 'error', code, message)
   }
 
   /** The client has sent DISCONNECT. */
@@ -93,8 +105,11 @@ export class HistoryRecorder {
   ): void {
     const client = this.#clients.get(peer)
     if (client === undefined) return
-    const { clientId, user, protocol, remote, isAuthenticated } = client
+    const { clientId, user, protocol, remote, openedMs, isAuthenticated } = client
     const event = { clientId, ...(user !== undefined && { user }), protocol, remote, kind, reason, code, message }
-    this.history.add(event, isAuthenticated, this.#nowMs())
+    const nowMs = this.#nowMs()
+    // A device connects again long before the broker gives up its silent connection.
+    const endedMs = kind === 'request-refused' ? undefined : nowMs - (reason === 'keep-alive' ? peer.silentMs : 0)
+    this.history.add(event, isAuthenticated, nowMs, { id: peer.connectionId, openedMs, endedMs })
   }
 }

@@ -28,7 +28,7 @@ test('workers of groups and queues warn once of missed QoS 0 messages, unless th
     expect.stringMatching(/the group "unaware" .* storeQos0: true/),
     expect.stringMatching(/the queue "meters" .* storeQos0: true/),
   ])
-  expect(await admin(mq).groups.get('unaware')).toMatchObject({ missedQos0: 2 })
+  expect(await admin(mq).groups.get('unaware')).toMatchObject({ missedQos0: 2, missedQos0At: expect.any(Number) })
 })
 
 test('previews and erasures take the topic for a missing key if the policy does', async () => {

@@ -1,4 +1,4 @@
-import { required, text } from '../field.js'
+import { flag, required, text } from '../field.js'
 import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
 import type { NoInput, Operation } from '../operation.js'
 import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
@@ -100,11 +100,26 @@ export const listClients: Listing<ClientFilter, ClientInfo> = {
   },
 }
 
+/** A client with trouble. With `host` it has no id, or a new one for each connection; `clientId` is then the last. */
+export interface TroubledClient extends ClientOwner {
+  readonly host?: string
+}
+
+const TROUBLED = list(
+  object<TroubledClient>({
+    ...CLIENT_OWNER,
+    host: optional(string('Set for a client without an id, or with a new one for each connection.')),
+  }),
+  'The first ten by client id.',
+)
+
 /** How many clients are connected, and which ones need help. */
 export interface ClientSummary {
   readonly connected: number
-  readonly dropping: readonly ClientOwner[]
+  readonly dropping: readonly TroubledClient[]
   readonly droppingCount: number
+  readonly refused: readonly TroubledClient[]
+  readonly refusedCount: number
   readonly stuck: readonly ClientOwner[]
   readonly stuckCount: number
 }
@@ -113,14 +128,17 @@ export const getClientSummary: Operation<NoInput, ClientSummary> = {
   method: 'GET',
   path: '/v1/clients/summary',
   right: 'user',
-  summary: 'Counts connected clients, and names those that keep dropping or are stuck: your own, or all for monitors.',
+  summary:
+    'Counts connected clients, and names those that keep dropping, are refused or are stuck: your own, or all for monitors.',
   input: {},
   answer: {
     description: 'The summary.',
     shape: object<ClientSummary>({
       connected: count('Native and MQTT clients that are connected.'),
-      dropping: list(object<ClientOwner>(CLIENT_OWNER), 'The first ten by client id.'),
+      dropping: TROUBLED,
       droppingCount: count('Clients that have lost three connections in the last 15 minutes.'),
+      refused: TROUBLED,
+      refusedCount: count('Clients with a `request-refused` in their history of the last 15 minutes.'),
       stuck: list(object<ClientOwner>(CLIENT_OWNER), 'The first ten by client id.'),
       stuckCount: count('Connected clients that have acknowledged nothing for five minutes while a message waited.'),
     }),
@@ -149,17 +167,22 @@ export interface ClientEvent extends ClientOwner {
   readonly code: string | null
   readonly message: string
   readonly count: number
+  /** Number of client ids, if the entry sums several. */
+  readonly ids?: number
   readonly firstAt: number
   readonly lastAt: number
 }
 
-export const listClientHistory: Listing<ClientFilter, ClientEvent> = {
+export const listClientHistory: Listing<ClientFilter & { readonly grouped?: boolean | undefined }, ClientEvent> = {
   method: 'GET',
   path: '/v1/clients/history',
   right: 'user',
   summary:
     'Recent disconnects and refusals, the newest first and normal disconnects last: those of your own clients, or all for monitors. The leader keeps them in memory.',
-  input: PAGE_OF_CLIENTS,
+  input: {
+    ...PAGE_OF_CLIENTS,
+    grouped: flag('Sums the clients that take a new id for each connection, by user and host.'),
+  },
   answer: {
     description: 'A page with one entry for each client and reason.',
     shape: page(
@@ -173,6 +196,7 @@ export const listClientHistory: Listing<ClientFilter, ClientEvent> = {
         code: nullable(string('The error code; null: there was none.')),
         message: string('What happened the last time.'),
         count: count('How often it happened.'),
+        ids: optional(count('With `grouped`: the number of ids, if there are several. `clientId` is the last.')),
         firstAt: count('The first time, ms since 1970.'),
         lastAt: count('The last time, ms since 1970.'),
       }),

@@ -43,6 +43,8 @@ export interface GroupInfo extends GroupSettings, Backlog {
   readonly missedAt?: number
   /** Number of QoS 0 messages that it has missed under this leader, because they were not stored. Missing: none. */
   readonly missedQos0?: number
+  /** When it last missed one. */
+  readonly missedQos0At?: number
   /** True if a message that was not delivered yet is past half of a limit of its policy; otherwise missing. */
   readonly isAtRisk?: boolean
   /** Whether nothing new is delivered, because too many messages are not done. */
@@ -108,6 +110,7 @@ const GROUP = object<GroupInfo>({
   missed: optional(count('Messages that a retention policy has removed before they were delivered. Missing: none.')),
   missedAt: optional(count('When that last happened, ms since 1970.')),
   missedQos0: optional(count('QoS 0 messages missed under the current leader; see `storeQos0`. Missing: none.')),
+  missedQos0At: optional(count('When it last missed one, ms since 1970.')),
   isAtRisk: optional(
     boolean('True if an undelivered message is more than halfway to a retention limit; otherwise missing.'),
   ),

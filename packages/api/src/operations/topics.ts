@@ -2,7 +2,14 @@ import { digits, flag, text, topicName, withDefault } from '../field.js'
 import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
 import type { Defaulted, DryRunInput, Operation } from '../operation.js'
 import { DRY_RUN } from '../parts/dry-run.js'
-import { ACTIVITY, LIVE_TOPIC, type LiveTopicInfo, type TopicActivity } from '../parts/live-topic.js'
+import {
+  ACTIVITY,
+  LIVE_TOPIC,
+  type LiveTopicInfo,
+  type TopicActivity,
+  VALUE_START,
+  type ValueStart,
+} from '../parts/live-topic.js'
 import { LOST_WORK, type LostWork } from '../parts/unfinished.js'
 import { boolean, count, list, literal, nullable, object, optional, string } from '../shape.js'
 
@@ -48,7 +55,9 @@ export interface TopicNumbers {
   readonly policies: readonly string[]
   /** Number of topics whose messages no policy removes. */
   readonly unlimitedTopics: number
-  /** Number of groups and durable subscriptions whose filters can match. */
+  /** Number of groups and subscriptions, durable or not, that get the topic, or can get one of the branch. */
+  readonly readers?: number
+  /** Number of the groups and durable subscriptions among the readers. */
   readonly consumers: number
   /** Names of these groups, at most five. */
   readonly groups: readonly string[]
@@ -63,7 +72,10 @@ const NUMBERS = object<TopicNumbers>({
   lastAt: nullable(count('When the last message that is on the disk was stored, ms since 1970.')),
   policies: list(string(), 'Filters of the policies that apply and that you may see, at most five.'),
   unlimitedTopics: count('Topics whose messages no policy removes.'),
-  consumers: count('Groups and durable subscriptions that you may see, and whose filters can match.'),
+  readers: optional(
+    count('Groups and subscriptions that you may see, and that get the topic or can get one of the branch.'),
+  ),
+  consumers: count('The groups and durable subscriptions among them.'),
   groups: list(string(), 'Names of these groups, at most five.'),
 })
 
@@ -84,6 +96,11 @@ export interface TopicLevel {
   readonly live?: LiveTopicInfo
   /** The sums of the live topics below it, and their number. Present if they were asked for, and there are some. */
   readonly liveBelow?: TopicActivity & { readonly topics: number }
+  /**
+   * The retained message, if live topics were asked for and you may read it. It has no `value` if it is compressed, or
+   * follows 16 MiB of others in its page.
+   */
+  readonly retained?: { readonly value?: ValueStart }
 }
 
 export const listTopicLevels: Listing<
@@ -107,7 +124,9 @@ export const listTopicLevels: Listing<
     ),
     numbers: flag('Whether to count messages and bytes, too.'),
     prefix: text(NAME_LENGTH_MAX, 'Only levels whose name begins with this text.'),
-    live: flag('Adds the recently used topics that you may read, stored or not, and sorts `cam2` before `cam10`.'),
+    live: flag(
+      'Adds the recently used topics that you may read, stored or not, and retained values. Sorts `cam2` before `cam10`.',
+    ),
   },
   answer: {
     description: 'A page of levels.',
@@ -122,6 +141,12 @@ export const listTopicLevels: Listing<
         live: optional(object<LiveTopicInfo>(LIVE_TOPIC)),
         liveBelow: optional(
           object<NonNullable<TopicLevel['liveBelow']>>({ topics: count('Live topics below this level.'), ...ACTIVITY }),
+        ),
+        retained: optional(
+          object<NonNullable<TopicLevel['retained']>>(
+            { value: optional(VALUE_START) },
+            'With `live`: the retained message, if you may read it. It has no `value` after 16 MiB of others in a page.',
+          ),
         ),
       }),
     ),

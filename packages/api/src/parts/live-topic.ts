@@ -1,4 +1,4 @@
-import { boolean, count, list, literal, object, optional, type Shapes, string } from '../shape.js'
+import { boolean, count, list, literal, object, optional, type Shape, type Shapes, string } from '../shape.js'
 
 /** A client that has published to a topic. */
 export interface TopicPublisher {
@@ -46,6 +46,13 @@ export const ACTIVITY: Shapes<TopicActivity> = {
   lastAt: count('When the last message came, ms since 1970.'),
 }
 
+/** The shape of {@link ValueStart}. */
+export const VALUE_START: Shape<ValueStart> = object<ValueStart>({
+  text: string('At most 200 characters of the value, unless that is compressed, expired or removed.'),
+  encoding: literal(['text', 'json', 'hex'], '`json`: msgpack. `hex`: binary.'),
+  isCut: boolean('Whether the value is longer than the text.'),
+})
+
 /** The fields of {@link LiveTopicInfo}. */
 export const LIVE_TOPIC: Shapes<LiveTopicInfo> = {
   topic: string(),
@@ -58,11 +65,5 @@ export const LIVE_TOPIC: Shapes<LiveTopicInfo> = {
     }),
     'The last four publishers, the most recent first.',
   ),
-  lastValue: optional(
-    object<ValueStart>({
-      text: string('At most 200 characters of the last value, unless that is compressed, expired or removed.'),
-      encoding: literal(['text', 'json', 'hex'], '`json`: msgpack. `hex`: binary.'),
-      isCut: boolean('Whether the value is longer than the text.'),
-    }),
-  ),
+  lastValue: optional(VALUE_START),
 }

@@ -7,7 +7,7 @@ import type {
   TopicReader,
 } from '../operations/topic-explanation.js'
 import type { TopicNumbers } from '../operations/topics.js'
-import type { LiveTopicInfo, TopicActivity, TopicPublisher } from './live-topic.js'
+import type { LiveTopicInfo, TopicActivity, TopicPublisher, ValueStart } from './live-topic.js'
 import { type AmountWords, keptText } from './policy-info.js'
 
 const HIDDEN = 'you have no permission to see it'
@@ -35,8 +35,11 @@ export function publisherText({ clientId, user }: TopicPublisher): string {
 
 /** The start of a topic's last value; undefined if it is not known. */
 export function lastValueText({ lastValue }: LiveTopicInfo): string | undefined {
-  if (lastValue === undefined) return undefined
-  const { text, encoding, isCut } = lastValue
+  return lastValue && valueStartText(lastValue)
+}
+
+/** The start of a value, with an ellipsis if it is cut. */
+export function valueStartText({ text, encoding, isCut }: ValueStart): string {
   return `${encoding === 'hex' ? '0x' : ''}${text}${isCut ? '…' : ''}` || '(empty)'
 }
 

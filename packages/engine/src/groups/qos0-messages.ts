@@ -1,4 +1,4 @@
-import { recordCountOf } from '@gomq/protocol'
+import { appendTimeMsOf, recordCountOf } from '@gomq/protocol'
 import { isOfQueue, ownerOfInbox, queueOf, TopicCache } from '@gomq/protocol/internal'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { Group } from '../state/groups/groups.js'
@@ -15,6 +15,7 @@ interface Entry {
   readonly filters: readonly string[]
   readonly deadLetterTopic: string
   missed: number
+  missedMs: number
 }
 
 /**
@@ -39,9 +40,10 @@ export class Qos0Messages {
     return this.#matching(topic).some(({ name }) => this.#storing.has(name)) && !isLiveOnly(topic)
   }
 
-  /** Number of messages that the group has missed under this leader. Storing it would make QoS 0 write to the log. */
-  missedBy(name: string): number {
-    return this.#entries.get(name)?.missed ?? 0
+  /** What the group has missed under this leader; undefined: nothing. Storing it would make QoS 0 write to the log. */
+  missedBy(name: string): { readonly count: number; readonly atMs: number } | undefined {
+    const { missed = 0, missedMs = 0 } = this.#entries.get(name) ?? {}
+    return missed === 0 ? undefined : { count: missed, atMs: missedMs }
   }
 
   /** Must be called for each committed group, and after each change. @param group  undefined: it is deleted */
@@ -54,7 +56,7 @@ export class Qos0Messages {
     if (group === undefined) return
     const { deadLetterTopic, storeQos0 } = group.settings
     const filters = isOfQueue(name) ? [queueOf(name)!] : group.settings.filters
-    const entry = { name, filters, deadLetterTopic, missed: known?.missed ?? 0 }
+    const entry = { name, filters, deadLetterTopic, missed: known?.missed ?? 0, missedMs: known?.missedMs ?? 0 }
     for (const filter of filters) this.#trie.add(filter, entry)
     this.#entries.set(name, entry)
     if (storeQos0) this.#storing.add(name)
@@ -67,6 +69,7 @@ export class Qos0Messages {
       if (!isOfQueue(entry.name)) {
         if (coordinator?.handleUnlogged(batch) || isLiveOnly(topic)) continue
         entry.missed += recordCountOf(batch)
+        entry.missedMs = appendTimeMsOf(batch)
       }
       if (!this.#storing.has(entry.name)) coordinator?.notices.tellMissedQos0(coordinator.members)
     }

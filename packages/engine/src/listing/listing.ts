@@ -422,7 +422,7 @@ export class Listing {
     return new RetentionReasons(this.#context.state)
   }
 
-  /** All groups and durable subscriptions. */
+  /** All groups and durable subscriptions. @deprecated  use `groupNames` and `subscriberIds` */
   readers(): Iterable<Reader> {
     return readersOf(this.#context.state)
   }

@@ -19,6 +19,8 @@ export interface SubscriptionProgress {
   /** Null: it is not durable. */
   readonly name: string | null
   readonly filters: readonly string[]
+  /** The part of the filters that its client may read. For an absent client only {@link wants} knows that. */
+  readonly readable: readonly string[]
   readonly qos: number
   /** First offset that it has not read. */
   readonly position: number
@@ -135,7 +137,7 @@ export class Routing {
       for (const [name, { asked: filters }] of refused) {
         if (state.durables.get(clientId, name) !== undefined) continue
         const stored = { clientId, name, filters, qos: 0, position: delivery.highWatermark, unacked: [] }
-        yield { ...this.#ofStored(stored), user: identity.user, name: null, wants: () => false }
+        yield { ...this.#ofStored(stored), user: identity.user, name: null, readable: [], wants: () => false }
       }
     }
   }
@@ -169,6 +171,7 @@ export class Routing {
       user: connection.identity.user,
       name,
       filters: asked,
+      readable: readable.filters,
       qos,
       position,
       lag: delivery.lagFrom(position),
@@ -196,7 +199,8 @@ export class Routing {
     }
     const lag = delivery.lagFrom(position)
     const inFlight = qos > 0 ? countOf(unacked) : null
-    return { clientId, user, name, filters, qos, position, lag, unacked, inFlight, attachedMs: undefined, wants }
+    const progress = { position, lag, unacked, inFlight, attachedMs: undefined }
+    return { clientId, user, name, filters, readable: filters, qos, ...progress, wants }
   }
 }
 

@@ -41,6 +41,13 @@ test('storeQos0 covers only the current topics of the group, and can be turned o
   expect(storedOf('jobs/a', 'other')).toEqual([])
 })
 
+test('a group remembers when it last missed a message, also after a change of its settings', () => {
+  const bench = set(new GroupBench(), {})
+  bench.publishFrom('jobs/a', ['x'], QOS_0)
+  set(bench, { maxAttempts: 2 })
+  expect(bench.engine.listing.group('g')!.missedQos0AtMs).toBe(bench.nowMs)
+})
+
 test('a group counts the messages that it misses, and tells each member once', () => {
   const bench = set(new GroupBench(), {})
   bench.publishFrom('jobs/a', ['1', '2'], QOS_0)

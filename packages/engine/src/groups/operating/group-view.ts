@@ -83,6 +83,8 @@ export interface GroupView {
   readonly missed?: { readonly count: number; readonly atMs: number } | undefined
   /** Number of QoS 0 messages that it has missed since this broker became the leader; undefined: none. */
   readonly missedQos0?: number | undefined
+  /** When it last missed one, ms since 1970. */
+  readonly missedQos0AtMs?: number | undefined
   /** Whether so many messages are unfinished that no new ones are handed out. */
   readonly isWindowFull: boolean
   readonly members: readonly MemberView[]
@@ -120,7 +122,8 @@ export function groupView(
     publishedJobs: rules.ownsMessages ? (counts?.published ?? 0) + cancelledInWork(state, coordinator) : undefined,
     dead: group.dead.size,
     missed: state.missed.get(group.name),
-    missedQos0: missedQos0(group.name) || undefined,
+    missedQos0: missedQos0(group.name)?.count,
+    missedQos0AtMs: missedQos0(group.name)?.atMs,
     isWindowFull: coordinator?.window.isFull ?? false,
     members: coordinator === undefined ? [] : membersOf(coordinator, connections),
     counts: { ...(coordinator?.counts ?? NO_COUNTS) },

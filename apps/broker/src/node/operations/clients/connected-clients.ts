@@ -89,7 +89,8 @@ export class ConnectedClients {
   async summary(): Promise<ClientSummary> {
     const isShown = clientMatcher(this.#requester, {})
     const clients = [...this.#broker.listing.clients()].filter(isShown)
-    const dropping = [...clientHistoryOf(this.#broker).dropping(this.#broker.nowMs())].filter(isShown)
+    const troubled = clientHistoryOf(this.#broker).troubled(this.#broker.nowMs())
+    const [dropping, refused] = [troubled.dropping.filter(isShown), troubled.refused.filter(isShown)]
     const stuck: ClientOwner[] = []
     for (const { user, clientId } of clients) {
       const key = sessionKeyOf(user, clientId)
@@ -99,6 +100,8 @@ export class ConnectedClients {
       connected: clients.length,
       dropping: firstById(dropping),
       droppingCount: dropping.length,
+      refused: firstById(refused),
+      refusedCount: refused.length,
       stuck: firstById(stuck),
       stuckCount: stuck.length,
     }
@@ -141,6 +144,6 @@ export class ConnectedClients {
   }
 }
 
-function firstById(clients: ClientOwner[]): ClientOwner[] {
+function firstById<Client extends ClientOwner>(clients: Client[]): Client[] {
   return clients.sort((a, b) => byCodeUnit(a.clientId, b.clientId)).slice(0, NAMED_MAX)
 }

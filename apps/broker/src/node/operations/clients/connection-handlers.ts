@@ -43,9 +43,11 @@ export function connectionHandlers(
       const matches = clientMatcher(requester, input)
       const { isMonitor } = requester
       const below = Number(input.after ?? Number.POSITIVE_INFINITY)
-      const found = clientHistoryOf(broker)
+      const history = clientHistoryOf(broker)
+      const shown = history
         .ranked()
-        .filter(({ rank, isAuthenticated, event }) => rank < below && (isAuthenticated || isMonitor) && matches(event))
+        .filter(({ isAuthenticated, event }) => (isAuthenticated || isMonitor) && matches(event))
+      const found = (input.grouped ? history.grouped(shown) : shown).filter(({ rank }) => rank < below)
       const page = pageOf(found, input.limit, ({ rank }) => String(rank), hold)
       return { ...page, items: page.items.map(({ event }) => event) }
     },

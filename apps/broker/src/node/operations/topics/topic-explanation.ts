@@ -4,12 +4,12 @@ import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
 import { messageJson, withShortValue } from '../messages/message-json.js'
-import { StoredBatches } from '../messages/stored-batches.js'
 import { storedRecords } from '../messages/stored-records.js'
 import type { Requester } from '../requester.js'
 import { LiveTopicView } from './live-topic-view.js'
 import { policyJson } from './policy-handlers.js'
 import { ReaderSearch } from './reader-search.js'
+import { retainedBatchOf } from './retained-values.js'
 
 /** Characters of the retained value. */
 const VALUE_LENGTH_MAX = 200
@@ -51,11 +51,7 @@ async function retainedOf(
   requester: Requester,
   topic: string,
 ): Promise<Pick<TopicExplanation, 'retained'>> {
-  if (!requester.mayRead(topic)) return {}
-  const offset = broker.listing.retainedOffsetOf(topic)
-  const batch = offset === undefined ? undefined : await new StoredBatches(broker).at(offset)
-  if (batch === undefined || broker.listing.isDead(topic, batch)) return { retained: null }
-  if (requester.isDeniedLetter(batch, offset!)) return {}
-  // A retained message has a batch of its own.
+  const batch = await retainedBatchOf(broker, requester, topic)
+  if (!batch) return batch === null ? { retained: null } : {}
   return { retained: withShortValue(messageJson(batch, storedRecords(batch), 0), VALUE_LENGTH_MAX) }
 }

@@ -1,5 +1,5 @@
 import type { TopicLevel, TopicNumbers } from '@gomq/api/internal'
-import { maySeeReader, type Reader } from '@gomq/engine/internal'
+import { isFor, maySeeGroup, maySeeReader, routingOf } from '@gomq/engine/internal'
 import { filtersOverlap } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
@@ -8,7 +8,15 @@ import { type Census, type CountedTopic, publishedTopicOf } from './topic-census
 /** Number of policies and of groups that an entry names. */
 const NAMES_MAX = 5
 
-type Sums = { -readonly [Name in keyof TopicNumbers]: TopicNumbers[Name] }
+type Sums = { -readonly [Name in keyof TopicNumbers]-?: TopicNumbers[Name] }
+
+/** A group or a subscription. */
+interface Reader {
+  readonly group?: string
+  readonly isDurable: boolean
+  readonly filters: readonly string[]
+  wants(topic: string): boolean
+}
 
 /**
  * Adds their numbers to levels below `under`. Only topics and readers that the requester may see are counted. Yields
@@ -19,7 +27,6 @@ export function* withNumbers(
   under: string,
   { broker, census, requester }: { readonly broker: Broker; readonly census: Census; readonly requester: Requester },
 ): Generator<void, TopicLevel[]> {
-  const { listing } = broker
   const { isAdministrator } = requester
   const none = (): Sums => ({
     topics: 0,
@@ -30,6 +37,7 @@ export function* withNumbers(
     lastAt: null,
     policies: [],
     unlimitedTopics: 0,
+    readers: 0,
     consumers: 0,
     groups: [],
   })
@@ -53,16 +61,16 @@ export function* withNumbers(
   }
 
   const depth = under.split('/').length - 1
-  for (const reader of listing.readers()) {
+  for (const reader of readersOf(broker, requester)) {
     yield
+    if (reader === undefined) continue
     const filters = reader.filters.filter((filter) => filtersOverlap(filter, `${under}#`) || under === '')
-    if (filters.length === 0 || !maySeeReader(requester, reader)) continue
     const names = new Set(filters.map((filter) => filter.split('/')[depth] ?? '#'))
     for (const name of names.has('#') || names.has('+') ? byName.keys() : names) {
       const found = byName.get(name)
       if (found === undefined) continue
       const { topic } = found.level
-      if (filters.some((filter) => filtersOverlap(filter, topic))) addReader(found.own, reader)
+      if (found.level.isTopic && reader.wants(topic)) addReader(found.own, reader)
       if (filters.some((filter) => filtersOverlap(filter, `${topic}/+/#`))) addReader(found.below, reader)
       if (filters.length > 1) yield
     }
@@ -74,6 +82,21 @@ export function* withNumbers(
   }))
 }
 
+/** The readers that the explanation of a topic visits, and undefined for each that the requester may not see. */
+function* readersOf({ listing }: Broker, requester: Requester): Generator<Reader | undefined> {
+  for (const group of listing.groupNames()) {
+    const { filters, deadLetterTopic } = listing.settingsOf(group)!
+    const wants = (topic: string) => topic !== deadLetterTopic && isFor(topic, filters)
+    yield maySeeGroup(requester, filters) ? { group, isDurable: true, filters, wants } : undefined
+  }
+  for (const owner of routingOf(listing).subscriptions()) {
+    const { name, filters, readable, wants } = owner
+    yield maySeeReader(requester, { filters, owner })
+      ? { isDurable: name !== null, filters: readable, wants }
+      : undefined
+  }
+}
+
 function addTopic(sums: Sums, { messages, isExact, perMinute, lastMs }: CountedTopic): void {
   sums.topics++
   sums.messages += messages
@@ -82,9 +105,10 @@ function addTopic(sums: Sums, { messages, isExact, perMinute, lastMs }: CountedT
   if (lastMs > (sums.lastAt ?? 0)) sums.lastAt = lastMs
 }
 
-function addReader(sums: Sums, { kind, name }: Reader): void {
-  sums.consumers++
-  if (kind === 'group' && isNew(sums.groups, name)) sums.groups = [...sums.groups, name]
+function addReader(sums: Sums, { group, isDurable }: Reader): void {
+  sums.readers++
+  if (isDurable) sums.consumers++
+  if (group !== undefined && isNew(sums.groups, group)) sums.groups = [...sums.groups, group]
 }
 
 /** Whether the list lacks the name, and has room for it. */

@@ -9,6 +9,7 @@ import { LongWork } from '../long-work.js'
 import { type FoundNames, PagedNames } from '../paged-names.js'
 import type { Requester } from '../requester.js'
 import { LiveTopicView } from './live-topic-view.js'
+import { withRetained } from './retained-values.js'
 import { type Census, type Censuses, publishedTopicOf } from './topic-census.js'
 import { withNumbers } from './topic-level-counts.js'
 
@@ -85,7 +86,8 @@ export function topicListHandlers(
         const first = [...levels.values()].slice(0, countMax)
         const work = new LongWork()
         const counted = census ? await work.finish(withNumbers(first, under, { broker, census, requester })) : first
-        return liveTopics ? work.finish(liveTopics.addTo(counted, under)) : counted
+        if (liveTopics === undefined) return counted
+        return withRetained(await work.finish(liveTopics.addTo(counted, under)), broker, requester)
       }),
   }
 }

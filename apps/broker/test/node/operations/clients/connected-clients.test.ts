@@ -218,3 +218,27 @@ test('a user gets no lag for its own subscription to topics that it may read onl
   const { items } = await get<Page<{ lag?: number }>>('/v1/clients/subscriptions?clientId=board', 'ann')
   expect(items.map(({ lag }) => lag)).toEqual([0, undefined])
 })
+
+test('a device with ever new ids keeps dropping, and the history sums it on request', async () => {
+  const { scheduler, get, subscribe, leave } = await subscriberScene()
+  for (const clientId of ['a', 'b', 'c', 'meter']) await leave(await subscribe(clientId, {}))
+  await subscribe('meter', {})
+  expect(await get(SUMMARY)).toMatchObject({ dropping: [{ clientId: 'c', user: 'root', host: '127.0.0.1' }] })
+  const history = (query: string) => get<Page<object>>(`/v1/clients/history?${query}`)
+  expect((await history('')).items).toHaveLength(4)
+  const { next } = await history('grouped=true&limit=1')
+  expect(await history(`grouped=true&after=${next}`)).toMatchObject({ items: [{ clientId: 'c', ids: 3, count: 3 }] })
+  expect(await history('grouped=true&clientId=a')).toMatchObject({ items: [{ clientId: 'a', count: 1 }] })
+  scheduler.move(HOUR_MS)
+  expect(await get(SUMMARY)).toMatchObject({ droppingCount: 0 })
+})
+
+test.each([0, 1] as const)('a client whose publishes of QoS %i are refused is named for a while', async (qos) => {
+  const { scheduler, get, device } = await subscriberScene({ ann: {}, bob: {} })
+  const { client } = await device('meter', { username: 'ann' })
+  await client.publishAsync('orders', 'x', { qos })
+  await expect.poll(() => get(SUMMARY)).toMatchObject({ refused: [{ clientId: 'meter' }], refusedCount: 1 })
+  expect(await get(SUMMARY, 'bob')).toMatchObject({ refused: [], refusedCount: 0 })
+  scheduler.move(HOUR_MS)
+  expect(await get(SUMMARY)).toMatchObject({ refusedCount: 0 })
+})

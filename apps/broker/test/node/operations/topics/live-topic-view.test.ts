@@ -85,3 +85,50 @@ test('numbers with leading zeros are sorted by value, and a stray space is named
   expect([await tree('live=true'), await get('/v1/clients/topics?clientId=hub')]).toMatchObject([{ items }, { items }])
   expect((await why('a')).nearTopics).toMatchObject([{ topic: 'a ', reason: 'space' }])
 })
+
+test('the tree counts the readers that the explanation of a topic lists', async () => {
+  const { send, publish, device, subscribe, why, tree } = await liveScene({ ann: { subscribe: ['shop/open'] } })
+  await send('PUT', '/v1/groups', { name: 'all', filters: ['shop/#'], deadLetterTopic: 'shop/dead' })
+  await subscribe('audit', { name: 'n', filters: ['shop/open'] })
+  await (await device('lamp')).client.subscribeAsync(['shop/open', 'shop/lamps/+'])
+  const { client } = await device('guest', { username: 'ann' })
+  await client.subscribeAsync('shop/#')
+  await client.subscribeAsync('shop/lamps/#').catch(() => undefined)
+  for (const topic of ['shop/dead', 'shop/lamps/1', 'shop/open']) await publish(topic)
+  expect((await tree('under=shop/&numbers=true')).items).toMatchObject([
+    { own: { readers: 0, consumers: 0, groups: [] } },
+    { below: { readers: 2, consumers: 1, groups: ['all'] } },
+    { own: { readers: 4, consumers: 2, groups: ['all'] } },
+  ])
+  expect([(await why('shop/dead')).readerCount, (await why('shop/open')).readerCount]).toEqual([0, 4])
+  expect((await tree('under=shop/&numbers=true', 'ann')).items).toMatchObject([
+    { own: { readers: (await why('shop/open', 'ann')).readerCount } },
+  ])
+})
+
+test('the tree has the retained values that a user may read, until they expire', async () => {
+  const { publish, tree, scheduler } = await liveScene({ mona: { roles: ['monitor'] } })
+  await publish('a', { body: { on: true }, retain: true, ttlMs: 600_000 })
+  await publish('a', { body: 'later' })
+  await publish('b', { body: '€'.repeat(1000), retain: true })
+  await publish('c')
+  const retained = async (query: string, user?: string) => (await tree(query, user)).items.map((one) => one.retained)
+  const long = { value: (await tree('live=true')).items[1]!.live!.lastValue }
+  expect(await retained('live=true')).toEqual([
+    { value: { text: '{"on":true}', encoding: 'json', isCut: false } },
+    long,
+    undefined,
+  ])
+  for (const [query, user] of [[''], ['live=true', 'mona']])
+    expect((await retained(query!, user)).filter(Boolean)).toEqual([])
+  scheduler.move(600_000)
+  expect(await retained('live=true')).toEqual([undefined, long, undefined])
+})
+
+test('a page of the tree reads 16 MiB of retained messages, and only marks the others', async () => {
+  const { publish, tree } = await liveScene()
+  for (let i = 0; i < 35; i++) await publish(`t${i}`, { body: 'x'.repeat(512 * 1024), retain: true })
+  await publish('u')
+  const { items } = await tree('live=true')
+  expect(items.slice(31).map(({ retained }) => retained)).toEqual([{ value: expect.anything() }, {}, {}, {}, undefined])
+})

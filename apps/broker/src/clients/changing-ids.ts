@@ -1,0 +1,74 @@
+import { CLIENT_HISTORY_IDS_MAX } from '../limits.js'
+import { FairMap } from './fair-map.js'
+
+/** A client changes its id if this many connections in a row have had ids that never came again. */
+const SERIES_LENGTH_MIN = 3
+/** How many series of one origin a connection may continue. Bounds the search after many clients were lost at once. */
+const SERIES_SEARCHED_MAX = 100
+
+/** The connection in which an event has happened. Times are ms since 1970. */
+export interface ConnectionSpan {
+  readonly id: number
+  readonly openedMs: number
+  /** When its client was last known to be there. Undefined: it is still open. */
+  readonly endedMs: number | undefined
+}
+
+/** The user, or else the host, and the host of a client. */
+interface Origin {
+  readonly owner: string
+  readonly host: string
+}
+
+/** What is known of the connections of one client id. */
+export interface IdUse extends Origin {
+  /** Undefined: the id has had several connections. */
+  only: ConnectionSpan | undefined
+}
+
+/**
+ * Finds the clients that take a new id for each connection. Their connections come from one user and host, each after
+ * the one before, and no id comes again. Devices that only share a router are connected at the same time, or return
+ * under their ids.
+ */
+export class ChangingIds {
+  readonly #uses = new FairMap<IdUse>(CLIENT_HISTORY_IDS_MAX, ({ owner }) => owner)
+
+  /** Notes a connection of a client, which may never have an event. @param key  its user and id */
+  handleConnected(key: string): void {
+    const use = this.#uses.get(key)
+    if (use !== undefined) use.only = undefined
+  }
+
+  /** @param span  undefined: the event shows that the id has had several connections */
+  handleEvent(key: string, origin: Origin, span: ConnectionSpan | undefined): IdUse {
+    const use = this.#uses.get(key) ?? { ...origin, only: span }
+    use.only = use.only?.id === span?.id ? span : undefined
+    this.#uses.set(key, use)
+    return use
+  }
+
+  /** The ids that such clients have used. */
+  find(): Set<IdUse> {
+    const byOrigin = new Map<string, IdUse[][]>()
+    for (const use of this.#uses.values()) {
+      if (use.only?.endedMs === undefined) continue
+      const key = `${use.owner}\0${use.host}`
+      const all = byOrigin.get(key) ?? []
+      byOrigin.set(key, all)
+      const series = takeSeriesBefore(all, use.only.openedMs)
+      series.push(use)
+      all.push(series)
+    }
+    return new Set(
+      [...byOrigin.values()].flat().flatMap((series) => (series.length >= SERIES_LENGTH_MIN ? series : [])),
+    )
+  }
+}
+
+/** Removes and returns the last series that had ended at this time, or returns a new one. */
+function takeSeriesBefore(all: IdUse[][], atMs: number): IdUse[] {
+  for (let at = all.length - 1; at >= Math.max(0, all.length - SERIES_SEARCHED_MAX); at--)
+    if (all[at]!.at(-1)!.only!.endedMs! <= atMs) return all.splice(at, 1)[0]!
+  return []
+}
