@@ -56,7 +56,7 @@ importers:
         specifier: 0.4.6
         version: link:../../packages/cluster
       '@gomq/console':
-        specifier: 0.9.0
+        specifier: 0.10.0
         version: link:../console
       '@gomq/engine':
         specifier: 0.11.0

@@ -13,7 +13,8 @@ export function headlineOf(
   health: Evidence<Health>,
   known: Evidence<Troubles>,
   queues: Evidence<unknown>,
-  clients?: Pick<ClientSummary, 'stuckCount' | 'droppingCount'>,
+  clients?: Pick<ClientSummary, 'stuckCount' | 'droppingCount' | 'refusedCount'>,
+  groupsMissingQos0 = 0,
 ): string {
   if (health.error !== undefined) return 'The broker does not answer.'
   if (health.answer === undefined || health.isOld) return 'Overview'
@@ -26,7 +27,11 @@ export function headlineOf(
     // A queue is stuck for a while before it has an alert.
     if (queues.error !== undefined) return 'The state of the queues is not known.'
     if (queues.answer === undefined || queues.isOld) return 'Overview'
-    if (clients?.stuckCount || clients?.droppingCount) return 'No alerts, but some clients need attention.'
+    const needy = [
+      ...(clients?.stuckCount || clients?.droppingCount || clients?.refusedCount ? ['clients'] : []),
+      ...(groupsMissingQos0 > 0 ? ['groups'] : []),
+    ]
+    if (needy.length > 0) return `No alerts, but some ${namesText(needy)} need attention.`
     return isLimited ? 'No alerts for what you have access to.' : 'All is well.'
   }
   const needy = bySubject(troubles).map(([first]) => first!)

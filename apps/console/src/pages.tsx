@@ -43,7 +43,11 @@ export function pageAt(hash: string): JSX.Element {
     case 'schedules':
       return <SchedulesPage />
     case 'clients':
-      return first === undefined ? <ClientsPage /> : <ClientPage key={first} clientId={first} />
+      return first === undefined ? (
+        <ClientsPage key={hash} query={query} />
+      ) : (
+        <ClientPage key={first} clientId={first} />
+      )
     case 'policies':
       return <PoliciesPage />
     case 'disk':

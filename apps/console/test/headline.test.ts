@@ -46,9 +46,12 @@ test('subscriptions that are behind are counted, and not blamed on the broker', 
 })
 
 test.each([
-  [0, 0, 'All is well.'],
-  [1, 0, 'No alerts, but some clients need attention.'],
-  [0, 1, 'No alerts, but some clients need attention.'],
-])('%i stuck and %i dropping clients: %s', (stuckCount, droppingCount, headline) => {
-  expect(headlineOf(HEALTH, NONE, { answer: [] }, { stuckCount, droppingCount })).toBe(headline)
+  [{}, 0, 'All is well.'],
+  [{ stuckCount: 1 }, 0, 'No alerts, but some clients need attention.'],
+  [{ droppingCount: 1 }, 0, 'No alerts, but some clients need attention.'],
+  [{}, 1, 'No alerts, but some groups need attention.'],
+  [{ refusedCount: 1 }, 1, 'No alerts, but some clients and groups need attention.'],
+])('clients with %o, and %i groups that miss QoS 0: %s', (counts, groups, headline) => {
+  const clients = { stuckCount: 0, droppingCount: 0, refusedCount: 0, ...counts }
+  expect(headlineOf(HEALTH, NONE, { answer: [] }, clients, groups)).toBe(headline)
 })

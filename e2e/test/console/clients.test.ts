@@ -93,3 +93,34 @@ test('Enter saves the settings of a queue, and a filter says Error once', async 
   await page.keyboard.press('Enter')
   await see(page, 'The settings of mail are saved.')
 })
+
+test('a fleet without jobs sees its readers, retained values, charts and troubles', async () => {
+  await using fleet = await BrokerProcess.start({ args: ['--mqtt', '127.0.0.1:0'] })
+  for (const line of ['-t lamps/state -q 1 pub --retain 1 lit', 'groups set meters readings'])
+    await gomqctl(fleet, line.split(' '))
+  await fleet.restart()
+  const device = (clientId: string) => connectMqtt(fleet.mqttUrl, { clientId, reconnectPeriod: 0 })
+  const lamp = await device('lamp')
+  await lamp.subscribeAsync('lamps/#')
+  for (const topic of ['readings', '$own']) await lamp.publishAsync(topic, '7')
+  const page = await openConsole(browser, fleet.httpUrl)
+  for (const id of ['cam-a', 'cam-b', 'cam-c']) {
+    ;(await device(id)).stream.destroy()
+    await expect.poll(async () => (await gomqctl(fleet, ['clients', 'history'])).stdout).toContain(id)
+  }
+  for (const text of ['some clients and groups need attention', 'Misses QoS 0 messages: meters', 'refused: lamp'])
+    await see(page, text)
+  await expect
+    .poll(() => page.locator('.chart h2').allTextContents())
+    .toEqual(['Messages', 'Connections', 'Disk space'])
+  await expectAccessible(page)
+  await follow(page, 'a client at 127.0.0.1 (changing ids)')
+  await expect
+    .poll(() => rowsOf(page, 'Recent disconnects and refusals'))
+    .toContainEqual(expect.stringContaining('last of 3 ids'))
+  await follow(page, 'Topics')
+  await expect
+    .poll(() => page.locator('.tree .tree li').allTextContents())
+    .toEqual([expect.stringMatching(/^stateretainedlit1 message.*ago1 reader$/)])
+  await expectAccessible(page)
+})

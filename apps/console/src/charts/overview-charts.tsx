@@ -4,7 +4,8 @@ import { useEffect, useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'
 import { Switch } from '../parts.js'
 import { Chart, Throughput } from './chart.js'
-import { BYTES, PER_SECOND, TIME } from './scales.js'
+import { AMOUNT, BYTES, PER_SECOND, TIME } from './scales.js'
+import type { Values } from './steps.js'
 
 /** The values of a quarter of an hour in steps of 2 s, and those of a day in steps of a minute. */
 const SPANS = {
@@ -53,14 +54,24 @@ function joined(known: BrokerStats, added: BrokerStats, valuesMax: number): Brok
   return { id: known.id, times: join(known.times, added.times), series }
 }
 
-/** Charts of the load above the children, and of the lag and the disk below them. */
+/**
+ * Charts of the load above the children, and of the lag and the disk below them. Without queues, the charts of attempts
+ * and waits are left out while they are empty.
+ */
 export function OverviewCharts(props: {
   readonly recent: BrokerStats | undefined
+  readonly hasQueues: boolean
   readonly children: ComponentChildren
 }): JSX.Element {
   const [last, setLast] = useState<keyof typeof SPANS>('15m')
   const stats = useRecent(last === '24h' ? last : undefined) ?? props.recent
   const { times, series } = stats ?? {}
+  const isShown = (...lines: (Values | undefined)[]) => props.hasQueues || lines.some((values) => values?.some(Boolean))
+  const hasAttempts = isShown(series?.donePerSec, series?.failedPerSec)
+  // A third chart above the children would push them out of sight.
+  const connections = (
+    <Chart title="Connections" times={times} scale={AMOUNT} lines={[['Clients', 'first', series?.connections]]} />
+  )
   return (
     <>
       {series && (
@@ -77,7 +88,7 @@ export function OverviewCharts(props: {
             />
           </div>
           <div class="charts">
-            <Throughput stats={stats} />
+            {hasAttempts && <Throughput stats={stats} />}
             <Chart
               title="Messages"
               times={times}
@@ -87,6 +98,7 @@ export function OverviewCharts(props: {
                 ['Delivered', 'second', series.deliveredPerSec],
               ]}
             />
+            {!hasAttempts && connections}
           </div>
         </section>
       )}
@@ -95,12 +107,15 @@ export function OverviewCharts(props: {
         <section aria-label="Capacity">
           <h2>Capacity</h2>
           <div class="charts">
-            <Chart
-              title="Longest wait"
-              times={times}
-              scale={TIME}
-              lines={[['Oldest', 'first', series.groupLagSec.map((seconds) => seconds && 1000 * seconds)]]}
-            />
+            {isShown(series.groupLagSec) && (
+              <Chart
+                title="Longest wait"
+                times={times}
+                scale={TIME}
+                lines={[['Oldest', 'first', series.groupLagSec.map((seconds) => seconds && 1000 * seconds)]]}
+              />
+            )}
+            {hasAttempts && connections}
             <Chart title="Disk space" times={times} scale={BYTES} lines={[['Free', 'first', series.diskFreeBytes]]} />
           </div>
         </section>

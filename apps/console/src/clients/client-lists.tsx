@@ -39,12 +39,20 @@ const SHORT_LIST_ROWS = 10
 
 const USER: Column<{ readonly user?: string }> = { head: 'User', cell: ({ user }) => user ?? '–' }
 const PEER_COLUMNS: readonly Column<ClientInfo | ClientEvent>[] = [
-  CLIENT,
   USER,
   { head: 'Protocol', cell: protocolText },
   { head: 'Address', cell: ({ remote }) => <code class="name">{remote}</code> },
 ]
 const HISTORY_COLUMNS: readonly Column<ClientEvent>[] = [
+  {
+    ...CLIENT,
+    cell: (event) => (
+      <div>
+        {CLIENT.cell(event)}
+        {event.ids !== undefined && <p class="dim">last of {countText(event.ids)} ids</p>}
+      </div>
+    ),
+  },
   ...PEER_COLUMNS,
   {
     head: 'Reason',
@@ -73,6 +81,7 @@ const OPEN_COLUMNS: readonly Column<ClientSubscription>[] = [
   OLDEST,
 ]
 const CLIENT_COLUMNS: readonly Column<ClientInfo>[] = [
+  CLIENT,
   ...PEER_COLUMNS,
   { head: 'Connected', cell: ({ connectedAt }) => `since ${momentText(connectedAt, brokerNowMs())}` },
   { head: 'Workers', isNumber: true, cell: ({ consumers = 0 }) => countText(consumers) },
@@ -116,7 +125,7 @@ export function ClientHistory(filter: ClientFilter): JSX.Element {
     <Section
       title="Recent disconnects and refusals"
       list="listClientHistory"
-      input={{ ...filter, limit: SHORT_LIST_ROWS }}
+      input={{ ...filter, grouped: true, limit: SHORT_LIST_ROWS }}
       keyOf={({ clientId, user, kind, reason, code, remote, firstAt }) =>
         [clientId || remote, user, kind, reason, code, firstAt].join()
       }

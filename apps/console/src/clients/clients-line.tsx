@@ -1,8 +1,9 @@
-import type { ClientOwner, ClientSummary } from '@gomq/api/internal'
-import { Fragment, type JSX } from 'preact'
+import type { ClientSummary, TroubledClient } from '@gomq/api/internal'
+import type { JSX } from 'preact'
 import { call } from '../broker.js'
+import { type Link, Named } from '../pages/named.js'
 import { usePolled } from '../poll.js'
-import { countText, pageUrl } from '../words.js'
+import { countText, pageUrl, withQuery } from '../words.js'
 
 /** Each answer visits all subscriptions of the broker. */
 const INTERVAL_MS = 5000
@@ -13,43 +14,30 @@ export function useClientSummary(): ClientSummary | undefined {
   return isOld ? undefined : answer
 }
 
-/** How many clients are connected, and which ones keep dropping or are stuck. Nothing if the user sees none. */
+/** How many clients are connected, and which ones need help. Nothing if the user sees none. */
 export function ClientsLine({ summary }: { readonly summary: ClientSummary | undefined }): JSX.Element | null {
-  if (summary === undefined || summary.connected + summary.droppingCount === 0) return null
-  const { connected, dropping, droppingCount, stuck, stuckCount } = summary
+  if (summary === undefined || summary.connected + summary.droppingCount + summary.refusedCount === 0) return null
+  const { connected, dropping, droppingCount, refused, refusedCount, stuck, stuckCount } = summary
   return (
-    <p class="sub">
-      <a href={pageUrl('clients')}>
-        {connected === 1 ? '1 client is' : `${countText(connected)} clients are`} connected
-      </a>
+    <>
+      <p class="sub">
+        <a href={pageUrl('clients')}>
+          {connected === 1 ? '1 client is' : `${countText(connected)} clients are`} connected
+        </a>
+      </p>
       <Named
         label={droppingCount === 1 ? 'Keeps dropping' : 'Keep dropping'}
-        clients={dropping}
+        links={dropping.map(linkOf)}
         count={droppingCount}
       />
-      <Named label="Stuck" clients={stuck} count={stuckCount} />
-    </p>
+      <Named label="Publish or subscribe refused" links={refused.map(linkOf)} count={refusedCount} />
+      <Named label="Stuck" links={stuck.map(linkOf)} count={stuckCount} />
+    </>
   )
 }
 
-function Named(props: {
-  readonly label: string
-  readonly clients: readonly ClientOwner[]
-  readonly count: number
-}): JSX.Element | null {
-  const { label, clients, count } = props
-  if (count === 0) return null
-  return (
-    <>
-      {' · '}
-      <span class="warn">{label}:</span>
-      {clients.map(({ clientId, user }, at) => (
-        <Fragment key={`${clientId} ${user}`}>
-          {at === 0 ? ' ' : ', '}
-          <a href={pageUrl('clients', clientId)}>{clientId}</a>
-        </Fragment>
-      ))}
-      {count > clients.length && ` and ${countText(count - clients.length)} more`}
-    </>
-  )
+function linkOf({ clientId, user, host }: TroubledClient): Link {
+  if (host === undefined) return [clientId, pageUrl('clients', clientId)]
+  const text = `${user ?? 'a client'} at ${host} (${clientId === '' ? 'no id' : 'changing ids'})`
+  return [text, withQuery(pageUrl('clients'), { contains: `${host}:` })]
 }

@@ -6,8 +6,8 @@ import { useDebounced } from '../use-debounced.js'
 import { ClientHistory, Connections, KeptState } from './client-lists.js'
 
 /** All clients, connected or absent, with a filter. */
-export function ClientsPage(): JSX.Element {
-  const [typed, setTyped] = useState('')
+export function ClientsPage({ query }: { readonly query: Readonly<Record<string, string>> }): JSX.Element {
+  const [typed, setTyped] = useState(query['contains'] ?? '')
   const contains = useDebounced(typed.trim()) || undefined
   return (
     <>

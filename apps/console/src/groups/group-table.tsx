@@ -1,8 +1,10 @@
 import type { GroupInfo } from '@gomq/api/internal'
 import type { JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { LAG, TOPICS } from '../pages/columns.js'
 import { Table } from '../parts.js'
 import { countText, pageUrl, spanText } from '../words.js'
+import { missesQos0 } from './missed-qos0.js'
 
 /** A table of groups, with the numbers of their waiting, unfinished and failed messages. */
 export function GroupTable({ groups }: { readonly groups: readonly GroupInfo[] }): JSX.Element {
@@ -15,10 +17,11 @@ export function GroupTable({ groups }: { readonly groups: readonly GroupInfo[] }
       columns={[
         {
           head: 'Group',
-          cell: ({ name, isPaused, isWindowFull }) => (
+          cell: ({ name, isPaused, isWindowFull, ...group }) => (
             <>
               <a href={pageUrl('groups', name)}>{name}</a>
               {(isPaused || isWindowFull) && <span class="dim"> {isPaused ? 'paused' : 'full'}</span>}
+              {missesQos0(group, brokerNowMs()) && <span class="warn"> misses QoS 0</span>}
             </>
           ),
         },

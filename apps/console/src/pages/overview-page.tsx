@@ -5,7 +5,9 @@ import { useRef, useState } from 'preact/hooks'
 import { call, HEALTH } from '../broker.js'
 import { OverviewCharts, useRecent } from '../charts/overview-charts.js'
 import { ClientsLine, useClientSummary } from '../clients/clients-line.js'
+import { brokerNowMs } from '../clock.js'
 import { GroupTable } from '../groups/group-table.js'
+import { missesQos0 } from '../groups/missed-qos0.js'
 import { headlineOf } from '../headline.js'
 import { Failure, Heading } from '../parts.js'
 import { usePolled } from '../poll.js'
@@ -16,6 +18,7 @@ import { signedInUser } from '../session.js'
 import { countText, flowText, lastsText, pageUrl } from '../words.js'
 import { AlertCards } from './alert-cards.js'
 import { ArchiveLine } from './archive-line.js'
+import { Named } from './named.js'
 
 /** Largest number of rows in the tables of queues and of groups, which list the worst ones first. */
 const LISTED_MAX = 10
@@ -34,12 +37,15 @@ export function OverviewPage(): JSX.Element {
   const { publishes, diskLastsSec } = health.answer ?? {}
   const needs = known.answer && withHeldQueues(known.answer, queues)
   const others = worstFirst(groups.answer?.items.filter(({ name }) => !isOfQueue(name)) ?? [])
+  const missing = others.filter((group) => missesQos0(group, brokerNowMs()))
   // Alerts that come and go, and lines that wrap, must not move the queues while the mouse points at one.
   const cards = useRef<HTMLDivElement>(null)
   const [frozenPx, setFrozenPx] = useState<number>()
   return (
     <>
-      <Heading title="Overview">{headlineOf(health, { ...known, answer: needs }, rows, clients)}</Heading>
+      <Heading title="Overview">
+        {headlineOf(health, { ...known, answer: needs }, rows, clients, missing.length)}
+      </Heading>
       <Failure error={health.error ?? known.error ?? rows.error ?? groups.error} />
       <div
         ref={cards}
@@ -59,12 +65,17 @@ export function OverviewPage(): JSX.Element {
           </p>
         )}
         <ClientsLine summary={clients} />
+        <Named
+          label={`${missing.length === 1 ? 'Misses' : 'Miss'} QoS 0 messages`}
+          links={missing.slice(0, LISTED_MAX).map(({ name }) => [name, pageUrl('groups', name)])}
+          count={missing.length}
+        />
         <ArchiveLine />
         <AlertCards troubles={needs?.troubles ?? []} />
       </div>
       <RefusedMessages />
       {known.answer?.isLimited === false && groups.answer?.items.length === 0 && <FirstMessage />}
-      <OverviewCharts recent={recent}>
+      <OverviewCharts recent={recent} hasQueues={queues.length > 0}>
         {known.answer !== undefined && queues.length > 0 && (
           <>
             <div class="title">

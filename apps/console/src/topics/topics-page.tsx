@@ -5,6 +5,7 @@ import {
   type TopicActivity,
   type TopicLevel,
   type TopicNumbers,
+  valueStartText,
 } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -123,14 +124,13 @@ function Levels({ under, prefix, after, openMax, empty }: LevelsProps): JSX.Elem
 function Branch({ level, isFirstOpen }: { readonly level: TopicLevel; readonly isFirstOpen: boolean }): JSX.Element {
   const { name, topic, own, below, live, liveBelow } = level
   const [isOpen, setOpen] = useState(isFirstOpen && Math.max(below?.topics ?? 0, liveBelow?.topics ?? 0) <= FEW_TOPICS)
-  const value = live && lastValueText(live)
   const shown = name === '' ? '(empty)' : name
   return (
     <li>
       {own && (
         <div>
           <a href={pageUrl('topics', topic)}>{shown}</a>
-          {value && <code title={value}>{value}</code>}
+          <Values level={level} />
           <Numbers numbers={own} live={live} />
         </div>
       )}
@@ -147,6 +147,19 @@ function Branch({ level, isFirstOpen }: { readonly level: TopicLevel; readonly i
   )
 }
 
+/** The last value of a topic, and its retained one. A value that is both is shown once. */
+function Values({ level: { live, retained } }: { readonly level: TopicLevel }): JSX.Element {
+  const last = live && lastValueText(live)
+  const kept = retained?.value && valueStartText(retained.value)
+  return (
+    <span class="values">
+      {last && last !== kept && <code title={last}>{last}</code>}
+      {retained && <span class="pill">retained</span>}
+      {kept && <code title={kept}>{kept}</code>}
+    </span>
+  )
+}
+
 /** The numbers of a topic or a branch. Each names its unit, because phones and screen readers get no headings. */
 function Numbers({
   numbers,
@@ -155,12 +168,12 @@ function Numbers({
   readonly numbers: TopicNumbers
   readonly live: TopicActivity | undefined
 }): JSX.Element {
-  const { messages, isExact, bytes, policies, unlimitedTopics, consumers, groups } = numbers
+  const { messages, isExact, bytes, policies, unlimitedTopics, readers = 0, groups } = numbers
   const { perMinute, lastAt } = activityOf(numbers, live)
   const isUnstored = live !== undefined && isExact && bytes === 0
   const kept = [...policies, ...(unlimitedTopics > 0 ? ['no policy'] : [])].join(', ')
-  const readers =
-    consumers === groups.length ? namesText(groups) : `${countText(consumers)} consumer${consumers === 1 ? '' : 's'}`
+  const readBy =
+    readers === groups.length ? namesText(groups) : `${countText(readers)} reader${readers === 1 ? '' : 's'}`
   return (
     <p class="numbers">
       <span>
@@ -170,8 +183,14 @@ function Numbers({
       <span>{!isUnstored && bytesText(bytes)}</span>
       <span>{perMinute > 0 && `${countText(perMinute)}/min`}</span>
       <span>{lastAt !== null && `${spanText(Math.max(0, brokerNowMs() - lastAt) / 1000)} ago`}</span>
-      <span title={kept}>{policies.length > 0 ? <a href={pageUrl('policies')}>{kept}</a> : kept}</span>
-      <span title={readers}>{readers || 'no consumer'}</span>
+      <span>
+        {policies.length > 0 && (
+          <a class="policy" href={pageUrl('policies')} title={kept}>
+            {kept}
+          </a>
+        )}
+      </span>
+      <span title={readBy}>{readBy || 'no reader'}</span>
     </p>
   )
 }
