@@ -63,6 +63,26 @@ test.each([
   expect(await typed(line)).toMatchObject({ code: 130, stderr: expect.stringMatching(/^This broker is in production/) })
 })
 
+test('topics clear-retained lists, asks, and clears only the values of its filter', async () => {
+  for (const topic of ['lamps/1', 'lamps/2', 'doors/1']) await said(`-t ${topic} -q 1 pub --retain 1 lit`)
+  await said('-t lamps/3 -q 1 pub on')
+  const retained = async () => JSON.parse((await typed('topics clear-retained +/+ --dry-run --json')).stdout).topics
+  expect(await typed('topics clear-retained lamps/# --dry-run')).toMatchObject({
+    stdout: 'lamps/1\nlamps/2\n',
+    stderr: 'nothing is changed; 2 retained values of lamps/# would be cleared\n',
+  })
+  expect(await typed('topics clear-retained lamps/#')).toMatchObject({
+    code: 130,
+    stderr: expect.stringContaining('This broker is in production. Clear 2 retained values of lamps/#?'),
+  })
+  expect(await retained()).toEqual(['lamps/1', 'lamps/2', 'doors/1'])
+  expect((await typed('topics clear-retained lamps/#', 'y\n')).stderr).toContain(
+    '2 retained values of lamps/# are cleared',
+  )
+  expect(await retained()).toEqual(['doors/1'])
+  expect((await typed('topics clear-retained lamps/#')).code).toBe(0)
+})
+
 test('a yes goes on, and --yes, a dry run, a script and a broker without an environment need none', async () => {
   await said('jobs add --queue old x')
   expect((await typed('queues purge old')).code).toBe(130)

@@ -34,6 +34,13 @@ test('an operator can add users, give them rights, and remove them', async () =>
     expect(await ctl(`-t devices/d8/on pub ${words}`, asDevice)).toMatchObject({ code: 77, stderr: refused })
   expect(await ctl('-t devices/d7/on pub yes', asDevice)).toMatchObject({ code: 0, stderr: '1 message sent\n' })
 
+  for (const device of ['d7', 'd8']) await ctl(`-q 1 -t devices/${device}/on pub --retain 1 lit`, asAnn)
+  await ctl('roles set device --publish devices/%u/# --subscribe devices/#', asAnn)
+  expect(await ctl('topics clear-retained devices/#', asDevice)).toMatchObject({
+    code: 77,
+    stderr: `gomqctl: 1 of 2 retained values are cleared\n${refused}`,
+  })
+
   const made = await ctl('tokens add ci --user d7 --expires 90d', asAnn)
   expect(made.stderr).toContain('act as d7')
   const token = made.stdout.trim()

@@ -14,7 +14,7 @@ import { printable } from '../output/format.js'
 import { type Columns, printPages } from '../output/lists.js'
 import { print } from '../output/output.js'
 import { Reporter } from '../output/reporter.js'
-import { confirmRemoval, mayAsk } from './confirmation.js'
+import { confirmRemoval, mayAsk, YES_OPTION } from './confirmation.js'
 import { refuseUnlessList } from './near-miss.js'
 import type { GlobalOptions } from './options.js'
 
@@ -93,7 +93,7 @@ export function addAdminCommand<Name extends OperationName>(
     ...about,
     needs: permissionRemark ? `${right}; ${permissionRemark}` : right,
   })
-  if (question) command.option('-y, --yes', 'do not ask at a broker with an --environment')
+  if (question) command.option(...YES_OPTION)
   return command.action(async (...given: unknown[]) => {
     const globals = globalsOf(command)
     const reporter = new Reporter(process.stderr, globals.quiet)

@@ -11,6 +11,9 @@ export interface RemovalOptions {
   readonly yes?: boolean
 }
 
+/** The flags and the description of the option that skips the question. */
+export const YES_OPTION = ['-y, --yes', 'do not ask at a broker with an --environment'] as const
+
 /** Whether a person can answer. A script that is started from a terminal inherits the streams it does not redirect. */
 export function mayAsk({ dryRun, yes }: RemovalOptions): boolean {
   return !dryRun && !yes && process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY

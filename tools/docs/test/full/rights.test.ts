@@ -85,6 +85,7 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'topics tree': { line: 'topics tree', before: published, shown: '' },
   'topics why': { line: 'topics why a', shown: expect.stringMatching(/^No subscription or group that you may see/) },
   'topics delete': { line: 'topics delete a', before: published },
+  'topics clear-retained': { line: 'topics clear-retained a', before: ['-t a -q 1 pub --retain m'] },
   'topics erase': { line: 'topics erase a --key k' },
   'topics erasures': { line: 'topics erasures' },
   disk: { line: 'disk', before: published, shown: '' },

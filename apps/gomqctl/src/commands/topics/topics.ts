@@ -6,6 +6,7 @@ import {
   sizeText,
   type TopicLevel,
   type TopicNumbers,
+  valueStartText,
 } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
 import type { Command } from 'commander'
@@ -14,6 +15,7 @@ import { printable } from '../../output/format.js'
 import { bytesCell, type Columns, printPages, timeCell } from '../../output/lists.js'
 import { addAdminCommand, addListedNoun } from '../../program/command.js'
 import { type GlobalOptions, parseTopicName } from '../../program/options.js'
+import { addClearRetained } from './clear-retained.js'
 import { addErase } from './erase.js'
 import { addTopicWhy } from './topic-why.js'
 
@@ -23,6 +25,7 @@ interface TreeRow extends TopicNumbers {
   readonly topic: string
   readonly isBranch: boolean
   readonly live?: LiveTopicInfo | undefined
+  readonly retained?: TopicLevel['retained']
 }
 
 const TREE_COLUMNS: Columns<TreeRow> = [
@@ -33,10 +36,13 @@ const TREE_COLUMNS: Columns<TreeRow> = [
   ['PER MINUTE', ({ perMinute }) => perMinute],
   ['LAST', ({ lastAt }) => timeCell(lastAt)],
   ['POLICIES', ({ policies }) => policies],
-  ['CONSUMERS', ({ consumers }) => consumers],
+  ['CONSUMERS', ({ readers, consumers }, isTable) => (isTable ? (readers ?? consumers) : consumers)],
 ]
 
-const LIVE_COLUMNS: Columns<TreeRow> = [...TREE_COLUMNS, ['VALUE', ({ live }) => live && lastValueText(live)]]
+const LIVE_COLUMNS: Columns<TreeRow> = [
+  ...TREE_COLUMNS,
+  ['VALUE', ({ live, retained }) => (live ? lastValueText(live) : retained?.value && valueStartText(retained.value))],
+]
 
 async function* levelPages(
   globals: GlobalOptions,
@@ -54,8 +60,8 @@ async function* levelPages(
 
 async function* treeRows(pages: AsyncIterable<readonly TopicLevel[]>): AsyncGenerator<readonly TreeRow[]> {
   for await (const levels of pages)
-    yield levels.flatMap(({ topic, own, below, live, liveBelow }) => [
-      ...(own === undefined ? [] : [{ topic, isBranch: false, ...own, ...activityOf(own, live), live }]),
+    yield levels.flatMap(({ topic, own, below, live, liveBelow, retained }) => [
+      ...(own === undefined ? [] : [{ topic, isBranch: false, ...own, ...activityOf(own, live), live, retained }]),
       ...(below === undefined
         ? []
         : [{ topic: `${topic}/`, isBranch: true, ...below, ...activityOf(below, liveBelow) }]),
@@ -92,8 +98,8 @@ Examples:
   gomqctl topics tree                                     the first level
   gomqctl topics tree orders/                             the level below orders
 
-A name that ends with a slash is a branch. CONSUMERS counts groups and durable subscriptions.
-TOPICS, MESSAGES and BYTES count only what is stored.
+A name that ends with a slash is a branch. CONSUMERS counts groups and subscriptions; in a pipe,
+only the durable subscriptions. TOPICS, MESSAGES and BYTES count only what is stored.
 `,
     action: (
       { globals },
@@ -132,5 +138,6 @@ the topic has a policy of its own, with the limits that applied to it before.
   })
     .argument('<topic>', 'the topic, no wildcards', parseTopicName)
     .option('--dry-run', 'print how much it would remove, and change nothing')
+  addClearRetained(topics)
   addErase(topics)
 }
