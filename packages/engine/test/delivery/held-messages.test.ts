@@ -173,3 +173,14 @@ test('one message may exceed the share of its subscription, but not the memory t
   for (const id of [READER, 3]) credit(bench, 1, id)
   expect([bench.takeTexts(READER).length, bench.takeTexts(3).length, missed(bench)]).toEqual([1, 0, 1])
 })
+
+test('a subscription that has stopped reading leaves memory for the next one', () => {
+  const bench = withClients(MIB / HELD_SHARE)
+  bench.connect(3, 'other')
+  bench.subscribe(READER, 1, ['a'], { messages: 0 })
+  bench.subscribe(3, 1, ['b'], { messages: 0 })
+  for (let i = 0; i < 200; i++) send(bench, 'x'.repeat(10_000))
+  for (let i = 0; i < 20; i++) send(bench, 'x'.repeat(10_000), 'b')
+  credit(bench, 100, 3)
+  expect(bench.takeTexts(3)).toHaveLength(20)
+})

@@ -18,9 +18,12 @@ test.each(['a/#', 'a/+'])(
   'QoS 0 messages come once, after the retained value for a second SUBSCRIBE to %s',
   async (filter) => {
     const { bench, sensor } = await withRetained()
+    const other = await bench.connected('other')
     const reader = await bench.connected('reader')
     await reader.subscribe('a/#')
     await reader.take()
+    // A commit is due before the retained value is read.
+    other.say(message('b', ''))
     await reader.subscribe(filter)
     sensor.say(reading('1'), reading('2', 'a/y'), reading('3'), message('a/x', '4'))
     expect(await reader.take()).toEqual(['old', '1', '2', '3', '4'])
@@ -54,8 +57,8 @@ test('a repeated SUBSCRIBE ends although more than its credit is published meanw
   const reader = await bench.connected('reader')
   await reader.subscribe('a/#')
   await reader.take()
-  await reader.subscribe('a/#')
   sensor.say(...Array.from({ length: CREDIT_MESSAGES + 1 }, (_, i) => message('a/y', '', { messageId: i + 1 })))
+  await reader.subscribe('a/#')
   await reader.messages()
   sensor.say(reading('1'))
   expect(await reader.take()).toEqual(['1'])
