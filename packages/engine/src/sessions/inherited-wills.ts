@@ -1,7 +1,13 @@
-import { Attribute, attributesOf, clearRetain, decodeRecord, recordsStartOf, topicOf } from '@gomq/protocol'
+import { Attribute, attributesOf, clearRetain, decodeRecord, equalBytes, recordsStartOf, topicOf } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { Session } from '../state/sessions/sessions.js'
+
+interface Payload {
+  readonly value: Uint8Array
+  /** Number of connected clients that have left a will with it again. */
+  count: number
+}
 
 /**
  * The wills of connections to earlier leaders. They are published late, when a device may have returned under another
@@ -14,9 +20,9 @@ export class InheritedWills {
   readonly #wills = new WeakSet<Uint8Array>()
   /** Topics with retained wills that differ. Several devices report there, so a newer value says nothing about one. */
   readonly #sharedTopics = new Set<string>()
-  /** For the topic and payload of each inherited will, the number of connected clients that have left it again. */
-  readonly #returned = new Map<string, { count: number }>()
-  readonly #returnedOf = new Map<Connection, { count: number }>()
+  /** The payloads of the inherited wills, by their checksum and topic. */
+  readonly #payloads = new Map<string, Payload[]>()
+  readonly #returnedOf = new Map<Connection, Payload>()
 
   constructor(context: EngineContext, sessions: Iterable<Session>) {
     this.#context = context
@@ -24,7 +30,8 @@ export class InheritedWills {
     for (const { will } of sessions) {
       if (will === null) continue
       this.#wills.add(will)
-      this.#returned.set(this.#keyOf(will), { count: 0 })
+      const { key, value, found } = this.#lookUp(will)
+      if (found === undefined) this.#payloads.set(key, [...(this.#payloads.get(key) ?? []), { value, count: 0 }])
       if (!(attributesOf(will) & Attribute.RETAIN)) continue
       const [topic, crc] = [topicOf(will), context.options.crc32(will.subarray(recordsStartOf(will)))]
       if ((payloadCrcs.get(topic) ?? crc) !== crc) this.#sharedTopics.add(topic)
@@ -35,7 +42,7 @@ export class InheritedWills {
 
   /** Called when a client connects with a will. */
   handleWill(connection: Connection, will: Uint8Array): void {
-    const returned = this.#returned.get(this.#keyOf(will))
+    const returned = this.#lookUp(will).found
     if (returned === undefined) return
     returned.count++
     this.#returnedOf.set(connection, returned)
@@ -51,7 +58,7 @@ export class InheritedWills {
   /** Publishes a will. An outdated one is dropped, or on a shared topic published without its retain flag. */
   publish(will: Uint8Array, publish: (will: Uint8Array) => void): void {
     if (!this.#wills.has(will)) return publish(will)
-    if (this.#returned.get(this.#keyOf(will))!.count > 0) return
+    if (this.#lookUp(will).found!.count > 0) return
     if (!(attributesOf(will) & Attribute.RETAIN)) return publish(will)
     const { queue, options } = this.#context
     const topic = topicOf(will)
@@ -66,8 +73,9 @@ export class InheritedWills {
     }
   }
 
-  #keyOf(will: Uint8Array): string {
+  #lookUp(will: Uint8Array): { key: string; value: Uint8Array; found: Payload | undefined } {
     const { value } = decodeRecord(will, recordsStartOf(will), will.byteLength)
-    return `${this.#context.options.crc32(value)} ${topicOf(will)}`
+    const key = `${this.#context.options.crc32(value)} ${topicOf(will)}`
+    return { key, value, found: this.#payloads.get(key)?.find((other) => equalBytes(other.value, value)) }
   }
 }

@@ -411,6 +411,13 @@ describe('a will that a new leader has inherited', () => {
     expect(wills(bench)).toEqual(['offline'])
   })
 
+  test('is not mistaken for a will whose payload has the same checksum', () => {
+    const bench = restarted(will('plumless'), will('buckeroo'))
+    bench.connect(3, 'new id', { will: will('buckeroo') })
+    bench.pass(CLIENTS_LOST_GRACE_MS)
+    expect(wills(bench)).toEqual(['plumless'])
+  })
+
   test('is published if the client that has left it again has gone, or has named another topic', () => {
     const bench = restarted(will('offline'))
     bench.connect(3, 'new id', { will: will('offline') })
