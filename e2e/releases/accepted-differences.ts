@@ -853,6 +853,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ],
       ['wrong', 'A quick subscriber lost messages.', 'A connected subscription that is behind'],
       ['wrong', 'Running devices were announced offline.', 'an old will is discarded if a connected client has left'],
+      ['wrong', 'Values and refusals were missing.', '`gomqctl topics tree` shows retained values after a restart'],
       ['wrong', 'A restart ended a call that may be resent.', 'An HTTP request that a stopping broker interrupts'],
       ['unsafe', 'A backlog never finished.', 'A job that has waited for a child takes its old place'],
       ['unsafe', 'An approved job was cancelled.', '`ttlMs` no longer cancels a job that has suspended'],

@@ -305,6 +305,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
 
   handleRefusal(connection: ClientConnection, refusal: Pick<GomqError, 'code' | 'message'>): void {
     this.#audit.handleUntold(connection, refusal)
+    this.recorder.handleUntold(connection, refusal)
   }
 
   handleDirty(connection: ClientConnection): void {

@@ -1,5 +1,5 @@
 import type { ClientEvent } from '@gomq/api/internal'
-import { type DisconnectPacket, type ErrorCode, type ErrorPacket, PacketType } from '@gomq/protocol'
+import { type DisconnectPacket, type ErrorCode, type ErrorPacket, type GomqError, PacketType } from '@gomq/protocol'
 import { OPERATOR_DISCONNECT } from '@gomq/protocol/internal'
 import { ClientHistory } from './client-history.js'
 import type { Peer } from './peer.js'
@@ -76,6 +76,11 @@ export class HistoryRecorder {
     else if (code === 'NOT_AUTHORIZED') this.#add(peer, 'request-refused', 'permission', code, message)
     // The refusal of QoS 0 messages answers no request, so their publisher may never notice it.
     else if (packet.requestId === 0) this.#add(peer, 'request-refused', 'error', code, message)
+  }
+
+  /** A message or subscription of an MQTT client was refused. {@link handleRefusal} has noted a missing permission. */
+  handleUntold(peer: Peer, { code, message }: Pick<GomqError, 'code' | 'message'>): void {
+    if (code !== 'NOT_AUTHORIZED') this.#add(peer, 'request-refused', 'error', code, message)
   }
 
   /** The client has sent DISCONNECT. */

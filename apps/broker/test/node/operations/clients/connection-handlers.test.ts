@@ -34,6 +34,18 @@ test.each([
   await expect.poll(() => itemsOf(broker, '/v1/clients/history')).toMatchObject([{ clientId: 'lamp', reason }])
 })
 
+test.each([4, 5] as const)(
+  'a device of MQTT %i whose topic has too many levels counts as refused',
+  async (protocolVersion) => {
+    const broker = await startBroker(['--mqtt', '127.0.0.1:0'])
+    const { client } = await MqttTestClient.connect(broker, { clientId: 'lamp', protocolVersion })
+    await client.publishAsync('a/'.repeat(200), 'on', { qos: 1 }).catch(() => {})
+    await expect
+      .poll(() => itemsOf(broker, '/v1/clients/history'))
+      .toMatchObject([{ clientId: 'lamp', kind: 'request-refused', code: 'LIMIT_EXCEEDED', count: 1 }])
+  },
+)
+
 test.each(['clients', 'sessions', 'subscriptions'])('the list of %s has pages and filters', async (list) => {
   const broker = await startBroker()
   for (const id of ['Till-77', 'fridge', 'Till-7'])
