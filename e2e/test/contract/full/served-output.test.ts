@@ -1,8 +1,9 @@
 import { once } from 'node:events'
 import { createServer, get, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http'
 import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { setImmediate } from 'node:timers/promises'
 import type { Job, ServeOutputOptions } from '@gomq/client'
 import { getRequestListener } from '@hono/node-server'
 import express from 'express'
@@ -19,7 +20,11 @@ const FRAMEWORKS: Record<string, (job: Served, options?: ServeOutputOptions) => 
   'node:http': async (job, options) => (_, response) => job.serveOutput(response.setHeader('x-app', 'set'), options),
   Express: async (job, options) => express().get('/', (_, res) => job.serveOutput(res.set('x-app', 'set'), options)),
   Fastify: async (job, options) => {
-    const app = await fastify().get('/', (_, reply) => job.serveOutput(reply.header('x-app', 'set'), options))
+    const app = fastify().addHook(
+      'onSend',
+      async (_, reply) => void (await setImmediate(reply.header('x-app', 'set').raw)),
+    )
+    app.get('/', (_, reply) => job.serveOutput(reply, options))
     await app.ready()
     return app.routing
   },
@@ -155,6 +160,46 @@ test('the call resolves for a page that has left before it, or while its buffer 
     request.destroy()
     expect([await serving, response.headersSent]).toEqual([undefined, !isEarly])
   }
+})
+
+test('a server that closes ends its streams, also one that began late or is not read', async () => {
+  const queue = (await queueWorld()).mq.queue('q')
+  queue.work(async (job) => {
+    for (let i = 0; i < 240; i++) await job.write('x'.repeat(100_000))
+  })
+  const [long, waiting] = [await queue.add(''), await queue.add('', { delayMs: 3_600_000 })]
+  const [asked, closing] = [gate(), gate()]
+  const app = fastify()
+  app.get('/long', (_, reply) => long.serveOutput(reply))
+  app.get('/waiting', (_, reply) => waiting.serveOutput(reply))
+  app.get('/late', async (_, reply) => {
+    asked.open()
+    await closing.opened
+    await waiting.serveOutput(reply)
+  })
+  const url = await app.listen({ host: '127.0.0.1', port: 0 })
+  const [stalled, first] = [await open(`${url}/long`), await open(`${url}/waiting`)]
+  stalled.on('error', () => {})
+  const late = read(`${url}/late`)
+  await asked.opened
+  const closed = app.close()
+  await expect.poll(() => app.server.listening).toBe(false)
+  closing.open()
+  await closed
+  expect([withoutHeartbeats(await text(first)), await late]).toEqual(['', ''])
+})
+
+test('a server that is handed its connections keeps its streams', async () => {
+  const job = await (await queueWorld()).mq.queue('q').add('')
+  const server = createServer((_, response) => job.serveOutput(response))
+  using counts = vi.spyOn(server, 'getConnections')
+  const front = createTcpServer((socket) => server.emit('connection', socket)).listen(0, '127.0.0.1')
+  onTestFinished(() => void front.close())
+  await once(front, 'listening')
+  const events = read(`http://127.0.0.1:${(front.address() as AddressInfo).port}`)
+  await expect.poll(() => counts.mock.calls.length).toBeGreaterThan(1)
+  await job.cancel()
+  expect(await events).toContain('event: finished')
 })
 
 test('a web Response ends when its request is aborted', async () => {

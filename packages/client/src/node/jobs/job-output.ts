@@ -1,5 +1,6 @@
 import type { ServerResponse } from 'node:http'
 import type { Http2ServerResponse } from 'node:http2'
+import { PassThrough, type Writable } from 'node:stream'
 import { GomqError } from '@gomq/protocol'
 import {
   isJobEnd,
@@ -13,6 +14,7 @@ import { type Events, eventsResponse, outputEvents, sendEvents } from '@gomq/pro
 import { abortError } from '../abort.js'
 import { checkNames } from '../options/option-names.js'
 import { checkOptions, oneOf, optionRules } from '../options/option-rules.js'
+import { endWithItsServer } from './closing-servers.js'
 import { resultOf, unpacked } from './job-results.js'
 import type { JobWaitOptions } from './job-wait-options.js'
 
@@ -28,15 +30,15 @@ export interface ServeOutputOptions {
   readonly showErrors?: boolean | undefined
 }
 
-/** The `reply` of Fastify. Its headers, such as those for CORS, are sent too. */
-interface HijackableReply {
+/** The `reply` of Fastify. The events go through `send`, so that its hooks can add headers and cookies. */
+interface FastifyLikeReply {
   readonly raw: ServerResponse | Http2ServerResponse
-  getHeaders(): Record<string, number | string | string[] | undefined>
-  hijack(): unknown
+  headers(values: Record<string, string>): unknown
+  send(payload: never): unknown
 }
 
 /** What `job.serveOutput` answers in Node.js: the `response` of `node:http` or Express, or the `reply` of Fastify. */
-export type NodeResponse = ServerResponse | Http2ServerResponse | HijackableReply
+export type NodeResponse = ServerResponse | Http2ServerResponse | FastifyLikeReply
 
 /**
  * Begins a wait, and returns its reads. Each gives the page behind a cursor; or the job, if the reader has all its
@@ -82,7 +84,9 @@ export async function serveOutput(
       outputEvents({ after, showsErrors: showErrors, read: readsForPage(open, left) }, left)
   if (isWebRequest(to)) return eventsResponse(to, eventsAfter(to.headers.get(LAST_ID) ?? undefined))
   const response = rawResponseOf(to)
-  return void (await sendEvents(response, eventsAfter(response.req.headers[LAST_ID]?.toString())))
+  const events = eventsAfter(response.req.headers[LAST_ID]?.toString())
+  endWithItsServer(response)
+  return void (await sendEvents(response, events, isReply(to) ? (headers) => beginReply(to, headers) : undefined))
 }
 
 function readsForPage(open: OpenOutput, signal: AbortSignal) {
@@ -106,7 +110,6 @@ function isWebRequest(value: unknown): value is Request {
 }
 
 function rawResponseOf(to: NodeResponse): ServerResponse {
-  const isReply = (given: NodeResponse): given is HijackableReply => 'hijack' in Object(given)
   // The response of HTTP/2 has the same methods.
   const response = (isReply(to) ? to.raw : to) as ServerResponse
   if (typeof response?.writeHead !== 'function')
@@ -116,10 +119,16 @@ function rawResponseOf(to: NodeResponse): ServerResponse {
     )
   if (response.headersSent)
     throw new GomqError('INVALID_ARGUMENT', 'the response has sent its headers; let job.serveOutput send them')
-  if (isReply(to)) {
-    to.hijack()
-    for (const [name, value] of Object.entries(to.getHeaders()))
-      if (value !== undefined) response.setHeader(name, value)
-  }
   return response
+}
+
+function isReply(given: NodeResponse): given is FastifyLikeReply {
+  return 'raw' in Object(given) && typeof Object(given).headers === 'function'
+}
+
+function beginReply(reply: FastifyLikeReply, headers: Record<string, string>): Writable {
+  const body = new PassThrough()
+  reply.headers(headers)
+  reply.send(body as never)
+  return body
 }

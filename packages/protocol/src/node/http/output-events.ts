@@ -21,6 +21,8 @@ export interface OutputSource {
 /** These are final for one call or client. A reader that comes again gets another one. */
 const RESUMABLE: ReadonlySet<ErrorCode> = new Set(['CLOSED', 'SESSION_TAKEN_OVER', 'LIMIT_EXCEEDED'])
 
+const HIDDEN_DETAIL = 'the output cannot be read; the option showErrors of serveOutput shows why'
+
 /**
  * A job's output as server-sent events, for the broker's route and for the client. Never throws: the last event is
  * `finished` or `end`, unless the reader has left. It reads one page at a time, so a reader that hangs holds one page.
@@ -56,8 +58,8 @@ export async function* outputEvents(source: OutputSource, left: AbortSignal): As
 
 /** The event for a read that has failed. Its `retriable` tells the reader whether to resume. */
 export function outputEndEvent({ code, message }: GomqError, showsErrors: boolean): string {
-  const { summary, httpStatus, retriable } = ERROR_TABLE[code]
-  const problem = problemJson(code, showsErrors ? message : summary, httpStatus, retriable || RESUMABLE.has(code))
+  const { httpStatus, retriable } = ERROR_TABLE[code]
+  const problem = problemJson(code, showsErrors ? message : HIDDEN_DETAIL, httpStatus, retriable || RESUMABLE.has(code))
   return `event: end\ndata: ${problem}\n\n`
 }
 

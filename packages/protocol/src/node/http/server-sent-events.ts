@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
+import type { Writable } from 'node:stream'
 
 /** Interval between heartbeats. They show proxies that the stream is alive, and let the server detect lost clients. */
 export const HEARTBEAT_INTERVAL_MS = 15_000
@@ -21,22 +22,32 @@ export const STREAM_HEADERS: Readonly<Record<string, string>> = { ...HTTP2_HEADE
 /** Yields the text of events, when the reader has room. `left` aborts when the reader leaves. */
 export type Events = (left: AbortSignal) => AsyncGenerator<string, void, undefined>
 
-/** Answers a request of Node.js with events. Resolves when they have ended, or the reader has left. */
-export async function sendEvents(response: ServerResponse, events: Events): Promise<void> {
+/**
+ * Answers a request of Node.js with events. Resolves when they are sent, or the reader has left.
+ * @param begin  sends the headers, and returns the stream of the body
+ */
+export async function sendEvents(
+  response: ServerResponse,
+  events: Events,
+  begin: (headers: Readonly<Record<string, string>>) => Writable = (headers) => response.writeHead(200, headers),
+): Promise<void> {
   const { socket, method, httpVersionMajor } = response.req
   if (socket.destroyed) return
-  response.writeHead(200, httpVersionMajor < 2 ? STREAM_HEADERS : HTTP2_HEADERS)
-  if (method === 'HEAD') return void response.end()
-  const left = new AbortController()
-  const leave = () => left.abort()
+  const over = new AbortController()
+  const { signal } = over
+  const end = () => over.abort()
   // A response that waits behind another one on its connection has no events, so the socket tells of a hang-up.
-  for (const emitter of [socket, response]) emitter.once('close', leave)
-  for await (const text of events(left.signal)) {
-    if (left.signal.aborted || response.writableEnded) break
-    if (!response.write(text)) await once(response, 'drain', { signal: left.signal }).catch(leave)
-  }
-  socket.off('close', leave)
-  response.end()
+  socket.once('close', end)
+  response.once('close', end).once('finish', end)
+  const body = begin(httpVersionMajor < 2 ? STREAM_HEADERS : HTTP2_HEADERS)
+  if (method !== 'HEAD')
+    for await (const text of events(signal)) {
+      if (signal.aborted || response.writableEnded) break
+      if (!body.write(text)) await once(body, 'drain', { signal }).catch(end)
+    }
+  body.end()
+  if (!signal.aborted) await once(signal, 'abort')
+  socket.off('close', end)
 }
 
 /** Answers a web `Request` with events. They begin when the body is read, so an unused answer holds nothing. */
