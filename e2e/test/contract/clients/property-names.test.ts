@@ -43,7 +43,7 @@ test('public objects have only these property names, also in a thread', async ()
       "Group": "add cancel counts find inWork job jobs name remove retry setTenant tenants waiting",
       "GroupMessage": "ack acknowledge attempt bytes cancel extend fail group headers isDead isRetained isSettled jobId key nack offset postpone progress qos recordOrigin release reply results signal tenant text timestamp topic value",
       "GroupSubscription": "batches close groups next settings stop",
-      "Job": "cancel complete get group id isDuplicate kind logs output queue remove result retry runNow status toJSON update watch",
+      "Job": "cancel complete get group id isDuplicate kind logs output queue remove result retry runNow serveOutput status toJSON update watch",
       "Message": "ack acknowledge bytes headers isRetained key offset qos recordOrigin reply text timestamp topic value",
       "Queue": "add addAll counts delete events find isPaused job jobs kinds name page pause remove resume retry schedule schedules set setTenant target tenants unpin whenEmpty work workers",
       "QueueJob": "ack acknowledge attempt bytes cancel checkpoint extend fail group headers id isDead isRetained isSettled jobId key kind log maxAttempts nack offset postpone postponements priority progress qos queue recordOrigin release reply results saveCheckpoint signal suspend tenant text timestamp toJSON topic update value write",
