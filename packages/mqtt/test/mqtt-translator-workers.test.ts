@@ -1,5 +1,6 @@
 import { idOf, type MqttWire, message } from '@gomq/test-support/mqtt'
 import { expect, test } from 'vitest'
+import { SHARED_CREDIT_MESSAGES } from '../src/limits.js'
 import { MqttBench } from './support/mqtt-bench.js'
 
 async function worker(bench: MqttBench, clientId: string, properties = {}): Promise<MqttWire> {
@@ -64,6 +65,19 @@ test('a worker that holds its one job still gets messages of QoS 0, which have n
   await busy.messages()
   await publish(bench, 2, { qos: 0 })
   expect(await busy.messages()).toEqual(['a x q0', 'a x q0'])
+})
+
+test('a member whose credit is used up gets messages of QoS 0, and later its other jobs', async () => {
+  const bench = new MqttBench()
+  const member = await bench.connected('member')
+  await member.subscribe('$share/g/a', { qos: 1 })
+  await publish(bench, SHARED_CREDIT_MESSAGES + 1)
+  const unacknowledged = await member.messages()
+  expect(unacknowledged).toHaveLength(SHARED_CREDIT_MESSAGES)
+  await publish(bench, 2, { qos: 0 })
+  expect(await member.messages()).toEqual(['a x q0', 'a x q0'])
+  for (const line of unacknowledged) member.say({ cmd: 'puback', messageId: Number(line.split(' ').at(-1)) })
+  expect(await member.messages()).toEqual([expect.stringMatching(/^a x q1/)])
 })
 
 test('the attempt follows the properties of the publisher, and replaces an attempt among them', async () => {

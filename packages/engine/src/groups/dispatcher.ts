@@ -138,10 +138,18 @@ export class Dispatcher {
     }
   }
 
-  /** Sends an unlogged batch to one ready subscriber, round robin. @returns whether one was ready */
+  /**
+   * Sends an unlogged batch to one subscriber, round robin. Those without credit come last: they only owe
+   * acknowledgements, and the batch needs none.
+   * @returns whether one reads its connection
+   */
   giveUnlogged(batch: Uint8Array): boolean {
-    const ready = [...this.#memberSet.members].filter((member) => member.isSubscriber && member.isReceptive)
-    const member = ready[this.#unloggedCount++ % ready.length]
+    const reading = [...this.#memberSet.members].filter(
+      ({ isSubscriber, isSilent, connection }) => isSubscriber && !isSilent && !connection.isBlocked,
+    )
+    const ready = reading.filter((member) => member.isReceptive)
+    const chosen = ready.length > 0 ? ready : reading
+    const member = chosen[this.#unloggedCount++ % chosen.length]
     if (member === undefined) return false
     const count = recordCountOf(batch)
     member.creditMessages -= count
