@@ -156,6 +156,7 @@ export class Delivery {
     this.#forgetMatches()
     subscription.attachedMs = this.nowMs
     subscription.state = 'catchingUp'
+    this.#held.inherit(subscription, subscription.siblings?.values() ?? [], this.#highWatermark)
     this.pump(subscription)
   }
 
@@ -208,21 +209,21 @@ export class Delivery {
   fanOut(batch: Uint8Array, topic: string, publisherId: number): void {
     for (const subscription of this.#matching(topic)) {
       if (subscription.state !== 'tailing') {
-        if (subscription.state === 'catchingUp') this.#hold(subscription, batch)
+        if (subscription.state === 'catchingUp') this.#hold(subscription, batch, topic)
         continue
       }
       // A tailing subscription that can be sent to holds nothing, because `pump` has run.
       if (subscription.canTake) this.#sendUnlogged(subscription, this.#readableFor(subscription, batch))
-      else this.#hold(subscription, batch)
+      else this.#hold(subscription, batch, topic)
       if (subscription.isShort) this.backpressure.hold(publisherId, subscription, this.nowMs)
     }
   }
 
-  #hold(subscription: Subscription, batch: Uint8Array): void {
+  #hold(subscription: Subscription, batch: Uint8Array, topic: string): void {
     // The subscription gets the latest retained status when it has caught up.
     if (subscription.getsStatus && attributesOf(batch) & Attribute.RETAIN) return
     // MQTT recognises the copies for overlapping filters by their array, so all must get the same decompressed one.
-    this.#held.add(subscription, this.#readableFor(subscription, batch), this.#highWatermark)
+    this.#held.add(subscription, this.#readableFor(subscription, batch), topic, this.#highWatermark)
   }
 
   /** Sends the held batches that come before the record at `offset`, as far as the credit allows. */

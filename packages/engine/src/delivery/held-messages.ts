@@ -5,6 +5,9 @@ import type { SharedMemory } from '../state/shared-memory.js'
 /** An unlogged batch that waits. The subscriptions that hold it share this object. */
 interface HeldBatch {
   readonly batch: Uint8Array
+  readonly topic: string
+  /** Rises with each batch. */
+  readonly sequence: number
   /** Its place in the log: the high watermark when it was published. */
   readonly place: Offset
   /** The memory that it takes. A view keeps its whole buffer alive. */
@@ -15,6 +18,8 @@ interface HeldBatch {
 /** The batches that one subscription holds, the oldest first. Never empty. */
 export interface HeldQueue {
   readonly batches: HeldBatch[]
+  /** No batch has an earlier place for this subscription. */
+  placeMin: number
   bytes: number
 }
 
@@ -22,6 +27,7 @@ export interface HeldQueue {
 interface Holder {
   held: HeldQueue | undefined
   missedQos0: number
+  wants(topic: string): boolean
 }
 
 /**
@@ -35,18 +41,33 @@ export class HeldMessages {
   readonly #memory: SharedMemory
   /** The subscribers of a topic hold the same batch one after another. */
   #newest: HeldBatch | undefined
+  #sequence = 0
 
   constructor(memory: SharedMemory) {
     this.#memory = memory
   }
 
-  add(subscription: Holder, batch: Uint8Array, place: Offset): void {
+  add(subscription: Holder, batch: Uint8Array, topic: string, place: Offset): void {
+    if (this.#newest?.batch !== batch) {
+      const bytes = batch.buffer.byteLength + HELD_BATCH_BYTES
+      this.#newest = { batch, topic, sequence: this.#sequence++, place, bytes, holders: 0 }
+    }
+    this.#push(subscription, this.#newest)
+  }
+
+  /** Gives a new subscription the batches of its topics that others still hold. They follow its retained messages. */
+  inherit(subscription: Holder, others: Iterable<Holder>, highWatermark: Offset): void {
+    const wanted = new Set<HeldBatch>()
+    for (const { held } of others)
+      for (const one of held?.batches ?? []) if (subscription.wants(one.topic)) wanted.add(one)
+    for (const one of [...wanted].sort((a, b) => a.sequence - b.sequence)) this.#push(subscription, one)
+    if (subscription.held !== undefined) subscription.held.placeMin = highWatermark
+  }
+
+  #push(subscription: Holder, held: HeldBatch): void {
     const memory = this.#memory
-    if (this.#newest?.batch !== batch)
-      this.#newest = { batch, place, bytes: batch.buffer.byteLength + HELD_BATCH_BYTES, holders: 0 }
-    const held = this.#newest
     memory.bytes += HELD_PLACE_BYTES + (held.holders++ === 0 ? held.bytes : 0)
-    subscription.held ??= { batches: [], bytes: 0 }
+    subscription.held ??= { batches: [], placeMin: 0, bytes: 0 }
     const queue = subscription.held
     queue.batches.push(held)
     queue.bytes += held.bytes
@@ -57,7 +78,7 @@ export class HeldMessages {
 
   /** Whether the subscription holds a batch that was published before the record at `offset` committed. */
   hasBefore({ held }: Holder, offset: number): boolean {
-    return held !== undefined && held.batches[0]!.place <= offset
+    return held !== undefined && Math.max(held.batches[0]!.place, held.placeMin) <= offset
   }
 
   /** Removes and returns the oldest batch of a subscription that holds one. */

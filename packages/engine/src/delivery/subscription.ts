@@ -30,6 +30,8 @@ export class Subscription {
   readonly asked: readonly string[]
   /** Whether the client accepts a part of what the filters match. */
   readonly isPartial: boolean
+  /** The subscriptions that its client reads as one stream with it; undefined: each is read by itself. @internal */
+  readonly siblings: ReadonlyMap<number, Subscription> | undefined
   /** The part of {@link asked} that the client may read. */
   readonly readable: Readable
   qos: number
@@ -128,6 +130,8 @@ export class Subscription {
     filters: readonly string[]
     /** Whether {@link readable} may be only a part of what the filters match. */
     isPartial?: boolean
+    /** @internal */
+    siblings?: ReadonlyMap<number, Subscription> | undefined
     /** By default everything that the filters match. */
     readable?: Readable
     qos: number
@@ -144,6 +148,7 @@ export class Subscription {
     this.id = init.id
     this.asked = init.filters
     this.isPartial = init.isPartial ?? false
+    this.siblings = init.siblings
     this.readable = init.readable ?? { filters: init.filters, denied: [] }
     this.qos = init.qos
     this.name = init.name

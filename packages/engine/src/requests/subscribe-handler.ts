@@ -316,6 +316,7 @@ export class SubscribeHandler {
       id: packet.subscriptionId,
       filters: packet.filters,
       isPartial: packet.isPartial ?? false,
+      siblings: packet.sharesStream ? connection.subscriptions : undefined,
       readable,
       qos: packet.qos,
       name,

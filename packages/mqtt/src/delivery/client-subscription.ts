@@ -69,6 +69,8 @@ export class ClientSubscription {
   getsRetained = false
   /** Deliveries that wait for the retained messages of another subscription; undefined: none. @internal */
   postponed: DeliverPacket[] | undefined
+  /** That other subscription. @internal */
+  postponedFor: ClientSubscription | undefined
   /** @deprecated Always undefined, because a subscription is changed in place. */
   successor: ClientSubscription | undefined
   /** Whether an earlier connection of the session created it. */

@@ -264,7 +264,7 @@ export class Deliveries {
     const isRetained = subscription.isRetained(records.offsetAt(0))
     const isLive = records.offsetAt(0) === NO_OFFSET && !isRetained
     if (subscription.isRetainedOnly && !isRetained) return this.#finishAll(subscription, batch)
-    if (isLive && this.#overlapping.postpones(subscription, records.topic, packet)) return
+    if (!isRetained && this.#overlapping.postpones(subscription, records.topic, packet, isLive)) return
     subscription.handleDelivered(records.offsetAt(records.count - 1))
     const isOwn = this.ownTag?.isOn(packet.header ?? packet.payload) === true
     if (isOwn && subscription.options.noLocal) return this.#passOver(subscription, batch)

@@ -11,6 +11,8 @@ export class OverlappingFilters {
   readonly #deliver: (packet: DeliverPacket) => void
   /** The lanes in which a batch was sent. An entry goes when the engine holds the batch no more. */
   #sentLanes: WeakMap<Uint8Array, readonly number[]> | undefined
+  /** Number of subscriptions with postponed deliveries. */
+  #postponedCount = 0
 
   /** @param deliver  gets a postponed packet again */
   constructor(subscriptions: ClientSubscriptions, deliver: (packet: DeliverPacket) => void) {
@@ -20,15 +22,23 @@ export class OverlappingFilters {
 
   /**
    * Postpones an unlogged batch while another subscription may still send an older retained value of its topic. The
-   * later deliveries of its own subscription wait behind it, so the credit limits how many wait.
+   * later deliveries of its own subscription wait behind it, so the credit limits how many wait. So do those of newer
+   * subscriptions with the same topic.
    * @returns whether the batch waits
    */
-  postpones(subscription: ClientSubscription, topic: string, packet: DeliverPacket): boolean {
-    const other = this.#subscriptions.overlapping(topic)?.find(isSentRetained)
+  postpones(subscription: ClientSubscription, topic: string, packet: DeliverPacket, isUnlogged: boolean): boolean {
+    if (!isUnlogged && this.#postponedCount === 0) return false
+    const matching = this.#subscriptions.overlapping(topic)
+    if (matching === undefined) return false
+    const other = (isUnlogged ? matching.find(isSentRetained) : undefined) ?? awaitedByOlder(subscription, matching)
     if (other === undefined) return false
     const postponed = [packet]
     subscription.postponed = postponed
+    subscription.postponedFor = other
+    this.#postponedCount++
     other.whenTail(() => {
+      this.#postponedCount--
+      subscription.postponedFor = undefined
       subscription.postponed = undefined
       for (const one of postponed) this.#deliver(one)
     })
@@ -50,4 +60,10 @@ export class OverlappingFilters {
 /** The engine sends no unlogged message before TAIL, so two subscriptions never wait for each other. */
 function isSentRetained({ getsRetained, onTail }: ClientSubscription): boolean {
   return getsRetained && onTail !== undefined
+}
+
+/** What an older subscription waits for. One that has not caught up must not wait, because others may wait for it. */
+function awaitedByOlder({ id, onTail }: ClientSubscription, matching: readonly ClientSubscription[]) {
+  if (onTail !== undefined) return undefined
+  return matching.find((older) => older.id < id && older.postponedFor?.onTail !== undefined)?.postponedFor
 }

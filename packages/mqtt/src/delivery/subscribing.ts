@@ -253,6 +253,7 @@ export class Subscribing {
         retained,
         options: packOptions(options),
         isPartial: true,
+        sharesStream: true,
       }),
       (answer: EngineAnswer) => {
         if (answer.type === PacketType.SUBACK) {

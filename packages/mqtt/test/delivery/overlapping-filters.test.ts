@@ -91,3 +91,56 @@ test('at the receive maximum, a QoS 0 message waits only for older messages of i
   await bench.settle()
   expect(await reader.messages()).toEqual(['a/y passes q0'])
 })
+
+test.each([0, 1] as const)('a new filter does not overtake what waits for an older one (QoS %i)', async (qos) => {
+  const { bench, sensor } = await withRetained()
+  sensor.say(
+    ...Array.from({ length: CREDIT_MESSAGES + 5 }, (_, i) =>
+      message(`a/${i}`, 'r', { retain: true, messageId: i + 1 }),
+    ),
+  )
+  await bench.settle()
+  const reader = await bench.connected('reader')
+  await reader.subscribe('a/#', { qos: 1 })
+  await bench.settle()
+  sensor.say(reading('1'), reading('other', 'a/y'), reading('2'))
+  await bench.settle()
+  reader.say({ cmd: 'subscribe', messageId: 2, subscriptions: [{ topic: 'a/x', qos: 1 }] })
+  await bench.settle()
+  sensor.say(message('a/x', '3', { qos }))
+  const got = await acknowledgeAll(reader)
+  expect(got.filter((payload) => payload !== 'r')).toEqual(['old', 'old', '1', '2', '3', 'other'])
+})
+
+test('a new filter does not overtake a message that waits for retained values', async () => {
+  const { bench, sensor } = await withRetained()
+  sensor.say(
+    ...Array.from({ length: CREDIT_MESSAGES + 5 }, (_, i) =>
+      message(`a/${i}`, 'r', { retain: true, messageId: i + 1 }),
+    ),
+  )
+  await bench.settle()
+  const reader = await bench.connected('reader')
+  await reader.subscribe('+/y', { qos: 1 })
+  await reader.subscribe('a/#', { qos: 1 })
+  await bench.settle()
+  // The first filter has the first message, and waits for the second filter.
+  sensor.say(reading('1', 'a/y'), reading('2', 'b/y'))
+  await bench.settle()
+  reader.say({ cmd: 'subscribe', messageId: 2, subscriptions: [{ topic: 'b/y', qos: 1 }] })
+  await bench.settle()
+  sensor.say(message('b/y', '3'))
+  expect((await acknowledgeAll(reader)).filter((payload) => payload !== 'r')).toEqual(['old', '1', '2', '3'])
+})
+
+/** The payloads of all messages, until no more come. */
+async function acknowledgeAll(reader: MqttWire): Promise<string[]> {
+  const payloads: string[] = []
+  for (let lines = await reader.messages(); lines.length > 0; lines = await reader.messages())
+    for (const line of lines.filter((one) => !one.startsWith('suback'))) {
+      payloads.push(line.split(' ')[1]!)
+      const id = / id (\d+)/.exec(line)?.[1]
+      if (id !== undefined) reader.say({ cmd: 'puback', messageId: Number(id) })
+    }
+  return payloads
+}

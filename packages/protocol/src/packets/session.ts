@@ -121,6 +121,11 @@ export interface SessionSubscribePacket extends SubscribePacket {
    * unless the user may read all of them.
    */
   readonly isPartial?: boolean
+  /**
+   * If true, the client reads all its subscriptions as one stream. A new one then also gets the unlogged messages that
+   * still wait for the others, so that it does not overtake them.
+   */
+  readonly sharesStream?: boolean
 }
 
 /**
