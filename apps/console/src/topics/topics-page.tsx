@@ -71,7 +71,7 @@ export function TopicsPage(): JSX.Element {
           }
         />
       </div>
-      <p class="sub">{LIVE_NOTE}</p>
+      <p class="sub">{LIVE_NOTE} Readers that you may not see are not counted.</p>
     </>
   )
 }

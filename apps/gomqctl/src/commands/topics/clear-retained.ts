@@ -29,7 +29,7 @@ get that message. The stored messages stay: 'gomqctl topics delete' removes thos
 `,
   })
     .argument('<filter>', 'the topics, with wildcards or without', parseFilter)
-    .option('--dry-run', 'print the topics, and change nothing')
+    .option('--dry-run', 'print the topics, and change nothing; it checks no permission to publish')
     .option(...YES_OPTION)
     .action((filter: string, options: RemovalOptions, command: Command) =>
       clearRetained(filter, options, globalsOf(command)),
