@@ -15,6 +15,15 @@ export const EARLY_BYTES_MAX: number = 1024 * 1024
  */
 export const CREDIT_MESSAGES = 4_096
 
+/**
+ * The smallest credit with which a subscription catches up. It begins with twice the client's receive maximum, so that
+ * the backlogs of many returning clients wait in the log, and not in memory.
+ */
+export const FIRST_CREDIT_MESSAGES_MIN = 64
+
+/** What that credit grows by with each finished message. A long backlog would otherwise take too many reads. */
+export const CREDIT_GROWTH: number = 1 / 16
+
 /** Credit in bytes of a client's first subscription. The nth subscription gets this amount divided by n. */
 export const CREDIT_BYTES: number = 1024 * 1024
 

@@ -345,6 +345,7 @@ export class MqttTranslator {
       this.#deliveries.link = this.#link
       this.#deliveries.onIdentifierList = () => this.#clients.handleIdentifierList(clientId)
       this.#subscribing.hasReasons = true
+      this.#subscribing.receiveMaximum = this.#link.receiveMaximum
       this.#groups.creditMessages = Math.min(this.#groups.creditMessages, this.#link.receiveMaximum)
       this.#groups.isPaced = this.#link.receiveMaximum === RECEIVE_MAXIMUM
     }

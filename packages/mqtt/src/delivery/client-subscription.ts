@@ -8,7 +8,7 @@ import {
   topicMatches,
 } from '@gomq/protocol'
 import type { Qos } from '../codec/mqtt-packet.js'
-import { CREDIT_BYTES, CREDIT_BYTES_MIN, CREDIT_MESSAGES, CREDIT_RENEWED_SHARE } from '../limits.js'
+import { CREDIT_BYTES, CREDIT_BYTES_MIN, CREDIT_GROWTH, CREDIT_MESSAGES, CREDIT_RENEWED_SHARE } from '../limits.js'
 import type { Requests } from '../requests.js'
 import { topicFilterOf } from './replay.js'
 
@@ -59,6 +59,8 @@ export class ClientSubscription {
   /** Name of the durable subscription; null: it ends with the connection. */
   readonly name: string | null
   readonly creditBytes: number
+  /** Its whole credit in messages. It grows to {@link CREDIT_MESSAGES}, at the latest when it has caught up. @internal */
+  window: number = CREDIT_MESSAGES
   /** Start offset. Messages below it are retained messages or redeliveries. */
   startOffset: Offset = 0 as Offset
   /** Callbacks that wait for the engine's answer to SUBSCRIBE; undefined once it has answered. */
@@ -167,14 +169,19 @@ export class ClientSubscription {
   /** Adds an ACK for the unreported acknowledgements to `requests`, and a CREDIT if enough credit was used. */
   addRequests(requests: Requests): void {
     if (this.#acks.length > 0) this.#acknowledge(requests)
+    const lacking = CREDIT_MESSAGES - this.window
+    const hasCaughtUp = this.onTail === undefined
     const isDue =
-      this.#doneMessages >= CREDIT_MESSAGES * CREDIT_RENEWED_SHARE ||
+      (hasCaughtUp && lacking > 0) ||
+      this.#doneMessages >= this.window * CREDIT_RENEWED_SHARE ||
       this.#doneBytes >= this.creditBytes * CREDIT_RENEWED_SHARE
     if (!isDue) return
+    const growth = hasCaughtUp ? lacking : Math.min(lacking, Math.floor(this.#doneMessages * CREDIT_GROWTH))
+    this.window += growth
     requests.push({
       type: PacketType.CREDIT,
       subscriptionId: this.id,
-      messages: this.#doneMessages,
+      messages: this.#doneMessages + growth,
       bytes: this.#doneBytes,
     })
     this.#doneMessages = 0

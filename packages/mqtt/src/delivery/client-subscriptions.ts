@@ -107,6 +107,11 @@ export class ClientSubscriptions {
     this.#touched.add(subscription)
   }
 
+  /** Called when a subscription has caught up, and may be due more credit. @internal */
+  handleTail(subscription: ClientSubscription): void {
+    this.#touched.add(subscription)
+  }
+
   /** Adds the ACK and CREDIT requests of all subscriptions to `requests`. */
   addRequests(requests: Requests): void {
     if (this.#touched.size === 0) return

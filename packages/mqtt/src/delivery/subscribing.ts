@@ -11,7 +11,7 @@ import {
 import { forbidden } from '../codec/mqtt-error.js'
 import type { MqttAnswer, MqttConnect, MqttSubscribe, MqttUnsubscribe, Qos } from '../codec/mqtt-packet.js'
 import { ReasonCode, reasonCodeOf } from '../codec/reason-code.js'
-import { CREDIT_MESSAGES } from '../limits.js'
+import { CREDIT_MESSAGES, FIRST_CREDIT_MESSAGES_MIN } from '../limits.js'
 import type { Refusal, Requests } from '../requests.js'
 import { ClientSubscription, packOptions, type SubscriptionOptions, unpackOptions } from './client-subscription.js'
 import type { ClientSubscriptions } from './client-subscriptions.js'
@@ -57,6 +57,8 @@ export class Subscribing {
   readonly #groups: GroupJoining
   readonly #requests: Requests
   readonly #send: (packet: MqttAnswer) => void
+  /** How many messages the client takes before it acknowledges one. @internal */
+  receiveMaximum: number = Number.POSITIVE_INFINITY
   readonly #onRefused: (refusal: Refusal) => void
   #nextId = 1
 
@@ -163,8 +165,9 @@ export class Subscribing {
   handleTail(subscriptionId: number): void {
     const subscription = this.#subscriptions.get(subscriptionId)
     if (subscription === undefined) return
-    if (subscription.isRetainedOnly) this.#close(subscription, false, () => undefined)
-    else this.#tail(subscription)
+    if (subscription.isRetainedOnly) return void this.#close(subscription, false, () => undefined)
+    this.#subscriptions.handleTail(subscription)
+    this.#tail(subscription)
   }
 
   /** Opens a subscription for a filter that the client does not have yet. */
@@ -239,6 +242,8 @@ export class Subscribing {
   ): void {
     const { id, topicFilter, qos, name, creditBytes, options } = subscription
     subscription.getsRetained = retained
+    if (qos > 0)
+      subscription.window = Math.min(Math.max(2 * this.receiveMaximum, FIRST_CREDIT_MESSAGES_MIN), CREDIT_MESSAGES)
     this.#requests.ask(
       (requestId) => ({
         type: PacketType.SUBSCRIBE,
@@ -248,7 +253,7 @@ export class Subscribing {
         qos,
         name,
         from,
-        creditMessages: CREDIT_MESSAGES,
+        creditMessages: subscription.window,
         creditBytes,
         retained,
         options: packOptions(options),
