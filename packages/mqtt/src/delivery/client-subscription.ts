@@ -59,7 +59,7 @@ export class ClientSubscription {
   /** Name of the durable subscription; null: it ends with the connection. */
   readonly name: string | null
   readonly creditBytes: number
-  /** Its whole credit in messages. It grows to {@link CREDIT_MESSAGES}, at the latest when it has caught up. @internal */
+  /** Its whole credit in messages, which is {@link CREDIT_MESSAGES} once it has caught up. @internal */
   window: number = CREDIT_MESSAGES
   /** Start offset. Messages below it are retained messages or redeliveries. */
   startOffset: Offset = 0 as Offset
