@@ -156,6 +156,27 @@ describe.each(TESTED)('release %s', (version) => {
       await expect(job.result()).rejects.toThrow('keeps no output')
     })
 
+  if (levelOf(version) >= 10)
+    test.for(['its', 'the current'])('its client and the current one share output on %s broker', async (which) => {
+      const { url } = brokers[which === 'its' ? 1 : 2]!
+      await using mq = await today.connect(url)
+      await using old = (await released.connect(url)) as today.GomqClient
+      for (const [i, [writer, reader]] of [
+        [mq, old],
+        [old, mq],
+      ].entries()) {
+        const job = await reader!.queue(`streamed-${i}`).add(1)
+        writer!.queue(`streamed-${i}`).work(async (own) => {
+          await own.write('a')
+          for await (const _ of job.output()) break
+          await own.write('b')
+        })
+        const items = []
+        for await (const item of job.output()) items.push(item)
+        expect(items).toMatchObject([{ value: 'a' }, { value: 'b' }])
+      }
+    })
+
   if (version === '0.9.0')
     test('its broker is too old to suspend or complete a job', async () => {
       await using mq = await today.connect(brokers[1]!.url)

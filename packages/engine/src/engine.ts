@@ -41,6 +41,7 @@ import { QueueEvents } from './jobs/events/queue-events.js'
 import { GroupReports } from './jobs/group-reports.js'
 import { JobService } from './jobs/job-service.js'
 import { JobTable } from './jobs/job-table.js'
+import { requestOfWrite } from './jobs/operating/queue-requests.js'
 import { UpdatedPayloads } from './jobs/updated-payloads.js'
 import { ENDED_PER_TURN, LIMITS_VERSION } from './limits.js'
 import type { EngineStats } from './listing/engine-stats.js'
@@ -793,6 +794,14 @@ export class Engine extends DeprecatedEngineMethods {
         return this.#jobs.requests.handle(connection, packet, nowMs)
       case PacketType.QUEUEREQ:
         return this.#jobs.queueRequests.handle(connection, packet, nowMs)
+      case PacketType.WRITES:
+        for (const write of packet.writes) {
+          this.#handle(connection, requestOfWrite(write), nowMs)
+          if (this.#context.connections.get(connection.id) === undefined) break
+        }
+        return
+      case PacketType.WITHDRAW:
+        return this.#jobs.openReads.withdraw(connection, packet.requestId)
       case PacketType.DEATHREQ:
         return this.#jobs.deaths.handle(connection, packet)
       case PacketType.PROGRESS:
@@ -870,6 +879,7 @@ export class Engine extends DeprecatedEngineMethods {
     if (connection.state !== 'new' && !connection.isShared)
       this.#context.budget.connections.add(connection.identity.user, -1)
     this.#fences.handleClosed(connection)
+    this.#jobs.openReads.handleClosed(connection)
     const isDeposed = this.#role === 'deposed'
     if (isDeposed)
       for (const subscription of connection.subscriptions.values()) this.#context.delivery.detach(subscription)

@@ -8,7 +8,7 @@ import type {
   NodeResponse,
   ServeOutputOptions,
 } from '@gomq/client'
-import { fenceOf, type OpenOutput, openOutputOf, outputItems, serveOutput } from '@gomq/client/internal'
+import { fenceOf, type OutputReader, openOutputOf, outputItems, serveOutput } from '@gomq/client/internal'
 import { GomqError } from '@gomq/protocol'
 import { OUTPUT_START } from '@gomq/protocol/internal'
 import { type Run, sql } from './database/statement.js'
@@ -80,22 +80,28 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
   }
 
   /** Asks the database only until the broker has the job, and again if the broker loses it. */
-  #openOutput(options: JobWaitOptions): ReturnType<OpenOutput> {
+  #openOutput(options: JobWaitOptions): OutputReader {
     const wait = waitOf('job.output', options)
-    let sent: Job<Result, Progress> | undefined
-    const read = (job: Job<Result, Progress>, cursor: string) => openOutputOf((sent = job), wait.options())(cursor)
-    return async (cursor) => {
-      if (sent === undefined) return this.#whenSent(wait, this.#address, (job) => read(job, cursor))
+    let sent: { readonly job: Job<Result, Progress>; readonly reader: OutputReader } | undefined
+    const close = () => sent?.reader.close()
+    const readAnew = (job: Job<Result, Progress>, cursor: string) => {
+      close()
+      sent = { job, reader: openOutputOf(job, wait.options()) }
+      return sent.reader.read(cursor)
+    }
+    const read = async (cursor: string) => {
+      if (sent === undefined) return this.#whenSent(wait, this.#address, (job) => readAnew(job, cursor))
       try {
-        return await read(sent, cursor)
+        return await sent.reader.read(cursor)
       } catch (error) {
         if ((error as GomqError).code !== 'NO_SUCH_JOB') throw error
         // After a restore the relay sends the job again, and its chunks may get the offsets of the lost ones.
-        const start = `${OUTPUT_START}`
-        await this.#whenSent(wait, { kind: 'cancelJob', group: sent.group, id: sent.id }, (job) => read(job, start))
+        const [{ group, id }, start] = [sent.job, `${OUTPUT_START}`]
+        await this.#whenSent(wait, { kind: 'cancelJob', group, id }, (job) => readAnew(job, start))
         return { isReset: cursor !== start, offsets: [], chunks: [] }
       }
     }
+    return { read, close }
   }
 
   /** Waits until the broker has the job, and gives its answer. */

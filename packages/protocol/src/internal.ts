@@ -60,6 +60,7 @@ export {
 export { jobUpdateOf, updatedRecord } from './jobs/job-update.js'
 export { isDueWait, JOB_WAIT_REASONS, type JobWaitFacts, type JobWaitReason, type QueueWait } from './jobs/job-wait.js'
 export { type JobOutputItem, OUTPUT_START, offsetOfCursor, outputItemsOf } from './jobs/output-items.js'
+export { OutputList } from './jobs/output-list.js'
 export { HOST_LENGTH_MAX, partsOfProcess, processName, type WorkerProcess, workerText } from './jobs/process-name.js'
 export { EVENTS_PREFIX, type EventValue, eventsTopicOf, queueOfEvents } from './jobs/queue-events.js'
 export {
@@ -140,12 +141,20 @@ export {
 } from './packets/job.js'
 export {
   CHUNK_OVERHEAD_BYTES,
+  countedBytesOf,
   JOB_OUTPUT_FEATURE,
   OUTPUT_CHUNKS_MAX,
   type OutputPage,
   type OutputWrite,
 } from './packets/job-output.js'
 export { OPERATOR_DISCONNECT } from './packets/operator-disconnect.js'
+export {
+  type ListedWrite,
+  OUTPUT_LISTS_FEATURE,
+  type PagesPacket,
+  type PushedPage,
+  type WrittenPacket,
+} from './packets/output-lists.js'
 export { encodeAroundPayload } from './packets/packet.js'
 export { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 export type { DeathreqPacket, DeathsPacket, JobHolder, JobUpdate, ListedWorker, LoggedLine } from './packets/queue.js'

@@ -19,6 +19,7 @@ import { GROUP_MESSAGES_FEATURE } from './packets/group-messages.js'
 import { INTEREST_FEATURE } from './packets/interest.js'
 import { JOBS_FEATURE } from './packets/job.js'
 import { JOB_OUTPUT_FEATURE } from './packets/job-output.js'
+import { OUTPUT_LISTS_FEATURE } from './packets/output-lists.js'
 import { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 import { QUEUES_FEATURE } from './packets/queue.js'
 import { SCHEDULES_FEATURE } from './packets/schedule.js'
@@ -52,5 +53,6 @@ export const STANDARD_FEATURES: readonly string[] = [
   JOINED_BATCHES_FEATURE,
   JOB_OUTPUT_FEATURE,
   JOB_WAITS_FEATURE,
+  OUTPUT_LISTS_FEATURE,
   EXCLUSIVE_JOBS_FEATURE,
 ]

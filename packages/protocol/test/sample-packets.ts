@@ -758,6 +758,16 @@ export const samplePackets: [name: string, packet: Packet][] = [
   ],
   ['fenceresp', { type: PacketType.FENCERESP, requestId: 44, logEndOffset: 900, skipped: [10, 800], denied: ['b'] }],
   [
+    'writes',
+    {
+      type: PacketType.WRITES,
+      writes: [{ requestId: 48, id: 'a'.repeat(24), member: 5, handout: 6, sequence: 7, chunks: [Uint8Array.of(1)] }],
+    },
+  ],
+  ['written', { type: PacketType.WRITTEN, requestIds: [48, 49] }],
+  ['pages', { type: PacketType.PAGES, pages: [{ requestId: 50, offsets: [900], chunks: [Uint8Array.of(1)] }] }],
+  ['withdraw', { type: PacketType.WITHDRAW, requestId: 50 }],
+  [
     'publist',
     {
       type: PacketType.PUBLIST,
@@ -774,6 +784,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
     {
       ...{ type: PacketType.JOBREQ, requestId: 42, action: 'result', group: 'reports', id: JOB_ID, name: null },
       ...{ waitMs: 20_000, seen: null, from: 0, call: null, fence: null, before: null, withChildren: null },
+      creditBytes: null,
     },
   ],
   [

@@ -56,12 +56,13 @@ function watchReads(job: Job) {
   const seen = { count: 0, signal: undefined as AbortSignal | undefined }
   const begin = Reflect.get(job, key).bind(job)
   Reflect.set(job, key, (wait: { signal: AbortSignal }) => {
-    const readPage = begin(wait)
+    const reader = begin(wait)
     seen.signal = wait.signal
-    return (cursor: string) => {
+    const read = (cursor: string) => {
       seen.count++
-      return readPage(cursor)
+      return reader.read(cursor)
     }
+    return { read, close: () => reader.close() }
   })
   return seen
 }

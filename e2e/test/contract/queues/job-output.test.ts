@@ -180,3 +180,74 @@ test('an emoji may be split between chunks, and undefined writes nothing', async
   queue.work((job) => Promise.all([...'a😀b'.split(''), undefined].map((chunk) => job.write(chunk))).then(() => {}))
   expect(await textOf(await queue.add(1))).toBe('a😀b')
 })
+
+/** Starts the jobs of a queue, which run until the test ends. */
+async function runningJobs(queue: Queue, count: number) {
+  const [running, ended] = [[] as QueueJob[], gate()]
+  onTestFinished(() => ended.open())
+  queue.work(
+    (own) => {
+      running.push(own)
+      return ended.opened
+    },
+    { concurrency: count },
+  )
+  const jobs = await queue.addAll(Array.from({ length: count }, (_, value) => ({ value })))
+  await expect.poll(() => running.length).toBe(count)
+  return { jobs, running }
+}
+
+test('the writes of one turn take one packet, and their readers none', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const { jobs, running } = await runningJobs(mq.queue('q'), 50)
+  const readers = jobs.map((job) => job.output())
+  const received = async () =>
+    Number(/^gomq_received_packets_total (\d+)/m.exec(await (await fetch(`${broker.httpUrl}/metrics`)).text())![1])
+  const costs: number[] = []
+  // The questions and pings add to some rounds, but not to all.
+  for (let round = 0; round < 10; round++) {
+    const before = await received()
+    for (const own of running) setImmediate(() => own.write(round))
+    for (const reader of readers) expect((await reader.next()).value).toMatchObject({ value: round })
+    costs.push((await received()) - before)
+  }
+  expect(Math.min(...costs)).toBe(1)
+})
+
+test.for(['break', 'signal', 'page'])('a reader that leaves by %s frees its wait at once', async (how) => {
+  const { mq } = await queueWorld({ options: { 'job-waits-max': '1' } })
+  const {
+    jobs: [job],
+    running: [own],
+  } = await runningJobs(mq.queue('q'), 1)
+  await own!.write('a')
+  const stop = new AbortController()
+  const items = job!.output({ signal: stop.signal })
+  const page = (await job!.serveOutput(new Request('http://page.test/'))).body!.getReader()
+  // A page gets a heartbeat before the chunk.
+  if (how === 'page') for (let i = 0; i < 2; i++) await page.read()
+  else await items.next()
+  await expect(job!.result()).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' })
+  if (how === 'break') await items.return()
+  else if (how === 'signal') stop.abort()
+  else await page.cancel()
+  await job!.status()
+  await expect(job!.result({ timeoutMs: 200 })).rejects.toMatchObject({ code: 'TIMEOUT' })
+})
+
+test('a reader that pauses gets every chunk once, beyond its credit and across a crash', async () => {
+  const { mq, broker } = await queueWorld()
+  const {
+    jobs: [job],
+    running: [own],
+  } = await runningJobs(mq.queue('q'), 1)
+  const items = job!.output<string>()
+  const chunks = Array.from({ length: 12 }, (_, i) => `${i}`.padEnd(5_000))
+  const first = items.next()
+  for (const [i, chunk] of chunks.entries()) {
+    await Promise.all([own!.write(chunk), own!.saveCheckpoint(i)])
+    if (i === 3) await broker.crash().then(() => broker.start())
+  }
+  await own!.ack()
+  expect([(await first).value, ...(await allOf(items))]).toMatchObject(chunks.map((value) => ({ value })))
+})

@@ -1,6 +1,13 @@
 import { DELAY_FEATURE, frameBytesMaxFor, GomqError, MESSAGE_BYTES_LIMIT, PacketType } from '@gomq/protocol'
 import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
-import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '@gomq/protocol/node/internal'
+import {
+  clearInterval,
+  clearTimeout,
+  queueMicrotask,
+  setImmediate,
+  setInterval,
+  setTimeout,
+} from '@gomq/protocol/node/internal'
 import { ACKS_GATHER_MS, CLUSTER_PATIENCE_MS, PATIENCE_MS_DEFAULT } from '../session/limits.js'
 import type { BrokerAnswer, BrokerRequest } from '../session/pending-requests.js'
 import { extendedUntilMsOf } from '../session/publishing/producer.js'
@@ -43,6 +50,7 @@ export class ClientDriver {
   #tickMs = 0
   #gathering: NodeJS.Timeout | undefined
   #flushIsDue = false
+  #hasWrites = false
   /** Whether the next call makes the first connection. */
   #isUnused = true
   #isFinished = false
@@ -187,6 +195,7 @@ export class ClientDriver {
     if (this.#isUnused) this.#connectLazily(true)
     return new Promise((resolve, reject) => {
       this.session.inquire(request, { resolve, reject }, this.clock.nowMs(), leftMs)
+      if ('output' in request) this.#flushWritesLater()
     })
   }
 
@@ -236,6 +245,16 @@ export class ClientDriver {
     await held
     this.#deferredRequests.delete(held)
     return Math.ceil(timeoutMs - Math.min(this.clock.nowMs() - sinceMs, timeoutMs / 2))
+  }
+
+  /** Each job writes in a callback of its own, so a microtask would find only one write. */
+  #flushWritesLater(): void {
+    if (this.#hasWrites) return
+    this.#hasWrites = true
+    setImmediate(() => {
+      this.#hasWrites = false
+      this.flushSoon()
+    })
   }
 
   #flush(isAckTime: boolean): void {

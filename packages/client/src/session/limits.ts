@@ -242,3 +242,6 @@ export const PROMOTED_EXACT_MS = 5_000
 
 /** Number of keys whose last batch the producer remembers. Keeps a lasting backlog from filling the memory. */
 export const ORDERED_KEYS_MAX = 65_536
+
+/** Counted bytes of chunks that the broker may push to a reader of output. A slow reader holds them, and one page. */
+export const OUTPUT_CREDIT_BYTES: number = 32 * 1024

@@ -16,6 +16,7 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import {
+  countedBytesOf,
   type FencereqPacket,
   type FencerespPacket,
   type InterestreqPacket,
@@ -23,13 +24,20 @@ import {
   isBounded,
   type JobreqPacket,
   type JobrespPacket,
+  type ListedWrite,
   levelOfTraits,
+  OUTPUT_LISTS_FEATURE,
+  OutputList,
+  type PagesPacket,
+  type PushedPage,
   type QueuereqPacket,
   type QueuerespPacket,
   type TenantreqPacket,
   type TenantrespPacket,
+  type WrittenPacket,
 } from '@gomq/protocol/internal'
 import { type Needs, needsOfGroup, refusalOfNeeds } from './broker-features.js'
+import { OUTPUT_CREDIT_BYTES } from './limits.js'
 import type { OpenCall } from './open-calls.js'
 import { asRepeatable, repeatAdvice } from './repeatable.js'
 import type { Waiter } from './waiter.js'
@@ -48,11 +56,22 @@ export type BrokerRequest =
   | Omit<SchedulePacket, 'requestId'>
   | Omit<SchedreqPacket, 'requestId'>
   | Omit<PubidPacket, 'requestId'>
-  | Omit<JobreqPacket, 'requestId'>
+  | (Omit<JobreqPacket, 'requestId'> & {
+      /** @internal */
+      readonly listener?: PageListener
+    })
   | Omit<TenantreqPacket, 'requestId'>
   | Omit<QueuereqPacket, 'requestId'>
   | Omit<InterestreqPacket, 'requestId'>
   | Omit<FencereqPacket, 'requestId'>
+
+/** Lets a JOBREQ `output` stay open, if the broker has the feature `output-lists`. */
+export interface PageListener {
+  /** Called once. `withdraw` ends the request, which then gets neither pages nor an answer. */
+  handleAsked(withdraw: () => void): void
+  /** The next chunks. The answer follows behind the last of them. */
+  handlePage(page: PushedPage): void
+}
 
 /** The broker's answer to an {@link BrokerRequest}. */
 export type BrokerAnswer =
@@ -90,6 +109,11 @@ interface Asked {
   /** Whether it went to a broker that does not remember answers. */
   isUnremembered: boolean
   isResent: boolean
+  /** Each connection gives it a new one. */
+  requestId: number
+  /** For a request with a {@link PageListener}: the offset of its last chunk in PAGES, and the counted bytes of all. */
+  pushedTo: number | undefined
+  pushedBytes: number
 }
 
 /**
@@ -100,6 +124,8 @@ interface Asked {
 export class PendingRequests {
   readonly #port: PendingRequestsPort
   #asked = new Map<number, Asked>()
+  /** The writes of output that wait for {@link flush}. */
+  readonly #writes = new OutputList<ListedWrite>((writes) => this.#port.send({ type: PacketType.WRITES, writes }))
 
   constructor(port: PendingRequestsPort) {
     this.#port = port
@@ -126,19 +152,30 @@ export class PendingRequests {
   ): void {
     const call = isCall(request) ? this.#port.openCall() : undefined
     const deadlineMs = nowMs + timeoutMs
-    this.#send(
-      {
-        request,
-        waiters: [waiter],
-        timeoutMs,
-        deadlineMs,
-        call,
-        sentMs: undefined,
-        isUnremembered: false,
-        isResent: false,
-      },
-      nowMs,
-    )
+    const asked: Asked = {
+      request,
+      waiters: [waiter],
+      timeoutMs,
+      deadlineMs,
+      call,
+      sentMs: undefined,
+      isUnremembered: false,
+      isResent: false,
+      requestId: 0,
+      pushedTo: undefined,
+      pushedBytes: 0,
+    }
+    this.#send(asked, nowMs)
+    if (request.type === PacketType.JOBREQ) request.listener?.handleAsked(() => this.#withdraw(asked))
+  }
+
+  /**
+   * Sends the writes of output so far in one packet. Must be called before any other packet, to keep the order.
+   * Without a connection it drops them, and {@link handleConnected} lists them again.
+   */
+  flush(): void {
+    if (this.#port.isEstablished) this.#writes.flush()
+    else this.#writes.clear()
   }
 
   /**
@@ -166,6 +203,21 @@ export class PendingRequests {
       return fail(asked, new GomqError('OUTCOME_UNKNOWN', LOST_COUNT))
     asked.call?.close()
     for (const waiter of asked.waiters) waiter.resolve(packet)
+  }
+
+  handleWritten({ requestIds }: WrittenPacket): void {
+    for (const requestId of requestIds)
+      this.handleAnswer({ type: PacketType.QUEUERESP, requestId, counts: [], jobs: [], next: null })
+  }
+
+  handlePages({ pages }: PagesPacket): void {
+    for (const page of pages) {
+      const asked = this.#asked.get(page.requestId)
+      if (asked?.request.type !== PacketType.JOBREQ) continue
+      asked.pushedTo = page.offsets.at(-1) ?? asked.pushedTo
+      asked.pushedBytes += countedBytesOf(page.chunks)
+      asked.request.listener?.handlePage(page)
+    }
   }
 
   /**
@@ -204,7 +256,7 @@ export class PendingRequests {
 
   #send(asked: Asked, nowMs: number): void {
     const { isEstablished, hasFeature, nextRequestId, send } = this.#port
-    const requestId = nextRequestId()
+    const requestId = (asked.requestId = nextRequestId())
     const { request } = asked
     if (!isEstablished) return void this.#asked.set(requestId, asked)
     const refusal = refusalOfNeeds(this.#port, () => needsOf(request))
@@ -215,11 +267,32 @@ export class PendingRequests {
       return fail(asked, new GomqError('OUTCOME_UNKNOWN', LOST_RUN))
     this.#asked.set(requestId, asked)
     asked.sentMs ??= nowMs
+    if (request.type === PacketType.JOBREQ && request.listener) return send(this.#openRead(asked, request))
+    if (request.type === PacketType.QUEUEREQ && request.action === 'write' && hasFeature(OUTPUT_LISTS_FEATURE)) {
+      const { id, holder, output } = request
+      if (id !== null && holder && output) {
+        const write = { requestId, id, member: holder.member, handout: holder.handout, ...output }
+        return this.#writes.add(write, countedBytesOf(output.chunks))
+      }
+    }
     send(
       request.type === PacketType.PUBID
         ? { ...request, requestId, heldMs: request.heldMs + Math.round(nowMs - asked.sentMs) }
         : Object.assign({ requestId }, request, asked.call && { call: asked.call.send(nowMs) }),
     )
+  }
+
+  /** After a reconnect it goes on behind the pushed chunks, and these still count against its credit. */
+  #openRead({ requestId, pushedTo, pushedBytes }: Asked, request: Omit<JobreqPacket, 'requestId'>): JobreqPacket {
+    const seen = pushedTo === undefined ? request.seen : `${pushedTo}`
+    if (!this.#port.hasFeature(OUTPUT_LISTS_FEATURE)) return { ...request, requestId, seen }
+    return { ...request, requestId, seen, creditBytes: Math.max(0, OUTPUT_CREDIT_BYTES - pushedBytes) }
+  }
+
+  #withdraw({ requestId }: Asked): void {
+    const { isEstablished, hasFeature, send } = this.#port
+    if (this.#asked.delete(requestId) && isEstablished && hasFeature(OUTPUT_LISTS_FEATURE))
+      send({ type: PacketType.WITHDRAW, requestId })
   }
 
   #take(requestId: number): Asked | undefined {

@@ -318,7 +318,7 @@ export class ClientSession {
   }
 
   /**
-   * Sends publishes, acknowledgements and credit that wait.
+   * Sends publishes, writes of output, acknowledgements and credit that wait.
    *
    * @param isAckTime  whether to send acknowledgements that could still wait for others. After a call with false, call
    *   it with true {@link ACKS_GATHER_MS} later
@@ -327,6 +327,7 @@ export class ClientSession {
   flush(nowMs: number, isAckTime = true): boolean {
     this.#nowMs = nowMs
     if (this.#state !== 'established') return false
+    this.#requests.flush()
     this.producer.flush()
     this.#memberships.flush()
     this.#transactions.flush()
@@ -485,6 +486,10 @@ export class ClientSession {
       case PacketType.FENCERESP:
       case PacketType.INTERESTRESP:
         return this.#requests.handleAnswer(packet)
+      case PacketType.WRITTEN:
+        return this.#requests.handleWritten(packet)
+      case PacketType.PAGES:
+        return this.#requests.handlePages(packet)
       case PacketType.TRANSACTED:
         return this.#transactions.handleTransacted(packet)
       case PacketType.SETTLED:
@@ -539,6 +544,7 @@ export class ClientSession {
   }
 
   #send(packet: Packet): void {
+    this.#requests.flush()
     this.#keepAlive.sent(this.#nowMs)
     this.#outbox.send(packet)
   }

@@ -27,6 +27,7 @@ import { JobUpdater } from './operating/job-updater.js'
 import { JobWaiters } from './operating/job-waiters.js'
 import { QueueRequests } from './operating/queue-requests.js'
 import { RecordReads } from './operating/record-reads.js'
+import { OpenReads } from './output/open-reads.js'
 import { OutputReads } from './output/output-reads.js'
 import { OutputWrites } from './output/output-writes.js'
 import { JobCopies } from './redriving/job-copies.js'
@@ -53,6 +54,7 @@ export class JobService {
   readonly moves: JobMoves
   readonly lateFinishes: LateFinishes
   readonly outputReads: OutputReads
+  readonly openReads: OpenReads
   readonly outputWrites: OutputWrites
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
@@ -103,9 +105,11 @@ export class JobService {
     this.lateFinishes = new LateFinishes(context, redriving)
     const outputReads = new OutputReads(context, records, waiters)
     const outputWrites = new OutputWrites(context, groups, room.started)
+    const openReads = new OpenReads(context.send, outputReads)
     this.outputReads = outputReads
+    this.openReads = openReads
     this.outputWrites = outputWrites
-    this.requests = new JobRequests(context, { groups, reports, waiters, cancelling, sweep, outputReads })
+    this.requests = new JobRequests(context, { groups, reports, waiters, cancelling, sweep, openReads })
     this.queries = queries
     this.commands = commands
     this.queueWaits = new QueueWaitReasons(context, groups)

@@ -28,6 +28,8 @@ type ClientPacket = Exclude<
   | 'INTERESTRESP'
   | 'SCHEDRESP'
   | 'PUBIDACK'
+  | 'WRITTEN'
+  | 'PAGES'
 >
 
 /**
@@ -59,6 +61,8 @@ export const PACKET_PERMISSIONS: Readonly<
   DEATHREQ: 'own',
   JOBREQ: 'subscribe',
   QUEUEREQ: 'subscribe',
+  WRITES: 'subscribe',
+  WITHDRAW: 'own',
   SCHEDULE: 'publish',
   SCHEDREQ: 'publish',
   PUBLIST: 'publish',

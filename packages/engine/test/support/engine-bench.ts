@@ -99,6 +99,8 @@ export class EngineBench {
   /** Packets sent to each connection since they were last taken. */
   readonly sent = new Map<number, Packet[]>()
   readonly closed = new Set<number>()
+  /** The refusals that the engine has reported for the audit. */
+  readonly auditedRefusals: { readonly request: object; readonly code: string }[] = []
   /** Connections from which the engine wants no packets for now. */
   readonly held = new Set<number>()
   /** Milliseconds since any connection last sent something. The driver would measure this. */
@@ -628,6 +630,7 @@ export class EngineBench {
           if (packets === undefined) this.sent.set(connectionId, [packet])
           else packets.push(packet)
         },
+        requestEnded: (_, request, error) => error && this.auditedRefusals.push({ request, code: error.code }),
         close: (connectionId) => this.closed.add(connectionId),
         append: (batch) => {
           if (baseOffsetOf(batch) !== this.logEnd)

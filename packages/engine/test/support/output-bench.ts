@@ -1,7 +1,7 @@
 import { decodeUtf8, PacketType } from '@gomq/protocol'
-import { isJobEnd, outputItemsOf, type QueuereqPacket } from '@gomq/protocol/internal'
+import { isJobEnd, type OutputPage, outputItemsOf, type QueuereqPacket } from '@gomq/protocol/internal'
 import type { Handed } from './group-bench.js'
-import { idOf } from './job-bench.js'
+import { CALLER, idOf } from './job-bench.js'
 import { QUEUE, QueueBench, queueJob } from './queue-bench.js'
 
 /** A delivery of the job. The number of its member is also that of its connection. */
@@ -16,16 +16,25 @@ export interface Reader {
   cursor: string | null
   resets: number
   requestId?: number | undefined
+  /** With it, the reader's questions stay open. */
+  readonly creditBytes: number | undefined
 }
 
-/** A reader before the first chunk. */
-export const newReader = (): Reader => ({ chunks: [], cursor: null, resets: 0 })
+/** A reader before the first chunk. @param creditBytes  null: a client of release 0.10.0 */
+export const newReader = (creditBytes: number | null = 32 * 1024): Reader => ({
+  chunks: [],
+  cursor: null,
+  resets: 0,
+  creditBytes: creditBytes ?? undefined,
+})
 
 const SETTINGS = { maxAttempts: 1000, maxInterruptions: 20, ackTimeoutMs: 2_000 }
 const bytesOf = (text: string) => new TextEncoder().encode(text)
 
 /** A queue with one job, which a new worker gets for each attempt. */
 export class OutputBench extends QueueBench {
+  /** False: each write is a QUEUEREQ, as in release 0.10.0. */
+  listsWrites = true
   #lastMember = 100
 
   constructor(init: ConstructorParameters<typeof QueueBench>[0] = {}) {
@@ -55,38 +64,92 @@ export class OutputBench extends QueueBench {
 
   /** Nothing commits. */
   sendWrite(run: Run, sequence: number, chunks: readonly string[]): number {
+    if (this.listsWrites) return this.sendWrites(run, [[sequence, chunks]])[0]!
     return this.#send(run, { action: 'write', output: { sequence, chunks: chunks.map(bytesOf) } })
+  }
+
+  /** Sends one WRITES. Nothing commits. @returns the request ids */
+  sendWrites(
+    { member, handed: { handout } }: Run,
+    all: readonly (readonly [sequence: number, chunks: readonly string[], job?: number])[],
+  ): number[] {
+    const writes = all.map(([sequence, chunks, job = 1]) => ({
+      requestId: this.requestId(),
+      id: idOf(job),
+      member,
+      handout,
+      sequence,
+      chunks: chunks.map(bytesOf),
+    }))
+    this.packet(member, { type: PacketType.WRITES, writes })
+    return writes.map(({ requestId }) => requestId)
   }
 
   /** @returns `stored`, or the code of the refusal */
   write(run: Run, sequence: number, chunks: readonly string[]): string | undefined {
-    return this.#outcomeOf(run, this.sendWrite(run, sequence, chunks))
+    return this.outcomeOf(run, this.sendWrite(run, sequence, chunks))
   }
 
   save(run: Run, checkpoint: string): string | undefined {
     const update = { value: null, delay: null, priority: null, checkpoint: bytesOf(checkpoint) }
-    return this.#outcomeOf(run, this.#send(run, { action: 'update', update }))
+    return this.outcomeOf(run, this.#send(run, { action: 'update', update }))
   }
 
   /** Nothing commits. */
   sendRead(reader: Reader): number {
-    return (reader.requestId ??= this.sendAsk(1, 'output', { seen: reader.cursor, waitMs: 60_000 }))
+    const { cursor: seen, creditBytes } = reader
+    return (reader.requestId ??= this.sendAsk(1, 'output', { seen, waitMs: 60_000, creditBytes }))
   }
 
-  /** Takes the first items of the reader's next page. @returns the end of the job, or the code of an error */
-  read(reader: Reader, itemsMax?: number): string | undefined {
-    const answer = this.answerTo(this.sendRead(reader))
-    if (answer !== undefined) reader.requestId = undefined
-    if (answer?.type !== PacketType.JOBRESP) return answer?.type === PacketType.ERROR ? answer.code : undefined
-    for (const item of answer.output
-      ? outputItemsOf(answer.output, (chunk) => decodeUtf8(chunk)).slice(0, itemsMax)
-      : []) {
+  /** The reader leaves its question. */
+  withdraw(reader: Reader): void {
+    if (reader.requestId !== undefined) this.packet(CALLER, { type: PacketType.WITHDRAW, requestId: reader.requestId })
+    reader.requestId = undefined
+  }
+
+  /**
+   * Takes the first items of what has come for the reader. If it leaves some, it will ask again.
+   * @returns the end of the job, or the code of an error
+   */
+  read(reader: Reader, itemsMax = Number.POSITIVE_INFINITY): string | undefined {
+    const requestId = this.sendRead(reader)
+    const answer = this.answerTo(requestId)
+    const pages = this.takePushed(requestId)
+    if (answer?.type === PacketType.JOBRESP && answer.output) pages.push(answer.output)
+    const items = pages.flatMap((page) => outputItemsOf(page, (chunk) => decodeUtf8(chunk)))
+    for (const item of items.slice(0, itemsMax)) {
       reader.chunks = item.type === 'reset' ? [] : [...reader.chunks, item.value as string]
       reader.resets += Number(item.type === 'reset')
       reader.cursor = item.cursor
     }
+    if (answer !== undefined || items.length > itemsMax) this.withdraw(reader)
+    if (answer?.type !== PacketType.JOBRESP) return answer?.type === PacketType.ERROR ? answer.code : undefined
     const state = answer.jobs[0]?.state
-    return state && isJobEnd(state) ? state : undefined
+    return state && isJobEnd(state) && items.length <= itemsMax ? state : undefined
+  }
+
+  /** Takes the pages that were pushed for a question. The engine sends each in a packet of its own. */
+  takePushed(requestId: number, connectionId = CALLER): OutputPage[] {
+    const packets = this.sent.get(connectionId) ?? []
+    const own = packets
+      .filter((packet) => packet.type === PacketType.PAGES)
+      .filter(({ pages }) => pages[0]!.requestId === requestId)
+    for (const packet of own) packets.splice(packets.indexOf(packet), 1)
+    return own.map(({ pages }) => ({ isReset: false, ...pages[0]! }))
+  }
+
+  /** Everything commits. @returns `stored`, or the code of the refusal */
+  outcomeOf({ member }: Run, requestId: number): string | undefined {
+    const answer = this.answerTo(requestId, member)
+    if (answer !== undefined) return answer.type === PacketType.ERROR ? answer.code : 'stored'
+    return this.hasWritten(member, requestId) ? 'stored' : undefined
+  }
+
+  /** Whether a WRITTEN has named this write. */
+  hasWritten(member: number, requestId: number): boolean {
+    return (this.sent.get(member) ?? []).some(
+      (packet) => packet.type === PacketType.WRITTEN && packet.requestIds.includes(requestId),
+    )
   }
 
   #send({ member, handed }: Run, fields: Pick<QueuereqPacket, 'action' | 'update' | 'output'>): number {
@@ -100,10 +163,5 @@ export class OutputBench extends QueueBench {
     }
     this.packet(member, { type: PacketType.QUEUEREQ, requestId, ...usual, ...fields })
     return requestId
-  }
-
-  #outcomeOf({ member }: Run, requestId: number): string | undefined {
-    const answer = this.answerTo(requestId, member)
-    return answer?.type === PacketType.ERROR ? answer.code : answer && 'stored'
   }
 }

@@ -67,10 +67,10 @@ const SAMPLES: { readonly [name: string]: Packet } = {
 const needy = Object.entries(PACKET_PERMISSIONS).filter(
   // Packets that ask about a group are tested in groups/operating/inquiring.test.ts, those that ask about schedules
   // in schedules/schedule-requests.test.ts, and those that ask about jobs in jobs/job-requests.test.ts. QUEUEREQ is
-  // tested in e2e/test/queues.
+  // tested in e2e/test/queues, and WRITES in jobs/output/output-writes.test.ts.
   ([name, right]) =>
     (right === 'publish' || right === 'subscribe') &&
-    !['LISTREQ', 'SCHEDREQ', 'JOBREQ', 'TENANTREQ', 'QUEUEREQ'].includes(name),
+    !['LISTREQ', 'SCHEDREQ', 'JOBREQ', 'TENANTREQ', 'QUEUEREQ', 'WRITES'].includes(name),
 )
 
 test.each(needy)('%s without the right to %s is refused and changes nothing, and succeeds with it', (name) => {
@@ -105,6 +105,7 @@ const OWN_SAMPLES: { readonly [name: string]: (offset: number, handed: Handed) =
   LAGREQ: () => ({ type: PacketType.LAGREQ, requestId: 7, subscriptionId: 1 }),
   PINGREQ: () => ({ type: PacketType.PINGREQ, requestId: 7 }),
   FENCEREQ: () => ({ type: PacketType.FENCEREQ, requestId: 7, name: 'outbox', token: 1, topics: [] }),
+  WITHDRAW: () => ({ type: PacketType.WITHDRAW, requestId: 7 }),
   PINGRESP: () => ({ type: PacketType.PINGRESP, requestId: 7 }),
   DISCONNECT: () => ({ type: PacketType.DISCONNECT, code: null, message: '' }),
   BEGIN: (_, { handout, offset }) => ({

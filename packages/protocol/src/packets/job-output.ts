@@ -40,3 +40,8 @@ export const outputPageField: Field<OutputPage> = tuple<OutputPage>({
   offsets: list(counter, OUTPUT_CHUNKS_MAX),
   chunks,
 })
+
+/** What these chunks count against the limit of an output, a list or a credit. */
+export function countedBytesOf(all: readonly Uint8Array[]): number {
+  return all.reduce((sum, chunk) => sum + CHUNK_OVERHEAD_BYTES + chunk.byteLength, 0)
+}

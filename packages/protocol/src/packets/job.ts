@@ -217,6 +217,11 @@ export interface JobreqPacket {
   readonly before?: number | null | undefined
   /** For `cancel` of one job, with the feature `queue-calls`: also its descendants that no other parent needs. */
   readonly withChildren?: boolean | null | undefined
+  /**
+   * For `output`, with the feature `output-lists`: chunks of up to so many bytes may come in PAGES before the answer.
+   * Each counts 64 bytes more than its value. The broker uses at most 128 KiB.
+   */
+  readonly creditBytes?: number | null | undefined
 }
 
 /** A job as the broker reports it. */
@@ -355,6 +360,7 @@ export const JOBREQ: PacketTable<JobreqPacket> = {
     fence: addedLater(tokenField),
     before: addedLater(counter),
     withChildren: addedLater(bool),
+    creditBytes: addedLater(u32),
   },
 }
 

@@ -54,4 +54,8 @@ export const PacketType = {
   INTERESTREQ: 54,
   INTERESTRESP: 55,
   PUBLIST: 56,
+  WRITES: 57,
+  WRITTEN: 58,
+  PAGES: 59,
+  WITHDRAW: 60,
 } as const

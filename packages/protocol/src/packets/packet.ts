@@ -74,6 +74,16 @@ import {
   type ProgressPacket,
   TRANSACTION_ELEMENTS_MAX,
 } from './job.js'
+import {
+  PAGES,
+  type PagesPacket,
+  WITHDRAW,
+  type WithdrawPacket,
+  WRITES,
+  WRITTEN,
+  type WritesPacket,
+  type WrittenPacket,
+} from './output-lists.js'
 import type { PacketTable } from './packet-table.js'
 import { PacketType } from './packet-type.js'
 import { PUBACK, PUBLISH, PUBLIST, type PubackPacket, type PublishPacket, type PublistPacket } from './publish.js'
@@ -163,6 +173,10 @@ export type Packet =
   | PubidPacket
   | PubidackPacket
   | PubidsPacket
+  | WritesPacket
+  | WrittenPacket
+  | PagesPacket
+  | WithdrawPacket
 
 /** The field table of each packet, by the packet's number. The protocol reference is generated from it. */
 export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P> } = {
@@ -219,6 +233,10 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.PUBID]: PUBID,
   [PacketType.PUBIDACK]: PUBIDACK,
   [PacketType.PUBIDS]: PUBIDS,
+  [PacketType.WRITES]: WRITES,
+  [PacketType.WRITTEN]: WRITTEN,
+  [PacketType.PAGES]: PAGES,
+  [PacketType.WITHDRAW]: WITHDRAW,
 }
 
 /** The fields of a packet as parallel arrays, for the loops below. */

@@ -339,6 +339,7 @@ test('each operation gives the same outcome over HTTP and in packets, and shows 
 const WITHOUT_TWIN = [
   ...['CONNECT', 'DISCONNECT', 'PINGREQ', 'PINGRESP', 'FENCEREQ', 'PUBLISH', 'PUBLIST', 'PUBID', 'PUBIDS', 'TRANSACT'],
   ...['SUBSCRIBE', 'UNSUBSCRIBE', 'ACK', 'CREDIT', 'LAGREQ', 'BEGIN', 'SETTLE', 'PROGRESS', 'DEATHREQ', 'INTERESTREQ'],
+  ...['WRITES', 'WITHDRAW'],
 ]
 
 type Twin = readonly [name: OperationName, input: object, packet: object]

@@ -70,3 +70,28 @@ test('subscribers share the bytes of a delivery, but only if their frames are th
     expect(decodePacket(written(other).subarray(4))).toEqual(other)
   }
 })
+
+const page = (requestId: number, bytes = 1) => ({ requestId, offsets: [9], chunks: [new Uint8Array(bytes)] })
+const pages = (...all: ReturnType<typeof page>[]): Packet => ({ type: PacketType.PAGES, pages: all })
+const written = (...requestIds: number[]): Packet => ({ type: PacketType.WRITTEN, requestIds })
+
+function sentFor(packets: readonly Packet[]): Packet[] {
+  const [writer, splitter] = [new FrameWriter(), new FrameSplitter(1_000_000)]
+  for (const packet of packets) writer.add(packet)
+  splitter.push(concatBytes(writer.take()))
+  const sent: Packet[] = []
+  for (let frame = splitter.next(); frame; frame = splitter.next()) sent.push(decodePacket(frame))
+  return sent
+}
+
+test('pages and confirmed writes are joined, and no other packet passes them', () => {
+  const sent = sentFor([pages(page(1)), written(2), pages(page(3)), written(4), small, pages(page(5))])
+  expect(sent).toEqual([pages(page(1), page(3)), written(2, 4), small, pages(page(5))])
+})
+
+test('a list ends at 1,000 entries or 128 KiB, and a larger entry is alone', () => {
+  const ids = Array.from({ length: 1_001 }, (_, id) => id)
+  expect(sentFor(ids.map((id) => written(id)))).toEqual([written(...ids.slice(0, -1)), written(1_000)])
+  const sent = sentFor([60_000, 60_000, 60_000, 200_000, 1].map((bytes, id) => pages(page(id, bytes))))
+  expect(sent.map((packet) => packet.type === PacketType.PAGES && packet.pages.length)).toEqual([2, 1, 1, 1])
+})

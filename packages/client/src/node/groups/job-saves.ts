@@ -63,15 +63,20 @@ export class JobSaves {
   /** Lets a call end after the earlier ones, and counts its time if it stalls. */
   async #inOrder<T>(call: Promise<T>): Promise<T> {
     const startMs = performance.now()
-    const pending = Promise.allSettled([this.#pending, call]).then(() => {
+    const end = () => {
       const fromMs = Math.max(startMs, this.#lastEndMs)
       this.#lastEndMs = performance.now()
       if (this.#lastEndMs - fromMs >= RETRY_MS) this.#stalledMs += this.#lastEndMs - fromMs
       if (this.#pending === pending) this.#pending = undefined
-    })
+    }
+    const earlier = this.#pending
+    const pending: Promise<unknown> = (earlier === undefined ? call : Promise.allSettled([earlier, call])).then(
+      end,
+      end,
+    )
     this.#pending = pending
     await pending
-    return call
+    return await call
   }
 
   async #repeat<T>(ask: () => Promise<T>): Promise<T> {

@@ -2,14 +2,7 @@ import type { ServerResponse } from 'node:http'
 import type { Http2ServerResponse } from 'node:http2'
 import { PassThrough, type Writable } from 'node:stream'
 import { GomqError } from '@gomq/protocol'
-import {
-  isJobEnd,
-  type JobOutputItem,
-  type ListedJob,
-  type OutputPage,
-  offsetOfCursor,
-  outputItemsOf,
-} from '@gomq/protocol/internal'
+import { isJobEnd, type JobOutputItem, offsetOfCursor, outputItemsOf } from '@gomq/protocol/internal'
 import { type Events, eventsResponse, outputEvents, sendEvents } from '@gomq/protocol/node/internal'
 import { abortError } from '../abort.js'
 import { checkNames } from '../options/option-names.js'
@@ -17,6 +10,7 @@ import { checkOptions, oneOf, optionRules } from '../options/option-rules.js'
 import { endWithItsServer } from './closing-servers.js'
 import { resultOf, unpacked } from './job-results.js'
 import type { JobWaitOptions } from './job-wait-options.js'
+import type { OutputReader } from './output-reader.js'
 
 /** Options of `job.output`. */
 export interface JobOutputOptions extends JobWaitOptions {
@@ -40,11 +34,8 @@ interface FastifyLikeReply {
 /** What `job.serveOutput` answers in Node.js: the `response` of `node:http` or Express, or the `reply` of Fastify. */
 export type NodeResponse = ServerResponse | Http2ServerResponse | FastifyLikeReply
 
-/**
- * Begins a wait, and returns its reads. Each gives the page behind a cursor; or the job, if the reader has all its
- * output when the job or one poll ends.
- */
-export type OpenOutput = (options: JobWaitOptions) => (cursor: string) => Promise<OutputPage | ListedJob>
+/** Begins a wait. */
+type OpenOutput = (options: JobWaitOptions) => OutputReader
 
 const LAST_ID = 'last-event-id'
 const SERVE_RULES = optionRules<ServeOutputOptions>({ showErrors: oneOf(true, false) }, 'job.serveOutput')
@@ -56,18 +47,22 @@ export async function* outputItems<Chunk>(
   options: JobOutputOptions,
 ): AsyncGenerator<JobOutputItem<Chunk>, void, undefined> {
   const { after, ...wait } = checkNames('output', options, ['after', 'signal', 'timeoutMs'])
-  const read = open(wait)
-  for (let cursor = `${offsetOfCursor(after)}`; ; ) {
-    const found = await read(cursor)
-    if (!('chunks' in found)) {
-      if (isJobEnd(found.state)) return void resultOf(found, group)
-      continue
+  const reader = open(wait)
+  try {
+    for (let cursor = `${offsetOfCursor(after)}`; ; ) {
+      const found = await reader.read(cursor)
+      if (!('chunks' in found)) {
+        if (isJobEnd(found.state)) return void resultOf(found, group)
+        continue
+      }
+      for (const item of outputItemsOf(found, unpacked)) {
+        if (wait.signal?.aborted) throw abortError(wait.signal, 'job.output')
+        cursor = item.cursor
+        yield item as JobOutputItem<Chunk>
+      }
     }
-    for (const item of outputItemsOf(found, unpacked)) {
-      if (wait.signal?.aborted) throw abortError(wait.signal, 'job.output')
-      cursor = item.cursor
-      yield item as JobOutputItem<Chunk>
-    }
+  } finally {
+    reader.close()
   }
 }
 
@@ -90,10 +85,10 @@ export async function serveOutput(
 }
 
 function readsForPage(open: OpenOutput, signal: AbortSignal) {
-  const read = open({ signal })
+  const reader = open({ signal })
   return async (cursor: string | undefined) => {
     try {
-      return await read(`${offsetOfCursor(cursor)}`)
+      return await reader.read(`${offsetOfCursor(cursor)}`)
     } catch (cause) {
       // The database of an outbox has errors of its own, and may have cancelled a job that the broker never got.
       const error = GomqError.from(cause, 'UNAVAILABLE')

@@ -24,7 +24,7 @@ import {
   shown,
 } from '@gomq/protocol/internal'
 import { JOB_POLL_MS } from '../../session/limits.js'
-import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
+import type { BrokerAnswer, BrokerRequest, PageListener } from '../../session/pending-requests.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { abortError, withSignal } from '../abort.js'
 import * as internal from '../member-keys.js'
@@ -45,13 +45,13 @@ import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
 import {
   type JobOutputOptions,
   type NodeResponse,
-  type OpenOutput,
   outputItems,
   type ServeOutputOptions,
   serveOutput,
 } from './job-output.js'
 import { resultOf, unpacked } from './job-results.js'
 import type { JobWaitOptions } from './job-wait-options.js'
+import { BrokerOutputReader, type OutputReader } from './output-reader.js'
 import { printAs } from './printing.js'
 
 /** A job as the broker knows it now. */
@@ -136,7 +136,9 @@ export interface JobPort {
 
 /** A JOBREQ without its request id, group and id. Fields that are left out have no effect. */
 type JobQuestion = Pick<JobreqPacket, 'action'> &
-  Partial<Pick<JobreqPacket, 'name' | 'waitMs' | 'seen' | 'from' | 'withChildren'>>
+  Partial<Pick<JobreqPacket, 'name' | 'waitMs' | 'seen' | 'from' | 'withChildren'>> & {
+    readonly listener?: PageListener
+  }
 
 /** The commit of a transaction, as its jobs see it. */
 export interface JobCommit {
@@ -294,10 +296,8 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    * @throws GomqError NO_SUCH_JOB, TIMEOUT, ABORTED, CLOSED  as {@link result}
    * @throws GomqError INVALID_ARGUMENT, UNSUPPORTED_FEATURE  `after` is not a cursor, or the broker is too old
    */
-  async *output<Chunk = unknown>(
-    options: JobOutputOptions = {},
-  ): AsyncGenerator<JobOutputItem<Chunk>, void, undefined> {
-    yield* outputItems<Chunk>((wait) => this[internal.openOutput](wait), this.group, options)
+  output<Chunk = unknown>(options: JobOutputOptions = {}): AsyncGenerator<JobOutputItem<Chunk>, void, undefined> {
+    return outputItems<Chunk>((wait) => this[internal.openOutput](wait), this.group, options)
   }
 
   /**
@@ -427,13 +427,13 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     await this.#do('remove', scopeOf(options))
   }
 
-  /** See {@link OpenOutput}. @internal */
-  [internal.openOutput](options: JobWaitOptions): ReturnType<OpenOutput> {
+  /** Begins a wait for the output. @internal */
+  [internal.openOutput](options: JobWaitOptions): OutputReader {
     const wait = this.#waitOf('job.output', options)
-    return async (cursor) => {
-      const { output, jobs } = await this.#poll(wait, 'output', cursor)
-      return output ?? jobs[0]!
-    }
+    return new BrokerOutputReader({
+      checkWait: () => this.#leftMsOf(wait),
+      ask: (cursor, listener) => this.#poll(wait, 'output', cursor, { listener }),
+    })
   }
 
   /** Whether the job belongs to another transaction, which is not stored. @internal */
@@ -460,19 +460,31 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     return { call, timeoutMs, deadlineMs: this.#port.nowMs() + timeoutMs, signal }
   }
 
+  /** @throws GomqError ABORTED, TIMEOUT  the wait has ended */
+  #leftMsOf(wait: Wait): number {
+    if (wait.signal?.aborted) throw abortError(wait.signal, wait.call)
+    const leftMs = wait.deadlineMs - this.#port.nowMs()
+    if (leftMs <= 0) throw this.#timeUp(wait)
+    return leftMs
+  }
+
+  #timeUp({ call, timeoutMs }: Wait): GomqError {
+    return new GomqError('TIMEOUT', `${call} saw no end of job ${this.#id} within ${timeoutMs} ms; the job goes on`)
+  }
+
   /** Asks once. The broker answers when it has news, or after {@link JOB_POLL_MS}. */
-  async #poll(wait: Wait, action: 'result' | 'status' | 'output', seen: string | null): Promise<JobrespPacket> {
-    const { call, timeoutMs, deadlineMs, signal } = wait
-    if (signal?.aborted) throw abortError(signal, call)
-    const leftMs = deadlineMs - this.#port.nowMs()
-    const timeUp = () =>
-      new GomqError('TIMEOUT', `${call} saw no end of job ${this.#id} within ${timeoutMs} ms; the job goes on`)
-    if (leftMs <= 0) throw timeUp()
-    const asking = this.#ask({ action, seen, waitMs: Math.ceil(Math.min(leftMs, JOB_POLL_MS)) }, leftMs)
+  async #poll(
+    wait: Wait,
+    action: 'result' | 'status' | 'output',
+    seen: string | null,
+    more?: Pick<JobQuestion, 'listener'>,
+  ): Promise<JobrespPacket> {
+    const leftMs = this.#leftMsOf(wait)
+    const asking = this.#ask({ action, seen, waitMs: Math.ceil(Math.min(leftMs, JOB_POLL_MS)), ...more }, leftMs)
     try {
-      return await withSignal(asking, signal, call, () => {})
+      return await withSignal(asking, wait.signal, wait.call, () => {})
     } catch (error) {
-      throw GomqError.from(error).code === 'TIMEOUT' ? timeUp() : error
+      throw GomqError.from(error).code === 'TIMEOUT' ? this.#timeUp(wait) : error
     }
   }
 
@@ -545,8 +557,11 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
     serveOutput: ((to, options = {}) =>
       serveOutput(
         (wait) => {
-          let read: ReturnType<OpenOutput> | undefined
-          return async (cursor) => (read ??= (await finding)[internal.openOutput](wait))(cursor)
+          let reader: OutputReader | undefined
+          return {
+            read: async (cursor) => (reader ??= (await finding)[internal.openOutput](wait)).read(cursor),
+            close: () => reader?.close(),
+          }
         },
         to,
         options,
@@ -557,8 +572,8 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
   })
 }
 
-/** See {@link OpenOutput}. */
-export function openOutputOf(job: Job, options: JobWaitOptions): ReturnType<OpenOutput> {
+/** Begins a wait for the output of a job. */
+export function openOutputOf(job: Job, options: JobWaitOptions): OutputReader {
   return job[internal.openOutput](options)
 }
 

@@ -22,7 +22,7 @@ import { allows, ownStateOf } from '../../state/jobs/job-transition.js'
 import { flowEnding } from '../flows/flow-ending.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { JobSweeper } from '../maintenance/job-sweeper.js'
-import type { OutputReads } from '../output/output-reads.js'
+import type { OpenReads } from '../output/open-reads.js'
 import { checkChangesJob, checkSeesJob, maySeeChild, maySeeJob, refusalToSeeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
@@ -43,7 +43,7 @@ export interface JobRequestParts {
   readonly cancelling: JobCancelling
   readonly sweep: Pick<JobSweeper, 'whenSwept'>
   /** @internal */
-  readonly outputReads: OutputReads
+  readonly openReads: OpenReads
 }
 
 /**
@@ -78,7 +78,7 @@ export class JobRequests {
         ),
       )
     else if (action === 'output')
-      this.#parts.outputReads.read(principal, packet, (found) => {
+      this.#parts.openReads.read(connection, principal, packet, (found) => {
         if (found instanceof GomqError) send(connection.id, answerOf(found))
         else send(connection.id, 'chunks' in found ? answerOf([], found) : answerOf([found]))
       })

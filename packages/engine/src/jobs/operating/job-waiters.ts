@@ -21,6 +21,8 @@ export interface JobWaiter {
   refusal(): GomqError | undefined
   /** Set by a reader of the output, which gets no result. Called in place of `answer` if that changes. @internal */
   handleOutput?(): void
+  /** Called before that. True: the reader has got the change, and waits on. @internal */
+  pushesOutput?(): boolean
 }
 
 /** Answers callers when their job has ended or changed, or when their time is up. They get only what has committed. */
@@ -70,10 +72,16 @@ export class JobWaiters implements Timed {
   /** Called when a change of the job's output has committed, before a later change of the job. @internal */
   handleOutput(key: number): void {
     for (const waiter of [...(this.#byKey.get(key) ?? [])]) {
-      if (waiter.handleOutput === undefined) continue
+      if (waiter.handleOutput === undefined || waiter.pushesOutput?.()) continue
       this.#stopWaiting(waiter)
       if (this.#end(waiter)) waiter.handleOutput()
     }
+  }
+
+  /** Ends a wait without an answer. Does nothing if it has ended. @internal */
+  remove(waiter: JobWaiter): void {
+    this.#stopWaiting(waiter)
+    this.#end(waiter)
   }
 
   /** Ends the waits of the callers that may no longer see their job. */

@@ -4,6 +4,7 @@ import {
   type JobUpdate,
   jobTopicOf,
   LISTED_WORKERS_MAX,
+  type ListedWrite,
   type QueuereqPacket,
   type QueuerespPacket,
   queueTopics,
@@ -26,6 +27,9 @@ import { orFail } from './job-refusals.js'
 import type { JobUpdater } from './job-updater.js'
 
 type Outcome = Partial<Omit<QueuerespPacket, 'type' | 'requestId' | 'unapplied'>> & { readonly count?: number }
+
+/** `isListed`: the request stands for an entry of WRITES. */
+type WriteRequest = QueuereqPacket & { readonly isListed?: true }
 
 /** The parts with which {@link QueueRequests} works. */
 export interface QueueRequestParts {
@@ -113,13 +117,14 @@ export class QueueRequests {
   }
 
   /** Comes for each chunk, so it skips what only the other actions need. */
-  #write(connection: Connection, { requestId, group, id, holder, output }: QueuereqPacket): void {
+  #write(connection: Connection, { requestId, group, id, holder, output, isListed }: WriteRequest): void {
     const { authorizer, send } = this.#context
     if (id === null || holder == null || output == null)
       throw new GomqError('INVALID_ARGUMENT', 'a write needs an id, a holder and output')
     const principal = new Principal(authorizer, connection.identity)
     this.#parts.outputWrites.write(principal, { group, id, name: null }, holder, output, (error) => {
       if (error) send(connection.id, { type: PacketType.ERROR, requestId, code: error.code, message: error.message })
+      else if (isListed) send(connection.id, { type: PacketType.WRITTEN, requestIds: [requestId] })
       else send(connection.id, { type: PacketType.QUEUERESP, requestId, counts: [], jobs: [], next: null })
     })
   }
@@ -164,6 +169,22 @@ export class QueueRequests {
     groups.of(group).makeQueue({ ...settings, isProvisional: packet.isProvisional === true }, principal, nowMs)
     if (action === 'create') return this.#context.queue.whenCommitted(() => reply(done))
     groups.of(group).setPaused(action === 'pause', reply.by, nowMs, answer)
+  }
+}
+
+/** The request that an entry of WRITES stands for. So both forms have the same checks, refusals and audit. */
+export function requestOfWrite(write: ListedWrite): WriteRequest {
+  return {
+    type: PacketType.QUEUEREQ,
+    requestId: write.requestId,
+    action: 'write',
+    group: '',
+    id: write.id,
+    selection: null,
+    settings: null,
+    holder: write,
+    output: write,
+    isListed: true,
   }
 }
 

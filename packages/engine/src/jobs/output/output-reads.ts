@@ -1,5 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import {
+  countedBytesOf,
   type JobreqPacket,
   type ListedJob,
   OUTPUT_CHUNKS_MAX,
@@ -12,7 +13,7 @@ import { OUTPUT_PAGE_BYTES, READ_BYTES_MAX } from '../../limits.js'
 import { checkSeesJob, refusalToSeeJob } from '../operating/job-access.js'
 import { findJob, type JobAddress } from '../operating/job-address.js'
 import { noLongerKept, orFail } from '../operating/job-refusals.js'
-import type { JobWaiters } from '../operating/job-waiters.js'
+import type { JobWaiter, JobWaiters } from '../operating/job-waiters.js'
 import { decodedAt, type RecordReads } from '../operating/record-reads.js'
 
 /** Asks for the output behind the cursor `seen`. */
@@ -20,9 +21,19 @@ type OutputQuestion = JobAddress & Pick<JobreqPacket, 'seen' | 'waitMs'>
 
 type Then = (answer: OutputPage | ListedJob | GomqError) => void
 
+/** A question that stays open while new chunks are pushed to its reader. */
+export interface OpenRead {
+  /** Counted bytes of chunks that may still be pushed. */
+  creditBytes: number
+  /** Set when the reader has left. */
+  isWithdrawn: boolean
+  waiter: JobWaiter | undefined
+  push(offsets: number[], chunks: Uint8Array[]): void
+}
+
 /**
- * Gives readers the committed output of jobs, for packets and for HTTP. A reader asks for each page, so the broker
- * keeps nothing for one that is slow or gone. It needs the permissions of the job's result.
+ * Gives readers the committed output of jobs, for packets and for HTTP. A question brings one page, and before it at
+ * most its credit. So the broker keeps nothing for a reader that is slow. It needs the permissions of the job's result.
  */
 export class OutputReads {
   readonly #context: EngineContext
@@ -40,19 +51,25 @@ export class OutputReads {
    *   the job or the wait ends
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT, LIMIT_EXCEEDED
    */
-  read(principal: Principal, question: OutputQuestion, then: Then): void {
+  read(principal: Principal, question: OutputQuestion, then: Then, open?: OpenRead): void {
+    if (open?.isWithdrawn) return
     const { jobs, state, queue, delivery } = this.#context
-    const last = offsetOfCursor(question.seen)
+    let last = offsetOfCursor(question.seen)
     const job = findJob(jobs, principal, question)
     const { key, kind } = job
     checkSeesJob(principal, kind)
     if (state.isErased(job)) throw noLongerKept()
     // Another caller is adding the job right now.
     if (jobs.isPending(key) && jobs.committed(key) === undefined)
-      return queue.whenCommitted(() => orFail(then, () => this.read(principal, question, then)))
+      return queue.whenCommitted(() => orFail(then, () => this.read(principal, question, then, open)))
     const next = () => state.jobs.outputs.after(key, last, OUTPUT_CHUNKS_MAX, OUTPUT_PAGE_BYTES)
+    const pushes = (page: Omit<OutputPage, 'chunks'>) => {
+      if (open === undefined || !this.#push(key, page, open)) return false
+      last = page.offsets.at(-1) ?? last
+      return true
+    }
     const page = next()
-    if (page.isReset || page.offsets.length > 0) return this.#load(page, then)
+    if ((page.isReset || page.offsets.length > 0) && !pushes(page)) return this.#load(page, then)
     const waiter = {
       key,
       principal,
@@ -61,9 +78,33 @@ export class OutputReads {
       seen: null,
       answer: then,
       refusal: () => refusalToSeeJob(principal, kind),
+      pushesOutput: () => open !== undefined && pushes(next()),
       handleOutput: () => this.#load(next(), then),
     }
+    if (open !== undefined) open.waiter = waiter
     this.#waiters.add(waiter, question.waitMs, delivery.nowMs)
+  }
+
+  /** Ends an open question without an answer, unless its page is being read. */
+  withdraw(open: OpenRead): void {
+    open.isWithdrawn = true
+    if (open.waiter !== undefined) this.#waiters.remove(open.waiter)
+  }
+
+  /**
+   * Pushes the page if it ends with the job's last chunk, is in memory, and fits the credit.
+   * @returns whether the reader now has all chunks
+   */
+  #push(key: number, { isReset, offsets }: Omit<OutputPage, 'chunks'>, open: OpenRead): boolean {
+    const { jobs, state } = this.#context
+    if (isReset) return false
+    if (offsets.length === 0) return true
+    const chunks = whileFound(offsets, (offset) => jobs.outputs.recent.get(offset))
+    const bytes = countedBytesOf(chunks)
+    if (bytes > open.creditBytes || offsets[chunks.length - 1] !== state.jobs.outputs.of(key)!.last) return false
+    open.creditBytes -= bytes
+    open.push(offsets, chunks)
+    return true
   }
 
   /** The page ends before the first chunk that was not read. */

@@ -1,6 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import {
   CHUNK_OVERHEAD_BYTES,
+  countedBytesOf,
   type JobHolder,
   NO_ROOM_FOR_JOBS,
   type OutputWrite,
@@ -17,7 +18,7 @@ import type { JobRow } from '../../state/jobs/job-transition.js'
 import { findJob, type JobAddress } from '../operating/job-address.js'
 import { lost, noLongerKept, orFail } from '../operating/job-refusals.js'
 import type { StartedCapacity } from '../started-capacity.js'
-import { countedBytesOf, loggedBytesOf } from './pending-outputs.js'
+import { loggedBytesOf } from './pending-outputs.js'
 
 /** The usual memory for a small chunk. */
 const CHUNK_BYTES = 4

@@ -1,6 +1,7 @@
 import { BatchBuilder, type Crc32 } from '@gomq/protocol'
 import {
   CHUNK_OVERHEAD_BYTES,
+  countedBytesOf,
   type JobHolder,
   NO_PRODUCER,
   OUTPUT_START,
@@ -133,11 +134,6 @@ export class PendingOutputs {
     this.unwrittenBytes += loggedBytesOf(chunks)
     return step.record
   }
-}
-
-/** What these chunks count against the limit of an output. */
-export function countedBytesOf(chunks: readonly Uint8Array[]): number {
-  return chunks.reduce((sum, chunk) => sum + sizeOf(chunk), 0)
 }
 
 /** Upper bound for the bytes that these chunks need in the log. */

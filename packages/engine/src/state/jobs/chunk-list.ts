@@ -76,9 +76,14 @@ export class ChunkList {
     return discarded
   }
 
-  /** The blocks from the one that would have this offset. The list may change between two of them. */
+  /**
+   * The blocks from the one that would have this offset. The last block leaves out its chunks below the offset, because
+   * live readers ask for its end after each write. The list may change between two blocks.
+   */
   *blocksFrom(offset: number): Generator<Chunks> {
-    for (let i = this.#indexOf(offset); i < this.#blocks.length; i++) yield unpack([this.#blocks[i]!])
+    const blocks = this.#blocks
+    for (let i = this.#indexOf(offset); i < blocks.length; i++)
+      yield i === blocks.length - 1 ? unpackEnd(blocks[i]!, this.#last, offset) : unpack([blocks[i]!])
   }
 
   /** The last block that begins at or below the offset, or else the first. */
@@ -102,6 +107,26 @@ function unpack(blocks: readonly string[]): { offsets: number[]; sizes: number[]
       sizes.push(CHUNK_OVERHEAD_BYTES + readVarint(block, position))
     }
   return { offsets, sizes }
+}
+
+/** Reads a block backwards, down to the offset `from`. @param last  the offset of its last chunk */
+function unpackEnd(block: string, last: number, from: number): Chunks {
+  const [offsets, sizes]: [number[], number[]] = [[], []]
+  for (let offset = last, end = block.length; end > 0 && offset >= from; ) {
+    end = varintStartOf(block, varintStartOf(block, end))
+    const position = { at: end }
+    offsets.push(offset)
+    offset -= readVarint(block, position)
+    sizes.push(CHUNK_OVERHEAD_BYTES + readVarint(block, position))
+  }
+  return { offsets: offsets.reverse(), sizes: sizes.reverse() }
+}
+
+/** Where the varint begins that ends before `end`. */
+function varintStartOf(block: string, end: number): number {
+  let at = end - 1
+  while (at > 0 && block.charCodeAt(at - 1) & 128) at--
+  return at
 }
 
 /** Seven bits in each character, the lowest first. Offsets exceed 32 bits, so it divides and does not shift. */

@@ -11,7 +11,8 @@ const RETURN_MS = 2_000
 /** The engine beside the rule: valid is what this attempt has written, behind what its checkpoint covers. */
 class World {
   readonly bench = new OutputBench({ groupReturnMs: RETURN_MS })
-  readonly readers = [newReader(), newReader(), newReader()]
+  /** The second has credit for two chunks, and the third asks for each page. */
+  readonly readers = [newReader(), newReader(150), newReader(null)]
   /** The attempts that have ended. Their workers write on. */
   readonly ended: Run[] = []
   run = this.bench.start()
@@ -62,6 +63,8 @@ const STEPS: Record<string, (world: World, choice: number) => unknown> = {
     world.unanswered.push(...chunks)
     world.bench.sendWrite(world.run, world.sequence, world.unanswered)
   },
+  changeForm: ({ bench }) => (bench.listsWrites = !bench.listsWrites),
+  leave: ({ bench, readers }, choice) => bench.withdraw(readers[choice % 3]!),
   flush: (world) => world.flush(),
   begin: ({ bench, run }) => bench.sendBegin(run.member, [run.handed]),
   checkpoint: (world) => {

@@ -70,3 +70,33 @@ test.for([true, false])('output may overfill the table, and then waits only for 
   const answer = bench.answerTo(bench.sendWrite(run, sequence, ['a']), run.member)
   expect(answer?.type === PacketType.ERROR && answer.message.startsWith(NO_ROOM_FOR_JOBS)).toBe(hasBacklog)
 })
+
+test('each write of a list is stored or refused by itself, and is confirmed only after its commit', () => {
+  const [bench, reader] = [new OutputBench(), newReader()]
+  const run = bench.start()
+  const ids = bench.sendWrites(run, [
+    [0, ['a']],
+    [5, ['gap']],
+    [0, ['no job'], 2],
+    [1, ['b']],
+  ])
+  expect(ids.filter((id) => bench.hasWritten(run.member, id))).toEqual([])
+  expect(ids.map((id) => bench.outcomeOf(run, id))).toEqual(['stored', 'OUT_OF_SEQUENCE', 'NO_SUCH_JOB', 'stored'])
+  bench.read(reader)
+  expect(reader.chunks).toEqual(['a', 'b'])
+})
+
+test.for([true, false])('a write without the right is refused, and reaches the audit; in a list: %s', (listsWrites) => {
+  const bench = Object.assign(new OutputBench(), { listsWrites })
+  const { handed } = bench.start()
+  const user = { secret: 's', roles: [], publish: [], subscribe: [], administer: [] }
+  bench.changeUsers(
+    { kind: 'addUser', user: { ...user, name: 'root', administer: ['#'] } },
+    { kind: 'addUser', user: { ...user, name: 'ann' } },
+  )
+  bench.connectAs('ann', 2, 'ann')
+  expect(bench.write({ member: 2, handed }, 0, ['a'])).toBe('NOT_AUTHORIZED')
+  expect(bench.auditedRefusals).toMatchObject([
+    { request: { type: PacketType.QUEUEREQ, action: 'write' }, code: 'NOT_AUTHORIZED' },
+  ])
+})

@@ -25,7 +25,7 @@ const HIDDEN_DETAIL = 'the output cannot be read; the option showErrors of serve
 
 /**
  * A job's output as server-sent events, for the broker's route and for the client. Never throws: the last event is
- * `finished` or `end`, unless the reader has left. It reads one page at a time, so a reader that hangs holds one page.
+ * `finished` or `end`, unless the reader has left. It reads the next page only when the reader has taken the last.
  */
 export async function* outputEvents(source: OutputSource, left: AbortSignal): AsyncGenerator<string, void, undefined> {
   let cursor = source.after
