@@ -74,6 +74,7 @@ export const REPORTED_TABLES: Readonly<Record<string, readonly number[]>> = {
   network: [0],
   recovery: [0],
   'cold-backlog': [20_000],
+  'job-output': [0],
   outbox: [10_000],
   sqs: [100_000],
   'waiting-memory': [100_000, 1_000_000],

@@ -57,6 +57,11 @@ export function renderPage(results: Results): Map<string, string> {
       tables['cold-backlog'],
     ),
     ...sectionOf(
+      'Output of jobs',
+      'The jobs write 10,000 small chunks a second together, and each has one reader. One process writes and reads. Redis syncs, and has a stream for each job. Each blocking read of Redis needs a connection, and names one stream, 50 or all. _CPU_ is the time of server and clients for each chunk. The delay counts from the planned moment of a write to its reader. Less is better.',
+      tables['job-output'],
+    ),
+    ...sectionOf(
       'SQS',
       'Callers send, receive and delete messages of 500 bytes in batches of ten, on a broker without users. The SDK shares the cores with the broker, so its rows include what the SDK itself costs.',
       tables['sqs'],

@@ -1,5 +1,3 @@
-import { closeSync, fdatasyncSync, openSync, readdirSync, statSync, writeSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { createClient } from 'redis'
@@ -11,134 +9,156 @@ import { temporaryDirectory } from './data-directory.js'
 import { PATIENT } from './fill.js'
 import type { Row, StateContext } from './state-context.js'
 
-const JOBS = 200
-const INTERVAL_MS = 20
-/** Chunks of each job in the warm-up, and in the measured run. */
-const [WARM_CHUNKS, CHUNKS] = [100, 250]
-/** Jobs that run before they are removed together, and the chunks of each. */
-const [REMOVED_AT_ONCE, REMOVED_CHUNKS] = [2_000, 10]
+/** Of all jobs together. */
+const CHUNKS_PER_SEC = 10_000
+const [WARM_SEC, MEASURED_SEC] = [5, 3]
 
-/** Runs one writer of `count` chunks with its reader. */
-type Stream = (number: number, count: number, onChunk: (chunk: string) => void) => Promise<unknown>
+/** Running jobs or streams, each with its reader. */
+interface Streams {
+  readonly writers: readonly ((chunk: string) => unknown)[]
+  serverCpuSec(): number
+}
 
-/** 200 jobs write 50 chunks a second each, each to its reader, beside Redis Streams with a sync. */
+/** Opens `count` streams, calls `use`, and closes them. */
+type Subject = (
+  count: number,
+  onChunk: (chunk: string) => void,
+  use: (streams: Streams) => Promise<void>,
+) => Promise<void>
+
+type Figures = Record<'CPU us each' | 'of that, server' | 'median ms' | 'p99 ms', number>
+
+/**
+ * 200 or 1,000 jobs write 10,000 chunks a second together, each to its reader, beside Redis Streams with a sync. The
+ * systems take turns, and each figure is the median of the runs. No writer waits for a sync.
+ */
 export async function jobOutput(context: StateContext): Promise<Row[]> {
-  const rows = [await measureGomq(context)]
-  return (await redisAlways.missing?.(context.mayInstall)) ? rows : [...rows, await measureRedis(context)]
-}
-
-/** Memory and disk after the first jobs with output were removed, and after `--entries` more. */
-export async function removedOutput(context: StateContext): Promise<Row[]> {
-  using directory = temporaryDirectory(context)
-  await using broker = await BrokerRun.start(directory.path, { probe: true, logLevel: 'info' })
-  await using mq = await connect(`gomq://${broker.address}`, PATIENT)
-  const queue = mq.queue('answers')
-  queue.work((job) => Promise.all(Array.from({ length: REMOVED_CHUNKS }, () => job.write('token'))), {
-    concurrency: JOBS,
-  })
+  const subjects = new Map([['GoMQ', gomq(context)]])
+  const isWanted = context.peers?.some((name) => redisAlways.name.startsWith(name)) ?? true
+  const missing = isWanted ? redisAlways.missing(context.mayInstall) : undefined
+  if (isWanted && missing === undefined)
+    for (const streamsPerRead of [1, 50, undefined])
+      subjects.set(`Redis Streams, ${streamsPerRead ?? 'all'} in a read`, redis(context, streamsPerRead))
   const rows: Row[] = []
-  let removed = 0
-  for (const end of [REMOVED_AT_ONCE, REMOVED_AT_ONCE + context.entries]) {
-    for (; removed < end; removed += REMOVED_AT_ONCE) {
-      const jobs = await queue.addAll(Array.from({ length: REMOVED_AT_ONCE }, (_, value) => ({ value })))
-      await jobs.at(-1)!.result()
-      await queue.whenEmpty()
-      await queue.remove({ states: ['done'] })
-      context.onProgress('jobs', removed / end)
-    }
-    // A scrub also cleans the active segment.
-    await fetch(`http://${broker.httpAddress}/v1/scrub`, { method: 'PUT' })
-    await sleep(3_000)
-    const { heapBytes, externalBytes } = await broker.ask('memory')
-    const log = join(directory.path, 'log')
-    const logBytes = readdirSync(log).reduce((sum, name) => sum + statSync(join(log, name)).size, 0)
-    const mib = (bytes: number) => toThreeDigits(bytes / 2 ** 20)
-    rows.push({ removed, 'heap MiB': mib(heapBytes), 'buffers MiB': mib(externalBytes), 'log MiB': mib(logBytes) })
-  }
-  return rows
-}
-
-async function measureGomq(context: StateContext): Promise<Row> {
-  using directory = temporaryDirectory(context)
-  await using broker = await BrokerRun.start(directory.path, { logLevel: 'info' })
-  await using worker = await connect(`gomq://${broker.address}`, PATIENT)
-  await using reader = await connect(`gomq://${broker.address}`, PATIENT)
-  worker
-    .queue<[number, number]>('answers')
-    .work((job) => writePaced(...job.value, (chunk) => job.write(chunk)), { concurrency: JOBS })
-  const stream: Stream = async (number, count, onChunk) => {
-    const job = await reader.queue('answers').add([number, count])
-    for await (const item of job.output<string>()) if (item.type === 'chunk') onChunk(item.value)
-  }
-  return await measure(context, 'gomq', stream, () => usageOf([broker.pid]).cpuSec)
-}
-
-/** A blocking read needs a connection of its own. As with GoMQ, a writer does not wait for the sync. */
-async function measureRedis(context: StateContext): Promise<Row> {
-  const server = await redisAlways.start(context.workDirectory)
-  const open = () => createClient({ url: `redis://${server.address}`, RESP: 2 }).connect()
-  const clients = await Promise.all(Array.from({ length: JOBS + 1 }, open))
-  const stream: Stream = async (number, count, onChunk) => {
-    const key = `${number}/${count}`
-    void writePaced(number, count, (chunk) => void clients[JOBS]!.sendCommand(['XADD', key, '*', 'v', chunk]))
-    for (let [left, last] = [count, '0']; left > 0; ) {
-      const reply: unknown = await clients[number]!.sendCommand(['XREAD', 'BLOCK', '0', 'STREAMS', key, last])
-      for (const [id, [, chunk]] of (reply as [[string, [string, [string, string]][]]])[0][1]) {
-        onChunk(chunk)
-        last = id
-        left--
+  for (const jobs of [200, 1_000]) {
+    const runs = new Map([...subjects.keys()].map((system) => [system, [] as Figures[]]))
+    for (let run = 0; run < context.runs; run++)
+      for (const [system, subject] of subjects) {
+        context.onProgress(`${jobs} jobs, ${system}`, run / context.runs)
+        runs.get(system)!.push(await measure(subject, jobs))
       }
+    for (const [system, all] of runs) rows.push({ jobs, system, ...mediansOf(all) })
+  }
+  return missing === undefined ? rows : [...rows, { system: redisAlways.name, missing }]
+}
+
+function gomq(context: StateContext): Subject {
+  return async (count, onChunk, use) => {
+    using directory = temporaryDirectory(context)
+    await using broker = await BrokerRun.start(directory.path, { logLevel: 'info' })
+    await using worker = await connect(`gomq://${broker.address}`, PATIENT)
+    await using reader = await connect(`gomq://${broker.address}`, PATIENT)
+    const writers: Streams['writers'][number][] = []
+    const ends: (() => void)[] = []
+    worker.queue('answers').work(
+      (job) => {
+        writers.push((chunk) => job.write(chunk))
+        return new Promise<void>((end) => ends.push(end))
+      },
+      { concurrency: count },
+    )
+    const jobs = await reader.queue('answers').addAll(Array.from({ length: count }, (_, value) => ({ value })))
+    const reading = jobs.map(async (job) => {
+      for await (const item of job.output<string>()) if (item.type === 'chunk') onChunk(item.value)
+    })
+    while (writers.length < count) await sleep(10)
+    await use({ writers, serverCpuSec: () => usageOf([broker.pid]).cpuSec })
+    for (const end of ends) end()
+    await Promise.all(reading)
+  }
+}
+
+type ReadReply = readonly (readonly [key: string, entries: readonly (readonly [id: string, fields: string[]])[]])[]
+
+/**
+ * The writers share a connection, whose client pipelines the commands of a turn. A blocking read needs a connection of
+ * its own, but may name several streams. That saves system calls, and Redis must look at each stream for each read.
+ */
+function redis(context: StateContext, streamsMax: number | undefined): Subject {
+  return async (count, onChunk, use) => {
+    const streamsPerRead = streamsMax ?? count
+    const server = await redisAlways.start(context.workDirectory)
+    // By default the client makes a timer for each command.
+    const open = () =>
+      createClient({ url: `redis://${server.address}`, RESP: 2, commandOptions: { timeout: 0 } }).connect()
+    const [writer, ...readers] = await Promise.all(Array.from({ length: 1 + Math.ceil(count / streamsPerRead) }, open))
+    const keys = Array.from({ length: count }, (_, number) => `${number}`)
+    const reading = readers.map(async (reader, i) => {
+      const own = keys.slice(i * streamsPerRead, (i + 1) * streamsPerRead)
+      const command = ['XREAD', 'BLOCK', '0', 'STREAMS', ...own, ...own.map(() => '0')]
+      const firstIdAt = command.length - own.length
+      for (;;)
+        for (const [key, entries] of await reader.sendCommand<ReadReply>(command))
+          for (const [id, [, chunk]] of entries) {
+            if (chunk === '') return
+            onChunk(chunk!)
+            command[firstIdAt + (Number(key) % streamsPerRead)] = id
+          }
+    })
+    try {
+      const writers = keys.map((key) => (chunk: string) => void writer!.sendCommand(['XADD', key, '*', 'v', chunk]))
+      await use({ writers, serverCpuSec: () => server.usage().cpuSec })
+      for (const write of writers) write('')
+      await Promise.all(reading)
+    } finally {
+      await Promise.all([writer!, ...readers].map((client) => client.close()))
+      await server.stop()
     }
   }
-  try {
-    return await measure(context, redisAlways.name, stream, () => server.usage().cpuSec)
-  } finally {
-    await Promise.all(clients.map((client) => client.close()))
-    await server.stop()
-  }
 }
 
-/** Each chunk is the time of its writing. The jobs are spread over the interval. */
-async function writePaced(number: number, count: number, write: (chunk: string) => unknown): Promise<void> {
-  const startMs = performance.now() + (INTERVAL_MS * number) / JOBS
-  for (let i = 1; i <= count; i++) {
-    await sleep(Math.max(1, Math.round(startMs + i * INTERVAL_MS - performance.now())))
-    await write(performance.now().toFixed(3))
-  }
-}
-
-async function measure(context: StateContext, system: string, stream: Stream, serverSec: () => number): Promise<Row> {
-  const run = async (count: number) => {
-    const delaysMs: number[] = []
-    const onChunk = (chunk: string) => void delaysMs.push(performance.now() - Number(chunk))
-    await Promise.all(Array.from({ length: JOBS }, (_, number) => stream(number, count, onChunk)))
-    if (delaysMs.length !== JOBS * count) throw new Error(`${delaysMs.length} of ${JOBS * count} chunks have arrived`)
-    return delaysMs
-  }
-  const clientSec = () => usageOf([process.pid]).cpuSec
-  await run(WARM_CHUNKS)
-  const [serverBefore, clientBefore] = [serverSec(), clientSec()]
-  const delaysMs = await run(CHUNKS)
-  const eachUs = (seconds: number) => toThreeDigits((1e6 * seconds) / delaysMs.length)
-  return {
-    system,
-    'server CPU us each': eachUs(serverSec() - serverBefore),
-    'client CPU us each': eachUs(clientSec() - clientBefore),
-    'median ms': toThreeDigits(median(delaysMs)),
-    'p99 ms': toThreeDigits(percentile(delaysMs, 0.99)),
-    'one sync ms': toThreeDigits(syncMs(context)),
-  }
-}
-
-function syncMs(context: StateContext): number {
-  using directory = temporaryDirectory(context)
-  const file = openSync(join(directory.path, 'synced'), 'w')
-  const timesMs = Array.from({ length: 100 }, () => {
-    const startMs = performance.now()
-    writeSync(file, 'chunk')
-    fdatasyncSync(file)
-    return performance.now() - startMs
+async function measure(subject: Subject, jobs: number): Promise<Figures> {
+  let delaysMs: number[] = []
+  let figures!: Figures
+  const onChunk = (chunk: string) => void delaysMs.push(performance.now() - Number(chunk))
+  await subject(jobs, onChunk, async ({ writers, serverCpuSec }) => {
+    const run = async (seconds: number) => {
+      delaysMs = []
+      await writePaced(writers, seconds)
+      const count = seconds * CHUNKS_PER_SEC
+      for (let tries = 0; delaysMs.length < count && tries < 6_000; tries++) await sleep(10)
+      if (delaysMs.length !== count) throw new Error(`${delaysMs.length} of ${count} chunks have arrived`)
+    }
+    const clientCpuSec = () => usageOf([process.pid]).cpuSec
+    await run(WARM_SEC)
+    const [serverBefore, clientBefore] = [serverCpuSec(), clientCpuSec()]
+    await run(MEASURED_SEC)
+    const [serverSec, clientSec] = [serverCpuSec() - serverBefore, clientCpuSec() - clientBefore]
+    figures = {
+      'CPU us each': (1e6 * (serverSec + clientSec)) / delaysMs.length,
+      'of that, server': (1e6 * serverSec) / delaysMs.length,
+      'median ms': median(delaysMs),
+      'p99 ms': percentile(delaysMs, 0.99),
+    }
   })
-  closeSync(file)
-  return median(timesMs)
+  return figures
+}
+
+/** Each writer has a timer of its own, and they are spread evenly. A chunk is the time for which it was planned. */
+async function writePaced(writers: Streams['writers'], seconds: number): Promise<void> {
+  const [startMs, stepMs] = [performance.now() + 20, 1000 / CHUNKS_PER_SEC]
+  const pace = async (write: Streams['writers'][number], first: number) => {
+    for (let number = first; number < seconds * CHUNKS_PER_SEC; number += writers.length) {
+      const plannedMs = startMs + number * stepMs
+      do await sleep(Math.max(1, Math.ceil(plannedMs - performance.now())))
+      while (performance.now() < plannedMs)
+      await write(plannedMs.toFixed(3))
+    }
+  }
+  await Promise.all(writers.map(pace))
+}
+
+function mediansOf(runs: readonly Figures[]): Row {
+  const names = Object.keys(runs[0]!) as (keyof Figures)[]
+  return Object.fromEntries(names.map((name) => [name, toThreeDigits(median(runs.map((run) => run[name])))]))
 }
