@@ -21,7 +21,10 @@ export interface Scheduler {
   notBefore?(timeMs: number): void
   /** The last value of `nowMs` at which it ran slow to let the system's clock catch up; 0 if it never did. */
   slowUntilMs?(): number
-  /** Calls `run` once, after at least `delayMs`, and never before this method has returned. */
+  /**
+   * Calls `run` once, after at least `delayMs`, and never before this method has returned. With 0 it calls `run` in the
+   * next turn of the event loop, and the process does not sleep before.
+   */
   schedule(delayMs: number, run: () => void): Timer
 }
 

@@ -710,6 +710,7 @@ export class GroupCoordinator {
       bufferBytes: () => this.#bufferBytes,
       handleProgress: () => this.#port.handleProgress(this),
       wake: () => this.#port.wake(this),
+      handOutLater: () => this.#port.handOutLater(this),
     }
   }
 

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { clearImmediate, clearTimeout, setImmediate, setTimeout } from '@gomq/protocol/node/internal'
 import type { Scheduler, Timer } from '../../scheduler.js'
 import { SteadyClock } from './steady-clock.js'
 
@@ -36,8 +36,15 @@ export class NodeScheduler implements Scheduler {
   }
 
   schedule(delayMs: number, run: () => void): Timer {
+    if (delayMs <= 0) return nextTurn(run)
     // setTimeout accepts at most 2^31 - 1 ms. A timer that fires too early does no harm.
-    const timeout = setTimeout(run, Math.min(Math.max(0, delayMs), 0x7fff_ffff))
+    const timeout = setTimeout(run, Math.min(delayMs, 0x7fff_ffff))
     return { cancel: () => clearTimeout(timeout) }
   }
+}
+
+/** Calls `run` in the next turn of the event loop. A timer would take at least a millisecond. */
+export function nextTurn(run: () => void): Timer {
+  const immediate = setImmediate(run)
+  return { cancel: () => clearImmediate(immediate) }
 }

@@ -2,25 +2,19 @@ import type { Socket } from 'node:net'
 import { performance } from 'node:perf_hooks'
 import type { Duplex } from 'node:stream'
 import { GomqError } from '@gomq/protocol'
-import { clearImmediate, setImmediate } from '@gomq/protocol/node/internal'
 import { refuseClient } from '../../clients/refuse-client.js'
 import { TimeSlicer } from '../../clients/time-slicer.js'
 import type { Wire, WireHandler } from '../../clients/wire.js'
 import type { Protocol } from '../../protocols/protocol.js'
+import { nextTurn } from '../clock/node-scheduler.js'
 import { placeOf } from '../origin/client-origin.js'
 import type { SocketProtocol } from '../tls/tls-handshake.js'
 import type { OpenConnections } from './open-connections.js'
 import { readPreamble } from './read-preamble.js'
 import { TcpWire } from './tcp-wire.js'
 
-/** A scheduler that runs work in the next turn of the event loop. A timer would take at least a millisecond. */
-const LOOP = {
-  nowMs: () => performance.now(),
-  schedule: (_: number, run: () => void) => {
-    const next = setImmediate(run)
-    return { cancel: () => clearImmediate(next) }
-  },
-}
+/** A scheduler that runs work in the next turn of the event loop. */
+const LOOP = { nowMs: () => performance.now(), schedule: (_: number, run: () => void) => nextTurn(run) }
 
 /** Options of an address for clients. */
 export interface ClientIntakeOptions {

@@ -29,6 +29,8 @@ export interface MessageLocksPort
   handleReleased(offset: number): void
   /** Called when more messages are ready. */
   wake(): void
+  /** Hands out at the end of this step, so that the next messages leave in one write with the answers. */
+  handOutLater(): void
 }
 
 /**
@@ -272,7 +274,7 @@ export class MessageLocks {
   handleWritten(): void {
     for (const release of this.#keyReleases.shift()!) {
       release()
-      this.#port.wake()
+      this.#port.handOutLater()
     }
   }
 

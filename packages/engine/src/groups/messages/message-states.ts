@@ -75,6 +75,8 @@ export interface MessageStatesPort
    * one.
    */
   wake(): void
+  /** Hands out at the end of this step of the engine. */
+  handOutLater(): void
 }
 
 /**

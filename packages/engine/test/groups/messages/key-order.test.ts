@@ -23,6 +23,17 @@ describe('a group ordered by key', () => {
     expect(texts(next)).toEqual(['a2'])
   })
 
+  test("hands out the next message of a key in the commit's own step, with two members", () => {
+    const bench = ordered('a1', 'a2')
+    bench.join(2, 'g', { settings })
+    const handed = () => texts([...bench.takeHanded(1), ...bench.takeHanded(2)])
+    bench.sendSettle(1, bench.takeHanded(1))
+    expect(handed()).toEqual([])
+    bench.commit(bench.log.length)
+    while (bench.reads.length > 0) bench.answerRead()
+    expect([handed(), bench.wakes]).toEqual([['a2'], 0])
+  })
+
   test('waits for the retry of a message, and continues after a dead one', () => {
     const bench = ordered('a1', 'a2', 'b1')
     for (let attempt = 1; attempt <= 3; attempt++) {
