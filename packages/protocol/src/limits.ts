@@ -80,6 +80,12 @@ export function frameBytesMaxFor(messageBytesMax: number): number {
  */
 export const FRAME_GROWTH_BYTES_MIN = 1024
 
+/**
+ * Size of the buffer that a small message or value may share with others. A program that keeps one keeps that whole
+ * buffer in memory. A buffer for each message would cost more than all other work of a subscriber.
+ */
+export const SHARED_BUFFER_BYTES_MAX = 4096
+
 /** Largest number of bytes in a PUBLISH frame besides its batch. */
 export const PUBLISH_HEAD_BYTES_MAX = 16
 

@@ -1,9 +1,11 @@
 import { GomqError, invariant } from '../errors.js'
+import { SHARED_BUFFER_BYTES_MAX } from '../limits.js'
 import { type Epoch, NO_OFFSET, type Offset } from '../numbers.js'
 import { type Column, valueAt } from '../packets/column.js'
 import type { HandoutPacket } from '../packets/group.js'
-import { readU32 } from '../wire/bytes.js'
+import { concatBytes, readU32 } from '../wire/bytes.js'
 import type { Crc32 } from '../wire/crc32.js'
+import { mayKeepView } from '../wire/kept-bytes.js'
 import { checkShape } from './batch-checks.js'
 import { Compression, compressionOf, type Inflate, inflatedRecords, whyNotInflated } from './compression.js'
 import {
@@ -58,6 +60,8 @@ interface Place {
   readonly inflate: Inflate | null
   /** Takes the place of the table. */
   readonly joined?: JoinedBatches
+  /** Only for a piece of a batch, whose table was checked before: where the first record of the batch would begin. */
+  readonly recordsStart?: number
 }
 
 /**
@@ -76,12 +80,14 @@ export class DeliveredRecords {
   readonly producerId: number
   readonly #joined: JoinedBatches | undefined
   readonly #bytes: Uint8Array
+  /** Begins with header and topic. A piece has none, because that would keep the buffer of its delivery. */
+  #header: Uint8Array | undefined
   readonly #tableStart: number
   readonly #baseOffset: Offset
   /** Half-open pairs of record indexes in the batch; null for all. */
   readonly #ranges: readonly number[] | null
   /** True if only the records in {@link #ranges} are selected, but the table lists all records of the batch. */
-  readonly #isTableWhole: boolean
+  #isTableWhole: boolean
   /**
    * The range that was read last: its position in `#ranges`, and the index of its first record. With them, no search is
    * needed when records are read in order.
@@ -95,6 +101,11 @@ export class DeliveredRecords {
   #recordsStart: number
   #failure: GomqError | null = null
   #topics: Column<string> | null | undefined
+  /** The last result of {@link pieceAt}, and the half-open range of indexes for which it is the result. */
+  #piece: DeliveredRecords | undefined
+  #pieceFrom = 0
+  #pieceTo = 0
+  #delivery: object | undefined
 
   private constructor(place: Place) {
     const { header, ranges, count, bytes, tableStart, tableCount, inflate } = place
@@ -109,12 +120,13 @@ export class DeliveredRecords {
     this.#ranges = ranges
     this.#isTableWhole = ranges !== null && bytes === header
     this.#bytes = bytes
+    this.#header = header
     this.#tableStart = tableStart
-    this.#recordsStart = tableStart + 4 * tableCount
+    this.#recordsStart = place.recordsStart ?? tableStart + 4 * tableCount
     this.#inflate = inflate
     this.#records = inflate === null ? bytes : null
     this.#joined = place.joined
-    if (place.joined !== undefined) return
+    if (place.joined !== undefined || place.recordsStart !== undefined) return
     const available = inflate === null ? bytes.byteLength - this.#recordsStart : null
     checkTable(bytes, tableStart, tableCount, available)
   }
@@ -129,20 +141,8 @@ export class DeliveredRecords {
     crc32: Crc32,
     inflate?: Inflate,
   ): DeliveredRecords {
-    if (header !== null && isJoined(header)) {
-      const joined = new JoinedBatches(header, payload, crc32)
-      const { count } = joined
-      return new DeliveredRecords({
-        header: payload,
-        ranges: null,
-        count,
-        bytes: payload,
-        tableStart: 0,
-        tableCount: 0,
-        inflate: null,
-        joined,
-      })
-    }
+    if (header !== null && isJoined(header))
+      return DeliveredRecords.#ofJoined(JoinedBatches.read(header, payload, crc32))
     const records =
       header === null
         ? DeliveredRecords.ofBatch(payload, crc32, { ranges, inflate })
@@ -199,6 +199,48 @@ export class DeliveredRecords {
     })
   }
 
+  static #ofJoined(joined: JoinedBatches): DeliveredRecords {
+    const { count, payload: bytes } = joined
+    return new DeliveredRecords({
+      header: bytes,
+      ranges: null,
+      count,
+      bytes,
+      tableStart: 0,
+      tableCount: 0,
+      inflate: null,
+      joined,
+    })
+  }
+
+  /** @unstable Stands for the delivery without keeping its bytes. It is the same object for all pieces. */
+  get delivery(): object {
+    this.#delivery ??= {}
+    return this.#delivery
+  }
+
+  /**
+   * @unstable What a program may keep of the record at `index`. If the delivery is large, that is a _piece_: a copy of
+   * the record and the next ones in a small buffer. They have the same indexes there, and no others may be read.
+   */
+  pieceAt(index: number): DeliveredRecords {
+    if (index >= this.#pieceFrom && index < this.#pieceTo) return this.#piece!
+    const header = this.#header
+    if (header === undefined) return this
+    const records = this.#recordsIfReadable()
+    if (records === undefined) return this
+    const heldBytes = this.#bytes.buffer.byteLength + (records === this.#bytes ? 0 : records.buffer.byteLength)
+    if (mayKeepView(this.bytesAt(index), heldBytes)) return this
+    const joined = this.#joined?.pieceAt(index, SHARED_BUFFER_BYTES_MAX)
+    const piece = joined === undefined ? this.#copyFrom(index, header, records) : DeliveredRecords.#ofJoined(joined)
+    piece.#header = undefined
+    piece.#delivery = this.delivery
+    this.#piece = piece
+    this.#pieceFrom = index
+    this.#pieceTo = piece.count
+    return piece
+  }
+
   /**
    * Offset of the record at `index`, which must be below `count`. {@link NO_OFFSET} for messages that are not in a log.
    */
@@ -251,6 +293,48 @@ export class DeliveredRecords {
     const records = this.#records ?? this.#decompress()
     const at = this.#positionInTable(index)
     return decodeRecord(records, this.#recordsStart + this.#startAt(at), this.#recordsStart + this.#endAt(at))
+  }
+
+  /** Copies the record at `index` and the next ones that fit, behind their entries of the table. */
+  #copyFrom(index: number, header: Uint8Array, records: Uint8Array): DeliveredRecords {
+    this.#positionInBatch(index)
+    const [rangeAt, rangeStart] = [this.#rangeAt, this.#rangeStart]
+    let last = this.#positionInTable(index)
+    const start = this.#startAt(last)
+    // The entry before a record says where it starts.
+    const firstEntry = Math.max(0, last - 1)
+    let count = index + 1
+    for (; count < this.count; count++) {
+      const at = this.#positionInTable(count)
+      if (4 * (at + 1 - firstEntry) + this.#endAt(at) - start > SHARED_BUFFER_BYTES_MAX) break
+      last = at
+    }
+    const table = this.#bytes.subarray(this.#tableStart + 4 * firstEntry, this.#tableStart + 4 * (last + 1))
+    const copied = records.subarray(this.#recordsStart + start, this.#recordsStart + this.#endAt(last))
+    const piece = new DeliveredRecords({
+      header,
+      ranges: this.#ranges,
+      count,
+      bytes: concatBytes([table, copied]),
+      tableStart: 0 - 4 * firstEntry,
+      tableCount: 0,
+      inflate: null,
+      recordsStart: table.byteLength - start,
+    })
+    piece.#isTableWhole = this.#isTableWhole
+    piece.#rangeAt = rangeAt
+    piece.#rangeStart = rangeStart
+    piece.#topics = this.#topics
+    return piece
+  }
+
+  /** Undefined if they cannot be decompressed, which {@link record} reports. */
+  #recordsIfReadable(): Uint8Array | undefined {
+    try {
+      return this.#records ?? this.#decompress()
+    } catch {
+      return undefined
+    }
   }
 
   /** @throws GomqError BAD_RECORD  decompression failed; later calls throw the same error */

@@ -58,37 +58,62 @@ export function isJoined(header: Uint8Array): boolean {
 export class JoinedBatches {
   /** Size of all records. */
   readonly bytes: number
-  readonly #payload: Uint8Array
+  /** The number behind that of the last record. */
+  readonly count: number
+  /** The batches, or those of a piece. */
+  readonly payload: Uint8Array
   /** Four numbers for each record: its offset, its start, its end, and the start of its batch. */
-  readonly #places: number[] = []
+  readonly #places: readonly number[]
+  /** The number of the first record, and the position at which the payload begins. Both are 0 except in a piece. */
+  readonly #first: number
+  readonly #start: number
 
-  /** @throws GomqError MALFORMED_BATCH */
-  constructor(header: Uint8Array, payload: Uint8Array, crc32: Crc32) {
-    if (crc32(payload) !== readU32(header, 4)) malformed('their checksum does not match')
-    this.#payload = payload
-    this.bytes = findRecords(payload, this.#places)
+  private constructor(payload: Uint8Array, places: readonly number[], bytes: number, first: number) {
+    this.payload = payload
+    this.#places = places
+    this.bytes = bytes
+    this.count = first + places.length / 4
+    this.#first = first
+    this.#start = places[3]!
   }
 
-  get count(): number {
-    return this.#places.length / 4
+  /** @throws GomqError MALFORMED_BATCH */
+  static read(header: Uint8Array, payload: Uint8Array, crc32: Crc32): JoinedBatches {
+    if (crc32(payload) !== readU32(header, 4)) malformed('their checksum does not match')
+    const places: number[] = []
+    return new JoinedBatches(payload, places, findRecords(payload, places), 0)
+  }
+
+  /** Copies the record at `index`, and the next ones that fit into `bytesMax`. They keep their numbers. */
+  pieceAt(index: number, bytesMax: number): JoinedBatches {
+    const places = this.#places
+    const start = places[4 * index + 3]!
+    let to = index + 1
+    while (to < this.count && places[4 * to + 2]! - start <= bytesMax) to++
+    const payload = this.payload.slice(start, places[4 * to - 2])
+    return new JoinedBatches(payload, places.slice(4 * index, 4 * to), this.bytes, index)
   }
 
   offsetAt(index: number): Offset {
-    return this.#places[4 * index] as Offset
+    return this.#places[4 * (index - this.#first)] as Offset
   }
 
   bytesAt(index: number): number {
-    return this.#places[4 * index + 2]! - this.#places[4 * index + 1]!
+    return this.#position(index, 2) - this.#position(index, 1)
   }
 
   /** Bytes that begin with the header and the topic of a record's batch. */
   headerAt(index: number): Uint8Array {
-    return this.#payload.subarray(this.#places[4 * index + 3])
+    return this.payload.subarray(this.#position(index, 3))
   }
 
   /** @throws GomqError BAD_RECORD */
   record(index: number): DecodedRecord {
-    return decodeRecord(this.#payload, this.#places[4 * index + 1]!, this.#places[4 * index + 2]!)
+    return decodeRecord(this.payload, this.#position(index, 1), this.#position(index, 2))
+  }
+
+  #position(index: number, place: 1 | 2 | 3): number {
+    return this.#places[4 * (index - this.#first) + place]! - this.#start
   }
 }
 

@@ -1,6 +1,7 @@
 import { TextCache } from '../batch/text-cache.js'
 import { GomqError } from '../errors.js'
 import { VALUE_DEPTH_MAX, VALUE_ELEMENTS_MAX, VALUE_OBJECT_WEIGHT } from '../limits.js'
+import { keptBytes } from '../wire/kept-bytes.js'
 import { decodeUtf8 } from '../wire/utf8.js'
 
 /** Cache for the names of object fields. Other texts are too varied to be cached. */
@@ -15,7 +16,7 @@ const DATE_MS_MAX = 8.64e15
 /**
  * Decodes a value from msgpack and checks it at the same time. Maps become plain objects, in which `__proto__` is a
  * field like any other. Timestamps become dates, and integers beyond 2^53 become a bigint.
- * Binary parts are views of `bytes`.
+ * Binary parts are views of `bytes`, or copies if a view would keep a much larger buffer in memory.
  *
  * @throws GomqError BAD_RECORD  the bytes are not a valid msgpack value, or exceed the limits of `packValue`
  */
@@ -164,7 +165,7 @@ class ValueReader {
 
   #binary(length: number): Uint8Array {
     const start = this.#skip(length)
-    return this.#bytes.subarray(start, this.#at)
+    return keptBytes(this.#bytes.subarray(start, this.#at))
   }
 
   #extension(length: number): Date {

@@ -91,12 +91,7 @@ export class FrameSplitter {
   next(): Uint8Array | undefined {
     if (this.#buffered < FRAME_LENGTH_BYTES) return undefined
     const length = this.#peekLength()
-    if (length > this.#frameBytesMax) {
-      throw new GomqError(
-        'FRAME_TOO_LARGE',
-        `a frame announces ${length} bytes; the limit is ${this.#frameBytesMax}; send less or raise the message size limit`,
-      )
-    }
+    if (length > this.#frameBytesMax) throw frameTooLarge(length, this.#frameBytesMax)
     if (this.#buffered < FRAME_LENGTH_BYTES + length) return undefined
     this.#skip(FRAME_LENGTH_BYTES)
     return this.#take(length)
@@ -159,4 +154,12 @@ export class FrameSplitter {
     this.#buffered -= length
     return this.#join(parts)
   }
+}
+
+/** The error for a frame whose length field is above the limit. */
+export function frameTooLarge(length: number, bytesMax: number): GomqError {
+  return new GomqError(
+    'FRAME_TOO_LARGE',
+    `a frame announces ${length} bytes; the limit is ${bytesMax}; send less or raise the message size limit`,
+  )
 }

@@ -5,7 +5,6 @@ import {
   decodePacket,
   encodeFrame,
   encodeFrameHead,
-  FrameSplitter,
   foreignProtocol,
   GomqError,
   type Packet,
@@ -13,9 +12,10 @@ import {
   type TlsCredentials,
 } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
-import { certificateComplaint, joinBytes, startTls } from '@gomq/protocol/node'
+import { certificateComplaint, startTls } from '@gomq/protocol/node'
 import { clearTimeout, queueMicrotask, setTimeout } from '@gomq/protocol/node/internal'
 import type { Address } from './address.js'
+import { FrameReader } from './frame-reader.js'
 import { WriteCoalescer } from './write-coalescer.js'
 
 /** If more bytes than this wait for the socket, the connection reports that it is blocked. */
@@ -26,6 +26,9 @@ const OUTPUT_BYTES_MAX = 1024 * 1024
  * broker stops reading.
  */
 const END_MS_MAX = 1000
+
+/** Whether a socket can read into our own buffers. Bun and Deno implement the option `onread` only in part. */
+const READS_IN_PLACE = !('Bun' in globalThis || 'Deno' in globalThis)
 
 /** Events of a connection. */
 export interface ConnectionHandler {
@@ -44,7 +47,7 @@ export interface ConnectionHandler {
 /** One socket that sends and receives packets. */
 export class Connection {
   readonly #socket: Socket
-  readonly #splitter = new FrameSplitter(CONNECT_FRAME_BYTES_MAX, joinBytes)
+  readonly #frames = new FrameReader(CONNECT_FRAME_BYTES_MAX)
   readonly #handler: ConnectionHandler
   readonly #address: Address
   readonly #output = new WriteCoalescer()
@@ -59,13 +62,23 @@ export class Connection {
     this.#address = address
     this.#handler = handler
     const { host, port } = address
-    this.#socket = address.isTls ? startTls(host, port, credentials) : connectTcp({ host, port, noDelay: true })
+    const onread = {
+      buffer: () => this.#frames.space(),
+      callback: (bytes: number, buffer: Uint8Array) => {
+        this.#handleData(buffer.subarray(0, bytes))
+        return true
+      },
+    }
+    this.#socket = address.isTls
+      ? startTls(host, port, credentials)
+      : connectTcp({ host, port, noDelay: true, ...(READS_IN_PLACE && { onread }) })
     this.#socket.once(address.isTls ? 'secureConnect' : 'connect', () => {
       const complaint =
         this.#socket instanceof TLSSocket ? certificateComplaint(this.#socket, { host, ca: credentials.ca }) : undefined
       if (complaint !== undefined) this.destroy(notTrusted(address, complaint))
       else if (!this.#isEnded) handler.handleOpen()
     })
+    // Not emitted with `onread`.
     this.#socket.on('data', (chunk: Uint8Array) => this.#handleData(chunk))
     this.#socket.on('drain', () => this.#setBlocked(false))
     this.#socket.on('error', (cause) => this.#fail(cause))
@@ -77,7 +90,7 @@ export class Connection {
 
   /** Largest frame that the connection accepts after the handshake. */
   set frameBytesMax(bytes: number) {
-    this.#splitter.frameBytesMax = bytes
+    this.#frames.frameBytesMax = bytes
   }
 
   /** Sends a packet. Packets of one turn of the event loop are written together. Does nothing after the end. */
@@ -130,14 +143,14 @@ export class Connection {
   #handleData(chunk: Uint8Array): void {
     if (this.#isEnded) return
     try {
-      this.#splitter.push(chunk)
-      for (let frame = this.#splitter.next(); frame !== undefined; frame = this.#splitter.next()) {
+      this.#frames.push(chunk)
+      for (let frame = this.#frames.next(); frame !== undefined; frame = this.#frames.next()) {
         const packet = decodePacket(frame)
         this.#isGreeted = true
         this.#handler.handlePacket(packet)
         if (this.#isEnded) return
       }
-      if (this.#splitter.takeGrowth()) this.#handler.handleProgress()
+      if (this.#frames.takeGrowth()) this.#handler.handleProgress()
     } catch (error) {
       this.destroy(this.#isGreeted ? GomqError.from(error) : this.#notGomq(chunk, error))
       return

@@ -6,6 +6,7 @@ import {
   JOB_HEADER,
   type JobState,
   jobTraitsOf,
+  keptBytes,
   partsOfProcess,
   type QueuereqPacket,
   type QueuerespPacket,
@@ -118,9 +119,10 @@ export function detailsOf<Value, Result, Progress>(described: DescribedJob): Job
 
 /** Decodes a batch with the one message of a job. */
 export function contentOf(
-  message: Uint8Array | null,
+  batch: Uint8Array | null,
   parsesJson: boolean,
 ): Pick<JobDetails, 'value' | 'key' | 'headers' | 'addedAt' | 'checkpoint'> {
+  const message = batch && keptBytes(batch)
   const records = message && DeliveredRecords.ofBatch(message, crc32)
   try {
     if (records === null) return { value: undefined, key: null, headers: {}, addedAt: null }
@@ -140,11 +142,11 @@ export function contentOf(
 }
 
 /** One job that cannot be decoded must not end a list. */
-function orBytes<Bytes>(bytes: Bytes, decode: (bytes: Bytes) => unknown): unknown {
+function orBytes<Bytes extends Uint8Array | null>(bytes: Bytes, decode: (bytes: Bytes) => unknown): unknown {
   try {
     return decode(bytes)
   } catch {
-    return bytes
+    return bytes && keptBytes(bytes)
   }
 }
 

@@ -81,8 +81,8 @@ export class Message<T = unknown> {
 
   /** @ignore */
   constructor(records: DeliveredRecords, index: number, owner: MessageOwner) {
-    this.offset = records.offsetAt(index)
-    this.#records = records
+    this.#records = records.pieceAt(index)
+    this.offset = this.#records.offsetAt(index)
     this.#index = index
     this.#owner = owner
   }
@@ -133,7 +133,7 @@ export class Message<T = unknown> {
   }
 
   /**
-   * The value's bytes. They are a view of a larger buffer: copy them if you keep them for long.
+   * The value's bytes. They are a view of a buffer of at most 4 KiB, or four times the size of the message.
    *
    * @throws GomqError BAD_RECORD  the message cannot be decoded
    */

@@ -125,7 +125,7 @@ export class SubscriptionState {
   #missedTo = 0
   #end: GomqError | null | undefined
   /** Deliveries since the log was rewound (see {@link handleLogParted}); undefined if it never was. */
-  #current: WeakSet<DeliveredRecords> | undefined
+  #current: WeakSet<object> | undefined
   /** In deliveries from before the rewind, the messages from this offset on are no longer in the log. */
   #partedAt = Number.POSITIVE_INFINITY
 
@@ -229,7 +229,7 @@ export class SubscriptionState {
   handleDeliver(records: DeliveredRecords): void {
     if (this.isOver || records.count === 0 || (this.request.untilEnd && this.#tailOffset !== undefined)) return
     const { count } = records
-    this.#current?.add(records)
+    this.#current?.add(records.delivery)
     if (records.offsetAt(0) === NO_OFFSET) this.#queue.push(records, 0)
     else {
       const start = this.#dropRepeated(records)
@@ -447,7 +447,7 @@ export class SubscriptionState {
 
   /** Whether the message is no longer in the log, because the log was rewound after the delivery. */
   #isGone(offset: Offset, records: DeliveredRecords | undefined): boolean {
-    return offset >= this.#partedAt && records !== undefined && !this.#current?.has(records)
+    return offset >= this.#partedAt && records !== undefined && !this.#current?.has(records.delivery)
   }
 
   /**
