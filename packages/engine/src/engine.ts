@@ -190,8 +190,7 @@ export class Engine extends DeprecatedEngineMethods {
         awaitsEvents: (group) => events.areAwaited(group),
         copyDead: (...given) => this.#jobs.copies.ofDead(...given),
         cancelCopies: (...given) => this.#jobs.copies.cancelOf(...given),
-        prepareSuspension: (principal, group, offset, terms) =>
-          this.#jobs.suspender.prepare(principal, [{ ...terms, group, offset }]),
+        prepareSuspension: (...given) => this.#transactionHandler.prepareSuspension(...given),
         changes: jobs,
       },
       calls: new IdempotentCalls({

@@ -7,14 +7,17 @@ import {
 import { anyValue, oneOf, required, text } from '../field.js'
 import type { Operation } from '../operation.js'
 import { CHOICE_FIELDS, type JobChoice, jobIds } from '../parts/job-choice.js'
+import { type CheckedChild, NEW_CHILDREN, type NewQueueJob } from '../parts/new-job.js'
 import { writtenOutput } from '../parts/written-output.js'
 import { literal, object, optional, string } from '../shape.js'
 import { runJob } from './queues.js'
 
 /** What a worker lets its job wait for. */
-interface NewSuspension {
+interface NewSuspension<Child = Omit<NewQueueJob, 'followUpOf'>> {
   readonly receipt: string
-  readonly after: readonly string[]
+  readonly after?: readonly string[] | undefined
+  /** It needs a broker of 0.11.0. */
+  readonly children?: readonly Child[] | undefined
   readonly duplicates?: readonly string[] | undefined
   readonly onChildFailure?: (typeof CHILD_FAILURE_RULES)[number] | undefined
   readonly checkpoint?: unknown
@@ -27,7 +30,7 @@ interface Suspended {
   readonly warning?: string | undefined
 }
 
-export const suspendJob: Operation<NewSuspension, Suspended> = {
+export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<CheckedChild>> = {
   method: 'POST',
   path: '/v1/jobs/suspend',
   right: 'subscribe',
@@ -35,9 +38,11 @@ export const suspendJob: Operation<NewSuspension, Suspended> = {
     'Ends the lease of a running job of a queue, and blocks the job until other jobs have finished. It is safe to send again.',
   input: {
     receipt: required(text(RECEIPT_LENGTH_MAX, 'The receipt from `POST /v1/groups/take`.')),
-    after: required(
-      jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must finish first. They replace its earlier children.'),
+    after: jobIds(
+      JOB_AFTER_MAX,
+      'The ids of the jobs that must finish first. They replace its earlier children. Give this, `children` or both.',
     ),
+    children: NEW_CHILDREN,
     duplicates: jobIds(JOB_AFTER_MAX, "The ids in `after` to spare when this job's flow is cancelled or removed."),
     onChildFailure: oneOf(CHILD_FAILURE_RULES, 'As in `POST /v1/jobs`.', 'run'),
     checkpoint: anyValue(`Any JSON value of up to ${JOB_CHECKPOINT_BYTES_MAX} bytes, which the next run gets.`),
@@ -47,7 +52,7 @@ export const suspendJob: Operation<NewSuspension, Suspended> = {
       "Whether the job keeps its key and its `unique` name until it has finished. By default the job's last choice holds, or else `false`.",
     ),
   },
-  example: '{"receipt": ..., "after": [...], "checkpoint": ...}',
+  example: '{"receipt": ..., "children": [{"queue": ..., "body": ...}], "checkpoint": ...}',
   answer: {
     description: runJob.answer.description,
     shape: object<Suspended>({

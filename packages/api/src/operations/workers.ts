@@ -13,6 +13,7 @@ import {
   JOB_KIND_BYTES_MAX,
   JOB_LOG_LINE_LENGTH_MAX,
   JOB_LOG_LINES_MAX,
+  JOB_NAME_BYTES_MAX,
   JOB_PROGRESS_BYTES_MAX,
   logLineOf,
   RECEIPT_LENGTH_MAX,
@@ -39,7 +40,10 @@ import { milliseconds } from '../parts/amount.js'
 import { groupName, queueName } from '../parts/group-fields.js'
 import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
 import { writtenOutput } from '../parts/written-output.js'
-import { boolean, count, list, nullable, object, optional, type Shape, string } from '../shape.js'
+import { boolean, count, list, literal, nullable, object, optional, type Shape, string } from '../shape.js'
+
+/** The longest time in which a worker may stop a handler that has passed its time limit. */
+const GRACE_MS_MAX = 60_000
 
 /** Which messages a worker wants, and for how long. */
 export interface TakeInput {
@@ -54,6 +58,8 @@ export interface TakeInput {
   readonly waitMs?: number | undefined
   /** How long the worker has each message; the group's `ackTimeoutMs` by default. */
   readonly leaseMs?: number | undefined
+  /** Time to stop a handler after its job's time limit, up to 60,000 ms; 0 by default. It needs a broker of 0.11.0. */
+  readonly graceMs?: number | undefined
   /** The worker's machine or container, for operators; its address by default. */
   readonly host?: string | undefined
   /** The id of its process. It tells the workers of one host apart. */
@@ -66,11 +72,17 @@ export interface TakenItem extends MessageJson {
   readonly receipt: string
   /** 1 for the first attempt. */
   readonly attempt: number
+  /** The `attempt` whose failure is final. Missing with a broker before 0.11.0. */
+  readonly maxAttempts?: number
+  /** Present if the message runs at most once, so that a hand-over would make it dead. */
+  readonly runsOnce?: true
+  /** Present if the payload was sent as bytes, and `value` is their text in UTF-8. */
+  readonly isBytes?: true
   /** Present if the message is a job. */
   readonly id?: string
   /** Present if it is the job of a queue, and has a kind. */
   readonly kind?: string
-  /** Present if the job has a time limit. So many ms after this answer its lease ends, even if it is extended. */
+  /** Present if the job has a time limit. After this time and `graceMs` its lease ends, even if it is extended. */
   readonly attemptTimeoutMs?: number
   /** How often the job was postponed. Missing: never. */
   readonly postponements?: number
@@ -104,8 +116,12 @@ export interface SettleItem {
   readonly wholeTenant?: boolean | undefined
   /** The same for the whole group. */
   readonly wholeGroup?: boolean | undefined
+  /** For `returned` without `delayMs`: whether a closing worker has stopped the job. It needs a broker of 0.11.0. */
+  readonly handOver?: boolean | undefined
   /** For `retry` and `dead`: why the attempt has failed. */
   readonly reason?: string | undefined
+  /** With `reason` or `resultError`: the code of the error. It needs a broker of 0.11.0. */
+  readonly code?: string | undefined
   /** With `reason`: the stack trace of the error. */
   readonly stack?: string | undefined
   /** With `reason`: the errors that have caused it, one in each line, the nearest first. */
@@ -116,6 +132,8 @@ export interface SettleItem {
   readonly late?: boolean | undefined
   /** For `done`: the result of a job, as any JSON value. */
   readonly result?: unknown
+  /** For `done`, in place of `result`: why it cannot be stored. It needs a broker of 0.11.0. */
+  readonly resultError?: string | undefined
   /** For `done`: the `sequence` from the answer to the last write of output. */
   readonly sequence?: number | undefined
   /** Lines for the log of a job. */
@@ -208,8 +226,13 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
     "For `returned` with `delayMs`: whether the message's tenant is paused for that time.",
   ),
   wholeGroup: oneOf([true, false], 'The same for the whole group.'),
+  handOver: oneOf(
+    [true, false],
+    'For `returned` without `delayMs`: whether the worker is closing, and has stopped the job. The job then keeps its place, and does not expire. If it `runsOnce`, it is dead instead.',
+  ),
   log,
   reason: cutText(GROUP_REASON_LENGTH_MAX, 'For `retry` and `dead`: why'),
+  code: cutText(JOB_NAME_BYTES_MAX, 'With `reason` or `resultError`: the code of the error'),
   stack: cutText(GROUP_DETAIL_LENGTH_MAX, 'With `reason`: the stack trace of the error'),
   causes: cutText(GROUP_DETAIL_LENGTH_MAX, 'With `reason`: its causes, one in each line, the nearest first'),
   lacksRoom: oneOf(
@@ -221,6 +244,10 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
     'For `done`: whether it counts although later attempts have begun. It does not while a worker with a connection has the message, or any worker has one with a key.',
   ),
   result: anyValue('For `done`: the result of a job, as any JSON value. Ignored if the message is not a job.'),
+  resultError: cutText(
+    GROUP_REASON_LENGTH_MAX,
+    'For `done`, in place of `result`: why it cannot be stored. A caller that awaits the result gets this error',
+  ),
   sequence: writtenOutput,
 }
 
@@ -261,6 +288,11 @@ export const takeMessages: Operation<
     ),
     waitMs: withDefault(milliseconds(0, TAKE_WAIT_MS_MAX, 'Milliseconds to wait for a first message.'), 0),
     leaseMs: leaseMs("the group's `ackTimeoutMs`"),
+    graceMs: milliseconds(
+      0,
+      GRACE_MS_MAX,
+      "Milliseconds that the worker needs to stop a handler. A job's `attemptTimeoutMs` ends its lease so much later.",
+    ),
     host: text(HOST_LENGTH_MAX, "The worker's machine or container, for operators; its address by default."),
     pid: wholeNumber(0, 2 ** 32 - 1, 'The id of its process. It tells the workers of one host apart.'),
   },
@@ -272,6 +304,8 @@ export const takeMessages: Operation<
         object<TakenItem>({
           receipt: string('Names this delivery when it is extended or settled.'),
           attempt: count('1 for the first attempt.'),
+          maxAttempts: optional(count('The `attempt` whose failure is final.')),
+          runsOnce: optional(literal([true], 'Set if it runs at most once, so that a hand-over would make it dead.')),
           leaseMs: count('Milliseconds until the lease ends.'),
           topic: string(),
           id: optional(string('The id of the job. Missing: the message is not a job.')),
@@ -279,7 +313,7 @@ export const takeMessages: Operation<
           postponements: optional(count('How often the job was postponed. Missing: never.')),
           checkpoint: optional({ schema: { description: 'What an earlier attempt of the job has saved last.' } }),
           attemptTimeoutMs: optional(
-            count("The job's attempt timeout, if it has one. No lease can be extended beyond it."),
+            count("The job's attempt timeout, if it has one. No lease can be extended beyond it and `graceMs`."),
           ),
           tenant: optional(
             string(
@@ -287,6 +321,9 @@ export const takeMessages: Operation<
             ),
           ),
           ...MESSAGE_SHAPES,
+          isBytes: optional(
+            literal([true], 'Set if the payload was sent as bytes, and `value` is their text in UTF-8.'),
+          ),
         }),
       ),
     }),

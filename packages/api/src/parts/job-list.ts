@@ -1,12 +1,16 @@
 import { GomqError } from '@gomq/protocol'
 
-/** Maps the field `jobs` of a request. A refusal names the job by its index. */
-export function mapJobs<Given, Checked>(jobs: readonly Given[], check: (job: Given) => Checked): Checked[] {
+/** Maps a list of jobs in a request. A refusal names the job by the field and its index. */
+export function mapJobs<Given, Checked>(
+  jobs: readonly Given[],
+  check: (job: Given) => Checked,
+  field = 'jobs',
+): Checked[] {
   return jobs.map((job, i) => {
     try {
       return check(job)
     } catch (error) {
-      throw error instanceof GomqError ? new GomqError(error.code, `jobs[${i}]: ${error.message}`) : error
+      throw error instanceof GomqError ? new GomqError(error.code, `${field}[${i}]: ${error.message}`) : error
     }
   })
 }

@@ -1,5 +1,5 @@
-import { GomqError } from '@gomq/protocol'
-import type { JobHolder, JobResult, JobTraits, SuspensionTerms } from '@gomq/protocol/internal'
+import { GomqError, type TransactPacket } from '@gomq/protocol'
+import type { BatchJobs, JobHolder, JobResult, JobTraits, SuspensionTerms } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import type { AwaitedRecord } from '../log/awaited-record.js'
 import type { EngineReadResult } from '../outbox.js'
@@ -36,8 +36,17 @@ export interface JobPort {
   ): TakenChanges | undefined
   /** @internal Must be called just before dead messages run again. The end of their copies joins the next record. */
   cancelCopies(group: string, offsets: readonly number[]): void
-  /** @internal Checks that the job of a message can be suspended. Its key must be read. @throws GomqError */
-  prepareSuspension(principal: Principal, group: string, offset: number, terms: SuspensionTerms): PreparedSuspension
+  /**
+   * @internal Checks that the job of a message can be suspended, and its children added. Its key must be read. Call
+   * `store` in the same turn, when the message is settled.
+   * @throws GomqError
+   */
+  prepareSuspension(
+    principal: Principal,
+    group: string,
+    offset: number,
+    terms: HttpSuspension,
+  ): Pick<PreparedSuspension, 'warning'> & { store(): void }
   /** What the reports have changed. Groups store it in one atomic unit with their progress. */
   readonly changes: {
     readonly hasChanges: boolean
@@ -52,6 +61,21 @@ export interface JobPort {
     /** @param offset  where the first of the batches will be */
     takeChanges(offset: number): TakenChanges | undefined
   }
+}
+
+/** A batch of jobs from a caller without a connection, which may publish it. */
+export interface AddedBatch {
+  readonly batch: Uint8Array
+  readonly ids: NonNullable<TransactPacket['ids']>[number]
+  readonly jobs: BatchJobs | null
+  /** The batch with a priority above this one. A full broker may still have room for such a follow-up job. */
+  promoted?(above: number): Uint8Array
+}
+
+/** What an HTTP worker lets its job wait for. */
+export interface HttpSuspension extends SuspensionTerms {
+  /** The jobs that are added in the same atomic unit. `after` names those that the job waits for. */
+  readonly added: readonly AddedBatch[]
 }
 
 /** The suspensions of one request, which have passed their checks. @internal */

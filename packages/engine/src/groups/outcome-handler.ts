@@ -20,7 +20,6 @@ import { reportsNoRoom } from './failures/capacity-waits.js'
 import { CAUSES } from './failures/causes.js'
 import type { GroupRates } from './group-rates.js'
 import type { LeaseWatch } from './holders/lease-watch.js'
-import { HttpWorker } from './http-workers/http-worker.js'
 import type { ReturnCause, WorkerRun } from './job-port.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
@@ -280,8 +279,7 @@ function returnCauseOf(
   if (outcome !== 'returned') return 'failure'
   if (delayMs !== null) return pauses == null ? 'postponement' : 'pause'
   if (isUnbegun) return undefined
-  // Over HTTP, a program may give a reason with any outcome.
-  if (reason !== null && !(member instanceof HttpWorker)) return 'handOver'
+  if (reason !== null) return 'handOver'
   return member.connection.marksUnbegun || member.hasBegun(offset) ? 'release' : undefined
 }
 

@@ -8,7 +8,15 @@ import {
   type TransactionAck,
   type TransactPacket,
 } from '@gomq/protocol'
-import { isBulk, JOB_ROWS_LEVEL, nounsOf, type Suspension } from '@gomq/protocol/internal'
+import {
+  isBulk,
+  isNoRoomForJobs,
+  JOB_ROWS_LEVEL,
+  jobTraitsOf,
+  nounsOf,
+  type Suspension,
+  type SuspensionTerms,
+} from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { RefusedCalls } from '../calls/refused-calls.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
@@ -21,6 +29,7 @@ import type { Subscription } from '../delivery/subscription.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups, Membership } from '../groups/consumer-groups.js'
 import type { GroupCoordinator } from '../groups/group-coordinator.js'
+import type { AddedBatch, HttpSuspension, JobPort } from '../groups/job-port.js'
 import type { JobBatch } from '../jobs/adding/job-batch.js'
 import type { CheckedJobs, JobEnqueuer } from '../jobs/adding/job-enqueuer.js'
 import type { JobSuspender } from '../jobs/flows/job-suspender.js'
@@ -33,6 +42,11 @@ import { checkTransactionSize } from './transaction-limits.js'
 
 /** Where the messages of a transaction are stored. */
 export type Stored = Pick<TransactedPacket, 'baseOffsets' | 'duplicates' | 'knownJobs'>
+
+/** A TRANSACT, or what a caller without a connection asks in its place. */
+type Checked = Omit<TransactPacket, 'type' | 'requestId' | 'suspensions'> & {
+  readonly suspensions?: readonly SuspensionTerms[] | null | undefined
+}
 
 /** Messages of a group that a transaction settles. */
 interface HeldMessages extends TransactionAck, Membership {
@@ -116,17 +130,12 @@ export class TransactionHandler {
     reply: Reply<Stored>,
     marks: Pick<TransactPacket, 'isFollowUp' | 'isUrgent' | 'addedBy'> = {},
   ): void {
-    const all = [added].flat()
-    const request = {
-      ...marks,
-      acks: [],
-      batches: all.map(({ batch }) => batch),
-      ids: all.map(({ ids }) => ids),
-      jobs: all.map(({ jobs }) => jobs),
-    }
-    const { given, checked } = this.#check(principal, undefined, request, nowMs)
+    const { given, checked } = this.#checkAdded(principal, [added].flat(), marks, nowMs)
     const { records } = this.#consumerGroups
-    records.makeRoomFor(request.batches, nowMs)
+    records.makeRoomFor(
+      given.map(({ batch }) => batch),
+      nowMs,
+    )
     const { batches, baseOffsets, knownJobs, ...filtered } = this.#enqueuer.filter(
       principal,
       given,
@@ -143,23 +152,43 @@ export class TransactionHandler {
     records.write(batches, nowMs, answer, [...filtered.records, ...recordsOf(reply, stored)])
   }
 
+  /** See {@link JobPort.prepareSuspension}. @internal */
+  prepareSuspension(
+    principal: Principal,
+    group: string,
+    offset: number,
+    { added, ...terms }: HttpSuspension,
+  ): ReturnType<JobPort['prepareSuspension']> {
+    const { nowMs } = this.#context.delivery
+    const marks = { isFollowUp: true, addedBy: { group, offsets: [offset] } }
+    const { given, checked } = this.#checkAdded(principal, added, { ...marks, suspensions: [terms] }, nowMs)
+    const { warning, suspend } = this.#suspender.prepare(principal, [{ ...terms, group, offset }], checked)
+    const store = () => {
+      const filtered = this.#enqueuer.filter(principal, given, checked, { ...marks, heldMs: 0 }, nowMs)
+      const records = [...filtered.records, ...suspend()]
+      this.#consumerGroups.records.write(filtered.batches, nowMs, filtered.handleCommitted, records)
+    }
+    return { warning, store }
+  }
+
+  /** Checks the jobs of a caller without a connection. Follow-up jobs that find no room are promoted, as by a client. */
+  #checkAdded(principal: Principal, all: readonly AddedBatch[], marks: Partial<Checked>, nowMs: number) {
+    const request = { ...marks, acks: [], ids: all.map(({ ids }) => ids), jobs: all.map(({ jobs }) => jobs) }
+    try {
+      return this.#check(principal, undefined, { ...request, batches: all.map(({ batch }) => batch) }, nowMs)
+    } catch (error) {
+      const running = marks.addedBy && this.#context.jobs.ofMessage(marks.addedBy.group, marks.addedBy.offsets[0]!)
+      if (!running || !isNoRoomForJobs((error as Error).message) || !all.every(({ promoted }) => promoted)) throw error
+      const batches = all.map((each) => each.promoted!(jobTraitsOf(running.kind.topic).priority ?? 0))
+      return this.#check(principal, undefined, { ...request, batches, isUrgent: true }, nowMs)
+    }
+  }
+
   /** Checks the batches with their ids and jobs, and the size of the unit. */
   #check(
     principal: Principal,
     connection: Connection | undefined,
-    {
-      acks,
-      batches,
-      ids,
-      jobs,
-      results,
-      call,
-      fence,
-      isFollowUp,
-      isUrgent,
-      addedBy,
-      suspensions,
-    }: Omit<TransactPacket, 'type' | 'requestId'>,
+    { acks, batches, ids, jobs, results, call, fence, isFollowUp, isUrgent, addedBy, suspensions }: Checked,
     nowMs: number,
   ): { readonly given: JobBatch[]; readonly checked: CheckedJobs | undefined } {
     for (const [what, list] of [['ids', ids] as const, ['jobs', jobs] as const])

@@ -1,5 +1,5 @@
 import { frameBytesMaxFor, GomqError, TRANSACTION_BATCHES_MAX, type TransactPacket } from '@gomq/protocol'
-import { BULK_BYTES_MAX, isBulk, TRANSACTION_CHILDREN_MAX } from '@gomq/protocol/internal'
+import { BULK_BYTES_MAX, isBulk, type SuspensionTerms, TRANSACTION_CHILDREN_MAX } from '@gomq/protocol/internal'
 import type { EngineOptions } from '../engine-options.js'
 import { bytesOfResult, RESULT_OVERHEAD_BYTES } from '../jobs/job-results.js'
 import { checkUnitBytes } from '../log/commit-queue.js'
@@ -18,7 +18,13 @@ export function bulkBytesMaxOf({
 /** @throws GomqError LIMIT_EXCEEDED  the transaction is too large for one atomic unit, or for this broker */
 export function checkTransactionSize(
   given: readonly { readonly batch: Uint8Array; readonly topic: string }[],
-  { jobs, results, suspensions }: Pick<TransactPacket, 'jobs' | 'results' | 'suspensions'>,
+  {
+    jobs,
+    results,
+    suspensions,
+  }: Pick<TransactPacket, 'jobs' | 'results'> & {
+    readonly suspensions?: readonly SuspensionTerms[] | null | undefined
+  },
   limits: EngineOptions['limits'],
 ): void {
   const parts = [

@@ -139,3 +139,6 @@ export interface QueueCalls {
 
 /** The name of one of {@link QueueCalls}, and its arguments. */
 export type Call = { [Name in keyof QueueCalls]: [Name, ...Parameters<QueueCalls[Name]>] }[keyof QueueCalls]
+
+/** The reason that a closing worker gives. */
+export const HANDED_OVER = 'the worker is closing; another worker goes on from the checkpoint'

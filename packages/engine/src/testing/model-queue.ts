@@ -22,6 +22,7 @@ import type {
   Update,
   Waiting,
 } from './calls.js'
+import { HANDED_OVER } from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 import type { Breach } from './rules.js'
 import { checkPlace, countPass, noteOutcome, takeTry } from './turns.js'
@@ -304,6 +305,7 @@ export class ModelQueue implements QueueCalls {
     this.#lastStep = this.now
     if (!isOpen(row)) return
     if (outcome.is === 'done') return this.#end(row, 'done', { result: outcome.result })
+    if (outcome.is === 'handedOver' && this.runsOnce(row)) outcome = { is: 'dead', error: HANDED_OVER }
     noteOutcome(row, outcome)
     if (outcome.is === 'handedOver') return this.#giveBack(row, 0)
     if (outcome.is === 'returned') return this.#giveBack(row, outcome.delayMs ?? 0, outcome.pauses)
@@ -313,6 +315,12 @@ export class ModelQueue implements QueueCalls {
     if (outcome.is === 'dead' || failures >= maxAttempts!) return this.#end(row, 'dead')
     this.#publish('failed', row)
     this.#wait(row, outcome.delayMs ?? delayOf(retry!, failures))
+  }
+
+  /** Whether the job must not start again, even after a hand-over. */
+  runsOnce(row: Row): boolean {
+    const { maxAttempts, maxInterruptions = false } = { ...this.settings, ...row }
+    return maxInterruptions === false ? maxAttempts === 1 : maxInterruptions === 0
   }
 
   /** The job becomes a parent. Each child's name is judged while the job still runs. */

@@ -43,7 +43,7 @@ export interface Row extends NewJob {
   mayBeBad?: boolean
   /** Whether another pause has begun or was lifted since its own ended. */
   hasSeenLaterPause?: boolean
-  /** Whether an SQS worker has its running or last attempt. */
+  /** Whether an HTTP or SQS worker has its running or last attempt. */
   isReceived?: boolean
   /** Whether it had run before an update or a suspension gave it a new place. */
   hadRun?: boolean

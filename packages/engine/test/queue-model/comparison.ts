@@ -265,12 +265,11 @@ export class Comparison {
         for (const does of ['addSlots', 'killWorker', 'addSlots'] as const) this.#run({ ...step, does })
         return
       case 'work':
+        return this.#withStarted(step.job, step, (id) => this.#settle(id, step.outcome))
       case 'settle':
-        if (step.does === 'work') this.#startWorker()
         return this.#withJob(step.job, isRunning, (id) => this.#settle(id, step.outcome))
       case 'suspend':
-        this.#startWorker()
-        return this.#withJob(step.job, isRunning, (id) => this.#suspend(id, step))
+        return this.#withStarted(step.job, step, (id) => this.#suspend(id, step))
       case 'complete':
         // Other jobs may pass this one meanwhile.
         engine.stopIdleWorker()
@@ -287,7 +286,8 @@ export class Comparison {
         this.#startWorker()
         return this.#withJob(
           step.job,
-          (row) => (step.job < 45 ? row.isRunning : row.hasRun && !this.#mayExpire),
+          // A receipt can save after its attempt too, which the model does not know.
+          (row) => (step.job < 45 ? row.isRunning : row.hasRun && !row.isReceived && !this.#mayExpire),
           (id) => this.#both(step.does as 'save' | 'saveCheckpoint', id, `place ${step.job}`),
         )
       case 'receive':
@@ -378,7 +378,7 @@ export class Comparison {
     assert(next.includes(job.id), `the worker gets job ${job.id}, and next are [${next}]`)
     model.passOver(job.id, beside)
     this.checkRules()
-    if (!isReceived) assert.equal(job.checkpoint ?? null, model.get(job.id).checkpoint)
+    assert.equal(job.checkpoint ?? null, model.get(job.id).checkpoint)
     assert.equal(job.attempt, model.start(job.id, isReceived))
   }
 
@@ -389,15 +389,21 @@ export class Comparison {
     this.#rest()
   }
 
+  /** Lets a worker start a job, and calls `run` for a job of that kind of worker. */
+  #withStarted(n: number, { isOverHttp }: Step, run: (id: number) => void): void {
+    if (isOverHttp) this.#receive()
+    else this.#startWorker()
+    this.#withJob(n, isOverHttp ? isInFlight : isRunning, run)
+  }
+
   /** Ends an attempt as far as the client allows that outcome. */
   #settle(id: number, outcome: Outcome): void {
     const { rows, settings } = this.#model
     const row = rows.find((each) => each.id === id)!
     if (outcome.is === 'handedOver') {
-      const { maxAttempts, maxInterruptions = false } = { ...settings, ...row }
       this.#both('saveCheckpoint', id, `call ${this.calls.length}`)
-      // A job that runs at most once runs on.
-      if (maxInterruptions === false ? maxAttempts === 1 : maxInterruptions === 0) return
+      // A Node.js worker lets a job that runs at most once run on.
+      if (!row.isReceived && this.#model.runsOnce(row)) return
     } else if (outcome.is === 'returned' && outcome.pauses) {
       if (!isOpen(row)) outcome = { is: 'returned', delayMs: null }
       else if (!settings.tenants) outcome = { ...outcome, pauses: 'group' }
@@ -418,12 +424,12 @@ export class Comparison {
   }
 
   /** The open jobs keep coming back. Jobs that are added meanwhile succeed. */
-  #churn({ rounds, outcome, newJob }: Extract<Step, { does: 'churn' }>): void {
+  #churn(step: Extract<Step, { does: 'churn' }>): void {
+    const { rounds, outcome, newJob } = step
     const lastOld = this.#added.length
     for (let round = 0; round < rounds; round++) {
       if (newJob !== undefined) this.#both('add', this.#jobsOf([newJob]))
-      this.#startWorker()
-      this.#withJob(round, isRunning, (id) => this.#settle(id, id > lastOld ? DELETED : outcome))
+      this.#withStarted(round, step, (id) => this.#settle(id, id > lastOld ? DELETED : outcome))
       this.#rest()
       if ([...this.#model.paused.values()].some(Number.isFinite)) this.#wait()
     }
@@ -540,7 +546,7 @@ export class Comparison {
 const isParent = (row: Row) => row.after !== undefined
 /** At a Node.js worker. */
 const isRunning = (row: Row) => row.isRunning && !row.isReceived
-/** At an SQS worker. */
+/** At an HTTP or SQS worker. */
 const isInFlight = (row: Row) => Boolean(row.isRunning && row.isReceived)
 const shown = (value: unknown) =>
   typeof value === 'string'

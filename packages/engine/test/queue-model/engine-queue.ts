@@ -19,11 +19,13 @@ import {
   type JobHolder,
   type JobreqPacket,
   type JobState,
+  type JobUpdate,
   type JobWaitReason,
   jobTopicOf,
   type ListedJob,
   type QueuereqPacket,
   type Suspension,
+  type SuspensionTerms,
   tenantLevelOf,
 } from '@gomq/protocol/internal'
 import type { InternalCommands } from '../../src/commands.js'
@@ -43,6 +45,7 @@ import type {
   Update,
   Waiting,
 } from '../../src/testing/calls.js'
+import { HANDED_OVER } from '../../src/testing/calls.js'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
 import { CALLER, idOf, numberOf } from '../support/job-bench.js'
@@ -52,7 +55,6 @@ import { itemsOf } from '../support/taking-bench.js'
 
 const FEATURES = ['jobs', 'queues', 'calls', 'tenants']
 const SQS_WORKER = { principal: OPERATOR, remote: 'sqs' }
-const HANDED_OVER = 'the worker is closing; another worker goes on from the checkpoint'
 const PAGE_JOBS = 3
 /** Far below the default, so that a crash takes next to no time. */
 const RETURN_MS = 5
@@ -78,14 +80,14 @@ interface Worker {
 export class EngineQueue implements QueueCalls {
   hasKilledWorker = false
   readonly bench: GroupBench
-  /** By job id: what SQS workers have received, the newest first. */
+  /** By job id: what HTTP and SQS workers have received, the newest first. */
   readonly receipts: Map<number, { readonly receipt: string; readonly offset: number }[]> = new Map()
   /** If set, the broker crashes after so many turns of the next change, and the client sends that call again. */
   crashesAfter: number | undefined
   /** By the id of its job. */
   readonly #workers = new Map<number, Worker>()
   /** By job id: the delivery of its latest attempt. */
-  readonly #holders = new Map<number, JobHolder>()
+  readonly #holders = new Map<number, JobHolder | string>()
   readonly #suspended = new Set<number>()
   readonly #added = new Map<number, NewJob & Pick<Update, 'value'>>()
   /** The connection of the worker that waits for a job. */
@@ -104,12 +106,25 @@ export class EngineQueue implements QueueCalls {
   }
 
   #transact(jobs: readonly NewJob[], group: string, from: number, suspensions?: Suspension[]): (number | null)[] {
-    for (const job of jobs) this.#added.set(job.id, job)
     // Clients of this release and of 0.5.0 take turns.
     const hasColumns = group === QUEUE && (jobs[0]?.id ?? 0) % 3 > 0
-    const batches = inBatches(jobs, hasColumns)
     const make = () => ({
-      ...{ type: PacketType.TRANSACT, acks: [], suspensions },
+      type: PacketType.TRANSACT,
+      acks: [],
+      suspensions,
+      ...this.#contentOf(jobs, group, hasColumns),
+    })
+    const { knownJobs } = this.#request(PacketType.TRANSACTED, true, make, from)
+    return jobs.map(({ id }) => {
+      const earlier = knownJobs?.find((_, i) => i % 2 === 1 && knownJobs[i - 1] === idOf(id)) ?? idOf(id)
+      return earlier === '' ? null : Number.parseInt(earlier, 16)
+    })
+  }
+
+  #contentOf(jobs: readonly NewJob[], group: string, hasColumns: boolean) {
+    for (const job of jobs) this.#added.set(job.id, job)
+    const batches = inBatches(jobs, hasColumns)
+    return {
       batches: batches.map((alike) => this.#batchOf(group, alike, hasColumns)),
       ids: batches.map((alike) => {
         const {
@@ -140,12 +155,7 @@ export class EngineQueue implements QueueCalls {
             : null,
         }
       }),
-    })
-    const { knownJobs } = this.#request(PacketType.TRANSACTED, true, make, from)
-    return jobs.map(({ id }) => {
-      const earlier = knownJobs?.find((_, i) => i % 2 === 1 && knownJobs[i - 1] === idOf(id)) ?? idOf(id)
-      return earlier === '' ? null : Number.parseInt(earlier, 16)
-    })
+    }
   }
 
   /** A parent travels as a delayed message, whose time has passed. */
@@ -186,6 +196,7 @@ export class EngineQueue implements QueueCalls {
   saveCheckpoint(id: number, checkpoint: string): void {
     const update = { value: null, delay: null, priority: null, checkpoint: utf8(checkpoint) }
     const holder = this.#holders.get(id)!
+    if (typeof holder === 'string') return this.#saveWithReceipt(id, update, holder)
     // The broker knows a worker that has left only by its client id.
     const hasLeft = holder.member !== this.#idle && this.#jobsOf(holder.member).length === 0
     const from = hasLeft ? this.#nextConnection++ : CALLER
@@ -193,15 +204,21 @@ export class EngineQueue implements QueueCalls {
     this.#askQueue('update', { id: idOf(id), update, holder }, from)
   }
 
+  #saveWithReceipt(id: number, update: JobUpdate, receipt: string): void {
+    const address = { group: QUEUE, id: idOf(id), name: null }
+    this.#command(({ jobUpdating }, reply) => jobUpdating.save(OPERATOR, address, update, receipt, reply))
+  }
+
   save(id: number, value: string): void {
     this.update(id, { value }, this.#holders.get(id))
   }
 
-  update(id: number, update: Update, holder?: JobHolder): void {
+  update(id: number, update: Update, holder?: JobHolder | string): void {
     const { delayMs: delay = null, priority = null } = update
     const value =
       update.value === undefined ? null : ({ bytes: utf8(valueOfJob({ id, ...update })), format: 'text' } as const)
-    this.#askQueue('update', { id: idOf(id), update: { value, delay, priority }, holder })
+    if (typeof holder === 'string') this.#saveWithReceipt(id, { value, delay, priority }, holder)
+    else this.#askQueue('update', { id: idOf(id), update: { value, delay, priority }, holder })
     this.#added.set(id, { ...this.#added.get(id)!, ...update })
   }
 
@@ -336,14 +353,15 @@ export class EngineQueue implements QueueCalls {
     this.rest()
   }
 
-  /** An SQS worker asks for one job, as the door does. */
+  /** An HTTP or SQS worker asks for one job. */
   receive(): ReturnType<EngineQueue['begin']> {
     const request = { ...SQS_WORKER, messagesMax: 1, bytesMax: 1e6, waitMs: 0, leaseMs: undefined }
     const [item] = itemsOf(this.#command(({ taking }, reply) => taking.take(QUEUE, request, this.bench.nowMs, reply)))
     if (item === undefined) return undefined
     const id = Number(item.text.split(' ')[1])
     this.receipts.set(id, [item, ...(this.receipts.get(id) ?? [])])
-    return { id, attempt: item.attempt }
+    this.#holders.set(id, item.receipt)
+    return { id, attempt: item.attempt, checkpoint: item.checkpoint }
   }
 
   /** Deletes a job with its first receipt, as the door does. */
@@ -354,7 +372,8 @@ export class EngineQueue implements QueueCalls {
   }
 
   #settleReceipt(receipt: string, outcome: Outcome): GomqError | undefined {
-    const item = { receipt, ...reportOf(outcome), result: null, mayBeLate: true }
+    const result = outcome.is === 'done' && outcome.result !== null ? utf8(outcome.result) : null
+    const item = { receipt, ...reportOf(outcome), handOver: outcome.is === 'handedOver', result, mayBeLate: true }
     return this.#command<ReceiptErrors>(({ taking }, reply) =>
       taking.settle(SQS_WORKER, [item], this.bench.nowMs, reply),
     )[0]
@@ -377,19 +396,38 @@ export class EngineQueue implements QueueCalls {
   }
 
   suspend(id: number, { children, after, onChildFailure, checkpoint, exclusive }: Waiting): (number | null)[] {
-    const { connection, job } = this.#workers.get(id)!
-    const suspension = {
-      ...{ subscriptionId: 1, handout: job.handout, offset: job.offset, after: after.map(idOf), borrowed: [] },
-      onChildFailure: onChildFailure ?? null,
+    const terms = {
+      ...{ after: after.map(idOf), borrowed: [], onChildFailure: onChildFailure ?? null, exclusive },
       checkpoint: checkpoint === undefined ? null : utf8(checkpoint),
-      exclusive,
     }
-    const added = this.#transact(children, QUEUE, connection, [suspension])
+    const added = this.#workers.has(id)
+      ? this.#suspendAsMember(id, children, terms)
+      : this.#suspendOverHttp(id, children, terms)
     this.#added.set(id, { ...this.#added.get(id)!, after })
     this.#suspended.add(id)
+    return added
+  }
+
+  #suspendAsMember(id: number, children: readonly NewJob[], terms: SuspensionTerms): (number | null)[] {
+    const { connection, job } = this.#workers.get(id)!
+    const suspension = { ...terms, subscriptionId: 1, handout: job.handout, offset: job.offset }
+    const added = this.#transact(children, QUEUE, connection, [suspension])
     this.#workers.delete(id)
     if (this.#jobsOf(connection).length === 0) this.bench.sendLeave(connection)
     return added
+  }
+
+  /** Every other request is sent twice. The answer names no jobs, so the children are read afterwards. */
+  #suspendOverHttp(id: number, children: readonly NewJob[], terms: SuspensionTerms): (number | null)[] {
+    const { receipt } = this.receipts.get(id)![0]!
+    for (let left = id % 2; left >= 0; left--) {
+      const { batches, ids, jobs } = this.#contentOf(children, QUEUE, false)
+      const added = batches.map((batch, i) => ({ batch, ids: ids[i]!, jobs: jobs[i]! }))
+      this.#command(({ taking }, reply) =>
+        taking.suspend(SQS_WORKER, receipt, { ...terms, added }, this.bench.nowMs, reply),
+      )
+    }
+    return children.map((_, i) => this.children(id)[i]?.id ?? null)
   }
 
   /** The process of the job's worker dies. @returns all jobs that it ran */

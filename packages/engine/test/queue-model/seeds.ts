@@ -2,7 +2,15 @@ import { seedsOf } from '@gomq/test-support/seeds'
 import fc from 'fast-check'
 import { test } from 'vitest'
 import { compare } from './comparison.js'
-import { churnPrograms, exclusivePrograms, longJobPrograms, programs, sqsPrograms, waitingPrograms } from './steps.js'
+import {
+  churnPrograms,
+  exclusivePrograms,
+  httpPrograms,
+  longJobPrograms,
+  programs,
+  sqsPrograms,
+  waitingPrograms,
+} from './steps.js'
 
 /** Declares tests of random programs for each seed. Shrinking is slow, so only a single seed gets it. */
 export function testSeeds(first: number, count: number): void {
@@ -20,5 +28,6 @@ export function testSeeds(first: number, count: number): void {
   test.for(seeds)('it does so with hand-overs and pauses: GOMQ_SEED=%i', (seed) => check(seed, longJobPrograms, 4))
   test.for(seeds)('it does so with suspended jobs: GOMQ_SEED=%i', (seed) => check(seed, waitingPrograms, 6))
   test.for(seeds)('it does so with kept keys: GOMQ_SEED=%i', (seed) => check(seed, exclusivePrograms, 6))
+  test.for(seeds)('it does so with HTTP workers: GOMQ_SEED=%i', (seed) => check(seed, httpPrograms, 6))
   test.for(seeds)('each job gets its turn: GOMQ_SEED=%i', (seed) => check(seed, churnPrograms, 4))
 }

@@ -57,6 +57,8 @@ export type Step = Deed & {
   readonly ending: 'rest' | 'compare' | 'hurry'
   /** See `EngineQueue.crashesAfter`. */
   readonly crashesAfter: number | undefined
+  /** For `work`, `suspend` and `churn`: whether the worker takes its job over HTTP. */
+  readonly isOverHttp?: boolean
 }
 
 /** A queue, and what happens to it. */
@@ -428,3 +430,8 @@ export const longJobPrograms: fc.Arbitrary<Program> = record<Program>({
   }),
   hasTinyLimits: fc.boolean(),
 })
+
+/** Random programs in which HTTP workers hand jobs over and suspend them, beside workers of Node.js. */
+export const httpPrograms: fc.Arbitrary<Program> = fc
+  .oneof(longJobPrograms, waitingPrograms, exclusivePrograms)
+  .map(({ steps, ...program }) => ({ ...program, steps: steps.map((step, i) => ({ ...step, isOverHttp: i % 4 > 0 })) }))

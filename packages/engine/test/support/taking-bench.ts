@@ -15,6 +15,7 @@ export interface Item {
   readonly attempt: number
   readonly offset: number
   readonly text: string
+  readonly checkpoint?: string | undefined
 }
 
 /** A request whose answer may come later: its content, or the code of its error. */
@@ -123,7 +124,10 @@ export function itemsOf({ parts, messages }: Taken): Item[] {
     return Array.from({ length: records.count }, (_, i) => i).flatMap((i) => {
       const offset = records.offsetAt(i)
       const taken = messages.get(offset)
-      return taken ? [{ ...taken, offset, text: new TextDecoder().decode(records.record(i).value).trimEnd() }] : []
+      if (taken === undefined) return []
+      const { value, checkpoint } = records.record(i)
+      const text = new TextDecoder().decode(value).trimEnd()
+      return { ...taken, offset, text, ...(checkpoint && { checkpoint: new TextDecoder().decode(checkpoint) }) }
     })
   })
 }

@@ -1,8 +1,17 @@
+import { randomBytes } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { type FieldTable, isInQuery, OPERATIONS, type OperationName, readTimesOf } from '@gomq/api/internal'
+import {
+  type FieldTable,
+  flag,
+  isInQuery,
+  OPERATIONS,
+  type OperationName,
+  oneOf,
+  readTimesOf,
+} from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import { secondsWarning } from '@gomq/protocol/internal'
+import { exactJsonText, secondsWarning } from '@gomq/protocol/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Caller, Handlers } from '../operations/handler.js'
 import { DROPPING_JOBS } from '../operations/jobs/jobs-reviewed.js'
@@ -19,6 +28,17 @@ import type { WaitingRequests } from './waiting-requests.js'
 /** A body may be too large, or not JSON. */
 const BODY_PROBLEMS: readonly number[] = [413, 415]
 
+const EXACT = 'Whether integers beyond 2^53 in payloads, checkpoints, results and output are numbers, and not text.'
+
+/** The field with which a worker or its caller asks for exact integers. The admin client would round them. */
+const EXACT_INTEGERS: { readonly [Name in OperationName]?: FieldTable } = {
+  takeMessages: { exactIntegers: oneOf([true, false], EXACT, false) },
+  getJob: { exactIntegers: flag(EXACT) },
+  getJobChildren: { exactIntegers: flag(EXACT) },
+  getJobChunks: { exactIntegers: flag(EXACT) },
+  listJobs: { exactIntegers: flag(EXACT) },
+}
+
 type Handler = (input: Readonly<Record<string, unknown>>, caller: Caller) => unknown
 
 /** A route for each admin operation. */
@@ -27,10 +47,14 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
     const operation = OPERATIONS[name]
     const { method, path, formerPath, right, summary, input, example = '{...}', answer, problems = [] } = operation
     const fieldsIn = (isQuery: boolean): FieldTable =>
-      Object.fromEntries(Object.entries(input).filter(([field]) => isInQuery(operation, field) === isQuery))
+      Object.fromEntries(
+        Object.entries({ ...input, ...EXACT_INTEGERS[name] }).filter(
+          ([field]) => isInQuery(operation, field) === isQuery,
+        ),
+      )
     const [query, body] = [fieldsIn(true), fieldsIn(false)]
     const [hasQuery, hasBody] = [Object.keys(query).length > 0, Object.keys(body).length > 0]
-    const handler: Handler = async (given, caller) => (handlers[name] as Handler)(given, caller)
+    const handler = async (...[given, caller]: Parameters<Handler>) => (handlers[name] as Handler)(given, caller)
     return {
       method,
       paths: formerPath === undefined ? [path] : [formerPath, path],
@@ -53,7 +77,7 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
             'INVALID_ARGUMENT',
             `this route takes no dryRun in a body, and has changed nothing; ${'dryRun' in query ? 'add dryRun=true to the query' : 'leave it out'}`,
           )
-        const given = {
+        const { exactIntegers, ...given }: Record<string, unknown> = {
           // Released brokers ignore the query of a route without parameters.
           ...(hasQuery && parseQuery(request, query)),
           ...(hasBody && parseBody(body, request.body, example)),
@@ -61,10 +85,16 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
         const [warning] = readTimesOf(name, given).flatMap((time) => secondsWarning(...time) ?? [])
         const caller = callerOf(request, reply, held, waiting, memory)
         if (warning !== undefined) caller.warn?.(warning)
-        return handler(given, caller)
+        const answering = handler(given, caller)
+        return exactIntegers ? answering.then((answer) => exactAnswer(reply, answer)) : answering
       },
     }
   })
+}
+
+function exactAnswer(reply: FastifyReply, answer: unknown): string {
+  reply.type('application/json; charset=utf-8')
+  return exactJsonText(answer, randomBytes(16).toString('hex'))
 }
 
 /** The sender of a request that was admitted. */

@@ -19,6 +19,7 @@ export const CAUSES = {
   left: ({ consumer, message }: Nouns): string => `the ${consumer} left while it worked on the ${message}`,
   leaseEnded: ({ consumer }: Nouns): string => `the ${consumer} was lost, and did not come back in time`,
   notSettled: ({ consumer }: Nouns): string => `its lease ended before the ${consumer} settled or extended it`,
+  closed: ({ consumer, message }: Nouns): string => `the ${consumer} was closed while it worked on the ${message}`,
   expired: 'its time to live ended before the next attempt',
   notReadable: 'the group has other topics now, and its consumers may not read this one',
   denied: 'it is the dead letter of a message that is denied to the consumer',

@@ -1,5 +1,5 @@
 import { GomqError, randomIdentity, type SettlePacket } from '@gomq/protocol'
-import { nounsOf } from '@gomq/protocol/internal'
+import { bearsNoInterruption, lastAttemptOf, nounsOf } from '@gomq/protocol/internal'
 import type { Identity } from '../../access/authorizer.js'
 import { Deadlines } from '../../collections/deadlines.js'
 import { offsetsOf } from '../../collections/flat-ranges.js'
@@ -25,6 +25,10 @@ export interface TakenMessage {
   readonly attempt: number
   /** How often handlers have postponed the job; undefined: never. */
   readonly postponements?: number | undefined
+  /** The attempt whose failure is final. */
+  readonly maxAttempts?: number | undefined
+  /** Set if the message must not begin again after a hand-over. */
+  readonly runsOnce?: true | undefined
 }
 
 /** How a worker settles a message. */
@@ -34,6 +38,8 @@ export type Verdict = Pick<
 > & {
   /** For `done`: whether it counts although later attempts have begun. */
   readonly mayBeLate?: boolean | undefined
+  /** For `returned` without a delay: the worker is closing, and has stopped the handler. */
+  readonly handOver?: boolean | undefined
   /** For `done`: the sequence of the worker's next write of output. */
   readonly written?: number | undefined
   /** @internal For `done`: the job goes on later. */
@@ -52,8 +58,8 @@ interface Lease {
   readonly handout: number
   /** Its end in ms since 1970. It does not lapse while its record has not committed. */
   untilMs: number
-  /** Time that stalls of the broker have taken from it, which does not count against the job's time limit. */
-  lostMs: number
+  /** Time beyond the job's time limit: what stalls of the broker have taken, and the worker's grace period. */
+  extraMs: number
   /** Counts its records, so that only the last one starts its time. */
   version: number
 }
@@ -133,7 +139,8 @@ export class HttpLeases {
 
   /**
    * Starts a lease for each message that the HTTP worker has got.
-   * @param then  called when the leases have committed, with the messages by offset
+   * @param then     called when the leases have committed, with the messages by offset
+   * @param graceMs  see `TakeRequest.graceMs`
    */
   grant(
     httpWorker: HttpWorker,
@@ -141,6 +148,7 @@ export class HttpLeases {
     leaseMs: number,
     nowMs: number,
     then: (messages: Map<number, TakenMessage>) => void,
+    graceMs = 0,
   ): void {
     const { context, name: group } = this.#port
     const { user = '', remote } = httpWorker.connection
@@ -153,6 +161,7 @@ export class HttpLeases {
         leases.push(this.#add(offset, delivery, httpWorker, handout))
         this.#pending.begin(delivery, offset)
       }
+    for (const lease of leases) lease.extraMs = graceMs
     this.#port.messages().jobs.handleDelivered(httpWorker.held, httpDelivery(delivery.number))
     this.#port.messages().jobs.handleBegun(httpWorker.held, this.#port.outcomeHandler.runOf(httpWorker, nowMs))
     this.renew(leases, leaseMs, nowMs)
@@ -165,9 +174,13 @@ export class HttpLeases {
         if (messages.isCancelled(offset) || context.state.erasures.has(offset)) this.#drop(lease)
         else {
           const receipt = receiptText({ group, offset, delivery: delivery.number }, salt)
+          const [attempt, limits] = [messages.attempts.attemptOf(offset), messages.policy.limitsOf(offset)]
+          const interruptions = messages.attempts.interruptionsOf(offset)
           taken.set(offset, {
             receipt,
-            attempt: messages.attempts.attemptOf(offset),
+            attempt,
+            maxAttempts: lastAttemptOf({ attempt, interruptions }, limits.maxAttempts),
+            runsOnce: bearsNoInterruption(limits) || undefined,
             postponements: messages.jobs.postponementsAt(offset) || undefined,
           })
         }
@@ -269,6 +282,8 @@ export class HttpLeases {
       httpWorker.connection.identity = holder.identity
       // A spread would take longer than the settling.
       const packet = Object.assign({ requestId: 0, messages: [handout, offset, offset + 1] }, verdict)
+      if (verdict.outcome === 'returned' && verdict.delayMs === null)
+        Object.assign(packet, this.#returnOf(offset, verdict))
       this.#port.outcomeHandler.settle(httpWorker, packet, nowMs, onNoted)
       this.#end(lease, verdict.outcome, nowMs)
       return undefined
@@ -279,6 +294,14 @@ export class HttpLeases {
     const outcome =
       this.#endOf(delivery, offset)?.outcome ?? (wasSuspended || this.#isFinished(offset) ? 'done' : 'lost')
     return outcome === verdict.outcome ? undefined : this.refusalOf(receipt)
+  }
+
+  /** How a client reports a message that it gives back: only a hand-over has a reason, and may be the message's end. */
+  #returnOf(offset: number, { handOver, reason }: Verdict): Pick<Verdict, 'outcome' | 'reason'> {
+    if (!handOver) return { outcome: 'returned', reason: null }
+    const { policy } = this.#port.messages()
+    const outcome = bearsNoInterruption(policy.limitsOf(offset)) ? 'dead' : 'returned'
+    return { outcome, reason: reason ?? policy.worded(CAUSES.closed) }
   }
 
   /** Why a receipt has no lease. */
@@ -299,7 +322,7 @@ export class HttpLeases {
   /** See `Engine.handleStall`. The log keeps the earlier ends. @internal */
   handleStall(lostMs: number): void {
     this.#deadlines.postponeAll(lostMs)
-    for (const lease of this.#leases.values()) lease.lostMs += lostMs
+    for (const lease of this.#leases.values()) lease.extraMs += lostMs
   }
 
   /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */
@@ -411,7 +434,7 @@ export class HttpLeases {
   }
 
   #add(offset: number, delivery: TakenDelivery, httpWorker: HttpWorker, handout: number): Lease {
-    const lease = { offset, delivery, httpWorker, handout, untilMs: 0, lostMs: 0, version: 0 }
+    const lease = { offset, delivery, httpWorker, handout, untilMs: 0, extraMs: 0, version: 0 }
     this.#leases.set(offset, lease)
     return lease
   }
@@ -421,7 +444,7 @@ export class HttpLeases {
    * @param graceEndMs  the job's time limit does not end the lease before this time
    */
   #schedule(lease: Lease, untilMs: number, graceEndMs = 0): void {
-    const limitEndMs = lease.delivery.sinceMs + lease.lostMs + this.#limitMsOf(lease.offset)
+    const limitEndMs = lease.delivery.sinceMs + lease.extraMs + this.#limitMsOf(lease.offset)
     lease.untilMs = Math.min(untilMs, Math.max(limitEndMs, graceEndMs))
     this.#deadlines.set(lease, lease.untilMs + 1)
   }

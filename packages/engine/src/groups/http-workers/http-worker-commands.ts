@@ -1,11 +1,12 @@
 import { GomqError } from '@gomq/protocol'
-import { isOfQueue, nounsOf, type SuspensionTerms } from '@gomq/protocol/internal'
+import { isOfQueue, type JobResult, nounsOf } from '@gomq/protocol/internal'
 import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import { HTTP_WORKERS_LEVEL } from '../../state/groups/stored-http-leases.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
+import type { HttpSuspension } from '../job-port.js'
 import type { Holder, Verdict } from './http-leases.js'
 import { refusalToWork, type Taken, type TakeRequest, type Worker } from './long-polls.js'
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
@@ -15,6 +16,8 @@ export interface Settlement extends Omit<Verdict, 'results'> {
   readonly receipt: string
   /** The result of a job, as msgpack. Ignored for other messages, and for other outcomes than `done`. */
   readonly result: Uint8Array | null
+  /** In place of `result`: why the job that is done has none. */
+  readonly resultError?: Pick<JobResult, 'code' | 'error'> | undefined
   /** Lines for the log of a job. */
   readonly log?: readonly string[] | undefined
 }
@@ -150,18 +153,8 @@ export class HttpWorkerCommands {
     delivery.nowMs = nowMs
     const holder = holderOf(worker)
     const step: ReceiptStep = (coordinator, receipt, index, onNoted) => {
-      const {
-        outcome,
-        delayMs,
-        reason,
-        details,
-        lacksRoom,
-        pauses,
-        mayBeLate,
-        written,
-        result: value,
-        log,
-      } = items[index]!
+      const item = items[index]!
+      const { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, handOver, written, log } = item
       if (pauses === 'tenant' && coordinator.settings.tenants === undefined) {
         onNoted()
         return new GomqError(
@@ -171,7 +164,7 @@ export class HttpWorkerCommands {
       }
       if (log !== undefined && coordinator.httpLeases.findToExtend(receipt, holder))
         this.#reports.addLines(coordinator.name, receipt.offset, log)
-      const result = value && { offset: receipt.offset, value, code: null, error: null }
+      const result = resultOf(item, receipt.offset)
       if (result && jobPort.changes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
       const verdict = {
         outcome,
@@ -181,6 +174,7 @@ export class HttpWorkerCommands {
         lacksRoom,
         pauses,
         mayBeLate,
+        handOver,
         written,
         results: result && [result],
       }
@@ -192,13 +186,13 @@ export class HttpWorkerCommands {
   }
 
   /**
-   * Suspends the job of a receipt. The same request may be sent again.
+   * Suspends the job of a receipt, and adds its new children. The same request may be sent again.
    * @param then  gets the refusal, or a warning if there is one
    */
   suspend(
     worker: Worker,
     text: string,
-    { written, ...terms }: SuspensionTerms & Pick<Verdict, 'written'>,
+    { written, ...terms }: HttpSuspension & Pick<Verdict, 'written'>,
     nowMs: number,
     then: (answer: GomqError | string | undefined) => void,
   ): void {
@@ -223,7 +217,7 @@ export class HttpWorkerCommands {
     coordinator: GroupCoordinator,
     worker: Worker,
     receipt: Receipt,
-    terms: SuspensionTerms,
+    terms: HttpSuspension,
     written: number | undefined,
     warn: (warning: string | undefined) => void,
   ): GomqError | undefined {
@@ -236,11 +230,11 @@ export class HttpWorkerCommands {
       const isAcked = messages.jobs.isDone(receipt.offset) && messages.jobs.storedAt(receipt.offset)?.attempt !== 0
       return settle() ?? (isAcked ? httpLeases.refusalOf(receipt) : undefined)
     }
-    const { suspend, warning } = jobPort.prepareSuspension(worker.principal, name, receipt.offset, terms)
+    const { store, warning } = jobPort.prepareSuspension(worker.principal, name, receipt.offset, terms)
     warn(warning)
     records.flush(delivery.nowMs)
     const refusal = settle()
-    if (refusal === undefined) records.write([], delivery.nowMs, undefined, suspend())
+    if (refusal === undefined) store()
     return refusal
   }
 
@@ -305,6 +299,11 @@ function countdown(count: number, run: () => void): () => void {
   return () => {
     if (--left === 0) run()
   }
+}
+
+function resultOf({ result: value, resultError }: Settlement, offset: number): JobResult | null {
+  if (resultError !== undefined) return { offset, value: null, code: resultError.code, error: resultError.error }
+  return value && { offset, value, code: null, error: null }
 }
 
 function holderOf({ principal: { user = '', identity }, remote }: Worker): Holder {

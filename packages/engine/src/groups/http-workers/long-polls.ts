@@ -27,6 +27,8 @@ export interface TakeRequest extends Worker {
   readonly waitMs: number
   /** Undefined: the group's `ackTimeoutMs`. */
   readonly leaseMs: number | undefined
+  /** Time that the worker needs to stop a handler. A job's time limit ends its lease so much later. */
+  readonly graceMs?: number | undefined
   /** @deprecated Has no effect: jobs go to the back at every worker. */
   readonly sendsToBack?: boolean | undefined
 }
@@ -164,7 +166,8 @@ export class LongPolls {
     if (httpWorker.heldCount === 0) return then({ parts: [], messages: new Map(), leaseMs })
     const { tenants } = this.#port.settings()
     const handouts = parts.map(({ handout }) => handout)
-    this.#leases.grant(httpWorker, handouts, leaseMs, nowMs, (messages) => then({ parts, messages, leaseMs, tenants }))
+    const answer = (messages: Taken['messages']) => then({ parts, messages, leaseMs, tenants })
+    this.#leases.grant(httpWorker, handouts, leaseMs, nowMs, answer, request.graceMs)
     this.#port.wake()
   }
 

@@ -1,4 +1,4 @@
-import { jsonOf } from '../../value/value-json.js'
+import { answerJsonOf } from '../../value/value-json.js'
 import { unpackValue } from '../../value/value-reader.js'
 
 /** The first bytes of `bin 8`, `bin 16` and `bin 32` in msgpack. */
@@ -8,7 +8,7 @@ const BINARY_FORMATS: readonly unknown[] = [0xc4, 0xc5, 0xc6]
 export function packedJson(bytes: Uint8Array | null): unknown {
   if (bytes === null) return null
   try {
-    return jsonOf(unpackValue(bytes)) ?? null
+    return answerJsonOf(unpackValue(bytes)) ?? null
   } catch {
     return Buffer.from(bytes).toString('base64')
   }

@@ -1,9 +1,17 @@
-import type { InvalidItem, ReceiptAnswers, SettleItem, TakenItem } from '@gomq/api/internal'
+import {
+  type InvalidItem,
+  mapJobs,
+  type ReceiptAnswers,
+  refuse,
+  type SettleItem,
+  type TakenItem,
+} from '@gomq/api/internal'
 import type { Commands } from '@gomq/engine'
 import { checkWorksIn, type ReceiptErrors, type Settlement, type Taken } from '@gomq/engine/internal'
 import { DeliveredRecords, GomqError, packValue } from '@gomq/protocol'
 import {
   isOfQueue,
+  JOB_AFTER_MAX,
   JOB_HEADER,
   JOB_PROGRESS_BYTES_MAX,
   jobTraitsOf,
@@ -13,10 +21,12 @@ import {
   tenantOf,
 } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
+import { HTTP } from '../../../measuring/client-measures.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
 import { groupNamedBy } from '../jobs/job-address.js'
 import { checkpointJson } from '../jobs/job-json.js'
+import { newJobOf } from '../jobs/new-job.js'
 import { messageJson } from '../messages/message-json.js'
 import { storedRecords } from '../messages/stored-records.js'
 
@@ -28,7 +38,7 @@ export function httpWorkerHandlers(
   messageBytesMax: number,
 ): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages' | 'suspendJob'> {
   return {
-    takeMessages: async ({ name: group, queue, kinds, max, waitMs, leaseMs, host, pid }, caller) => {
+    takeMessages: async ({ name: group, queue, kinds, max, waitMs, leaseMs, graceMs, host, pid }, caller) => {
       const name = groupNamedBy({ queue, group }, 'name')
       if (kinds !== undefined && !isOfQueue(name))
         throw new GomqError('INVALID_ARGUMENT', 'only the jobs of a queue have kinds; give queue, or leave out kinds')
@@ -49,6 +59,7 @@ export function httpWorkerHandlers(
         bytesMax: TAKE_BYTES_MAX,
         waitMs,
         leaseMs,
+        graceMs,
       }
       let undo: ((nowMs: number) => void) | undefined
       // If this broker no longer leads, the leases end by their time.
@@ -87,12 +98,20 @@ export function httpWorkerHandlers(
       return progress === bytes ? answers : { ...answers, warning }
     },
     suspendJob: async (
-      { receipt, after, duplicates, onChildFailure = 'run', checkpoint, sequence, exclusive },
+      { receipt, after: known, children, duplicates, onChildFailure = 'run', checkpoint, sequence, exclusive },
       caller,
     ) => {
+      if ((known ?? children) === undefined) refuse('the field after is missing; send after, children or both')
+      const childOf = (job: NonNullable<typeof children>[number]) =>
+        newJobOf(broker, messageBytesMax, groupNamedBy(job), job, caller)
+      const added = mapJobs(children ?? [], childOf, 'children')
+      const after = [...(known ?? []), ...added.flatMap(({ jobs }) => jobs.ids)]
+      if (after.length > JOB_AFTER_MAX)
+        refuse(`after and children have more than ${JOB_AFTER_MAX} jobs; use two levels`)
       const spared = new Set(duplicates)
       const terms = {
-        after: [...after],
+        added,
+        after,
         borrowed: after.flatMap((id, i) => (spared.has(id) ? i : [])),
         onChildFailure: onChildFailure === 'run' ? null : onChildFailure,
         checkpoint: checkpoint === undefined ? null : packValue(checkpoint, { name: 'checkpoint' }),
@@ -102,6 +121,7 @@ export function httpWorkerHandlers(
       const warning = await commandAnswer<string | undefined>(broker, ({ taking }, nowMs, then) =>
         taking.suspend(workerOf(caller), receipt, terms, nowMs, then),
       )
+      for (const { batch } of added) broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
       return { isChanged: true, ...(warning !== undefined && { warning }) }
     },
 
@@ -127,7 +147,7 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
     for (let index = 0; index < records.count; index++) {
       const taken = messages.get(records.offsetAt(index))
       if (taken === undefined) continue
-      const { receipt, attempt, postponements } = taken
+      const { receipt, attempt, maxAttempts, runsOnce, postponements } = taken
       const message = messageJson(header ?? payload, records, index)
       const { kind, tenant: own, attemptTimeoutMs } = jobTraitsOf(records.topic)
       const tenant = tenants ? tenantOf(tenants.by, records.topic, keyAt(records, index)) : own
@@ -135,6 +155,8 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
       const item = {
         receipt,
         attempt,
+        maxAttempts,
+        runsOnce,
         postponements,
         leaseMs: Math.min(leaseMs, attemptTimeoutMs ?? leaseMs),
         attemptTimeoutMs,
@@ -142,6 +164,7 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
         id: message.headers?.[JOB_HEADER],
         kind,
         tenant,
+        isBytes: (message.encoding === 'text' && !records.record(index).isText) || undefined,
       }
       items.push(Object.assign(item, message, checkpointJson(records, index)) as TakenItem)
     }
@@ -159,24 +182,32 @@ function keyAt(records: DeliveredRecords, index: number): string | Uint8Array | 
 }
 
 function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | InvalidItem {
-  const { receipt, outcome, delayMs = null, reason = null, stack, causes, result, wholeTenant, wholeGroup } = item
+  const { receipt, outcome, delayMs = null, reason = null, code, stack, causes, result, resultError } = item
+  const { wholeTenant, wholeGroup, handOver } = item
   const pauses = wholeGroup ? 'group' : wholeTenant ? 'tenant' : null
   try {
     if (pauses !== null && (outcome !== 'returned' || delayMs === null))
       throw new GomqError('INVALID_ARGUMENT', 'wholeTenant and wholeGroup need the outcome "returned" and delayMs')
+    if (handOver && (outcome !== 'returned' || delayMs !== null))
+      refuse('handOver needs the outcome "returned", and no delayMs')
+    if (resultError !== undefined && (outcome !== 'done' || result !== undefined))
+      refuse('resultError needs the outcome "done", and no result')
     const isKept = outcome === 'done' && result !== undefined
     return {
       receipt,
       outcome,
       delayMs,
       reason,
-      details: stack || causes ? { code: null, causes: causes || null, stack: stack || null } : undefined,
+      details:
+        code || stack || causes ? { code: code || null, causes: causes || null, stack: stack || null } : undefined,
       lacksRoom: item.lacksRoom,
       mayBeLate: item.late,
+      handOver,
       written: item.sequence,
       pauses,
       log: item.log,
       result: isKept ? packed(result, 'result', resultBytesMax) : null,
+      resultError: resultError === undefined ? undefined : { code: code || 'INVALID_ARGUMENT', error: resultError },
     }
   } catch (error) {
     if (!(error instanceof GomqError)) throw error

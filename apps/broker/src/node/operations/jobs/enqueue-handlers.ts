@@ -1,32 +1,19 @@
-import { randomBytes, randomInt } from 'node:crypto'
-import { type AddedJob, type CheckedInputOf, mapJobs, refuse } from '@gomq/api/internal'
+import { type AddedJob, type CheckedInputOf, mapJobs } from '@gomq/api/internal'
 import type { Commands } from '@gomq/engine'
-import { RECORD_HEADERS_MAX } from '@gomq/protocol'
-import {
-  isNoRoomForJobs,
-  isOfQueue,
-  JOB_HEADER,
-  JOB_KEEP_MS_DEFAULT,
-  JOB_TRAIT_NAMES,
-  type JobTraits,
-  jobTopicOf,
-  NO_PRODUCER,
-  promotedTopicOf,
-  queueNameWarning,
-  queueOf,
-} from '@gomq/protocol/internal'
+import { queueNameWarning, queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
 import type { Caller, Handlers } from '../handler.js'
-import { checkPublisher, markPublisher, publishRequestOf, toBatch } from '../messages/publish-request.js'
 import { storedChange } from '../stored-change.js'
 import { groupNamedBy } from './job-address.js'
+import { type NewJob, newJobOf } from './new-job.js'
 
 type Stored = Parameters<Parameters<Commands['jobs']['add']>[3]>[0]
-type PublishFields = Parameters<typeof publishRequestOf>[0]
 
 /** The operations that add jobs. */
 export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Handlers, 'addJob' | 'addJobs'> {
+  const batchOf = (group: string, job: CheckedInputOf<'addJob'>, caller: Caller) =>
+    newJobOf(broker, messageBytesMax, group, job, caller)
   return {
     addJob: async (job, caller) => store([batchOf(groupNamedBy(job), job, caller)], caller, ([added]) => added!),
     addJobs: async ({ queue, jobs }, caller) => {
@@ -35,58 +22,9 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
     },
   }
 
-  /** Checks a job, and gives it its id. */
-  function batchOf(group: string, fields: CheckedInputOf<'addJob'>, { requester, traced }: Caller) {
-    const topic = topicFor(group, fields.topic, fields)
-    const {
-      unique,
-      uniqueWhile,
-      keepMs = isOfQueue(group) ? 0 : JOB_KEEP_MS_DEFAULT,
-      after,
-      onChildFailure = 'run',
-    } = fields
-    if (onChildFailure !== 'run' && after === undefined)
-      refuse('onChildFailure is for a parent; name its children in after')
-    const [named, duplicates] = [new Set(after), new Set(fields.duplicates)]
-    for (const id of duplicates) if (!named.has(id)) refuse(`the duplicate ${id} is not a child; name it in after too`)
-    if (uniqueWhile !== undefined && unique === undefined) refuse('uniqueWhile needs a name in unique')
-    const id = randomBytes(12).toString('hex')
-    const headers = { ...fields.headers, [JOB_HEADER]: id }
-    if (Object.keys(headers).length > RECORD_HEADERS_MAX)
-      refuse(`a job has at most ${RECORD_HEADERS_MAX - 1} headers, because its id is one more`)
-    const given = publishRequestOf(
-      { ...fields, topic, headers, qos: 1, retain: false } as PublishFields,
-      messageBytesMax,
-    )
-    checkPublisher(requester, given, broker.users)
-    const children = after?.length ? [...after] : null
-    // A job that waits for others is stored as a delayed message.
-    const publish = { ...(traced?.(given) ?? given), delay: given.delay ?? (children === null ? undefined : 1) }
-    const batchWith = (topic: string) => {
-      const batch = toBatch({ ...publish, topic }, NO_PRODUCER, broker.nowMs(), messageBytesMax)
-      markPublisher(broker, batch, requester.user)
-      return batch
-    }
-    const mayPass = isOfQueue(group) && publish.messages[0]!.key === null
-    const promoted = (above: number) => batchWith(mayPass ? promotedTopicOf(topic, above) : topic)
-    const { dedupe } = publish
-    const ids = dedupe === undefined ? null : { ...dedupe, ids: [dedupe.dedupeId], callId: randomInt(1, 2 ** 48) }
-    const jobs = {
-      group,
-      ids: [id],
-      keepMs,
-      names: unique === undefined ? null : [unique],
-      after: children,
-      onChildFailure: children === null || onChildFailure === 'run' ? null : onChildFailure,
-      borrowed: children?.flatMap((child, i) => (duplicates.has(child) ? i : [])),
-      isUniqueWhileWaiting: uniqueWhile === 'waiting',
-    }
-    return { batch: batchWith(topic), ids, jobs, followUpOf: fields.followUpOf, promoted }
-  }
-
   /** Stores jobs of one group as an atomic unit. */
   async function store<Answer>(
-    batches: readonly ReturnType<typeof batchOf>[],
+    batches: readonly NewJob[],
     { requester, memory }: Caller,
     answerOf: (added: AddedJob[]) => Answer,
   ): Promise<Answer> {
@@ -108,24 +46,9 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
     const { answer } = await storedChange(broker, memory, outcomeOf, ({ jobs }, nowMs, reply) => {
       const id = batches.find(({ followUpOf }) => followUpOf !== undefined)?.followUpOf
       const addedBy = id === undefined ? undefined : jobs.running(requester, id)
-      try {
-        jobs.add(requester, batches, nowMs, reply, { isFollowUp: addedBy !== undefined, addedBy })
-      } catch (error) {
-        if (addedBy === undefined || !isNoRoomForJobs((error as Error).message)) throw error
-        const promoted = batches.map((each) => ({ ...each, batch: each.promoted(addedBy.priority) }))
-        jobs.add(requester, promoted, nowMs, reply, { isFollowUp: true, isUrgent: true, addedBy })
-      }
+      jobs.add(requester, batches, nowMs, reply, { isFollowUp: addedBy !== undefined, addedBy })
     })
     for (const { batch } of batches) broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
     return answer
   }
-}
-
-/** The topic of a new job. @throws GomqError INVALID_ARGUMENT */
-function topicFor(group: string, topic: string | undefined, traits: JobTraits): string {
-  if (isOfQueue(group))
-    return topic === undefined ? jobTopicOf(group, traits) : refuse('a queue has topics of its own; leave topic out')
-  const trait = JOB_TRAIT_NAMES.find((name) => traits[name] !== undefined)
-  if (trait !== undefined) refuse(`only the job of a queue has ${trait}; give queue in place of group and topic`)
-  return topic ?? refuse('the field topic is missing')
 }

@@ -8,11 +8,11 @@ import {
   decodeUtf8,
   GomqError,
   type Headers,
-  jsonOf,
   MSGPACK_CONTENT_TYPE,
   ttlMsOf,
   unpackValue,
 } from '@gomq/protocol'
+import { answerJsonOf } from '@gomq/protocol/internal'
 
 const BAD_VALUE = { value: null, encoding: 'bad' } as const
 
@@ -71,7 +71,7 @@ function recordIn(records: DeliveredRecords, index: number): DecodedRecord | und
 export function valueJson(record: DecodedRecord): Pick<MessageJson, 'value' | 'encoding'> {
   if (record.headers?.[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE) {
     try {
-      return { value: jsonOf(unpackValue(record.value)), encoding: 'json' }
+      return { value: answerJsonOf(unpackValue(record.value)), encoding: 'json' }
     } catch {
       return { value: base64(record.value), encoding: 'base64' }
     }

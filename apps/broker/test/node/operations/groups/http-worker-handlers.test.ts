@@ -110,7 +110,7 @@ test('a value comes back as GET /v1/messages gives it', async () => {
   const stored = (await get(broker, '/v1/messages?topic=jobs/a')).json['message_list']
   const taken: TakenItem[] = []
   while (taken.length < 4) taken.push(...(await take({ max: 10, waitMs: 5_000 })))
-  expect(taken.map(({ receipt: _, attempt: __, leaseMs: ___, topic: ____, ...message }) => message)).toEqual(stored)
+  expect(taken.map(({ receipt, attempt, maxAttempts, leaseMs, topic, isBytes, ...message }) => message)).toEqual(stored)
 })
 
 test('an invalid item is named in the answer, and the others count', async () => {

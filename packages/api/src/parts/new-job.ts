@@ -1,0 +1,152 @@
+import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
+import {
+  CHILD_FAILURE_RULES,
+  JOB_AFTER_MAX,
+  JOB_KEEP_MS_MAX,
+  JOB_KEEP_MS_MIN,
+  JOB_KIND_BYTES_MAX,
+  JOB_NAME_BYTES_MAX,
+  JOB_TIMEOUT_MS_MAX,
+  type JobTraits,
+  TENANT_BYTES_MAX,
+} from '@gomq/protocol/internal'
+import { bodySchema, type Field, oneOf, parseFields, refuse, required, text, wholeNumber } from '../field.js'
+import type { Fields } from '../operation.js'
+import { milliseconds } from './amount.js'
+import { GROUP_SETTINGS_FIELDS, groupName, queueName } from './group-fields.js'
+import { type JobOwner, jobId, jobIds } from './job-choice.js'
+import { mapJobs } from './job-list.js'
+import { CONTENT_FIELDS, type MessageContent } from './message-fields.js'
+import { DEDUPE_FIELDS, TOPIC_FIELDS } from './publish-fields.js'
+
+/** A job to add, with the options of a published message. */
+export interface NewJob extends MessageContent {
+  readonly group: string
+  readonly topic: string
+  /** While a job of the group with this name has not ended, no second one is added. */
+  readonly unique?: string | undefined
+  /** With `waiting`, a job that runs does not hold its `unique` name; `open` by default. */
+  readonly uniqueWhile?: 'open' | 'waiting' | undefined
+  /** For how long the job and its result are kept after its end: an hour by default, or as its queue says. */
+  readonly keepMs?: number | undefined
+  /** The ids of the jobs that must end first. */
+  readonly after?: readonly string[] | undefined
+  /** Those of `after` that an add has answered with `isDuplicate`. They do not end with this job's flow. */
+  readonly duplicates?: readonly string[] | undefined
+  /** What the job does if one of `after` is dead or cancelled; `run` by default. */
+  readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
+  /** The id of the running job whose worker adds this one. A full broker keeps room for such jobs. */
+  readonly followUpOf?: string | undefined
+  readonly ttlMs?: number | undefined
+  readonly delayMs?: number | string | undefined
+  readonly deliverAt?: number | string | undefined
+  readonly dedupeId?: string | undefined
+  readonly dedupeMs?: number | undefined
+  readonly replace?: boolean | undefined
+  readonly maxWaitMs?: number | undefined
+}
+
+/** A job to add to a queue. The first job makes the queue. */
+export interface NewQueueJob extends Omit<NewJob, 'group' | 'topic'>, JobTraits {
+  readonly queue: string
+}
+
+/** A job for a queue or a group. */
+export type AnyJob = Omit<NewQueueJob, 'queue'> & JobOwner & { readonly topic?: string | undefined }
+
+/** {@link AnyJob} with its times still to be read. */
+export type CheckedJob = Omit<AnyJob, 'delayMs' | 'deliverAt'> & {
+  readonly delayMs?: unknown
+  readonly deliverAt?: unknown
+}
+
+const { qos: _, topic, ...times } = TOPIC_FIELDS
+const { default: __, ...retrySchema } = GROUP_SETTINGS_FIELDS.retry.schema
+
+const TRAIT_FIELDS: Fields<JobTraits> = {
+  kind: text(JOB_KIND_BYTES_MAX, 'With `queue`: the kind of job.'),
+  priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'With `queue`: higher priorities run first; 0 by default.'),
+  tenant: text(TENANT_BYTES_MAX, "With `queue`: the job's tenant, without `/`, `+` and `#`."),
+  maxAttempts: wholeNumber(1, GROUP_ATTEMPTS_MAX, "With `queue`: replaces the queue's `maxAttempts` for this job."),
+  attemptTimeoutMs: wholeNumber(
+    1,
+    JOB_TIMEOUT_MS_MAX,
+    'With `queue`: the time after which an attempt of this job fails.',
+  ),
+  retry: {
+    ...GROUP_SETTINGS_FIELDS.retry,
+    schema: { ...retrySchema, description: "With `queue`: replaces the queue's `retry` for this job." },
+  },
+}
+
+/** The fields of a job to add. */
+export const NEW_JOB_FIELDS: Fields<CheckedJob> = {
+  queue: queueName('The queue, created if needed. Give this, or `group` and `topic`.'),
+  group: groupName('The group that works on it.'),
+  topic: { ...topic, isRequired: false, schema: { ...topic.schema, description: 'With `group`: a topic name.' } },
+  ...TRAIT_FIELDS,
+  ...times,
+  ...CONTENT_FIELDS,
+  ...DEDUPE_FIELDS,
+  unique: text(JOB_NAME_BYTES_MAX, 'The job is not enqueued if an unfinished job of the queue or group has this name.'),
+  uniqueWhile: oneOf(['open', 'waiting'], 'With `waiting`, a job releases its `unique` name when it starts.', 'open'),
+  keepMs: milliseconds(
+    JOB_KEEP_MS_MIN,
+    JOB_KEEP_MS_MAX,
+    "Milliseconds to keep the finished job and its result; by default the queue's setting, or an hour in a group. In a group, the payload stays in the log.",
+  ),
+  after: jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must finish first.'),
+  duplicates: jobIds(
+    JOB_AFTER_MAX,
+    "The ids in `after` that were only answered with `isDuplicate`. Cancelling or removing this job's flow spares them.",
+  ),
+  onChildFailure: oneOf(
+    CHILD_FAILURE_RULES,
+    'If a job of `after` is dead or cancelled: `run` anyway, `wait` until it is retried or removed, or `fail`.',
+    'run',
+  ),
+  followUpOf: jobId(
+    'The id of the running job whose worker enqueues this one. A full broker keeps room for such jobs, and may raise their priority.',
+  ),
+}
+
+const { queue: _queue, group: _group, topic: _topic, ...JOB_FIELDS } = NEW_JOB_FIELDS
+
+/** A list of jobs to add. @param purpose  ends the first sentence of the description */
+function newJobs<Job>(fields: Fields<Job>, countMin: number, purpose: string): Field<readonly Job[]> {
+  const counts = `${countMin} to ${TRANSACTION_BATCHES_MAX} jobs`
+  const jobOf = (job: unknown) =>
+    typeof job === 'object' && job !== null && !Array.isArray(job)
+      ? (parseFields(fields, job as Record<string, unknown>, 'field') as Job)
+      : refuse('it is not a JSON object; send {"body": ...}')
+  return {
+    schema: {
+      type: 'array',
+      minItems: countMin,
+      maxItems: TRANSACTION_BATCHES_MAX,
+      items: bodySchema(fields),
+      description: `${counts}${purpose}, each with the fields of \`POST /v1/jobs\`. The size limit of one job applies to their total.`,
+    },
+    parse: (value, name) =>
+      Array.isArray(value) && value.length >= countMin && value.length <= TRANSACTION_BATCHES_MAX
+        ? mapJobs(value, jobOf, name)
+        : refuse(`${name} is not a list of ${counts}; send more in several requests`),
+  }
+}
+
+/** The jobs of one queue. */
+export const NEW_JOBS: Field<readonly Omit<CheckedJob, 'queue' | 'group' | 'topic'>[]> = newJobs<
+  Omit<CheckedJob, 'queue' | 'group' | 'topic'>
+>(JOB_FIELDS, 1, '')
+
+const { followUpOf: _followUpOf, ...CHILD_FIELDS } = JOB_FIELDS
+
+/** A child that is added while its parent suspends. */
+export type CheckedChild = Omit<CheckedJob, 'group' | 'topic' | 'followUpOf'>
+
+/** The new children of a suspension. */
+export const NEW_CHILDREN: Field<readonly CheckedChild[]> = newJobs<CheckedChild>(
+  { queue: required(queueName('The queue, created if needed.')), ...CHILD_FIELDS },
+  0,
+  ' that are enqueued in the same step, and follow `after` as children',
+)
