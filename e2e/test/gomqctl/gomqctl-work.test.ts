@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, type GomqClient, type Group } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, onTestFinished, test } from 'vitest'
@@ -218,6 +219,27 @@ test.each(['a second SIGTERM', 'a SIGTERM to all processes'])(
     expect(await job.result()).toBe(1)
   },
 )
+
+test('a job that gomqctl hands over keeps its place and does not expire, even if the next program cannot start', async () => {
+  const { mq, name } = await openShop()
+  const queue = mq.queue(name)
+  const work = (...program: string[]) => new GomqctlProcess(broker, ['work', '--queue', name, '--', ...program])
+  using running = work('sh', '-c', 'echo begun >&2; exec sleep 600')
+  await expect.poll(() => queue.workers()).toHaveLength(1)
+  const ttlMs = 3_000
+  const job = await queue.add('long', { ttlMs })
+  await running.printed(({ stderr }) => stderr.includes('begun'))
+  await queue.add('backlog')
+  await sleep(ttlMs)
+  running.signal('SIGINT')
+  await running.finished
+  using broken = work('./missing.sh')
+  expect((await broken.finished).code).toBe(127)
+  const order: unknown[] = []
+  queue.work(({ value }) => void order.push(value))
+  await job.result()
+  await expect.poll(() => order).toEqual(['long', 'backlog'])
+})
 
 test('with one attempt, a SIGTERM to all processes makes the job a dead letter', async () => {
   const { name, group, work } = await openShop({ maxAttempts: 1 })

@@ -1,6 +1,7 @@
 import { constants } from 'node:os'
 import { durationText } from '@gomq/api/internal'
 import type { GroupMessage } from '@gomq/client'
+import { runsOnce } from '@gomq/client/internal'
 import { jobTraitsOf } from '@gomq/protocol/internal'
 import { plainValueOf } from '../messages/plain-value.js'
 import type { Reporter } from '../output/reporter.js'
@@ -101,6 +102,8 @@ export class ProgramHandler implements Disposable {
     if (unusable === undefined) throw error
     if (this.exitCode === undefined) this.#reporter.warn(unusable.text)
     this.exitCode ??= unusable.exitCode
+    // A release could end a job that an earlier worker has handed over, and a hand-over one that runs at most once.
+    if (!runsOnce(message)) this.#abandon(error as Error)
     void message.release()
     this.#stop.abort()
   }

@@ -31,8 +31,9 @@ import { type Delivery, HookedDeliveries, HookedPublish, hookedRequest, type Ser
 import { followUps, lacksRoom } from './jobs/follow-ups.js'
 import type { Job } from './jobs/job.js'
 import { JobAdder } from './jobs/job-adder.js'
-import { type JobOptions, type JobRequest, jobRequest } from './jobs/job-options.js'
+import { childrenIn, type JobOptions, type JobRequest, jobRequest } from './jobs/job-options.js'
 import { PendingAdds } from './jobs/pending-adds.js'
+import type { ChildJob } from './jobs/suspend-options.js'
 import type { TrackedJob } from './jobs/tracked-job.js'
 import * as internal from './member-keys.js'
 import { CLOSE_RULES, type CloseOptions } from './options/close-options.js'
@@ -164,7 +165,7 @@ export class GomqClient {
     })
     this.#consumers = new Consumers(this.#driver, {
       groups: this.#groupPort,
-      commit: (message) => this.#transact({ batches: [], ids: undefined, jobs: undefined }, [message], undefined),
+      commit: (message, children) => this.#suspend(message, children),
       settingWarnings: this.#settingWarnings,
       publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
     })
@@ -727,6 +728,19 @@ export class GomqClient {
         ...(isDuplicate && { jobId: id }),
       })) ?? adding
     )
+  }
+
+  /** See `GroupMessageOwner.commit`. */
+  #suspend(message: TransactedMessage, children: readonly ChildJob[]): Promise<unknown> {
+    if (children.length === 0)
+      return this.#transact({ batches: [], ids: undefined, jobs: undefined }, [message], undefined)
+    const suspension = { ...message.suspension!, after: [...message.suspension!.after] }
+    const tx = this.#transaction((content) => this.#commit(content, [{ ...message, suspension }]))
+    for (const { queue, value, ...options } of children)
+      suspension.after.push(tx.add(this.queue(queue), value, options).id)
+    // Refuses too many children.
+    childrenIn(suspension.after, undefined)
+    return tx.commit()
   }
 
   /** Commits a transaction of the program, after the jobs that it added before. */

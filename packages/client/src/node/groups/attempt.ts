@@ -13,6 +13,7 @@ import type { PackedResult, SettleDetails } from '../../session/groups/settlemen
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { lacksRoom } from '../jobs/follow-ups.js'
 import { packResult } from '../jobs/job-results.js'
+import type { ChildJob } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
 import { numberOf, refuse } from '../options/option-rules.js'
 import { JobHold } from '../payload-updates/job-hold.js'
@@ -399,14 +400,14 @@ export class Attempt {
   }
 
   /** See `QueueJob.suspend`. */
-  suspend(terms: SuspensionTerms): Promise<void> {
+  suspend(terms: SuspensionTerms, children: readonly ChildJob[]): Promise<void> {
     const commit = async () => {
       const earlier = this.storedBeforeCommit()
       if (earlier !== undefined) await earlier
-      await this.#owner.commit!(this.suspending(terms))
+      await this.#owner.commit!(this.suspending(terms), children)
     }
     this.#suspension ??= 'asked'
-    const call = WatchedCall.of(this.#owner.passSuspension?.(terms) ?? commit())
+    const call = WatchedCall.of(this.#owner.passSuspension?.(terms, children) ?? commit())
     this.#settlingCall = call
     return call
   }

@@ -3,6 +3,7 @@ import type { JobUpdate, ListedJob, OutputWrite, SuspensionTerms } from '@gomq/p
 import type { HeldMessage } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
+import type { ChildJob } from '../jobs/suspend-options.js'
 
 /** What a message needs to know about its group and its broker. */
 export interface GroupTraits {
@@ -50,10 +51,10 @@ export interface GroupMessageOwner<Held extends HeldState = HeldMessage> {
   write?(held: Held, jobId: string, output: OutputWrite): Promise<unknown>
   /** In a thread, in place of `write`: passes a chunk to the main thread, which buffers it. @internal */
   passChunk?(chunk: PackedResult): Promise<void>
-  /** Commits a transaction with only this message. @internal */
-  commit?(message: TransactedMessage): Promise<unknown>
+  /** Commits a transaction that suspends this job, and adds these children. @internal */
+  commit?(message: TransactedMessage, children: readonly ChildJob[]): Promise<unknown>
   /** In a thread, in place of `commit`: lets the main thread suspend the job. @internal */
-  passSuspension?(terms: SuspensionTerms): Promise<void>
+  passSuspension?(terms: SuspensionTerms, children: readonly ChildJob[]): Promise<void>
   /** Lets no worker get a job that is about to be given back, until the returned function is called or for `ms`. */
   hold?(held: Held, jobId: string, ms: number): () => void
   /** Asks for the jobs that a job has waited for, from an index on. */

@@ -10,6 +10,7 @@ import type { TransactedMessage } from '../../session/publishing/transacted-mess
 import type { HookedDeliveries } from '../hooks.js'
 import { askAboutJob, type JobPort } from '../jobs/job.js'
 import { askAboutQueue } from '../jobs/job-details.js'
+import type { ChildJob } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
 import { messageClassOf } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
@@ -33,8 +34,8 @@ export interface GroupSubscriptionOwner extends JobPort {
   /** Whether acknowledgements are sent in the next microtasks. */
   isFlushDue(): boolean
   leave(membership: Membership): Promise<void>
-  /** Commits a transaction with only this message. @internal */
-  commit(message: TransactedMessage): Promise<unknown>
+  /** See `GroupMessageOwner.commit`. @internal */
+  commit(message: TransactedMessage, children: readonly ChildJob[]): Promise<unknown>
   /** See `HoldRequests.add`. @internal */
   hold(request: HoldRequest): () => void
   readonly publish: MessageOwner['publish']
@@ -146,7 +147,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         }
       },
       transacted: (held, result) => held.handout.membership.transacted(held, result),
-      commit: (message) => owner.commit(message),
+      commit: (...given) => owner.commit(...given),
       resultBytesMax: () => owner.messageBytesMax(),
       progress: (held, value) => {
         if (held.handout.membership.progress(held, value, owner.nowMs())) owner.flushNow()

@@ -1,9 +1,9 @@
-import { CHILD_FAILURE_RULES, type SuspensionTerms } from '@gomq/protocol/internal'
+import { CHILD_FAILURE_RULES, type JobTraits, type SuspensionTerms } from '@gomq/protocol/internal'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { checkNames } from '../options/option-names.js'
-import { refuse } from '../options/option-rules.js'
+import { isRecord, listOf, refuse } from '../options/option-rules.js'
 import type { Job, JobCommit } from './job.js'
-import { childrenIn } from './job-options.js'
+import { childrenIn, type JobOptions } from './job-options.js'
 import { packCheckpoint } from './job-results.js'
 
 /** Options of `job.suspend` and `transaction.suspend`. */
@@ -19,6 +19,31 @@ export interface SuspendOptions<State = unknown> {
    * them. With `false` other jobs may run meanwhile. By default the job's last choice holds, or else `false`.
    */
   readonly exclusive?: boolean | undefined
+}
+
+/** A job that `job.suspend` adds, with the options of `queue.add`. */
+export interface ChildJob extends Omit<JobOptions, 'after' | 'onChildFailure'>, JobTraits {
+  /** The name of its queue. */
+  readonly queue: string
+  readonly value: unknown
+}
+
+/** Options of `job.suspend` that add the children too. */
+export interface SuspendWithChildren<State = unknown> extends Omit<SuspendOptions<State>, 'after'> {
+  /** Jobs that exist, and come before the new ones in `job.results()`. */
+  readonly after?: SuspendOptions['after'] | undefined
+  /** Jobs that are added in one transaction with the suspension. */
+  readonly children: Iterable<ChildJob>
+}
+
+/** Separates the new children from the other options. @throws GomqError INVALID_ARGUMENT */
+export function splitChildren(given: SuspendOptions | SuspendWithChildren): [readonly ChildJob[], SuspendOptions] {
+  if (!isRecord(given) || !('children' in given)) return [[], given as SuspendOptions]
+  const { children, after = [], ...options } = given as SuspendWithChildren
+  const all = listOf('children', children, 'an array of { queue, value }')
+  for (const [i, child] of all.entries())
+    if (typeof child?.queue !== 'string') refuse(`children[${i}]`, child, '{ queue, value } with the name of a queue')
+  return [all, { ...options, after }]
 }
 
 /**

@@ -17,7 +17,7 @@ import { GroupMessage } from '../groups/group-message.js'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { packCheckpoint, packResult, unpacked } from '../jobs/job-results.js'
 import { printAs } from '../jobs/printing.js'
-import { type SuspendOptions, suspensionOf } from '../jobs/suspend-options.js'
+import { type SuspendOptions, type SuspendWithChildren, splitChildren, suspensionOf } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOfLoss } from '../options/option-rules.js'
 import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/updated-payload.js'
@@ -168,7 +168,7 @@ export class QueueJob<
   /**
    * Ends this run, and makes the job `blocked` until the jobs in `after` have finished. It holds no slot meanwhile.
    * Then a handler is called again, with all attempts, and reads their ends with `job.results()`. Return after this
-   * call. To add the children in the same step, use `transaction.suspend`.
+   * call. `children` are added in the same step, also in a thread. `transaction.suspend` can store other messages too.
    *
    *     if (job.checkpoint === undefined) return job.suspend({ after: [job.value.uploadId], checkpoint: 'uploaded' })
    *
@@ -177,9 +177,12 @@ export class QueueJob<
    * @throws GomqError UNSUPPORTED_FEATURE  the broker is too old
    * @throws GomqError  the other errors of `transaction.commit`
    */
-  suspend(options: SuspendOptions<State>): Promise<void> {
+  suspend(options: SuspendOptions<State> | SuspendWithChildren<State>): Promise<void> {
     const attempt = this[internal.attempt]
-    return attempt.unlessRefused(() => attempt.suspend(suspensionOf(this, options)))
+    return attempt.unlessRefused(() => {
+      const [children, others] = splitChildren(options)
+      return attempt.suspend(suspensionOf(this, others), children)
+    })
   }
 
   /**

@@ -200,7 +200,10 @@ export class HandlerThread {
     const answer: { result?: unknown; error?: PlainError } = {}
     try {
       if (this.#work?.id !== id) throw reassigned('its handler has ended')
-      answer.result = await callMethod(this.#work.message, method, argument)
+      const { message, tracked } = this.#work
+      const run = () => callMethod(message, method, argument)
+      // The children of a suspension are follow-up jobs.
+      answer.result = await (tracked ? followUps.track(tracked, run) : run())
     } catch (error) {
       answer.error = plainError(error)
     }
@@ -242,7 +245,7 @@ function callMethod(message: GroupMessage, method: MessageMethod, argument: unkn
   if (method === 'ackWith') return message[internal.attempt].ack(argument as never)
   if (method === 'childrenFrom') return message[internal.attempt].childrenFrom(argument as number)
   if (method === 'sendCheckpoint') return message[internal.attempt].sendCheckpoint(argument as Uint8Array)
-  if (method === 'suspend') return message[internal.attempt].suspend(argument as never)
+  if (method === 'suspend') return message[internal.attempt].suspend(...(argument as [never, never]))
   if (method === 'write') return message[internal.attempt].write(argument as never)
   if (method === 'saveWith') return (message as QueueJob)[internal.saveWith](argument as never, true)
   const { value, options } = argument as { value: unknown; options: ReplyOptions }

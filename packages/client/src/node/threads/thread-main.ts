@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import { DeliveredRecords, GomqError } from '@gomq/protocol'
+import { DeliveredRecords, GomqError, packValue, unpackValue } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
@@ -7,6 +7,7 @@ import type { GroupMessageOwner, HeldState } from '../groups/group-message-owner
 import { diesOfRefusal } from '../groups/refused-saves.js'
 import { handlerThread } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
+import { warnOfLoss } from '../options/option-rules.js'
 import { messageClassOf, QueueJob } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
@@ -56,6 +57,11 @@ function withOwnBuffer(result: PackedResult | undefined): PackedResult | undefin
   return result && { ...result, value: result.value?.slice() ?? null }
 }
 
+/** The value as it will be stored. A copy for another thread would lose its `toJSON`. */
+function plainValue(value: unknown): unknown {
+  return typeof value === 'object' ? unpackValue(packValue(value, { onLoss: warnOfLoss }).slice()) : value
+}
+
 function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Order): Work {
   const held: HeldState = {
     handout: { attempt },
@@ -98,8 +104,8 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
     save: (_place, _jobId, update) =>
       update.checkpoint ? call(id, 'sendCheckpoint', update.checkpoint) : call(id, 'saveWith', update),
     passChunk: (chunk) => call(id, 'write', withOwnBuffer(chunk)),
-    passSuspension: async (terms) => {
-      await call(id, 'suspend', terms)
+    passSuspension: async (terms, children) => {
+      await call(id, 'suspend', [terms, children.map((child) => ({ ...child, value: plainValue(child.value) }))])
       held.isSettled = true
     },
     children: (_jobId, from) => call(id, 'childrenFrom', from),
