@@ -11,6 +11,7 @@ import { memory } from './memory.js'
 import { network } from './network.js'
 import { outputReaders } from './output-readers.js'
 import { pauses } from './pauses.js'
+import { pythonWorkers } from './python-workers.js'
 import { queueLists } from './queue-lists.js'
 import { recovery } from './recovery.js'
 import { removedOutput } from './removed-output.js'
@@ -48,6 +49,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   'waiting-memory': waitingMemory,
   sessions,
   'http-workers': httpWorkers,
+  'python-workers': pythonWorkers,
   sqs,
   // Loaded late, because its peers need Node.js 22.18 or newer.
   outbox: async (context) => (await import('./outbox.js')).outboxRates(context),

@@ -3,9 +3,9 @@ import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { GomqctlProcess } from '../support/clients/gomqctl.js'
-import { skipWithoutPython, startPython } from '../support/clients/python-worker.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
+import { skipWithoutPython, startExample } from '../support/workers/worker-process.js'
 
 const LEASE_MS = 15_000
 const KILLS = 2
@@ -35,7 +35,7 @@ test('Node.js, Python and gomqctl work share a group while leaders are killed: n
     return await delay(100, 'node')
   })
   const httpUrls = cluster.brokers.map(({ httpUrl }) => httpUrl)
-  const python = startPython(httpUrls, '-c', PYTHON)
+  const python = startExample(httpUrls, '-c', PYTHON)
   const all = { tcp: cluster.brokers.map(({ tcp }) => tcp).join(',') }
   using shell = new GomqctlProcess(all, ['work', '--group', 'g', '--concurrency', '2', '--', 'sh', '-c', SHELL])
   const runs = () =>

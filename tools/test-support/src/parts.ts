@@ -33,7 +33,8 @@ const MANUAL: Part = {
       'kubernetes',
       'mqtt/(devices-guide|mqtt-bridge)',
       'postgres/guide-programs',
-      'queues/(celery-guide|python-worker|sqs-guide)',
+      'queues/(celery-guide|sqs-guide)',
+      'workers/python-guide',
     ),
   ),
   programs: [
@@ -63,7 +64,12 @@ const DISKS: Part = {
   ignores: PAGES_AND_SIMULATOR,
 }
 
-const TYPES: Part = { name: 'types', files: /^tools\/api\//, programs: [], ignores: PAGES }
+const TYPES: Part = {
+  name: 'types',
+  files: anyOf('^tools/api/', e2e('workers/python-style')),
+  programs: ['mypy', 'ruff'],
+  ignores: PAGES,
+}
 
 const SEEDS: Part = {
   name: 'seeds',
@@ -84,7 +90,7 @@ const RELEASED: Part = {
 
 const CLUSTER: Part = {
   name: 'cluster',
-  files: anyOf(e2e('cluster', 'contract/full/cold-backlog')),
+  files: anyOf(e2e('cluster', 'contract/full/cold-backlog', 'workers')),
   programs: ['etcd', 'etcdctl', 'haproxy', 'python3'],
   ignores: PAGES_AND_SIMULATOR,
 }

@@ -22,6 +22,9 @@ export type ProgramName =
   | 'mosquitto'
   | 'mosquitto_sub'
   | 'python3'
+  | 'pip'
+  | 'ruff'
+  | 'mypy'
   | 'paho'
   | 'celery'
   | 'prometheus'
@@ -50,6 +53,9 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   mosquitto: { debian: 'mosquitto' },
   mosquitto_sub: { debian: 'mosquitto-clients' },
   python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python' },
+  pip: { files: ['python3'], probe: ['-c', 'import pip'], debian: 'python3-pip', conda: 'pip', tier: 'nightly' },
+  ruff: { conda: 'ruff=0.16' },
+  mypy: { conda: 'mypy=1.20' },
   paho: { files: ['python3'], probe: ['-c', 'import paho.mqtt.client'], debian: 'python3-paho-mqtt' },
   celery: {
     files: ['python3'],

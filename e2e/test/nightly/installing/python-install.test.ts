@@ -1,0 +1,25 @@
+import { cpSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathOf } from '@gomq/test-support/node'
+import { expect, test } from 'vitest'
+import { blocksOf, commandsOf } from '../../support/installing/doc-blocks.js'
+import { readPage } from '../../support/installing/doc-pages.js'
+import { finish } from '../../support/installing/packed-project.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
+import { PYTHON_PACKAGE } from '../../support/workers/worker-process.js'
+
+const ROOT = join(PYTHON_PACKAGE, '../..')
+
+test("the guide's command installs the typed Python package from the files that npm packs", async () => {
+  const project = temporaryDirectory()
+  const packing = await finish('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], ROOT)
+  const paths = packing.stdout.match(/(?<="path": ")packages\/python\/[^"]+/g) ?? []
+  for (const path of paths) cpSync(join(ROOT, path), join(project, 'node_modules/gomq', path))
+  const [command] = commandsOf(blocksOf(readPage('docs/guides/python.md'))[0]!)
+  const [, ...args] = command!.text.trim().split(' ')
+  const env = { ...process.env, PYTHONPATH: 'site' }
+  const run = (...given: string[]) => finish(pathOf('pip')!, given, project, '', env)
+  expect(await run('-m', 'pip', ...args, '--target', 'site')).toMatchObject({ code: 0 })
+  const program = "import gomq._worker, importlib.resources as r; print(r.files('gomq').joinpath('py.typed').is_file())"
+  expect(await run('-c', program)).toMatchObject({ code: 0, stdout: 'True\n' })
+})

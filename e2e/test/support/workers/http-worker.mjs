@@ -1,0 +1,96 @@
+// A worker of the worker contract that has only `fetch`, and follows the manual's rules for HTTP workers.
+import { setTimeout as sleep } from 'node:timers/promises'
+import runScript from './script-handler.mjs'
+
+const { httpUrls, queue, concurrency, closeTimeoutMs } = JSON.parse(process.env.WORKER)
+const HANDED_OVER = { outcome: 'returned', handOver: true }
+const running = new Set()
+let isClosing = false
+
+async function request(method, path, fields) {
+  const headers = { 'content-type': 'application/json' }
+  for (;;) {
+    const [url] = httpUrls
+    const sending = fetch(`${url}/v1/${path}`, { method, headers, body: JSON.stringify(fields) })
+    const answer = await sending.then((response) => response.json()).catch(() => ({ status: 503 }))
+    if (answer.status === undefined) return answer
+    if (answer.status !== 503 && answer.code !== 'OUTCOME_UNKNOWN')
+      throw Object.assign(new Error(answer.detail), answer)
+    if (httpUrls[0] === url) httpUrls.push(httpUrls.shift())
+    await sleep(100)
+  }
+}
+
+async function run({ id, receipt, runsOnce, attemptTimeoutMs, ...item }) {
+  const controller = new AbortController()
+  let [sequence, decided, isSuspended, reports] = [0, undefined, false, Promise.resolve()]
+  const stop = (outcome) => {
+    decided ??= outcome
+    controller.abort()
+  }
+  const extend = async (fields) => {
+    const { items } = await request('POST', 'groups/extend', { receipts: [receipt], ...fields })
+    if (!items[0].ok) stop({ outcome: 'returned' })
+  }
+  const job = {
+    ...{ queue, postponements: 0, ...item, signal: controller.signal },
+    log: (line) => (reports = reports.then(() => extend({ log: [line] }))),
+    progress: (progress) => (reports = reports.then(() => extend({ progress }))),
+    postpone: (delayMs) => (decided ??= { outcome: 'returned', delayMs }),
+    fail: (reason) => (decided ??= { outcome: 'dead', reason }),
+    async write(chunk) {
+      sequence = (await request('POST', 'jobs/output', { id, receipt, sequence, chunks: [chunk] })).sequence
+    },
+    async saveCheckpoint(checkpoint) {
+      await request('PUT', 'jobs/update', { id, receipt, checkpoint, sequence })
+      if (isClosing && !runsOnce) stop(HANDED_OVER)
+      controller.signal.throwIfAborted()
+    },
+    async suspend({ children: given, checkpoint }) {
+      const children = given.map(({ queue, value }) => ({ queue, body: value }))
+      await request('POST', 'jobs/suspend', { receipt, children, checkpoint, sequence })
+      isSuspended = true
+    },
+    async *results() {
+      yield* (await request('GET', `jobs/children?id=${id}`)).children
+    },
+  }
+  const keeping = setInterval(extend, 300)
+  const late = { outcome: 'retry', reason: `the handler did not end within ${attemptTimeoutMs} ms` }
+  const limit = attemptTimeoutMs && setTimeout(stop, attemptTimeoutMs, late)
+  running.add(stop)
+  const own = await runScript(job).then(
+    (result) => ({ outcome: 'done', result, sequence }),
+    ({ message, code }) => ({ outcome: 'retry', reason: message, code, lacksRoom: /no room/.test(message) }),
+  )
+  running.delete(stop)
+  clearTimeout(limit)
+  await reports
+  const settle = async (fields) =>
+    (await request('POST', 'groups/settle', { items: [{ receipt, ...fields }] })).items[0]
+  const { code, detail } = isSuspended ? {} : await settle(decided ?? own)
+  if (code === 'MESSAGE_TOO_LARGE') await settle({ outcome: 'done', resultError: detail, code, sequence })
+  clearInterval(keeping)
+}
+
+process.once('SIGTERM', () => {
+  isClosing = true
+  console.log('closing')
+  const stopAll = () => {
+    for (const stop of running) stop(HANDED_OVER)
+  }
+  setTimeout(stopAll, closeTimeoutMs).unref()
+})
+
+async function work() {
+  while (!isClosing) {
+    const [item] = (await request('POST', 'groups/take', { queue, waitMs: 300, graceMs: 60_000 })).items
+    if (item !== undefined && !isClosing) await run(item)
+    else if (item !== undefined) {
+      const outcome = item.runsOnce ? { outcome: 'returned' } : HANDED_OVER
+      await request('POST', 'groups/settle', { items: [{ receipt: item.receipt, ...outcome }] })
+    }
+  }
+}
+
+await Promise.all(Array.from({ length: concurrency }, work))

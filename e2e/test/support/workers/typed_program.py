@@ -1,0 +1,21 @@
+"""A user's program for mypy. With strict options, each `type: ignore` must hide an error."""
+
+import gomq
+
+scans = gomq.connect().queue('scans', max_attempts=3)
+
+
+def ocr(job: gomq.Job) -> list[object]:
+    job.suspend(children=[scans.prepare(1, kind='page')], after=[scans.add(2), 'id'])
+    return [child.result for child in job.results()]
+
+
+async def ask(job: gomq.AsyncJob) -> list[object]:
+    await job.write('text')
+    return [child.result async for child in job.results()]
+
+
+scans.work(ocr)
+scans.work({'ocr': ocr, 'ask': ask})
+scans.add(1, priority='high')  # type: ignore[arg-type]
+scans.add(1, delay=5)  # type: ignore[call-arg]

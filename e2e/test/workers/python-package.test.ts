@@ -1,0 +1,316 @@
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { connect, type Queue } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import { expect, onTestFinished, test } from 'vitest'
+import { CertificateAuthority } from '../support/clients/certificates.js'
+import { addUser, ROOT } from '../support/clients/users.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
+import { skipWithoutPython, startPythonFile } from '../support/workers/worker-process.js'
+
+// What only Python has. `worker-contract.test.ts` has the rules that it shares with the other workers.
+
+const broker = sharedBroker()
+
+skipWithoutPython()
+
+let queueCount = 0
+
+/** A new queue, and Python programs that know it as `queue`. */
+async function scene() {
+  const mq = await connect(broker.url)
+  onTestFinished(() => mq.close())
+  const queue = mq.queue(`q${++queueCount}`, { maxAttempts: 1 })
+  const start = (program: string, urls = broker.httpUrl) =>
+    startPythonFile(`import asyncio, ctypes, os, subprocess, sys, time, gomq
+queue = gomq.connect('${urls}').queue('${queue.name}')
+def attempt(call):
+    try: print(repr(call()))
+    except Exception as error: print(type(error).__name__, getattr(error, 'code', '-'), error)
+${program}`)
+  const run = async (program: string, urls?: string) => {
+    const python = start(program, urls)
+    expect(await python.exitCode, python.stderr).toBe(0)
+    return python.stdout.trimEnd().split('\n')
+  }
+  /** Starts a worker whose jobs are Python expressions. */
+  const work = (options = '', more = '') =>
+    start(`${more}\ndef run(job): return eval(job.value)\nif __name__ == '__main__': queue.work(run, ${options})`)
+  return { mq, queue, start, run, work }
+}
+
+const resultOf = async (queue: Queue, value: unknown) => (await queue.add(value)).result()
+
+/** Keeps all threads of its process from running, as some libraries do. */
+const BUSY = (seconds: number) => `ctypes.PyDLL(None).sleep(${seconds})`
+
+function isRunning(pid: number): boolean {
+  try {
+    return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'))
+  } catch {
+    return false
+  }
+}
+
+test('a library that blocks its whole process loses no lease, and holds up no output', async () => {
+  const { queue, work } = await scene()
+  await queue.set({ ackTimeoutMs: 2_000 })
+  const job = await queue.add(`job.write('before') or ${BUSY(5)} or 'after'`)
+  work()
+  for await (const item of job.output()) {
+    expect([item, (await job.status()).state]).toMatchObject([{ value: 'before' }, 'inWork'])
+  }
+  expect(await job.result()).toBe('after')
+})
+
+test('a crash or an exit fails only its own job', async () => {
+  const { queue, work } = await scene()
+  const worker = work('processes=2')
+  const neighbour = await queue.add("print('begun') or job.stop.wait()")
+  await expect.poll(() => worker.stdout).toContain('begun')
+  await expect(resultOf(queue, 'ctypes.string_at(0)')).rejects.toThrow('was ended by signal 11')
+  await expect(resultOf(queue, 'os._exit(3)')).rejects.toThrow('exited with code 3')
+  await expect(resultOf(queue, 'sys.exit(4)')).rejects.toThrow('SystemExit: 4')
+  expect(await resultOf(queue, '1 + 1')).toBe(2)
+  expect(await neighbour.status()).toMatchObject({ state: 'inWork' })
+})
+
+test('a handler that hangs is killed with its programs, and the other jobs of its process are handed over', async () => {
+  const { queue, work } = await scene()
+  const worker = work('concurrency=2')
+  const neighbour = await queue.add(
+    "job.checkpoint or job.save_checkpoint('again') or print('saved') or time.sleep(999)",
+    { maxAttempts: 2 },
+  )
+  await expect.poll(() => worker.stdout).toContain('saved')
+  const hanging = `print(subprocess.Popen(['sleep', '999']).pid) or ${BUSY(999)}`
+  await expect((await queue.add(hanging, { attemptTimeoutMs: 500 })).result()).rejects.toThrow('within 500 ms')
+  expect([await neighbour.result(), (await neighbour.status()).attempt]).toEqual(['again', 1])
+  expect(isRunning(Number(/\d+/.exec(worker.stdout)![0]))).toBe(false)
+})
+
+test('a child dies with its parent even while it is blocked, and ignores signals itself', async () => {
+  const { queue, work } = await scene()
+  const worker = work()
+  expect(await resultOf(queue, '[os.kill(os.getpid(), number) for number in (2, 15)] and 1')).toBe(1)
+  await queue.add(`print(os.getpid()) or ${BUSY(999)}`)
+  await expect.poll(() => worker.stdout).toContain('\n')
+  worker.kill('SIGKILL')
+  await expect.poll(() => isRunning(Number(worker.stdout))).toBe(false)
+})
+
+test('a second signal hands the running jobs over at once', async () => {
+  const { queue, work } = await scene()
+  const worker = work('close_timeout=None', 'import logging; logging.basicConfig(level=logging.INFO)')
+  const job = await queue.add(`print('begun') or ${BUSY(999)}`, { maxAttempts: 2 })
+  await expect.poll(() => worker.stdout).toContain('begun')
+  worker.kill('SIGINT')
+  await expect.poll(() => worker.stderr).toContain('is closing')
+  worker.kill('SIGINT')
+  expect([await worker.exitCode, await job.status()]).toMatchObject([0, { state: 'queued', attempt: 0 }])
+})
+
+test('no job is done that has not run, and one whose result is no JSON says so', async () => {
+  const { queue, work } = await scene()
+  work('concurrency=4')
+  await expect(resultOf(queue, 'asyncio.sleep(0)')).rejects.toThrow('has returned a coroutine')
+  await expect(resultOf(queue, '(n for n in [1])')).rejects.toThrow('has returned a generator')
+  const odd = ['object()', "float('nan')", '3 ** 80', "{'__proto__': 1}", "'x' * 5_000_000", "'x' * 20_000_000"]
+  const jobs = await queue.addAll([...odd, "'fine'"].map((value) => ({ value })))
+  expect(await jobs.pop()!.result()).toBe('fine')
+  for (const job of jobs) await expect(job.result()).rejects.toThrow('is done, but has no result')
+  expect(await resultOf(queue, 'chr(0x44f) * 1_100_000')).toHaveLength(1_100_000)
+})
+
+test('a refusal that would repeat makes the job dead at once, and a refused chunk fails its attempt', async () => {
+  const { queue, work } = await scene()
+  work()
+  const endOf = async (code: string) => {
+    const job = await queue.add(code, { maxAttempts: 2, retry: { delaysMs: [0] } })
+    await job.result().catch(() => {})
+    const { state, attempt, error } = await job.status()
+    return `${state} ${attempt} ${error}`
+  }
+  expect(await endOf("job.save_checkpoint('x' * 70_000)")).toMatch(/^dead 1 .*checkpoint/)
+  expect(await endOf('job.save_checkpoint({1})')).toMatch(/^dead 1 .*is not JSON/)
+  expect(await endOf('job.suspend(after=[job.id])')).toMatch(/^dead 1 .*wait for itself/)
+  expect(await endOf("list(map(job.write, ['x' * 3_000_000] * 20))")).toMatch(/^dead 1 .*job-output-bytes-max/)
+  expect(await endOf("job.write({'__proto__': 1})")).toMatch(/^dead 2 /)
+  expect(await endOf('job.postpone(delay_ms=1, whole_tenant=True)')).toMatch(/^dead 2 .*with tenants/)
+})
+
+test('async handlers run side by side, and a call that is not awaited counts', async () => {
+  const { queue, start } = await scene()
+  start(`met = asyncio.Event()
+async def first(job): await met.wait()
+async def second(job): met.set()
+async def careless(job):
+    job.write('a')
+    job.save_checkpoint(job.value)
+async def leaving(job):
+    async def leave(): sys.exit(5)
+    await asyncio.gather(leave())
+def plain(job): return job.kind
+if __name__ == '__main__':
+    queue.work({each.__name__: each for each in (first, second, careless, leaving, plain)}, concurrency=2)`)
+  const add = (kind: string, value: unknown = 0) => queue.add(value, { kind })
+  const other = await add('other')
+  const [first] = [await add('first'), await add('second')]
+  await first.result()
+  await expect((await add('leaving')).result()).rejects.toThrow('SystemExit: 5')
+  await expect((await add('careless', 'x'.repeat(70_000))).result()).rejects.toThrow('checkpoint')
+  const careless = await add('careless', 7)
+  await careless.result()
+  expect(await careless.get()).toMatchObject({ checkpoint: 7 })
+  expect([await (await add('plain')).result(), (await other.status()).state]).toEqual(['plain', 'queued'])
+})
+
+test('values arrive as they were sent: 64-bit integers, bytes and text', async () => {
+  const { queue, start, run } = await scene()
+  start(`def run(job):
+    if not isinstance(job.value, dict): return repr(job.value)
+    if job.checkpoint is None: return job.suspend(children=[queue.prepare(job.value['id'])], checkpoint=job.value)
+    job.write(job.checkpoint['id'])
+    return [job.value['id'] + 1, *(child.result for child in job.results())]
+if __name__ == '__main__': queue.work(run)`)
+  const id = 2n ** 63n + 1n
+  expect(await resultOf(queue, { id })).toEqual([id + 1n, String(id)])
+  expect(await resultOf(queue, Uint8Array.of(255, 0))).toBe(String.raw`b'\xff\x00'`)
+  const lines = await run(`job = queue.add({'id': ${id}})
+print([item.value for item in job.output()], job.result())
+for value in (b'text', '\\ufeff'.encode(), '7', 'é', None, [1.5]): print(queue.add(value).result())`)
+  expect(lines).toEqual([
+    `[${id}] [${id + 1n}, '${id}']`,
+    "b'text'",
+    String.raw`b'\xef\xbb\xbf'`,
+    "'7'",
+    "'é'",
+    'None',
+    '[1.5]',
+  ])
+})
+
+test('a producer adds, awaits, reads, cancels and completes the jobs of a Node.js worker', async () => {
+  const { queue, run } = await scene()
+  queue.work(async (job) => {
+    if (job.value === 'bad') throw new Error('no luck')
+    for (const chunk of ['a', Uint8Array.of(1)]) await job.write(chunk)
+    return job.value === 'odd' ? () => {} : [job.value, job.kind ?? null, job.priority]
+  })
+  const lines = await run(`from datetime import datetime, timedelta, timezone
+one, two = queue.add_all([1, queue.prepare(2, kind='k')], priority=3)
+print(one.result(), two.result(), one.status().state)
+first, second = one.output()
+print(first.value, [item.value for item in one.output(after=first.cursor)])
+attempt(queue.add('bad').result)
+attempt(queue.add('odd').result)
+later = queue.add(3, deliver_at=datetime.now(timezone.utc) + timedelta(days=1), unique='u')
+print(queue.add(4, unique='u').is_duplicate)
+attempt(lambda: later.result(timeout=0.1))
+parent = queue.add(5, after=[later])
+print(parent.cancel(), parent.cancel())
+attempt(lambda: list(parent.output()))
+queue.job(later.id).complete({'by': 'ann'})
+print(later.result())
+attempt(later.complete)`)
+  expect(lines).toEqual([
+    "[1, None, 3] [2, 'k', 0] done",
+    String.raw`a [b'\x01']`,
+    expect.stringMatching(/^JobDeadError JOB_DEAD .*no luck/),
+    expect.stringMatching(/^GomqError INVALID_ARGUMENT .*has no result/),
+    'True',
+    expect.stringMatching(/^WaitTimeoutError TIMEOUT .*it is delayed/),
+    'True False',
+    expect.stringMatching(/^JobCancelledError /),
+    "{'by': 'ann'}",
+    expect.stringMatching(/^GomqError WRONG_JOB_STATE /),
+  ])
+})
+
+test('a mistake is refused with advice, and stores nothing', async () => {
+  const { queue, run } = await scene()
+  const lines = await run(`from datetime import datetime
+def generator(job): yield
+attempt(lambda: queue.add(1, maxAttempts=3))
+attempt(lambda: queue.add(float('inf')))
+attempt(lambda: queue.add(1, deliver_at=datetime.now()))
+attempt(lambda: queue.add_all(range(1001)))
+attempt(lambda: queue.work(lambda job: 1))
+attempt(lambda: queue.work(generator))
+attempt(lambda: gomq.connect('gomq://127.0.0.1:9000'))`)
+  const advice = [
+    'did you mean max_attempts',
+    'is not JSON',
+    'no time zone',
+    '1 to 1000 jobs',
+    'top level',
+    'job.write',
+  ]
+  expect(lines).toEqual([...advice, 'HTTP address'].map((text) => expect.stringContaining(text)))
+  expect(await queue.counts()).toMatchObject({ queued: 0 })
+})
+
+test('a program whose children cannot load the handler ends, and costs no job an attempt', async () => {
+  const { queue, start } = await scene()
+  const job = await queue.add(1)
+  const unguarded = start('def run(job): pass\nqueue.work(run)')
+  expect([await unguarded.exitCode, unguarded.stderr]).toEqual([1, expect.stringContaining('call work below')])
+  expect(await job.status()).toMatchObject({ state: 'queued', attempt: 0 })
+})
+
+test('a worker gives the queue its settings, and is listed once', async () => {
+  const { mq, queue, start } = await scene()
+  const worker = start(`def run(job): pass
+if __name__ == '__main__':
+    gomq.connect('${broker.httpUrl}').queue(queue.name, max_attempts=7, retry={'delays_ms': [5]}).work(run, processes=2)`)
+  const group = () => admin(mq).groups.get(`$queues/${queue.name}`)
+  await expect.poll(group).toMatchObject({ maxAttempts: 7, retry: { delaysMs: [5] }, members: 1 })
+  expect(await queue.workers()).toMatchObject([{ pid: worker.pid }])
+})
+
+test('an add whose answer is lost is stored once, at the next address', async () => {
+  const { queue, run } = await scene()
+  const swallowing = createServer(async (request) => {
+    const { method = '', url } = request
+    const headers = { 'content-type': 'application/json', 'idempotency-key': `${request.headers['idempotency-key']}` }
+    await fetch(`${broker.httpUrl}${url}`, { method, headers, body: await text(request) })
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void swallowing.close().closeAllConnections())
+  await once(swallowing, 'listening')
+  const hanging = `127.0.0.1:${(swallowing.address() as AddressInfo).port}`
+  await run('queue.add(1)', `${hanging},${broker.httpUrl}`)
+  expect(await queue.counts()).toMatchObject({ queued: 1 })
+  const [line] = await run(`attempt(lambda: gomq.connect('${hanging}', timeout=0.1).queue('other').add(1))`)
+  expect(line).toMatch(/^UnavailableError /)
+})
+
+test('it works with users and TLS, and ends with the words of a broker that refuses it', async () => {
+  using authority = new CertificateAuthority()
+  const { cert, key } = authority.issue('broker')
+  await using secure = await BrokerProcess.start({
+    args: ['--tls-cert', cert, '--tls-key', key, '--http-plain', '127.0.0.1:0'],
+  })
+  await addUser(secure.httpPlainUrl!, { ...ROOT, publish: ['#'], subscribe: ['#'], administer: ['#'] })
+  await addUser(secure.httpPlainUrl!, { name: 'shop', password: 'pässword 123', publish: ['scans'] }, ROOT)
+  const { run } = await scene()
+  const lines = await run(`import threading
+def queue_of(**login): return gomq.connect('${secure.httpUrl}', **login).queue('scans')
+def run(job): return job.value + 1
+if __name__ == '__main__':
+    trust, done = {'ca_file': '${authority.ca}'}, threading.Event()
+    shop, root = queue_of(user='shop', password='pässword 123', **trust), queue_of(user='root', password='${ROOT.password}', **trust)
+    worker = threading.Thread(target=lambda: root.work(run, until=done))
+    worker.start()
+    print(shop.add(1).result())
+    done.set()
+    worker.join()
+    attempt(lambda: shop.work(run))
+    attempt(lambda: queue_of(token='wrong', **trust).add(1))
+    attempt(lambda: queue_of().add(1))`)
+  const refusals = [/NOT_AUTHORIZED/, /AUTH_FAILED/, /give connect the ca_file/]
+  expect(lines).toEqual(['2', ...refusals.map((pattern) => expect.stringMatching(pattern))])
+})

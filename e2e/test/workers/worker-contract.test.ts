@@ -1,0 +1,219 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { connect, type QueueJobOptions } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
+import {
+  type ScriptWorkerOptions,
+  type Step,
+  shownOutput,
+  startScriptWorker,
+  WORKER_KINDS,
+  type WorkerKind,
+} from '../support/workers/worker-kinds.js'
+import { skipWithoutPython, type WorkerProcess } from '../support/workers/worker-process.js'
+
+// One list of scenarios for every kind of worker. A new rule of jobs gets a scenario here.
+
+const broker = sharedBroker({ args: ['--message-bytes-max', '100000'] })
+
+skipWithoutPython()
+
+let queueCount = 0
+
+/** A new queue whose retries come at once, and a file that its handlers can wait for. */
+async function scene(kind: WorkerKind, brokers: readonly BrokerProcess[] = [broker]) {
+  const mq = await connect(brokers.map(({ url }) => url))
+  onTestFinished(() => mq.close())
+  const queue = mq.queue(`q${++queueCount}`, { maxAttempts: 3, retry: { delaysMs: [0] } })
+  const gate = join(temporaryDirectory(), 'gate')
+  return {
+    mq,
+    queue,
+    wait: ['wait', gate] as const,
+    open: () => writeFileSync(gate, ''),
+    add: (steps: readonly Step[], options?: QueueJobOptions) => queue.add(steps, options),
+    start: (options?: Partial<ScriptWorkerOptions>) =>
+      startScriptWorker(kind, { brokers, queue: queue.name, ...options }),
+  }
+}
+
+const linesOf = ({ stdout }: WorkerProcess) => stdout.split('\n').slice(0, -1)
+const said = (worker: WorkerProcess, line: string) => expect.poll(() => linesOf(worker)).toContain(line)
+
+async function beginToClose(worker: WorkerProcess): Promise<void> {
+  await said(worker, 'waiting')
+  worker.kill('SIGTERM')
+  await said(worker, 'closing')
+}
+
+describe.for(WORKER_KINDS)('%s', (kind) => {
+  test('a job is retried until its attempts are used up, and a postponement uses none', async () => {
+    const { add, start } = await scene(kind)
+    const passing = await add([['postponeOnce'], ['failBefore', 3], ['log', 'at last'], ['return', { pages: 3 }]])
+    const failing = await add([['failBefore', 9]])
+    const hopeless = await add([['giveUp', 'no such file']])
+    start()
+    expect(await passing.result()).toEqual({ pages: 3 })
+    expect(await passing.logs()).toMatchObject([{ attempt: 3, text: 'at last' }])
+    const cause = { code: 'NOT_YET', message: expect.stringContaining('attempt 3 of 3') }
+    await expect(failing.result()).rejects.toMatchObject({ code: 'JOB_DEAD', cause })
+    await expect(hopeless.result()).rejects.toThrow('no such file')
+    expect(await hopeless.status()).toMatchObject({ state: 'dead', attempt: 1 })
+  })
+
+  test('a job whose result cannot be stored is done, and its caller hears why', async () => {
+    const { add, start } = await scene(kind)
+    const job = await add([['returnLong', 120_000]])
+    start()
+    await expect(job.result()).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' })
+    expect(await job.status()).toMatchObject({ state: 'done', attempt: 1 })
+  })
+
+  test('a time limit stops the handler, and the next attempt begins when it has ended', async () => {
+    const { add, start, wait } = await scene(kind)
+    const job = await add([wait], { attemptTimeoutMs: 1_000, maxAttempts: 2 })
+    const worker = start({ concurrency: 2 })
+    await expect(job.result()).rejects.toThrow('did not end within 1000 ms')
+    await expect.poll(() => linesOf(worker)).toEqual(['waiting', 'stopped', 'waiting', 'stopped'])
+  })
+
+  test('a cancelled job stops, and keeps its key until then', async () => {
+    const { add, start, wait } = await scene(kind)
+    const job = await add([['progress', 0.5], wait], { key: 'k' })
+    const next = await add([['say', 'next']], { key: 'k' })
+    const worker = start({ concurrency: 2 })
+    await expect.poll(() => job.status()).toMatchObject({ state: 'inWork', progress: 0.5 })
+    await job.cancel()
+    await next.result()
+    await expect.poll(() => linesOf(worker)).toEqual(['waiting', 'stopped', 'next'])
+    expect(await job.status()).toMatchObject({ state: 'cancelled' })
+  })
+
+  test('a retry goes on from the checkpoint, and the output behind that is discarded', async () => {
+    const { add, start } = await scene(kind)
+    const job = await add([['say', 'a'], ['write', 'a'], ['save'], ['say', 'b'], ['write', 'b'], ['failBefore', 2]])
+    const worker = start()
+    expect(await shownOutput(job.output())).toMatchObject({ text: 'ab' })
+    await expect.poll(() => linesOf(worker)).toEqual(['a', 'b', 'b'])
+  })
+
+  test('a closing worker hands a job over at its checkpoint: it keeps its place, attempt and life', async () => {
+    const { add, start, wait, open } = await scene(kind)
+    const old = start()
+    await (await add([])).result()
+    const ttlMs = 3_000
+    const job = await add([wait, ['write', 'a'], ['save'], ['say', 'second half'], ['write', 'b']], { ttlMs })
+    await beginToClose(old)
+    const backlog = await add([['say', 'backlog']])
+    await sleep(ttlMs)
+    open()
+    expect([await old.exitCode, linesOf(old)]).toEqual([0, ['waiting', 'closing']])
+    const next = start()
+    expect(await shownOutput(job.output())).toMatchObject({ text: 'ab' })
+    await backlog.result()
+    await expect.poll(() => linesOf(next)).toEqual(['second half', 'backlog'])
+    expect(await job.status()).toMatchObject({ state: 'done', attempt: 1 })
+  })
+
+  test('after the timeout of closing a job is handed over, or is dead if it runs at most once', async () => {
+    const { add, start, wait } = await scene(kind)
+    const [job, once] = [await add([wait]), await add([wait], { maxAttempts: 1 })]
+    const worker = start({ concurrency: 2, closeTimeoutMs: 100 })
+    await expect.poll(() => linesOf(worker)).toEqual(['waiting', 'waiting'])
+    worker.kill('SIGTERM')
+    expect(await worker.exitCode).toBe(0)
+    await expect(once.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+    expect(await job.status()).toMatchObject({ state: 'queued', attempt: 0 })
+  })
+
+  test('a job that runs at most once goes on past its checkpoints in a closing worker', async () => {
+    const { add, start, wait, open } = await scene(kind)
+    const job = await add([wait, ['save'], ['return', 'whole']], { maxAttempts: 1 })
+    const worker = start()
+    await beginToClose(worker)
+    open()
+    expect([await job.result(), await worker.exitCode]).toEqual(['whole', 0])
+  })
+
+  test('a job adds its children as it suspends, and gets new ones when it is started over', async () => {
+    const { mq, queue, add, start } = await scene(kind)
+    const script = (name: string, ...more: Step[]): Step[] => [
+      ['write', `${name} `],
+      ['split', [[['return', `${name} 1`]], [['return', `${name} 2`]]]],
+      ...more,
+      ['write', 'joined'],
+      ['collect'],
+    ]
+    const job = await add(script('wrong', ['giveUp', 'the wrong document']))
+    start()
+    await expect(job.result()).rejects.toThrow('the wrong document')
+    await job.update({ value: script('right') })
+    await job.retry({ clearCheckpoint: true })
+    expect(await job.result()).toEqual(['right 1', 'right 2'])
+    expect(await shownOutput(job.output())).toMatchObject({ text: 'right joined' })
+    expect(await admin(mq).jobs.counts({ queue: queue.name })).toMatchObject({ done: 5, dead: 0 })
+  })
+
+  test('a full broker works off jobs that add children, and fails none of them', async () => {
+    await using full = await BrokerProcess.start({ args: ['--jobs-max', '150'] })
+    const { queue, add, start } = await scene(kind, [full])
+    const script: Step[] = [
+      ['split', [[], []]],
+      ['say', 'joined'],
+    ]
+    let count = 0
+    const refusal = await (async () => {
+      for (; ; count++) await add(script, { maxAttempts: 2 })
+    })().catch((error) => error)
+    expect(refusal).toMatchObject({ code: 'LIMIT_EXCEEDED' })
+    const worker = start({ concurrency: 4 })
+    await expect.poll(() => linesOf(worker).length).toBe(count)
+    expect(await queue.counts()).toMatchObject({ dead: 0, blocked: 0, queued: 0 })
+  })
+})
+
+describe('every kind', () => {
+  skipWithoutEtcd()
+
+  test('a job goes on through a failover, and runs no step twice', async () => {
+    await using cluster = await ClusterProcesses.start()
+    const leader = await cluster.leader()
+    const all = await Promise.all(
+      WORKER_KINDS.map(async (kind) => {
+        const { add, start, wait, open } = await scene(kind, [leader, ...cluster.others(leader)])
+        const job = await add([
+          ...([['write', 'a'], ['save'], ['write', 'b'], wait, ['write', 'c'], ['save']] as const),
+          ...([
+            [
+              'split',
+              [
+                [
+                  ['say', 'child'],
+                  ['return', 1],
+                ],
+              ],
+            ],
+            ['write', 'd'],
+            ['collect'],
+          ] as const),
+        ])
+        const worker = start()
+        await said(worker, 'waiting')
+        return { kind, job, worker, open }
+      }),
+    )
+    await leader.kill()
+    for (const { open } of all) open()
+    for (const { kind, job, worker } of all) {
+      expect([await shownOutput(job.output()), await job.result()], kind).toEqual([{ text: 'abcd', resets: 0 }, [1]])
+      await expect.poll(() => linesOf(worker), { message: kind }).toEqual(['waiting', 'child'])
+    }
+  })
+})

@@ -1,0 +1,283 @@
+"""One attempt of a job, in the parent process."""
+
+from __future__ import annotations
+
+import math
+import threading
+import time
+from collections import deque
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ._errors import GomqError, JobStopped, NoRoomError
+from ._outcomes import HANDED_OVER, RETURNED, Outcome, failure_of
+from ._transport import Transport, is_crowded, log
+from ._values import json_list, json_object
+
+# Time that a handler has to end after `stop`. Then its process is killed.
+STOP_SECONDS = 5.0
+
+# Chunks, log lines and progress that come within this time share a request.
+_GATHER_SECONDS = 0.05
+_WRITE_CHUNKS_MAX = 1000
+_WRITE_BYTES_MAX = 64 * 1024
+_LOG_LINES_MAX = 200
+_LOSSES = ('MESSAGE_REASSIGNED', 'JOB_CANCELLED')
+
+
+class Attempt:
+    """Sends what a handler does to the broker, in order, and decides the outcome.
+
+    The first decision counts: a time limit, a hand-over, a refused chunk, `postpone` or `fail`. Without one, the
+    handler's own end counts. The outcome is reported only when the handler has ended, so that no other attempt runs
+    beside it. A thread of its own sends the requests, from the first one on.
+
+    Attributes:
+        stop_by: When a handler that was told to stop must have ended, on the monotonic clock.
+        is_lost: Whether the lease has ended without this worker.
+    """
+
+    def __init__(
+        self,
+        item: Mapping[str, Any],
+        transport: Transport,
+        send: Callable[[tuple[object, ...]], None],
+        settle: Callable[[Attempt, Outcome | None, bytes | None], None],
+        is_closing: Callable[[], bool],
+    ) -> None:
+        self.id: str = item['id']
+        self.receipt: str = item['receipt']
+        self.lease_seconds: float = item['leaseMs'] / 1000
+        self.extended_at = time.monotonic()
+        self.stop_by = math.inf
+        self.is_lost = False
+        self._runs_once: bool = item.get('runsOnce', False)
+        self._limit_ms: float = item.get('attemptTimeoutMs', math.inf)
+        self._limit_at = self.extended_at + self._limit_ms / 1000
+        self._transport, self._send, self._settle, self._is_closing = transport, send, settle, is_closing
+
+        self._changed = threading.Condition()
+        self._steps: deque[bytes | Callable[[], None]] = deque()
+        self._call_count = 0
+        self._progress: bytes | None = None
+        self._lines: deque[str] = deque(maxlen=_LOG_LINES_MAX)
+        self._sender: threading.Thread | None = None
+
+        self._decision: Outcome | None = None
+        self._stop_reason: str | None = None
+        self._sequence = 0
+        self._write_error: GomqError | None = None
+        self._has_begun = self._is_suspending = self._is_suspended = self._is_reported = False
+
+    # What the worker does
+
+    @property
+    def is_stopping(self) -> bool:
+        return self._stop_reason is not None
+
+    def decide(self, outcome: Outcome) -> None:
+        with self._changed:
+            self._decision = self._decision or outcome
+
+    def stop(self, reason: str, outcome: Outcome, seconds: float = STOP_SECONDS, interrupts: bool = True) -> None:
+        """Tells the handler to stop within so many seconds."""
+        with self._changed:
+            self.decide(outcome)
+            self.stop_by = min(self.stop_by, time.monotonic() + seconds)
+            if self._stop_reason is None:
+                self._stop_reason = reason
+                self._send(('stop', self.receipt, reason, interrupts))
+
+    def check_time_limit(self) -> None:
+        if time.monotonic() >= self._limit_at:
+            reason = f'the handler did not end within {self._limit_ms} ms'
+            self.stop(reason, {'outcome': 'retry', 'reason': reason, 'code': 'TIMEOUT'})
+
+    def handle_refusal(self, code: str, detail: str) -> None:
+        """Called when the broker has refused the receipt. A cancelled job keeps its lease until it is settled."""
+        # The lease ends with the suspension, whose own answer tells what has happened.
+        if not self._is_suspending:
+            self.is_lost = code != 'JOB_CANCELLED'
+            self.stop(detail, RETURNED)
+
+    def end(self, outcome: Outcome, result: bytes | None = None) -> None:
+        """Called once, when the handler has ended."""
+
+        def report() -> None:
+            self._is_reported = True
+            if self._is_suspended:
+                self._settle(self, None, None)
+            elif self._decision is not None:
+                self._settle(self, self._decision, None)
+            else:
+                self._settle(self, {**outcome, 'sequence': self._sequence or None}, result)
+
+        if self._sender is None:
+            report()
+        else:
+            self._add_call(report)
+
+    def end_with_process(self, outcome: Outcome) -> None:
+        """Like `end`. A job that has not reached its handler goes back, without using an attempt."""
+        self.end(outcome if self._has_begun else RETURNED if self._runs_once else HANDED_OVER)
+
+    # What the handler tells
+
+    def handle_begun(self) -> None:
+        self._has_begun = True
+
+    def add_chunk(self, chunk: bytes) -> None:
+        with self._changed:
+            self._steps.append(chunk)
+            self._wake()
+
+    def add_line(self, line: str) -> None:
+        with self._changed:
+            self._lines.append(line)
+            self._wake()
+
+    def set_progress(self, progress: bytes) -> None:
+        with self._changed:
+            self._progress = progress
+            self._wake()
+
+    # What the handler waits for. These run in the sender's thread, after all earlier chunks.
+
+    def handle_call(self, name: str, arguments: tuple[object, ...], number: int) -> None:
+        def answer() -> None:
+            try:
+                self._send(('answer', number, getattr(self, name)(*arguments), None))
+            except (GomqError, JobStopped) as error:
+                self._send(('answer', number, None, error))
+
+        self._add_call(answer)
+
+    def flush(self) -> None:
+        if self._write_error is not None:
+            raise self._write_error
+
+    def save_checkpoint(self, checkpoint: bytes) -> None:
+        self.flush()
+        body = json_object({'id': self.id, **self._holder()}, checkpoint=checkpoint)
+        # Without a key, a request that a frozen broker passes on later could replace a newer checkpoint.
+        self._request('PUT', 'jobs/update', body, lambda error: error.code == 'DISK_FULL', is_change=True)
+        if self._is_closing() and not self._runs_once:
+            reason = 'the worker is closing; another worker goes on from the checkpoint'
+            self.stop(reason, HANDED_OVER, interrupts=False)
+        if self._stop_reason is not None:
+            raise JobStopped(self._stop_reason)
+
+    def suspend(self, terms: bytes) -> None:
+        self.flush()
+        if self._decision is not None or self._is_suspended:
+            raise JobStopped(self._stop_reason or 'the attempt has an outcome already')
+        self._is_suspending = True
+        try:
+            answer = self._request('POST', 'jobs/suspend', json_object(self._holder())[:-1] + b',' + terms[1:])
+            self._is_suspended = True
+        finally:
+            self._is_suspending = self._is_suspended
+        if 'warning' in answer:
+            log.warning('%s', answer['warning'])
+
+    def read_children(self, index: int) -> Any:
+        return self._request('GET', 'jobs/children', {'id': self.id, 'from': index, 'exactIntegers': 'true'})
+
+    # The sender
+
+    def _add_call(self, call: Callable[[], None]) -> None:
+        with self._changed:
+            self._steps.append(call)
+            self._call_count += 1
+            self._wake()
+
+    def _wake(self) -> None:
+        if self._sender is None:
+            self._sender = threading.Thread(target=self._send_all, name=f'gomq job {self.id}', daemon=True)
+            self._sender.start()
+        self._changed.notify()
+
+    def _send_all(self) -> None:
+        while not self._is_reported:
+            with self._changed:
+                self._changed.wait_for(lambda: self._steps or self._progress or self._lines)
+                progress, lines, chunks = self._progress, list(self._lines), self._take_chunks()
+                self._progress = None
+                self._lines.clear()
+                call = self._steps.popleft() if self._steps and callable(self._steps[0]) else None
+                self._call_count -= call is not None
+            if chunks:
+                self._write(chunks)
+            if lines or progress:
+                self._report(lines, progress)
+            if callable(call):
+                call()
+            else:
+                with self._changed:
+                    self._changed.wait_for(lambda: self._call_count, _GATHER_SECONDS)
+
+    def _take_chunks(self) -> list[bytes]:
+        chunks: list[bytes] = []
+        size = 0
+        while self._steps and isinstance(chunk := self._steps[0], bytes) and len(chunks) < _WRITE_CHUNKS_MAX:
+            size += len(chunk)
+            if chunks and size > _WRITE_BYTES_MAX:
+                break
+            chunks.append(chunk)
+            self._steps.popleft()
+        return chunks
+
+    def _write(self, chunks: list[bytes]) -> None:
+        if self._write_error is not None:
+            return
+        fields = {'id': self.id, 'receipt': self.receipt, 'sequence': self._sequence}
+        try:
+            self._request('POST', 'jobs/output', json_object(fields, chunks=json_list(chunks)))
+            self._sequence += len(chunks)
+        except JobStopped as stop:
+            self._write_error = GomqError(str(stop), 'MESSAGE_REASSIGNED')
+        except GomqError as error:
+            self._write_error = error
+            is_too_long = error.code == 'LIMIT_EXCEEDED' and not isinstance(error, NoRoomError)
+            log.warning('job %s cannot store its output: %s', self.id, error)
+            self.stop(error.message, failure_of(error, [error] if is_too_long else []))
+
+    def _report(self, lines: list[str], progress: bytes | None) -> None:
+        body = json_object({'receipts': [self.receipt], 'log': lines or None}, progress=progress)
+        try:
+            warning = self._request('POST', 'groups/extend', body).get('warning')
+        except JobStopped:
+            return
+        except GomqError as error:
+            warning = error.message
+        if warning:
+            log.warning('job %s: %s', self.id, warning)
+
+    def _holder(self) -> dict[str, object]:
+        return {'receipt': self.receipt, 'sequence': self._sequence or None}
+
+    def _request(
+        self,
+        method: str,
+        path: str,
+        content: bytes | Mapping[str, object],
+        may_pass: Callable[[GomqError], bool] = lambda _: False,
+        is_change: bool = False,
+    ) -> Any:
+        """Outlasts the broker's troubles while the job is this worker's. Raises JobStopped once it is not."""
+
+        def is_passing(error: GomqError) -> bool:
+            # The limits of a job's output have the same code as those of requests.
+            is_busy = is_crowded(error) and 'output' not in error.message
+            # A feature level is missing only until all brokers are upgraded.
+            return is_busy or error.code == 'UNSUPPORTED_FEATURE' or may_pass(error)
+
+        try:
+            return self._transport.request(
+                method, path, content, is_change=is_change, gives_up=lambda: self.is_lost, may_pass=is_passing
+            )
+        except GomqError as error:
+            if self._is_suspended or not (self.is_lost or error.code in _LOSSES):
+                raise
+            self.stop(error.message, RETURNED, interrupts=False)
+            raise JobStopped(error.message) from None

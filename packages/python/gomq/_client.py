@@ -1,0 +1,158 @@
+"""The client and its queues."""
+
+from __future__ import annotations
+
+import base64
+import os
+import ssl
+import threading
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any
+
+from ._handle import JobHandle, deadline_in
+from ._job import Handler
+from ._options import JobOptions, NewJob, QueueSettings, fields_of, new_job, running_job
+from ._transport import Transport, log
+from ._values import json_list, json_object
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+
+def connect(
+    urls: str | Iterable[str] = 'http://127.0.0.1:8000',
+    *,
+    token: str | None = None,
+    user: str | None = None,
+    password: str | None = None,
+    ca_file: str | os.PathLike[str] | None = None,
+    ssl_context: ssl.SSLContext | None = None,
+    timeout: float = 30,
+) -> Client:
+    """Returns a client. It sends nothing until you use it, so you can create it when your module is imported.
+
+    Args:
+        urls: The HTTP addresses of some brokers of one cluster, as a list or separated by commas.
+        token: Logs in with a token, in place of `user` and `password`.
+        ca_file: For https: the certificates to trust, in place of the system's.
+        ssl_context: For https, in place of `ca_file`. It can have a client certificate.
+        timeout: Seconds after which a producer's call raises UnavailableError. Workers never give up.
+    """
+    addresses = [url.strip() for url in (urls.split(',') if isinstance(urls, str) else urls) if url.strip()]
+    if not addresses:
+        raise ValueError('urls is empty; give the HTTP address of a broker, such as http://127.0.0.1:8000')
+    if (user is None) != (password is None) or (token and user):
+        raise ValueError('give either token, or both user and password')
+    if ca_file and ssl_context:
+        raise ValueError('give either ca_file or ssl_context')
+    context = ssl.create_default_context(cafile=ca_file) if ca_file else ssl_context
+    if context and not all(url.lower().startswith('https://') for url in addresses):
+        raise ValueError('with ca_file or ssl_context, each address must begin with https://')
+    basic = user and 'Basic ' + base64.b64encode(f'{user}:{password}'.encode()).decode()
+    return Client(Transport(addresses, f'Bearer {token.strip()}' if token else basic, context), timeout)
+
+
+class Client:
+    """The brokers of one cluster. Threads may share a client, and it survives a fork. Get it from `connect`."""
+
+    def __init__(self, transport: Transport, timeout: float) -> None:
+        self._transport = transport
+        self._timeout = timeout
+
+    def __enter__(self) -> Client:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def queue(self, name: str, **settings: Unpack[QueueSettings]) -> Queue:
+        """Returns a queue, which its first job or worker creates. Only `work` applies the settings."""
+        return Queue(self._transport, self._timeout, name, fields_of(settings, QueueSettings.__annotations__))
+
+    def close(self) -> None:
+        """Closes the idle connections. A later call opens new ones."""
+        self._transport.close()
+
+
+class Queue:
+    """Adds jobs, and works on them. Get it from `Client.queue`."""
+
+    def __init__(self, transport: Transport, timeout: float, name: str, settings: Mapping[str, object]) -> None:
+        self.name = name
+        self._transport = transport
+        self._timeout = timeout
+        self._settings = settings
+
+    def __repr__(self) -> str:
+        return f'<Queue {self.name}>'
+
+    def add(self, value: object, **options: Unpack[JobOptions]) -> JobHandle:
+        """Enqueues a JSON value or bytes, and returns when the job is on disk. A lost request is sent again safely.
+
+        Raises:
+            InvalidValueError: The value or an option is not valid.
+            NoRoomError: The broker is full.
+            UnavailableError: No broker has answered, and the job may or may not be stored.
+        """
+        job = self.prepare(value, **options)
+        return self._handle_of(self._store('jobs', job._json(queue=self.name, followUpOf=running_job.get())))
+
+    def add_all(self, jobs: Iterable[object], **options: Unpack[JobOptions]) -> list[JobHandle]:
+        """Enqueues up to 1,000 jobs, all or none. Each comes from `prepare`, or is a value for the `options`."""
+        if isinstance(jobs, str | bytes | Mapping):
+            raise TypeError('add_all takes a list of values; use add for one')
+        new = [job if isinstance(job, NewJob) else self.prepare(job, **options) for job in jobs]
+        if any(job.queue != self.name for job in new):
+            raise ValueError(f'a job was prepared for another queue than {self.name}')
+        if not new:
+            return []
+        encoded = json_list(job._json(followUpOf=running_job.get()) for job in new)
+        answer = self._store('jobs/add-all', json_object({'queue': self.name}, jobs=encoded))
+        return [self._handle_of(added) for added in answer['jobs']]
+
+    def prepare(self, value: object, **options: Unpack[JobOptions]) -> NewJob:
+        """Describes a job for `add_all`, or for the `children` of `Job.suspend`. It stores nothing."""
+        return new_job(self.name, value, options)
+
+    def job(self, id: str) -> JobHandle:
+        """Returns the job with this id, without asking the broker."""
+        return JobHandle(self._transport, self._timeout, id)
+
+    def work(
+        self,
+        handler: Handler | Mapping[str, Handler],
+        *,
+        processes: int = 1,
+        concurrency: int = 1,
+        close_timeout: float | None = 20,
+        until: threading.Event | None = None,
+    ) -> None:
+        """Runs the queue's jobs in child processes, until SIGTERM or Ctrl-C.
+
+        Each child imports your program, so call this below `if __name__ == '__main__':`.
+
+        Args:
+            handler: A function or an `async def` at the top level of a module; or one for each kind of job. It returns
+                the job's result, or raises to fail the attempt.
+            processes: The number of children.
+            concurrency: The number of jobs that run at once in each child.
+            close_timeout: Seconds that running jobs get after the signal. A job is handed over to another worker at
+                its next checkpoint, or else after this time. None waits until they have finished.
+            until: Closes the worker as a signal does, for a worker outside the main thread.
+
+        Raises:
+            GomqError: The broker refuses the worker, or a child cannot load the handler.
+        """
+        # Producers need not load multiprocessing and asyncio.
+        from ._worker import Worker
+
+        worker = Worker(self._transport, self.name, self._settings, handler, processes, concurrency)
+        worker.run(close_timeout, until)
+
+    def _store(self, path: str, body: bytes) -> Any:
+        return self._transport.request('POST', path, body, is_change=True, deadline=deadline_in(self._timeout))
+
+    def _handle_of(self, added: Mapping[str, Any]) -> JobHandle:
+        if 'warning' in added:
+            log.warning('%s', added['warning'])
+        return JobHandle(self._transport, self._timeout, added['id'], added['isDuplicate'])

@@ -1,0 +1,55 @@
+"""The exceptions of the package."""
+
+from __future__ import annotations
+
+
+class GomqError(Exception):
+    """The broker has refused a call, or a job has no result. `code` is one of GoMQ's error codes."""
+
+    def __init__(self, message: str, code: str) -> None:
+        super().__init__(message, code)
+        self.message = message
+        self.code = code
+
+    def __str__(self) -> str:
+        return self.message
+
+
+class InvalidValueError(GomqError, ValueError):
+    """A value or an option cannot be stored, so sending it again will not help."""
+
+
+class NoRoomError(GomqError):
+    """The broker lacks memory or disk space. If a handler raises this, its job is postponed."""
+
+
+class UnavailableError(GomqError, ConnectionError):
+    """No broker has answered in time. A change may have been stored all the same."""
+
+
+class WaitTimeoutError(GomqError, TimeoutError):
+    """A job has not finished within the caller's `timeout`. The job goes on."""
+
+
+class JobDeadError(GomqError):
+    """The job has failed, and has no attempts left."""
+
+
+class JobCancelledError(GomqError):
+    """The job was cancelled, or has expired."""
+
+
+class JobStopped(BaseException):
+    """Ends a handler whose job was cancelled, lost or handed over, or has passed its time limit.
+
+    Like `KeyboardInterrupt`, it passes through `except Exception`.
+    """
+
+
+def refusal(message: str, code: str) -> GomqError:
+    """The exception for a problem document of the broker."""
+    if code == 'DISK_FULL' or (code == 'LIMIT_EXCEEDED' and message.startswith('there is no room for more jobs now')):
+        return NoRoomError(message, code)
+    if code in ('INVALID_ARGUMENT', 'MESSAGE_TOO_LARGE'):
+        return InvalidValueError(message, code)
+    return GomqError(message, code)

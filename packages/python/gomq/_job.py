@@ -1,0 +1,250 @@
+"""A job as its handler sees it, in a child process."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping
+from concurrent.futures import Future
+from typing import Any, Generic, Literal, Protocol, TypeVar
+
+from ._errors import InvalidValueError, JobStopped
+from ._handle import JobStatus, status_of
+from ._options import HasId, NewJob, children_in
+from ._values import encode, json_list, json_object, value_in
+
+# A handler waits for the broker after it has written so much. A chunk counts 64 bytes more than its value.
+_UNCONFIRMED_BYTES_MAX = 256 * 1024
+_CHUNK_OVERHEAD_BYTES = 64
+_LOG_LINE_LENGTH_MAX = 1000
+
+_Done = TypeVar('_Done')
+
+
+class Parent(Protocol):
+    """The process that holds the job's lease. Each name is that of a method of its `Attempt`."""
+
+    def tell(self, receipt: str, name: str, *arguments: object) -> None: ...
+
+    def call(self, receipt: str, name: str, *arguments: object) -> Future[Any]: ...
+
+
+class BaseJob(Generic[_Done]):
+    """What `Job` and `AsyncJob` share.
+
+    Attributes:
+        id: The id of the job.
+        queue: The name of its queue.
+        value: Its payload: a JSON value, or bytes.
+        kind, key, tenant, headers: The options of `add`.
+        attempt: 1 for the first attempt.
+        max_attempts: The `attempt` whose failure is final.
+        postponements: How often the job was postponed.
+        checkpoint: What this or an earlier attempt has saved last; None before that.
+        stop: Set when the job is cancelled or lost, has passed its time limit, or must be handed over. The handler
+            then has five seconds to end, and its outcome does not count.
+    """
+
+    def __init__(self, parent: Parent, queue: str, item: Mapping[str, Any]) -> None:
+        self.id: str = item['id']
+        self.queue = queue
+        self.value: Any = value_in(item)
+        self.kind: str | None = item.get('kind')
+        self.key: str | None = item.get('key')
+        self.tenant: str | None = item.get('tenant')
+        self.headers: dict[str, str] = item.get('headers', {})
+        self.attempt: int = item['attempt']
+        self.max_attempts: int = item['maxAttempts']
+        self.postponements: int = item.get('postponements', 0)
+        self.checkpoint: Any = item.get('checkpoint')
+        self.stop = threading.Event()
+        self._parent = parent
+        self._receipt: str = item['receipt']
+        self._stop_reason = ''
+        self._unconfirmed_bytes = 0
+        # Each attempt would get these errors again, after it has repeated its step.
+        self._refusals: list[BaseException] = []
+
+    def __repr__(self) -> str:
+        return f'<Job {self.id} of {self.queue}, attempt {self.attempt}>'
+
+    def progress(self, value: object) -> _Done:
+        """Reports how far the job is, as a JSON value of up to 1 KiB. It does not wait for the broker."""
+        return self._tell('set_progress', encode(value, 'the progress'))
+
+    def log(self, *parts: object) -> _Done:
+        """Adds a line to the job's log, formatted as by `print`. It does not wait for the broker."""
+        return self._tell('add_line', ' '.join(map(str, parts))[:_LOG_LINE_LENGTH_MAX])
+
+    def write(self, chunk: object) -> _Done:
+        """Adds a JSON value to the job's output. None writes nothing.
+
+        It waits only if 256 KiB are not stored yet. A checkpoint or an outcome is stored after all earlier chunks. If
+        the broker refuses a chunk, the attempt fails. Raises JobStopped once `stop` is set.
+        """
+        if self.stop.is_set():
+            raise JobStopped(self._stop_reason)
+        if chunk is None:
+            return self._done(None)
+        encoded = self._encoded(chunk, 'the chunk')
+        done = self._tell('add_chunk', encoded)
+        self._unconfirmed_bytes += len(encoded) + _CHUNK_OVERHEAD_BYTES
+        return done if self._unconfirmed_bytes < _UNCONFIRMED_BYTES_MAX else self._save('flush')
+
+    def save_checkpoint(self, checkpoint: object) -> _Done:
+        """Stores a JSON value of up to 64 KiB, which later attempts get as `checkpoint`. It waits through an outage.
+
+        In a closing worker it stores the value and then raises JobStopped, and another worker goes on from there.
+        """
+        encoded = self._encoded(checkpoint, 'the checkpoint')
+        self.checkpoint = checkpoint
+        return self._save('save_checkpoint', encoded)
+
+    def suspend(
+        self,
+        *,
+        children: Iterable[NewJob] = (),
+        after: Iterable[HasId | str] = (),
+        checkpoint: object = None,
+        on_child_failure: Literal['run', 'wait', 'fail'] | None = None,
+        exclusive: bool | None = None,
+    ) -> _Done:
+        """Ends this run until other jobs have finished. Return after this call. The next run reads their `results`.
+
+        Args:
+            children: Up to 1,000 jobs from `Queue.prepare`. They are stored in one step with the suspension.
+            after: Jobs that exist already, or their ids.
+            checkpoint: What the next run gets; by default the last checkpoint.
+            on_child_failure: What the job does if a child is dead or cancelled; 'run' by default.
+            exclusive: Whether the job keeps its key and its `unique` name meanwhile.
+        """
+        new = list(children)
+        if not all(isinstance(job, NewJob) for job in new):
+            raise TypeError('children come from queue.prepare(value); pass jobs that exist in after')
+        terms = json_object(
+            {**children_in(after), 'onChildFailure': on_child_failure, 'exclusive': exclusive},
+            children=json_list(job._json(queue=job.queue) for job in new),
+            checkpoint=None if checkpoint is None else self._encoded(checkpoint, 'the checkpoint'),
+        )
+        return self._save('suspend', terms)
+
+    def postpone(self, *, delay_ms: float, whole_queue: bool = False, whole_tenant: bool = False) -> _Done:
+        """Lets the job run again later, without using an attempt. Return after this call.
+
+        `whole_queue` and `whole_tenant` also pause the other jobs for that time, as after a rate limit.
+        """
+        pauses = {'wholeGroup': whole_queue or None, 'wholeTenant': whole_tenant or None}
+        return self._tell('decide', {'outcome': 'returned', 'delayMs': round(delay_ms), **pauses})
+
+    def fail(self, reason: object) -> _Done:
+        """Makes the job dead, even if it has attempts left. Return after this call."""
+        return self._tell('decide', {'outcome': 'dead', 'reason': str(reason)[:_LOG_LINE_LENGTH_MAX]})
+
+    def _done(self, answer: Future[Any] | None) -> _Done:
+        raise NotImplementedError
+
+    def _handle_stop(self, reason: str) -> None:
+        self._stop_reason = reason
+        self.stop.set()
+
+    def _tell(self, name: str, argument: object) -> _Done:
+        self._parent.tell(self._receipt, name, argument)
+        return self._done(None)
+
+    def _save(self, name: str, *arguments: bytes) -> _Done:
+        self._unconfirmed_bytes = 0
+        return self._done(self._parent.call(self._receipt, name, *arguments))
+
+    def _encoded(self, value: object, what: str) -> bytes:
+        try:
+            return encode(value, what)
+        except InvalidValueError as error:
+            self._refusals.append(error)
+            raise
+
+    def _raise_refusal(self, answer: Future[Any]) -> None:
+        error = answer.exception()
+        if isinstance(error, InvalidValueError):
+            self._refusals.append(error)
+        if error is not None:
+            raise error
+
+
+class Job(BaseJob[None]):
+    """What a handler gets that is a plain function."""
+
+    def results(self) -> Iterator[JobStatus]:
+        """Yields the children that the job has waited for: those of `after`, and then those of `children`."""
+        index: int | None = 0
+        while index is not None:
+            page = self._parent.call(self._receipt, 'read_children', index).result()
+            yield from map(_child_of, page['children'])
+            index = page['next']
+
+    def _done(self, answer: Future[Any] | None) -> None:
+        if answer is not None:
+            self._raise_refusal(answer)
+
+
+class AsyncJob(BaseJob[Awaitable[None]]):
+    """What an `async def` handler gets. Its task is cancelled when `stop` is set.
+
+    Await its methods. A call that you do not await takes effect too, and its error fails the attempt.
+    """
+
+    def __init__(self, parent: Parent, queue: str, item: Mapping[str, Any]) -> None:
+        super().__init__(parent, queue, item)
+        self._unawaited: dict[Future[Any], None] = {}
+
+    async def results(self) -> AsyncIterator[JobStatus]:
+        """Yields the children that the job has waited for: those of `after`, and then those of `children`."""
+        index: int | None = 0
+        while index is not None:
+            answer = self._parent.call(self._receipt, 'read_children', index)
+            await _end_of(answer)
+            for child in answer.result()['children']:
+                yield _child_of(child)
+            index = answer.result()['next']
+
+    def _done(self, answer: Future[Any] | None) -> Awaitable[None]:
+        if answer is not None:
+            self._unawaited[answer] = None
+        return _Call(self, answer)
+
+    async def _await(self, answer: Future[Any] | None) -> None:
+        if answer is not None:
+            self._unawaited.pop(answer, None)
+            await _end_of(answer)
+            self._raise_refusal(answer)
+
+    async def _await_rest(self) -> None:
+        for answer in list(self._unawaited):
+            await self._await(answer)
+
+
+class _Call:
+    """Unlike a coroutine, the call is made already, and needs no await."""
+
+    def __init__(self, job: AsyncJob, answer: Future[Any] | None) -> None:
+        self._job = job
+        self._answer = answer
+
+    def __await__(self) -> Generator[Any, None, None]:
+        return self._job._await(self._answer).__await__()
+
+
+Handler = Callable[[Job], object] | Callable[[AsyncJob], Awaitable[object]]
+
+
+async def _end_of(answer: Future[Any]) -> None:
+    import asyncio
+
+    ended, loop = asyncio.Event(), asyncio.get_running_loop()
+    answer.add_done_callback(lambda _: loop.call_soon_threadsafe(ended.set))
+    await ended.wait()
+
+
+def _child_of(child: Mapping[str, Any] | None) -> JobStatus:
+    if child is None:
+        # An erased child counts as cancelled.
+        return JobStatus('', 'cancelled', 0, None, None, 'the job is no longer kept', 'NO_SUCH_JOB')
+    return status_of(child)

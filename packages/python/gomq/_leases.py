@@ -1,0 +1,136 @@
+"""Keeps the leases of a worker's jobs, and ends them with their outcomes."""
+
+from __future__ import annotations
+
+import queue
+import threading
+import time
+from dataclasses import dataclass, replace
+
+from ._attempt import Attempt
+from ._errors import GomqError, InvalidValueError, NoRoomError, UnavailableError
+from ._outcomes import Outcome
+from ._transport import PATIENCE_SECONDS, Transport, is_crowded, log
+from ._values import encode, json_list, json_object
+
+# A worker hears of a cancellation only when it extends a lease, so it does that this often.
+_EXTEND_SECONDS = 1.0
+_LOOK_SECONDS = 0.05
+_ITEMS_MAX = 100
+_BATCH_BYTES_MAX = 64 * 1024
+
+
+@dataclass(frozen=True)
+class _Settlement:
+    attempt: Attempt
+    outcome: Outcome
+    result: bytes | None
+    is_second_try: bool = False
+
+
+class Leases:
+    """Holds each lease until the broker has stored its outcome. Extending and settling each have a thread."""
+
+    def __init__(self, transport: Transport) -> None:
+        self._transport = transport
+        self._held: dict[str, Attempt] = {}
+        self._unsettled: queue.SimpleQueue[_Settlement | None] = queue.SimpleQueue()
+        self._closed = threading.Event()
+        self._slowness = 1
+
+    def __len__(self) -> int:
+        return len(self._held)
+
+    def close(self) -> None:
+        self._closed.set()
+        self._unsettled.put(None)
+        for attempt in list(self._held.values()):
+            attempt.is_lost = True
+
+    def hold(self, attempt: Attempt) -> None:
+        self._held[attempt.receipt] = attempt
+
+    def settle(self, attempt: Attempt, outcome: Outcome | None, result: bytes | None) -> None:
+        """Without an outcome, the lease has ended already."""
+        if outcome is None:
+            del self._held[attempt.receipt]
+        else:
+            self._unsettled.put(_Settlement(attempt, outcome, result))
+
+    def extend_all(self) -> None:
+        """Runs until `close`."""
+        while not self._closed.wait(_LOOK_SECONDS):
+            held = [attempt for attempt in list(self._held.values()) if not attempt.is_lost]
+            now = time.monotonic()
+            if any(now - each.extended_at >= min(_EXTEND_SECONDS, each.lease_seconds / 3) for each in held):
+                for start in range(0, len(held), _ITEMS_MAX):
+                    self._extend(held[start : start + _ITEMS_MAX])
+
+    def settle_all(self) -> None:
+        """Runs until `close`. Outcomes that come during a request share the next one."""
+        while (first := self._unsettled.get()) is not None:
+            batch, size = [first], len(first.result or b'')
+            while len(batch) < _ITEMS_MAX and size < _BATCH_BYTES_MAX and not self._unsettled.empty():
+                if (settlement := self._unsettled.get()) is None:
+                    return
+                batch.append(settlement)
+                size += len(settlement.result or b'')
+            self._settle(batch)
+
+    def _extend(self, attempts: list[Attempt]) -> None:
+        # A broker that hangs must leave time to ask the next one.
+        patience = min(PATIENCE_SECONDS, max(0.5, min(each.lease_seconds for each in attempts) / 4) * self._slowness)
+        body, now = encode({'receipts': [each.receipt for each in attempts]}), time.monotonic()
+        try:
+            answers = self._transport.request('POST', 'groups/extend', body, patience=patience, gives_up=lambda: True)[
+                'items'
+            ]
+        except GomqError as error:
+            if isinstance(error, UnavailableError) or _may_pass(error):
+                # All brokers may be slow.
+                self._slowness = min(2 * self._slowness, 16)
+                return
+            answers = [{'ok': False, 'code': error.code, 'detail': error.message}] * len(attempts)
+        self._slowness = 1
+        for attempt, answer in zip(attempts, answers, strict=True):
+            attempt.extended_at = now
+            if not answer['ok']:
+                attempt.handle_refusal(answer['code'], answer['detail'])
+
+    def _settle(self, batch: list[_Settlement]) -> None:
+        items = (json_object({'receipt': each.attempt.receipt, **each.outcome}, result=each.result) for each in batch)
+        body = json_object({}, items=json_list(items))
+        try:
+            answers = self._transport.request(
+                'POST', 'groups/settle', body, gives_up=self._closed.is_set, may_pass=_may_pass
+            )['items']
+        except GomqError as error:
+            if isinstance(error, InvalidValueError) and len(batch) > 1:
+                # One result must not keep the others from counting.
+                for settlement in batch:
+                    self._settle([settlement])
+                return
+            answers = [{'ok': False, 'code': error.code, 'detail': error.message}] * len(batch)
+        for settlement, answer in zip(batch, answers, strict=True):
+            if answer['ok'] or not self._handle_refusal(settlement, answer['code'], answer['detail']):
+                del self._held[settlement.attempt.receipt]
+
+    def _handle_refusal(self, settlement: _Settlement, code: str, detail: str) -> bool:
+        """Returns whether another outcome takes the place of this one."""
+        id = settlement.attempt.id
+        if settlement.is_second_try or code not in ('INVALID_ARGUMENT', 'MESSAGE_TOO_LARGE'):
+            if code != 'JOB_CANCELLED':
+                log.warning('the outcome of job %s is not stored: %s', id, detail)
+            return False
+        if settlement.result is not None:
+            # Finished work must not run again because its result is refused.
+            log.error('job %s is done, but keeps no result: %s', id, detail)
+            outcome = {**settlement.outcome, 'resultError': detail, 'code': code}
+        else:
+            outcome = {'outcome': 'retry', 'reason': detail, 'code': code}
+        self._unsettled.put(replace(settlement, outcome=outcome, result=None, is_second_try=True))
+        return True
+
+
+def _may_pass(error: GomqError) -> bool:
+    return is_crowded(error) or isinstance(error, NoRoomError)

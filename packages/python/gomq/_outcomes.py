@@ -1,0 +1,52 @@
+"""The outcomes of attempts, as fields of an item of `POST /v1/groups/settle`."""
+
+from __future__ import annotations
+
+import traceback
+from collections.abc import Collection, Mapping
+
+from ._errors import NoRoomError
+
+Outcome = Mapping[str, object]
+
+HANDED_OVER: Outcome = {'outcome': 'returned', 'handOver': True}
+RETURNED: Outcome = {'outcome': 'returned'}
+
+# The broker keeps no more of a reason, and of a stack or the causes.
+_REASON_LENGTH_MAX = 1024
+_DETAIL_LENGTH_MAX = 768
+_CAUSES_MAX = 5
+
+
+def failure_of(error: BaseException, final: Collection[BaseException] = ()) -> Outcome:
+    """The outcome of an attempt that has raised. If one of `final` has led to the error, no attempt follows."""
+    chain = [error]
+    while len(chain) <= _CAUSES_MAX and (cause := _cause_of(chain[-1])) is not None:
+        chain.append(cause)
+    code = getattr(error, 'code', None)
+    # The first frame is the worker's own.
+    frames = traceback.format_tb(error.__traceback__)[1:]
+    return {
+        'outcome': 'dead' if any(each is refusal for each in chain for refusal in final) else 'retry',
+        'reason': _line_of(error)[:_REASON_LENGTH_MAX],
+        'code': code if isinstance(code, str) else None,
+        'stack': ''.join(frames)[-_DETAIL_LENGTH_MAX:],
+        'causes': '\n'.join(_line_of(each)[: _DETAIL_LENGTH_MAX // _CAUSES_MAX] for each in chain[1:]),
+        'lacksRoom': any(isinstance(each, NoRoomError) for each in chain) or None,
+    }
+
+
+def _cause_of(error: BaseException) -> BaseException | None:
+    # The errors of a task group are in a list.
+    grouped = getattr(error, 'exceptions', None)
+    if isinstance(grouped, tuple) and grouped and isinstance(grouped[0], BaseException):
+        return grouped[0]
+    return error.__cause__ if error.__suppress_context__ else error.__context__
+
+
+def _line_of(error: BaseException) -> str:
+    try:
+        text = str(error)
+    except Exception:
+        text = ''
+    return f'{type(error).__name__}: {text}' if text else type(error).__name__

@@ -1,0 +1,193 @@
+"""Requests to whichever broker of a cluster answers."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import json
+import logging
+import math
+import os
+import ssl
+import time
+import uuid
+import weakref
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+from urllib.parse import SplitResult, urlencode, urlsplit
+
+from ._errors import GomqError, UnavailableError, refusal
+
+log = logging.getLogger('gomq')
+
+# Time for a broker to answer. After it, the request goes to the next address.
+PATIENCE_SECONDS = 5.0
+
+_PAUSE_SECONDS = 0.2
+_IDLE_CONNECTIONS_MAX = 16
+
+
+class Transport:
+    """Sends a request until a broker accepts or refuses it. It may be shared by threads, and used after a fork."""
+
+    def __init__(self, urls: Sequence[str], login: str | None, context: ssl.SSLContext | None) -> None:
+        self._addresses = [_address_of(url) for url in urls]
+        self._headers = {'Authorization': login} if login else {}
+        self._context = context
+        self._current = 0
+        self._is_failing = False
+        self._idle: dict[tuple[int, int], list[http.client.HTTPConnection]] = {}
+        weakref.finalize(self, _close_all, self._idle)
+
+    def close(self) -> None:
+        """Closes the idle connections."""
+        _close_all(self._idle)
+
+    def request(
+        self,
+        method: str,
+        path: str,
+        content: bytes | Mapping[str, object],
+        *,
+        is_change: bool = False,
+        patience: float = PATIENCE_SECONDS,
+        deadline: float = math.inf,
+        gives_up: Callable[[], bool] = lambda: False,
+        may_pass: Callable[[GomqError], bool] = lambda _: False,
+    ) -> Any:
+        """Returns the answer. Raises the refusal, or UnavailableError after the `deadline` or once `gives_up()`.
+
+        Args:
+            content: A body, or the parameters of a query.
+            is_change: Whether a repeated request needs an idempotency key to take effect only once.
+            patience: Seconds that each broker has to answer.
+            may_pass: Whether the request is repeated after this refusal.
+        """
+        headers = {**self._headers, 'Idempotency-Key': uuid.uuid4().hex} if is_change else dict(self._headers)
+        body = content if isinstance(content, bytes) else None
+        if isinstance(content, bytes):
+            headers['Content-Type'] = 'application/json'
+        else:
+            path += '?' + urlencode({name: value for name, value in content.items() if value is not None})
+        while True:
+            index = self._current
+            seconds = min(patience, max(deadline - time.monotonic(), 0) + 1)
+            try:
+                status, text = self._exchange(index, method, path, body, headers, seconds)
+                answer = _answer_in(status, text, self._addresses[index])
+            except ssl.SSLCertVerificationError as error:
+                advice = 'give connect the ca_file of your brokers, and a host name that the certificate has'
+                raise GomqError(f'{self._addresses[index].netloc}: {error}; {advice}', 'AUTH_FAILED') from error
+            except (OSError, http.client.HTTPException) as error:
+                self._handle_failure(index, error)
+                if gives_up() or time.monotonic() >= deadline:
+                    message = f'no broker answers; {self._addresses[index].netloc}: {error}'
+                    raise UnavailableError(message, 'UNAVAILABLE') from error
+            except GomqError as error:
+                if not may_pass(error) or gives_up() or time.monotonic() >= deadline:
+                    raise
+            else:
+                if self._is_failing:
+                    self._is_failing = False
+                    log.info('%s answers', self._addresses[index].netloc)
+                return answer
+            time.sleep(_PAUSE_SECONDS)
+
+    def _handle_failure(self, index: int, error: Exception) -> None:
+        if not self._is_failing:
+            log.warning('%s: %s; trying again', self._addresses[index].netloc, error)
+        self._is_failing = True
+        # Another thread may have moved on already.
+        if self._current == index:
+            self._current = (index + 1) % len(self._addresses)
+
+    def _exchange(
+        self, index: int, method: str, path: str, body: bytes | None, headers: Mapping[str, str], seconds: float
+    ) -> tuple[int, bytes]:
+        address = self._addresses[index]
+        idle = self._idle.setdefault((os.getpid(), index), [])
+        connection = _open_one_of(idle) or self._connect(address, min(seconds, PATIENCE_SECONDS))
+        try:
+            connection.sock.settimeout(seconds)
+            # A broker answers early and hangs up if the body is too large.
+            with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
+                connection.request(method, f'{address.path.rstrip("/")}/v1/{path}', body, headers)
+            response = connection.getresponse()
+            text = response.read()
+        except BaseException:
+            connection.close()
+            raise
+        if response.will_close or len(idle) >= _IDLE_CONNECTIONS_MAX:
+            connection.close()
+        else:
+            idle.append(connection)
+        if warning := response.getheader('Gomq-Warning'):
+            log.warning('%s', warning)
+        return response.status, text
+
+    def _connect(self, address: SplitResult, seconds: float) -> http.client.HTTPConnection:
+        if address.scheme == 'http':
+            connection = http.client.HTTPConnection(address.netloc, timeout=seconds)
+        else:
+            self._context = self._context or ssl.create_default_context()
+            connection = http.client.HTTPSConnection(address.netloc, timeout=seconds, context=self._context)
+        connection.connect()
+        return connection
+
+
+def is_crowded(error: GomqError) -> bool:
+    """Whether the refusal may be one of too many requests at once."""
+    return type(error) is GomqError and error.code == 'LIMIT_EXCEEDED'
+
+
+def _address_of(url: str) -> SplitResult:
+    address = urlsplit(url if '//' in url else f'http://{url}')
+    if '@' in address.netloc:
+        raise ValueError('an address has a user name; give connect user and password, or token')
+    if address.scheme not in ('http', 'https') or not address.hostname or address.port == 0:
+        raise ValueError(f"{url!r} is not a broker's HTTP address, such as http://127.0.0.1:8000")
+    return address
+
+
+def _open_one_of(idle: list[http.client.HTTPConnection]) -> http.client.HTTPConnection | None:
+    """Takes an idle connection that the broker has not closed."""
+    with contextlib.suppress(IndexError):
+        while True:
+            connection = idle.pop()
+            try:
+                connection.sock.settimeout(0)
+                connection.sock.recv(1)
+            except (BlockingIOError, ssl.SSLWantReadError):
+                return connection
+            except OSError:
+                pass
+            connection.close()
+    return None
+
+
+def _answer_in(status: int, text: bytes, address: SplitResult) -> Any:
+    """Raises ConnectionError if another broker, or a later request, may do better."""
+    try:
+        answer = json.loads(text)
+    except ValueError:
+        answer = None
+    if status == 200 and isinstance(answer, dict):
+        return answer
+    if isinstance(answer, dict) and 'code' in answer:
+        code, detail = answer['code'], str(answer.get('detail'))
+    else:
+        code = 'MESSAGE_TOO_LARGE' if status == 413 else 'PROTOCOL_ERROR'
+        detail = f'{address.netloc} answers with status {status}, and not as a broker does: {text[:100]!r}'
+    is_proxy_busy = status == 429 and code == 'PROTOCOL_ERROR'
+    if status == 408 or is_proxy_busy or code == 'OUTCOME_UNKNOWN' or (status >= 500 and code != 'DISK_FULL'):
+        raise ConnectionError(detail)
+    if '"exactIntegers" is unknown' in detail:
+        raise GomqError('this package needs a broker of 0.11.0 or newer; upgrade the broker', 'UNSUPPORTED_VERSION')
+    raise refusal(detail, code)
+
+
+def _close_all(idle: dict[tuple[int, int], list[http.client.HTTPConnection]]) -> None:
+    for connections in list(idle.values()):
+        with contextlib.suppress(IndexError):
+            while True:
+                connections.pop().close()

@@ -1,0 +1,256 @@
+"""The parent process of a worker: it takes jobs, and keeps its children running."""
+
+from __future__ import annotations
+
+import contextlib
+import inspect
+import math
+import os
+import pickle
+import signal
+import socket
+import threading
+import time
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+
+from ._attempt import STOP_SECONDS, Attempt
+from ._child import Handlers
+from ._errors import GomqError, UnavailableError
+from ._handle import deadline_in
+from ._job import Handler
+from ._leases import Leases
+from ._outcomes import HANDED_OVER, Outcome
+from ._process import Process
+from ._transport import PATIENCE_SECONDS, Transport, is_crowded, log
+from ._values import encode, json_object
+
+# A poll is short and is never cut off, because its answer may be on the way with a job.
+_POLL_SECONDS = 1
+_TAKE_MAX = 100
+_LOOK_SECONDS = 0.05
+# The broker ends a lease so long after the job's time limit. By then its handler is gone, and cannot meet the retry.
+_GRACE_MS = round(2 * STOP_SECONDS * 1000)
+# Time that a handler has to end after `close_timeout`, and a child to exit.
+_EXIT_SECONDS = 1.0
+_RESTART_SECONDS = 5.0
+
+
+class Worker:
+    """See `Queue.work`. The thread that calls `run` starts, watches and kills the children."""
+
+    def __init__(
+        self,
+        transport: Transport,
+        name: str,
+        settings: Mapping[str, object],
+        handler: Handler | Mapping[str, Handler],
+        processes: int,
+        concurrency: int,
+    ) -> None:
+        for option, count in (('processes', processes), ('concurrency', concurrency)):
+            if not isinstance(count, int) or count < 1:
+                raise ValueError(f'{option} is {count!r}; give a whole number from 1 on')
+        self._transport, self._name, self._settings = transport, name, settings
+        self._handlers = _checked(handler)
+        self._count, self._concurrency = processes, concurrency
+        self._leases = Leases(transport)
+        # Guards the list of children, and is notified when one has a free slot.
+        self._changed = threading.Condition()
+        self._children: list[Process] = []
+        self._has_loaded = False
+        self._start_at = 0.0
+        self._close_requests = 0
+        self._error: BaseException | None = None
+
+    def run(self, close_timeout: float | None, until: threading.Event | None) -> None:
+        if close_timeout is not None and not close_timeout >= 0:
+            raise ValueError(f'close_timeout is {close_timeout!r}; give seconds, or None')
+        with self._closing_on_signals():
+            try:
+                taker, *_ = map(self._start_thread, (self._take_all, self._leases.extend_all, self._leases.settle_all))
+                while not self._is_closing() and not (until and until.is_set()):
+                    self._start_children()
+                    self._look()
+                self._close_requests = self._close_requests or 1
+                self._close(taker, deadline_in(close_timeout))
+            finally:
+                self._close_requests += 1
+                self._notify()
+                self._leases.close()
+                for child in self._children:
+                    child.send(None)
+                for child in self._children:
+                    child.close(_EXIT_SECONDS if child.is_ready else 0)
+        if self._error is not None:
+            raise self._error
+
+    def _is_closing(self) -> bool:
+        return self._close_requests > 0 or self._error is not None
+
+    @contextlib.contextmanager
+    def _closing_on_signals(self) -> Iterator[None]:
+        """The program's own signal handlers are called too."""
+
+        def close(number: int, frame: Any) -> None:
+            self._close_requests += 1
+            if callable(own := before[number]) and own is not signal.default_int_handler:
+                own(number, frame)
+
+        is_main = threading.current_thread() is threading.main_thread()
+        numbers = (signal.SIGINT, signal.SIGTERM) if is_main else ()
+        before: dict[int, Any] = {number: signal.getsignal(number) for number in numbers}
+        try:
+            for number in before:
+                signal.signal(number, close)
+            yield
+        finally:
+            for number, handler in before.items():
+                signal.signal(number, signal.SIG_DFL if handler is None else handler)
+
+    def _start_thread(self, run: Callable[[], None]) -> threading.Thread:
+        def run_or_close() -> None:
+            try:
+                run()
+            except BaseException as error:
+                self._error = self._error or error
+
+        thread = threading.Thread(target=run_or_close, name=f'gomq {run.__name__}', daemon=True)
+        thread.start()
+        return thread
+
+    def _notify(self) -> None:
+        with self._changed:
+            self._changed.notify_all()
+
+    def _close(self, taker: threading.Thread, deadline: float) -> None:
+        """A second signal ends the wait for running jobs. A broker that is away cannot hold up the exit for long."""
+        log.info('the worker of %s is closing', self._name)
+        self._notify()
+        while taker.is_alive() or len(self._leases) > 0:
+            now = time.monotonic()
+            deadline = min(deadline, now if self._close_requests > 1 else math.inf)
+            if now >= deadline + _EXIT_SECONDS + PATIENCE_SECONDS:
+                log.warning('no broker has stored the outcome of %d jobs, so they will run again', len(self._leases))
+                return
+            if now >= deadline:
+                for attempt in [each for child in self._children for each in list(child.attempts.values())]:
+                    attempt.stop('the worker is closing', HANDED_OVER, _EXIT_SECONDS)
+            self._look()
+
+    # Children
+
+    def _start_children(self) -> None:
+        if len(self._children) < self._count and time.monotonic() >= self._start_at:
+            child = Process(self._name, self._handlers, self._concurrency, self._notify)
+            with self._changed:
+                self._children.append(child)
+                self._changed.notify_all()
+
+    def _look(self) -> None:
+        for child in list(self._children):
+            self._has_loaded = self._has_loaded or child.is_ready
+            for attempt in list(child.attempts.values()):
+                attempt.check_time_limit()
+                if time.monotonic() >= attempt.stop_by and not child.was_killed:
+                    log.warning('the handler of job %s does not stop, so its process is killed', attempt.id)
+                    child.was_killed = True
+                    child.kill()
+            if child.has_ended:
+                self._handle_ended(child)
+        time.sleep(_LOOK_SECONDS)
+
+    def _handle_ended(self, child: Process) -> None:
+        with self._changed:
+            self._children.remove(child)
+        how = child.close(_EXIT_SECONDS)
+        crashed: Outcome = {'outcome': 'retry', 'reason': f"the handler's process {how}"}
+        for receipt in list(child.attempts):
+            child.attempts.pop(receipt).end_with_process(HANDED_OVER if child.was_killed else crashed)
+        if child.was_killed or self._is_closing():
+            return
+        if child.is_ready:
+            log.error('a process of the worker of %s %s, and is replaced', self._name, how)
+            return
+        advice = "define it in a file, and call work below if __name__ == '__main__':"
+        message = f'a process {how} before it had loaded the handler; see its error above, {advice}'
+        if not self._has_loaded:
+            self._error = GomqError(message, 'INVALID_ARGUMENT')
+        else:
+            log.error('%s', message)
+            self._start_at = time.monotonic() + _RESTART_SECONDS
+
+    # Taking
+
+    def _take_all(self) -> None:
+        kinds = None if None in self._handlers else list(self._handlers)
+        poll = {'queue': self._name, 'kinds': kinds, 'host': socket.gethostname(), 'pid': os.getpid()}
+        poll.update(waitMs=_POLL_SECONDS * 1000, graceMs=_GRACE_MS, exactIntegers=True)
+        try:
+            if self._settings:
+                self._request('PUT', 'groups', encode({**self._settings, 'name': f'$queues/{self._name}'}))
+            while slots := self._wait_for_slots():
+                for item in self._request('POST', 'groups/take', json_object({**poll, 'max': slots}))['items']:
+                    self._start(item)
+        except UnavailableError:
+            pass
+        except GomqError as error:
+            # A worker creates a missing queue, so this one is hidden from its user.
+            if error.code != 'NO_SUCH_GROUP':
+                raise
+            message = f'your user may not work on the queue {self._name}; allow it to publish and subscribe to it'
+            raise GomqError(message, 'NOT_AUTHORIZED') from None
+
+    def _request(self, method: str, path: str, body: bytes) -> Any:
+        return self._transport.request(
+            method,
+            path,
+            body,
+            # A broker that is recovering may stretch a poll to five seconds.
+            patience=_POLL_SECONDS + PATIENCE_SECONDS,
+            gives_up=self._is_closing,
+            may_pass=lambda error: is_crowded(error) or error.code == 'DISK_FULL',
+        )
+
+    def _wait_for_slots(self) -> int:
+        """Returns 0 when the worker is closing. No job is fetched ahead."""
+        with self._changed:
+            while not self._is_closing():
+                free = sum(self._concurrency - len(child.attempts) for child in self._children if child.takes_jobs)
+                if free > 0:
+                    return min(free, _TAKE_MAX)
+                self._changed.wait()
+            return 0
+
+    def _start(self, item: Mapping[str, Any]) -> None:
+        with self._changed:
+            free = [each for each in self._children if each.takes_jobs and len(each.attempts) < self._concurrency]
+            child = None if self._is_closing() else min(free, key=lambda each: len(each.attempts), default=None)
+            send = child.send if child else lambda _: None
+            attempt = Attempt(item, self._transport, send, self._leases.settle, self._is_closing)
+            self._leases.hold(attempt)
+            if item['encoding'] == 'bad':
+                attempt.end({'outcome': 'dead', 'reason': 'its payload cannot be decoded', 'code': 'BAD_RECORD'})
+            elif child is None:
+                attempt.end_with_process(HANDED_OVER)
+            else:
+                child.attempts[attempt.receipt] = attempt
+                child.send(('job', item))
+
+
+def _checked(handler: Handler | Mapping[str, Handler]) -> Handlers:
+    handlers: dict[str | None, Handler] = {}
+    handlers.update(handler.items() if isinstance(handler, Mapping) else [(None, handler)])
+    if not handlers:
+        raise ValueError('the dict of handlers is empty; give a handler for each kind of job')
+    for each in handlers.values():
+        if not callable(each):
+            raise TypeError(f'the handler {each!r} is not a function')
+        if inspect.isgeneratorfunction(each) or inspect.isasyncgenfunction(each):
+            raise TypeError(f'the handler {each!r} is a generator; call job.write for each chunk')
+        try:
+            pickle.dumps(each)
+        except Exception as error:
+            advice = 'define it with def at the top level of a module'
+            raise TypeError(f'the handler {each!r} cannot be passed to a child process; {advice}') from error
+    return handlers
