@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** The folder of the repository. */
 export const root = fileURLToPath(new URL('..', import.meta.url))
 
-const foldersIn = (parent) => readdirSync(join(root, parent)).map((name) => join(root, parent, name))
+const foldersIn = (parent) => readdirSync(join(root, parent)).map((name) => join(root, parent, name)).filter((folder) => existsSync(join(folder, 'package.json')))
 
 /** The manifest of every package that is published, with its `folder`. */
 export const packages = [...foldersIn('packages'), ...foldersIn('apps'), root].map((folder) => ({

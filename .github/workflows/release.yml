@@ -41,7 +41,8 @@ jobs:
         run: |
           repository=(repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git")
           npm pkg set "${repository[@]}"
-          for folder in packages/* apps/*; do
+          for manifest in packages/*/package.json apps/*/package.json; do
+            folder=$(dirname "$manifest")
             (cd "$folder" && npm pkg set "${repository[@]}" "repository.directory=$folder")
           done
       - run: npm run build

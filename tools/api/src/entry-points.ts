@@ -43,5 +43,5 @@ function typesOf(conditions: Conditions | undefined, how: 'import' | 'require'):
 }
 
 function foldersIn(parent: string): string[] {
-  return readdirSync(parent).map((name) => join(parent, name))
+  return readdirSync(parent).map((name) => join(parent, name)).filter((folder) => existsSync(join(folder, 'package.json')))
 }

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { commandNamed } from '../../src/program/command-tree.js'
@@ -13,6 +13,7 @@ test('each command and option that a text of any package advises exists', () => 
   const program = buildProgram()
   const advised = ['apps', 'packages']
     .flatMap((parent) => readdirSync(join(ROOT, parent)).map((name) => join(ROOT, parent, name, 'src')))
+    .filter(existsSync)
     .flatMap((source) => readdirSync(source, { recursive: true, encoding: 'utf8' }).map((file) => join(source, file)))
     .filter((file) => /\.tsx?$/.test(file))
     .flatMap((file) => [

@@ -171,7 +171,7 @@ export class TransactionHandler {
     return { warning, store }
   }
 
-  /** Checks the jobs of a caller without a connection. Follow-up jobs that find no room are promoted, as by a client. */
+  /** Checks the jobs of a caller without a connection. Follow-up jobs that find no room are promoted. */
   #checkAdded(principal: Principal, all: readonly AddedBatch[], marks: Partial<Checked>, nowMs: number) {
     const request = { ...marks, acks: [], ids: all.map(({ ids }) => ids), jobs: all.map(({ jobs }) => jobs) }
     try {
