@@ -6,7 +6,10 @@ import { fileURLToPath } from 'node:url'
 /** The folder of the repository. */
 export const root = fileURLToPath(new URL('..', import.meta.url))
 
-const foldersIn = (parent) => readdirSync(join(root, parent)).map((name) => join(root, parent, name)).filter((folder) => existsSync(join(folder, 'package.json')))
+const foldersIn = (parent) =>
+  readdirSync(join(root, parent))
+    .map((name) => join(root, parent, name))
+    .filter((folder) => existsSync(join(folder, 'package.json')))
 
 /** The manifest of every package that is published, with its `folder`. */
 export const packages = [...foldersIn('packages'), ...foldersIn('apps'), root].map((folder) => ({

@@ -55,7 +55,7 @@ const pages = folders.map((folder) => `${folder}/README.md`)
 const withoutPictures = ['--exclude=docs/*.png', '--exclude=docs/*.svg']
 pack('usage.tgz', checkout, [...withoutPictures, 'README.md', 'docs', 'e2e/test', 'package.json', ...pages])
 // The packages as they are installed, with only the declarations that their entry points import.
-for (const folder of ['.', ...folders]) {
+for (const folder of ['.', ...folders].filter((each) => existsSync(join(checkout, each, 'package.json')))) {
   const { name, type, exports = {} } = manifestOf(folder)
   const installed = join(directory, 'node_modules', name)
   const copy = (file) => {

@@ -43,5 +43,7 @@ function typesOf(conditions: Conditions | undefined, how: 'import' | 'require'):
 }
 
 function foldersIn(parent: string): string[] {
-  return readdirSync(parent).map((name) => join(parent, name)).filter((folder) => existsSync(join(folder, 'package.json')))
+  return readdirSync(parent)
+    .map((name) => join(parent, name))
+    .filter((folder) => existsSync(join(folder, 'package.json')))
 }

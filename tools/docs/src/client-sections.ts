@@ -22,7 +22,16 @@ export const CLIENT_PAGES: Readonly<Record<string, Readonly<Record<string, Secti
         ...['Queue(Event.*|ScheduleOptions|Set)', 'RetryDelays', 'Rate', 'Keep.*', 'Tenant.*'],
         ...['jobKind', 'JobKinds?', 'Kind.*'],
       ],
-      Jobs: ['QueueJob', 'Suspend.*', 'ChildJob', 'Job', 'FoundJob', 'Job(?!Options).*', 'ServeOutputOptions', 'NodeResponse'],
+      Jobs: [
+        'QueueJob',
+        'Suspend.*',
+        'ChildJob',
+        'Job',
+        'FoundJob',
+        'Job(?!Options).*',
+        'ServeOutputOptions',
+        'NodeResponse',
+      ],
       Topics: [
         ...['PublishOptions', 'PublishAck', 'OutgoingMessage', 'Publish(All.*|Source)', 'SubscribeOptions'],
         ...['SubscribeFrom', 'Subscription', 'Message', 'Headers', 'Offset', 'RequestOptions', 'ReplyOptions'],
