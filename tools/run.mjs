@@ -32,7 +32,11 @@ const hasMuchMemory = Math.min(totalmem(), process.constrainedMemory() || Infini
 const compilerEnv = hasMuchMemory ? { GOGC: '400', ...env } : env
 
 // Tells the script `prepare` not to build during this install, because the command builds what it needs itself.
-const installEnv = { ...env, GOMQ_INSTALLING: '1' }
+// npm prepares a git dependency with `--force`. pnpm would inherit that, and fetch the programs of all other systems.
+const installEnv = { ...env, GOMQ_INSTALLING: '1', npm_config_force: 'false' }
+
+/** `start` and `demo` run a new copy of the broker each time, so its compile cache would never be read. */
+const copyEnv = { ...env, NODE_DISABLE_COMPILE_CACHE: '1' }
 
 /**
  * The JavaScript files behind the commands of the tools. Node.js runs these everywhere; the commands are `.cmd` files
@@ -67,6 +71,9 @@ const PROGRAM_FILTERS = ['gomq', '@gomq/broker...', 'gomqctl...', '@gomq/example
   (name) => `--filter=${name}`,
 )
 
+/** The packages whose files the package `gomq` contains, with those that they depend on. */
+const PACKED = ['@gomq/nestjs', '@gomq/postgres', '@gomq/broker', 'gomqctl']
+
 /** The bundles of these packages. Each stage needs those before it. */
 const BUNDLE_STAGES = [
   ['packages/protocol', 'packages/api'],
@@ -89,7 +96,7 @@ const commands = {
     await buildPrograms()
     const copy = copyProgram(root, 'apps/broker', BROKER_FILES)
     const { NODE_FLAGS } = await import('../apps/broker/dist/node/node-flags.js')
-    become([...NODE_FLAGS, join(copy, 'apps/broker/bin/gomq.js'), ...args], env)
+    become([...NODE_FLAGS, join(copy, 'apps/broker/bin/gomq.js'), ...args], copyEnv)
   },
   dev: () => {
     if (args.length > 0) fail("'npm run dev' takes no arguments; set options as variables, such as GOMQ_TCP for --tcp")
@@ -99,7 +106,7 @@ const commands = {
   demo: async () => {
     await buildPrograms()
     const copy = copyProgram(root, 'examples/orders', DEMO_FILES)
-    become([join(copy, 'examples/orders/dist/demo/main.js'), ...args], env)
+    become([join(copy, 'examples/orders/dist/demo/main.js'), ...args], copyEnv)
   },
   assistant: () => {
     build(['--filter=@gomq/example-assistant'], 'build:quick')
@@ -112,7 +119,8 @@ const commands = {
     if (env.GOMQ_INSTALLING !== undefined) return
     // `npx gomqctl` runs this script too.
     if (env.npm_command === 'exec') return buildPrograms()
-    build(['--filter=@gomq/nestjs', '--filter=@gomq/postgres', '--filter=@gomq/broker', '--filter=gomqctl'])
+    install(['--filter=gomq', ...PACKED.map((name) => `--filter=${name}...`)])
+    runTurbo(PACKED.map((name) => `--filter=${name}`))
   },
   check: () => {
     build([])
@@ -264,10 +272,14 @@ function isLinked(filters) {
 /** Builds what has changed. If nothing has, the cache of turbo makes this take about a second. */
 function build(filters, task = 'build') {
   install()
-  if (!existsSync(join(root, 'packages/protocol/dist'))) process.stderr.write('gomq: building\n')
   const stamp = buildStamp(root)
-  runQuietly('turbo', ['run', task, '--output-logs=errors-only', '--ui=stream', ...filters], 'the errors are above')
+  runTurbo(filters, task)
   if (filters.length === 0) stamp.write()
+}
+
+function runTurbo(filters, task = 'build') {
+  if (!existsSync(join(root, 'packages/protocol/dist'))) process.stderr.write('gomq: building\n')
+  runQuietly('turbo', ['run', task, '--output-logs=errors-only', '--ui=stream', ...filters], 'the errors are above')
 }
 
 /**

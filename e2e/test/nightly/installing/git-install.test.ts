@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process'
+import { readdirSync } from 'node:fs'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { expect, test, vi } from 'vitest'
 import { isLong } from '../../support/campaign.js'
@@ -46,8 +47,15 @@ test(
 
     // The same sources were just built here, so the build can come from the cache.
     vi.stubEnv('TURBO_CACHE_DIR', fileURLToPath(new URL('../../../../.turbo/cache', import.meta.url)))
+    const store = temporaryDirectory()
+    vi.stubEnv('npm_config_store_dir', store)
     using project = new PackedProject()
     await project.install([`git+${pathToFileURL(directory)}`])
+    // pnpm's store has an index file with the name of each package that it has fetched.
+    const fetched = readdirSync(store, { recursive: true, encoding: 'utf8' }).join(' ')
+    const systems = new Set(fetched.match(/\b(linux|darwin|win32)-(x64|arm64)\b/g))
+    expect([...systems]).toEqual([`${process.platform}-${process.arch}`])
+    expect(fetched, 'a package that only the benchmarks need').not.toContain('bullmq')
     project.write('main.ts', PROGRAM)
     const node = { target: 'es2022', noEmit: false, ...project.nodeTypes }
     expect(await project.compile(node)).toEqual({ code: 0, stdout: '', stderr: '' })
