@@ -73,21 +73,34 @@ importers:
       '@gomq/storage':
         specifier: 0.4.6
         version: link:../../packages/storage
+      etcd3:
+        specifier: ^1.1.2
+        version: 1.1.2
+    devDependencies:
+      '@gomq/test-support':
+        specifier: ^0.0.0
+        version: link:../../tools/test-support
+      '@types/ws':
+        specifier: ^8.18.2
+        version: 8.18.2
       commander:
         specifier: ^14.0.3
         version: 14.0.3
       croner:
         specifier: 11.2.0
         version: 11.2.0
-      etcd3:
-        specifier: ^1.1.2
-        version: 1.1.2
       fastify:
         specifier: ^5.12.10
         version: 5.12.10
       moment-timezone:
         specifier: ^0.6.6
         version: 0.6.6
+      mqtt:
+        specifier: ^5.16.0
+        version: 5.16.0
+      mqtt-packet:
+        specifier: ^9.0.2
+        version: 9.0.2
       openid-client:
         specifier: ^6.9.1
         version: 6.9.1
@@ -97,31 +110,18 @@ importers:
       prom-client:
         specifier: ^15.1.3
         version: 15.1.3
-      smol-toml:
-        specifier: ^1.9.1
-        version: 1.9.1
-      ws:
-        specifier: ^8.23.4
-        version: 8.23.4
-    devDependencies:
-      '@gomq/test-support':
-        specifier: ^0.0.0
-        version: link:../../tools/test-support
-      '@types/ws':
-        specifier: ^8.18.2
-        version: 8.18.2
-      mqtt:
-        specifier: ^5.16.0
-        version: 5.16.0
-      mqtt-packet:
-        specifier: ^9.0.2
-        version: 9.0.2
       rolldown:
         specifier: ^1.2.19
         version: 1.2.19
       rolldown-plugin-dts:
         specifier: ^0.23.2
         version: 0.23.2(oxc-resolver@11.24.2)(rolldown@1.2.19)(typescript@7.0.2)
+      smol-toml:
+        specifier: ^1.9.1
+        version: 1.9.1
+      ws:
+        specifier: ^8.23.4
+        version: 8.23.4
 
   apps/console:
     devDependencies:

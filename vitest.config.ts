@@ -101,6 +101,11 @@ function sourceAliases(folder: string) {
  */
 export const FROM_SOURCE = { plugins: [], resolve: { alias: PACKAGES.flatMap(sourceAliases) } }
 
+/** Some contract tests spy on the disk of the test broker, whose bundle has its own copy of that class. */
+const UNBUNDLED_BROKER = {
+  resolve: { alias: { '@gomq/broker/testing': join(ROOT, 'apps/broker/dist/node/testing/index.js') } },
+}
+
 const isLinux = process.platform === 'linux'
 const isContract = (path: string) => path.startsWith('e2e/test/contract/')
 const runsHere = (path: string) => isLinux || EVERYWHERE.some((name) => path.split('/').at(-1)!.startsWith(name))
@@ -169,7 +174,7 @@ export default defineConfig(({ mode }) => {
         },
         { plugins: [builtCode], test: { ...shared, name: 'sim', include: testsOf('sim') } },
         {
-          ...(tier === undefined && FROM_SOURCE),
+          ...(tier === undefined ? FROM_SOURCE : UNBUNDLED_BROKER),
           test: {
             ...shared,
             ...(isQuick && quickOptions),

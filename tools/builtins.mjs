@@ -23,3 +23,39 @@ export function builtins() {
       ),
   }
 }
+
+/**
+ * An `import` of a module of Node.js reads all its exports, also those that load code at their first use. For these
+ * modules that is slow: `node:http` loads all of `fetch`. The others keep their `import`, whose bindings fake timers
+ * do not replace.
+ */
+const SLOW_IMPORT = /^import (.+) from "(node:(?:fs|http|process|util))";$/gm
+
+/** A plugin for rolldown. It lets an ES module get some modules of Node.js as `require` does, which is faster. */
+export function lazyBuiltins() {
+  return {
+    name: 'lazy-builtins',
+    renderChunk(code) {
+      // The chunk may contain a bundle that already has such a function.
+      let get = 'getBuiltin'
+      while (code.includes(`${get} `)) get += '_'
+      let head = getterNamed(get)
+      const changed = code.replace(SLOW_IMPORT, (_line, clause, name) => {
+        const bindings = clause
+          .match(/\{.*\}|(?:\* as )?[\w$]+/g)
+          .map((each) => `${each.replace('* as ', '').replaceAll(' as ', ': ')} = ${get}("${name}")`)
+        const line = `${head}const ${bindings.join(', ')};`
+        head = ''
+        return line
+      })
+      // No code moves to another line, so the source map stays valid.
+      return { code: changed, map: null }
+    },
+  }
+}
+
+/** Node.js 22.2 has no `getBuiltinModule`. Webpack would warn about an imported `createRequire`. */
+function getterNamed(name) {
+  const getter = `globalThis.process.getBuiltinModule ?? ${name}Owner.createRequire(globalThis.process.execPath)`
+  return `import { Module as ${name}Owner } from "node:module"; const ${name} = ${getter}; `
+}

@@ -11,11 +11,12 @@ RUN npm run build \
 FROM node:26-slim
 COPY --from=build /broker /broker
 COPY --from=build /gomq/apps/gomqctl/package.json /gomqctl/
-COPY --from=build /gomq/apps/gomqctl/dist/gomqctl.js /gomqctl/dist/
+COPY --from=build /gomq/apps/gomqctl/dist/gomqctl.js /gomq/apps/gomqctl/dist/compile-cache.js /gomqctl/dist/
 COPY --from=build /gomq/apps/gomqctl/dist/s3 /gomqctl/dist/s3
 COPY --from=build /gomq/apps/gomqctl/bin /gomqctl/bin
 # docker exec gomq gomqctl list
 RUN install -d -o node -g node /data
+RUN install -d -m 700 -o node -g node /broker/node_modules/.cache/gomq /gomqctl/node_modules/.cache/gomq
 RUN ln -s /gomqctl/bin/gomqctl.js /usr/local/bin/gomqctl
 # A container has a network of its own, so that the broker must listen on all of its addresses for anybody to reach it. GOMQ_INSECURE lets
 # everybody in for as long as there are no users: add some, or publish the ports only where every client is trusted.
@@ -27,6 +28,11 @@ ENV NODE_ENV=production \
     GOMQ_READY_FILE=/tmp/gomq-ready \
     GOMQ_INSECURE=true
 USER node
+# One start fills the compile caches. Node.js reads only a cache of the same user.
+RUN set -e; gomqctl --version; data=$(mktemp -d); \
+    node /broker/bin/gomq.js --data-dir "$data" --tcp 127.0.0.1:0 --http 127.0.0.1:0 --mqtt 127.0.0.1:0 & \
+    until [ -e "$GOMQ_READY_FILE" ]; do kill -0 $!; sleep 0.1; done; \
+    kill $!; wait $!; rm -r "$data"
 VOLUME /data
 EXPOSE 9000 8000 1883
 STOPSIGNAL SIGTERM

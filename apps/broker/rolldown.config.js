@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 import { buildId } from '../../tools/build-id.mjs'
-import { builtins } from '../../tools/builtins.mjs'
+import { builtins, lazyBuiltins } from '../../tools/builtins.mjs'
 import { licences } from '../../tools/licences.mjs'
 
 const dir = 'dist/program'
@@ -46,6 +46,16 @@ function replacing(modules) {
   return { name: 'replacing', load }
 }
 
+/** Leaves out the {@link unused} libraries. If they were external, a user's bundler would look for them. */
+function withoutUnused() {
+  const empty = '\0empty'
+  return {
+    name: 'without-unused',
+    resolveId: (id) => (unused.includes(id) ? empty : null),
+    load: (id) => (id === empty ? 'module.exports = {}' : null),
+  }
+}
+
 /** Adds the entry point that bundlers choose by the condition `module`. It must be an ES module. */
 function forBundlers() {
   return {
@@ -67,14 +77,15 @@ export default defineConfig([
       'pre-stop': 'dist/node/pre-stop.js',
       index: 'dist/node/index.js',
       testing: 'dist/node/testing/index.js',
-      // `bin/gomq.js` reads the flags before it loads the rest of the program.
+      // `bin/gomq.js` needs these two before it loads the rest of the program.
       'node-flags': 'dist/node/node-flags.js',
+      'compile-cache': '../../packages/protocol/src/node/compile-cache.ts',
       // The cleaner expects the script of its worker thread in its own directory.
       'cleaning-thread': fileURLToPath(new URL('node/cleaning-thread.js', import.meta.resolve('@gomq/storage'))),
     },
-    external: ['etcd3', ...unused],
+    external: ['etcd3'],
     platform: 'node',
-    plugins: [licences(), buildId(), replacing(forAll)],
+    plugins: [licences(), buildId(), replacing(forAll), withoutUnused(), lazyBuiltins()],
     output: { dir, format: 'esm', chunkFileNames: '[name].js', comments: { jsdoc: false }, cleanDir: true },
   },
   // The test broker as CommonJS, which Jest loads by default. It is one file, because `import()` does not work there.
@@ -82,8 +93,18 @@ export default defineConfig([
     input: 'dist/node/testing/index.js',
     platform: 'node',
     transform: { inject: realTimers },
-    plugins: [licences(), builtins(), replacing(forTests), forBundlers()],
-    output: { dir: commonjs, format: 'cjs', entryFileNames: 'testing.cjs', codeSplitting: false, cleanDir: true },
+    plugins: [licences(), builtins(), replacing(forTests), withoutUnused(), forBundlers()],
+    output: {
+      dir: commonjs,
+      format: 'cjs',
+      entryFileNames: 'testing.cjs',
+      codeSplitting: false,
+      cleanDir: true,
+      // Keeps this second copy of the broker small. Stacks still have names, and Node.js quotes only a short line.
+      minify: { compress: true, mangle: true, codegen: { removeWhitespace: false } },
+      keepNames: true,
+      comments: false,
+    },
   },
   {
     input: { testing: 'dist/node/testing/index.d.ts' },

@@ -4,5 +4,5 @@ import { defineConfig } from 'rolldown'
 export default defineConfig({
   input: { internal: 'src/internal.ts' },
   external: [/^@gomq\/protocol/],
-  output: { dir: 'dist', format: 'esm', sourcemap: true },
+  output: { dir: 'dist', format: 'esm' },
 })

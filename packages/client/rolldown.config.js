@@ -1,6 +1,6 @@
 import { defineConfig } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
-import { builtins } from '../../tools/builtins.mjs'
+import { builtins, lazyBuiltins } from '../../tools/builtins.mjs'
 import { licences } from '../../tools/licences.mjs'
 
 const output = { dir: 'dist/commonjs', codeSplitting: false }
@@ -33,6 +33,7 @@ export default defineConfig([
     },
     external: [/^@gomq\//, '#thread-program'],
     platform: 'node',
+    plugins: [lazyBuiltins()],
     output: { dir: 'dist', format: 'esm', chunkFileNames: 'node/[name].js', sourcemap: true },
   },
   // An install from the git address has this file without the others.

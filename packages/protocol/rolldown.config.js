@@ -1,4 +1,5 @@
 import { defineConfig } from 'rolldown'
+import { lazyBuiltins } from '../../tools/builtins.mjs'
 import { licences } from '../../tools/licences.mjs'
 
 export default defineConfig([
@@ -24,6 +25,7 @@ export default defineConfig([
     // An inlined constant leaves an empty import of its chunk behind, of which the esbuild of users warns.
     optimization: { inlineConst: false },
     platform: 'node',
-    output: { dir: 'dist', format: 'esm', chunkFileNames: 'shared/[name].js', sourcemap: true },
+    plugins: [lazyBuiltins()],
+    output: { dir: 'dist', format: 'esm', chunkFileNames: 'shared/[name].js' },
   },
 ])

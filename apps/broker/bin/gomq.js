@@ -17,7 +17,8 @@ if (isSupported) {
   const isProfiled = process.execArgv.some((flag) => flag.startsWith('--cpu-prof'))
   if (missing.length > 0 && !isProfiled && process.execve !== undefined && process.platform !== 'win32')
     process.execve(process.execPath, [process.execPath, ...missing, ...process.execArgv, ...process.argv.slice(1)])
-  await import('../dist/program/gomq.js')
+  const { loadWithCompileCache } = await import('../dist/program/compile-cache.js')
+  await loadWithCompileCache(new URL('..', import.meta.url), () => import('../dist/program/gomq.js'))
 } else {
   process.stderr.write(
     `gomq: this is Node.js ${process.versions.node}, and GoMQ needs 22.2 or newer, or 20.19 or newer of major 20; install a newer Node.js and start the broker again\n`,

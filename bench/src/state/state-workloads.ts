@@ -19,6 +19,7 @@ import { restart } from './restart.js'
 import { sessions } from './sessions.js'
 import { snapshotPauses } from './snapshot-pauses.js'
 import { sqs } from './sqs.js'
+import { start } from './start.js'
 import type { Row, StateContext } from './state-context.js'
 import { tenantRate, tenantWait } from './tenants.js'
 import { waitingJobs, waitingMemory } from './waiting-jobs.js'
@@ -26,6 +27,7 @@ import { writeAmplification } from './write-amplification.js'
 
 /** Workloads about the broker's state. Each has its own table, and runs only if it is named. */
 export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) => Promise<Row[]>>> = {
+  start,
   restart,
   recovery,
   network,

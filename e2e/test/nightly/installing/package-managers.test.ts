@@ -113,7 +113,6 @@ describe.each(Object.keys(MANAGERS) as ManagerName[])(
     test('the single packages replace those of an earlier release, and work together', async () => {
       const project = new PackedProject(directory)
       writeEarlierFiles(project)
-      if (name === 'Yarn 1' && process.version.startsWith('v20.')) project.write('.yarnrc', 'ignore-engines true\n')
       await manager.run(`${addFiles} ${nestOf(11)}`, project.directory)
       const copies = (['@gomq/client', '@gomq/broker', '@gomq/nestjs', '@gomq/postgres', 'gomqctl'] as const).map(
         copyCommand,

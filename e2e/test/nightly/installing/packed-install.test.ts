@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { checkPackage, createPackageFromTarballData, type Problem } from '@arethetypeswrong/core'
@@ -62,6 +62,36 @@ export async function run(url: string, signal: AbortSignal): Promise<number> {
 
 // @ts-expect-error: QoS 3 does not exist
 export const wrong = async (mq: Awaited<ReturnType<typeof connect>>) => mq.publish('a', 'b', { qos: 3 })
+`
+
+/** Uses each entry point of the broker. The classes of `Broker` must be those of our other packages. */
+const BROKER_EXPORTS = `
+import { Broker, silentLog } from '@gomq/broker'
+import { startBroker } from '@gomq/broker/node'
+import { startTestBroker } from '@gomq/broker/testing'
+import type { Users } from '@gomq/engine'
+import { crc32, systemRandom } from '@gomq/protocol/node'
+import { nodeFileSystem } from '@gomq/storage/node'
+
+for (const each of [await startBroker({ dataDir: 'data' }), await startTestBroker({ http: true })]) await each.stop()
+const bytes = 2 ** 20
+const broker = await Broker.open({
+  ...{ fs: nodeFileSystem(), directory: 'own', crc32, random: systemRandom, log: silentLog },
+  ...{ brokerId: 'own', brokerVersion: '1.0.0', retainedTopicsMax: 1, cleanIntervalMs: 60_000, onFailure: console.error },
+  ...{ messageBytesMax: 1024, segmentBytes: bytes, tailCacheBytes: bytes, snapshotIntervalBytes: bytes, unsyncedBytesMax: bytes },
+  scheduler: {
+    nowMs: Date.now,
+    schedule(delayMs, run) {
+      const timer = setTimeout(run, delayMs)
+      return { cancel: () => clearTimeout(timer) }
+    },
+  },
+})
+const users: Users | undefined = broker.users
+// @ts-expect-error: the types of the other packages are installed
+broker.users satisfies string | undefined
+console.log(broker.state, typeof users)
+process.exit()
 `
 
 const REQUIRE = `
@@ -282,6 +312,22 @@ describe('installed with the lines of the guide', () => {
     expect(read).toMatchObject({ code: 0, stdout: 'hello world everyone\n' })
     expect(await gomqctl('log', 'verify', broker.dataDirectory, '--live')).toMatchObject({ code: 0, stdout: '' })
     expect(await gomqctl('--topic', 'A/#', 'pub', 'x')).toMatchObject({ code: 64, stdout: '' })
+  })
+
+  test('the broker takes at most 30 MB, and each of its entry points works with its types', async () => {
+    using project = await installedAsInGuide('@gomq/broker')
+    const bytes = readdirSync(join(project.directory, 'node_modules'), { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0)
+    expect(bytes).toBeLessThanOrEqual(30e6)
+    project.write('main.ts', BROKER_EXPORTS)
+    const options = { noEmit: false, skipLibCheck: true, ...project.nodeTypes }
+    expect(await project.compile(options)).toEqual({ code: 0, stdout: '', stderr: '' })
+    expect(await project.run(process.execPath, ['main.js'])).toEqual({
+      code: 0,
+      stdout: 'serving object\n',
+      stderr: '',
+    })
   })
 
   test('the module for NestJS loads', async () => {
