@@ -38,9 +38,24 @@ ${program}`)
     return python.stdout.trimEnd().split('\n')
   }
   /** Starts a worker whose jobs are Python expressions. */
-  const work = (options = '', more = '') =>
-    start(`${more}\ndef run(job): return eval(job.value)\nif __name__ == '__main__': queue.work(run, ${options})`)
+  const work = (options = '', more = '', urls?: string) =>
+    start(`${more}\ndef run(job): return eval(job.value)\nif __name__ == '__main__': queue.work(run, ${options})`, urls)
   return { mq, queue, start, run, work }
+}
+
+/** Passes requests on to the broker, and keeps them. While it `hangs`, it returns no answer. */
+async function startProxy() {
+  const proxy = { address: '', hangs: false, requests: [] as object[] }
+  const server = createServer(async (request, response) => {
+    const [{ method = '', url }, key, body] = [request, request.headers['idempotency-key'], await text(request)]
+    proxy.requests.push({ url, hasKey: key !== undefined, ...JSON.parse(body) })
+    const headers = { 'content-type': 'application/json', ...(key && { 'idempotency-key': `${key}` }) }
+    const answer = await fetch(`${broker.httpUrl}${url}`, { method, headers, body }).catch(() => undefined)
+    if (answer && !proxy.hangs) response.writeHead(answer.status).end(await answer.text())
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close().closeAllConnections())
+  await once(server, 'listening')
+  return Object.assign(proxy, { address: `127.0.0.1:${(server.address() as AddressInfo).port}` })
 }
 
 const resultOf = async (queue: Queue, value: unknown) => (await queue.add(value)).result()
@@ -274,18 +289,51 @@ if __name__ == '__main__':
 
 test('an add whose answer is lost is stored once, at the next address', async () => {
   const { queue, run } = await scene()
-  const swallowing = createServer(async (request) => {
-    const { method = '', url } = request
-    const headers = { 'content-type': 'application/json', 'idempotency-key': `${request.headers['idempotency-key']}` }
-    await fetch(`${broker.httpUrl}${url}`, { method, headers, body: await text(request) })
-  }).listen(0, '127.0.0.1')
-  onTestFinished(() => void swallowing.close().closeAllConnections())
-  await once(swallowing, 'listening')
-  const hanging = `127.0.0.1:${(swallowing.address() as AddressInfo).port}`
+  const proxy = await startProxy()
+  proxy.hangs = true
+  const hanging = proxy.address
   await run('queue.add(1)', `${hanging},${broker.httpUrl}`)
   expect(await queue.counts()).toMatchObject({ queued: 1 })
   const [line] = await run(`attempt(lambda: gomq.connect('${hanging}', timeout=0.1).queue('other').add(1))`)
   expect(line).toMatch(/^UnavailableError /)
+})
+
+test("a handler's requests name its job and its output, and pass a broker that hangs", async () => {
+  const [{ queue, work }, proxy] = [await scene(), await startProxy()]
+  const worker = work('', '', `${proxy.address},${broker.httpUrl}`)
+  const job = await queue.add("[job.write(1), job.save_checkpoint(2), queue.add('3').id]")
+  await job.result()
+  const sent = (fields: object) => expect(proxy.requests).toContainEqual(expect.objectContaining(fields))
+  sent({ url: '/v1/jobs/update', hasKey: true, sequence: 1 })
+  sent({ url: '/v1/jobs', followUpOf: job.id })
+  sent({ items: [expect.objectContaining({ outcome: 'done', sequence: 1 })] })
+
+  const long = await queue.add("print('begun') or job.stop.wait() and print('stopped')")
+  await expect.poll(() => worker.stdout).toContain('begun')
+  proxy.hangs = true
+  await long.cancel()
+  await expect.poll(() => worker.stdout).toContain('stopped')
+})
+
+test('a handler stops when its job has gone to another worker', async () => {
+  const { queue, work } = await scene()
+  await queue.set({ ackTimeoutMs: 1_000 })
+  const job = await queue.add("print('begun') or job.stop.wait() and print('stopped')", { maxAttempts: 9 })
+  const frozen = work()
+  await expect.poll(() => frozen.stdout).toContain('begun')
+  frozen.kill('SIGSTOP')
+  queue.work(() => 'by Node.js')
+  expect(await job.result()).toBe('by Node.js')
+  frozen.kill('SIGCONT')
+  await expect.poll(() => frozen.stdout).toContain('stopped')
+})
+
+test('results has all children, also beyond a page', async () => {
+  const { queue, work } = await scene()
+  work('concurrency=20')
+  const split = 'job.suspend(children=map(queue.prepare, map(str, range(501))), checkpoint=1)'
+  const results = await resultOf(queue, `[child.result for child in job.results()] or ${split}`)
+  expect(results).toEqual([...Array(501).keys()])
 })
 
 test('it works with users and TLS, and ends with the words of a broker that refuses it', async () => {

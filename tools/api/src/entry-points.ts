@@ -8,7 +8,8 @@ const INTERNAL = '/internal'
 
 /** The folders of the packages in a checkout. */
 export function packagesOfCheckout(root: string): string[] {
-  return [root, ...['packages', 'apps'].flatMap((parent) => foldersIn(join(root, parent)))]
+  const folders = ['packages', 'apps'].flatMap((parent) => foldersIn(join(root, parent)))
+  return [root, ...folders.filter((folder) => existsSync(join(folder, 'package.json')))]
 }
 
 /** The folders of the packages in an unpacked `types.tgz`. */
@@ -43,7 +44,5 @@ function typesOf(conditions: Conditions | undefined, how: 'import' | 'require'):
 }
 
 function foldersIn(parent: string): string[] {
-  return readdirSync(parent)
-    .map((name) => join(parent, name))
-    .filter((folder) => existsSync(join(folder, 'package.json')))
+  return readdirSync(parent).map((name) => join(parent, name))
 }

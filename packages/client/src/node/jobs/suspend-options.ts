@@ -22,7 +22,9 @@ export interface SuspendOptions<State = unknown> {
 }
 
 /** A job that `job.suspend` adds, with the options of `queue.add`. */
-export interface ChildJob extends Omit<JobOptions, 'after' | 'onChildFailure'>, JobTraits {
+export interface ChildJob
+  extends Omit<JobOptions, 'after' | 'onChildFailure' | 'qos' | 'signal' | 'timeoutMs'>,
+    JobTraits {
   /** The name of its queue. */
   readonly queue: string
   readonly value: unknown

@@ -262,7 +262,7 @@ test('an HTTP worker keeps the key of its job, even if it asks before a new lead
   bench.crash({ commits: false })
   bench.commit(bench.log.length)
   const { receipt } = queue.receipts.get(1)![0]!
-  bench.command(({ taking }) => taking.suspend(worker, receipt, terms, bench.nowMs, () => {}))
+  bench.command(({ taking }) => taking.suspend(worker, receipt, { ...terms, added: [] }, bench.nowMs, () => {}))
   queue.crash()
   queue.add([{ id: 3, key: 'a' }])
   expect([queue.status(1).state, runAll(queue)]).toEqual(['blocked', []])
