@@ -321,7 +321,7 @@ describe('installed with the lines of the guide', () => {
       .reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0)
     expect(bytes).toBeLessThanOrEqual(30e6)
     project.write('main.ts', BROKER_EXPORTS)
-    const options = { noEmit: false, skipLibCheck: true, ...project.nodeTypes }
+    const options = { noEmit: false, ...project.nodeTypes }
     expect(await project.compile(options)).toEqual({ code: 0, stdout: '', stderr: '' })
     expect(await project.run(process.execPath, ['main.js'])).toEqual({
       code: 0,

@@ -78,7 +78,7 @@ export interface HttpSuspension extends SuspensionTerms {
   readonly added: readonly AddedBatch[]
 }
 
-/** The suspensions of one request, which have passed their checks. @internal */
+/** The suspensions of one request, which have passed their checks. */
 export interface PreparedSuspension {
   /** For the worker. */
   readonly warning: string | undefined
@@ -209,7 +209,7 @@ export interface JobsOfGroup {
   handlePassed(ranges: readonly number[], level?: number): void
 }
 
-/** A job that has suspended, and keeps its key and name until it ends. @internal */
+/** A job that has suspended, and keeps its key and name until it ends. */
 export interface KeyHolder {
   /** That of the job's row. */
   readonly key: number

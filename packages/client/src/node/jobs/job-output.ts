@@ -1,5 +1,4 @@
 import type { ServerResponse } from 'node:http'
-import type { Http2ServerResponse } from 'node:http2'
 import { PassThrough, type Writable } from 'node:stream'
 import { GomqError } from '@gomq/protocol'
 import { isJobEnd, type JobOutputItem, offsetOfCursor, outputItemsOf } from '@gomq/protocol/internal'
@@ -24,15 +23,21 @@ export interface ServeOutputOptions {
   readonly showErrors?: boolean | undefined
 }
 
+/** A response of `node:http` or `node:http2`. Naming their types would make every program need `@types/node`. */
+interface RawResponse {
+  readonly headersSent: boolean
+  writeHead(statusCode: number): unknown
+}
+
 /** The `reply` of Fastify. The events go through `send`, so that its hooks can add headers and cookies. */
 interface FastifyLikeReply {
-  readonly raw: ServerResponse | Http2ServerResponse
+  readonly raw: RawResponse
   headers(values: Record<string, string>): unknown
   send(payload: never): unknown
 }
 
 /** What `job.serveOutput` answers in Node.js: the `response` of `node:http` or Express, or the `reply` of Fastify. */
-export type NodeResponse = ServerResponse | Http2ServerResponse | FastifyLikeReply
+export type NodeResponse = RawResponse | FastifyLikeReply
 
 /** Begins a wait. */
 type OpenOutput = (options: JobWaitOptions) => OutputReader

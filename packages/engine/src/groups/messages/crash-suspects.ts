@@ -150,8 +150,8 @@ export class CrashSuspects {
 }
 
 /** Milliseconds until a message runs again after a crash. */
-export function delayMsAfter({ mustWait }: Loss, { followsCrash }: Wait): number {
-  return mustWait && followsCrash ? SUSPECT_WAIT_MS : 0
+export function delayMsAfter(loss: Loss, { followsCrash }: Wait): number {
+  return loss.mustWait && followsCrash ? SUSPECT_WAIT_MS : 0
 }
 
 /** Whether a stored wait comes from {@link delayMsAfter}, and is not over. An operator may have set a longer one. */

@@ -93,11 +93,8 @@ export interface GroupView {
 }
 
 /** The current state of a group. @param coordinator  undefined: this leader has not created it yet */
-export function groupView(
-  group: Group,
-  coordinator: GroupCoordinator | undefined,
-  { connections, delivery, state, jobPort, missedQos0 }: EngineContext,
-): GroupView {
+export function groupView(group: Group, coordinator: GroupCoordinator | undefined, context: EngineContext): GroupView {
+  const { connections, delivery, state, jobPort, missedQos0 } = context
   const places = placesOf(state, group, coordinator)
   const position = Math.min(...places.map((place) => place.position)) as Offset
   const waiting = coordinator?.holders.waitingUnheld ?? group.waiting.size

@@ -118,7 +118,7 @@ export class Rosters implements Feature {
   }
 }
 
-/** The members as a record lists them. Leaves out the keys without an entry. */
+/** The members as a record lists them. Leaves out the keys without an entry. @internal */
 export function storedMembers(
   members: Iterable<[number, RosterEntry | undefined]>,
 ): Pick<RosterRecord, 'members' | 'slots'> {
