@@ -184,6 +184,73 @@ if __name__ == '__main__':
   expect([await (await add('plain')).result(), (await other.status()).state]).toEqual(['plain', 'queued'])
 })
 
+test('a stopped async handler has ended only when its threads and programs have', async () => {
+  const { queue, start } = await scene()
+  const worker = start(`def step(job):
+    job.stop.wait()
+    time.sleep(0.3)
+    print('step ended')
+async def run(job):
+    print('begun')
+    program = await asyncio.create_subprocess_exec('sleep', '999')
+    await asyncio.gather(asyncio.to_thread(step, job), program.wait())
+if __name__ == '__main__': queue.work(run, concurrency=2)`)
+  const job = await queue.add(1, { attemptTimeoutMs: 1_000, maxAttempts: 2, retry: { delaysMs: [0] } })
+  await expect(job.result()).rejects.toThrow('within 1000 ms')
+  await expect.poll(() => worker.stdout).toBe('begun\nstep ended\n'.repeat(2))
+  expect(worker.stderr).not.toContain('killed')
+})
+
+test("a handler's programs have no terminal, and its forks can be ended and have no say in the outcome", async () => {
+  const { queue, work } = await scene()
+  work(
+    '',
+    `import multiprocessing
+def terminated():
+    ready = (fork := multiprocessing.get_context('fork')).Event()
+    (process := fork.Process(target=lambda: ready.set() or time.sleep(999))).start()
+    ready.wait(), process.terminate(), process.join()
+    return process.exitcode`,
+  )
+  expect(await resultOf(queue, "[os.getsid(0) == os.getpid(), subprocess.getoutput('cat')]")).toEqual([true, ''])
+  expect(await resultOf(queue, 'terminated()')).toBe(-15)
+  expect(await resultOf(queue, 'os.wait()[1] >> 8 if os.fork() else sys.exit(7)')).toBe(7)
+})
+
+test('a job whose program is ended by a SIGTERM to all processes is handed over', async () => {
+  const { queue, work } = await scene()
+  const worker = work('', 'import logging; logging.basicConfig(level=logging.INFO)')
+  const job = await queue.add("subprocess.run('echo $PPID; exec sleep 999', shell=True, check=True)", {
+    maxAttempts: 2,
+  })
+  await expect.poll(() => worker.stdout).toContain('\n')
+  worker.kill('SIGTERM')
+  await expect.poll(() => worker.stderr).toContain('is closing')
+  process.kill(-Number(worker.stdout), 'SIGTERM')
+  expect([await worker.exitCode, await job.status()]).toMatchObject([0, { state: 'queued', attempt: 0 }])
+})
+
+test('the time limit of a job begins with its handler, although a neighbour has blocked the process', async () => {
+  const { queue, work } = await scene()
+  const worker = work('concurrency=2')
+  const blocking = await queue.add(`print('begun') or ${BUSY(4)}`)
+  await expect.poll(() => worker.stdout).toContain('begun')
+  const limited = await queue.add("'ran'", { attemptTimeoutMs: 2_000 })
+  expect([await limited.result(), await blocking.result()]).toEqual(['ran', 0])
+})
+
+test('neither a deep payload nor an odd exception strands a job', async () => {
+  const { queue, start } = await scene()
+  start(`class Odd(Exception):
+    def __getattr__(self, name): raise KeyError(name) if name[0] != '_' else AttributeError(name)
+async def run(job):
+    if job.value == 'odd': raise Odd()
+    return 'ran'
+if __name__ == '__main__': queue.work(run)`)
+  await expect(resultOf(queue, 'odd')).rejects.toThrow('Odd')
+  expect(await resultOf(queue, JSON.parse('['.repeat(505) + ']'.repeat(505)))).toBe('ran')
+})
+
 test('values arrive as they were sent: 64-bit integers, bytes and text', async () => {
   const { queue, start, run } = await scene()
   start(`def run(job):
@@ -192,7 +259,8 @@ test('values arrive as they were sent: 64-bit integers, bytes and text', async (
     job.write(job.checkpoint['id'])
     return [job.value['id'] + 1, *(child.result for child in job.results())]
 if __name__ == '__main__': queue.work(run)`)
-  const id = 2n ** 63n + 1n
+  // A double holds this one exactly, but prints other digits.
+  const id = 2n ** 63n
   expect(await resultOf(queue, { id })).toEqual([id + 1n, String(id)])
   expect(await resultOf(queue, Uint8Array.of(255, 0))).toBe(String.raw`b'\xff\x00'`)
   const lines = await run(`job = queue.add({'id': ${id}})

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import marshal
 import math
 import threading
 import time
@@ -12,7 +13,7 @@ from typing import Any
 from ._errors import GomqError, JobStopped, NoRoomError
 from ._outcomes import HANDED_OVER, RETURNED, Outcome, failure_of
 from ._transport import Transport, is_crowded, log
-from ._values import json_list, json_object
+from ._values import json_list, request_body
 
 # Time that a handler has to end after `stop`. Then its process is killed.
 STOP_SECONDS = 5.0
@@ -33,7 +34,6 @@ class Attempt:
     beside it. A thread of its own sends the requests, from the first one on.
 
     Attributes:
-        stop_by: When a handler that was told to stop must have ended, on the monotonic clock.
         is_lost: Whether the lease has ended without this worker.
     """
 
@@ -49,11 +49,10 @@ class Attempt:
         self.receipt: str = item['receipt']
         self.lease_seconds: float = item['leaseMs'] / 1000
         self.extended_at = time.monotonic()
-        self.stop_by = math.inf
         self.is_lost = False
         self._runs_once: bool = item.get('runsOnce', False)
         self._limit_ms: float = item.get('attemptTimeoutMs', math.inf)
-        self._limit_at = self.extended_at + self._limit_ms / 1000
+        self._limit_at = self._stop_by = math.inf
         self._transport, self._send, self._settle, self._is_closing = transport, send, settle, is_closing
 
         self._changed = threading.Condition()
@@ -75,6 +74,11 @@ class Attempt:
     def is_stopping(self) -> bool:
         return self._stop_reason is not None
 
+    @property
+    def is_overdue(self) -> bool:
+        """Whether the handler was told to stop, and has had its time for that."""
+        return self._has_begun and time.monotonic() >= self._stop_by
+
     def decide(self, outcome: Outcome) -> None:
         with self._changed:
             self._decision = self._decision or outcome
@@ -83,7 +87,7 @@ class Attempt:
         """Tells the handler to stop within so many seconds."""
         with self._changed:
             self.decide(outcome)
-            self.stop_by = min(self.stop_by, time.monotonic() + seconds)
+            self._stop_by = min(self._stop_by, time.monotonic() + seconds)
             if self._stop_reason is None:
                 self._stop_reason = reason
                 self._send(('stop', self.receipt, reason, interrupts))
@@ -119,12 +123,24 @@ class Attempt:
 
     def end_with_process(self, outcome: Outcome) -> None:
         """Like `end`. A job that has not reached its handler goes back, without using an attempt."""
-        self.end(outcome if self._has_begun else RETURNED if self._runs_once else HANDED_OVER)
+        if not self._has_begun:
+            self._decision = RETURNED if self._runs_once else HANDED_OVER
+        self.end(outcome)
 
     # What the handler tells
 
     def handle_begun(self) -> None:
+        """Another job may have blocked the child, and that time does not count."""
+        now = time.monotonic()
+        self._limit_at = now + self._limit_ms / 1000
+        if self.is_stopping:
+            self._stop_by = max(self._stop_by, now + STOP_SECONDS)
         self._has_begun = True
+
+    def handle_signalled(self) -> None:
+        """Called before a failure. A supervisor that signals all processes also ends the handler's programs."""
+        if self._is_closing() and not self._runs_once:
+            self.decide(HANDED_OVER)
 
     def add_chunk(self, chunk: bytes) -> None:
         with self._changed:
@@ -146,7 +162,7 @@ class Attempt:
     def handle_call(self, name: str, arguments: tuple[object, ...], number: int) -> None:
         def answer() -> None:
             try:
-                self._send(('answer', number, getattr(self, name)(*arguments), None))
+                self._send(('answer', number, marshal.dumps(getattr(self, name)(*arguments)), None))
             except (GomqError, JobStopped) as error:
                 self._send(('answer', number, None, error))
 
@@ -158,7 +174,7 @@ class Attempt:
 
     def save_checkpoint(self, checkpoint: bytes) -> None:
         self.flush()
-        body = json_object({'id': self.id, **self._holder()}, checkpoint=checkpoint)
+        body = request_body({'id': self.id, **self._holder()}, checkpoint=checkpoint)
         # Without a key, a request that a frozen broker passes on later could replace a newer checkpoint.
         self._request('PUT', 'jobs/update', body, lambda error: error.code == 'DISK_FULL', is_change=True)
         if self._is_closing() and not self._runs_once:
@@ -173,7 +189,7 @@ class Attempt:
             raise JobStopped(self._stop_reason or 'the attempt has an outcome already')
         self._is_suspending = True
         try:
-            answer = self._request('POST', 'jobs/suspend', json_object(self._holder())[:-1] + b',' + terms[1:])
+            answer = self._request('POST', 'jobs/suspend', request_body(self._holder())[:-1] + b',' + terms[1:])
             self._is_suspended = True
         finally:
             self._is_suspending = self._is_suspended
@@ -232,7 +248,7 @@ class Attempt:
             return
         fields = {'id': self.id, 'receipt': self.receipt, 'sequence': self._sequence}
         try:
-            self._request('POST', 'jobs/output', json_object(fields, chunks=json_list(chunks)))
+            self._request('POST', 'jobs/output', request_body(fields, chunks=json_list(chunks)))
             self._sequence += len(chunks)
         except JobStopped as stop:
             self._write_error = GomqError(str(stop), 'MESSAGE_REASSIGNED')
@@ -243,7 +259,7 @@ class Attempt:
             self.stop(error.message, failure_of(error, [error] if is_too_long else []))
 
     def _report(self, lines: list[str], progress: bytes | None) -> None:
-        body = json_object({'receipts': [self.receipt], 'log': lines or None}, progress=progress)
+        body = request_body({'receipts': [self.receipt], 'log': lines or None}, progress=progress)
         try:
             warning = self._request('POST', 'groups/extend', body).get('warning')
         except JobStopped:

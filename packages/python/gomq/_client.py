@@ -13,7 +13,7 @@ from ._handle import JobHandle, deadline_in
 from ._job import Handler
 from ._options import JobOptions, NewJob, QueueSettings, fields_of, new_job, running_job
 from ._transport import Transport, log
-from ._values import json_list, json_object
+from ._values import json_list, request_body
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -94,8 +94,8 @@ class Queue:
             NoRoomError: The broker is full.
             UnavailableError: No broker has answered, and the job may or may not be stored.
         """
-        job = self.prepare(value, **options)
-        return self._handle_of(self._store('jobs', job._json(queue=self.name, followUpOf=running_job.get())))
+        body = self.prepare(value, **options)._json(queue=self.name, followUpOf=running_job.get(), exactIntegers=True)
+        return self._handle_of(self._store('jobs', body))
 
     def add_all(self, jobs: Iterable[object], **options: Unpack[JobOptions]) -> list[JobHandle]:
         """Enqueues up to 1,000 jobs, all or none. Each comes from `prepare`, or is a value for the `options`."""
@@ -107,7 +107,7 @@ class Queue:
         if not new:
             return []
         encoded = json_list(job._json(followUpOf=running_job.get()) for job in new)
-        answer = self._store('jobs/add-all', json_object({'queue': self.name}, jobs=encoded))
+        answer = self._store('jobs/add-all', request_body({'queue': self.name}, jobs=encoded))
         return [self._handle_of(added) for added in answer['jobs']]
 
     def prepare(self, value: object, **options: Unpack[JobOptions]) -> NewJob:

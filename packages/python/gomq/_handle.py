@@ -10,7 +10,7 @@ from typing import Any, Literal
 
 from ._errors import GomqError, JobCancelledError, JobDeadError, WaitTimeoutError
 from ._transport import PATIENCE_SECONDS, Transport, is_crowded
-from ._values import encode, json_object, value_in
+from ._values import encode, request_body, value_in
 
 _POLL_SECONDS = 20.0
 # The broker may wait for a worker that has fetched the job ahead.
@@ -105,7 +105,7 @@ class JobHandle:
     def complete(self, result: object = None) -> None:
         """Makes a waiting job done without running it, as an approval does. Raises GomqError if it is not waiting."""
         encoded = None if result is None else encode(result, 'the result')
-        self._change('PUT', 'jobs/complete', json_object({'id': self.id}, result=encoded))
+        self._change('PUT', 'jobs/complete', request_body({'id': self.id}, result=encoded))
 
     def _change(self, method: str, path: str, content: bytes | Mapping[str, object]) -> Any:
         deadline = deadline_in(self._timeout)
@@ -138,4 +138,4 @@ def _check_success(job: JobStatus) -> None:
     if job.state == 'dead':
         raise JobDeadError(f'job {job.id} has failed for good: {job.error}', 'JOB_DEAD')
     if job.state == 'cancelled':
-        raise JobCancelledError(f'job {job.id} was cancelled{f": {job.error}" if job.error else ""}', 'JOB_CANCELLED')
+        raise JobCancelledError(f'job {job.id} has not finished: {job.error or "it was cancelled"}', 'JOB_CANCELLED')

@@ -11,11 +11,12 @@ from ._attempt import Attempt
 from ._errors import GomqError, InvalidValueError, NoRoomError, UnavailableError
 from ._outcomes import Outcome
 from ._transport import PATIENCE_SECONDS, Transport, is_crowded, log
-from ._values import encode, json_list, json_object
+from ._values import encode, json_list, json_object, request_body
 
 # A worker hears of a cancellation only when it extends a lease, so it does that this often.
 _EXTEND_SECONDS = 1.0
 _LOOK_SECONDS = 0.05
+_GATHER_SECONDS = 0.01
 _ITEMS_MAX = 100
 _BATCH_BYTES_MAX = 64 * 1024
 
@@ -67,7 +68,7 @@ class Leases:
                     self._extend(held[start : start + _ITEMS_MAX])
 
     def settle_all(self) -> None:
-        """Runs until `close`. Outcomes that come during a request share the next one."""
+        """Runs until `close`. Outcomes that come faster than the broker answers share requests."""
         while (first := self._unsettled.get()) is not None:
             batch, size = [first], len(first.result or b'')
             while len(batch) < _ITEMS_MAX and size < _BATCH_BYTES_MAX and not self._unsettled.empty():
@@ -76,6 +77,8 @@ class Leases:
                 batch.append(settlement)
                 size += len(settlement.result or b'')
             self._settle(batch)
+            if 1 < len(batch) + self._unsettled.qsize() < _ITEMS_MAX and size < _BATCH_BYTES_MAX:
+                time.sleep(_GATHER_SECONDS)
 
     def _extend(self, attempts: list[Attempt]) -> None:
         # A broker that hangs must leave time to ask the next one.
@@ -99,7 +102,7 @@ class Leases:
 
     def _settle(self, batch: list[_Settlement]) -> None:
         items = (json_object({'receipt': each.attempt.receipt, **each.outcome}, result=each.result) for each in batch)
-        body = json_object({}, items=json_list(items))
+        body = request_body({}, items=json_list(items))
         try:
             answers = self._transport.request(
                 'POST', 'groups/settle', body, gives_up=self._closed.is_set, may_pass=_may_pass

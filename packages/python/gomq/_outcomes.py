@@ -23,7 +23,7 @@ def failure_of(error: BaseException, final: Collection[BaseException] = ()) -> O
     chain = [error]
     while len(chain) <= _CAUSES_MAX and (cause := _cause_of(chain[-1])) is not None:
         chain.append(cause)
-    code = getattr(error, 'code', None)
+    code = _attribute_of(error, 'code')
     # The first frame is the worker's own.
     frames = traceback.format_tb(error.__traceback__)[1:]
     return {
@@ -38,10 +38,17 @@ def failure_of(error: BaseException, final: Collection[BaseException] = ()) -> O
 
 def _cause_of(error: BaseException) -> BaseException | None:
     # The errors of a task group are in a list.
-    grouped = getattr(error, 'exceptions', None)
+    grouped = _attribute_of(error, 'exceptions')
     if isinstance(grouped, tuple) and grouped and isinstance(grouped[0], BaseException):
         return grouped[0]
     return error.__cause__ if error.__suppress_context__ else error.__context__
+
+
+def _attribute_of(error: BaseException, name: str) -> object:
+    try:
+        return getattr(error, name)
+    except Exception:
+        return None
 
 
 def _line_of(error: BaseException) -> str:

@@ -36,6 +36,11 @@ def json_object(fields: Mapping[str, object], **encoded: bytes | None) -> bytes:
     return b'{%s}' % b','.join(filter(None, [plain, *parts]))
 
 
+def request_body(fields: Mapping[str, object], **encoded: bytes | None) -> bytes:
+    """Like `json_object`, for a request in which no integer may become a float."""
+    return json_object({**fields, 'exactIntegers': True}, **encoded)
+
+
 def json_list(encoded: Iterable[bytes]) -> bytes:
     """A list of values that are JSON already."""
     return b'[%s]' % b','.join(encoded)

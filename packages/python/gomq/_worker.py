@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import inspect
+import marshal
 import math
 import os
 import pickle
@@ -23,7 +24,7 @@ from ._leases import Leases
 from ._outcomes import HANDED_OVER, Outcome
 from ._process import Process
 from ._transport import PATIENCE_SECONDS, Transport, is_crowded, log
-from ._values import encode, json_object
+from ._values import encode, request_body
 
 # A poll is short and is never cut off, because its answer may be on the way with a job.
 _POLL_SECONDS = 1
@@ -34,6 +35,10 @@ _GRACE_MS = round(2 * STOP_SECONDS * 1000)
 # Time that a handler has to end after `close_timeout`, and a child to exit.
 _EXIT_SECONDS = 1.0
 _RESTART_SECONDS = 5.0
+# Short jobs that began together end within this time, and one request then fills all their slots.
+_GATHER_SECONDS = 0.001
+
+_KILLED: Outcome = {**HANDED_OVER, 'reason': 'its process was killed, because the handler of another job did not stop'}
 
 
 class Worker:
@@ -152,7 +157,7 @@ class Worker:
             self._has_loaded = self._has_loaded or child.is_ready
             for attempt in list(child.attempts.values()):
                 attempt.check_time_limit()
-                if time.monotonic() >= attempt.stop_by and not child.was_killed:
+                if attempt.is_overdue and not child.was_killed:
                     log.warning('the handler of job %s does not stop, so its process is killed', attempt.id)
                     child.was_killed = True
                     child.kill()
@@ -166,14 +171,14 @@ class Worker:
         how = child.close(_EXIT_SECONDS)
         crashed: Outcome = {'outcome': 'retry', 'reason': f"the handler's process {how}"}
         for receipt in list(child.attempts):
-            child.attempts.pop(receipt).end_with_process(HANDED_OVER if child.was_killed else crashed)
+            child.attempts.pop(receipt).end_with_process(_KILLED if child.was_killed else crashed)
         if child.was_killed or self._is_closing():
             return
         if child.is_ready:
             log.error('a process of the worker of %s %s, and is replaced', self._name, how)
             return
-        advice = "define it in a file, and call work below if __name__ == '__main__':"
-        message = f'a process {how} before it had loaded the handler; see its error above, {advice}'
+        advice = "Define it in a file other than __main__.py, and call work below if __name__ == '__main__':"
+        message = f'a process {how} before it had loaded the handler; see its error above. {advice}'
         if not self._has_loaded:
             self._error = GomqError(message, 'INVALID_ARGUMENT')
         else:
@@ -185,12 +190,12 @@ class Worker:
     def _take_all(self) -> None:
         kinds = None if None in self._handlers else list(self._handlers)
         poll = {'queue': self._name, 'kinds': kinds, 'host': socket.gethostname(), 'pid': os.getpid()}
-        poll.update(waitMs=_POLL_SECONDS * 1000, graceMs=_GRACE_MS, exactIntegers=True)
+        poll.update(waitMs=_POLL_SECONDS * 1000, graceMs=_GRACE_MS)
         try:
             if self._settings:
                 self._request('PUT', 'groups', encode({**self._settings, 'name': f'$queues/{self._name}'}))
             while slots := self._wait_for_slots():
-                for item in self._request('POST', 'groups/take', json_object({**poll, 'max': slots}))['items']:
+                for item in self._request('POST', 'groups/take', request_body({**poll, 'max': slots}))['items']:
                     self._start(item)
         except UnavailableError:
             pass
@@ -216,13 +221,18 @@ class Worker:
         """Returns 0 when the worker is closing. No job is fetched ahead."""
         with self._changed:
             while not self._is_closing():
-                free = sum(self._concurrency - len(child.attempts) for child in self._children if child.takes_jobs)
-                if free > 0:
-                    return min(free, _TAKE_MAX)
-                self._changed.wait()
+                if self._free_slots() > 0:
+                    self._changed.wait_for(lambda: not any(each.attempts for each in self._children), _GATHER_SECONDS)
+                    if free := self._free_slots():
+                        return min(free, _TAKE_MAX)
+                else:
+                    self._changed.wait()
             return 0
 
-    def _start(self, item: Mapping[str, Any]) -> None:
+    def _free_slots(self) -> int:
+        return sum(self._concurrency - len(child.attempts) for child in self._children if child.takes_jobs)
+
+    def _start(self, item: dict[str, Any]) -> None:
         with self._changed:
             free = [each for each in self._children if each.takes_jobs and len(each.attempts) < self._concurrency]
             child = None if self._is_closing() else min(free, key=lambda each: len(each.attempts), default=None)
@@ -235,7 +245,8 @@ class Worker:
                 attempt.end_with_process(HANDED_OVER)
             else:
                 child.attempts[attempt.receipt] = attempt
-                child.send(('job', item))
+                # Unlike pickle, marshal can nest as deeply as the broker.
+                child.send(('job', marshal.dumps(item)))
 
 
 def _checked(handler: Handler | Mapping[str, Handler]) -> Handlers:

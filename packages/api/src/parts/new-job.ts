@@ -113,7 +113,7 @@ export const NEW_JOB_FIELDS: Fields<CheckedJob> = {
 const { queue: _queue, group: _group, topic: _topic, ...JOB_FIELDS } = NEW_JOB_FIELDS
 
 /** A list of jobs to add. @param purpose  ends the first sentence of the description */
-function newJobs<Job>(fields: Fields<Job>, countMin: number, purpose: string): Field<readonly Job[]> {
+function newJobs<Job>(fields: Fields<Job>, countMin: number, purpose: string, advice: string): Field<readonly Job[]> {
   const counts = `${countMin} to ${TRANSACTION_BATCHES_MAX} jobs`
   const jobOf = (job: unknown) =>
     typeof job === 'object' && job !== null && !Array.isArray(job)
@@ -130,14 +130,14 @@ function newJobs<Job>(fields: Fields<Job>, countMin: number, purpose: string): F
     parse: (value, name) =>
       Array.isArray(value) && value.length >= countMin && value.length <= TRANSACTION_BATCHES_MAX
         ? mapJobs(value, jobOf, name)
-        : refuse(`${name} is not a list of ${counts}; send more in several requests`),
+        : refuse(`${name} is not a list of ${counts}; ${advice}`),
   }
 }
 
 /** The jobs of one queue. */
 export const NEW_JOBS: Field<readonly Omit<CheckedJob, 'queue' | 'group' | 'topic'>[]> = newJobs<
   Omit<CheckedJob, 'queue' | 'group' | 'topic'>
->(JOB_FIELDS, 1, '')
+>(JOB_FIELDS, 1, '', 'send more in several requests')
 
 const { followUpOf: _followUpOf, ...CHILD_FIELDS } = JOB_FIELDS
 
@@ -149,4 +149,5 @@ export const NEW_CHILDREN: Field<readonly CheckedChild[]> = newJobs<CheckedChild
   { queue: required(queueName('The queue, created if needed.')), ...CHILD_FIELDS },
   0,
   ' that are enqueued in the same step, and follow `after` as children',
+  'for more, let each child split its own part',
 )

@@ -35,15 +35,17 @@ export function answerJsonOf(value: unknown): unknown {
 }
 
 /**
- * Like `JSON.stringify`, but the integers from {@link answerJsonOf} are numbers with all their digits.
+ * Like `JSON.stringify`, but the integers from {@link answerJsonOf} are numbers with all their digits. A double
+ * beyond 2^53 has an exponent, so that no reader takes its rounded digits for an integer.
  * @param mark  letters and digits that no text in the answer has
  */
 export function exactJsonText(answer: unknown, mark: string): string {
   let hasAny = false
   const text = JSON.stringify(answer, function (this: Record<string, unknown>, name, value: unknown) {
-    if (!(this[name] instanceof LongInteger)) return value
+    const isLongDouble = typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER
+    if (!isLongDouble && !(this[name] instanceof LongInteger)) return value
     hasAny = true
-    return `${mark}${value}${mark}`
+    return `${mark}${isLongDouble ? value.toExponential() : value}${mark}`
   })
   return hasAny ? text.replaceAll(`"${mark}`, '').replaceAll(`${mark}"`, '') : text
 }

@@ -28,16 +28,29 @@ import type { WaitingRequests } from './waiting-requests.js'
 /** A body may be too large, or not JSON. */
 const BODY_PROBLEMS: readonly number[] = [413, 415]
 
-const EXACT = 'Whether integers beyond 2^53 in payloads, checkpoints, results and output are numbers, and not text.'
+const EXACT =
+  'Whether integers beyond 2^53 stay exact: as 64-bit integers in the request, and as numbers in the answer.'
 
-/** The field with which a worker or its caller asks for exact integers. The admin client would round them. */
-const EXACT_INTEGERS: { readonly [Name in OperationName]?: FieldTable } = {
-  takeMessages: { exactIntegers: oneOf([true, false], EXACT, false) },
-  getJob: { exactIntegers: flag(EXACT) },
-  getJobChildren: { exactIntegers: flag(EXACT) },
-  getJobChunks: { exactIntegers: flag(EXACT) },
-  listJobs: { exactIntegers: flag(EXACT) },
-}
+/** The operations whose answers have the values of jobs. */
+const READING_VALUES: readonly OperationName[] = [
+  'takeMessages',
+  'getJob',
+  'getJobChildren',
+  'getJobChunks',
+  'listJobs',
+]
+
+/** Those whose requests have them. */
+const WRITING_VALUES: readonly OperationName[] = [
+  'addJob',
+  'addJobs',
+  'updateJob',
+  'completeJob',
+  'suspendJob',
+  'writeJobOutput',
+  'extendLeases',
+  'settleMessages',
+]
 
 type Handler = (input: Readonly<Record<string, unknown>>, caller: Caller) => unknown
 
@@ -48,7 +61,7 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
     const { method, path, formerPath, right, summary, input, example = '{...}', answer, problems = [] } = operation
     const fieldsIn = (isQuery: boolean): FieldTable =>
       Object.fromEntries(
-        Object.entries({ ...input, ...EXACT_INTEGERS[name] }).filter(
+        Object.entries({ ...input, ...exactFieldOf(name) }).filter(
           ([field]) => isInQuery(operation, field) === isQuery,
         ),
       )
@@ -86,10 +99,18 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
         const caller = callerOf(request, reply, held, waiting, memory)
         if (warning !== undefined) caller.warn?.(warning)
         const answering = handler(given, caller)
-        return exactIntegers ? answering.then((answer) => exactAnswer(reply, answer)) : answering
+        return exactIntegers && READING_VALUES.includes(name)
+          ? answering.then((answer) => exactAnswer(reply, answer))
+          : answering
       },
     }
   })
+}
+
+/** The field is for other languages. It is no input of the operation, because the admin client would round integers. */
+function exactFieldOf(name: OperationName): FieldTable {
+  if (!READING_VALUES.includes(name) && !WRITING_VALUES.includes(name)) return {}
+  return { exactIntegers: OPERATIONS[name].method === 'GET' ? flag(EXACT) : oneOf([true, false], EXACT, false) }
 }
 
 function exactAnswer(reply: FastifyReply, answer: unknown): string {

@@ -92,4 +92,13 @@ test('integers beyond 2^53 are text, unless the request asks for exact integers'
   for (const path of [`jobs?id=${id}`, 'jobs/list?queue=q'])
     expect(await ask(`${path}&exactIntegers=true`)).toContain(value)
   expect(await ask('groups/take', '{"queue":"q","waitMs":20000,"exactIntegers":true}')).toContain(value)
+
+  // A double holds the first exactly, and prints the second for it.
+  const ids = '[1152921504606846976,1152921504606847000]'
+  const stored = async (more: string) => {
+    const added = JSON.parse(await ask('jobs', `{"queue":"q","body":${ids}${more}}`))
+    return ask(`jobs?id=${added.id}&exactIntegers=true`)
+  }
+  expect(await stored(',"exactIntegers":true')).toContain(ids)
+  expect(await stored('')).toContain('[1.152921504606847e+18,1.152921504606847e+18]')
 })
