@@ -8,8 +8,8 @@ export type Item = Record<string, unknown>
 export const NONE = { delayed: 0, blocked: 0, queued: 0, inWork: 0, retrying: 0, done: 0, dead: 0, cancelled: 0 }
 
 /** A broker with HTTP, and requests for the jobs of its queue `q`. */
-export async function scene() {
-  const broker = await startBroker()
+export async function scene(args: string[] = []) {
+  const broker = await startBroker(args)
   const send = async (method: string, path: string, body?: object, headers = {}) =>
     (await call(broker, method, path, body, headers)).json
   const read = async (path: string) => (await get(broker, path)).json

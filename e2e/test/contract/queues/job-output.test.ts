@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Job, Queue, QueueJob } from '@gomq/client'
@@ -233,6 +234,7 @@ test.for(['break', 'signal', 'page'])('a reader that leaves by %s frees its wait
   else await page.cancel()
   await job!.status()
   await expect(job!.result({ timeoutMs: 200 })).rejects.toMatchObject({ code: 'TIMEOUT' })
+  expect(getEventListeners(stop.signal, 'abort')).toEqual([])
 })
 
 test('a reader that pauses gets every chunk once, beyond its credit and across a crash', async () => {

@@ -270,7 +270,8 @@ export class PendingRequests {
     if (request.type === PacketType.JOBREQ && request.listener) return send(this.#openRead(asked, request))
     if (request.type === PacketType.QUEUEREQ && request.action === 'write' && hasFeature(OUTPUT_LISTS_FEATURE)) {
       const { id, holder, output } = request
-      if (id !== null && holder && output) {
+      // A handler may block the event loop after its first chunk, and a list waits for the end of the turn.
+      if (id !== null && holder && output && output.sequence > 0) {
         const write = { requestId, id, member: holder.member, handout: holder.handout, ...output }
         return this.#writes.add(write, countedBytesOf(output.chunks))
       }
@@ -289,10 +290,12 @@ export class PendingRequests {
     return { ...request, requestId, seen, creditBytes: Math.max(0, OUTPUT_CREDIT_BYTES - pushedBytes) }
   }
 
-  #withdraw({ requestId }: Asked): void {
-    const { isEstablished, hasFeature, send } = this.#port
-    if (this.#asked.delete(requestId) && isEstablished && hasFeature(OUTPUT_LISTS_FEATURE))
-      send({ type: PacketType.WITHDRAW, requestId })
+  #withdraw(asked: Asked): void {
+    const [{ isEstablished, hasFeature, send }, { requestId }] = [this.#port, asked]
+    if (!this.#asked.delete(requestId)) return
+    if (isEstablished && hasFeature(OUTPUT_LISTS_FEATURE)) send({ type: PacketType.WITHDRAW, requestId })
+    // A promise that stays open would hold the question for as long as the reader's signal lives.
+    fail(asked, new GomqError('ABORTED', 'the reader has left'))
   }
 
   #take(requestId: number): Asked | undefined {

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import * as timers from '@gomq/protocol/node/internal'
 import { fakeOwnTimers } from '@gomq/test-support/timers'
 import { beforeEach, expect, test, vi } from 'vitest'
@@ -16,12 +17,12 @@ test('after the clock has moved, a call waits only for the rest of its delay', (
   expect(run).toHaveBeenCalledOnce()
 })
 
-test('calls that a move makes due are made in order, and can still be cancelled', () => {
+test('calls that a move makes due are made in order, and can still be cancelled', async () => {
   const scheduler = new TestScheduler()
   const made: number[] = []
   const [timer] = [2000, 3000, 1000].map((delayMs) => scheduler.schedule(delayMs, () => made.push(delayMs)))
   scheduler.move(9000)
   timer!.cancel()
-  vi.advanceTimersByTime(1)
+  await nextTurn()
   expect(made).toEqual([1000, 3000])
 })

@@ -36,13 +36,15 @@ export function outputRoute(broker: Broker, held: RequestMemory, waiting: Waitin
       willWait!('watch')
       // Read before the headers, so that a refusal has its own status.
       const firstPages = [await readOutput(broker, { ...query, after }, caller)]
-      const read = async (cursor: string | undefined) => {
+      const reads = (left: AbortSignal) => async (cursor: string | undefined) => {
         if (firstPages.length > 0) return firstPages.pop()!
         held.release(request.raw)
-        return readOutput(broker, { ...query, after: cursor, waitMs: HEARTBEAT_INTERVAL_MS }, caller)
+        return readOutput(broker, { ...query, after: cursor, waitMs: HEARTBEAT_INTERVAL_MS }, caller, left)
       }
       const response = reply.hijack().raw
-      const sending = sendEvents(response, (left) => outputEvents({ after, showsErrors: true, read }, left))
+      const sending = sendEvents(response, (left) =>
+        outputEvents({ after, showsErrors: true, read: reads(left) }, left),
+      )
       const stopChecks = caller.requester.whileKnown((error) => {
         if (!response.writableEnded) response.end(outputEndEvent(error, true))
       })

@@ -1,7 +1,8 @@
-import { packValue } from '@gomq/protocol'
+import { GomqError, packValue } from '@gomq/protocol'
 import { type ListedJob, type OutputPage, outputItemsOf } from '@gomq/protocol/internal'
 import { chunkJson } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
+import { internalCommand } from '../../internal-command.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
 import { addressOf } from './job-address.js'
@@ -20,7 +21,9 @@ export function outputHandlers(broker: Broker): Pick<Handlers, 'writeJobOutput' 
       return { sequence: sequence + chunks.length }
     },
     getJobChunks: async (input, caller) => {
-      const found = await readOutput(broker, input, caller)
+      const left = new AbortController()
+      caller.ifUnanswered?.(() => left.abort())
+      const found = await readOutput(broker, input, caller, left.signal)
       if (!('chunks' in found)) return { output: [], job: jobJson(found) }
       const items = outputItemsOf(found, chunkJson)
       return { output: items.map((item) => (item.type === 'chunk' ? { ...item, ...item.value } : item)) }
@@ -28,19 +31,31 @@ export function outputHandlers(broker: Broker): Pick<Handlers, 'writeJobOutput' 
   }
 }
 
-/** The page behind `after`. Or the job, if the reader has all its output when the job or the wait ends. */
+/**
+ * The page behind `after`. Or the job, if the reader has all its output when the job or the wait ends.
+ * @param left  fires when the reader has left, which ends the wait
+ */
 export async function readOutput(
   broker: Broker,
   { after, waitMs = 0, ...choice }: Parameters<Handlers['getJobChunks']>[0],
   { requester, hold, willWait }: Caller,
+  left?: AbortSignal,
 ): Promise<OutputPage | ListedJob> {
   if (waitMs > 0) willWait?.('watch')
   const question = { ...addressOf(choice), seen: after ?? null, waitMs }
-  const found = await broker.whileServing(
-    commandAnswer<OutputPage | ListedJob>(broker, ({ outputReads }, _, then) =>
-      outputReads.read(requester, question, then),
-    ),
-  )
+  // Without credit nothing is pushed.
+  const open = { creditBytes: 0, isWithdrawn: false, waiter: undefined, push: () => {} }
+  let withdraw = () => {}
+  const reading = commandAnswer<OutputPage | ListedJob>(broker, ({ outputReads }, _, then) => {
+    withdraw = () => {
+      internalCommand(broker, () => outputReads.withdraw(open)).catch(() => {})
+      then(new GomqError('ABORTED', 'the caller has hung up'))
+    }
+    if (left?.aborted) return withdraw()
+    outputReads.read(requester, question, then, open)
+    left?.addEventListener('abort', withdraw)
+  })
+  const found = await broker.whileServing(reading).finally(() => left?.removeEventListener('abort', withdraw))
   // The user may have been removed during the wait.
   requester.askAgain()
   if ('chunks' in found) hold(found.chunks.reduce((bytes, chunk) => bytes + chunk.byteLength, 0))

@@ -25,3 +25,18 @@ test('a stream has what HTTP workers write, resets after a retry, and resumes at
   await expect.poll(() => shown(resumed)).toEqual(['{"n":2}', 'finished'])
   await expect(open('no cursor')).rejects.toThrow('INVALID_ARGUMENT')
 })
+
+test('a reader that hangs up frees its wait, long before that would end', async () => {
+  const { broker, read, add } = await scene(['--job-waits-max', '1'])
+  const id = await add()
+  const refusal = async () => (await read(`/v1/jobs/chunks?id=${id}`))['code']
+  for (const path of [`output?id=${id}`, `chunks?id=${id}&waitMs=60000`]) {
+    const reader = new AbortController()
+    const ask = () => fetch(`http://127.0.0.1:${broker.http!.port}/v1/jobs/${path}`, { signal: reader.signal })
+    const asking = ask().then((answer) => answer.text())
+    await expect.poll(refusal).toBe('LIMIT_EXCEEDED')
+    reader.abort()
+    await expect(asking).rejects.toThrow()
+    await expect.poll(refusal, { timeout: 10_000 }).toBeUndefined()
+  }
+})
