@@ -272,6 +272,13 @@ test('a tree of jobs runs in a full queue over HTTP', async () => {
   expect(count).toBe(1 + 6 + 36 + 216)
 })
 
+test('the children of a suspension over HTTP are follow-up jobs, and pass the backlog of a full queue', async () => {
+  const { tree, post, take } = await treeWorld()
+  const children = Array(20).fill({ queue: 'tree', body: 0 })
+  expect(await post('jobs/suspend', { receipt: (await take())!.receipt, children })).toEqual({ isChanged: true })
+  expect(await tree.job((await take())!.id).get()).toMatchObject({ value: 0, priority: 1 })
+})
+
 test('the finished children of a handler take no room from its next ones', async () => {
   const { post, take } = await treeWorld()
   const jobs = Array(20).fill({ body: 0, followUpOf: (await take())!.id })
