@@ -50,7 +50,10 @@ test('inboxes, failFast, the order of a key and copies per filter hold through a
 
 test('a backlog of many topics comes joined through a follower, and equals what a live subscriber got', async () => {
   await using cluster = await ClusterProcesses.start({ args: ['--tail-cache-bytes', '1MiB'] })
-  await using mq = await connect(cluster.others(await cluster.leader())[0]!.url)
+  const leader = await cluster.leader()
+  await using mq = await connect(cluster.others(leader)[0]!.url)
+  const sentPackets = async () =>
+    Number(/^gomq_sent_packets_total (\d+)$/m.exec(await (await fetch(`${leader.httpUrl}/metrics`)).text())![1])
   const count = 900
   const take = async (subscription: AsyncIterable<Message>) => {
     const messages: Message[] = []
@@ -60,11 +63,14 @@ test('a backlog of many topics comes joined through a follower, and equals what 
   const live = take(await mq.subscribe('orders/+', { qos: 2 }))
   const publish = (i: number) => mq.publish(`orders/${i}`, `${i}`.padEnd(3000), { qos: i % 3 === 0 ? 2 : 1 })
   await Promise.all(Array.from({ length: count }, (_, i) => publish(i)))
+  await live
 
+  const sentBefore = await sentPackets()
   const replayed = await take(await mq.subscribe('orders/+', { qos: 2, from: 'earliest' }))
   const shown = ({ offset, topic, qos, timestamp, text }: Message) => [offset, topic, qos, timestamp, text.trim()]
   expect(replayed.map(shown)).toEqual((await live).map(shown))
-  const buffers = new Set(replayed.map(({ bytes }) => bytes.buffer))
-  expect(buffers.size).toBeLessThan(count / 10)
-  for (const { byteLength } of buffers) expect(byteLength).toBeLessThanOrEqual(256 * 1024)
+  const packets = (await sentPackets()) - sentBefore
+  expect(packets).toBeLessThan(count / 10)
+  expect(packets, 'a delivery has at most 256 KiB').toBeGreaterThan((count * 3000) / (256 * 1024))
+  for (const { bytes } of replayed) expect(bytes.buffer.byteLength).toBeLessThanOrEqual(4 * 3100)
 })
