@@ -10,7 +10,7 @@ const QUICK = { ...OPTIONS, steps: 0, isGoverned: false }
 const SLOW = { timeout: 600_000 }
 const SEEDS = [
   ['hung sync', 10],
-  ['rotting disk', 9],
+  ['rotting disk', 5],
 ] as const
 
 it.each([...SEEDS, ['hung read', 18] as const])(
