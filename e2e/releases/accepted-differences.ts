@@ -872,6 +872,8 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ],
       ['unsafe', 'A full disk killed the backlog.', 'A handler that a full disk refuses is'],
       ['unsafe', 'No job of a backlog could finish.', 'When memory is short, jobs that have not started'],
+      ['unsafe', 'A committed job never ran.', 'A transaction refuses a queue, group or typed topic of another'],
+      ['unsafe', 'Jobs were stored in both clusters.', 'A second relay of one process for the same outbox tables'],
     ],
   ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),

@@ -45,6 +45,7 @@ import {
 import { positive } from './positive.js'
 import { cancelRefused } from './relay/cancelled-rows.js'
 import { type Relay, type RelayOptions, startRelay } from './relay/relay.js'
+import { warnOfOtherLog } from './relay/relay-claim.js'
 import { TrackedJob } from './tracked-job.js'
 
 /** Options of {@link createOutbox}. */
@@ -196,6 +197,7 @@ export class Outbox {
     }
     const [value, options = {}] = given as [unknown, QueueJobOptions?]
     const request = queueJobRequest(target, options)
+    warnOfOtherLog(this.#tables.schema, to)
     const checking = checkJob(target, value, options)
     if (checking === undefined) return (await this.#send(run, { ...request, value })).job!
     // The caller may end the transaction during the check, for example after another call has failed.
@@ -280,7 +282,10 @@ export class Outbox {
     return isFirst
   }
 
-  /** Starts to move committed rows to the broker. Any number of processes may run a relay; one works at a time. */
+  /**
+   * Starts to move committed rows to the broker. Any number of processes may run a relay; one works at a time. If this
+   * process already relays the same tables to another cluster, the new relay reports that to `onError`, and stops.
+   */
   relay(pool: Database, mq: GomqClient, options: RelayOptions = {}): Relay {
     warnOfOthers(options, ['pollMs', 'dedupeMs', 'keepSentMs', 'onRefused', 'onError'])
     return startRelay(this.#tables, pool, mq, options)

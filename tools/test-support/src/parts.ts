@@ -25,7 +25,7 @@ const MANUAL: Part = {
     '^tools/docs/test/(releases/|full/monitoring)',
     e2e(
       'access/tls-page',
-      'cluster/cluster-haproxy',
+      'cluster/(cluster-haproxy|several-clusters)',
       'console/(browser-guide|on-call-tasks)',
       'contract/full/(from-bullmq|payloads)',
       'gomqctl/gomqctl-(queue-words|reference)',

@@ -26,6 +26,8 @@ export interface ClusterOptions {
   readonly dataDirectories?: readonly string[]
   /** Members of etcd, 1 by default. */
   readonly etcdMembers?: number
+  /** Another cluster, whose etcd this one shares. Give this one its own `--cluster`. */
+  readonly beside?: ClusterProcesses
   /** A network between the processes that can fail. By default they connect directly. */
   readonly network?: ClusterNetwork
 }
@@ -50,7 +52,7 @@ export interface ClusterAnswer {
 
 /** An etcd and some brokers, each in a process of its own. They and their data are removed with the test. */
 export class ClusterProcesses {
-  /** The members of etcd. */
+  /** The members of etcd; none if it shares that of another cluster. */
   readonly etcds: readonly EtcdProcess[]
   readonly brokers: readonly BrokerProcess[]
   readonly #replicas: number
@@ -65,8 +67,8 @@ export class ClusterProcesses {
   static async start(options: ClusterOptions = {}): Promise<ClusterProcesses> {
     const count = options.brokers ?? 3
     const replicas = options.replicas ?? count
-    const etcds = await EtcdProcess.startMembers(options.etcdMembers ?? 1)
-    const etcdUrls = etcds.map(({ url }) => url).join(',')
+    const etcds = options.beside ? [] : await EtcdProcess.startMembers(options.etcdMembers ?? 1)
+    const etcdUrls = (options.beside?.etcds ?? etcds).map(({ url }) => url).join(',')
     const brokers: BrokerProcess[] = []
     for (let i = 1; i <= count; i++) {
       const ports = [await freePort(), await freePort(), await freePort()]

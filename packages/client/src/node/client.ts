@@ -83,6 +83,7 @@ import type { Subscription } from './subscribing/subscription.js'
 import type { HandlerFile } from './threads/handler-file.js'
 import { after } from './timer.js'
 import type { FencePort } from './transactions/fence.js'
+import { logViewOf, otherLogText, refusalOfOtherLog, withViewer } from './transactions/log-view.js'
 import { Transaction } from './transactions/transaction.js'
 import { PublishOrder } from './typed/publish-order.js'
 import type { SchemaInput, SchemaOutput, StandardSchema } from './typed/standard-schema.js'
@@ -127,6 +128,7 @@ export class GomqClient {
     checkValue: (job, value) => this.#schemas.check(job, value),
     whenAdded: (group) => this.#pendingAdds.whenAdded(group),
   }
+  readonly #logViewer = () => logViewOf(this)
   readonly #pendingAdds = new PendingAdds()
   readonly #schemas = new QueueSchemas()
   readonly #settingWarnings = new SettingWarnings()
@@ -501,7 +503,7 @@ export class GomqClient {
   queue<Value = unknown, Result = unknown>(name: string, options?: QueueOptions): Queue<Value, Result>
   queue(name: string, options: QueueOptions = {}): unknown {
     const target = this.#schemas.note(queueTarget(name, options))
-    return new Queue(
+    const queue = new Queue(
       {
         ...this.#groupPort,
         schedules: this.schedules,
@@ -517,6 +519,7 @@ export class GomqClient {
       },
       target,
     )
+    return withViewer(queue, this.#logViewer)
   }
 
   /**
@@ -540,7 +543,7 @@ export class GomqClient {
    *   method of the result
    */
   group(name: string): Group {
-    return new Group(name, this.#groupPort.ask, this.#groupPort)
+    return withViewer(new Group(name, this.#groupPort.ask, this.#groupPort), this.#logViewer)
   }
 
   /**
@@ -622,8 +625,9 @@ export class GomqClient {
           transacted ?? refuse('the message', message, 'one of a group, or of a durable subscription of QoS 1 or 2')
         )
       },
-      commit: (content, done, checking) => {
-        const commit = () => send(content, done)
+      commit: (content, done, checking, named = []) => {
+        const refusal = () => refusalOfOtherLog(named, this.#logViewer)
+        const commit = () => send({ ...content, refusal }, done)
         const committing = checking?.then(commit) ?? commit()
         for (const group of groupsOf(content.jobs)) void silent(this.#pendingAdds.track(group, committing))
         // The broker reports one offset per batch, and messages may share a batch, so the hooks get no offset.
@@ -660,7 +664,7 @@ export class GomqClient {
    *     await orders.publish({ id: 7 })
    */
   topic<S extends StandardSchema>(name: string, schema: S, options?: TypedTopicOptions): TypedTopic<S> {
-    return new TypedTopic(this as TypedTopicPort, name, schema, this.#typedOrder, options)
+    return withViewer(new TypedTopic(this as TypedTopicPort, name, schema, this.#typedOrder, options), this.#logViewer)
   }
 
   /**
@@ -698,6 +702,8 @@ export class GomqClient {
     try {
       const request = jobRequest(group, given)
       const { name, checking } = checkTyped(topic, value)
+      const other = otherLogText(topic, this.#logViewer)
+      if (other !== undefined) warnOnce(other, `${other}; group.add stores the job in the cluster of the group`)
       const add = () => this.#storeJob(name, value, request)
       return this.#pendingAdds.track(group, name === topic ? add() : this.#typedOrder.run(name, checking, add))
     } catch (error) {
@@ -750,7 +756,7 @@ export class GomqClient {
   }
 
   #transact(
-    { batches, ids, jobs, fence, withLongTopics, promoted, orderNames, keyLanes }: TransactionContent,
+    { batches, ids, jobs, fence, withLongTopics, promoted, orderNames, keyLanes, refusal }: TransactionContent,
     done: readonly TransactedMessage[],
     running: TrackedJob | undefined,
     timeoutMs?: number,
@@ -776,7 +782,7 @@ export class GomqClient {
         orderNames,
         handleNoRoom,
       }
-      const options = { ids, jobs, timeoutMs, fence, withLongTopics, followUp, keyLanes }
+      const options = { ids, jobs, timeoutMs, fence, withLongTopics, followUp, keyLanes, refusal }
       this.#driver.session.transact(batches, done, { resolve, reject }, nowMs, options)
     })
   }

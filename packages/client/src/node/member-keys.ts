@@ -51,6 +51,8 @@ export const isFlushDue: unique symbol = Symbol.for('gomq.member.isFlushDue')
 export const isStrict: unique symbol = Symbol.for('gomq.member.isStrict')
 /** A member of `GroupSubscription` and `Subscription`. */
 export const listener: unique symbol = Symbol.for('gomq.member.listener')
+/** A member of `Group`, `Queue` and `TypedTopic`. */
+export const logViewer: unique symbol = Symbol.for('gomq.member.logViewer')
 /** A member of `Schedules`. */
 export const ofQueue: unique symbol = Symbol.for('gomq.member.ofQueue')
 /** A member of `GroupSubscription`. */

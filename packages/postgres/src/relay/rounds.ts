@@ -40,6 +40,8 @@ export interface RoundOptions {
   readonly dedupeMs: number
   readonly keepSentMs: number
   onRefused(refused: RefusedMessage): void
+  /** Gets the identity of the database before each round. If it throws, the round does nothing. */
+  onDatabase(identity: string): void
   warn(message: string): void
 }
 
@@ -107,11 +109,13 @@ export class Rounds {
   async #lock(run: Run): Promise<Store | undefined> {
     const tables = this.#tables
     // The timeouts free the lock of a relay that is frozen or cut off.
-    const [lock] = await run<Record<'held' | 'upgraded', string>>(sql`
+    const [lock] = await run<Record<'held' | 'upgraded' | 'identity', string>>(sql`
       select pg_try_advisory_xact_lock(${tables.relayLock}::bigint)::text as held, ${tables.isUpgraded} as upgraded,
+        extract(epoch from pg_postmaster_start_time())::text || ' ' || current_database() as identity,
         set_config('idle_in_transaction_session_timeout', ${SILENCE_MS_MAX}, true) as idle,
         set_config('statement_timeout', ${SILENCE_MS_MAX}, true) as statement`)
     if (typeof lock?.held !== 'string') throw unreadableRows()
+    this.#options.onDatabase(lock.identity)
     const isUpgraded = lock.upgraded === 'true'
     if (!isUpgraded)
       this.#warnOnce(
@@ -184,7 +188,7 @@ export class Rounds {
     const count = view === undefined ? 0 : await returnLost(store, view)
     if (count > 0)
       this.#options.warn(
-        `the broker was restored or replaced, and lacks ${count} rows of the outbox; they are sent again`,
+        `the broker was restored or replaced, and lacks ${count} rows of the outbox; they are sent again. If it was not, a relay to another cluster uses the schema '${store.tables.schema}'; give each cluster its own schema`,
       )
     else this.#compared = { view, untilMs: performance.now() + COMPARE_MS }
     return count > 0

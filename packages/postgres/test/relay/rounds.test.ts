@@ -77,7 +77,13 @@ test('sent rows are kept for keepSentMs', async () => {
 function roundsOf({ pool, schema, mq }: Setting): Rounds {
   const database = new RelayDatabase(pool, { channel: 'none', wake() {} })
   onTestFinished(() => database.close())
-  return new Rounds(database, new Tables(schema), mq, { dedupeMs: 1000, keepSentMs: 1e9, onRefused() {}, warn() {} })
+  return new Rounds(database, new Tables(schema), mq, {
+    dedupeMs: 1000,
+    keepSentMs: 1e9,
+    onRefused() {},
+    onDatabase() {},
+    warn() {},
+  })
 }
 
 test('a row that has got the seq of a sent one, as on a promoted standby, is not noted in its place', async () => {

@@ -1,4 +1,11 @@
-import { type Crc32, DeliveredRecords, type Random, TRANSACTION_BATCHES_MAX, topicOfDelayed } from '@gomq/protocol'
+import {
+  type Crc32,
+  DeliveredRecords,
+  type GomqError,
+  type Random,
+  TRANSACTION_BATCHES_MAX,
+  topicOfDelayed,
+} from '@gomq/protocol'
 import { isOfQueue, laneOf, promotedTopicOf, shortTopicOf } from '@gomq/protocol/internal'
 import type { FollowUp } from '../../session/publishing/follow-up.js'
 import { laneOfKey } from '../../session/publishing/key-order.js'
@@ -13,6 +20,8 @@ export interface TransactionContent extends TransactionForm, Pick<FollowUp, 'ord
   readonly promoted?: ((runningPriority: number) => TransactionForm) | undefined
   /** The token of a FENCEREQ. */
   readonly fence?: number | undefined
+  /** See `TransactOptions.refusal`. @internal */
+  readonly refusal?: (() => GomqError | undefined) | undefined
   /** See `TransactOptions.keyLanes`. @internal */
   readonly keyLanes?: readonly string[] | undefined
 }

@@ -64,11 +64,15 @@ export interface TransactionOwner {
   /** @param job  set if the message is a job; then the options are checked already */
   encode(topic: string, value: unknown, options: PublishOptions, job?: JobRequest): PublishRequest
   transactedOf(message: Message | TypedMessage<unknown>, result: unknown): TransactedMessage
-  /** @param checking  if it is given, the commit waits for it, and fails with it */
+  /**
+   * @param checking  if it is given, the commit waits for it, and fails with it
+   * @param named     the queues, groups and typed topics that the program has passed, which may be another client's
+   */
   commit(
     content: TransactionContent,
     done: readonly TransactedMessage[],
     checking: Promise<unknown> | undefined,
+    named?: Iterable<unknown>,
   ): Promise<Transacted>
 }
 
@@ -91,6 +95,7 @@ export class Transaction {
   readonly #ofGroups: GroupMessage[] = []
   /** The answers that async schemas still owe, and the output that acknowledged jobs have not stored yet. */
   readonly #checks: Promise<void>[] = []
+  readonly #named = new Set<unknown>()
   #isCommitted = false
 
   /** @ignore */
@@ -122,6 +127,7 @@ export class Transaction {
     if ((request.attributes & Attribute.QOS_MASK) === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message of a transaction must be stored; publish it with QoS 1 or 2')
     this.#batches.add(request)
+    this.#note(topic)
     if (checking !== undefined) this.#checks.push(checking)
     return this
   }
@@ -185,6 +191,8 @@ export class Transaction {
     const { job, options, name, value, checking } =
       queue !== undefined ? this.#forQueue(queue, second, third) : this.#forGroup(to as Group, second, third, fourth)
     this.#batches.add(this.#owner.encode(name, value, options, job), job)
+    this.#note(to)
+    if (queue === undefined) this.#note(second)
     if (checking !== undefined) this.#checks.push(checking)
     const added = new Job(this.#owner.jobs, job.group, job.id, this.#jobCommit, name)
     this.#jobs.push(added)
@@ -242,7 +250,8 @@ export class Transaction {
    * @throws GomqError CONNECTION_LOST     the client did not reconnect in time; nothing was stored
    * @throws GomqError OUTCOME_UNKNOWN     the connection was lost, and the broker cannot tell whether the transaction
    *   is stored. If it is not, the acknowledged messages are delivered again
-   * @throws GomqError INVALID_ARGUMENT  the transaction is empty, or was committed before
+   * @throws GomqError INVALID_ARGUMENT  the transaction is empty, or was committed before. Or it has a queue, group or
+   *   typed topic of a client that is connected to another cluster; nothing was stored
    * @throws GomqError  another reason why the broker refused it; nothing was stored
    */
   commit(): Promise<TransactionAck> {
@@ -261,7 +270,7 @@ export class Transaction {
     // A message of an earlier release of the client has no such attempt.
     this.#checks.push(...this.#ofGroups.flatMap((message) => message[internal.attempt]?.storedBeforeCommit() ?? []))
     const checking = this.#checks.length === 0 ? undefined : Promise.all(this.#checks)
-    const committing = this.#owner.commit(content, this.#done, checking)
+    const committing = this.#owner.commit(content, this.#done, checking, this.#named)
     if (this.#jobs.length > 0)
       await (this.#jobCommit.answer = committing.then((packet) => Job.handleStored(this.#jobs, packet)))
     return ackOf(await committing)
@@ -277,6 +286,10 @@ export class Transaction {
     validateGroupName(groupName)
     const request = jobRequest(groupName, given as JobOptions, this.#jobCommit)
     return { ...request, ...checkTyped(topic as string | TypedTopic<StandardSchema>, value), value }
+  }
+
+  #note(named: unknown): void {
+    if (typeof named === 'object') this.#named.add(named)
   }
 
   #checkOpen(): void {

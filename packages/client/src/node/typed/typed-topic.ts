@@ -20,6 +20,7 @@ import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publ
 import type { Message } from '../subscribing/message.js'
 import type { Subscription } from '../subscribing/subscription.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
+import { viewerOf, withViewer } from '../transactions/log-view.js'
 import type { BatchOptions } from '../workers/batches/worker-batch.js'
 import type { Worker, WorkerOptions, WorkHandler } from '../workers/worker.js'
 import { CheckOrder } from './check-order.js'
@@ -116,7 +117,7 @@ export class TypedTopic<S extends StandardSchema> {
   at(name: string): TypedTopic<S> {
     const topic = new TypedTopic(this.#port, name, this.schema, this.#order, { payload: this.#payload })
     if (!topicMatches(this.name, name)) refuse('the topic', name, `one that '${this.name}' matches`)
-    return topic
+    return withViewer(topic, viewerOf(this))
   }
 
   /**

@@ -69,6 +69,8 @@ export interface TransactOptions extends Partial<Omit<TransactionForm, 'batches'
   readonly followUp?: FollowUp | undefined
   /** The `laneOfKey` of its messages that have a key and are not jobs. @internal */
   readonly keyLanes?: readonly string[] | undefined
+  /** Asked just before it is sent, when the client knows its broker. An error fails the transaction. @internal */
+  readonly refusal?: (() => GomqError | undefined) | undefined
 }
 
 /** A transaction without an answer. */
@@ -77,6 +79,7 @@ interface Pending {
   form: TransactionForm
   readonly done: readonly TransactedMessage[]
   readonly fence: number | undefined
+  readonly refusal: (() => GomqError | undefined) | undefined
   /** Set for follow-up jobs. */
   readonly roomWait: RoomWait | undefined
   /** While the jobs wait for room: when they are sent again. */
@@ -163,6 +166,7 @@ export class Transactions {
       form,
       done,
       fence,
+      refusal: options.refusal,
       roomWait: jobs && followUp && new RoomWait(followUp, nowMs, waitMs, this.#deadlocks),
       retryMs: undefined,
       waiter,
@@ -313,7 +317,8 @@ export class Transactions {
     if (!this.#port.hasFeature(JOB_ROWS_FEATURE) || (!isDoubted && this.#port.nowMs() < this.#longUntilMs))
       dropColumns(transaction)
     const { batches, ids, jobs } = transaction.form
-    const refusal = this.#whyNotSent(transaction)
+    // One that may be stored must learn its outcome.
+    const refusal = this.#whyNotSent(transaction) ?? (isDoubted ? undefined : transaction.refusal?.())
     if (refusal !== undefined) return this.#reject(transaction, refusal)
     if (!transaction.isReserved && !reserveAll(done))
       return this.#reject(transaction, reassigned(NOT_HERE, nounsIn(transaction)))

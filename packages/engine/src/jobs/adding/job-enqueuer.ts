@@ -449,7 +449,7 @@ export class JobEnqueuer {
       : ''
     throw new GomqError(
       'NO_SUCH_JOB',
-      `after names the job ${shown(id)}, which is unknown or no longer kept; nothing of the transaction is stored${early}`,
+      `after names the job ${shown(id)}, which is unknown or no longer kept, or is in another cluster; nothing of the transaction is stored${early}`,
     )
   }
 

@@ -10,6 +10,9 @@ import { mayNameJob } from './job-access.js'
 export const DROPPED_EARLY =
   'the broker was full and has dropped finished jobs early, with their results, so give it more memory or keep fewer'
 
+/** Explains a missing job, because an application may use several clusters. */
+const OTHER_CLUSTER = 'a job of another cluster is not known here'
+
 /** Names a job, as in JOBREQ. */
 export type JobAddress = Pick<JobreqPacket, 'group' | 'id' | 'name' | 'before'>
 
@@ -28,7 +31,7 @@ export function findJob(jobs: JobTable, principal: Principal, { group, id, name,
   throw new GomqError(
     'NO_SUCH_JOB',
     queue === undefined
-      ? `no job${group === '' ? '' : ` of the group ${shown(group)}`} has ${what}; ${early}a job is forgotten when keepMs has passed after its end, or when it is erased`
-      : `no job of the queue ${shown(queue)} has ${what}; ${early}a job is forgotten when it is removed, or as the queue's keep says`,
+      ? `no job${group === '' ? '' : ` of the group ${shown(group)}`} has ${what}; ${early}a job is forgotten when keepMs has passed after its end, or when it is erased; ${OTHER_CLUSTER}`
+      : `no job of the queue ${shown(queue)} has ${what}; ${early}a job is forgotten when it is removed, or as the queue's keep says; ${OTHER_CLUSTER}`,
   )
 }

@@ -1,0 +1,71 @@
+import { type ConnackPacket, GomqError, type LogRun } from '@gomq/protocol'
+import { shown } from '@gomq/protocol/internal'
+import type { BrokerAccess } from '../connecting/address.js'
+import { memberOf } from '../former-names.js'
+import * as internal from '../member-keys.js'
+
+/** What a client knows about the log that it uses. */
+export interface LogView {
+  /** From its newest connection. Empty if it has never connected, or if the broker reports none. */
+  readonly runs: readonly LogRun[]
+  /** Its brokers, as `host:port`. */
+  readonly addresses: readonly string[]
+  /** Without a connection, the log may have been restored since. */
+  readonly isConnected: boolean
+}
+
+/** Gives the present view of one client. */
+export type LogViewer = () => LogView
+
+/** The view of a `GomqClient`, which may be from another copy of this package. It opens no connection. */
+export function logViewOf(client: { readonly isConnected: boolean }): LogView {
+  const runs = memberOf<{ connack(): ConnackPacket | undefined }>(client, 'fencePort')?.connack()?.logRuns ?? []
+  const addresses = memberOf<BrokerAccess>(client, 'access')?.addresses() ?? []
+  return {
+    runs,
+    addresses: addresses.map(({ host, port }) => `${host}:${port}`),
+    isConnected: runs.length > 0 && client.isConnected,
+  }
+}
+
+/** Whether two clients are known to use different logs (docs/decisions/0112). */
+export function areOtherLogs(a: LogView, b: LogView): boolean {
+  if (a.runs.length === 0 || b.runs.length === 0) return false
+  if (a.runs.some(({ id }) => b.runs.some((run) => run.id === id))) return false
+  // Whatever is at that address now, both clients will reach it.
+  if (a.addresses.some((address) => b.addresses.includes(address))) return false
+  // A list that begins later may continue the other one, as after a restore.
+  return (a.isConnected && b.isConnected) || (a.runs[0]!.startOffset === 0 && b.runs[0]!.startOffset === 0)
+}
+
+/** Notes on a queue, group or typed topic which client has made it. */
+export function withViewer<T extends object>(made: T, viewer: LogViewer | undefined): T {
+  return Object.defineProperty(made, internal.logViewer, { value: viewer, configurable: true })
+}
+
+/** What {@link withViewer} has noted; undefined for a name, and for an object of an earlier release. */
+export function viewerOf(made: unknown): LogViewer | undefined {
+  return (made as { [internal.logViewer]?: LogViewer } | undefined)?.[internal.logViewer]
+}
+
+/** Says that `made` belongs to another log than `own`; undefined if that is not known. */
+export function otherLogText(made: unknown, own: LogViewer): string | undefined {
+  const viewer = viewerOf(made)
+  if (viewer === undefined || viewer === own) return undefined
+  const [here, there] = [own(), viewer()]
+  if (!areOtherLogs(here, there)) return undefined
+  return `${shown(Object(made).name)} belongs to a client of another cluster (${there.addresses[0]}, not ${here.addresses[0]})`
+}
+
+/** The refusal of a transaction that names these queues, groups and typed topics; undefined if it may be sent. */
+export function refusalOfOtherLog(named: Iterable<unknown>, own: LogViewer): GomqError | undefined {
+  for (const made of named) {
+    const text = otherLogText(made, own)
+    if (text !== undefined)
+      return new GomqError(
+        'INVALID_ARGUMENT',
+        `${text}, and a transaction cannot span clusters; nothing is stored; send to it with its own client and a dedupeId, for example from a handler`,
+      )
+  }
+  return undefined
+}
