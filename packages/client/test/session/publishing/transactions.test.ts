@@ -1,4 +1,4 @@
-import { GROUPS_FEATURE, type Offset, type Packet, PacketType } from '@gomq/protocol'
+import { CALLS_FEATURE, GomqError, GROUPS_FEATURE, type Offset, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Transactions } from '../../../src/session/publishing/transactions.js'
 import { SubscriptionState } from '../../../src/session/subscribing/subscription-state.js'
@@ -64,6 +64,33 @@ test('if a transaction is refused, the application still has its message', () =>
   transact(1)
   transactions.handleTransacted(transacted)
   expect(outcomes).toEqual(['LIMIT_EXCEEDED', 'stored'])
+})
+
+test('a refusal of the caller fails a new transaction, and not one that may be stored', () => {
+  const sent: Packet[] = []
+  const transactions = new Transactions({
+    ...{ isEstablished: true, frameBytesMax: 1_000_000, requestTimeoutMs: 10_000 },
+    isReceiver: () => true,
+    isJoining: () => false,
+    hasFeature: (feature) => [GROUPS_FEATURE, CALLS_FEATURE].includes(feature),
+    nowMs: () => 0,
+    openCall: () => ({ send() {}, close() {} }) as never,
+    nextRequestId: () => 7,
+    send: (packet) => void sent.push(packet),
+    holdInOrder: (_, onDue) => onDue(() => {}),
+  })
+  const outcomes: string[] = []
+  const waiter = {
+    resolve: () => void outcomes.push('stored'),
+    reject: ({ code }: GomqError) => void outcomes.push(code),
+  }
+  const refusal = () => (sent.length === 0 ? undefined : new GomqError('INVALID_ARGUMENT', 'another cluster'))
+  transactions.transact([], [], waiter, 0, { refusal })
+  transactions.handleClosed(0)
+  transactions.flush()
+  transactions.handleTransacted(transacted)
+  transactions.transact([], [], waiter, 0, { refusal })
+  expect(outcomes).toEqual(['stored', 'INVALID_ARGUMENT'])
 })
 
 test('if it is unknown whether a transaction is stored, its message is delivered again if the broker sends it again', () => {
