@@ -86,6 +86,15 @@ describe('the assistant behind nginx', () => {
     expect(refundsOf(site, 20)).toBe(1)
   })
 
+  test("a turn charges its tokens to its user's budget", async () => {
+    const page = await openChat()
+    const turn = turnOf(mq, await ask(page, 'w'.repeat(4_000)))
+    await turn.result()
+    const { tenant } = await turn.get()
+    const tenants = await mq.queue('assistant/turns').tenants()
+    expect(tenants.find(({ name }) => name === tenant)?.used).toBeGreaterThan(1_000)
+  })
+
   test('a second click on an approval does not approve the next one', async () => {
     const page = await openChat()
     await ask(page, 'Refund orders 30 and 31')

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { connect, type Message } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
@@ -75,7 +76,11 @@ test('a reader of output starts again when the relay resends a lost job', async 
   const added = await commit((client) => outbox.add(client, { queue: 'answers' }, ''))
   const reader = outbox.job(pool, mq, added).output()
   const texts = ['lost', 'new']
-  mq.queue('answers').work((job) => job.write(texts.shift()))
+  mq.queue('answers').work(async (job) => {
+    await job.write(texts.shift())
+    // Otherwise the reader could get the job's end before the broker loses the job.
+    if (texts.length > 0) await once(job.signal, 'abort')
+  })
   const first = outbox.relay(pool, mq)
   expect(await reader.next()).toMatchObject({ value: { value: 'lost' } })
   await first.close()

@@ -156,6 +156,36 @@ describe.each(TESTED)('release %s', (version) => {
       await expect(job.result()).rejects.toThrow('keeps no output')
     })
 
+  if (levelOf(version) === 10) {
+    const rate = { count: 1_000, perMs: 86_400_000, burst: 1_000, costPerJob: 10 }
+
+    test('its broker is too old for cost', async () => {
+      await using mq = await today.connect(brokers[1]!.url)
+      const [queue, plain] = [mq.queue('costly', { rate }), mq.queue('charged', { maxAttempts: 1, tenants: true })]
+      plain.work((own) => own.charge(1)).on('dead', () => {})
+      await expect((await plain.add(1)).result()).rejects.toThrow('has no costPerJob and no charge')
+      const set = () => admin(brokers[1]!.httpUrl).groups.set('$queues/costly', { rate })
+      for (const call of [
+        () => queue.add(1),
+        () => queue.work(() => {}).ready,
+        () => plain.setTenant('a', { rate }),
+        set,
+      ])
+        await expect(call(), `${call}`).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
+    })
+
+    test('its worker pays the cost per job, and its client sees a rate of jobs', async () => {
+      await using mq = await today.connect(brokers[2]!.url)
+      await using old = (await released.connect(brokers[2]!.url)) as today.GomqClient
+      const queue = mq.queue('costly', { tenants: { rate } })
+      const job = await queue.add(1, { tenant: 'a' })
+      old.queue('costly').work(() => {})
+      await job.result()
+      expect(await queue.tenants()).toMatchObject([{ rate, used: 10 }])
+      expect((await old.queue('costly').tenants())[0]!.rate).toEqual({ count: 100, perMs: rate.perMs, burst: 100 })
+    })
+  }
+
   if (levelOf(version) >= 10)
     test.for(['its', 'the current'])('its client and the current one share output on %s broker', async (which) => {
       const { url } = brokers[which === 'its' ? 1 : 2]!

@@ -25,6 +25,8 @@ const broker = sharedBroker({ args: ['--message-bytes-max', '100000'] })
 
 skipWithoutPython()
 
+const DAILY = { count: 1_000, perMs: 86_400_000, burst: 1_000, costPerJob: 10 }
+
 let queueCount = 0
 
 /** A new queue whose retries come at once, and a file that its handlers can wait for. */
@@ -161,6 +163,38 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
     expect(await admin(mq).jobs.counts({ queue: queue.name })).toMatchObject({ done: 5, dead: 0 })
   })
 
+  test('what exceeds the prepayment counts however an attempt ends, and holds back only its tenant', async () => {
+    const { queue, add, start, wait } = await scene(kind)
+    await queue.set({ tenants: { rate: DAILY } })
+    const charges: Step[] = [
+      ['charge', 20],
+      ['charge', 10.5],
+    ]
+    const scripts: Record<string, Step[]> = {
+      small: [['charge', 3]],
+      retried: [...charges, ['failBefore', 2]],
+      postponed: [...charges, ['postponeOnce']],
+      dead: [...charges, ['giveUp', 'no']],
+      suspended: [...charges, ['split', [[]]]],
+      large: [['charge', 5_000]],
+    }
+    const jobs = await Promise.all(Object.entries(scripts).map(([tenant, steps]) => add(steps, { tenant })))
+    const stopping: Step[] = [...charges, ['chargeAtStop', 100], wait]
+    const late = await add(stopping, { tenant: 'late', attemptTimeoutMs: 1_000, maxAttempts: 1 })
+    const worker = start({ concurrency: 2 })
+    await Promise.allSettled([...jobs, late].map((job) => job.result()))
+    const held = await add([], { tenant: 'large' })
+    const cancelled = await add(stopping, { tenant: 'cancelled' })
+    await expect.poll(() => linesOf(worker)).toEqual(['waiting', 'stopped', 'waiting'])
+    await cancelled.cancel()
+    const used = async () => Object.fromEntries((await queue.tenants()).map(({ name, used }) => [name, used]))
+    await expect.poll(used).toEqual({
+      ...{ small: 10, retried: 61, postponed: 61, dead: 30.5, suspended: 40.5, '': 10 },
+      ...{ large: 5_000, late: 130.5, cancelled: 130.5 },
+    })
+    expect(await held.status()).toMatchObject({ state: 'queued', attempt: 0 })
+  })
+
   test('a full broker works off jobs that add children, and fails none of them', async () => {
     await using full = await BrokerProcess.start({ args: ['--jobs-max', '150'] })
     const { queue, add, start } = await scene(kind, [full])
@@ -181,6 +215,39 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
 
 describe('every kind', () => {
   skipWithoutEtcd()
+
+  test("a tenant's daily budget holds through a failover and a kill of all brokers, and holds up no other", async () => {
+    await using cluster = await ClusterProcesses.start()
+    const leader = await cluster.leader()
+    const brokers = [leader, ...cluster.others(leader)]
+    const all = await Promise.all(
+      WORKER_KINDS.map(async (kind) => {
+        const { queue, add, start, wait, open } = await scene(kind, brokers)
+        await queue.set({ tenants: { rate: DAILY } })
+        const worker = start()
+        await (await add([['charge', 995]], { tenant: 'before' })).result()
+        const job = await add([wait, ['charge', 995]], { tenant: 'meanwhile' })
+        await said(worker, 'waiting')
+        return { kind, queue, add, open, job }
+      }),
+    )
+    const expectHeld = async (queued: number) => {
+      for (const { kind, queue, add } of all) {
+        for (const tenant of ['before', 'meanwhile']) await add([], { tenant })
+        await (await add([], { tenant: 'other' })).result()
+        const held = { used: 995, queued, waitsFor: 'rate' }
+        const tenants = [{ name: 'before', ...held }, { name: 'meanwhile', ...held }, { name: 'other' }]
+        expect(await queue.tenants(), kind).toMatchObject(tenants)
+      }
+    }
+    await leader.kill()
+    for (const { open } of all) open()
+    for (const { job } of all) await job.result()
+    await expectHeld(1)
+    await Promise.all(cluster.others(leader).map((each) => each.kill()))
+    await Promise.all(brokers.map((each) => each.restart()))
+    await expectHeld(2)
+  })
 
   test('a job goes on through a failover, and runs no step twice', async () => {
     await using cluster = await ClusterProcesses.start()

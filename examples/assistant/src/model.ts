@@ -15,11 +15,6 @@ interface Reply {
   readonly call?: { readonly toolName: string; readonly order: number }
 }
 
-const NO_USAGE = {
-  inputTokens: { total: 0, noCache: 0, cacheRead: 0, cacheWrite: 0 },
-  outputTokens: { total: 0, text: 0, reasoning: 0 },
-}
-
 /** The prompts whose last request got a 429. */
 const refused = new Set<string>()
 
@@ -30,7 +25,7 @@ export const model: Model = {
   supportedUrls: {},
   doGenerate: () => Promise.reject(new Error('the scripted model only streams')),
   doStream: async ({ prompt }) => {
-    const parts = partsOf(replyTo(prompt))
+    const parts = partsOf(prompt, replyTo(prompt))
     const chunks = isRateLimited(prompt) ? [...parts.slice(0, 3), rateLimitError()] : parts
     return { stream: simulateReadableStream({ chunks, chunkDelayInMs: 60 }) }
   },
@@ -74,7 +69,7 @@ function rateLimitError(): Part {
   return { type: 'error', error: new APICallError(details) }
 }
 
-function partsOf({ text, call }: Reply): Part[] {
+function partsOf(prompt: Prompt, { text, call }: Reply): Part[] {
   const id = randomUUID()
   const words = text.split(/(?<= )/).map((delta): Part => ({ type: 'text-delta', id, delta }))
   const parts: Part[] = [{ type: 'text-start', id }, ...words, { type: 'text-end', id }]
@@ -83,5 +78,15 @@ function partsOf({ text, call }: Reply): Part[] {
     parts.push({ type: 'tool-call', toolCallId: randomUUID(), toolName: call.toolName, input })
   }
   const finishReason = { unified: call === undefined ? 'stop' : 'tool-calls', raw: undefined } as const
-  return [...parts, { type: 'finish', finishReason, usage: NO_USAGE }]
+  return [...parts, { type: 'finish', finishReason, usage: usageOf(prompt, text) }]
+}
+
+/** Four characters are about one token. */
+function usageOf(prompt: Prompt, reply: string) {
+  const input = Math.ceil(JSON.stringify(prompt).length / 4)
+  const output = Math.ceil(reply.length / 4)
+  return {
+    inputTokens: { total: input, noCache: input, cacheRead: 0, cacheWrite: 0 },
+    outputTokens: { total: output, text: output, reasoning: 0 },
+  }
 }

@@ -26,7 +26,12 @@ export function queuesOf(mq: GomqClient): Queues {
   // A user is waiting, so fail soon, and do not wait long for a worker that has crashed.
   const settings = { maxAttempts: 5, ackTimeoutMs: 10_000 }
   return {
-    turns: mq.queue('assistant/turns', settings),
+    turns: mq.queue('assistant/turns', {
+      ...settings,
+      // Both count tokens: 90% of the provider's limit, and a daily budget for each user.
+      rate: { count: 180_000, perMs: 60_000, burst: 90_000, costPerJob: 100 },
+      tenants: { rate: { count: 1_000_000, perMs: 86_400_000, burst: 1_000_000, costPerJob: 100 } },
+    }),
     toolCalls: mq.queue('assistant/tool-calls', settings),
     approvals: mq.queue('assistant/approvals', settings),
   }

@@ -79,6 +79,7 @@ async function askModel(job: TurnJob, messages: ModelMessage[]) {
   // Only `fullStream` has the error.
   for await (const part of reply.fullStream) {
     if (part.type === 'error') throw part.error
+    if (part.type === 'finish-step') job.charge(part.usage.totalTokens ?? 0)
     if (part.type === 'text-delta') await job.write({ type: 'text', text: part.text })
   }
   job.signal.throwIfAborted()

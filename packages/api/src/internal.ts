@@ -50,7 +50,7 @@ export { type AmountWords, keptText, type PolicyInfo } from './parts/policy-info
 export * from './parts/publish-fields.js'
 export * from './parts/replicas.js'
 export * from './parts/stored-message.js'
-export { parseRate, parseTenants, rateText, tenantHoldText, tenantsText } from './parts/tenant-text.js'
+export { parseRate, parseTenants, rateText, tenantHoldText, tenantsText, usedText } from './parts/tenant-text.js'
 export { readTimesOf } from './parts/time-unit.js'
 export * from './parts/topic-text.js'
 export * from './parts/typed-json.js'

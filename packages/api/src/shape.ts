@@ -34,6 +34,11 @@ export function count(description: string): Shape<number> {
   return { schema: countSchema(description) }
 }
 
+/** A number from 0 that may have a fraction. */
+export function amount(description: string): Shape<number> {
+  return { schema: { type: 'number', minimum: 0, description } }
+}
+
 /** One of a few values. */
 export function literal<const T>(values: readonly T[], description?: string): Shape<T> {
   return described(values.length === 1 ? { const: values[0] } : { enum: values }, description)

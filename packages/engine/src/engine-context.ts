@@ -7,8 +7,8 @@ import type { Delivery } from './delivery/delivery.js'
 import type { LiveTopics } from './delivery/live-topics.js'
 import type { EngineOptions } from './engine-options.js'
 import type { JobPort } from './groups/job-port.js'
-import type { RateCharge } from './groups/rate-charge.js'
 import type { JobTable } from './jobs/job-table.js'
+import type { AwaitedRecord } from './log/awaited-record.js'
 import type { CommitQueue } from './log/commit-queue.js'
 import type { DiskReserve } from './log/disk-reserve.js'
 import type { MemoryBudget } from './memory/memory-budget.js'
@@ -51,8 +51,8 @@ export interface EngineContext {
    * Whether retention has removed the batch of the topic, or will remove it when all pending records have committed.
    */
   isRemoved(topic: string, batch: Uint8Array): boolean
-  /** Sends a packet to a connection. Does nothing if it has closed. @param charge  must be stored first */
-  send(connectionId: number, packet: EngineAnswer, charge?: RateCharge): void
+  /** Sends a packet to a connection. Does nothing if it has closed. @param record  must be stored first */
+  send(connectionId: number, packet: EngineAnswer, record?: AwaitedRecord): void
   /** Whether a group has the topic's QoS 0 messages stored. @internal */
   storesQos0(topic: string): boolean
   /** How many QoS 0 messages the group has missed under this leader, and when it missed the last. @internal */

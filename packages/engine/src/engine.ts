@@ -202,7 +202,7 @@ export class Engine extends DeprecatedEngineMethods {
         handleDone: (connection, request, answer) => this.#context.tellEnded(connection, request, undefined, answer),
       }),
       needFeatureLevel: (level, what, nowMs) => needFeatureLevel(this.#context, level, what, nowMs),
-      send: (connectionId, packet, charge) => held.send(connectionId, packet, charge),
+      send: (connectionId, packet, record) => held.send(connectionId, packet, record),
       tellEnded: ({ identity, clientId, remote }, request, error, answer) => {
         if (state.users.count === 0) return
         outbox.requestEnded?.({ user: identity.user ?? undefined, clientId, remote }, request, error, answer)
@@ -804,6 +804,7 @@ export class Engine extends DeprecatedEngineMethods {
       case PacketType.DEATHREQ:
         return this.#jobs.deaths.handle(connection, packet)
       case PacketType.PROGRESS:
+        if (packet.charge != null) return this.#consumerGroups.charge(connection, packet, packet.charge)
         return this.#jobs.requests.handleProgress(connection, packet)
       case PacketType.BEGIN:
       case PacketType.SETTLE:

@@ -70,6 +70,12 @@ export const CHECKPOINTS_LEVEL = 9
 /** The feature of a broker that knows `checkpoint` and `clearsCheckpoint` in QUEUEREQ. */
 export const CHECKPOINTS_FEATURE = 'checkpoints'
 
+/** The lowest feature level at which a rate may have a `costPerJob`. */
+export const COSTS_LEVEL = 11
+
+/** The feature of a peer that knows `costPerJob`, and `charge` in PROGRESS. */
+export const COSTS_FEATURE = 'costs'
+
 /** The first release that can read logs of a feature level from 1 to {@link FEATURE_LEVEL_MAX}. */
 export function releaseOfLevel(level: number): string {
   return RELEASES[level - FEATURE_LEVEL_MIN]!

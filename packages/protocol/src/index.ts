@@ -336,6 +336,7 @@ export {
   validateGroupName,
   validateRetryDelay,
 } from './settings/group-settings.js'
+export type { Rate } from './settings/rate.js'
 export {
   completeScheduleSettings,
   fromScheduleFields,
@@ -345,7 +346,7 @@ export {
   toScheduleFields,
   validateScheduleName,
 } from './settings/schedule-settings.js'
-export type { Rate, TenantChange, TenantInfo, TenantSettings } from './settings/tenants.js'
+export type { TenantChange, TenantInfo, TenantSettings } from './settings/tenants.js'
 export { decodeFileText, decodePasswordFile } from './text/file-text.js'
 export { parseJsonFile, parseJsonText } from './text/json-file.js'
 export { meansOff, meansOn, optionText, withoutLineEnd } from './text/option-text.js'

@@ -15,6 +15,8 @@ export { BoundedMap } from './bounded-map.js'
 export {
   CHECKPOINTS_FEATURE,
   CHECKPOINTS_LEVEL,
+  COSTS_FEATURE,
+  COSTS_LEVEL,
   DEVICES_FEATURE,
   DEVICES_LEVEL,
   HOLD_LISTS_FEATURE,
@@ -104,6 +106,7 @@ export { INTEREST_FEATURE, type InterestreqPacket, type InterestrespPacket } fro
 export {
   type BatchJobs,
   BULK_BYTES_MAX,
+  type Charge,
   isBulk,
   isJobEnd,
   isNoRoomForJobs,
@@ -190,6 +193,20 @@ export { RETRY_NAMES, storedGroupSettings, unappliedSettings, validateRetry } fr
 export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, validateKeep } from './settings/keep.js'
 export { changedLabels, LABELS_LENGTH_MAX, LABELS_MAX } from './settings/labels.js'
 export { PINNABLE_SETTINGS, type PinChange, pinNameOf, pinNamesIn, validatePinNames } from './settings/pin-names.js'
+export {
+  COST_MAX,
+  COST_PER_JOB_MAX,
+  countsCost,
+  fromRateField,
+  hasBurst,
+  hasQuota,
+  isQuota,
+  RATE_PER_MS_MAX,
+  rateField,
+  rateOfStarts,
+  uncountedChargeWarning,
+  validateRate,
+} from './settings/rate.js'
 export { hasNextRun, ignoredChange, isBounded, RUN_OUTCOMES, type RunOutcome } from './settings/schedule-settings.js'
 export {
   attemptsMaxOf,
@@ -204,17 +221,10 @@ export {
   upgradeOfLabels,
 } from './settings/sqs-labels.js'
 export {
-  fromRateField,
-  hasBurst,
-  hasQuota,
-  isQuota,
-  RATE_PER_MS_MAX,
-  rateField,
   shortTenant,
   TENANT_BYTES_MAX,
   TENANTS_LISTED_MAX,
   tenantOf,
-  validateRate,
   validateTenantChange,
   validateTenants,
 } from './settings/tenants.js'

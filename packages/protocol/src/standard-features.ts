@@ -2,6 +2,7 @@ import { DELAY_FEATURE } from './batch/delay.js'
 import { JOINED_BATCHES_FEATURE } from './batch/joined-batches.js'
 import {
   CHECKPOINTS_FEATURE,
+  COSTS_FEATURE,
   DEVICES_FEATURE,
   HOLD_LISTS_FEATURE,
   JOB_HOLDS_FEATURE,
@@ -55,4 +56,5 @@ export const STANDARD_FEATURES: readonly string[] = [
   JOB_WAITS_FEATURE,
   OUTPUT_LISTS_FEATURE,
   EXCLUSIVE_JOBS_FEATURE,
+  COSTS_FEATURE,
 ]

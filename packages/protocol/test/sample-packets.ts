@@ -778,7 +778,21 @@ export const samplePackets: [name: string, packet: Packet][] = [
   ['interestresp', { type: PacketType.INTERESTRESP, requestId: 45, hasListener: true, hasSeveralGroups: null }],
   ['deathreq', { type: PacketType.DEATHREQ, subscriptionId: 4, isListening: true }],
   ['deaths', { type: PacketType.DEATHS, subscriptionId: 4, jobs: [] }],
-  ['progress', { type: PacketType.PROGRESS, subscriptionId: 4, offset: 100, value: Uint8Array.of(50), lines: null }],
+  [
+    'progress',
+    { type: PacketType.PROGRESS, subscriptionId: 4, offset: 100, value: Uint8Array.of(50), lines: null, charge: null },
+  ],
+  [
+    'progress-with-charge',
+    {
+      type: PacketType.PROGRESS,
+      subscriptionId: 4,
+      offset: 100,
+      value: new Uint8Array(0),
+      lines: null,
+      charge: { handout: 3, total: 1250.5 },
+    },
+  ],
   [
     'jobreq',
     {

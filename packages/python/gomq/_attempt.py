@@ -12,18 +12,20 @@ from typing import Any
 
 from ._errors import GomqError, JobStopped, NoRoomError
 from ._outcomes import HANDED_OVER, RETURNED, Outcome, failure_of
-from ._transport import Transport, is_crowded, log
+from ._transport import Transport, is_crowded, log, warn_once
 from ._values import json_list, request_body
 
 # Time that a handler has to end after `stop`. Then its process is killed.
 STOP_SECONDS = 5.0
 
-# Chunks, log lines and progress that come within this time share a request.
+# Chunks, log lines, progress and charges that come within this time share a request.
 _GATHER_SECONDS = 0.05
 _WRITE_CHUNKS_MAX = 1000
 _WRITE_BYTES_MAX = 64 * 1024
 _LOG_LINES_MAX = 200
 _LOSSES = ('MESSAGE_REASSIGNED', 'JOB_CANCELLED')
+
+LATE_CHARGE = 'charge() was called after its attempt had ended, so that cost is not counted; charge earlier'
 
 
 class Attempt:
@@ -59,6 +61,8 @@ class Attempt:
         self._steps: deque[bytes | Callable[[], None]] = deque()
         self._call_count = 0
         self._progress: bytes | None = None
+        self._cost = 0.0
+        self._is_cost_new = False
         self._lines: deque[str] = deque(maxlen=_LOG_LINES_MAX)
         self._sender: threading.Thread | None = None
 
@@ -106,15 +110,19 @@ class Attempt:
 
     def end(self, outcome: Outcome, result: bytes | None = None) -> None:
         """Called once, when the handler has ended."""
+        with self._changed:
+            cost = self._take_cost()
 
         def report() -> None:
             self._is_reported = True
             if self._is_suspended:
+                if cost is not None:
+                    warn_once(LATE_CHARGE)
                 self._settle(self, None, None)
             elif self._decision is not None:
-                self._settle(self, self._decision, None)
+                self._settle(self, {**self._decision, 'cost': cost}, None)
             else:
-                self._settle(self, {**outcome, 'sequence': self._sequence or None}, result)
+                self._settle(self, {**outcome, 'sequence': self._sequence or None, 'cost': cost}, result)
 
         if self._sender is None:
             report()
@@ -156,6 +164,13 @@ class Attempt:
         with self._changed:
             self._progress = progress
             self._wake()
+
+    def add_cost(self, cost: float) -> None:
+        with self._changed:
+            if cost > 0:
+                self._cost += cost
+                self._is_cost_new = True
+                self._wake()
 
     # What the handler waits for. These run in the sender's thread, after all earlier chunks.
 
@@ -216,7 +231,8 @@ class Attempt:
     def _send_all(self) -> None:
         while not self._is_reported:
             with self._changed:
-                self._changed.wait_for(lambda: self._steps or self._progress or self._lines)
+                self._changed.wait_for(lambda: self._steps or self._progress or self._lines or self._is_cost_new)
+                cost = self._take_cost()
                 progress, lines, chunks = self._progress, list(self._lines), self._take_chunks()
                 self._progress = None
                 self._lines.clear()
@@ -224,13 +240,20 @@ class Attempt:
                 self._call_count -= call is not None
             if chunks:
                 self._write(chunks)
-            if lines or progress:
-                self._report(lines, progress)
+            if cost is not None and self._is_suspended:
+                warn_once(LATE_CHARGE)
+            elif lines or progress or cost is not None:
+                self._report(lines, progress, cost)
             if callable(call):
                 call()
             else:
                 with self._changed:
                     self._changed.wait_for(lambda: self._call_count, _GATHER_SECONDS)
+
+    def _take_cost(self) -> float | None:
+        """The attempt's total, if it has risen since the last call."""
+        is_new, self._is_cost_new = self._is_cost_new, False
+        return self._cost if is_new else None
 
     def _take_chunks(self) -> list[bytes]:
         chunks: list[bytes] = []
@@ -258,16 +281,14 @@ class Attempt:
             log.warning('job %s cannot store its output: %s', self.id, error)
             self.stop(error.message, failure_of(error, [error] if is_too_long else []))
 
-    def _report(self, lines: list[str], progress: bytes | None) -> None:
-        body = request_body({'receipts': [self.receipt], 'log': lines or None}, progress=progress)
+    def _report(self, lines: list[str], progress: bytes | None, cost: float | None) -> None:
+        body = request_body({'receipts': [self.receipt], 'log': lines or None, 'cost': cost}, progress=progress)
         try:
-            warning = self._request('POST', 'groups/extend', body).get('warning')
+            warn_once(self._request('POST', 'groups/extend', body).get('warning'))
         except JobStopped:
             return
         except GomqError as error:
-            warning = error.message
-        if warning:
-            log.warning('job %s: %s', self.id, warning)
+            log.warning('job %s: %s', self.id, error.message)
 
     def _holder(self) -> dict[str, object]:
         return {'receipt': self.receipt, 'sequence': self._sequence or None}

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import math
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping
 from concurrent.futures import Future
+from numbers import Real
 from typing import Any, Generic, Literal, Protocol, TypeVar
 
 from ._errors import InvalidValueError, JobStopped
 from ._handle import JobStatus, status_of
 from ._options import HasId, NewJob, children_in
-from ._values import encode, json_list, json_object, value_in
+from ._values import COST_MAX, encode, json_list, json_object, value_in
 
 # A handler waits for the broker after it has written so much. A chunk counts 64 bytes more than its value.
 _UNCONFIRMED_BYTES_MAX = 256 * 1024
@@ -74,6 +76,16 @@ class BaseJob(Generic[_Done]):
     def log(self, *parts: object) -> _Done:
         """Adds a line to the job's log, formatted as by `print`. It does not wait for the broker."""
         return self._tell('add_line', ' '.join(map(str, parts))[:_LOG_LINE_LENGTH_MAX])
+
+    def charge(self, cost: float) -> _Done:
+        """Adds to the cost of this attempt, such as its tokens. It does not wait for the broker.
+
+        Under a rate with `cost_per_job`, the part of the total that exceeds this prepayment holds back later starts,
+        however the attempt ends. Raises InvalidValueError unless `cost` is a finite number from 0 up.
+        """
+        if isinstance(cost, bool) or not isinstance(cost, Real) or not 0 <= cost < math.inf:
+            raise InvalidValueError(f'the cost is {cost!r}; expected a finite int or float from 0 up', 'INVALID_ARGUMENT')
+        return self._tell('add_cost', float(min(cost, COST_MAX)))
 
     def write(self, chunk: object) -> _Done:
         """Adds a JSON value to the job's output. None writes nothing.

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from ._attempt import Attempt
 from ._errors import GomqError, InvalidValueError, NoRoomError, UnavailableError
 from ._outcomes import Outcome
-from ._transport import PATIENCE_SECONDS, Transport, is_crowded, log
+from ._transport import PATIENCE_SECONDS, Transport, is_crowded, log, warn_once
 from ._values import encode, json_list, json_object, request_body
 
 # A worker hears of a cancellation only when it extends a lease, so it does that this often.
@@ -104,9 +104,11 @@ class Leases:
         items = (json_object({'receipt': each.attempt.receipt, **each.outcome}, result=each.result) for each in batch)
         body = request_body({}, items=json_list(items))
         try:
-            answers = self._transport.request(
+            reply = self._transport.request(
                 'POST', 'groups/settle', body, gives_up=self._closed.is_set, may_pass=_may_pass
-            )['items']
+            )
+            warn_once(reply.get('warning'))
+            answers = reply['items']
         except GomqError as error:
             if isinstance(error, InvalidValueError) and len(batch) > 1:
                 # One result must not keep the others from counting.
@@ -130,7 +132,7 @@ class Leases:
             log.error('job %s is done, but keeps no result: %s', id, detail)
             outcome = {**settlement.outcome, 'resultError': detail, 'code': code}
         else:
-            outcome = {'outcome': 'retry', 'reason': detail, 'code': code}
+            outcome = {'outcome': 'retry', 'reason': detail, 'code': code, 'cost': settlement.outcome.get('cost')}
         self._unsettled.put(replace(settlement, outcome=outcome, result=None, is_second_try=True))
         return True
 

@@ -12,9 +12,10 @@ import threading
 from collections.abc import Callable
 from typing import Any
 
-from ._attempt import Attempt
+from ._attempt import LATE_CHARGE, Attempt
 from ._child import Handlers, serve
 from ._errors import JobStopped
+from ._transport import warn_once
 
 # A fork would copy the locks of other threads, and the connections of the user's libraries.
 _SPAWN = multiprocessing.get_context('spawn')
@@ -108,6 +109,8 @@ class Process:
     def _handle_tell(self, receipt: str, name: str, arguments: tuple[object, ...]) -> None:
         if (attempt := self.attempts.get(receipt)) is not None:
             getattr(attempt, name)(*arguments)
+        elif name == 'add_cost':
+            warn_once(LATE_CHARGE)
 
     def _handle_call(self, receipt: str, name: str, arguments: tuple[object, ...], number: int) -> None:
         if (attempt := self.attempts.get(receipt)) is not None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import http.client
 import json
 import logging
@@ -25,6 +26,13 @@ PATIENCE_SECONDS = 5.0
 
 _PAUSE_SECONDS = 0.2
 _IDLE_CONNECTIONS_MAX = 16
+
+
+@functools.lru_cache(maxsize=100)
+def warn_once(warning: str | None) -> None:
+    """Logs a warning that each job would repeat."""
+    if warning is not None:
+        log.warning('%s', warning)
 
 
 class Transport:

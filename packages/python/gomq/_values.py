@@ -12,6 +12,9 @@ from ._errors import InvalidValueError
 # No broker takes a larger message. Passing more between processes would only hold up other jobs.
 _BYTES_MAX = 64 * 1024 * 1024
 
+# The broker counts no more for one attempt.
+COST_MAX = 1e15
+
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(',', ':'))
 
 

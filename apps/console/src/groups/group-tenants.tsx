@@ -1,4 +1,5 @@
 import { type GroupInfo, rateText, tenantHoldText } from '@gomq/api/internal'
+import type { TenantInfo } from '@gomq/protocol'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
@@ -12,6 +13,13 @@ import { pauseChoices } from './pause-choices.js'
 
 /** Number of paused tenants, and of the busiest ones, that are listed. */
 const LISTED_MAX = 20
+
+const USED = {
+  head: 'Budget used',
+  isNumber: true,
+  cell: ({ rate, used }: TenantInfo) =>
+    used === undefined ? '–' : `${countText(Math.round(used))} of ${countText(rate!.count)}`,
+} as const
 
 /** The paused and the busiest tenants of a group, what each waits for, and a field that finds any other. */
 export function GroupTenants(props: {
@@ -86,6 +94,7 @@ export function GroupTenants(props: {
                 cell: ({ oldestAt }) => (oldestAt === null ? '–' : spanText((brokerNowMs() - oldestAt) / 1000)),
               },
               { head: 'Rate limit', cell: ({ rate }) => (rate ? rateText(rate) : '–') },
+              ...(tenants.some(({ used }) => used !== undefined) ? [USED] : []),
               {
                 head: 'State',
                 cell: (tenant) =>

@@ -34,7 +34,7 @@ const SETTINGS: Settings = {
   },
   rate: {
     title: 'Rate',
-    hint: 'Starts are spread evenly, unless you allow a burst.',
+    hint: 'Starts are spread evenly, unless you allow a burst. With a cost per job, the limit counts cost.',
     read: (fields, { rate }) => readRate(fields, 'Rate', rate),
   },
   ratePerSec: {
@@ -121,10 +121,17 @@ export function readConcurrency(fields: Fields, label: string, stored: number | 
 
 /** False: no limit. */
 export function readRate(fields: Fields, name: string, stored: Rate | null | undefined): Rate | false {
-  const count = fields.count(`${name} limit`, stored?.count, 'starts', NO_LIMIT)
+  const unit = stored?.costPerJob === undefined ? 'starts' : 'cost'
+  const count = fields.count(`${name} limit`, stored?.count, unit, NO_LIMIT)
   if (count === undefined) return false
   const perMs = fields.duration(`${name} period`, stored?.perMs ?? 1000)!
-  return { count, perMs, burst: fields.count(`${name} burst`, stored?.burst, 'starts', 'none') }
+  const burst = fields.count(`${name} burst`, stored?.burst, unit, 'none')
+  return {
+    count,
+    perMs,
+    burst,
+    costPerJob: fields.count(`${name} cost per job`, stored?.costPerJob, 'prepaid', 'none'),
+  }
 }
 
 function readRetry(fields: Fields, { retry }: GroupInfo): GroupInfo['retry'] {

@@ -9,6 +9,7 @@ import { Referee } from './referee.js'
 import { KINDS, type PlannedJob, type Program, type Step, type WorkerPlan } from './steps.js'
 
 const HOUR_MS = 3_600_000
+const COST_PER_JOB = 1_000_000
 const KEEP_ALL = { count: 10_000, ms: 500 * HOUR_MS }
 
 /** How long a wait lasts in which no job starts. A busy machine makes a queue slow, but not still. */
@@ -16,7 +17,7 @@ const PATIENCE_MS = 60_000
 
 /** Runs a program on a test broker with real workers. Throws the first difference to the model, with the steps. */
 export async function drive(program: Program): Promise<void> {
-  await using broker = await startTestBroker()
+  await using broker = await startTestBroker({ http: true })
   await using mq = await connect(broker.url, PATIENT_CLIENT)
   await using driver = new Driver(broker, mq, program)
   await driver.run()
@@ -35,14 +36,16 @@ class Driver {
   readonly #story: string[] = []
 
   constructor(broker: TestBroker, mq: GomqClient, program: Program) {
-    const { inWorkMax, tenants, maxInterruptions, ratePerHour: count } = program
+    const { inWorkMax, tenants, maxInterruptions, ratePerHour, countsCost } = program
     const keep = { done: KEEP_ALL, dead: KEEP_ALL }
     const settings = { inWorkMax, tenants, maxAttempts: 5, maxInterruptions, retry: { delaysMs: [0] }, keep }
     this.#broker = broker
     this.#program = program
-    this.#queue = mq.queue(QUEUE, { ...settings, ...(count > 0 && { rate: { count, perMs: HOUR_MS, burst: count } }) })
+    const count = ratePerHour * (countsCost ? COST_PER_JOB : 1)
+    const rate = { count, perMs: HOUR_MS, burst: count, ...(countsCost && { costPerJob: COST_PER_JOB }) }
+    this.#queue = mq.queue(QUEUE, { ...settings, ...(count > 0 && { rate }) })
     this.#admin = admin(mq)
-    this.#referee = new Referee(settings, count)
+    this.#referee = new Referee(settings, ratePerHour, countsCost)
   }
 
   async run(): Promise<void> {
@@ -60,6 +63,11 @@ class Driver {
       await this.#passHours()
       const open = this.#referee.model.rows.find(isOpen)
       return open && `job ${open.id} never ends`
+    })
+    await this.#until(20, async () => {
+      const metrics = await (await fetch(`${this.#broker.httpUrl}/metrics`)).text()
+      const cost = Number(/^gomq_group_cost_total\S+ (.*)/m.exec(metrics)?.[1])
+      return cost === this.#referee.cost ? undefined : `the cost is ${cost}, and not ${this.#referee.cost}`
     })
   }
 

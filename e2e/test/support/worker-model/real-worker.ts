@@ -134,6 +134,7 @@ export class RealWorker implements Player {
       if (checkpoint !== checkpoints.get(value.id)) faults.push(`job ${value.id} has lost a checkpoint`)
     }
     const firstRuns = jobs.filter(({ value, attempt }) => this.#referee.handleStart(this, value.id, attempt))
+    for (const job of jobs) this.#charge(job)
     await Promise.all(firstRuns.map((job) => this.#work(job)))
     // The other jobs of a batch go back too.
     const isHandedOver = jobs.some((job) => this.#aborted.has(job))
@@ -164,7 +165,16 @@ export class RealWorker implements Player {
   }
 
   #saveHeld(): void {
-    for (const job of this.held.keys()) void this.#save(job)
+    for (const job of this.held.keys()) {
+      this.#charge(job)
+      void this.#save(job)
+    }
+  }
+
+  #charge(job: QueueJob<Task>): void {
+    if (!this.#referee.countsCost) return
+    this.#referee.cost += job.value.id
+    job.charge(job.value.id)
   }
 
   async #save(job: QueueJob<Task>): Promise<void> {

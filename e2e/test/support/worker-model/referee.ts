@@ -22,7 +22,10 @@ export class Referee {
   readonly saves: Map<number, number> = new Map()
   /** By job: its last checkpoint, which its next run must get. */
   readonly checkpoints: Map<number, number> = new Map()
+  readonly countsCost: boolean
   starts = 0
+  /** What all handlers have charged. */
+  cost = 0
   readonly #ratePerHour: number
   /** Jobs that more than one worker could have fetched. Later ones may pass them. */
   readonly #shared = new Set<Row>()
@@ -31,7 +34,8 @@ export class Referee {
   /** `carried`: the most jobs that were delivered in an earlier hour, and have not started. */
   #hour = { starts: 0, carried: 0, mayWasteRate: false }
 
-  constructor(settings: Settings, ratePerHour: number) {
+  constructor(settings: Settings, ratePerHour: number, countsCost: boolean) {
+    this.countsCost = countsCost
     this.model = new ModelQueue(settings, () => undefined)
     this.#ratePerHour = ratePerHour || Number.POSITIVE_INFINITY
   }

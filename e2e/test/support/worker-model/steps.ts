@@ -12,6 +12,8 @@ export interface Program {
   readonly inWorkMax: number
   readonly tenants: false | { readonly inWorkMax: number }
   readonly ratePerHour: number
+  /** Whether handlers charge. A rate then counts cost, with a prepayment that no attempt exceeds. */
+  readonly countsCost: boolean
   readonly maxInterruptions: number | false
   readonly steps: readonly Step[]
 }
@@ -125,6 +127,7 @@ export function programOf(seed: number): Program {
     inWorkMax: random.pick([0, 0, 0, 0, 3]),
     tenants: hasTenants ? { inWorkMax: random.pick([0, 0, 2]) } : false,
     ratePerHour,
+    countsCost: seed % 2 === 1,
     maxInterruptions: random.pick([false, 1] as const),
     steps: [
       add(),

@@ -24,6 +24,7 @@ async function request(method, path, fields) {
 async function run({ id, receipt, runsOnce, attemptTimeoutMs, ...item }) {
   const controller = new AbortController()
   let [sequence, decided, isSuspended, reports] = [0, undefined, false, Promise.resolve()]
+  let cost
   const stop = (outcome) => {
     decided ??= outcome
     controller.abort()
@@ -36,6 +37,11 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs, ...item }) {
     ...{ queue, postponements: 0, ...item, signal: controller.signal },
     log: (line) => (reports = reports.then(() => extend({ log: [line] }))),
     progress: (progress) => (reports = reports.then(() => extend({ progress }))),
+    charge(more) {
+      cost = (cost ?? 0) + more
+      // The first charge comes at once, and the others with the outcome.
+      if (cost === more) reports = reports.then(() => extend({ cost }))
+    },
     postpone: (delayMs) => (decided ??= { outcome: 'returned', delayMs }),
     fail: (reason) => (decided ??= { outcome: 'dead', reason }),
     async write(chunk) {
@@ -48,7 +54,7 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs, ...item }) {
     },
     async suspend({ children: given, checkpoint }) {
       const children = given.map(({ queue, value }) => ({ queue, body: value }))
-      await request('POST', 'jobs/suspend', { receipt, children, checkpoint, sequence })
+      await request('POST', 'jobs/suspend', { receipt, children, checkpoint, sequence, cost })
       isSuspended = true
     },
     async *results() {
@@ -67,7 +73,7 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs, ...item }) {
   clearTimeout(limit)
   await reports
   const settle = async (fields) =>
-    (await request('POST', 'groups/settle', { items: [{ receipt, ...fields }] })).items[0]
+    (await request('POST', 'groups/settle', { items: [{ receipt, cost, ...fields }] })).items[0]
   const { code, detail } = isSuspended ? {} : await settle(decided ?? own)
   if (code === 'MESSAGE_TOO_LARGE') await settle({ outcome: 'done', resultError: detail, code, sequence })
   clearInterval(keeping)

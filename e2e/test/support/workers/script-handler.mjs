@@ -5,12 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 
 export default async function runScript(job) {
   const say = (text) => writeSync(1, `${text}\n`)
+  const lastCost = job.value.find(([does]) => does === 'chargeAtStop')?.[1]
   for (const [at, [does, argument]] of job.value.entries()) {
     if (at < (job.checkpoint ?? 0)) continue
     if (does === 'say') say(argument)
     else if (does === 'write') await job.write(argument)
     else if (does === 'log') job.log(argument)
     else if (does === 'progress') job.progress(argument)
+    else if (does === 'charge') job.charge(argument)
     else if (does === 'save') await job.saveCheckpoint(at + 1)
     else if (does === 'failBefore' && job.attempt < argument)
       throw Object.assign(new Error(`attempt ${job.attempt} of ${job.maxAttempts}`), { code: 'NOT_YET' })
@@ -22,6 +24,7 @@ export default async function runScript(job) {
       if (!job.signal.aborted) continue
       // A next attempt that began too early would speak first.
       await sleep(200)
+      if (lastCost) job.charge(lastCost)
       return say('stopped')
     } else if (does === 'split') {
       const children = argument.map((value) => ({ queue: job.queue, value }))

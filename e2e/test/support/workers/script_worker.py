@@ -25,11 +25,18 @@ def steps_of(job):
     return list(enumerate(job.value))[job.checkpoint or 0 :]
 
 
+def end_stopped(job):
+    for does, *rest in job.value:
+        if does == 'chargeAtStop':
+            job.charge(rest[0])
+    say('stopped')
+
+
 def take_step(job, at, does, argument=None):
     """Returns the job's answer, and whether the handler must return."""
     if does == 'say':
         say(argument)
-    elif does in ('write', 'log', 'progress'):
+    elif does in ('write', 'log', 'progress', 'charge'):
         return getattr(job, does)(argument), False
     elif does == 'save':
         return job.save_checkpoint(at + 1), False
@@ -54,7 +61,7 @@ def run_script(job):
             while not os.path.exists(rest[0]):
                 if job.stop.wait(0.01):
                     time.sleep(0.2)
-                    return say('stopped')
+                    return end_stopped(job)
         elif does == 'collect':
             return [child.result for child in job.results()]
         elif does in ('return', 'returnLong'):
@@ -72,7 +79,7 @@ async def run_script_async(job):
                     await asyncio.sleep(0.01)
             except asyncio.CancelledError:
                 await asyncio.sleep(0.2)
-                return say('stopped')
+                return end_stopped(job)
         elif does == 'collect':
             return [child.result async for child in job.results()]
         elif does in ('return', 'returnLong'):

@@ -10,6 +10,9 @@ export type Step =
   | readonly ['save' | 'postponeOnce' | 'collect']
   /** Throws in the attempts before this one. */
   | readonly ['failBefore', attempt: number]
+  | readonly ['charge', cost: number]
+  /** Charges this cost when a later `wait` is told to stop. */
+  | readonly ['chargeAtStop', cost: number]
   | readonly ['returnLong', length: number]
   /** Says `waiting`, and waits for a file. If it is told to stop, it says `stopped` a moment later, and returns. */
   | readonly ['wait', path: string]

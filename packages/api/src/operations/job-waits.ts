@@ -6,6 +6,7 @@ import {
 } from '@gomq/protocol/internal'
 import { anyValue, oneOf, required, text } from '../field.js'
 import type { Operation } from '../operation.js'
+import { attemptCost } from '../parts/attempt-cost.js'
 import { CHOICE_FIELDS, type JobChoice, jobIds } from '../parts/job-choice.js'
 import { type CheckedChild, NEW_CHILDREN, type NewQueueJob } from '../parts/new-job.js'
 import { writtenOutput } from '../parts/written-output.js'
@@ -23,6 +24,8 @@ interface NewSuspension<Child = Omit<NewQueueJob, 'followUpOf'>> {
   readonly checkpoint?: unknown
   readonly sequence?: number | undefined
   readonly exclusive?: boolean | undefined
+  /** It needs a broker of 0.11.0. */
+  readonly cost?: number | undefined
 }
 
 interface Suspended {
@@ -47,6 +50,7 @@ export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<Check
     onChildFailure: oneOf(CHILD_FAILURE_RULES, 'As in `POST /v1/jobs`.', 'run'),
     checkpoint: anyValue(`Any JSON value of up to ${JOB_CHECKPOINT_BYTES_MAX} bytes, which the next run gets.`),
     sequence: writtenOutput,
+    cost: attemptCost,
     exclusive: oneOf(
       [true, false],
       "Whether the job keeps its key and its `unique` name until it has finished. By default the job's last choice holds, or else `false`.",
@@ -58,7 +62,9 @@ export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<Check
     shape: object<Suspended>({
       isChanged: literal([true]),
       warning: optional(
-        string('Set if the job has a key or a `unique` name, and has never said whether it is `exclusive`.'),
+        string(
+          'Set if the job has a key or a `unique` name, and has never said whether it is `exclusive`; or if a `cost` holds back no job.',
+        ),
       ),
     }),
   },

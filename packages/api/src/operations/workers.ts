@@ -37,6 +37,7 @@ import {
 import type { JsonSchema } from '../json-schema.js'
 import type { Defaulted, Fields, Operation } from '../operation.js'
 import { milliseconds } from '../parts/amount.js'
+import { attemptCost } from '../parts/attempt-cost.js'
 import { groupName, queueName } from '../parts/group-fields.js'
 import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
 import { writtenOutput } from '../parts/written-output.js'
@@ -104,6 +105,8 @@ export interface ExtendInput {
   readonly progress?: unknown
   /** Lines for the log of a job. */
   readonly log?: readonly string[] | undefined
+  /** With one receipt: what its attempt has cost so far, in all. It needs a broker of 0.11.0. */
+  readonly cost?: number | undefined
 }
 
 /** The outcome of a message that a worker has taken. */
@@ -138,6 +141,8 @@ export interface SettleItem {
   readonly sequence?: number | undefined
   /** Lines for the log of a job. */
   readonly log?: readonly string[] | undefined
+  /** What the attempt has cost, in all. It needs a broker of 0.11.0. */
+  readonly cost?: number | undefined
 }
 
 /** What a request has done with one receipt. */
@@ -249,10 +254,11 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
     'For `done`, in place of `result`: why it cannot be stored. A caller that awaits the result gets this error',
   ),
   sequence: writtenOutput,
+  cost: attemptCost,
 }
 
 const RECEIPT_ANSWERS: Shape<ReceiptAnswers> = object<ReceiptAnswers>({
-  warning: optional(string('Why a `progress` was dropped.')),
+  warning: optional(string('Why a `progress` was dropped, or a `cost` holds back no job.')),
   items: list(
     object<ReceiptAnswer>({
       receipt: nullable(string()),
@@ -345,6 +351,7 @@ export const extendLeases: Operation<
     leaseMs: leaseMs("the group's `ackTimeoutMs`, or the rest of a lease if that is longer"),
     log,
     progress: anyValue(`The progress of the jobs, as any JSON value of up to ${JOB_PROGRESS_BYTES_MAX} bytes.`),
+    cost: attemptCost,
   },
   example: '{"receipts": [...], "leaseMs": 60000}',
   answer: { description: 'The new leases are stored durably.', shape: RECEIPT_ANSWERS },

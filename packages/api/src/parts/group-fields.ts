@@ -11,6 +11,8 @@ import {
   validateGroupName,
 } from '@gomq/protocol'
 import {
+  COST_MAX,
+  COST_PER_JOB_MAX,
   type GroupSetting,
   KEEP_COUNT_MAX,
   LABELS_LENGTH_MAX,
@@ -93,8 +95,10 @@ function isObject(value: unknown): value is object {
 }
 
 function rateSchema(time: JsonSchema): JsonSchema {
-  const count: JsonSchema = { type: 'integer', minimum: 1, maximum: GROUP_IN_WORK_MAX }
-  return objectSchema({ count, perMs: { ...time, minimum: 1, maximum: RATE_PER_MS_MAX }, burst: count }, ['burst'])
+  const count: JsonSchema = { type: 'integer', minimum: 1, maximum: COST_MAX }
+  const perMs: JsonSchema = { ...time, minimum: 1, maximum: RATE_PER_MS_MAX }
+  const costPerJob: JsonSchema = { type: 'integer', minimum: 1, maximum: COST_PER_JOB_MAX }
+  return objectSchema({ count, perMs, burst: count, costPerJob }, ['burst', 'costPerJob'])
 }
 
 function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' }): JsonSchema {

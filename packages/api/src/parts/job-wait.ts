@@ -1,5 +1,6 @@
 import { JOB_WAIT_REASONS, type JobWaitFacts, type QueueWait } from '@gomq/protocol/internal'
-import { boolean, count, list, literal, object, optional, type Shape, type Shapes, string } from '../shape.js'
+import { amount, boolean, count, list, literal, object, optional, type Shape, type Shapes, string } from '../shape.js'
+import { rateShape } from './rate.js'
 
 /** Why an open job waits, with words for people. */
 export interface JobWaitInfo extends JobWaitFacts {
@@ -17,6 +18,8 @@ const SHAPES: Shapes<JobWaitInfo> = {
   since: count('When it became due, or started; otherwise when it was enqueued or last ran. In ms since 1970.'),
   until: optional(count('When the reason ends by itself, ms since 1970.')),
   tenant: optional(string("Set if this tenant's pause, concurrency limit, rate limit or memory is the reason.")),
+  rate: optional(rateShape('With `rate`, if that counts cost: the rate.')),
+  used: optional(amount('Beside `rate`: the cost within its last period. It can exceed `count`.')),
   kind: optional(string('With `noWorker`: the queue has workers, but none for this kind. Empty: the job has no kind.')),
   postponements: optional(count('With `delay` and `retry`: its handler has postponed the job, so many times in all.')),
   isIsolating: optional(

@@ -1,18 +1,34 @@
 import type { Rate, TenantInfo, TenantSettings } from '@gomq/protocol'
 import { durationText, parseDuration } from '../units.js'
 
-/** A rate as people write it: `30/1m`, `100/1h+20` with a burst of 20, or `none`. */
+/**
+ * A rate as people write it: `30/1m`, `100/1h+20` with a burst of 20, `200000/1m@250` with a `costPerJob` of 250, or
+ * `none`.
+ */
 export function rateText(rate: Rate | false | undefined): string {
-  return rate ? `${rate.count}/${durationText(rate.perMs)}${rate.burst ? `+${rate.burst}` : ''}` : 'none'
+  if (!rate) return 'none'
+  const { count, perMs, burst, costPerJob } = rate
+  return `${count}/${durationText(perMs)}${burst ? `+${burst}` : ''}${costPerJob ? `@${costPerJob}` : ''}`
+}
+
+/** How much of a rate of cost is used: `1200 of 5000 used`. */
+export function usedText(used: number, { count }: Rate): string {
+  return `${Math.round(used)} of ${count} used`
 }
 
 /** The reverse of {@link rateText}; `30/min` works too. Undefined: the text is no rate. Ranges are not checked. */
 export function parseRate(text: string): Rate | false | undefined {
   if (text.trim() === 'none') return false
-  const [, count, number = '1', unit, burst] =
-    /^\s*(\d{1,15})\s*\/\s*(\d)?([^+]+)(?:\+\s*(\d{1,15})\s*)?$/.exec(text) ?? []
+  const [, count, number = '1', unit, burst, cost] =
+    /^\s*(\d{1,16})\s*\/\s*(\d)?([^+@]+)(?:\+\s*(\d{1,16})\s*)?(?:@\s*(\d{1,15})\s*)?$/.exec(text) ?? []
   const perMs = unit === undefined ? undefined : parseDuration(number + unit)
-  return perMs === undefined ? undefined : { count: Number(count), perMs, ...(burst && { burst: Number(burst) }) }
+  if (perMs === undefined) return undefined
+  return {
+    count: Number(count),
+    perMs,
+    ...(burst && { burst: Number(burst) }),
+    ...(cost && { costPerJob: Number(cost) }),
+  }
 }
 
 /** Tenants as people write them: `key`, `topic-level=2,in-work-max=5,rate=30/1m`, or `none`. */
@@ -50,10 +66,11 @@ export function tenantHoldText(
   isPiped = false,
   noun = 'message',
 ): string | undefined {
-  const { waitsFor, inWork, inWorkMax, rate, isPaused, pausedUntil } = tenant
+  const { waitsFor, inWork, inWorkMax, rate, isPaused, pausedUntil, heldUntil } = tenant
   if (isPaused) return 'is paused'
   if (pausedUntil !== null) return `is paused until ${timeText(pausedUntil)}`
   if (waitsFor === 'limit') return `has ${inWork} of ${inWorkMax} ${isPiped ? 'in work' : 'running'}`
+  if (heldUntil !== undefined) return `is held back by its budget until ${timeText(heldUntil)}`
   if (waitsFor === 'rate' && rate !== null) return `waits for its rate of ${rateText(rate)}`
   return waitsFor === 'key' ? `waits for earlier ${noun}s with the same keys` : undefined
 }

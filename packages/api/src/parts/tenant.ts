@@ -1,5 +1,6 @@
-import type { Rate, TenantInfo } from '@gomq/protocol'
-import { boolean, count, literal, nullable, object, optional, type Shape, string } from '../shape.js'
+import type { TenantInfo } from '@gomq/protocol'
+import { amount, boolean, count, literal, nullable, object, optional, type Shape, string } from '../shape.js'
+import { rateShape } from './rate.js'
 
 /** A tenant of a group. */
 export const TENANT: Shape<TenantInfo> = object<TenantInfo>({
@@ -14,17 +15,10 @@ export const TENANT: Shape<TenantInfo> = object<TenantInfo>({
     ),
   ),
   inWorkMax: count('Its concurrency limit; 0: none.'),
-  rate: nullable(
-    object<Rate>(
-      {
-        count: count('Messages.'),
-        perMs: count('The period in milliseconds.'),
-        burst: optional(count('Maximum burst size.')),
-      },
-      'Its rate limit.',
-    ),
-  ),
+  rate: nullable(rateShape('Its rate limit.')),
   hasOwnLimits: boolean('Whether the tenant overrides either limit of the group.'),
   isPaused: boolean('Whether it is paused until somebody resumes it.'),
   pausedUntil: nullable(count('End of a pause requested by a consumer, ms since 1970.')),
+  used: optional(amount('Only if its rate counts cost: the cost within the last period. It can exceed `count`.')),
+  heldUntil: optional(count('Only while such a rate lets no message start: when it allows the next, ms since 1970.')),
 })

@@ -24,6 +24,7 @@ export function operationRefusal(
   const { code, message } = error
   if (code !== 'INVALID_ARGUMENT') return error
   if (/perMs .*, which is an hour/.test(message)) return tooOldFor('rates with a perMs above an hour', error)
+  if (/rate has no field "costPerJob"/.test(message)) return tooOldFor('rates with a costPerJob', error)
   const route = `${method} ${path}`
   // If the list has the route, the address has a wrong path.
   const [, routes] = /^there is no such resource; there are (.*)/.exec(message) ?? []

@@ -10,6 +10,8 @@ import {
 } from '@gomq/protocol'
 import {
   CHECKPOINTS_FEATURE,
+  COSTS_FEATURE,
+  countsCost,
   DEVICES_FEATURE,
   EXCLUSIVE_JOBS_FEATURE,
   FENCES_FEATURE,
@@ -53,6 +55,7 @@ export type Need =
   | 'output'
   | 'waits'
   | 'exclusive'
+  | 'costs'
   | 'devices'
   | 'pins'
   | LaterTraitName
@@ -115,6 +118,7 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
     EXCLUSIVE_JOBS_FEATURE,
     'has no option exclusive for suspend; it came with @gomq/broker 0.11.0; upgrade it',
   ],
+  costs: [COSTS_FEATURE, 'has no costPerJob and no charge; they came with @gomq/broker 0.11.0; upgrade it'],
   devices: [
     DEVICES_FEATURE,
     "has no storeQos0 and no orderBy 'keyOrTopic'; they came with @gomq/broker 0.9.0; upgrade it",
@@ -154,6 +158,7 @@ export function needsOfGroup(group: string, given: GroupSettingsPart | null | un
   return [
     (isOfQueue(group) || keep || hasBurst(settings)) && 'queues',
     hasQuota(settings) && 'quotas',
+    countsCost(settings) && 'costs',
     (rate || tenants || mqttErrors === 'retry') && 'tenants',
     events && 'events',
     (storeQos0 || orderBy === 'keyOrTopic') && 'devices',

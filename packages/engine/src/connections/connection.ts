@@ -93,6 +93,8 @@ export class Connection {
   knowsLevel5?: boolean = false
   /** Whether the client is of release 0.6.0 or later. What an older client does must not raise the level to 6. */
   knowsLevel6?: boolean = false
+  /** @internal Whether the client has named the feature `costs`. */
+  knowsCosts?: boolean = false
   /** @internal Whether the client sets `SettlePacket.isUnbegun`, as it does from release 0.7.0 on. */
   marksUnbegun?: boolean = false
   /** Whether the client has named the feature `pipelining`. */

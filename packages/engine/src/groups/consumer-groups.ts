@@ -8,7 +8,7 @@ import {
   type SettlePacket,
   type UnsubscribePacket,
 } from '@gomq/protocol'
-import { isOfQueue, placeText, TopicCache } from '@gomq/protocol/internal'
+import { type Charge, isOfQueue, type ProgressPacket, placeText, TopicCache } from '@gomq/protocol/internal'
 import { mayWorkIn } from '../access/group-access.js'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
@@ -325,6 +325,12 @@ export class ConsumerGroups {
     if (packet.type === PacketType.BEGIN && member.startsAlone) coordinator.handleWritable(member)
     else if (packet.type === PacketType.BEGIN) coordinator.review(nowMs)
     else this.handOutLater(coordinator)
+  }
+
+  /** Handles the charge in a PROGRESS. */
+  charge(connection: Connection, { subscriptionId, offset }: ProgressPacket, charge: Charge): void {
+    const membership = this.membershipOf(connection, subscriptionId)
+    membership?.coordinator.charge(membership.member, offset, charge)
   }
 
   /** Handles CREDIT. @returns whether the packet was for a membership */

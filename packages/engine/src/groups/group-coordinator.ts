@@ -1,5 +1,5 @@
 import { continuesUnit, type GroupSettings } from '@gomq/protocol'
-import { START_PERMIT_MS } from '@gomq/protocol/internal'
+import { type Charge, START_PERMIT_MS } from '@gomq/protocol/internal'
 import { mayRead } from '../access/authorizer.js'
 import { countOf, pairsOf } from '../collections/flat-ranges.js'
 import type { Connection } from '../connections/connection.js'
@@ -353,6 +353,18 @@ export class GroupCoordinator {
     return this.#memberWatch.isFrozen(member, nowMs)
   }
 
+  /** Counts what an attempt has cost so far. Does nothing unless the member holds the message in that handout. */
+  charge(member: Member, offset: number, { handout, total }: Charge): void {
+    const { delivery } = this.#port.context
+    const before = member.raiseCost(handout, offset, total)
+    if (before === undefined) return
+    this.counts.cost += total - before
+    if (this.rates.charge(null, before, total, delivery.nowMs)) this.#port.handOutLater(this)
+    this.#messages.ready.tenantQueues?.inWork.withTenant(offset, (tenant) => {
+      if (this.rates.charge(tenant, before, total, delivery.nowMs)) this.handleTenantChanged(tenant, false)
+    })
+  }
+
   // Messages arrive
 
   /**
@@ -620,9 +632,9 @@ export class GroupCoordinator {
       // Unlogged messages have the handout 0, and no rate counts them.
       {
         send: (to, packet, record) => {
-          const charge = packet.handout === 0 ? undefined : this.rates.charge()
-          // `record` is the next one, so it does not commit before the charge.
-          context.send(to, packet, record ?? charge)
+          const ofRates = packet.handout === 0 ? undefined : this.rates.awaitedRecord()
+          // `record` is the next one, so it does not commit before that of the rates.
+          context.send(to, packet, record ?? ofRates)
         },
       },
       context.authorizer,
@@ -730,6 +742,7 @@ export class GroupCoordinator {
     return {
       ...parts,
       outcomeHandler: this.outcomeHandler,
+      charge: (member, offset, charge) => this.charge(member, offset, charge),
       wants: (topic) => this.wants(topic),
       isChanging: () => this.#port.isChanging(this),
       isSearching: (atMs) =>

@@ -1,14 +1,15 @@
-import type { GroupSettings } from '@gomq/protocol'
+import type { GroupSettings, Rate } from '@gomq/protocol'
 import { countOf, offsetsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
 import { GROUP_LOST_MEMBERS_MAX } from '../limits.js'
+import type { AwaitedRecord } from '../log/awaited-record.js'
 import type { Group } from '../state/groups/groups.js'
 import type { GroupMemory } from './group-memory.js'
 import type { Member } from './members/member.js'
 import { PendingRateUsage } from './pending-rate-usage.js'
-import type { RateCharge } from './rate-charge.js'
 import { isStored, RateLimiter, takeoverMsOf } from './rate-limiter.js'
 import { TenantRates } from './tenants/tenant-rates.js'
+import { limitsOf } from './tenants/tenant-scheduler.js'
 import type { TenantsInWork } from './tenants/tenants-in-work.js'
 
 /** What messages of one handout have taken of the quotas. */
@@ -24,6 +25,8 @@ export class GroupRates {
   readonly ofGroup: RateLimiter
   readonly ofTenants: TenantRates
   readonly bursts: PendingRateUsage
+  readonly #state: EngineContext['state']
+  readonly #name: string
   readonly #inheritedMs: number
   /** The handouts that lost members may not have received, by the member's key and their number. */
   readonly #inDoubt = new Map<number, Map<number, Usage>>()
@@ -37,15 +40,14 @@ export class GroupRates {
     memory: GroupMemory,
     needRecord: () => void,
   ) {
-    const [count, perMs, burst] = rateOf(settings)
+    this.#state = state
+    this.#name = name
     this.#inheritedMs = inheritedMs
     this.#settings = settings
     this.bursts = new PendingRateUsage(state.spentRates, name, needRecord)
     this.ofGroup = new RateLimiter(
-      count,
-      perMs,
+      rateOf(settings),
       isStored(settings.rate) ? inheritedMs : 0,
-      burst,
       this.bursts.storedOf(null),
     )
     this.ofTenants = new TenantRates(inheritedMs, this.bursts, memory.rates)
@@ -53,23 +55,48 @@ export class GroupRates {
 
   /** Until this time an earlier leader may have used up the group's rate. */
   get restedMs(): number {
-    const [count, perMs] = rateOf(this.#settings)
-    return count > 0 ? this.#inheritedMs + takeoverMsOf({ count, perMs }) : 0
+    const rate = rateOf(this.#settings)
+    return rate === undefined ? 0 : this.#inheritedMs + takeoverMsOf(rate)
   }
 
   handleSettings(settings: GroupSettings): void {
     this.#settings = settings
-    this.ofGroup.setRate(...rateOf(settings))
+    this.ofGroup.setRate(rateOf(settings))
   }
 
   /** Counts messages that are handed out for the group's rate. */
   take(count: number, nowMs: number): void {
-    this.ofGroup.take(count, nowMs, this.charge())
+    this.ofGroup.take(count, nowMs, this.awaitedRecord())
   }
 
   /** What must be stored before the current handout may leave the broker. Its tenants must have counted it. */
-  charge(): RateCharge | undefined {
+  awaitedRecord(): AwaitedRecord | undefined {
     return isStored(this.#settings.rate) ? this.bursts.note(null, this.ofGroup) : this.bursts.unstored
+  }
+
+  /**
+   * Counts what an attempt has cost beyond its prepayment, if the rate counts cost.
+   * @param tenant  null: for the rate of the group
+   * @param before  the attempt's total at its last charge; 0: there was none
+   * @returns whether it has counted something
+   */
+  charge(tenant: string | null, before: number, total: number, nowMs: number): boolean {
+    const rate = this.#rateOf(tenant)
+    if (rate?.costPerJob === undefined) return false
+    const cost = total - Math.max(before, rate.costPerJob)
+    if (cost <= 0) return false
+    if (tenant !== null) this.ofTenants.charge(tenant, rate, cost, nowMs)
+    else this.ofGroup.charge(cost, nowMs, isStored(rate) ? this.bursts.note(null, this.ofGroup) : undefined)
+    return true
+  }
+
+  /** The rate of a tenant, or with null of the group, and what is used of it; undefined: it counts no cost. */
+  budgetOf(tenant: string | null, nowMs: number): { readonly rate: Rate; readonly used: number } | undefined {
+    const rate = this.#rateOf(tenant)
+    if (rate?.costPerJob === undefined) return undefined
+    const used = tenant === null ? this.ofGroup.usedAt(nowMs) : this.ofTenants.usedBy(tenant, rate, nowMs)
+    // Sums of fractions are not exact.
+    return { rate, used: Math.max(0, Number(used.toFixed(6))) }
   }
 
   /** Gives the quotas back what these messages took at `handedMs`. They are still in work, and never started. */
@@ -79,7 +106,7 @@ export class GroupRates {
 
   /** Must be called when a member is cut off or silent, while it still holds its messages. @internal */
   handleLost(member: Member, tenants: TenantsInWork | undefined): void {
-    if (member.key === undefined || (!isStored(this.#settings.rate) && this.ofTenants.size === 0)) return
+    if (member.key === undefined || (!this.#mayRefund && this.ofTenants.size === 0)) return
     const sent = [...member.unbegunHandouts()].filter(
       ({ number, ranges }) => number >= member.sentFrom && ranges.length > 0,
     )
@@ -106,17 +133,28 @@ export class GroupRates {
     return new Set(missed.flatMap(({ tenants }) => tenants))
   }
 
+  get #mayRefund(): boolean {
+    return isStored(this.#settings.rate) || this.#settings.rate?.costPerJob !== undefined
+  }
+
+  #rateOf(tenant: string | null): Rate | undefined {
+    const { rate, tenants } = this.#settings
+    return tenant === null
+      ? rate
+      : tenants && limitsOf(tenants, this.#state.tenantLimits.ownOf(this.#name).get(tenant)).rate
+  }
+
   #usageOf(ranges: readonly number[], handedMs: number, inWork: TenantsInWork | undefined): Usage {
     const offsets = this.ofTenants.size === 0 ? [] : [...offsetsOf(ranges)]
     return { handedMs, count: countOf(ranges), tenants: offsets.flatMap((offset) => inWork?.nameOf(offset) ?? []) }
   }
 
   #refund({ handedMs, count, tenants }: Usage): void {
-    if (this.ofGroup.refund(count, handedMs)) this.bursts.note(null, this.ofGroup)
-    for (const tenant of tenants) this.ofTenants.refund(tenant, handedMs)
+    if (this.ofGroup.refund(count, handedMs) && isStored(this.#settings.rate)) this.bursts.note(null, this.ofGroup)
+    for (const tenant of tenants) this.ofTenants.refund(tenant, this.#rateOf(tenant), handedMs)
   }
 }
 
-function rateOf({ rate, ratePerSec }: GroupSettings): [count: number, perMs: number, burst?: number | undefined] {
-  return rate === undefined ? [ratePerSec, 1000] : [rate.count, rate.perMs, rate.burst]
+function rateOf({ rate, ratePerSec }: GroupSettings): Rate | undefined {
+  return rate ?? (ratePerSec > 0 ? { count: ratePerSec, perMs: 1000 } : undefined)
 }

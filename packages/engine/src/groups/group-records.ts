@@ -8,6 +8,8 @@ import {
   recordCountOf,
 } from '@gomq/protocol'
 import {
+  COSTS_LEVEL,
+  countsCost,
   DEVICES_LEVEL,
   GROUP_SETTINGS,
   hasBurst,
@@ -340,6 +342,7 @@ export class GroupRecords {
   #needLevelOf(group: string, settings: GroupSettings, nowMs: number): void {
     if (this.#context.jobPort.of(group).rules.ownsMessages)
       this.#context.needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
+    if (countsCost(settings)) this.#context.needFeatureLevel(COSTS_LEVEL, 'a rate with a costPerJob', nowMs)
     if (hasQuota(settings))
       this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a rate with a perMs above an hour', nowMs)
     if (settings.orderBy === 'keyOrTopic') this.#context.needFeatureLevel(DEVICES_LEVEL, "orderBy 'keyOrTopic'", nowMs)

@@ -1,5 +1,5 @@
+import { AwaitedRecord } from '../log/awaited-record.js'
 import type { SpentRate, SpentRates, SpentRecord } from '../state/groups/spent-rates.js'
-import { RateCharge } from './rate-charge.js'
 import type { RateLimiter } from './rate-limiter.js'
 
 /** Stores what a group and its tenants have used of their bursts and quotas, so that no leader grants it again. */
@@ -8,10 +8,10 @@ export class PendingRateUsage {
   readonly #group: string
   readonly #needRecord: () => void
   readonly #noted = new Map<string | null, RateLimiter>()
-  /** The charge of the next record, if it has one. */
-  #next: RateCharge | undefined
+  /** Stands for the next record, if that has some usage. Handouts leave the broker when it has committed. */
+  #next: AwaitedRecord | undefined
   /** The same for each pending record. */
-  readonly #pending: (RateCharge | undefined)[] = []
+  readonly #pending: (AwaitedRecord | undefined)[] = []
 
   constructor(spent: SpentRates, group: string, needRecord: () => void) {
     this.#spent = spent
@@ -19,14 +19,14 @@ export class PendingRateUsage {
     this.#needRecord = needRecord
   }
 
-  /** The latest charge that is not stored yet. */
-  get unstored(): RateCharge | undefined {
+  /** The latest record with usage that is not stored yet. */
+  get unstored(): AwaitedRecord | undefined {
     return this.#next ?? this.#pending.findLast(Boolean)
   }
 
-  /** See {@link SpentRates.of}. */
-  storedOf(tenant: string | null): readonly number[] {
-    return this.#spent.of(this.#group, tenant)
+  /** See {@link SpentRates.get}. */
+  storedOf(tenant: string | null): SpentRate | undefined {
+    return this.#spent.get(this.#group, tenant)
   }
 
   /** See {@link SpentRates.allOf}. */
@@ -34,11 +34,11 @@ export class PendingRateUsage {
     return this.#spent.allOf(this.#group)
   }
 
-  /** Must be called when the limiter counts handouts. @param tenant  null: it is that of the group */
-  note(tenant: string | null, limiter: RateLimiter): RateCharge {
+  /** Must be called when the limiter counts something. @param tenant  null: it is that of the group */
+  note(tenant: string | null, limiter: RateLimiter): AwaitedRecord {
     this.#noted.set(tenant, limiter)
     this.#needRecord()
-    return (this.#next ??= new RateCharge())
+    return (this.#next ??= new AwaitedRecord())
   }
 
   /** Must be called for each progress record. @returns the handouts since the last call, if there are any */
@@ -46,7 +46,7 @@ export class PendingRateUsage {
     this.#pending.push(this.#next)
     this.#next = undefined
     if (this.#noted.size === 0) return []
-    const all = Array.from(this.#noted, ([tenant, limiter]): SpentRate => [tenant, ...limiter.takeRuns()])
+    const all = Array.from(this.#noted, ([tenant, limiter]) => limiter.takeSpent(tenant))
     this.#noted.clear()
     return [{ kind: 'ratesSpent', name: this.#group, rates: all.filter(([, , runs]) => runs.length > 0) }]
   }

@@ -1,8 +1,7 @@
 import type { Rate } from '@gomq/protocol'
 import { isQuota } from '@gomq/protocol/internal'
-import type { RateCharge } from './rate-charge.js'
-
-const SECOND_MS = 1000
+import type { AwaitedRecord } from '../log/awaited-record.js'
+import type { SpentRate } from '../state/groups/spent-rates.js'
 
 /** Most entries for the handouts of one period. Handouts that are closer together share an entry. */
 const ENTRIES_MAX = 1000
@@ -23,8 +22,8 @@ const BURST_MS = 100
  * Milliseconds without a handout after which earlier handouts no longer count: a new limiter then cannot exceed the
  * rate, whatever came before. It is one gap of the rate, and the time that a burst may have taken ahead.
  */
-export function restMsOf({ count, perMs }: Rate): number {
-  return Math.ceil(perMs / count) + BURST_MS
+export function restMsOf({ count, perMs, costPerJob }: Rate): number {
+  return Math.ceil((perMs * (costPerJob ?? 1)) / count) + BURST_MS
 }
 
 /** For how long a new leader hands out nothing. Under a quota that could be days, so it goes by the log instead. */
@@ -37,133 +36,200 @@ export function isStored(rate: Rate | undefined): boolean {
   return rate !== undefined && (rate.burst !== undefined || isQuota(rate))
 }
 
-/** Handouts that share an entry. */
+/** Handouts and charges that share an entry. */
 interface Run {
   readonly firstMs: number
   atMs: number
+  /** The number of messages. It is kept beside the cost, because the next rate may count messages. */
   count: number
+  /** Their prepayments and charges; undefined: their rate counted no cost. */
+  cost: number | undefined
   /** What the last of them waited for. They count from the moment in which they leave the broker. */
-  charge?: RateCharge | undefined
+  record: AwaitedRecord | undefined
 }
 
-/** Limits the messages that are handed out in any stretch of time, and spreads them evenly. */
+/**
+ * Limits what is handed out in any stretch of time, and spreads it evenly. A message needs room in both a sliding
+ * window and a token bucket. Their amounts are messages, or cost if the rate has a `costPerJob`. A charge can overdraw
+ * both, and is paid off one period later at the latest.
+ */
 export class RateLimiter {
+  /** 0: no limit. */
   #count = 0
-  #perMs = SECOND_MS
+  #perMs = 1000
+  #costPerJob: number | undefined
   /**
-   * Upper limit of `#left`: the share of `BURST_MS`, plus 1 so that a late tick loses no fraction of a message; or
+   * Upper limit of `#left`: the share of `BURST_MS`, plus one message so that a late tick loses no fraction of one; or
    * the burst of the rate.
    */
   #burst = 1
-  #left = 1
+  /** The bucket. Below 0 it is in debt. */
+  #left: number
   #countedMs: number
-  /** Times and counts of the handouts within the last period, in order. */
+  /** The window: the handouts within the last period, in order. */
   #passed: Run[] = []
-  #passedCount = 0
-  /** How many of the last entries of `#passed` have changed since {@link takeRuns}. */
+  /** The sum of their amounts. */
+  #used = 0
+  /** How many of the last entries of `#passed` have changed since {@link takeSpent}. */
   #changedCount = 0
 
   /**
-   * @param count    messages in `perMs`; 0: no limit
+   * @param rate     undefined: no limit
    * @param startMs  a burst is saved up from this time on, except for a quota
-   * @param burst    how many messages may be handed out at once
-   * @param runs     what earlier leaders have handed out, from their {@link takeRuns}
+   * @param spent    what earlier leaders have handed out, from their {@link takeSpent}
    */
-  constructor(count: number, perMs: number = SECOND_MS, startMs = 0, burst = 0, runs: readonly number[] = []) {
-    // The clock of an earlier leader may have been ahead.
+  constructor(rate: Rate | undefined, startMs = 0, spent?: SpentRate) {
+    const [, , runs = [], costs] = spent ?? []
     for (let i = 0; i < runs.length; i += 3) {
-      this.#passed.push({
-        firstMs: Math.min(runs[i]!, startMs),
-        atMs: Math.min(runs[i + 1]!, startMs),
-        count: runs[i + 2]!,
-      })
-      this.#passedCount += runs[i + 2]!
+      // The clock of an earlier leader may have been ahead.
+      const firstMs = Math.min(runs[i]!, startMs)
+      const atMs = Math.min(runs[i + 1]!, startMs)
+      this.#passed.push({ firstMs, atMs, count: runs[i + 2]!, cost: costs?.[i / 3] || undefined, record: undefined })
+      this.#used += runs[i + 2]!
     }
     this.#countedMs = startMs
-    this.setRate(count, perMs, burst)
+    this.#left = rate?.costPerJob ?? 1
+    this.setRate(rate)
   }
 
   get entryCount(): number {
     return this.#passed.length
   }
 
-  /** Changes the limit. What was handed out so far still counts. */
-  setRate(count: number, perMs: number = SECOND_MS, burst = 0): void {
-    const most = Math.max(burst, 1 + (count * BURST_MS) / perMs)
-    if (count === this.#count && perMs === this.#perMs && most === this.#burst) return
+  /** Changes the limit. What was handed out and charged so far still counts. */
+  setRate(rate: Rate | undefined): void {
+    const { count = 0, perMs = 1000, burst = 0, costPerJob } = rate ?? {}
+    const most = Math.max(burst, (costPerJob ?? 1) + (count * BURST_MS) / perMs)
+    if (count === this.#count && perMs === this.#perMs && most === this.#burst && costPerJob === this.#costPerJob)
+      return
     this.#count = count
     this.#perMs = perMs
     this.#burst = most
+    this.#costPerJob = costPerJob
+    this.#used = this.#passed.reduce((sum, run) => sum + this.#amountOf(run), 0)
+    this.#left = Math.max(this.#leftMin, this.#left)
     if (!this.#isQuota) return
     // A quota has saved up what its known handouts have left.
     this.#countedMs = Number.NEGATIVE_INFINITY
     for (const run of this.#passed) {
       this.#grow(run.atMs)
-      this.#left = Math.max(0, this.#left - run.count)
+      this.#left = Math.max(this.#leftMin, this.#left - this.#amountOf(run))
     }
   }
 
   /** Number of messages that may be handed out now. */
   leftAt(nowMs: number): number {
     if (this.#count === 0) return Number.POSITIVE_INFINITY
+    const room = this.#count - this.usedAt(nowMs)
+    return Math.floor(Math.min(this.#left, room) / this.#perMessage)
+  }
+
+  /** The amount within the last period. There must be a limit. */
+  usedAt(nowMs: number): number {
     this.#grow(nowMs)
     while (this.#passed.length > 0 && this.#endMsOf(this.#passed[0]!, nowMs) <= nowMs)
-      this.#passedCount -= this.#passed.shift()!.count
-    return Math.floor(Math.min(this.#left, this.#count - this.#passedCount))
+      this.#used -= this.#amountOf(this.#passed.shift()!)
+    // Charges with fractions leave a rounding error.
+    if (this.#passed.length === 0) this.#used = 0
+    return this.#used
   }
 
   /** When the next message may be handed out, if none may be now. */
   nextMsFrom(nowMs: number): number {
-    const freeMs = this.#passedCount < this.#count ? nowMs : this.#endMsOf(this.#passed[0]!, nowMs)
-    return Math.max(freeMs, nowMs + Math.ceil(((1 - this.#left) * this.#perMs) / this.#count))
+    let freeMs = nowMs
+    let used = this.#used
+    for (const run of this.#passed) {
+      if (this.#count - used >= this.#perMessage) break
+      used -= this.#amountOf(run)
+      freeMs = Math.max(freeMs, this.#endMsOf(run, nowMs))
+    }
+    return Math.max(freeMs, nowMs + Math.ceil(((this.#perMessage - this.#left) * this.#perMs) / this.#count))
   }
 
-  /** Until when the last handout counts, as far as that is known now; 0: it waited for no charge. */
-  chargedUntilMs(nowMs: number): number {
+  /** Until when the last handout counts, as far as that is known now; 0: it waited for no record. */
+  storedUntilMs(nowMs: number): number {
     const last = this.#passed.at(-1)
-    return last?.charge === undefined ? 0 : this.#endMsOf(last, nowMs)
+    return last?.record === undefined ? 0 : this.#endMsOf(last, nowMs)
   }
 
   /** Must be called when `count` messages are handed out. @param isCoarse  whether memory is short */
-  take(count: number, nowMs: number, charge?: RateCharge, isCoarse = false): void {
-    if (this.#count === 0 || count === 0) return
-    this.#left -= count
-    this.#passedCount += count
-    const last = this.#passed.at(-1)
-    const entriesMax = !this.#isQuota ? ENTRIES_MAX : isCoarse ? COARSE_ENTRIES_MAX : QUOTA_ENTRIES_MAX
-    const isNew = last === undefined || nowMs - last.firstMs >= this.#perMs / entriesMax
-    if (isNew || this.#changedCount === 0) this.#changedCount++
-    if (isNew) {
-      // Frees the charge, which takes more memory than its entry.
-      if (last?.charge?.storedMs !== undefined) [last.atMs, last.charge] = [last.charge.storedMs, undefined]
-      return void this.#passed.push({ firstMs: nowMs, atMs: nowMs, count, charge })
-    }
-    last.count += count
-    last.atMs = nowMs
-    last.charge = charge
+  take(count: number, nowMs: number, record?: AwaitedRecord, isCoarse = false): void {
+    if (this.#count > 0 && count > 0) this.#add(count, count * this.#perMessage, nowMs, record, isCoarse)
   }
 
-  /** Gives a quota back what messages took at `handedMs` that never started. @returns whether they had counted */
+  /** Counts cost beyond the prepayments. The rate must count cost. */
+  charge(cost: number, nowMs: number, record?: AwaitedRecord, isCoarse = false): void {
+    this.#grow(nowMs)
+    this.#add(0, cost, nowMs, record, isCoarse)
+  }
+
+  /**
+   * Gives a quota or a rate of cost back what messages took at `handedMs` that never started.
+   * @returns whether they had counted
+   */
   refund(count: number, handedMs: number): boolean {
-    const at = this.#isQuota ? this.#passed.findLastIndex(({ firstMs }) => firstMs <= handedMs) : -1
+    if (!this.#isQuota && this.#costPerJob === undefined) return false
+    const at = this.#passed.findLastIndex(({ firstMs }) => firstMs <= handedMs)
     const run = this.#passed[at]
     if (run === undefined || run.atMs < handedMs || run.count < count) return false
+    const before = this.#amountOf(run)
     run.count -= count
-    this.#passedCount -= count
-    this.#left = Math.min(this.#burst, this.#left + count)
+    run.cost &&= Math.max(0, run.cost - count * (this.#costPerJob ?? 0))
+    const amount = before - this.#amountOf(run)
+    this.#used -= amount
+    this.#left = Math.min(this.#burst, this.#left + amount)
     this.#changedCount = Math.max(this.#changedCount, this.#passed.length - at)
     return true
   }
 
-  /** The period, and the runs of handouts that have changed since the last call, as in `SpentRate`. */
-  takeRuns(): [perMs: number, runs: number[]] {
+  /** The runs that have changed since the last call. */
+  takeSpent(tenant: string | null): SpentRate {
     const changed = this.#passed.slice(Math.max(0, this.#passed.length - this.#changedCount))
     this.#changedCount = 0
-    return [this.#perMs, changed.flatMap(({ firstMs, atMs, count }) => [firstMs, atMs, count])]
+    const runs = changed.flatMap(({ firstMs, atMs, count }) => [firstMs, atMs, count])
+    if (!changed.some(({ cost }) => cost)) return [tenant, this.#perMs, runs]
+    return [tenant, this.#perMs, runs, changed.map(({ cost }) => cost ?? 0)]
   }
 
   get #isQuota(): boolean {
     return isQuota({ perMs: this.#perMs })
+  }
+
+  /** The amount that a start takes. */
+  get #perMessage(): number {
+    return this.#costPerJob ?? 1
+  }
+
+  /** The deepest debt. From here the bucket fills up within one period. */
+  get #leftMin(): number {
+    return this.#costPerJob === undefined ? 0 : Math.min(0, this.#burst - this.#count)
+  }
+
+  #amountOf({ count, cost }: Run): number {
+    return this.#costPerJob === undefined ? count : (cost ?? count * this.#costPerJob)
+  }
+
+  #add(count: number, amount: number, nowMs: number, record: AwaitedRecord | undefined, isCoarse: boolean): void {
+    this.#left = Math.max(this.#leftMin, this.#left - amount)
+    this.#used += amount
+    const cost = this.#costPerJob === undefined ? undefined : amount
+    const last = this.#passed.at(-1)
+    const entriesMax = !this.#isQuota ? ENTRIES_MAX : isCoarse ? COARSE_ENTRIES_MAX : QUOTA_ENTRIES_MAX
+    const isAlike = last !== undefined && (last.cost === undefined) === (cost === undefined)
+    const isNew = !isAlike || nowMs - last.firstMs >= this.#perMs / entriesMax
+    if (isNew || this.#changedCount === 0) this.#changedCount++
+    if (isNew) {
+      // Frees the record, which takes more memory than its entry.
+      if (last?.record?.storedMs !== undefined) {
+        last.atMs = last.record.storedMs
+        last.record = undefined
+      }
+      return void this.#passed.push({ firstMs: nowMs, atMs: nowMs, count, cost, record })
+    }
+    last.count += count
+    if (last.cost !== undefined) last.cost += amount
+    last.atMs = nowMs
+    last.record = record
   }
 
   #grow(nowMs: number): void {
@@ -171,7 +237,7 @@ export class RateLimiter {
     this.#countedMs = nowMs
   }
 
-  #endMsOf({ atMs, charge }: Run, nowMs: number): number {
-    return (charge === undefined ? atMs : (charge.storedMs ?? nowMs)) + this.#perMs
+  #endMsOf({ atMs, record }: Run, nowMs: number): number {
+    return (record === undefined ? atMs : (record.storedMs ?? nowMs)) + this.#perMs
   }
 }

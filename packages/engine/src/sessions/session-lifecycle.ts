@@ -19,6 +19,7 @@ import {
   utf8Bytes,
 } from '@gomq/protocol'
 import {
+  COSTS_FEATURE,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   JOINED_BATCHES_FEATURE,
@@ -380,6 +381,7 @@ export class SessionLifecycle {
     connection.knowsLevel5 = packet.features.includes(QUEUES_FEATURE)
     connection.isPipelining = packet.features.includes(PIPELINING_FEATURE)
     connection.knowsLevel6 = packet.features.includes(JOB_ROWS_FEATURE)
+    connection.knowsCosts = packet.features.includes(COSTS_FEATURE)
     connection.marksUnbegun = packet.features.includes(QUEUE_CALLS_FEATURE)
     connection.keepAliveMs = keepAliveSec * 1000
     connections.watch(connection)

@@ -119,6 +119,8 @@ export interface QueueCalls {
 
   progress(id: number, value: string): void
   log(id: number, text: string): void
+  /** The worker of a running job reports what its attempt has cost so far. */
+  charge(id: number, total: number): void
   /** The worker of the job's latest attempt updates its value, even if that attempt has ended. */
   save(id: number, value: string): void
   /** The same worker saves a checkpoint. */
@@ -131,6 +133,8 @@ export interface QueueCalls {
   get(id: number): Details
   find(unique: string): Status
   children(id: number): (Status | null)[]
+  /** What a tenant has used of its rate; undefined: that counts no cost. */
+  usedBy(tenant: string): number | undefined
   /** Each with its attempt before it. */
   logs(id: number): string[]
   counts(filter?: Filter): Record<JobState, number>

@@ -23,6 +23,7 @@ import type {
   Waiting,
 } from './calls.js'
 import { HANDED_OVER } from './calls.js'
+import { Quotas } from './quotas.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 import type { Breach } from './rules.js'
 import { checkPlace, countPass, noteOutcome, takeTry } from './turns.js'
@@ -52,8 +53,7 @@ export class ModelQueue implements QueueCalls {
   readonly breaches: Breach[] = []
   /** By `dedupeId`: its job, and the end of `dedupeMs` or `maxWaitMs`. */
   readonly #ids = new Map<string | undefined, { readonly row: Row; readonly untilMs: number }>()
-  /** The tenant of each start under a quota; undefined stands for the queue's own. */
-  readonly #spent: (string | undefined)[] = []
+  readonly #quotas = new Quotas()
   readonly #events: Record<number, string[]> = {}
   readonly #choice: Choice
   readonly #perStep: number
@@ -218,13 +218,20 @@ export class ModelQueue implements QueueCalls {
 
   /** The reasons for the quotas that the job needs, and that are used up. */
   #spentQuotasOf({ tenant = '' }: Row): string[] {
-    const { rate, tenants } = this.settings
-    const isSpent = (quota: Settings['rate'], by?: string) =>
-      quota && this.#spent.filter((each) => each === by).length >= quota.count
     return [
-      ...(isSpent(rate) ? ['rate'] : []),
-      ...(isSpent(tenants !== false && tenants.rate, tenant) ? [`rate ${tenant}`] : []),
+      ...(this.#quotas.isSpent(this.settings, undefined) ? ['rate'] : []),
+      ...(this.#quotas.isSpent(this.settings, tenant) ? [`rate ${tenant}`] : []),
     ]
+  }
+
+  /** @param tenant  undefined: the queue */
+  usedBy(tenant: string | undefined): number | undefined {
+    return this.#quotas.costOf(this.settings, tenant)
+  }
+
+  /** A new leader does not know what running attempts have charged, so it counts their next totals whole. */
+  forgetCharges(): void {
+    for (const row of this.rows) row.charged = 0
   }
 
   /** The suspended job that keeps this one from using its key or name. Its descendants may use both. */
@@ -264,14 +271,13 @@ export class ModelQueue implements QueueCalls {
   /** A worker begins one of {@link next}. @returns the number of the attempt */
   start(id: number, isReceived = false): number {
     const row = this.#row(id)
-    const { rate, tenants } = this.settings
-    if (rate) this.#spent.push(undefined)
-    if (tenants !== false && tenants.rate) this.#spent.push(row.tenant ?? '')
+    this.#quotas.start(this.settings, row.tenant ?? '')
     Object.assign(row, {
       state: 'inWork',
       attempt: row.attempt + 1,
       isRunning: true,
       hasRun: true,
+      charged: 0,
       isReceived,
       backBy: undefined,
       movedMs: this.now.ms,
@@ -286,6 +292,13 @@ export class ModelQueue implements QueueCalls {
   log(id: number, text: string): void {
     const row = this.#row(id)
     row.lines = [...(row.lines ?? []), `${row.attempt} ${text}`]
+  }
+
+  charge(id: number, total: number): void {
+    const row = this.#row(id)
+    const before = row.charged ?? 0
+    this.#quotas.charge(this.settings, row.tenant ?? '', before, total)
+    row.charged = Math.max(before, total)
   }
 
   save(id: number): void {

@@ -24,6 +24,8 @@ export interface Row extends NewJob {
   /** Whether a handler runs. It may still do so after the job was cancelled. */
   isRunning?: boolean
   hasRun?: boolean
+  /** The highest total that its attempt has reported to this leader. */
+  charged?: number
   /**
    * Set while other jobs pass it. `left`: how many more starts it may have to wait for. `pausesLeft`: the same for
    * the starts of jobs that have paused.

@@ -1,15 +1,15 @@
 import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { DeferredPackets } from '../../src/groups/deferred-packets.js'
-import { RateCharge } from '../../src/groups/rate-charge.js'
+import { AwaitedRecord } from '../../src/log/awaited-record.js'
 
-test("the packets of a connection's groups keep their order behind a handout that waits for its charge", () => {
+test("the packets of a connection's groups keep their order behind a handout that waits for its record", () => {
   const sent: unknown[] = []
   const held = new DeferredPackets((_, packet) => sent.push('requestId' in packet && packet.requestId))
   let requestId = 0
-  const send = (to: number, type: keyof typeof PacketType, charge?: RateCharge) =>
-    held.send(to, { type: PacketType[type], requestId: ++requestId } as never, charge)
-  const [first, second] = [new RateCharge(), new RateCharge()]
+  const send = (to: number, type: keyof typeof PacketType, record?: AwaitedRecord) =>
+    held.send(to, { type: PacketType[type], requestId: ++requestId } as never, record)
+  const [first, second] = [new AwaitedRecord(), new AwaitedRecord()]
   send(1, 'HANDOUT', first)
   for (const type of ['JOINED', 'SETTLED', 'HANDOUT', 'UNSUBACK', 'PINGRESP'] as const) send(1, type)
   send(1, 'HANDOUT', second)

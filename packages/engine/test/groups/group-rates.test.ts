@@ -210,12 +210,12 @@ test('a known tenant takes little more memory once that is full', () => {
   expect([rates.hasRoomFor('t0'), memory.bytes - bytes]).toEqual([true, 3 * 130])
 })
 
-test('a handout also waits for a charge whose record is appended but not committed', () => {
+test('a handout also waits for usage whose record is appended but not committed', () => {
   const notes = new PendingRateUsage(new SpentRates(), QUEUE, () => undefined)
-  const charge = notes.note('acme', new RateLimiter(5, perMs, 0))
+  const record = notes.note('acme', new RateLimiter({ count: 5, perMs }))
   notes.takeRecords()
   notes.takeRecords()
-  expect(notes.unstored).toBe(charge)
+  expect(notes.unstored).toBe(record)
   notes.handleWritten(1)
   expect(notes.unstored).toBeUndefined()
 })

@@ -20,16 +20,85 @@ function passing(limiter: RateLimiter, ms: number, lateMs = 0): number[] {
 
 describe.each([1, 5, 70, 5_000])('with %i messages a second', (perSec) => {
   test('no second has more, not even the first one after a pause', () => {
-    const passed = passing(new RateLimiter(perSec), 5_000, 50)
+    const passed = passing(new RateLimiter({ count: perSec, perMs: 1_000 }), 5_000, 50)
     expect(passed.length).toBeGreaterThan(perSec)
     expect(passed.slice(perSec).filter((at, i) => at < passed[i]! + 1_000)).toEqual([])
   })
 
   test('as many messages pass as allowed, however late timers are', () => {
-    expect(passing(new RateLimiter(perSec), 20_000, 50).length).toBeGreaterThan(0.9 * 20 * perSec)
+    expect(passing(new RateLimiter({ count: perSec, perMs: 1_000 }), 20_000, 50).length).toBeGreaterThan(
+      0.9 * 20 * perSec,
+    )
   })
 })
 
 test('messages pass one after another, not all of a second at once', () => {
-  expect(passing(new RateLimiter(5), 1_500)).toEqual([0, 100, 300, 500, 700, 1000, 1100, 1300])
+  expect(passing(new RateLimiter({ count: 5, perMs: 1_000 }), 1_500)).toEqual([0, 100, 300, 500, 700, 1000, 1100, 1300])
+})
+
+describe.each([
+  { count: 1_000, perMs: 60_000, costPerJob: 10 },
+  { count: 1_000, perMs: 60_000, burst: 1_000, costPerJob: 10 },
+  { count: 1_000, perMs: 86_400_000, costPerJob: 10 },
+  { count: 1_000, perMs: 86_400_000, burst: 1_000, costPerJob: 10 },
+])('under %j', (rate) => {
+  const { perMs } = rate
+  const NOW_MS = 100 * perMs
+
+  /** A limiter whose only job has charged so much beyond its prepayment. */
+  function charged(cost: number): RateLimiter {
+    const limiter = new RateLimiter(rate)
+    limiter.leftAt(NOW_MS)
+    limiter.take(1, NOW_MS)
+    limiter.charge(cost, NOW_MS)
+    return limiter
+  }
+
+  test('jobs that charge nothing start as under the same rate of jobs', () => {
+    const ofJobs = { count: 100, perMs, ...(rate.burst && { burst: 100 }) }
+    const [a, b] = [rate, ofJobs].map((each) => passing(new RateLimiter(each), 3 * perMs).length)
+    expect([a! >= 299, Math.abs(a! - b!) <= 1]).toEqual([true, true])
+  })
+
+  test('any debt is gone after one period, and the whole burst is back', () => {
+    const limiter = charged(1e15)
+    expect([limiter.leftAt(NOW_MS) < 1, limiter.nextMsFrom(NOW_MS)]).toEqual([true, NOW_MS + perMs])
+    expect(limiter.leftAt(NOW_MS + perMs - 1)).toBeLessThan(1)
+    expect([limiter.leftAt(NOW_MS + perMs + 1), limiter.usedAt(NOW_MS + perMs + 1)]).toEqual([rate.burst ? 100 : 1, 0])
+  })
+
+  test('a change of the rate keeps the debt', () => {
+    const [changed, same] = [charged(990), charged(990)]
+    changed.setRate({ ...rate, count: 1_001, ...(rate.burst && { burst: 1_001 }) })
+    for (const limiter of [changed, same]) expect(limiter.leftAt(NOW_MS + 0.9 * perMs)).toBeLessThan(1)
+    const paced = charged(500)
+    paced.setRate({ count: 1_001, perMs, costPerJob: 10 })
+    if (!rate.burst)
+      expect([0.45, 0.55].map((share) => paced.leftAt(NOW_MS + share * perMs) >= 1)).toEqual([false, true])
+  })
+
+  test('a rate of jobs that takes its place counts the starts, and not their cost', () => {
+    const limiter = charged(5_000)
+    limiter.setRate({ count: 50, perMs, burst: 50 })
+    expect([limiter.leftAt(NOW_MS + perMs / 2) >= 24, limiter.usedAt(NOW_MS + perMs / 2)]).toEqual([true, 1])
+    limiter.setRate(rate)
+    expect(limiter.usedAt(NOW_MS + perMs / 2)).toBe(5_010)
+  })
+
+  test.for([1, 2, 3])('the next start is possible at the time that it names, and no earlier: seed %i', (seed) => {
+    const random = new SeededRandom(seed)
+    const limiter = new RateLimiter(rate)
+    for (let i = 0, nowMs = NOW_MS; i < 500; i++, nowMs += random.below(perMs / 100)) {
+      if (limiter.leftAt(nowMs) < 1) {
+        const nextMs = limiter.nextMsFrom(nowMs)
+        expect(limiter.leftAt(Math.max(nowMs, nextMs - 2))).toBeLessThan(1)
+        // The bucket may be short by a rounding error.
+        nowMs = nextMs + 1
+      }
+      expect(limiter.leftAt(nowMs)).toBeGreaterThanOrEqual(1)
+      limiter.take(1, nowMs)
+      expect(limiter.usedAt(nowMs)).toBeLessThanOrEqual(rate.count + 1e-6)
+      if (random.chance(0.2)) limiter.charge(random.pick([0.1, 30, 400, 3_000]), nowMs)
+    }
+  })
 })

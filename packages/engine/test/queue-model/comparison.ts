@@ -60,6 +60,8 @@ export class Comparison {
   readonly #engine: EngineQueue
   readonly #added: NewJob[] = []
   readonly #tolerated: readonly string[]
+  /** By job id, what its latest attempt has charged. */
+  readonly #totals = new Map<number, number>()
 
   constructor({ settings, hasTinyLimits }: Program, tolerated: readonly string[]) {
     this.#tolerated = tolerated
@@ -91,7 +93,9 @@ export class Comparison {
       this.calls.push(['crashesAfter', step.crashesAfter])
     }
     engine.limitErrors(3)
+    const { crashCount } = engine
     this.#run(step)
+    if (engine.crashCount > crashCount) this.#model.forgetCharges()
     if (step.does.startsWith('crash') || step.crashesAfter !== undefined) this.#model.handleCrash()
     engine.crashesAfter = undefined
     if (step.ending === 'hurry' && this.#mayHurry()) return void this.calls.push(['hurry'])
@@ -281,6 +285,8 @@ export class Comparison {
         return this.#withJob(step.job, isRunning, (id) =>
           this.#both(step.does as 'log' | 'progress', id, `step ${step.job}`),
         )
+      case 'charge':
+        return this.#withStarted(step.job, step, (id) => this.#charge(id, step.cost))
       case 'save':
       case 'saveCheckpoint':
         this.#startWorker()
@@ -338,12 +344,14 @@ export class Comparison {
     same('events')
     if (length % 4 === 0) this.#engine.verifyOrderOfEnds(length % 8 === 0, length % 3)
     for (const name of NAMES) same('find', name)
+    if (this.#model.settings.tenants) for (const name of ['', ...NAMES]) same('usedBy', name)
     for (const row of this.#model.rows.filter(isOpen)) this.#compareWait(row)
     this.#engine.verify()
   }
 
   #compareWait(row: Row): void {
-    const { reason, sinceMs, heldBy, tenant } = this.#engine.waitOf(row.id)
+    const { reason, sinceMs, heldBy, tenant, used } = this.#engine.waitOf(row.id)
+    assert.equal(used, reason === 'rate' ? this.#model.usedBy(tenant) : undefined)
     const told = [reason, heldBy ?? tenant ?? []].flat().join(' ')
     const reasons = this.#model.reasonsOf(row, this.#engine.hasIdleWorker)
     // An SQS worker counts for a while after its last request.
@@ -380,6 +388,7 @@ export class Comparison {
     this.checkRules()
     assert.equal(job.checkpoint ?? null, model.get(job.id).checkpoint)
     assert.equal(job.attempt, model.start(job.id, isReceived))
+    this.#totals.delete(job.id)
   }
 
   #startWorker(): void {
@@ -394,6 +403,14 @@ export class Comparison {
     if (isOverHttp) this.#receive()
     else this.#startWorker()
     this.#withJob(n, isOverHttp ? isInFlight : isRunning, run)
+  }
+
+  /** With a cost of 0 the worker sends its total again. */
+  #charge(id: number, cost: number): void {
+    // It could get a job before the charge has arrived.
+    this.#engine.stopIdleWorker()
+    this.#totals.set(id, (this.#totals.get(id) ?? 0) + cost)
+    this.#both('charge', id, this.#totals.get(id)!)
   }
 
   /** Ends an attempt as far as the client allows that outcome. */

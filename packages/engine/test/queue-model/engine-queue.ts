@@ -53,7 +53,7 @@ import { OPERATOR, QUEUE } from '../support/queue-bench.js'
 import { storedEvents } from '../support/stored-events.js'
 import { itemsOf } from '../support/taking-bench.js'
 
-const FEATURES = ['jobs', 'queues', 'calls', 'tenants']
+const FEATURES = ['jobs', 'queues', 'calls', 'tenants', 'costs']
 const SQS_WORKER = { principal: OPERATOR, remote: 'sqs' }
 const PAGE_JOBS = 3
 /** Far below the default, so that a crash takes next to no time. */
@@ -79,6 +79,7 @@ interface Worker {
  */
 export class EngineQueue implements QueueCalls {
   hasKilledWorker = false
+  crashCount = 0
   readonly bench: GroupBench
   /** By job id: what HTTP and SQS workers have received, the newest first. */
   readonly receipts: Map<number, { readonly receipt: string; readonly offset: number }[]> = new Map()
@@ -353,6 +354,16 @@ export class EngineQueue implements QueueCalls {
     this.rest()
   }
 
+  charge(id: number, total: number): void {
+    const worker = this.#workers.get(id)
+    if (worker === undefined) {
+      const receipts = [this.receipts.get(id)![0]!.receipt]
+      const news = { leaseMs: undefined, progress: undefined, cost: total }
+      this.#command(({ taking }, reply) => taking.extend(SQS_WORKER, receipts, news, this.bench.nowMs, reply))
+    } else this.bench.charge(worker.connection, worker.job, total)
+    this.rest()
+  }
+
   /** An HTTP or SQS worker asks for one job. */
   receive(): ReturnType<EngineQueue['begin']> {
     const request = { ...SQS_WORKER, messagesMax: 1, bytesMax: 1e6, waitMs: 0, leaseMs: undefined }
@@ -474,16 +485,18 @@ export class EngineQueue implements QueueCalls {
     sinceMs: number
     heldBy: number | undefined
     tenant: string | undefined
+    used: number | undefined
   } {
     const { engine, nowMs } = this.bench
     // A real worker sends a packet each second.
     this.bench.silentMs = 0
-    const { reason, since, heldBy, tenant, isIsolating } = engine.listing.waits
+    const { reason, since, heldBy, tenant, isIsolating, used } = engine.listing.waits
       .ofJobs(QUEUE, [idOf(id)], nowMs)
       .get(idOf(id))!
     return {
       reason: isIsolating ? 'isolation' : reason,
       tenant,
+      used,
       sinceMs: since - START_MS,
       heldBy: heldBy ? Number.parseInt(heldBy, 16) : undefined,
     }
@@ -510,6 +523,11 @@ export class EngineQueue implements QueueCalls {
     for (const { id, type, attempt, kind, tenant } of storedEvents(this.bench))
       (byJob[Number.parseInt(id, 16)] ??= []).push([type, attempt, kind, tenant].join())
     return byJob
+  }
+
+  usedBy(tenant: string): number | undefined {
+    const packet = { type: PacketType.TENANTREQ, group: QUEUE, tenant, countMax: 1, change: null }
+    return this.#request(PacketType.TENANTRESP, false, () => packet).tenants[0]?.used
   }
 
   logs(id: number): string[] {
@@ -589,6 +607,7 @@ export class EngineQueue implements QueueCalls {
   crash(absentMs = 0): void {
     const { bench } = this
     this.#idle = undefined
+    this.crashCount++
     bench.crash()
     bench.closed.clear()
     bench.connect(CALLER, 'caller', { features: FEATURES })

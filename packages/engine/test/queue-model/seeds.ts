@@ -4,6 +4,7 @@ import { test } from 'vitest'
 import { compare } from './comparison.js'
 import {
   churnPrograms,
+  costPrograms,
   exclusivePrograms,
   httpPrograms,
   longJobPrograms,
@@ -29,5 +30,6 @@ export function testSeeds(first: number, count: number): void {
   test.for(seeds)('it does so with suspended jobs: GOMQ_SEED=%i', (seed) => check(seed, waitingPrograms, 6))
   test.for(seeds)('it does so with kept keys: GOMQ_SEED=%i', (seed) => check(seed, exclusivePrograms, 6))
   test.for(seeds)('it does so with HTTP workers: GOMQ_SEED=%i', (seed) => check(seed, httpPrograms, 6))
+  test.for(seeds)('it does so with charges: GOMQ_SEED=%i', (seed) => check(seed, costPrograms, 4))
   test.for(seeds)('each job gets its turn: GOMQ_SEED=%i', (seed) => check(seed, churnPrograms, 4))
 }

@@ -22,6 +22,7 @@ export type Deed =
   | { readonly does: 'receive' | 'release' | 'delete' | 'deleteLate'; readonly job: number }
   | { readonly does: 'saveCheckpoint' | 'startOver'; readonly job: number }
   | { readonly does: 'complete'; readonly job: number; readonly result: string | null }
+  | { readonly does: 'charge'; readonly job: number; readonly cost: number }
   | SuspendDeed
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
@@ -57,7 +58,7 @@ export type Step = Deed & {
   readonly ending: 'rest' | 'compare' | 'hurry'
   /** See `EngineQueue.crashesAfter`. */
   readonly crashesAfter: number | undefined
-  /** For `work`, `suspend` and `churn`: whether the worker takes its job over HTTP. */
+  /** For `work`, `charge`, `suspend` and `churn`: whether the worker takes its job over HTTP. */
   readonly isOverHttp?: boolean
 }
 
@@ -435,3 +436,31 @@ export const longJobPrograms: fc.Arbitrary<Program> = record<Program>({
 export const httpPrograms: fc.Arbitrary<Program> = fc
   .oneof(longJobPrograms, waitingPrograms, exclusivePrograms)
   .map(({ steps, ...program }) => ({ ...program, steps: steps.map((step, i) => ({ ...step, isOverHttp: i % 4 > 0 })) }))
+
+const budgetOf = (count: number, costPerJob: number) => ({ ...quotaOf(count), costPerJob })
+const budgets = {
+  rate: of<NonNullable<Settings['rate']>[]>(false, budgetOf(200, 10), budgetOf(600, 4), quotaOf(30)),
+  tenants: of<Settings['tenants'][]>(
+    false,
+    { inWorkMax: 0, rate: budgetOf(60, 10) },
+    { inWorkMax: 1, rate: budgetOf(150, 4) },
+    { inWorkMax: 0, rate: quotaOf(9) },
+  ),
+}
+const costStep = weighted(
+  [10, stepOf('charge', { job, cost: of(0, 3, 7.5, 12, 12, 40, 500) })],
+  [1, stepOf('configure', { settings: record(budgets) })],
+  [1, stepOf('crash')],
+)
+
+/** The programs of HTTP workers, with rates that count cost, and a charge, a crash or new rates after some steps. */
+export const costPrograms: fc.Arbitrary<Program> = fc
+  .tuple(httpPrograms, record(budgets), fc.array(costStep, { minLength: 30, maxLength: 30 }))
+  .map(([{ steps, settings, ...program }, rates, more]) => ({
+    ...program,
+    settings: { ...settings, ...rates },
+    steps: steps.flatMap((step, i) => {
+      const next = more[i % more.length]!
+      return i % 3 === 2 ? [step] : [step, { ...next, isOverHttp: i % 2 > 0 }]
+    }),
+  }))

@@ -209,6 +209,12 @@ export class GroupBench extends EngineBench {
     return packets.filter(isSettled)
   }
 
+  /** Reports what an attempt has cost so far. Nothing commits. */
+  charge(connectionId: number, { subscriptionId, handout, offset }: Handed, total: number): void {
+    const report = { subscriptionId, offset, value: new Uint8Array(0), charge: { handout, total } }
+    this.packet(connectionId, { type: PacketType.PROGRESS, ...report })
+  }
+
   credit(connectionId: number, messages: number, bytes = 1_000_000): void {
     this.packet(connectionId, { type: PacketType.CREDIT, subscriptionId: 1, messages, bytes })
   }

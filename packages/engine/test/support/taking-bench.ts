@@ -37,6 +37,8 @@ type Receipts = readonly Pick<Item, 'receipt'>[]
 export class TakingBench extends GroupBench {
   /** Whether the workers ask that a late `done` counts. */
   mayBeLate = false
+  /** What the workers send as the cost of their attempts. */
+  cost: number | undefined
 
   constructor(settings: GroupChange = {}, init: ConstructorParameters<typeof GroupBench>[0] = {}) {
     super(init)
@@ -82,7 +84,15 @@ export class TakingBench extends GroupBench {
     pauses: 'group' | null = null,
   ): Asked<string[]> {
     const asked: Asked<string[]> = {}
-    const verdict = { outcome, delayMs, pauses, mayBeLate: this.mayBeLate, reason: 'no luck', result: null }
+    const verdict = {
+      outcome,
+      delayMs,
+      pauses,
+      mayBeLate: this.mayBeLate,
+      cost: this.cost,
+      reason: 'no luck',
+      result: null,
+    }
     const all = items.map(({ receipt }) => ({ receipt, ...verdict }))
     this.engine.commands.taking.settle(WORKER, all, this.nowMs, answerTo(asked))
     return asked
@@ -96,7 +106,13 @@ export class TakingBench extends GroupBench {
   sendExtend(items: Receipts, leaseMs?: number): Asked<string[]> {
     const asked: Asked<string[]> = {}
     const receipts = items.map(({ receipt }) => receipt)
-    this.engine.commands.taking.extend(WORKER, receipts, { leaseMs, progress: undefined }, this.nowMs, answerTo(asked))
+    this.engine.commands.taking.extend(
+      WORKER,
+      receipts,
+      { leaseMs, progress: undefined, cost: this.cost },
+      this.nowMs,
+      answerTo(asked),
+    )
     return asked
   }
 

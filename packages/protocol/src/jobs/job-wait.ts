@@ -1,3 +1,5 @@
+import type { Rate } from '../settings/rate.js'
+
 /** Why an open job has not finished. With the last four a job is not due: it waits as planned, or runs. */
 export const JOB_WAIT_REASONS = [
   'disk',
@@ -34,6 +36,10 @@ export interface JobWaitFacts {
   readonly until?: number | undefined
   /** Set if the pause, limit, rate or memory is that of this tenant. */
   readonly tenant?: string | undefined
+  /** With `rate`, if that counts cost: the rate. */
+  readonly rate?: Rate | undefined
+  /** Beside `rate`: the cost within its last `perMs`. It can exceed `count`. */
+  readonly used?: number | undefined
   /** With `noWorker`: the queue has workers, but none for this kind. Empty: the job has no kind. */
   readonly kind?: string | undefined
   /** With `delay` and `retry`: its handler has postponed the job, so many times in all. */

@@ -51,6 +51,11 @@ export function integer<T extends number = number>(min: number, max: number): Fi
   )
 }
 
+/** A number from 0 to `max`, which may have a fraction. */
+export function amount(max: number): Field<number> {
+  return asIs(`number from 0 to ${max}`, (value) => typeof value === 'number' && value >= 0 && value <= max)
+}
+
 /** An integer from 0 to 2^32 - 1. */
 export const u32: Field<number> = integer(0, 0xffff_ffff)
 

@@ -1,11 +1,25 @@
 import type { StoppingRule } from '../jobs/flows.js'
 import { GROUP_NAME_BYTES_MAX, GROUP_REASON_LENGTH_MAX, TOPIC_BYTES_MAX } from '../limits.js'
 import type { GroupSettingsPart } from '../settings/group-settings.js'
+import { COST_MAX } from '../settings/rate.js'
 import { isOfQueue } from '../topics/queue-names.js'
 import { type Call, callField } from './call.js'
 import { type Column, columnField, topicsField } from './column.js'
 import { tokenField } from './fence.js'
-import { addedLater, bool, bytes, type Field, integer, list, message, nullable, oneOf, text, u32 } from './field.js'
+import {
+  addedLater,
+  amount,
+  bool,
+  bytes,
+  type Field,
+  integer,
+  list,
+  message,
+  nullable,
+  oneOf,
+  text,
+  u32,
+} from './field.js'
 import { groupSettingsField } from './group-settings-field.js'
 import { type OutputPage, outputPageField } from './job-output.js'
 import type { PacketTable } from './packet-table.js'
@@ -175,6 +189,12 @@ export interface JobResult {
   readonly error: string | null
 }
 
+/** What an attempt has cost so far. The broker counts the increase, so a total may be sent again. */
+export interface Charge {
+  readonly handout: number
+  readonly total: number
+}
+
 /** A member tells how far it is with a job. The leader keeps the last value in memory. There is no answer. */
 export interface ProgressPacket {
   readonly type: typeof PacketType.PROGRESS
@@ -184,6 +204,8 @@ export interface ProgressPacket {
   readonly value: Uint8Array
   /** In place of `value`: lines for the job's log, which are stored. They need the feature `job-rows`. */
   readonly lines?: string[] | null | undefined
+  /** In place of `value`, for any message of a group. It needs the feature `costs`. */
+  readonly charge?: Charge | null | undefined
 }
 
 /**
@@ -341,6 +363,7 @@ export const PROGRESS: PacketTable<ProgressPacket> = {
     offset: counter,
     value: bytes,
     lines: addedLater(list(line, JOB_LOG_LINES_MAX)),
+    charge: addedLater(tuple<Charge>({ handout: counter, total: amount(COST_MAX) })),
   },
 }
 

@@ -1,15 +1,20 @@
 import { GROUP_IN_WORK_MAX, GROUP_NAME_BYTES_MAX } from '../limits.js'
-import {
-  fromRateField,
-  type Rate,
-  rateField,
-  TENANT_BYTES_MAX,
-  TENANTS_LISTED_MAX,
-  type TenantChange,
-  type TenantInfo,
-} from '../settings/tenants.js'
+import { fromRateField, type Rate, rateField } from '../settings/rate.js'
+import { TENANT_BYTES_MAX, TENANTS_LISTED_MAX, type TenantChange, type TenantInfo } from '../settings/tenants.js'
 import { type Call, callField } from './call.js'
-import { addedLater, bool, type Field, integer, list, nullable, oneOf, refuseField, text, u32 } from './field.js'
+import {
+  addedLater,
+  amount,
+  bool,
+  type Field,
+  integer,
+  list,
+  nullable,
+  oneOf,
+  refuseField,
+  text,
+  u32,
+} from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
@@ -42,9 +47,9 @@ const counter = integer(0, Number.MAX_SAFE_INTEGER)
 const name = text(TENANT_BYTES_MAX)
 
 const rate: Field<Rate | false> = {
-  description: '[count, period in ms], or [] for none',
+  description: '[count, period in ms], then any burst (0: none) and cost per job; or [] for none',
   encode: rateField,
-  decode: (value, where) => fromRateField(list(counter, 3).decode(value, where)),
+  decode: (value, where) => fromRateField(list(counter, 4).decode(value, where)),
 }
 
 /** A limit that a change leaves as it is (nil), takes from the group (true), or sets. */
@@ -56,12 +61,22 @@ function changed<T>(field: Field<T>): Field<T | null | undefined> {
   }
 }
 
+/** A field that is undefined where it is nil or missing. */
+function optional<T>(field: Field<T>): Field<T | undefined> {
+  const later = addedLater(field)
+  return { ...later, decode: (value, where) => later.decode(value, where) ?? undefined }
+}
+
 /** An object as an array of its fields. Undefined fields are left out of the object. */
 function fields<T>(description: string, table: { readonly [K in keyof T]-?: Field<T[K]> }): Field<T> {
   const entries = Object.entries<Field<unknown>>(table)
   return {
     description,
-    encode: (object) => entries.map(([key, field]) => field.encode(object[key as keyof T])),
+    encode: (object) => {
+      const values = entries.map(([key, field]) => field.encode(object[key as keyof T]))
+      while (values.at(-1) === null && entries[values.length - 1]![1].isAddedLater) values.pop()
+      return values
+    },
     decode: (values, where) => {
       if (!Array.isArray(values)) return refuseField(where, description, values)
       const decoded = entries.map(([key, field], i) => [key, field.decode(values[i], `${where}.${key}`)])
@@ -73,11 +88,7 @@ function fields<T>(description: string, table: { readonly [K in keyof T]-?: Fiel
 const change = fields<TenantChange>(
   `[paused or nil, concurrency limit, rate: ${rate.description}]; a limit that is nil stays, and one that is true is the group's`,
   {
-    isPaused: {
-      description: bool.description,
-      encode: (value) => value ?? null,
-      decode: (value, where) => nullable(bool).decode(value, where) ?? undefined,
-    },
+    isPaused: optional(bool),
     inWorkMax: changed(integer(0, GROUP_IN_WORK_MAX)),
     rate: changed(rate),
   },
@@ -86,7 +97,7 @@ const change = fields<TenantChange>(
 const waitsFor = oneOf('pause', 'limit', 'rate', 'key', 'consumer')
 
 const tenant = fields<TenantInfo>(
-  `[name, running, queued, time of the oldest or nil, what they wait for (${waitsFor.description}) or nil, concurrency limit, rate or nil, has own limits, paused, end of a pause or nil]`,
+  `[name, running, queued, time of the oldest or nil, what they wait for (${waitsFor.description}) or nil, concurrency limit, rate or nil, has own limits, paused, end of a pause or nil], then any cost used and time of the next start`,
   {
     name,
     inWork: counter,
@@ -98,6 +109,8 @@ const tenant = fields<TenantInfo>(
     hasOwnLimits: bool,
     isPaused: bool,
     pausedUntil: nullable(counter),
+    used: optional(amount(Number.MAX_VALUE)),
+    heldUntil: optional(counter),
   },
 )
 

@@ -10,7 +10,8 @@ import {
 import { QUEUES_LEVEL } from '../topics/queue-names.js'
 import type { KeepSettings } from './keep.js'
 import type { Labels } from './labels.js'
-import type { Rate, TenantSettings } from './tenants.js'
+import type { Rate } from './rate.js'
+import type { TenantSettings } from './tenants.js'
 
 /**
  * How long a failed message waits before its next attempt. Either `firstMs`, doubled after each failure up to `maxMs`,
@@ -244,7 +245,7 @@ export const GROUP_SETTINGS: {
     kind: 'rate',
     default: undefined,
     flag: 'rate',
-    text: 'rate limit: maximum deliveries per period, spread evenly',
+    text: 'rate limit: maximum deliveries or cost per period, spread evenly',
   },
   tenants: {
     slot: 16,

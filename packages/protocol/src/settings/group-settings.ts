@@ -29,18 +29,9 @@ import {
 } from './group-setting-table.js'
 import { fromKeepField, type KeepSettings, keepField, queueKeep, validateKeep } from './keep.js'
 import { changedLabels, fromLabelsField, type LabelChanges, labelsField } from './labels.js'
+import { fromRateField, type Rate, rateField, validateRate } from './rate.js'
 import { impliedLabels } from './sqs-labels.js'
-import {
-  checkTenantsFit,
-  fromRateField,
-  fromTenantsField,
-  type Rate,
-  rateField,
-  type TenantSettings,
-  tenantsField,
-  validateRate,
-  validateTenants,
-} from './tenants.js'
+import { checkTenantsFit, fromTenantsField, type TenantSettings, tenantsField, validateTenants } from './tenants.js'
 
 /**
  * Some settings of a group. A missing, null or undefined setting is not specified. `false` removes `rate`, `tenants`,

@@ -2,12 +2,8 @@ import { GomqError } from '../errors.js'
 import { GROUP_IN_WORK_MAX } from '../limits.js'
 import { shown } from '../text/shown-value.js'
 import { decodeUtf8, encodeUtf8, isUtf8, utf8Bytes } from '../wire/utf8.js'
+import { fromRateField, type Rate, rateField, validateRate } from './rate.js'
 import { checkFields, checkWhole } from './setting-checks.js'
-
-const HOUR_MS = 60 * 60 * 1000
-
-/** Longest period of a rate, in ms: 31 days. */
-export const RATE_PER_MS_MAX: number = 31 * 24 * HOUR_MS
 
 /** Longest name of a tenant, in bytes. Longer keys and topic levels are shortened. */
 export const TENANT_BYTES_MAX = 256
@@ -17,19 +13,6 @@ export const TENANTS_LISTED_MAX = 1_000
 
 /** Highest topic level that can name tenants. */
 const TOPIC_LEVEL_MAX = 64
-
-/** At most `count` deliveries in any stretch of `perMs` milliseconds, spread evenly. */
-export interface Rate {
-  /** 1 to 1,000,000. */
-  readonly count: number
-  /** 1 to 2,678,400,000, which is 31 days. */
-  readonly perMs: number
-  /**
-   * How many deliveries may follow each other at once, up to `count`. What is not used is saved up for the next burst.
-   * A restart or a new leader still counts the deliveries before it. With a `perMs` up to an hour it has none saved.
-   */
-  readonly burst?: number | undefined
-}
 
 /** What a tenant of a group is, and the limits of each tenant. */
 export interface TenantSettings {
@@ -75,6 +58,10 @@ export interface TenantInfo {
   readonly isPaused: boolean
   /** The end of a pause requested by a handler; null: there is none. */
   readonly pausedUntil: number | null
+  /** Only if its rate counts cost: the cost within the last `perMs`. It can exceed `count`. */
+  readonly used?: number | undefined
+  /** Only while such a rate lets none of its messages start: when it allows the next. */
+  readonly heldUntil?: number | undefined
 }
 
 /** The tenant of a message. It is the empty name if the message has no key, or its topic has no such level. */
@@ -95,29 +82,6 @@ export function shortTenant(name: string): string {
   let end = TENANT_BYTES_MAX - 9
   while ((bytes[end]! & 0xc0) === 0x80) end--
   return `${decodeUtf8(bytes.subarray(0, end))}~${(hash >>> 0).toString(16).padStart(8, '0')}`
-}
-
-/** Whether these settings or limits have a rate with a burst, which brokers before 0.5.0 do not know. */
-export function hasBurst({ rate, tenants }: Pick<TenantChange, 'rate'> & { readonly tenants?: unknown }): boolean {
-  return [rate, (tenants as TenantSettings | undefined)?.rate].some((each) => each && each.burst != null)
-}
-
-/** Whether a rate is a _quota_: its period is longer than an hour. Brokers before 0.7.0 have none. */
-export function isQuota({ perMs }: Pick<Rate, 'perMs'>): boolean {
-  return perMs > HOUR_MS
-}
-
-/** Whether these settings or limits have a {@link isQuota quota}. */
-export function hasQuota({ rate, tenants }: Parameters<typeof hasBurst>[0]): boolean {
-  return [rate, (tenants as TenantSettings | undefined)?.rate].some((each) => each && isQuota(each))
-}
-
-/** @throws GomqError INVALID_ARGUMENT */
-export function validateRate(name: string, rate: Rate): void {
-  checkFields(name, rate, ['count', 'perMs', 'burst'], '{ count: 30, perMs: 60_000 }')
-  checkWhole(`${name}.count`, rate.count, 1, GROUP_IN_WORK_MAX)
-  checkWhole(`${name}.perMs`, rate.perMs, 1, RATE_PER_MS_MAX, ', which is 31 days')
-  if (rate.burst != null) checkWhole(`${name}.burst`, rate.burst, 1, rate.count, ', which is its count')
 }
 
 /** Checks the setting `tenants` by itself. @throws GomqError INVALID_ARGUMENT */
@@ -165,16 +129,6 @@ export function checkTenantsFit({ by, inWorkMax }: TenantSettings, filters: read
     'INVALID_ARGUMENT',
     `topic level ${by.topicLevel} cannot tell the group's tenants apart: ${why} (${shown(filters.join(', '))}); levels count from 1, so in exports/acme, acme is level 2`,
   )
-}
-
-/** A rate on the wire and on disk. `false`, for no rate, is an empty array. */
-export function rateField(rate: Rate | false): number[] {
-  return rate === false ? [] : [rate.count, rate.perMs, ...(rate.burst == null ? [] : [rate.burst])]
-}
-
-/** The reverse of {@link rateField}. The values are not checked. */
-export function fromRateField([count, perMs, burst]: readonly unknown[]): Rate | false {
-  return count === undefined ? false : ({ count, perMs, ...(burst !== undefined && { burst }) } as Rate)
 }
 
 /** Tenants on the wire and on disk: the topic level or 0 for the key, `inWorkMax`, and the rate. Empty: no tenants. */

@@ -24,6 +24,10 @@ test.each([
   [{ tenants: { by: 'key', inWorkMax: -1 } }, 'tenants.inWorkMax is -1'],
   [{ tenants: { by: 'key', rate: { count: 0.5, perMs: 1000 } } }, 'tenants.rate.count is 0.5'],
   [{ rate: { count: 1, perMs: 31 * 86_400_000 + 1 } }, 'which is 31 days'],
+  [{ rate: { ...rate, count: 1_000_001 } }, 'from 1 to 1000000'],
+  [{ rate: { ...rate, costPerJob: 0.5 } }, 'for fractions, count a smaller unit'],
+  [{ rate: { ...rate, costPerJob: 31 } }, 'so no job could start'],
+  [{ rate: { ...rate, count: 5_000_001, costPerJob: 5 } }, 'raise costPerJob to 6 or more'],
   [{ rate, ratePerSec: 5 }, 'a group has one rate'],
 ])('%j is refused with the reason', (part, reason) => {
   expect(() => complete(part)).toThrow(reason)
@@ -35,6 +39,13 @@ test('tenants and a rate are stored, stay if they are left out, and are removed 
   expect(complete({}, known)).toEqual(known)
   expect(differingSetting(known, { tenants: false })).toBe('tenants')
   expect(complete({ rate: false, tenants: false }, known)).toStrictEqual(complete({}))
+})
+
+test('the cost per job is stored with and without a burst', () => {
+  const ofCost = { count: 5e9, perMs: 60_000, costPerJob: 5_000 }
+  const known = complete({ rate: ofCost, tenants: { by: 'key', rate: { ...ofCost, burst: 1e9 } } })
+  expect(storedGroupSettings(toGroupFields(known))).toStrictEqual(known)
+  expect(differingSetting(known, { rate: { ...ofCost, costPerJob: 6_000 } })).toBe('rate')
 })
 
 test('each form of the rate replaces the other', () => {

@@ -144,7 +144,10 @@ function optionOf(setting: GroupSetting): Option {
     case 'topic':
       return option('topic', ' (default: dead/<name>)').argParser(parseTopicName)
     case 'rate':
-      return option('rate', ', such as 30/1m, or 100/1h+20 with a burst of 20; or none').argParser(parseRateOption)
+      return option(
+        'rate',
+        ', such as 30/1m, 100/1h+20 with a burst of 20, or 200000/1m@250 to count cost with 250 prepaid for each start; or none',
+      ).argParser(parseRateOption)
     case 'tenants':
       return option('how', `, such as ${TENANTS_EXAMPLES}`).argParser(
         (text) => parseTenants(text) ?? refuse(`Use, for example, ${TENANTS_EXAMPLES}.`),
@@ -180,7 +183,9 @@ function parsePriorities(text: string): readonly number[] {
 
 /** Parses a rate such as `30/1m`; `none` is false. */
 export function parseRateOption(text: string): Rate | false {
-  return parseRate(text) ?? refuse('Use a number and a time, such as 30/1m or 300/1h; or none.')
+  return (
+    parseRate(text) ?? refuse('Use a number and a time, such as 30/1m or 300/1h; for cost, 200000/1m@250; or none.')
+  )
 }
 
 function refuse(advice: string): never {

@@ -1,4 +1,4 @@
-import { rateText, tenantHoldText } from '@gomq/api/internal'
+import { rateText, tenantHoldText, usedText } from '@gomq/api/internal'
 import type { Rate, TenantChange, TenantInfo } from '@gomq/protocol'
 import { GROUP_NOUNS, type Nouns, nounsOf, placeText, QUEUE_NOUNS } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
@@ -56,7 +56,7 @@ QUEUED counts ${message}s that wait for their turn, excluding retries that are n
             ['QUEUED', ({ queued }) => queued],
             ['OLDEST', ({ oldestAt }) => timeCell(oldestAt)],
             ['AT MOST', ({ inWorkMax }) => inWorkMax || undefined],
-            ['RATE', ({ rate }) => (rate === null ? undefined : rateText(rate))],
+            ['RATE', rateCell],
             ['STATE', (each, isTable) => stateText(each, isTable, isTable ? nounsOf(name) : nouns)],
           ],
         },
@@ -101,7 +101,11 @@ The change applies to the tenant's next ${message}, and stays when a worker chan
       `the tenant's concurrency across all ${consumer}s; 0: no limit; or ${noun}`,
       orGroup(parseLimitOrNone),
     )
-    .option('--rate <rate>', `the tenant's rate limit, such as 30/1m; none; or ${noun}`, orGroup(parseRateOption))
+    .option(
+      '--rate <rate>',
+      `the tenant's rate limit, such as 30/1m or 200000/1m@250; none; or ${noun}`,
+      orGroup(parseRateOption),
+    )
     .option('--pause', `stop delivering the tenant's ${message}s`)
   set.addOption(set.createOption('--resume', `resume the tenant, even if a ${consumer} paused it`).conflicts('pause'))
 }
@@ -116,6 +120,11 @@ function changeOf({ inWorkMax, rate, pause, resume }: TenantOptions): TenantChan
     rate: rate === AS_GROUP ? null : rate,
     isPaused: resume ? false : pause,
   }
+}
+
+function rateCell({ rate, used }: TenantInfo): string | undefined {
+  if (rate === null) return undefined
+  return used === undefined ? rateText(rate) : `${rateText(rate)} (${usedText(used, rate)})`
 }
 
 function stateText(tenant: TenantInfo, isTable: boolean, nouns: Nouns): string | undefined {

@@ -423,7 +423,7 @@ export class Attempt {
     this.#settlingCall = commit
   }
 
-  // Result, progress, log and children of a job
+  // Result, progress, log, cost and children of a job
 
   get resultBytesMax(): number {
     return this.#owner.resultBytesMax()
@@ -448,6 +448,10 @@ export class Attempt {
 
   log(line: string): void {
     this.#owner.log?.(this.held, line)
+  }
+
+  charge(cost: number): void {
+    this.#owner.charge?.(this.held, cost)
   }
 
   async childrenFrom(from: number): Promise<readonly (ListedJob | null)[]> {

@@ -13,6 +13,8 @@ export interface GroupTraits {
   readonly canPause: boolean
   /** Whether it keeps the logs of jobs. */
   readonly canLog?: boolean
+  /** Whether it counts the cost of messages. */
+  readonly canCharge?: boolean
   readonly ackTimeoutMs?: number | undefined
   readonly retry?: RetryDelays | undefined
   readonly maxAttempts?: number | undefined
@@ -45,6 +47,8 @@ export interface GroupMessageOwner<Held extends HeldState = HeldMessage> {
   progress(held: Held, value: Uint8Array): void
   /** Adds a line to the log of a job. */
   log?(held: Held, line: string): void
+  /** Adds to the cost of the attempt. @internal */
+  charge?(held: Held, cost: number): void
   /** Stores the value or checkpoint of a running job. In a thread it resolves as `QueueJob.saveWith` does. */
   save?(held: Held, jobId: string, update: JobUpdate): Promise<{ readonly value: unknown } | undefined>
   /** Stores chunks of a running job's output. @internal */

@@ -6,7 +6,7 @@ import { keepFormerNames } from '../former-names.js'
 import { endsOf, type JobEnd, packProgress } from '../jobs/job-results.js'
 import * as internal from '../member-keys.js'
 import { checkExtraOptions, warnOfNames } from '../options/extra-options.js'
-import { checkOptions, flag, optionRules, unchecked } from '../options/option-rules.js'
+import { checkOptions, flag, optionRules, refuse, unchecked } from '../options/option-rules.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { Attempt } from './attempt.js'
@@ -156,6 +156,23 @@ export class GroupMessage<T = unknown> extends Message<T> {
   progress<Progress>(value: Progress): void {
     const packed = this.jobId === undefined ? undefined : packProgress(value)
     if (packed !== undefined) this.#attempt.progress(packed)
+  }
+
+  /**
+   * Adds to the cost of this attempt, such as its tokens. Under a rate with `costPerJob`, the part of the total that
+   * exceeds this prepayment holds back later starts, however the attempt ends. The call never waits. After the attempt
+   * has ended it only warns.
+   *
+   *     job.charge((await ask(job.value)).tokens)
+   *
+   * @param cost  a finite number from 0 up
+   * @throws GomqError INVALID_ARGUMENT     `cost` is something else
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is too old
+   */
+  charge(cost: number): void {
+    if (!(Number.isFinite(cost) && cost >= 0)) refuse('the cost', cost, 'a finite number from 0 up')
+    if (!this.#attempt.traits.canCharge) throw unsupported('costs')
+    if (cost > 0) this.#attempt.charge(cost)
   }
 
   /**

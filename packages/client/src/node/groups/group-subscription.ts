@@ -1,5 +1,5 @@
 import { DeliveredRecords, GomqError, type GroupSettings } from '@gomq/protocol'
-import { columnOf, type DescribedJob, JOB_STATES, nounsOf } from '@gomq/protocol/internal'
+import { columnOf, type DescribedJob, JOB_STATES, nounsOf, uncountedChargeWarning } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import type { HoldRequest } from '../../session/groups/hold-requests.js'
 import { type HeldMessage, type Membership, reassigned, type StartAnswer } from '../../session/groups/membership.js'
@@ -12,6 +12,7 @@ import { askAboutJob, type JobPort } from '../jobs/job.js'
 import { askAboutQueue } from '../jobs/job-details.js'
 import type { ChildJob } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
+import { warnOnce } from '../options/option-rules.js'
 import { messageClassOf } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batches.js'
@@ -20,6 +21,7 @@ import { ReaderQueue } from '../subscribing/reader-queue.js'
 import { silent } from '../subscribing/silent.js'
 import type { GroupMessage } from './group-message.js'
 import type { GroupMessageOwner } from './group-message-owner.js'
+import { warnOfLateCharge } from './late-charge.js'
 
 /** What a subscription to a group needs from its client. */
 export interface GroupSubscriptionOwner extends JobPort {
@@ -131,12 +133,13 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         else held.deadlineMs = Math.max(held.deadlineMs, owner.nowMs() + (ms ?? this.settings!.ackTimeoutMs))
       },
       traits: ({ offset, handout: { membership, interruptions, postponements, suspensions } }) => {
-        const { canPostpone, canPause, canLog, settings } = membership
+        const { canPostpone, canPause, canLog, canCharge, settings } = membership
         const { maxAttempts, ackTimeoutMs, retry, tenants } = settings ?? {}
         return {
           canPostpone,
           canPause,
           canLog,
+          canCharge,
           maxAttempts,
           ackTimeoutMs,
           retry,
@@ -155,6 +158,13 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       log: (held, line) => {
         held.handout.membership.log(held, line)
+        owner.flushAfterTurn()
+      },
+      charge: (held, cost) => {
+        const { membership } = held.handout
+        if (!membership.charge(held, cost)) return warnOfLateCharge()
+        const warning = uncountedChargeWarning(membership.request.group, membership.settings!)
+        if (warning !== undefined) warnOnce(warning, warning)
         owner.flushAfterTurn()
       },
       save: async ({ handout: { membership, number } }, id, update) => {

@@ -28,7 +28,7 @@ type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'maxInterruptions' | 'retr
 export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   /**
    * How many jobs start in any stretch of time, on all workers together, spread evenly: `{ count: 30, perMs: 60_000 }`.
-   * By default, or with `false`, there is no limit.
+   * With `costPerJob` it counts what handlers `charge`. By default, or with `false`, there is no limit.
    */
   readonly rate?: Rate | false
   /**

@@ -7,6 +7,7 @@ import { reassigned } from '../../session/groups/membership.js'
 import type { SettleDetails } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import { afterOwnTime } from '../groups/job-saves.js'
+import { warnOfLateCharge } from '../groups/late-charge.js'
 import { markRefused } from '../groups/refused-saves.js'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
@@ -174,7 +175,9 @@ export class HandlerThread {
       void this.end()
     } else if (message.kind === 'call') void this.#answer(message)
     else if (message.kind === 'progress') this.#readProgressSoon()
-    else if (work?.id !== message.id) return
+    else if (work?.id !== message.id) {
+      if (message.kind === 'charge') warnOfLateCharge()
+    } else if (message.kind === 'charge') work.message[internal.attempt].charge(message.cost)
     else if (message.kind === 'log') work.message[internal.attempt].log(message.line)
     else if (message.kind === 'promoted') work.tracked?.handlePromoted()
     else if (message.kind === 'threw') {

@@ -101,6 +101,7 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
       if (current?.id === id && sharedProgress.write(id, value)) send({ kind: 'progress' })
     },
     log: (_place, line) => send({ kind: 'log', id, line }),
+    charge: (_place, cost) => send({ kind: 'charge', id, cost }),
     save: (_place, _jobId, update) =>
       update.checkpoint ? call(id, 'sendCheckpoint', update.checkpoint) : call(id, 'saveWith', update),
     passChunk: (chunk) => call(id, 'write', withOwnBuffer(chunk)),

@@ -65,6 +65,7 @@ export type FromThread =
   /** See `FollowUp.handlePromoted`. */
   | { readonly kind: 'promoted'; readonly id: number }
   | { readonly kind: 'log'; readonly id: number; readonly line: string }
+  | { readonly kind: 'charge'; readonly id: number; readonly cost: number }
   /** `packed` is set if the message is a job with a result. */
   | {
       readonly kind: 'returned'

@@ -94,6 +94,11 @@ export class TypedGroupMessage<T> extends TypedMessage<T, GroupMessage> {
     this.source.progress(value)
   }
 
+  /** See {@link GroupMessage.charge}. */
+  charge(cost: number): void {
+    this.source.charge(cost)
+  }
+
   /** See {@link GroupMessage.results}. */
   results<Result = unknown>(): AsyncGenerator<JobEnd<Result>, void, undefined> {
     return this.source.results()

@@ -33,6 +33,7 @@ import {
 } from '@gomq/protocol'
 import { diesOfInterruption, GROUP_NOUNS, isOfQueue, jobTraitsOf, type Nouns, nounsOf } from '@gomq/protocol/internal'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
+import { type Charged, ChargeReports } from './charge-reports.js'
 import { claimsOf } from './claims.js'
 import { HandoutTimes } from './handout-times.js'
 import { HeldMessages } from './held-messages.js'
@@ -52,7 +53,7 @@ import { StartLine } from './start-line.js'
 import { limitsOf, type Startable, type StartReport, StartReports } from './start-reports.js'
 
 /** A message that the program is working on. */
-export interface HeldMessage extends Startable {
+export interface HeldMessage extends Startable, Charged {
   readonly handout: Handout
   readonly offset: Offset
   /** Set for a worker of a group with tenants. */
@@ -115,6 +116,8 @@ export class Membership {
   canPause = false
   /** Whether the broker keeps the logs of jobs. */
   canLog = false
+  /** Whether the broker counts the cost of messages. */
+  canCharge = false
   /** Whether the broker lets a member take its credit back. */
   canResetCredit = false
   /** Identifies this member to the broker on all its connections. */
@@ -144,6 +147,7 @@ export class Membership {
   /** Also decides whether a start needs the broker's permission. */
   readonly #startReports = new StartReports<HeldMessage>()
   readonly #progressReports = new ProgressReports()
+  readonly #chargeReports = new ChargeReports()
   /** Number of the broker's recalls that are obeyed and not confirmed. */
   #obeyedRecalls = 0
 
@@ -289,6 +293,8 @@ export class Membership {
     if (isNew) {
       this.#lastHandout = 0
       this.#progressReports.handleJoined()
+      const settled = this.#settlements.waiting.flatMap(({ charged }) => charged)
+      this.#chargeReports.sendAgain([...this.#held.toArray(), ...this.#revoked, ...settled])
       this.#brokerKeepsMessages = isKept ?? false
       this.#reportsStarts = expectsBegin ?? false
       // Brokers of earlier releases give all of a member's messages to other consumers when its connection ends.
@@ -560,6 +566,28 @@ export class Membership {
     this.#progressReports.addLine(message, line)
   }
 
+  /**
+   * Adds to the cost of an attempt. That works while the broker holds the message for this member, so also after an
+   * outcome that is not sent yet.
+   *
+   * @returns false if it is too late
+   */
+  charge(message: HeldMessage, cost: number): boolean {
+    if (message.isSettled && !this.#revoked.has(message)) {
+      const settlement = this.#settlements.waiting.findLast((each) => each.has(message))
+      if (settlement === undefined) return false
+      if (message.cost === undefined) settlement.charged.push(message)
+    }
+    this.#chargeReports.add(message, cost)
+    this.#markDirty()
+    return true
+  }
+
+  /** Removes and returns the charges to send. */
+  takeCharges(): ReturnType<ChargeReports['take']> {
+    return this.#chargeReports.take()
+  }
+
   /** Returns the progress and the lines to send now. */
   takeProgress(nowMs: number): ReturnType<ProgressReports['take']> {
     return this.#progressReports.isEmpty ? [] : this.#progressReports.take(nowMs)
@@ -586,6 +614,7 @@ export class Membership {
     this.#prefetch.handleFinished()
     this.#markDirty()
     const settlement = this.#settlements.add(message.handout, message.offset, outcome, details, result)
+    if (message.cost !== undefined) settlement.charged.push(message)
     if (outcome === 'done' && message.written !== undefined) settlement.written.push(message.offset, message.written)
     if (outcome === 'retry' || outcome === 'dead')
       settlement.onFinished(() => (message.isDying = rangesOf(settlement.dying).has(message.offset)))

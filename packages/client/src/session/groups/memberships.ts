@@ -12,6 +12,7 @@ import {
   type WindowPacket,
 } from '@gomq/protocol'
 import {
+  COSTS_FEATURE,
   CREDIT_RESET_FEATURE,
   type DeathsPacket,
   isOfQueue,
@@ -164,7 +165,7 @@ export class Memberships {
     for (const { membership } of [...this.#entries.values()]) membership.leave()
   }
 
-  /** Must be called before a transaction finishes jobs, because the broker then ignores their lines. */
+  /** Must be called before a transaction finishes jobs, because the broker then ignores their lines and charges. */
   flushProgress(): void {
     for (const membership of this.#dirty)
       if (this.#entries.get(membership.id)?.isStanding) this.#sendProgress(membership)
@@ -226,8 +227,11 @@ export class Memberships {
     entry.nextSignMs = 0
     entry.membership.canPause = this.#port.hasFeature(TENANTS_FEATURE)
     entry.membership.canLog = this.#port.hasFeature(JOB_ROWS_FEATURE)
+    entry.membership.canCharge = this.#port.hasFeature(COSTS_FEATURE)
     entry.membership.canResetCredit = this.#port.hasFeature(CREDIT_RESET_FEATURE)
     entry.membership.handleJoined(packet, isNew)
+    // A transaction that has waited for this join may be sent before the next flush.
+    this.#sendCharges(entry.membership)
     if (packet.cancelled != null) entry.membership.handleCancelled(packet.cancelled, this.#sentBy(entry))
     if (asked?.what === 'join') entry.membership.handleAnswer(asked.sentMs)
     if (entry.membership.isOver) this.#sendClosing(entry)
@@ -399,7 +403,13 @@ export class Memberships {
     this.#port.send({ type: PacketType.CREDIT, subscriptionId, messages: 0, bytes: 0, isClosing: true })
   }
 
+  #sendCharges(membership: Membership): void {
+    for (const report of membership.takeCharges())
+      if (membership.canCharge) this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })
+  }
+
   #sendProgress(membership: Membership): void {
+    this.#sendCharges(membership)
     for (const report of membership.takeProgress(this.#port.nowMs()))
       if (this.#port.hasFeature(report.lines ? JOB_ROWS_FEATURE : JOBS_FEATURE))
         this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })

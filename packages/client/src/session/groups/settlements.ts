@@ -10,6 +10,7 @@ import {
 } from '@gomq/protocol'
 import { GROUP_NOUNS, type JobResult, type Nouns, SETTLE_RESULTS_MAX } from '@gomq/protocol/internal'
 import { SETTLE_RESULTS_BYTES_MAX } from '../limits.js'
+import type { Charged } from './charge-reports.js'
 
 /** Details of an outcome. */
 export interface SettleDetails {
@@ -69,6 +70,8 @@ export class Settlement {
   readonly results: JobResult[] = []
   /** See `JoinPacket.written`. */
   readonly written: number[] = []
+  /** Those of the messages that have a cost. A new leader must learn it before their outcome. */
+  readonly charged: Charged[] = []
   /** See `SettledPacket.dying`. Known when the broker has answered. */
   dying: readonly number[] = []
   #resultsBytes = 0
@@ -106,6 +109,12 @@ export class Settlement {
     const { delayMs, reason, details, pauses } = this.details
     if (delayMs !== other.delayMs || reason !== other.reason || pauses !== other.pauses) return false
     return details === other.details || JSON.stringify(details) === JSON.stringify(other.details)
+  }
+
+  has({ handout, offset }: Charged): boolean {
+    return this.messages.some(
+      (at, i, all) => i % 3 === 0 && at === handout.number && all[i + 1]! <= offset && offset < all[i + 2]!,
+    )
   }
 
   hasRoomFor(result: PackedResult): boolean {

@@ -34,7 +34,7 @@ export class Departures {
   handleLeft(member: Member, end: Departure, nowMs: number): void {
     const { holders, memberSet, memberWatch, rates, sharedLosses } = this.#parts
     const messages = this.#parts.messages()
-    // A member cannot return a handout that was still on its way, or waited for its charge.
+    // A member cannot return a handout that was still on its way, or waited for the record of its rate.
     if (end === 'left')
       for (const { ranges, handedMs } of member.unbegunHandouts())
         rates.refund(ranges, handedMs, messages.ready.tenantQueues?.inWork)

@@ -12,10 +12,20 @@ export interface GroupCounts {
   readonly dead: number
   /** Total time for which members held the messages that are done, in ms. */
   readonly workMs: number
+  /** What members have charged, without prepayments. */
+  readonly cost?: number
 }
 
 /** The counts of a group that has not handed anything out yet. */
-export const NO_COUNTS: GroupCounts = { handedOut: 0, done: 0, failed: 0, failedBeforeDone: 0, dead: 0, workMs: 0 }
+export const NO_COUNTS: Required<GroupCounts> = {
+  handedOut: 0,
+  done: 0,
+  failed: 0,
+  failedBeforeDone: 0,
+  dead: 0,
+  workMs: 0,
+  cost: 0,
+}
 
 /** The counts, for the classes that raise them. */
-export type GroupCounters = { -readonly [K in keyof GroupCounts]: number }
+export type GroupCounters = { -readonly [K in keyof GroupCounts]-?: number }

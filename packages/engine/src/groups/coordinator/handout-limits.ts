@@ -63,6 +63,6 @@ export class HandoutLimits {
 
 /** Equal for settings that let the same number of messages start. */
 export function limitsTextOf({ inWorkMax, ratePerSec, rate, tenants }: GroupSettings): string {
-  const rates = [rate, tenants?.rate].map((each) => [each?.count, each?.perMs, each?.burst])
+  const rates = [rate, tenants?.rate].map((each) => [each?.count, each?.perMs, each?.burst, each?.costPerJob])
   return String([inWorkMax, ratePerSec, tenants?.inWorkMax, rates])
 }

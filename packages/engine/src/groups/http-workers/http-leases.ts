@@ -42,6 +42,8 @@ export type Verdict = Pick<
   readonly handOver?: boolean | undefined
   /** For `done`: the sequence of the worker's next write of output. */
   readonly written?: number | undefined
+  /** What the attempt has cost in all. */
+  readonly cost?: number | undefined
   /** @internal For `done`: the job goes on later. */
   readonly isSuspension?: boolean | undefined
 }
@@ -249,6 +251,14 @@ export class HttpLeases {
     return this.#port.messages().isCancelled(lease.offset) ? cancelled(this.#port.name) : undefined
   }
 
+  /** Counts what the attempt of a receipt has cost so far, if it has a lease. */
+  charge({ offset, delivery }: Receipt, total: number | undefined): void {
+    if (total === undefined) return
+    for (const lease of [this.#leases.get(offset), this.#revoked.get(offset)])
+      if (lease?.delivery.number === delivery)
+        this.#port.charge(lease.httpWorker, offset, { handout: lease.handout, total })
+  }
+
   /**
    * Settles the message of a receipt. A repeated call changes nothing and has the same result.
    * @param onNoted  called when the next record has the outcome
@@ -262,6 +272,7 @@ export class HttpLeases {
     onNoted: () => void,
   ): GomqError | undefined {
     const { offset, delivery } = receipt
+    this.charge(receipt, verdict.cost)
     const revoked = this.#revoked.get(offset)
     if (revoked?.delivery.number === delivery) this.#endRevoked(revoked)
     // A suspension counts as `done`, and its message may be unfinished again.
@@ -276,6 +287,8 @@ export class HttpLeases {
     }
     const isLate = verdict.mayBeLate && verdict.outcome === 'done' && this.#endOf(delivery, offset)?.outcome !== 'lost'
     const lease = this.#find(receipt, holder) ?? (isLate ? this.#findLate(receipt, holder, nowMs) : undefined)
+    // A lease that had lapsed may have begun again.
+    this.charge(receipt, verdict.cost)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
       const { httpWorker, handout } = lease
       // Its permissions decide whether a dead letter may have the reason.

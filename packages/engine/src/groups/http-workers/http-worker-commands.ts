@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { isOfQueue, type JobResult, nounsOf } from '@gomq/protocol/internal'
+import { isOfQueue, type JobResult, nounsOf, uncountedChargeWarning } from '@gomq/protocol/internal'
 import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -124,7 +124,11 @@ export class HttpWorkerCommands {
       leaseMs,
       progress,
       log,
-    }: Pick<Settlement, 'log'> & { readonly leaseMs: number | undefined; readonly progress: Uint8Array | undefined },
+      cost,
+    }: Pick<Settlement, 'log' | 'cost'> & {
+      readonly leaseMs: number | undefined
+      readonly progress: Uint8Array | undefined
+    },
     nowMs: number,
     then: (errors: ReceiptErrors | GomqError) => void,
   ): void {
@@ -136,6 +140,8 @@ export class HttpWorkerCommands {
       if (lease !== undefined && progress !== undefined)
         this.#reports.setProgress(coordinator.name, receipt.offset, progress)
       if (lease !== undefined && log !== undefined) this.#reports.addLines(coordinator.name, receipt.offset, log)
+      warnOfCost(worker, coordinator, cost)
+      coordinator.httpLeases.charge(receipt, cost)
       onNoted()
       return lease === undefined ? coordinator.httpLeases.refusalOf(receipt) : error
     }
@@ -154,7 +160,8 @@ export class HttpWorkerCommands {
     const holder = holderOf(worker)
     const step: ReceiptStep = (coordinator, receipt, index, onNoted) => {
       const item = items[index]!
-      const { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, handOver, written, log } = item
+      const { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, handOver, written, log, cost } = item
+      warnOfCost(worker, coordinator, cost)
       if (pauses === 'tenant' && coordinator.settings.tenants === undefined) {
         onNoted()
         return new GomqError(
@@ -176,6 +183,7 @@ export class HttpWorkerCommands {
         mayBeLate,
         handOver,
         written,
+        cost,
         results: result && [result],
       }
       return coordinator.httpLeases.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
@@ -187,20 +195,22 @@ export class HttpWorkerCommands {
 
   /**
    * Suspends the job of a receipt, and adds its new children. The same request may be sent again.
-   * @param then  gets the refusal, or a warning if there is one
+   * @param then  gets the refusal, if there is one
    */
   suspend(
     worker: Worker,
     text: string,
-    { written, ...terms }: HttpSuspension & Pick<Verdict, 'written'>,
+    { written, cost, ...terms }: HttpSuspension & Pick<Verdict, 'written' | 'cost'>,
     nowMs: number,
-    then: (answer: GomqError | string | undefined) => void,
+    then: (refusal: GomqError | undefined) => void,
   ): void {
     this.#context.delivery.nowMs = nowMs
-    let warning: string | undefined
     const step: ReceiptStep = (coordinator, receipt, _, onNoted) => {
       try {
-        return this.#suspend(coordinator, worker, receipt, terms, written, (given) => (warning = given))
+        warnOfCost(worker, coordinator, cost)
+        // It counts even if the suspension is refused.
+        coordinator.httpLeases.charge(receipt, cost)
+        return this.#suspend(coordinator, worker, receipt, terms, { written, cost })
       } catch (error) {
         if (error instanceof GomqError) return error
         throw error
@@ -208,8 +218,7 @@ export class HttpWorkerCommands {
         onNoted()
       }
     }
-    const answer = (errors: ReceiptErrors | GomqError) =>
-      then(errors instanceof GomqError ? errors : (errors[0] ?? warning))
+    const answer = (errors: ReceiptErrors | GomqError) => then(errors instanceof GomqError ? errors : errors[0])
     this.#forEach(worker.principal, [text], step, answer, { needsKeys: true })
   }
 
@@ -218,20 +227,19 @@ export class HttpWorkerCommands {
     worker: Worker,
     receipt: Receipt,
     terms: HttpSuspension,
-    written: number | undefined,
-    warn: (warning: string | undefined) => void,
+    verdict: Pick<Verdict, 'written' | 'cost'>,
   ): GomqError | undefined {
     const [{ delivery, jobPort }, { records }] = [this.#context, this.#groups]
     const { name, httpLeases, messages } = coordinator
     const settle = () =>
-      httpLeases.settle(receipt, { ...SUSPENDED, written }, holderOf(worker), delivery.nowMs, () => {})
+      httpLeases.settle(receipt, { ...SUSPENDED, ...verdict }, holderOf(worker), delivery.nowMs, () => {})
     // The request is repeated, or the job has ended in another way.
     if (messages.jobs.isObsolete(receipt.offset, false) || httpLeases.wasDone(receipt)) {
       const isAcked = messages.jobs.isDone(receipt.offset) && messages.jobs.storedAt(receipt.offset)?.attempt !== 0
       return settle() ?? (isAcked ? httpLeases.refusalOf(receipt) : undefined)
     }
     const { store, warning } = jobPort.prepareSuspension(worker.principal, name, receipt.offset, terms)
-    warn(warning)
+    if (warning !== undefined) worker.warn?.(warning)
     records.flush(delivery.nowMs)
     const refusal = settle()
     if (refusal === undefined) store()
@@ -299,6 +307,11 @@ function countdown(count: number, run: () => void): () => void {
   return () => {
     if (--left === 0) run()
   }
+}
+
+function warnOfCost({ warn }: Worker, { name, settings }: GroupCoordinator, cost: number | undefined): void {
+  const warning = cost ? uncountedChargeWarning(name, settings) : undefined
+  if (warning !== undefined) warn?.(warning)
 }
 
 function resultOf({ result: value, resultError }: Settlement, offset: number): JobResult | null {

@@ -1,4 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
+import type { Charge } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { Member } from '../members/member.js'
 import type { MemberSet } from '../members/member-set.js'
@@ -16,6 +17,8 @@ export interface HttpWorkersPort {
   messages(): MessageStates
   /** Whether a free message is known to break neither the order of keys nor a limit if it is in work again. */
   hasSlotFor(offset: number): boolean
+  /** See `GroupCoordinator.charge`. */
+  charge(member: Member, offset: number, charge: Charge): void
   wants(topic: string): boolean
   /** Whether a change of the group is pending. Nothing is recorded meanwhile. */
   isChanging(): boolean

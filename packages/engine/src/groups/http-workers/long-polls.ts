@@ -13,6 +13,8 @@ export interface Worker {
   readonly principal: Principal
   /** Its address without a port, for people. */
   readonly remote: string
+  /** Gets a warning for the answer. */
+  readonly warn?: ((warning: string) => void) | undefined
 }
 
 /** A request for messages of a group. */

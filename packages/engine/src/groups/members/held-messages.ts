@@ -11,6 +11,8 @@ export interface Handout {
   readonly offsets: OffsetRanges
   /** When the member got the messages, in ms; undefined: not known. */
   handedMs: number | undefined
+  /** By offset, what the member has charged so far; undefined: nothing. */
+  costs?: Map<number, number>
 }
 
 /** The messages that one member holds, by handout. A member may get the same message again in a later handout. */

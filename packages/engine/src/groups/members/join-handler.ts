@@ -167,7 +167,7 @@ export class JoinHandler {
       type: PacketType.JOINED,
       requestId,
       subscriptionId,
-      settings: settingsForMembers(name, settings),
+      settings: settingsForMembers(name, settings, connection),
       isKept: member.key !== undefined,
       expectsBegin: member.reportsStarts || null,
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),

@@ -336,6 +336,20 @@ export class Member {
     return this.#held.get(handout)?.offsets.within(from, to) ?? []
   }
 
+  /**
+   * Records what the attempt at a message has cost so far.
+   * @returns the total before; undefined: that was no lower, or the member does not hold the message in this handout
+   * @internal
+   */
+  raiseCost(handout: number, offset: number, total: number): number | undefined {
+    const held = this.#held.get(handout)
+    const before = held?.costs?.get(offset) ?? 0
+    if (held === undefined || !held.offsets.has(offset) || total <= before) return undefined
+    held.costs ??= new Map()
+    held.costs.set(offset, total)
+    return before
+  }
+
   /** Records that the program starts on the messages in [from, to) of a handout. @returns the held ones */
   begin(handout: number, from: number, to: number, nowMs: number): number[] {
     const ranges = this.heldWithin(handout, from, to)

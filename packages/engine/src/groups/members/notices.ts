@@ -1,5 +1,6 @@
 import { ACK_RANGES_MAX, type GroupSettings, type JoinedPacket, PacketType } from '@gomq/protocol'
-import { attemptsMaxOf } from '@gomq/protocol/internal'
+import { attemptsMaxOf, rateOfStarts } from '@gomq/protocol/internal'
+import type { Connection } from '../../connections/connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { Member } from './member.js'
 
@@ -55,7 +56,7 @@ export class Notices {
       type: PacketType.JOINED,
       requestId: 0,
       subscriptionId: member.id,
-      settings: settingsForMembers(this.#group, this.#settings()),
+      settings: settingsForMembers(this.#group, this.#settings(), member.connection),
       isKept: member.key !== undefined,
       lost: null,
       mayFetchAhead: this.mayFetchAhead,
@@ -71,8 +72,15 @@ export class Notices {
 }
 
 /** The settings in JOINED. Clients of every release take their last attempt from its `maxAttempts`. */
-export function settingsForMembers(group: string, settings: GroupSettings): GroupSettings {
-  return { ...settings, maxAttempts: attemptsMaxOf(group, settings) }
+export function settingsForMembers(group: string, settings: GroupSettings, { knowsCosts }: Connection): GroupSettings {
+  const told = { ...settings, maxAttempts: attemptsMaxOf(group, settings) }
+  if (knowsCosts) return told
+  const { rate, tenants } = settings
+  return {
+    ...told,
+    ...(rate && { rate: rateOfStarts(rate) }),
+    ...(tenants?.rate && { tenants: { ...tenants, rate: rateOfStarts(tenants.rate) } }),
+  }
 }
 
 type RangeList = 'lost' | 'cancelled' | 'revoked'

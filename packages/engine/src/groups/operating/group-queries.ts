@@ -8,7 +8,7 @@ import {
   type RetryreqPacket,
   type TenantInfo,
 } from '@gomq/protocol'
-import type { TenantreqPacket } from '@gomq/protocol/internal'
+import { rateOfStarts, type TenantreqPacket } from '@gomq/protocol/internal'
 import {
   checkManagesGroup,
   checkReadsGroup,
@@ -155,7 +155,7 @@ export class GroupQueries {
     const type = PacketType.TENANTRESP
     if (change === null)
       return this.listTenants(principal, { group: name, tenant: tenant ?? undefined, countMax }, (tenants) =>
-        send(connection.id, { type, requestId, tenants: connection.knowsQueues ? tenants : tenants.map(withoutBurst) }),
+        send(connection.id, { type, requestId, tenants: tenants.map((each) => tenantFor(connection, each)) }),
       )
     calls.once(
       connection,
@@ -174,7 +174,9 @@ export class GroupQueries {
   }
 }
 
-/** Clients before 0.5.0 cannot decode a rate with a burst. */
-function withoutBurst(tenant: TenantInfo): TenantInfo {
-  return { ...tenant, rate: tenant.rate && { count: tenant.rate.count, perMs: tenant.rate.perMs } }
+/** Clients before 0.11.0 cannot decode a rate that counts cost, and those before 0.5.0 none with a burst. */
+function tenantFor({ knowsCosts, knowsQueues }: Connection, tenant: TenantInfo): TenantInfo {
+  if (knowsCosts || tenant.rate === null) return tenant
+  const rate = rateOfStarts(tenant.rate)
+  return { ...tenant, rate: knowsQueues ? rate : { count: rate.count, perMs: rate.perMs } }
 }

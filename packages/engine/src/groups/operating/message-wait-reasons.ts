@@ -60,13 +60,14 @@ export class MessageWaitReasons implements WaitFacts {
   }
 
   causeOf(offset: number, { tenant = '', kind = '' }: JobTraits, isNew: boolean): WaitCause {
-    const { group, coordinator } = this.#now
+    const { group, coordinator, nowMs } = this.#now
     const cause = this.#firstCauseOf(offset, group.settings.tenants && tenant, kind, isNew)
     // More workers would not help while handlers are refused.
     const isStalled =
       (cause.reason === 'busy' || cause.reason === 'window') && coordinator?.messages.capacityWaits.isStalled
     const shortage = isStalled && this.#shortage
     if (shortage) return { reason: shortage }
+    if (cause.reason === 'rate') return { ...cause, ...coordinator!.rates.budgetOf(cause.tenant ?? null, nowMs) }
     if (cause.reason === 'limit' && this.#haveAbsentAllSlots(cause.tenant, coordinator!))
       return { reason: 'lostWorker' }
     if ((cause.reason !== 'busy' && cause.reason !== 'limit') || cause.isIsolating) return cause

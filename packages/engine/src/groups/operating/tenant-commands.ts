@@ -1,5 +1,7 @@
 import { appendTimeMsOf, baseOffsetOf, GomqError, type TenantChange, type TenantInfo, topicOf } from '@gomq/protocol'
 import {
+  COSTS_LEVEL,
+  countsCost,
   hasBurst,
   hasQuota,
   isOfQueue,
@@ -108,6 +110,7 @@ export class TenantCommands {
         'LIMIT_EXCEEDED',
         `${TENANT_OWN_LIMITS_MAX} tenants of the ${nounsOf(name).group} are paused or have limits of their own, the limit; give some the ${nounsOf(name).group}'s limits again`,
       )
+    if (countsCost(change)) this.#context.needFeatureLevel(COSTS_LEVEL, 'a rate with a costPerJob', nowMs)
     if (hasQuota(change)) this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a rate with a perMs above an hour', nowMs)
     if (hasBurst(change)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
     const records: TenantRecord[] = [{ kind: 'tenantLimits', name, tenant, inWorkMax, rate, isPaused }]
@@ -163,6 +166,7 @@ export class TenantCommands {
   }
 }
 
-function loadOf({ queued, inWork }: TenantView): number {
-  return queued + inWork
+/** The used share of a budget decides only among tenants with equally many messages. */
+function loadOf({ queued, inWork, rate, used }: TenantView): number {
+  return queued + inWork + (used ? used / (used + rate!.count) : 0)
 }

@@ -1,5 +1,5 @@
 import type { TenantInfo } from '@gomq/protocol'
-import { tenantOf } from '@gomq/protocol/internal'
+import { countsCost, tenantOf } from '@gomq/protocol/internal'
 import { countOf } from '../../collections/flat-ranges.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
@@ -20,8 +20,8 @@ interface Queued {
 }
 
 /**
- * The tenants of a group that have messages, limits of their own, or a pause, in no order. Empty if the group has no
- * tenants. Reads the state while it is iterated.
+ * The tenants of a group that have messages, limits of their own, a pause or used cost, in no order. Empty if the
+ * group has no tenants. Reads the state while it is iterated.
  * @param only  the one tenant that is wanted, also if nothing is known about it
  * @param jobs  only for a queue. A backlog counts cancelled and removed jobs until their turn; these numbers do not
  */
@@ -49,7 +49,12 @@ export function* tenantViews(
   const paused = [...tenantLimits.pausesOf(coordinator.name)].flatMap(([name, untilMs]) =>
     untilMs > nowMs ? (name ?? []) : [],
   )
-  const names = only === undefined ? new Set([...tenants.names(), ...counted.keys(), ...own.keys(), ...paused]) : [only]
+  const { rates } = coordinator
+  const spenders = only === undefined && countsCost(settings) ? rates.ofTenants.names() : []
+  const names =
+    only === undefined
+      ? new Set([...tenants.names(), ...counted.keys(), ...own.keys(), ...paused, ...spenders])
+      : [only]
   for (const name of names) {
     const tenant = tenants.get(name)
     let free: Queued | undefined
@@ -58,8 +63,10 @@ export function* tenantViews(
       if (queue.backlog) free = add(free, queue.backlog.count, queue.backlog.from)
     }
     const all = jobs || free === undefined ? counted.get(name) : add(counted.get(name), free.count, free.first)
-    const isIdle = all === undefined && !tenant?.inWork && !own.has(name) && !paused.includes(name)
-    if (jobs && isIdle && only === undefined) continue
+    const budget = rates.budgetOf(name, nowMs)
+    const isIdle = all === undefined && !tenant?.inWork && !own.has(name) && !paused.includes(name) && !budget?.used
+    if ((jobs || tenant === undefined) && isIdle && only === undefined) continue
+    const nextMs = budget ? Math.ceil(rates.ofTenants.nextMsOf(name, budget.rate, nowMs)) : 0
     const limits = own.get(name)
     const { inWorkMax, rate, isPaused } = limitsOf(settings, limits)
     const pausedUntilMs = coordinator.pauses.untilMsOf(name)
@@ -76,6 +83,8 @@ export function* tenantViews(
       isPaused,
       hasOwnLimits: limits !== undefined && (limits.inWorkMax !== null || limits.rate !== null),
       pausedUntil: pausedUntilMs > nowMs ? pausedUntilMs : null,
+      ...(budget && { used: budget.used }),
+      ...(nextMs > Math.ceil(nowMs) && { heldUntil: nextMs }),
     }
   }
 }
@@ -91,7 +100,7 @@ export function sampleOffsets(coordinator: GroupCoordinator, views: readonly Ten
 }
 
 /** A tenant as it looks if it has no messages. */
-export function withoutMessages(view: TenantView): TenantView {
+export function withoutMessages({ used, heldUntil, ...view }: TenantView): TenantView {
   return { ...view, inWork: 0, queued: 0, oldestOffset: undefined, waitsFor: null, pausedUntil: null }
 }
 

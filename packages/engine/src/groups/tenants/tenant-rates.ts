@@ -2,6 +2,7 @@ import type { Rate } from '@gomq/protocol'
 import { isQuota } from '@gomq/protocol/internal'
 import { Deadlines } from '../../collections/deadlines.js'
 import { TENANT_RATES_MAX } from '../../limits.js'
+import type { AwaitedRecord } from '../../log/awaited-record.js'
 import type { SpentRate } from '../../state/groups/spent-rates.js'
 import type { MemoryPart } from '../../state/shared-memory.js'
 import type { PendingRateUsage } from '../pending-rate-usage.js'
@@ -13,7 +14,7 @@ const [TENANT_BYTES, QUOTA_BYTES, ENTRY_BYTES] = [400, 600, 130]
 /** Most stored rates that a new leader takes over in one tick. */
 const LOADED_AT_ONCE = 1_000
 
-/** The rates of a group's tenants. A tenant is remembered until its last delivery no longer counts. */
+/** The rates of a group's tenants. A tenant is remembered until its last delivery or charge no longer counts. */
 export class TenantRates {
   readonly #inheritedMs: number
   readonly #bursts: PendingRateUsage
@@ -49,10 +50,19 @@ export class TenantRates {
   /** When the tenant may get its next message. Not after `nowMs`: at once. */
   nextMsOf(tenant: string, rate: Rate, nowMs: number): number {
     const restedMs = this.#inheritedMs + takeoverMsOf(rate)
-    const isKnown = this.#limiters.has(tenant) || this.#inheritedRunsOf(tenant, rate, nowMs).length > 0
-    if (!isKnown || nowMs < restedMs) return restedMs
+    if (!this.#isKnown(tenant, rate, nowMs) || nowMs < restedMs) return restedMs
     const limiter = this.#limiterOf(tenant, rate, nowMs)
     return limiter.leftAt(nowMs) < 1 ? limiter.nextMsFrom(nowMs) : nowMs
+  }
+
+  /** See {@link RateLimiter.usedAt}. */
+  usedBy(tenant: string, rate: Rate, nowMs: number): number {
+    return this.#isKnown(tenant, rate, nowMs) ? this.#limiterOf(tenant, rate, nowMs).usedAt(nowMs) : 0
+  }
+
+  /** The tenants that are remembered. */
+  names(): Iterable<string> {
+    return this.#limiters.keys()
   }
 
   /** Whether a delivery to the tenant could be counted. */
@@ -64,20 +74,27 @@ export class TenantRates {
   take(tenant: string, rate: Rate, nowMs: number): void {
     const limiter = this.#limiterOf(tenant, rate, nowMs)
     limiter.leftAt(nowMs)
-    limiter.take(1, nowMs, isStored(rate) ? this.#bursts.note(tenant, limiter) : undefined, this.isFull)
-    this.#keep(tenant, rate, nowMs + (isStored(rate) ? rate.perMs : restMsOf(rate)))
+    limiter.take(1, nowMs, this.#note(tenant, rate, limiter), this.isFull)
+    this.#keep(tenant, rate, nowMs + keptMsOf(rate))
+  }
+
+  /** See {@link RateLimiter.charge}. It counts even if memory is full, because only running jobs charge. */
+  charge(tenant: string, rate: Rate, cost: number, nowMs: number): void {
+    const limiter = this.#limiterOf(tenant, rate, nowMs)
+    limiter.charge(cost, nowMs, this.#note(tenant, rate, limiter), this.isFull)
+    this.#keep(tenant, rate, nowMs + keptMsOf(rate))
   }
 
   /** See {@link RateLimiter.refund}. */
-  refund(tenant: string, handedMs: number): void {
+  refund(tenant: string, rate: Rate | undefined, handedMs: number): void {
     const limiter = this.#limiters.get(tenant)?.limiter
-    if (limiter?.refund(1, handedMs)) this.#bursts.note(tenant, limiter)
+    if (limiter?.refund(1, handedMs)) this.#note(tenant, rate, limiter)
   }
 
   handleTick(nowMs: number): void {
     for (let tenant = this.#rested.takeDue(nowMs); tenant !== undefined; tenant = this.#rested.takeDue(nowMs)) {
       const { limiter, bytes } = this.#limiters.get(tenant)!
-      const untilMs = limiter.chargedUntilMs(nowMs)
+      const untilMs = limiter.storedUntilMs(nowMs)
       if (untilMs > nowMs) this.#rested.set(tenant, untilMs)
       else if (this.#limiters.delete(tenant)) this.#memory.bytes -= bytes
     }
@@ -93,18 +110,25 @@ export class TenantRates {
   #load([tenant, perMs]: SpentRate, nowMs: number): void {
     const rate = { count: 1, perMs }
     if (tenant === null || !isQuota(rate) || this.#limiters.has(tenant)) return
-    if (this.#inheritedRunsOf(tenant, rate, nowMs).length > 0) this.#limiterOf(tenant, rate, nowMs)
+    if (this.#inheritedOf(tenant, rate, nowMs) !== undefined) this.#limiterOf(tenant, rate, nowMs)
+  }
+
+  #isKnown(tenant: string, rate: Rate, nowMs: number): boolean {
+    return this.#limiters.has(tenant) || this.#inheritedOf(tenant, rate, nowMs) !== undefined
+  }
+
+  #note(tenant: string, rate: Rate | undefined, limiter: RateLimiter): AwaitedRecord | undefined {
+    return isStored(rate) ? this.#bursts.note(tenant, limiter) : undefined
   }
 
   #limiterOf(tenant: string, rate: Rate, nowMs: number): RateLimiter {
-    const { count, perMs, burst } = rate
     const known = this.#limiters.get(tenant)?.limiter
-    known?.setRate(count, perMs, burst)
+    known?.setRate(rate)
     if (known !== undefined) return known
-    const runs = this.#inheritedRunsOf(tenant, rate, nowMs)
-    const limiter = new RateLimiter(count, perMs, isStored(rate) ? this.#inheritedMs : nowMs, burst, runs)
+    const spent = this.#inheritedOf(tenant, rate, nowMs)
+    const limiter = new RateLimiter(rate, isStored(rate) ? this.#inheritedMs : nowMs, spent)
     this.#limiters.set(tenant, { limiter, bytes: 0 })
-    this.#keep(tenant, rate, (isQuota(rate) ? (runs.at(-2) ?? nowMs) : nowMs) + perMs)
+    this.#keep(tenant, rate, (isQuota(rate) ? (spent?.[2].at(-2) ?? nowMs) : nowMs) + rate.perMs)
     return limiter
   }
 
@@ -117,8 +141,13 @@ export class TenantRates {
     this.#rested.set(tenant, untilMs)
   }
 
-  #inheritedRunsOf(tenant: string, rate: Rate, nowMs: number): readonly number[] {
-    const runs = isStored(rate) && nowMs < this.#inheritedMs + rate.perMs ? this.#bursts.storedOf(tenant) : []
-    return nowMs < runs.at(-2)! + rate.perMs ? runs : []
+  #inheritedOf(tenant: string, rate: Rate, nowMs: number): SpentRate | undefined {
+    const spent = isStored(rate) && nowMs < this.#inheritedMs + rate.perMs ? this.#bursts.storedOf(tenant) : undefined
+    return spent !== undefined && nowMs < spent[2].at(-2)! + rate.perMs ? spent : undefined
   }
+}
+
+/** For how long a tenant is remembered. A new limiter would forgive a debt, and grant a burst again. */
+function keptMsOf(rate: Rate): number {
+  return isStored(rate) || rate.costPerJob !== undefined ? rate.perMs : restMsOf(rate)
 }

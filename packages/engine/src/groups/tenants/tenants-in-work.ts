@@ -30,8 +30,8 @@ export class TenantsInWork {
   readonly #stuck = new Set<number>()
   /** The messages that count in `Tenant.inherited`. All are in `#known`. */
   readonly #inherited = new Set<number>()
-  /** When the pauses end that were asked for with unread messages. */
-  readonly #pauses = new Map<number, number>()
+  /** By unread message, what waits in {@link withTenant}. */
+  readonly #waiting = new Map<number, ((tenant: string) => void)[]>()
 
   constructor(tenants: TenantScheduler, port: TenantsInWorkPort) {
     this.#tenants = tenants
@@ -110,9 +110,14 @@ export class TenantsInWork {
 
   /** Pauses the tenant of a message in work. */
   pause(offset: number, untilMs: number): void {
+    this.withTenant(offset, (tenant) => this.#port.pause(tenant, untilMs))
+  }
+
+  /** Calls `run` with the tenant of a message in work. If that is unread, it does so before the next handout. */
+  withTenant(offset: number, run: (tenant: string) => void): void {
     const tenant = this.#known.get(offset)
-    if (tenant !== undefined) this.#port.pause(tenant.name, untilMs)
-    else if (this.unread.has(offset)) this.#pauses.set(offset, untilMs)
+    if (tenant !== undefined) run(tenant.name)
+    else if (this.unread.has(offset)) this.#waiting.set(offset, [...(this.#waiting.get(offset) ?? []), run])
   }
 
   /** Reads the tenants that are not known. @returns whether all are known */
@@ -128,8 +133,8 @@ export class TenantsInWork {
 
   /** Names the tenant of a message that {@link start} has got. */
   learn(offset: number, name: string): void {
-    const untilMs = this.#pauses.get(offset)
-    if (this.#pauses.delete(offset)) this.#port.pause(name, untilMs!)
+    const waiting = this.#waiting.get(offset)
+    if (this.#waiting.delete(offset)) for (const run of waiting!) run(name)
     if (!this.#unknown.has(offset)) return
     for (const set of [this.#unknown, this.unread]) set.remove(offset, offset + 1)
     const tenant = this.#tenants.of(name)

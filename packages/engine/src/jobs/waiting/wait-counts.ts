@@ -19,7 +19,7 @@ export function countWaits(waits: readonly CountedWait[]): CountedWait[] {
       .map(sumOf)
       .sort((a, b) => b.count - a.count)
     if (named.length <= NAMED_MAX + 1 && unnamed.length === 0) return named
-    const { tenant, kind, ...rest } = sumOf([...named.splice(NAMED_MAX), ...unnamed])
+    const { tenant, kind, rate, used, ...rest } = sumOf([...named.splice(NAMED_MAX), ...unnamed])
     return [...named, { ...rest, others: kind === undefined ? 'tenants' : 'kinds' }]
   })
 }

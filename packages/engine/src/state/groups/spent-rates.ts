@@ -1,3 +1,4 @@
+import { COSTS_LEVEL } from '@gomq/protocol/internal'
 import { Deadlines } from '../../collections/deadlines.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row } from '../state-rows.js'
@@ -5,9 +6,15 @@ import type { GroupRecord } from './group-records.js'
 
 /**
  * Handouts under a quota or a rate with a burst, and its period. The tenant is null for the rate of the group. Each
- * run of handouts has three numbers: the times of its first and its last one in ms since 1970, and its count.
+ * run of handouts has three numbers: the times of its first and its last one in ms since 1970, and its count. From
+ * feature level 11 on, `costs` has the cost of each run, or 0 if its rate counted none.
  */
-export type SpentRate = readonly [tenant: string | null, perMs: number, runs: readonly number[]]
+export type SpentRate = readonly [
+  tenant: string | null,
+  perMs: number,
+  runs: readonly number[],
+  costs?: readonly number[],
+]
 
 /** The latest runs of some rates. They replace the stored runs from the same time on. Earlier versions skip it. */
 export interface SpentRecord {
@@ -18,7 +25,7 @@ export interface SpentRecord {
 
 interface SpentOfGroup {
   /** By tenant, the one with the latest handout last. */
-  readonly rates: Map<string | null, readonly [tenant: string | null, perMs: number, runs: number[]]>
+  readonly rates: Map<string | null, readonly [tenant: string | null, perMs: number, runs: number[], costs?: number[]]>
   /** When the last handout of each tenant no longer counts. */
   readonly ends: Deadlines<string | null>
 }
@@ -36,15 +43,27 @@ export class SpentRates implements Feature {
     {
       kind: 221,
       isSkippable: true,
-      entries: () => this.#rows(),
+      entries: () => this.#rows(false),
       restore: (rows) => this.#add(rows.text(), [rows.texts()[0] ?? null, rows.number(), rows.numbers()]),
+    },
+    {
+      kind: 222,
+      level: COSTS_LEVEL,
+      entries: () => this.#rows(true),
+      restore: (rows) =>
+        this.#add(rows.text(), [rows.texts()[0] ?? null, rows.number(), rows.numbers(), rows.numbers()]),
     },
   ]
   readonly #byGroup = new Map<string, SpentOfGroup>()
 
-  /** The runs of a {@link SpentRate}, the oldest first. */
+  /** @deprecated The runs of {@link get}. */
   of(group: string, tenant: string | null): readonly number[] {
-    return this.#byGroup.get(group)?.rates.get(tenant)?.[2] ?? []
+    return this.get(group, tenant)?.[2] ?? []
+  }
+
+  /** Its oldest run comes first. @internal */
+  get(group: string, tenant: string | null): SpentRate | undefined {
+    return this.#byGroup.get(group)?.rates.get(tenant)
   }
 
   /** Undefined: the group has none. Reads the state while it is iterated, so a rate may come twice. */
@@ -57,23 +76,38 @@ export class SpentRates implements Feature {
     else if (record.kind === 'ratesSpent') for (const rate of record.rates) this.#add(record.name, rate)
   }
 
-  #add(group: string, [tenant, perMs, latest]: SpentRate): void {
+  #add(group: string, [tenant, perMs, latest, latestCosts]: SpentRate): void {
     if (!this.#byGroup.has(group)) this.#byGroup.set(group, { rates: new Map(), ends: new Deadlines() })
     const { rates, ends } = this.#byGroup.get(group)!
-    const [runs, nowMs] = [rates.get(tenant)?.[2] ?? [], latest.at(-2)!]
-    while (runs.at(-3)! >= latest[0]!) runs.length -= 3
-    while (runs[1]! + perMs <= nowMs) runs.splice(0, 3)
+    const [, , runs = [], knownCosts] = rates.get(tenant) ?? []
+    const costs = knownCosts ?? (latestCosts && noCostsOf(runs))
+    const nowMs = latest.at(-2)!
+    while (runs.at(-3)! >= latest[0]!) {
+      runs.length -= 3
+      costs?.pop()
+    }
+    while (runs[1]! + perMs <= nowMs) {
+      runs.splice(0, 3)
+      costs?.shift()
+    }
     runs.push(...latest)
+    costs?.push(...(latestCosts ?? noCostsOf(latest)))
     rates.delete(tenant)
-    rates.set(tenant, [tenant, perMs, runs])
+    rates.set(tenant, costs === undefined ? [tenant, perMs, runs] : [tenant, perMs, runs, costs])
     ends.set(tenant, nowMs + perMs)
     for (let over = ends.takeDue(nowMs); over !== undefined; over = ends.takeDue(nowMs)) rates.delete(over)
   }
 
-  *#rows(): Generator<Row> {
+  *#rows(withCosts: boolean): Generator<Row> {
     // A copy, because a rate that changes meanwhile would come again.
     for (const [name, { rates }] of this.#byGroup)
-      for (const [tenant, perMs, runs] of [...rates.values()])
-        yield [name, tenant === null ? [] : [tenant], perMs, runs]
+      for (const [tenant, perMs, runs, costs] of [...rates.values()]) {
+        const row = [name, tenant === null ? [] : [tenant], perMs, runs]
+        if (withCosts === (costs !== undefined)) yield withCosts ? [...row, costs] : row
+      }
   }
+}
+
+function noCostsOf(runs: readonly number[]): number[] {
+  return Array(runs.length / 3).fill(0)
 }

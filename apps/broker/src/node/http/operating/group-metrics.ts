@@ -7,7 +7,7 @@ import type { Metric } from './exposition.js'
 
 /**
  * Largest number of groups in the metrics; the first ones by name are taken. The limit protects the metrics database:
- * each group adds 17 series, or 60 with jobs, and the database keeps every name that it has ever seen.
+ * each group adds 18 series, or 61 with jobs, and the database keeps every name that it has ever seen.
  */
 export const GROUPS_TOLD_MAX = 200
 /** The same for groups that do not exist, and for which jobs wait. */
@@ -89,6 +89,11 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
     name: 'gomq_group_work_seconds_total',
     help: 'Total processing time of successful messages.',
     numberOf: ({ view }) => view.counts.workMs / 1000,
+  },
+  {
+    name: 'gomq_group_cost_total',
+    help: 'Cost that consumers have charged, such as tokens. Prepayments are not included.',
+    numberOf: ({ view }) => view.counts.cost ?? 0,
   },
   {
     name: 'gomq_group_failed_total',

@@ -85,20 +85,21 @@ export function httpWorkerHandlers(
         stopChecks()
       }
     },
-    extendLeases: async ({ receipts, leaseMs, progress: told, log }, caller) => {
+    extendLeases: async ({ receipts, leaseMs, progress: told, log, cost }, caller) => {
       const bytes = told == null ? undefined : packValue(told, { name: 'progress', mendsText: true })
       const progress = bytes && bytes.byteLength <= JOB_PROGRESS_BYTES_MAX ? bytes : undefined
       if (log !== undefined && receipts.length > 1)
         throw new GomqError('INVALID_ARGUMENT', 'log belongs to one job; send it with one receipt')
-      const answers = await answersFor(broker, receipts, (valid, { taking }, nowMs, then) => {
+      if (cost !== undefined && receipts.length > 1) refuse('cost belongs to one attempt; send it with one receipt')
+      const answers = await answersFor(broker, caller, receipts, (worker, valid, { taking }, nowMs, then) => {
         const texts = valid.map(({ receipt }) => receipt)
-        taking.extend(workerOf(caller), texts, { leaseMs, progress, log }, nowMs, then)
+        taking.extend(worker, texts, { leaseMs, progress, log, cost }, nowMs, then)
       })
       const warning = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields`
       return progress === bytes ? answers : { ...answers, warning }
     },
     suspendJob: async (
-      { receipt, after: known, children, duplicates, onChildFailure = 'run', checkpoint, sequence, exclusive },
+      { receipt, after: known, children, duplicates, onChildFailure = 'run', checkpoint, sequence, exclusive, cost },
       caller,
     ) => {
       if ((known ?? children) === undefined) refuse('the field after is missing; send after, children or both')
@@ -117,9 +118,11 @@ export function httpWorkerHandlers(
         checkpoint: checkpoint === undefined ? null : packValue(checkpoint, { name: 'checkpoint' }),
         written: sequence,
         exclusive,
+        cost,
       }
-      const warning = await commandAnswer<string | undefined>(broker, ({ taking }, nowMs, then) =>
-        taking.suspend(workerOf(caller), receipt, terms, nowMs, then),
+      let warning: string | undefined
+      await commandAnswer<undefined>(broker, ({ taking }, nowMs, then) =>
+        taking.suspend({ ...workerOf(caller), warn: (text) => (warning = text) }, receipt, terms, nowMs, then),
       )
       for (const { batch } of added) broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
       return { isChanged: true, ...(warning !== undefined && { warning }) }
@@ -127,8 +130,8 @@ export function httpWorkerHandlers(
 
     settleMessages: ({ items }, caller) => {
       const settlements = items.map((item) => ('error' in item ? item : settlementOf(item, messageBytesMax)))
-      return answersFor<Settlement>(broker, settlements, (valid, { taking }, nowMs, then) =>
-        taking.settle(workerOf(caller), valid, nowMs, then),
+      return answersFor<Settlement>(broker, caller, settlements, (worker, valid, { taking }, nowMs, then) =>
+        taking.settle(worker, valid, nowMs, then),
       )
     },
   }
@@ -206,6 +209,7 @@ function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | In
       written: item.sequence,
       pauses,
       log: item.log,
+      cost: item.cost,
       result: isKept ? packed(result, 'result', resultBytesMax) : null,
       resultError: resultError === undefined ? undefined : { code: code || 'INVALID_ARGUMENT', error: resultError },
     }
@@ -228,13 +232,24 @@ function packed(value: unknown, name: string, bytesMax: number): Uint8Array {
 /** Runs a command for the valid items, and answers for all. */
 async function answersFor<Item extends { readonly receipt: string }>(
   broker: Broker,
+  caller: Caller,
   items: readonly (Item | InvalidItem)[],
-  run: (valid: Item[], commands: Commands, nowMs: number, then: (answer: ReceiptErrors | GomqError) => void) => void,
+  run: (
+    worker: Worker,
+    valid: Item[],
+    commands: Commands,
+    nowMs: number,
+    then: (answer: ReceiptErrors | GomqError) => void,
+  ) => void,
 ): Promise<ReceiptAnswers> {
   const valid = items.filter((item): item is Item => !('error' in item))
-  const errors = await commandAnswer<ReceiptErrors>(broker, (...given) => run(valid, ...given))
+  let warning: string | undefined
+  const errors = await commandAnswer<ReceiptErrors>(broker, (...given) =>
+    run({ ...workerOf(caller), warn: (text) => (warning = text) }, valid, ...given),
+  )
   let next = 0
   return {
+    ...(warning !== undefined && { warning }),
     items: items.map((item) => {
       const { receipt } = item
       const error = 'error' in item ? item.error : errors[next++]

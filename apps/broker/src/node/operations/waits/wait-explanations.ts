@@ -1,4 +1,4 @@
-import type { JobWaitInfo, QueueWaitInfo } from '@gomq/api/internal'
+import { type JobWaitInfo, type QueueWaitInfo, rateText, usedText } from '@gomq/api/internal'
 import {
   type JobWaitFacts,
   type JobWaitReason,
@@ -22,7 +22,7 @@ export function waitWords(
   hidesNames: boolean,
   id = 'ID',
 ): Pick<JobWaitInfo, 'text' | 'advice'> {
-  const { reason, until, worker, kind, others, postponements, error } = wait
+  const { reason, until, worker, kind, others, postponements, error, rate, used = 0 } = wait
   const heldBy = hidesNames ? undefined : wait.heldBy
   const queue = queueOf(group)!
   const isOfTenant = wait.tenant !== undefined || others === 'tenants'
@@ -47,6 +47,11 @@ export function waitWords(
     return {
       text: `the end of a delay that a handler has asked for (postponed ${postponements === 1 ? 'once' : `${postponements} times`})`,
       advice: `Postponing uses no attempt, so it can go on for ever. Check what the handler waits for. To start that job now: gomqctl jobs run ${id}`,
+    }
+  if (rate !== undefined)
+    return {
+      text: `the budget of ${owner} (${usedText(used, rate)})`,
+      advice: `Wait, or raise the budget from ${rateText(rate)}: ${set(`--rate ${rateText(rate).replace(/^\d+|(?<=\+)\d+/g, 'N')}`)}`,
     }
   if (wait.isIsolating)
     return {

@@ -1,0 +1,91 @@
+import { admin } from '@gomq/client/admin'
+import { expect, test } from 'vitest'
+import { queueWorld } from '../../support/clients/queue-world.js'
+import { collectWarnings } from '../../support/clients/warnings.js'
+
+const DAY_MS = 86_400_000
+const rate = { count: 1_000, perMs: DAY_MS, burst: 1_000, costPerJob: 10 }
+
+test.for([
+  ['the queue', { rate }, 'queues set q'],
+  ['tenant acme', { tenants: { rate } }, 'queues set-tenant q acme'],
+] as const)(
+  'a job says how much of the budget of %s is used, and until when it waits',
+  async ([owner, settings, set]) => {
+    const { broker, mq } = await queueWorld()
+    const queue = mq.queue<number>('q', settings)
+    queue.work((job) => job.charge(job.value))
+    await (await queue.add(25_000, { tenant: 'acme' })).result()
+    const next = await queue.add(1, { tenant: 'acme' })
+    const { wait } = await admin(mq).jobs.get(next.id)
+    expect(wait).toMatchObject({
+      ...{ reason: 'rate', rate, used: 25_000, text: `the budget of ${owner} (25000 of 1000 used)` },
+      advice: `Wait, or raise the budget from 1000/1d+1000@10: gomqctl ${set} --rate N/1d+N@10`,
+    })
+    expect(Math.round((wait!.until! - wait!.since) / DAY_MS)).toBe(1)
+    broker.moveClock(DAY_MS)
+    await next.result()
+  },
+)
+
+test('each job of a batch has its own cost, and a charge in `finally` follows an outcome that is not awaited', async () => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue<number>('q', { tenants: { rate } })
+  const jobs = await queue.addAll([30, 50].map((value) => ({ value, tenant: `t${value}` })))
+  queue.work(
+    (batch) => {
+      for (const job of batch)
+        try {
+          void job.fail('refused')
+        } finally {
+          job.charge(job.value)
+        }
+    },
+    { batch: { size: 2 } },
+  )
+  await Promise.allSettled(jobs.map((job) => job.result()))
+  expect(await queue.tenants()).toMatchObject([
+    { name: 't50', used: 50 },
+    { name: 't30', used: 30 },
+  ])
+})
+
+test('an odd cost is refused, and a charge that holds nothing back or comes too late is warned of once', async () => {
+  const warnings = collectWarnings()
+  const { mq } = await queueWorld()
+  const queue = mq.queue('uncounted', { rate: { count: 1_000, perMs: 1_000 } })
+  const refusals: unknown[] = []
+  queue.work(async (job) => {
+    for (const cost of [undefined, Number.NaN, -1, Number.POSITIVE_INFINITY, '5', 0, 1e6, 1e6])
+      await (async () => job.charge(cost as number))().catch(({ code }) => refusals.push(code))
+    await job.ack()
+    for (const cost of [1, 2]) job.charge(cost)
+  })
+  for (const value of [1, 2]) await (await queue.add(value)).result()
+  expect(refusals).toEqual(Array(10).fill('INVALID_ARGUMENT'))
+  await expect
+    .poll(() => warnings)
+    .toEqual([
+      expect.stringContaining('the queue "uncounted" has no rate with a costPerJob'),
+      expect.stringContaining('after its attempt had ended'),
+    ])
+})
+
+test('an HTTP worker hears of a cost that is odd, is for several jobs, or holds nothing back', async () => {
+  const { broker, mq } = await queueWorld({ http: true })
+  await mq.queue('q').add(1)
+  const post = async (path: string, fields: object) => {
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(fields) }
+    const answer = await fetch(`${broker.httpUrl}/v1/groups/${path}`, request)
+    return (await answer.json()) as { items: { receipt: string }[]; detail?: string; warning?: string }
+  }
+  const { receipt } = (await post('take', { queue: 'q' })).items[0]!
+  for (const cost of [-1, '5'])
+    expect((await post('extend', { receipts: [receipt], cost })).detail).toContain('cost is not a number from 0 up')
+  expect((await post('extend', { receipts: [receipt, receipt], cost: 1 })).detail).toContain('with one receipt')
+  const warned = { warning: expect.stringContaining('has no rate with a costPerJob'), items: [{ ok: true }] }
+  expect(await post('extend', { receipts: [receipt], cost: 1 })).toMatchObject(warned)
+  expect(await post('settle', { items: [{ receipt, outcome: 'done', cost: 2.5 }] })).toMatchObject(warned)
+  const metrics = await (await fetch(`${broker.httpUrl}/metrics`)).text()
+  expect(metrics).toContain('gomq_group_cost_total{group="$queues/q"} 2.5')
+})

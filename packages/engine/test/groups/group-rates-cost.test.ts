@@ -1,0 +1,242 @@
+import { PacketType, type Rate } from '@gomq/protocol'
+import { SeededRandom } from '@gomq/protocol/testing'
+import { describe, expect, test } from 'vitest'
+import type { GroupChange } from '../../src/groups/operating/group-commands.js'
+import type { Handed } from '../support/group-bench.js'
+import { TakingBench } from '../support/taking-bench.js'
+
+const MINUTE_MS = 60_000
+const DAY_MS = 86_400_000
+const DAILY = { count: 1_000, perMs: DAY_MS, burst: 1_000, costPerJob: 10 }
+const under = (rate: Rate): GroupChange => ({ tenants: { by: { topicLevel: 2 }, rate } })
+
+/** A group whose tenants are the last level of `jobs/#`. */
+class Bench extends TakingBench {
+  constructor(settings: GroupChange, init: ConstructorParameters<typeof TakingBench>[1] = {}) {
+    super(settings, { groupReturnMs: 5, nowMs: 1_800_000_000_000, ...init })
+    this.features = ['jobs', 'queues', 'tenants', 'costs']
+    this.silentMs = 0
+    this.connect(9, 'producer')
+  }
+
+  add(tenant: string, count = 1): void {
+    this.publish(9, `jobs/${tenant}`, Array(count).fill(tenant))
+    this.commitAll()
+  }
+
+  /** A worker joins, and keeps what it gets. */
+  start(worker: number, messages = 1): Handed[] {
+    this.join(worker, 'g', { settings: {}, member: worker, messages })
+    this.pass(50)
+    return this.takeHanded(worker)
+  }
+
+  get used(): Record<string, number | undefined> {
+    return Object.fromEntries(this.tenants().map(({ name, used }) => [name, used]))
+  }
+}
+
+describe.each(['before', 'after'])('four workers that charge %s their calls to a provider', (when) => {
+  const [BUDGET, SMALL, CALL_MS, STEP_MS, PERIODS] = [200_000, 250, 200, 50, 5]
+
+  test.for([2, 10, 30])('use most of its budget, and are hardly refused, if %i in 100 prompts are large', (percent) => {
+    const bench = new Bench({ rate: { count: 0.9 * BUDGET, perMs: MINUTE_MS, costPerJob: SMALL } })
+    const random = new SeededRandom(percent)
+    const accepted: { readonly atMs: number; readonly tokens: number }[] = []
+    let refused = 0
+    const ask = (tokens: number) => {
+      const recent = accepted.filter(({ atMs }) => atMs > bench.nowMs - MINUTE_MS)
+      const isAccepted = recent.reduce((sum, call) => sum + call.tokens, tokens) <= BUDGET
+      if (isAccepted) accepted.push({ atMs: bench.nowMs, tokens })
+      else refused++
+      return isAccepted
+    }
+    const calls = new Map<number, { readonly job: Handed; readonly tokens: number; readonly endMs: number }>()
+    const workers = [1, 2, 3, 4]
+    for (const worker of workers) bench.start(worker)
+    bench.add('prompt', 2_500)
+    for (let ms = 0; ms < PERIODS * MINUTE_MS; ms += STEP_MS) {
+      for (const worker of workers) {
+        const call = calls.get(worker)
+        if (call !== undefined && call.endMs <= bench.nowMs) {
+          calls.delete(worker)
+          bench.charge(worker, call.job, call.tokens)
+          bench.settle(worker, [call.job])
+          bench.credit(worker, 1)
+        }
+        for (const job of bench.takeHanded(worker)) {
+          const tokens = random.chance(percent / 100) ? 40 * SMALL : SMALL
+          if (when === 'before') bench.charge(worker, job, tokens)
+          calls.set(worker, { job, tokens: ask(tokens) ? tokens : 0, endMs: bench.nowMs + CALL_MS })
+        }
+      }
+      bench.pass(STEP_MS)
+    }
+    const use = accepted.reduce((sum, { tokens }) => sum + tokens, 0) / (PERIODS * BUDGET)
+    expect(use).toBeGreaterThanOrEqual(0.75)
+    expect(refused / (refused + accepted.length)).toBeLessThanOrEqual(0.01)
+  })
+})
+
+test('a total counts once, and only from the member that holds the message in that handout', () => {
+  const bench = new Bench(under(DAILY))
+  bench.add('a')
+  const [first] = bench.start(1, 2)
+  bench.start(2, 0)
+  for (const total of [4, 30, 30, 20]) bench.charge(1, first!, total)
+  bench.charge(2, first!, 500)
+  bench.settle(1, [first!], 'retry', { delayMs: 0 })
+  bench.pass(50)
+  const [second] = bench.takeHanded(1)
+  bench.charge(1, first!, 500)
+  bench.charge(1, second!, 15)
+  expect([bench.used, bench.view.counts.cost]).toEqual([{ a: 45 }, 45])
+})
+
+test('a message that is settled takes no charge, although its handout has others', () => {
+  const bench = new Bench({ rate: DAILY })
+  bench.add('a', 2)
+  const [first, second] = bench.start(1, 2)
+  bench.settle(1, [first!])
+  bench.charge(1, first!, 500)
+  expect([second!.handout, bench.view.counts.cost]).toEqual([first!.handout, 0])
+})
+
+test.for([DAILY, { count: 1_000, perMs: MINUTE_MS, costPerJob: 10 }])(
+  'a tenant in debt is remembered and listed for one period, and holds up no other: %j',
+  (rate) => {
+    const bench = new Bench(under(rate))
+    bench.add('a')
+    const [job] = bench.start(1, 9)
+    bench.charge(1, job!, 1e9)
+    const untilMs = bench.nowMs + rate.perMs
+    bench.settle(1, [job!])
+    bench.nowMs += rate.perMs / 2
+    bench.pass(50)
+    expect(bench.tenants()).toMatchObject([{ name: 'a', used: 1e9, queued: 0, heldUntil: untilMs }])
+    bench.add('a')
+    bench.add('b')
+    const handed = bench.takeHanded(1)
+    expect(handed).toMatchObject([{ text: 'b' }])
+    bench.settle(1, handed)
+    bench.nowMs = untilMs - 100
+    bench.pass(50)
+    expect(bench.takeHanded(1)).toEqual([])
+    bench.pass(100)
+    expect(bench.takeHanded(1)).toMatchObject([{ text: 'a' }])
+  },
+)
+
+test('a charge counts for a tenant that was forgotten while its job ran, and for one with a rate of its own', () => {
+  const bench = new Bench(under({ count: 1_000, perMs: 1_000 }))
+  bench.setTenant('a', { rate: { count: 100, perMs: 1_000, costPerJob: 10 } })
+  bench.add('a')
+  bench.add('b')
+  const jobs = bench.start(1, 2)
+  bench.pass(2_000)
+  for (const job of jobs) bench.charge(1, job, 70.5)
+  expect(bench.used).toEqual({ a: 60.5, b: undefined })
+})
+
+test('of idle tenants, those that have used most come first', () => {
+  const bench = new Bench(under(DAILY))
+  for (const tenant of ['a', 'b']) bench.add(tenant)
+  const jobs = bench.start(1, 2)
+  for (const job of jobs) bench.charge(1, job, job.text === 'b' ? 90 : 20)
+  bench.settle(1, jobs)
+  expect(Object.entries(bench.used).flat()).toEqual(['b', 90, 'a', 20])
+})
+
+test('a message that has not begun gets its prepayment back, also under a short rate', () => {
+  const bench = new Bench(under({ count: 1_000, perMs: MINUTE_MS, costPerJob: 10 }))
+  bench.add('a')
+  const jobs = bench.start(1)
+  bench.settle(1, jobs, 'returned', { isUnbegun: true })
+  expect([bench.used, bench.state.spentRates.allOf('g')]).toEqual([{ a: 0 }, undefined])
+})
+
+test.for([false, true])('a charge is stored no later than the outcome behind it; snapshot: %s', (hasSnapshot) => {
+  const bench = new Bench({ ...under(DAILY), rate: { ...DAILY, count: 5_000, burst: 5_000 } })
+  bench.add('a')
+  const [job] = bench.start(1)
+  bench.charge(1, job!, 4_970)
+  bench.settle(1, [job!])
+  bench.leave(1)
+  if (hasSnapshot) bench.takeSnapshot()
+  bench.crash()
+  bench.connect(9, 'producer')
+  bench.add('b', 9)
+  expect([bench.start(2, 9).length, bench.used]).toEqual([3, { a: 4_970, b: 30 }])
+})
+
+test("a new leader counts the charge of a returning worker before the tenant's next start", () => {
+  const bench = new Bench(under(DAILY))
+  bench.add('a', 2)
+  const claims = bench.start(1)
+  bench.crash()
+  bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims })
+  bench.charge(1, claims[0]!, 2_000)
+  bench.settle(1, claims)
+  expect([bench.start(2), bench.used]).toEqual([[], { a: 2_000 }])
+})
+
+describe('over HTTP', () => {
+  test.for([
+    ['a restart', (bench: Bench) => bench.crash()],
+    ['a lapse of the lease', (bench: Bench) => bench.pass(40_000)],
+  ] as const)('the cost in an outcome counts once, also after %s', ([, disturb]) => {
+    const bench = new Bench(under(DAILY))
+    bench.add('a')
+    const items = bench.takeNow()
+    disturb(bench)
+    bench.cost = 300
+    expect([...bench.finish(items), ...bench.finish(items)]).toEqual(['ok', 'ok'])
+    expect(bench.used).toEqual({ a: 300 })
+  })
+
+  test('a receipt whose message another worker has charges nothing', () => {
+    const bench = new Bench(under(DAILY))
+    bench.add('a')
+    const items = bench.takeNow()
+    bench.pass(40_000)
+    bench.takeNow()
+    bench.cost = 300
+    expect([...bench.extend(items), ...bench.finish(items)]).toEqual(['MESSAGE_REASSIGNED', 'MESSAGE_REASSIGNED'])
+    expect(bench.used).toEqual({ a: 20 })
+  })
+
+  test('a purge does not spare a running attempt its cost', () => {
+    const bench = new Bench({ rate: DAILY })
+    bench.add('a')
+    const items = bench.takeNow()
+    bench.command(({ groups }, nowMs) => groups.purge('g', nowMs))
+    bench.cost = 2_000
+    bench.finish(items)
+    bench.add('a')
+    expect(bench.takeNow()).toEqual([])
+  })
+})
+
+test('an older client is told how many jobs the rates allow at most', () => {
+  const bench = new Bench({ ...under(DAILY), rate: { count: 995, perMs: MINUTE_MS, costPerJob: 10 } })
+  bench.features = ['jobs', 'queues', 'tenants']
+  bench.join(1, 'g', { settings: {} })
+  const request = { requestId: bench.requestId(), group: 'g', tenant: 'a', countMax: 1, change: null }
+  bench.packet(1, { type: PacketType.TENANTREQ, ...request })
+  bench.commitAll()
+  const rates = bench.take(1).flatMap((packet) => {
+    if (packet.type === PacketType.TENANTRESP) return [packet.tenants[0]!.rate]
+    return packet.type === PacketType.JOINED ? [packet.settings.rate, Object(packet.settings.tenants).rate] : []
+  })
+  const ofTenant = { count: 100, perMs: DAY_MS, burst: 100 }
+  expect(rates).toEqual([{ count: 99, perMs: MINUTE_MS }, ofTenant, ofTenant])
+})
+
+test('a rate of cost waits until all brokers know it', () => {
+  const bench = new Bench(under({ count: 5, perMs: DAY_MS }), {
+    readableLevel: () => ({ level: 10, reason: 'b2 is old' }),
+  })
+  expect(() => bench.putGroup('g', { rate: DAILY })).toThrow('needs feature level 11')
+  expect(() => bench.putGroup('g', under(DAILY))).toThrow('needs feature level 11')
+  expect(() => bench.setTenant('a', { rate: DAILY })).toThrow('needs feature level 11')
+})
