@@ -180,6 +180,55 @@ test("a new leader counts the charge of a returning worker before the tenant's n
   expect([bench.start(2), bench.used]).toEqual([[], { a: 2_000 }])
 })
 
+test('a new leader waits for the gap of one prepayment, under a rate that is not stored', () => {
+  const bench = new Bench({ rate: { count: 1_000, perMs: MINUTE_MS, costPerJob: 100 } })
+  bench.add('a')
+  bench.crash()
+  const early = bench.start(1)
+  bench.pass(5_900)
+  early.push(...bench.takeHanded(1))
+  bench.pass(300)
+  expect([early, bench.takeHanded(1).length]).toEqual([[], 1])
+})
+
+test('a prepayment comes back if its message never reached the worker', () => {
+  const bench = new Bench({ rate: { count: 10, perMs: MINUTE_MS, costPerJob: 10 } })
+  bench.add('a')
+  bench.join(1, 'g', { settings: {}, member: 1, messages: 1, consumer: 'worker' })
+  bench.pass(50)
+  bench.lose(1)
+  bench.join(2, 'g', { settings: {}, member: 1, messages: 0, claims: [], lastHandout: 0 })
+  expect(bench.start(3)).toHaveLength(1)
+})
+
+test('starts under an earlier quota of jobs count as prepayments, and stored costs expire with their runs', () => {
+  const bench = new Bench(under({ count: 100, perMs: DAY_MS, burst: 100 }))
+  const runAfter = (hours: number, cost: number) => {
+    bench.nowMs += (hours * DAY_MS) / 24
+    bench.add('a')
+    bench.cost = cost
+    bench.finish(bench.takeNow())
+    bench.crash()
+    bench.connect(9, 'producer')
+    bench.pass(50)
+    return bench.used['a']
+  }
+  runAfter(0, 500)
+  bench.putGroup('g', under(DAILY))
+  expect([runAfter(0, 20), runAfter(12, 300), runAfter(13, 40)]).toEqual([30, 330, 340])
+})
+
+test('a charge waits until the tenant of its message is read', () => {
+  const bench = new Bench({})
+  bench.add('a')
+  const [job] = bench.start(1)
+  bench.engine.command(bench.nowMs, ({ groups }) => groups.put('g', under(DAILY), undefined, bench.nowMs))
+  bench.commit(bench.log.length)
+  bench.charge(1, job!, 2_000)
+  bench.settle(1, [job!])
+  expect(bench.used).toEqual({ a: 1_990 })
+})
+
 describe('over HTTP', () => {
   test.for([
     ['a restart', (bench: Bench) => bench.crash()],

@@ -67,6 +67,12 @@ describe.each([
     expect([limiter.leftAt(NOW_MS + perMs + 1), limiter.usedAt(NOW_MS + perMs + 1)]).toEqual([rate.burst ? 100 : 1, 0])
   })
 
+  test('fractions leave nothing behind', () => {
+    const limiter = charged(0.1)
+    limiter.charge(0.2, NOW_MS + perMs / 2)
+    expect(limiter.usedAt(NOW_MS + 2 * perMs)).toBe(0)
+  })
+
   test('a change of the rate keeps the debt', () => {
     const [changed, same] = [charged(990), charged(990)]
     changed.setRate({ ...rate, count: 1_001, ...(rate.burst && { burst: 1_001 }) })
