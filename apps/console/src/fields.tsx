@@ -16,7 +16,7 @@ export function Field(
   const { label, error, unit, onText, ...input } = props
   const id = useId()
   return (
-    <div class={unit ? 'field amount' : 'field'}>
+    <div class={unit ? `field amount${String(input.value).length > 7 ? ' long' : ''}` : 'field'}>
       <label>
         {label}
         <input

@@ -195,6 +195,18 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
     expect(await held.status()).toMatchObject({ state: 'queued', attempt: 0 })
   })
 
+  if (kind !== 'HTTP')
+    test('a charge arrives while its handler blocks', async () => {
+      const { queue, add, start } = await scene(kind)
+      await queue.set({ tenants: { rate: DAILY } })
+      await add([
+        ['charge', 700],
+        ['sleep', 600_000],
+      ])
+      start()
+      await expect.poll(() => queue.tenants()).toMatchObject([{ inWork: 1, used: 700 }])
+    })
+
   test('a full broker works off jobs that add children, and fails none of them', async () => {
     await using full = await BrokerProcess.start({ args: ['--jobs-max', '150'] })
     const { queue, add, start } = await scene(kind, [full])

@@ -1,5 +1,6 @@
 import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
+import { allOf } from '../../support/clients/job-world.js'
 import { queueWorld } from '../../support/clients/queue-world.js'
 import { collectWarnings } from '../../support/clients/warnings.js'
 
@@ -19,14 +20,41 @@ test.for([
     const next = await queue.add(1, { tenant: 'acme' })
     const { wait } = await admin(mq).jobs.get(next.id)
     expect(wait).toMatchObject({
-      ...{ reason: 'rate', rate, used: 25_000, text: `the budget of ${owner} (25000 of 1000 used)` },
-      advice: `Wait, or raise the budget from 1000/1d+1000@10: gomqctl ${set} --rate N/1d+N@10`,
+      ...{ reason: 'rate', rate, used: 25_000, text: `the budget of ${owner} (25,000 of 1,000 used)` },
+      advice: `Wait, or raise the budget: gomqctl ${set} --rate N/1d+N@10`,
     })
     expect(Math.round((wait!.until! - wait!.since) / DAY_MS)).toBe(1)
     broker.moveClock(DAY_MS)
     await next.result()
   },
 )
+
+test('the advice keeps a budget, for tenants that are not named and for one that is only spread out', async () => {
+  const { mq } = await queueWorld()
+  const waitsOf = async (name: string) =>
+    (await allOf(admin(mq).jobs.queues())).find((each) => each.name === name)!.waits
+  const many = mq.queue('many', { tenants: { rate } })
+  const spread = mq.queue('spread', { tenants: true, rate: { count: 1_000, perMs: DAY_MS, costPerJob: 10 } })
+  const tenants = [...'abcdefg'].map((tenant) => ({ value: 1, tenant }))
+  for (const [queue, jobs, cost] of [
+    [many, tenants, 2_000],
+    [spread, tenants.slice(0, 1), 500],
+  ] as const) {
+    queue.work((job) => job.charge(cost))
+    await Promise.all((await queue.addAll(jobs)).map((job) => job.result()))
+    await queue.addAll(jobs)
+  }
+  expect((await waitsOf('many'))!.find(({ others }) => others)).toMatchObject({
+    text: 'the budget of other tenants',
+    advice: expect.stringContaining('TENANT --rate N/1d+N@10'),
+  })
+  const [wait] = (await waitsOf('spread'))!
+  expect(wait).toMatchObject({
+    text: 'the budget of the queue, which is spread over its period (500 of 1,000 used)',
+    advice: expect.stringContaining('--rate 1000/1d+N@10'),
+  })
+  expect((await spread.tenants())[0]!.heldUntil).toBeCloseTo(wait!.until!, -1)
+})
 
 test('each job of a batch has its own cost, and a charge in `finally` follows an outcome that is not awaited', async () => {
   const { mq } = await queueWorld()

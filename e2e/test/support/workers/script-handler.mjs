@@ -13,7 +13,10 @@ export default async function runScript(job) {
     else if (does === 'log') job.log(argument)
     else if (does === 'progress') job.progress(argument)
     else if (does === 'charge') job.charge(argument)
-    else if (does === 'save') await job.saveCheckpoint(at + 1)
+    else if (does === 'sleep') {
+      say(`process ${process.pid}`)
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, argument)
+    } else if (does === 'save') await job.saveCheckpoint(at + 1)
     else if (does === 'failBefore' && job.attempt < argument)
       throw Object.assign(new Error(`attempt ${job.attempt} of ${job.maxAttempts}`), { code: 'NOT_YET' })
     else if (does === 'postponeOnce' && job.postponements === 0) return job.postpone(1)

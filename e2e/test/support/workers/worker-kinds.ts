@@ -18,7 +18,7 @@ export type Step =
   | readonly ['wait', path: string]
   /** Suspends the job for new children in the same queue. `collect` returns their results. */
   | readonly ['split', children: readonly (readonly Step[])[]]
-  /** Only in Python: says the id of its process, and sleeps. */
+  /** Not over HTTP: says the id of its process, and blocks its thread. */
   | readonly ['sleep', ms: number]
 
 /** How a worker of scripts runs. */

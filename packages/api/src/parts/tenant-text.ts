@@ -11,9 +11,9 @@ export function rateText(rate: Rate | false | undefined): string {
   return `${count}/${durationText(perMs)}${burst ? `+${burst}` : ''}${costPerJob ? `@${costPerJob}` : ''}`
 }
 
-/** How much of a rate of cost is used: `1200 of 5000 used`. */
+/** How much of a rate of cost is used: `1,200 of 5,000 used`. */
 export function usedText(used: number, { count }: Rate): string {
-  return `${Math.round(used)} of ${count} used`
+  return `${Math.round(used).toLocaleString('en-US')} of ${count.toLocaleString('en-US')} used`
 }
 
 /** The reverse of {@link rateText}; `30/min` works too. Undefined: the text is no rate. Ranges are not checked. */
@@ -70,7 +70,7 @@ export function tenantHoldText(
   if (isPaused) return 'is paused'
   if (pausedUntil !== null) return `is paused until ${timeText(pausedUntil)}`
   if (waitsFor === 'limit') return `has ${inWork} of ${inWorkMax} ${isPiped ? 'in work' : 'running'}`
-  if (heldUntil !== undefined) return `is held back by its budget until ${timeText(heldUntil)}`
+  if (heldUntil !== undefined) return `is held back by a budget until ${timeText(heldUntil)}`
   if (waitsFor === 'rate' && rate !== null) return `waits for its rate of ${rateText(rate)}`
   return waitsFor === 'key' ? `waits for earlier ${noun}s with the same keys` : undefined
 }

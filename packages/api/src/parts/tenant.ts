@@ -20,5 +20,7 @@ export const TENANT: Shape<TenantInfo> = object<TenantInfo>({
   isPaused: boolean('Whether it is paused until somebody resumes it.'),
   pausedUntil: nullable(count('End of a pause requested by a consumer, ms since 1970.')),
   used: optional(amount('Only if its rate counts cost: the cost within the last period. It can exceed `count`.')),
-  heldUntil: optional(count('Only while such a rate lets no message start: when it allows the next, ms since 1970.')),
+  heldUntil: optional(
+    count('Only while such a rate, or that of the group, lets no message start: when the next may, ms since 1970.'),
+  ),
 })

@@ -467,6 +467,7 @@ export class GroupCoordinator {
     if (nowMs >= this.holders.inheritedMembers.returnUntilMs) this.httpLeases.lapse(nowMs)
     this.isolation.handleTick()
     this.rates.ofTenants.handleTick(nowMs)
+    this.rates.bursts.handleTick(nowMs)
     // Called for its side effect: it updates the memory that is counted for the backlogs.
     this.window.backlogsFill()
     this.#messages.ready.tenantQueues?.tenants.handleTick()
@@ -509,6 +510,7 @@ export class GroupCoordinator {
       Math.max(this.httpLeases.nextMs, this.holders.inheritedMembers.returnUntilMs),
       this.#keysFreeMs,
       this.isolation.nextMs,
+      this.rates.bursts.nextMs,
       this.rates.ofTenants.nextMs ?? Number.POSITIVE_INFINITY,
       this.#messages.ready.tenantQueues?.tenants.nextMs ?? Number.POSITIVE_INFINITY,
       nowMs < this.limits.resumesMs ? this.limits.resumesMs : Number.POSITIVE_INFINITY,

@@ -86,7 +86,10 @@ export class GroupRates {
     const cost = total - Math.max(before, rate.costPerJob)
     if (cost <= 0) return false
     if (tenant !== null) this.ofTenants.charge(tenant, rate, cost, nowMs)
-    else this.ofGroup.charge(cost, nowMs, isStored(rate) ? this.bursts.note(null, this.ofGroup) : undefined)
+    else {
+      this.ofGroup.charge(cost, nowMs)
+      if (isStored(rate)) this.bursts.noteCharge(null, this.ofGroup, nowMs)
+    }
     return true
   }
 

@@ -2,6 +2,9 @@ import { AwaitedRecord } from '../log/awaited-record.js'
 import type { SpentRate, SpentRates, SpentRecord } from '../state/groups/spent-rates.js'
 import type { RateLimiter } from './rate-limiter.js'
 
+/** Charges ask for a record at most this often. A handler may charge for each token of a stream. */
+const CHARGES_STORED_EVERY_MS = 250
+
 /** Stores what a group and its tenants have used of their bursts and quotas, so that no leader grants it again. */
 export class PendingRateUsage {
   readonly #spent: SpentRates
@@ -12,6 +15,9 @@ export class PendingRateUsage {
   #next: AwaitedRecord | undefined
   /** The same for each pending record. */
   readonly #pending: (AwaitedRecord | undefined)[] = []
+  /** Before this time no charge asks for a record. */
+  #chargesWaitUntilMs = 0
+  #hasCharges = false
 
   constructor(spent: SpentRates, group: string, needRecord: () => void) {
     this.#spent = spent
@@ -41,10 +47,30 @@ export class PendingRateUsage {
     return (this.#next ??= new AwaitedRecord())
   }
 
+  /** Like {@link note}, for a charge. Nothing waits for it, and the record of its outcome has it at the latest. */
+  noteCharge(tenant: string | null, limiter: RateLimiter, nowMs: number): void {
+    this.#noted.set(tenant, limiter)
+    this.#hasCharges = true
+    this.handleTick(nowMs)
+  }
+
+  /** When {@link handleTick} must be called; infinity: never. */
+  get nextMs(): number {
+    return this.#hasCharges ? this.#chargesWaitUntilMs : Number.POSITIVE_INFINITY
+  }
+
+  handleTick(nowMs: number): void {
+    if (nowMs < this.nextMs) return
+    this.#chargesWaitUntilMs = nowMs + CHARGES_STORED_EVERY_MS
+    this.#hasCharges = false
+    this.#needRecord()
+  }
+
   /** Must be called for each progress record. @returns the handouts since the last call, if there are any */
   takeRecords(): SpentRecord[] {
     this.#pending.push(this.#next)
     this.#next = undefined
+    this.#hasCharges = false
     if (this.#noted.size === 0) return []
     const all = Array.from(this.#noted, ([tenant, limiter]) => limiter.takeSpent(tenant))
     this.#noted.clear()

@@ -158,9 +158,11 @@ export class RateLimiter {
   }
 
   /** Counts cost beyond the prepayments. The rate must count cost. */
-  charge(cost: number, nowMs: number, record?: AwaitedRecord, isCoarse = false): void {
+  charge(cost: number, nowMs: number, isCoarse = false): void {
     this.#grow(nowMs)
-    this.#add(0, cost, nowMs, record, isCoarse)
+    // It may share an entry with messages that still wait for their record.
+    const { record } = this.#passed.at(-1) ?? {}
+    this.#add(0, cost, nowMs, record?.storedMs === undefined ? record : undefined, isCoarse)
   }
 
   /**

@@ -229,6 +229,23 @@ test('a charge waits until the tenant of its message is read', () => {
   expect(bench.used).toEqual({ a: 1_990 })
 })
 
+test('a stream of small charges shares few records, and is stored without an outcome', () => {
+  const bench = new Bench(under({ ...DAILY, costPerJob: 1 }))
+  bench.add('a')
+  const [job] = bench.start(1)
+  bench.pass(2_000)
+  const { length } = bench.log
+  for (let total = 1; total <= 100; total++) {
+    bench.charge(1, job!, total)
+    bench.pass(10)
+  }
+  bench.pass(250)
+  expect(bench.log.length - length).toBeLessThanOrEqual(5)
+  bench.crash()
+  bench.pass(50)
+  expect(bench.used).toEqual({ a: 100 })
+})
+
 describe('over HTTP', () => {
   test.for([
     ['a restart', (bench: Bench) => bench.crash()],

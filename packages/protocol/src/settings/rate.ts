@@ -73,7 +73,7 @@ export function uncountedChargeWarning(group: string, settings: WithRates): stri
 export function rateOfStarts(rate: Rate): Rate {
   const { count, perMs, burst, costPerJob } = rate
   if (costPerJob == null) return rate
-  const startsOf = (cost: number) => Math.max(1, Math.floor(cost / costPerJob))
+  const startsOf = (cost: number) => Math.floor(cost / costPerJob)
   return { count: startsOf(count), perMs, ...(burst != null && { burst: startsOf(burst) }) }
 }
 
@@ -83,7 +83,8 @@ export function validateRate(name: string, rate: Rate): void {
   if (rate.costPerJob == null) checkWhole(`${name}.count`, rate.count, 1, GROUP_IN_WORK_MAX)
   else validateCost(name, rate.count, rate.costPerJob)
   checkWhole(`${name}.perMs`, rate.perMs, 1, RATE_PER_MS_MAX, ', which is 31 days')
-  if (rate.burst != null) checkWhole(`${name}.burst`, rate.burst, 1, rate.count, ', which is its count')
+  const hint = `, which is its count${rate.costPerJob == null ? '' : '; a burst is an amount of cost too'}`
+  if (rate.burst != null) checkWhole(`${name}.burst`, rate.burst, rate.costPerJob ?? 1, rate.count, hint)
 }
 
 function validateCost(name: string, count: number, costPerJob: number): void {

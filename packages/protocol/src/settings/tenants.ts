@@ -60,7 +60,7 @@ export interface TenantInfo {
   readonly pausedUntil: number | null
   /** Only if its rate counts cost: the cost within the last `perMs`. It can exceed `count`. */
   readonly used?: number | undefined
-  /** Only while such a rate lets none of its messages start: when it allows the next. */
+  /** Only while such a rate, or the group's, lets none of its messages start: when the next may. */
   readonly heldUntil?: number | undefined
 }
 

@@ -28,6 +28,7 @@ test.each([
   [{ rate: { ...rate, costPerJob: 0.5 } }, 'for fractions, count a smaller unit'],
   [{ rate: { ...rate, costPerJob: 31 } }, 'so no job could start'],
   [{ rate: { ...rate, count: 5_000_001, costPerJob: 5 } }, 'raise costPerJob to 6 or more'],
+  [{ rate: { ...rate, burst: 4, costPerJob: 5 } }, 'a burst is an amount of cost too'],
   [{ rate, ratePerSec: 5 }, 'a group has one rate'],
 ])('%j is refused with the reason', (part, reason) => {
   expect(() => complete(part)).toThrow(reason)

@@ -201,3 +201,11 @@ export function parseLimit(text: string): number {
 export function parseLimitOrNone(text: string): number {
   return text === 'no limit' || text === 'none' ? 0 : parseLimit(text)
 }
+
+/** The warning for a rate that has counted cost, and now counts jobs. */
+export function lostCostWarnings(before: Rate | null | undefined, after: Rate | null | undefined): string[] {
+  if (!before?.costPerJob || !after || after.costPerJob) return []
+  return [
+    `the rate ${rateText(after)} counts jobs, and no longer cost; to count cost, end it with @${before.costPerJob}`,
+  ]
+}

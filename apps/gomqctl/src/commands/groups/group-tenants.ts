@@ -2,11 +2,12 @@ import { rateText, tenantHoldText, usedText } from '@gomq/api/internal'
 import type { Rate, TenantChange, TenantInfo } from '@gomq/protocol'
 import { GROUP_NOUNS, type Nouns, nounsOf, placeText, QUEUE_NOUNS } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
+import { ask } from '../../connecting/admin.js'
 import { printable, timeText } from '../../output/format.js'
 import { printPages, timeCell } from '../../output/lists.js'
 import { addAdminCommand } from '../../program/command.js'
 import { parseCount, parseGroupName, parseQueueGroup } from '../../program/options.js'
-import { parseLimitOrNone, parseRateOption } from './group-settings.js'
+import { lostCostWarnings, parseLimitOrNone, parseRateOption } from './group-settings.js'
 
 /** Stands for the setting of the group. commander turns null into an empty text. */
 const AS_GROUP = 'group'
@@ -83,7 +84,9 @@ Examples:
 
 The change applies to the tenant's next ${message}, and stays when a worker changes the ${noun}.
 `,
-    action: async ({ call, report }, name: string, tenant: string, options: TenantOptions) => {
+    action: async ({ call, report, reporter, globals }, name: string, tenant: string, options: TenantOptions) => {
+      // The change must not fail for a hint.
+      const before = options.rate && (await ask(globals, 'listTenants', { name, tenant }).catch(() => undefined))
       const now = await call({ name, tenant, ...changeOf(options) })
       const inWork = now.inWorkMax === 0 ? 'any number' : `at most ${now.inWorkMax}`
       const rate = now.rate === null ? 'no rate' : `a rate of ${rateText(now.rate)}`
@@ -92,6 +95,8 @@ The change applies to the tenant's next ${message}, and stays when a worker chan
         printable(`tenant ${now.name} of ${placeText(name)} may have ${inWork} running, and has ${rate}${paused}`),
         now,
       )
+      for (const warning of lostCostWarnings(before ? before.items[0]?.rate : undefined, now.rate))
+        reporter.warn(warning)
     },
   })
     .argument('<name>', `name of the ${noun}`, parseName)

@@ -170,7 +170,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError UNSUPPORTED_FEATURE  the broker is too old
    */
   charge(cost: number): void {
-    if (!(Number.isFinite(cost) && cost >= 0)) refuse('the cost', cost, 'a finite number from 0 up')
+    if (!(Number.isFinite(cost) && cost >= 0))
+      refuse('the cost', cost, 'a finite number from 0 up, not a bigint or text')
     if (!this.#attempt.traits.canCharge) throw unsupported('costs')
     if (cost > 0) this.#attempt.charge(cost)
   }

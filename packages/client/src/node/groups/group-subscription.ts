@@ -162,10 +162,13 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       charge: (held, cost) => {
         const { membership } = held.handout
+        // The handler may block the event loop next. Later charges share a packet, because there can be many.
+        const isUrgent = held.cost === undefined && !held.isSettled
         if (!membership.charge(held, cost)) return warnOfLateCharge()
         const warning = uncountedChargeWarning(membership.request.group, membership.settings!)
         if (warning !== undefined) warnOnce(warning, warning)
-        owner.flushAfterTurn()
+        if (isUrgent) owner.flushNow()
+        else owner.flushAfterTurn()
       },
       save: async ({ handout: { membership, number } }, id, update) => {
         const holder = { member: membership.key, handout: number }

@@ -50,6 +50,8 @@ export function* tenantViews(
     untilMs > nowMs ? (name ?? []) : [],
   )
   const { rates } = coordinator
+  const block = countsCost({ rate: coordinator.settings.rate }) ? coordinator.limits.blockingLimit : undefined
+  const groupHeldMs = block?.reason === 'rate' ? block.untilMs : 0
   const spenders = only === undefined && countsCost(settings) ? rates.ofTenants.names() : []
   const names =
     only === undefined
@@ -66,7 +68,8 @@ export function* tenantViews(
     const budget = rates.budgetOf(name, nowMs)
     const isIdle = all === undefined && !tenant?.inWork && !own.has(name) && !paused.includes(name) && !budget?.used
     if ((jobs || tenant === undefined) && isIdle && only === undefined) continue
-    const nextMs = budget ? Math.ceil(rates.ofTenants.nextMsOf(name, budget.rate, nowMs)) : 0
+    const ownMs = budget ? rates.ofTenants.nextMsOf(name, budget.rate, nowMs) : 0
+    const nextMs = Math.ceil(Math.max(ownMs, all === undefined ? 0 : groupHeldMs))
     const limits = own.get(name)
     const { inWorkMax, rate, isPaused } = limitsOf(settings, limits)
     const pausedUntilMs = coordinator.pauses.untilMsOf(name)

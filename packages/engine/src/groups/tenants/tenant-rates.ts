@@ -81,7 +81,8 @@ export class TenantRates {
   /** See {@link RateLimiter.charge}. It counts even if memory is full, because only running jobs charge. */
   charge(tenant: string, rate: Rate, cost: number, nowMs: number): void {
     const limiter = this.#limiterOf(tenant, rate, nowMs)
-    limiter.charge(cost, nowMs, this.#note(tenant, rate, limiter), this.isFull)
+    limiter.charge(cost, nowMs, this.isFull)
+    if (isStored(rate)) this.#bursts.noteCharge(tenant, limiter, nowMs)
     this.#keep(tenant, rate, nowMs + keptMsOf(rate))
   }
 

@@ -19,13 +19,13 @@ export function countWaits(waits: readonly CountedWait[]): CountedWait[] {
       .map(sumOf)
       .sort((a, b) => b.count - a.count)
     if (named.length <= NAMED_MAX + 1 && unnamed.length === 0) return named
-    const { tenant, kind, rate, used, ...rest } = sumOf([...named.splice(NAMED_MAX), ...unnamed])
+    const { tenant, kind, used, ...rest } = sumOf([...named.splice(NAMED_MAX), ...unnamed])
     return [...named, { ...rest, others: kind === undefined ? 'tenants' : 'kinds' }]
   })
 }
 
-function causeOf({ reason, tenant, kind, postponements, isIsolating }: JobWaitFacts): string {
-  return `${reason} ${(tenant ?? kind ?? postponements ?? isIsolating) !== undefined}`
+function causeOf({ reason, tenant, kind, postponements, isIsolating, rate }: JobWaitFacts): string {
+  return `${reason} ${(tenant ?? kind ?? postponements ?? isIsolating) !== undefined} ${rate !== undefined}`
 }
 
 function sumOf(waits: readonly CountedWait[]): CountedWait {

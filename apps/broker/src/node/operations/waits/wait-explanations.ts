@@ -1,4 +1,5 @@
 import { type JobWaitInfo, type QueueWaitInfo, rateText, usedText } from '@gomq/api/internal'
+import type { Rate } from '@gomq/protocol'
 import {
   type JobWaitFacts,
   type JobWaitReason,
@@ -22,7 +23,7 @@ export function waitWords(
   hidesNames: boolean,
   id = 'ID',
 ): Pick<JobWaitInfo, 'text' | 'advice'> {
-  const { reason, until, worker, kind, others, postponements, error, rate, used = 0 } = wait
+  const { reason, until, worker, kind, others, postponements, error, rate, used } = wait
   const heldBy = hidesNames ? undefined : wait.heldBy
   const queue = queueOf(group)!
   const isOfTenant = wait.tenant !== undefined || others === 'tenants'
@@ -48,11 +49,7 @@ export function waitWords(
       text: `the end of a delay that a handler has asked for (postponed ${postponements === 1 ? 'once' : `${postponements} times`})`,
       advice: `Postponing uses no attempt, so it can go on for ever. Check what the handler waits for. To start that job now: gomqctl jobs run ${id}`,
     }
-  if (rate !== undefined)
-    return {
-      text: `the budget of ${owner} (${usedText(used, rate)})`,
-      advice: `Wait, or raise the budget from ${rateText(rate)}: ${set(`--rate ${rateText(rate).replace(/^\d+|(?<=\+)\d+/g, 'N')}`)}`,
-    }
+  if (rate !== undefined) return budgetWords(owner, rate, used, set)
   if (wait.isIsolating)
     return {
       text: 'the isolation of jobs that are suspected of crashing a worker',
@@ -116,6 +113,21 @@ export function waitWords(
   }
   const [text, advice] = words[reason]
   return { text, advice }
+}
+
+/** @param used  undefined for several tenants */
+function budgetWords(owner: string, rate: Rate, used: number | undefined, set: (option: string) => string) {
+  const text = `the budget of ${owner}`
+  const now = rateText(rate)
+  if (used !== undefined && used + rate.costPerJob! <= rate.count && rate.burst !== rate.count)
+    return {
+      text: `${text}, which is spread over its period (${usedText(used, rate)})`,
+      advice: `Wait, or let more of it be used at once: ${set(`--rate ${now.replace(/(\+\d+)?@/, '+N@')}`)}`,
+    }
+  return {
+    text: used === undefined ? text : `${text} (${usedText(used, rate)})`,
+    advice: `Wait, or raise the budget: ${set(`--rate ${now.replace(/^\d+|(?<=\+)\d+/g, 'N')}`)}`,
+  }
 }
 
 /**
