@@ -5,8 +5,12 @@ import { missing } from '@gomq/test-support/node'
 import { PostgresServer } from '@gomq/test-support/postgres'
 import pg from 'pg'
 import { expect, onTestFinished, test } from 'vitest'
+import { blocksOf } from '../support/installing/doc-blocks.js'
 import { readPage } from '../support/installing/doc-pages.js'
+import { LinkedProject } from '../support/installing/linked-project.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { startDatabase } from '../support/processes/database.js'
+import { embeddedBroker } from '../support/processes/embedded-broker.js'
 
 const GUIDE_BLOCKS = [...readPage('docs/guides/postgres.md').matchAll(/```js\n(.*?)```/gs)].map(([, code]) => code!)
 
@@ -68,3 +72,36 @@ test.for(['guide', 'example'] as const)(
     expect(hasFailed()).toBe(false)
   },
 )
+
+test('the two outboxes of the NestJS reference each send to their own cluster', async (context) => {
+  const { server } = await startDatabase(context)
+  const [video, mail] = [await embeddedBroker(), await embeddedBroker()]
+  const block = blocksOf(readPage('docs/reference/nestjs.md')).find((each) => each.text.includes('provideOutbox'))!
+  const program = `
+    import 'reflect-metadata'
+    import { GomqModule, getGomqToken } from '@gomq/nestjs'
+    import { provideOutbox } from '@gomq/postgres'
+    import { NestFactory } from '@nestjs/core'
+    import pg from '${import.meta.resolve('pg')}'
+    const [DataSource, pool] = ['pool', new pg.Pool({ connectionString: '${server.url}' })]
+    ${block.text}
+    const app = await NestFactory.createApplicationContext({
+      module: class App {},
+      imports: Object.entries({ video: '${video.url}', mail: '${mail.url}' }).map(([name, url]) => GomqModule.forRoot({ name, url })),
+      providers: [{ provide: DataSource, useValue: pool }, ...providers],
+    }, { logger: false })
+    const tx = await pool.connect()
+    for (const name of ['video', 'mail']) app.get(getGomqToken(name)).queue('q').work(() => name)
+    for (const name of ['video', 'mail']) {
+      const outbox = app.get(name.toUpperCase() + '_OUTBOX')
+      await tx.query('begin')
+      const job = await outbox.add(tx, { queue: 'q' }, 1)
+      await tx.query('commit')
+      console.log(await outbox.job(pool, app.get(getGomqToken(name)), job).result())
+    }
+    process.stdout.write('', () => process.exit())`
+  using project = new LinkedProject()
+  const child = spawn(process.execPath, ['--input-type=module', '-e', program], { cwd: project.directory })
+  onTestFinished(() => void child.kill('SIGKILL'))
+  expect(await Promise.all([text(child.stdout), text(child.stderr)])).toEqual(['video\nmail\n', ''])
+})

@@ -285,6 +285,7 @@ export class Outbox {
   /**
    * Starts to move committed rows to the broker. Any number of processes may run a relay; one works at a time. If this
    * process already relays the same tables to another cluster, the new relay reports that to `onError`, and stops.
+   * While it cannot tell, it reports that, and waits.
    */
   relay(pool: Database, mq: GomqClient, options: RelayOptions = {}): Relay {
     warnOfOthers(options, ['pollMs', 'dedupeMs', 'keepSentMs', 'onRefused', 'onError'])

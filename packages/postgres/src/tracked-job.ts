@@ -107,6 +107,7 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
   /** Waits until the broker has the job, and gives its answer. */
   async #whenSent<T>(wait: Wait, first: JobCancellation, ask: (job: Job<Result, Progress>) => Promise<T>): Promise<T> {
     const { call, timeoutMs, signal, leftMs } = wait
+    let hint = ''
     for (let [address, pollMs] = [first, POLL_MS_MIN]; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
       const asking = this.#ask(this.#run, address, ask)
       // The database may hang too.
@@ -117,9 +118,10 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
         asking.catch(() => {})
         if (signal?.aborted)
           throw new GomqError('ABORTED', 'the wait for the job was aborted', { cause: signal.reason })
-        throw new GomqError('TIMEOUT', `${call} saw no end of the job within ${timeoutMs} ms; the job goes on`)
+        throw new GomqError('TIMEOUT', `${call} saw no end of the job within ${timeoutMs} ms; the job goes on${hint}`)
       }
-      const { status, answer } = await asking
+      const { status, answer, isLost } = await asking
+      hint = isLost ? '; it was sent, but this broker lacks it: the broker was restored, or is of another cluster' : ''
       if (status === undefined) return answer as T
       if (status.state === 'cancelled') throw new GomqError('JOB_CANCELLED', `job ${status.id} was cancelled`)
       // A later job may get the same name.
@@ -133,7 +135,7 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
     run: Run,
     address: JobCancellation,
     ask: (job: Job<Result, Progress>) => Promise<T>,
-  ): Promise<{ status?: OutboxJobStatus<Progress>; answer?: T }> {
+  ): Promise<{ status?: OutboxJobStatus<Progress>; answer?: T; isLost?: boolean }> {
     const row = await this.#find(run, address)
     const waiting = (state: OutboxJobStatus['state']) => {
       const [, code = null, error = null] = /^(\w+): (.*)$/s.exec(state === 'refused' ? row!.error! : '') ?? []
@@ -166,7 +168,7 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
         now !== undefined &&
         (now.position !== row.position || now.entry !== null || (isLost && now.earlier === null))
       )
-        return waiting('unsent')
+        return { ...waiting('unsent'), isLost }
       throw error
     }
   }

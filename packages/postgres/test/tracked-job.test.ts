@@ -145,3 +145,12 @@ test('a reader keeps its chunks if the job is removed', async () => {
   await mq.queue('q').job(added.id).remove()
   await expect(reader.next()).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
 })
+
+test("the timeout of a wait with another cluster's client has a hint", async () => {
+  const [{ outbox, pool, commit, relayAll }, other] = [await setUp(), await setUp()]
+  const job = await commit((client) => outbox.add(client, { queue: 'q' }, ''))
+  const timeout = () => outbox.job(pool, other.mq, job).result({ timeoutMs: 200 }).catch(String)
+  expect(await timeout()).toMatch(/the job goes on$/)
+  await relayAll()
+  await expect.poll(timeout).toMatch(/the job goes on; .*another cluster/)
+})

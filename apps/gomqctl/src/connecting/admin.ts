@@ -89,6 +89,7 @@ async function withSimilarName(error: GomqError, input: object, globals: GlobalO
   const list = !isOfGroup ? 'listSchedules' : queue === undefined ? 'listGroups' : 'listQueues'
   const page = await ask(globals, list, { limit: PAGE_ENTRIES_MAX }).catch(() => undefined)
   const meant = closestTo(typed, page?.items.map(({ name }) => name) ?? [])
-  const message = isOfGroup && queue ? `no queue has the name ${JSON.stringify(queue)}` : error.message
+  const hint = meant ? '' : '; a queue of another cluster is not known here'
+  const message = isOfGroup && queue ? `no queue has the name ${JSON.stringify(queue)}${hint}` : error.message
   return new GomqError(error.code, `${message}${meant ? `; did you mean ${printable(meant)}?` : ''}`, { cause: error })
 }

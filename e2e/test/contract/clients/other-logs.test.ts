@@ -75,3 +75,16 @@ test('a job that is named at the wrong broker gets a hint, and group.add warns o
   await video.mq.group('mailer').add(mail.mq.topic('mails', z.number()), 1)
   expect(warnings).toContainEqual(expect.stringContaining('"mails" belongs to a client of another cluster'))
 })
+
+test("a queue object among the children of a suspension is refused, and a name means the job's cluster", async () => {
+  const [video, mail] = [await start(), await start()]
+  const clips = video.mq.queue('clips')
+  const children = [{ queue: mail.mq.queue('emails') as never, value: 1 }]
+  clips.work(async (job) => (async () => job.suspend({ children }))().catch(String))
+  expect(await (await clips.add(1)).result()).toMatch(/children\[0\]\.queue is .*a queue of this job's cluster/)
+})
+
+test('a queue that is named at the wrong broker gets a hint', async () => {
+  const { mq } = await start()
+  await expect(mq.queue('emails').unpin()).rejects.toThrow('a queue of another cluster is not known here')
+})

@@ -77,6 +77,7 @@ test('jobs without a worker come before those that wait as planned', async () =>
   expect((await ctl('jobs list --queue emails', true)).stdout).toMatch(/^(.*\n){3}(.* no worker .*\n){2}$/)
   for (const line of ['queues why', 'jobs list --queue', 'jobs counts --queue', 'jobs retry --state dead --queue'])
     expect((await ctl(`${line} emials`)).stderr).toMatch('no queue has the name "emials"; did you mean emails?')
+  expect((await ctl('queues why clips')).stderr).toMatch('"clips"; a queue of another cluster is not known here')
 })
 
 test('a retry is a trouble only once it is overdue', async () => {

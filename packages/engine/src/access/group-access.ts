@@ -195,8 +195,10 @@ export function checkCopiesJobs(principal: Principal, group: string, deadLetterT
 
 /** The error for a group that does not exist. */
 export function noSuchGroup(name: string): GomqError {
+  const noun = nounsOf(name).group
+  const hint = noun === 'queue' ? '; a queue of another cluster is not known here' : ''
   return new GomqError(
     'NO_SUCH_GROUP',
-    `no ${nounsOf(name).group} has the name ${JSON.stringify(plainName(name).slice(0, 80))}`,
+    `no ${noun} has the name ${JSON.stringify(plainName(name).slice(0, 80))}${hint}`,
   )
 }

@@ -5,6 +5,7 @@ import { RelayDatabase } from '../database/relay-database.js'
 import type { Tables } from '../database/tables.js'
 import { endsWithin, pause } from '../database/waiting.js'
 import { positive } from '../positive.js'
+import { type DatabaseIdentity, identify } from './database-identity.js'
 import { RelayClaim } from './relay-claim.js'
 import { Rounds } from './rounds.js'
 import type { RefusedMessage } from './set-aside.js'
@@ -47,25 +48,28 @@ export function startRelay(tables: Tables, pool: Database, mq: GomqClient, optio
   const keepSentMs = positive('keepSentMs', options.keepSentMs ?? 2 * 86_400_000)
   const onError = harmless(options.onError ?? warnOfErrors(), (error) => warn(`onError has thrown: ${error.message}`))
   const onRefused = harmless(options.onRefused ?? warnOfRefusal, onError)
-  const claim = new RelayClaim(tables.schema, mq)
-  const onDatabase = (identity: string) => claim.handleDatabase(identity)
+  const report = options.onError ? onError : ({ message }: Error) => warn(message)
+  const claim = new RelayClaim(tables.schema, pool, mq, {
+    identify: (other) => identify(other, tables, closing.signal),
+    onWait: report,
+  })
+  const onDatabase = (identity: DatabaseIdentity) => claim.handleDatabase(identity)
   const rounds = new Rounds(database, tables, mq, { dedupeMs, keepSentMs, onRefused, onDatabase, warn })
   const stop = (refusal: GomqError) => {
     claim.release()
     database.close()
-    if (options.onError) onError(refusal)
-    else warn(refusal.message)
+    report(refusal)
   }
   const run = async () => {
     while (!closing.signal.aborted) {
       woken = new AbortController()
       try {
         // Without a broker, a round would only keep a transaction open.
-        if (!(mq.isConnected && !claim.mustWait && (await rounds.next()))) await pause(pollMs, woken.signal)
+        const hasMore = mq.isConnected && ((await rounds.next()) || (await claim.settle()))
+        if (!hasMore) await pause(pollMs, woken.signal)
       } catch (error) {
         if (closing.signal.aborted) return
         if (claim.refusal !== undefined) return stop(claim.refusal)
-        claim.handleFailure()
         onError(error as Error)
         await pause(RETRY_MS, closing.signal)
         await rounds.whenAnswered(closing.signal)

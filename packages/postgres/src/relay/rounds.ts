@@ -7,6 +7,7 @@ import { type Run, sql } from '../database/statement.js'
 import type { Tables } from '../database/tables.js'
 import { endsWithin, SILENCE_MS_MAX } from '../database/waiting.js'
 import { markCancelled } from './cancelled-rows.js'
+import { type DatabaseIdentity, identityColumns } from './database-identity.js'
 import { type Block, isCancelling } from './flow-rows.js'
 import { withWindows } from './id-windows.js'
 import { markReplaced, withTtlLeft } from './late-rows.js'
@@ -14,7 +15,7 @@ import { nextRound } from './next-round.js'
 import { sendRows } from './sending/send-rows.js'
 import type { Outcomes } from './sending/sender.js'
 import { earlierJobsOf } from './sent-jobs.js'
-import { checkWritable, forgetSent, noteSent, returnLost, stillWaiting } from './sent-rows.js'
+import { checkWritable, forgetSent, lacks, newestSent, noteSent, returnLost, stillWaiting } from './sent-rows.js'
 import {
   checkSomeAllowed,
   deniedChildren,
@@ -35,13 +36,16 @@ const COMPARE_MS = 60_000
 /** How often a relay removes old sent rows while there are few, in ms. */
 const FORGET_MS = 5000
 
+const otherSenderText = (schema: string) =>
+  `another relay has sent rows of the outbox that this relay's broker lacks, so jobs are split and will be repeated. If it serves another cluster, give each cluster its own schema in place of '${schema}'`
+
 /** The settings of {@link Rounds}. */
 export interface RoundOptions {
   readonly dedupeMs: number
   readonly keepSentMs: number
   onRefused(refused: RefusedMessage): void
-  /** Gets the identity of the database before each round. If it throws, the round does nothing. */
-  onDatabase(identity: string): void
+  /** Gets the identity of the database before each round. @returns whether the round may work */
+  onDatabase(identity: DatabaseIdentity): boolean
   warn(message: string): void
 }
 
@@ -67,7 +71,9 @@ export class Rounds {
   /** The last call of the broker, which may outlast its round. */
   #calling: Promise<unknown> = Promise.resolve()
   /** The broker's log that lacked no sent row. */
-  #compared: { readonly view: BrokerView | undefined; readonly untilMs: number } | undefined
+  #compared: { readonly view: BrokerView | undefined; readonly untilMs: number; readonly hasSent: boolean } | undefined
+  /** Whether this round has found a row that was sent since the comparison, and that the compared log lacks. */
+  #hasStrayRow = false
   #forgetAtMs = 0
   /** See `Round.nextScale`. */
   #scale = 1
@@ -108,14 +114,16 @@ export class Rounds {
   /** @returns undefined if another relay works */
   async #lock(run: Run): Promise<Store | undefined> {
     const tables = this.#tables
+    const compared = this.#compared
     // The timeouts free the lock of a relay that is frozen or cut off.
-    const [lock] = await run<Record<'held' | 'upgraded' | 'identity', string>>(sql`
+    const [lock] = await run<Record<'held' | 'upgraded' | 'newest' | keyof DatabaseIdentity, string>>(sql`
       select pg_try_advisory_xact_lock(${tables.relayLock}::bigint)::text as held, ${tables.isUpgraded} as upgraded,
-        extract(epoch from pg_postmaster_start_time())::text || ' ' || current_database() as identity,
+        ${identityColumns(tables)}, ${compared?.hasSent ? newestSent(tables) : sql`''`} as newest,
         set_config('idle_in_transaction_session_timeout', ${SILENCE_MS_MAX}, true) as idle,
         set_config('statement_timeout', ${SILENCE_MS_MAX}, true) as statement`)
     if (typeof lock?.held !== 'string') throw unreadableRows()
-    this.#options.onDatabase(lock.identity)
+    if (!this.#options.onDatabase(lock)) return undefined
+    this.#hasStrayRow = compared?.view !== undefined && lacks(compared.view, lock.newest)
     const isUpgraded = lock.upgraded === 'true'
     if (!isUpgraded)
       this.#warnOnce(
@@ -134,11 +142,15 @@ export class Rounds {
     this.#scale = round.nextScale
     const denied = await deniedTopics(store)
     const isIdle = round.blocks.length === 0 && !round.hasMore
-    if (isIdle && denied.length === 0 && this.#isCompared()) return { hasMore: await this.#forget(store) }
+    const mustWarn = this.#hasStrayRow && !this.#warned.has(otherSenderText(store.tables.schema))
+    if (isIdle && denied.length === 0 && this.#isCompared() && !mustWarn) return { hasMore: await this.#forget(store) }
 
     const fence = fenceOf(this.#mq, await fenceName(store))
     const topics = [...new Set([...topicsOf(round.blocks), ...denied])]
     const view = await this.#call(fence.take(topics))
+    // The answer proves that the compared log is still the broker's. The rows wait for the next comparison, because two
+    // relays that resent at once would pass all kept rows back and forth without a pause.
+    if (mustWarn && this.#isCompared()) this.#warnOnce(otherSenderText(store.tables.schema))
     // Also proves that this relay held the lock when it fenced the others.
     await checkWritable(store).catch((error: Error) =>
       Promise.reject(error instanceof GomqError ? error : cannotNote(error)),
@@ -190,7 +202,7 @@ export class Rounds {
       this.#options.warn(
         `the broker was restored or replaced, and lacks ${count} rows of the outbox; they are sent again. If it was not, a relay to another cluster uses the schema '${store.tables.schema}'; give each cluster its own schema`,
       )
-    else this.#compared = { view, untilMs: performance.now() + COMPARE_MS }
+    else this.#compared = { view, untilMs: performance.now() + COMPARE_MS, hasSent: store.isUpgraded }
     return count > 0
   }
 

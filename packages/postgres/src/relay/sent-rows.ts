@@ -1,6 +1,6 @@
 import type { BrokerView, LogPosition } from '@gomq/client/internal'
-import { distinct, msOf, sql } from '../database/statement.js'
-import { CANCELLED } from '../database/tables.js'
+import { distinct, msOf, type Statement, sql } from '../database/statement.js'
+import { CANCELLED, type Tables } from '../database/tables.js'
 import { SILENCE_MS_MAX } from '../database/waiting.js'
 import { type JobCancellation, packEntry, type Row } from '../entry.js'
 import { cancelSetAside } from './cancelled-rows.js'
@@ -68,6 +68,18 @@ export async function stillWaiting({ run, tables }: Store, outcomes: ReadonlyMap
     select seq::text as id, ${msOf(sql`created_at`)} as created from ${tables.outbox} where seq = any(${seqs}::bigint[])`)
   const times = new Map(found.map(({ id, created }) => [id, Number(created)]))
   return new Map([...outcomes].filter(([{ seq, createdMs }]) => times.get(seq) === createdMs))
+}
+
+/** An expression for the position of the row that was sent last, as `offset run`. Empty for a duplicate, or no row. */
+export function newestSent({ sent }: Tables): Statement {
+  return sql`coalesce((select case when duplicate_of is null then log_offset::text || ' ' || log_run end
+    from ${sent} order by sent_at desc limit 1), '')`
+}
+
+/** Whether the broker's log lacks the position that {@link newestSent} has given. */
+export function lacks(view: BrokerView, position: string): boolean {
+  const [offset, run] = position.split(' ')
+  return run !== undefined && view.lostOf(run).some(([from, to]) => from <= Number(offset) && Number(offset) < to)
 }
 
 /**

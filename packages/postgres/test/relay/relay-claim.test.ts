@@ -1,5 +1,7 @@
+import { connect, sharedClient } from '@gomq/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { createOutbox } from '../../src/index.js'
+import { RelayClaim } from '../../src/relay/relay-claim.js'
 import { type Setting, usePostgres } from '../harness/setting.js'
 
 const setUp = usePostgres()
@@ -28,7 +30,7 @@ test('of two relays that start together for two logs, the later one is refused, 
   const slowPool = video.poolOf(`${video.server.url}?options=-c%20post_auth_delay%3D1`)
   const first = relayOf(video, slowPool, video.mq)
   const second = relayOf(video, video.pool, mail.mq)
-  await expect.poll(() => second.errors).toEqual([expect.stringMatching(/another cluster.*its own schema/)])
+  await expect.poll(() => second.errors).toEqual([expect.stringMatching(/stopped.*another cluster.*schema }\)$/)])
   await video.drained()
   await first.close()
   await addClip(video)
@@ -77,6 +79,65 @@ test('a relay that cannot reach its database holds up no other', async () => {
   await expect.poll(() => clipsAt(video)).toBe(1)
 })
 
+test('a later relay for another log is refused after a restart of the database', async () => {
+  const [video, mail] = [await setUp(), await setUp()]
+  for (const pool of [video.pool, mail.pool]) pool.on('error', () => {})
+  await addClip(video)
+  relayOf(video, video.pool, video.mq)
+  await video.drained()
+  // Without its broker, the first relay does not look at the database again.
+  await video.broker.crash()
+  await video.server.restart()
+  const second = relayOf(video, video.pool, mail.mq)
+  await expect.poll(() => second.errors).toContainEqual(expect.stringContaining('has stopped'))
+  expect(await clipsAt(mail)).toBe(0)
+})
+
+test('a later relay waits while an earlier one that had such tables does not reach its database', async () => {
+  const [video, mail] = [await setUp(), await setUp()]
+  for (const pool of [video.pool, mail.pool]) pool.on('error', () => {})
+  await video.pool.query('create role earlier superuser login')
+  await addClip(video)
+  relayOf(video, video.poolOf(Object.assign(new URL(video.server.url), { username: 'earlier' }).href), video.mq)
+  await video.drained()
+  await video.pool.query('alter role earlier nologin')
+  await video.server.restart()
+  const second = relayOf(video, video.pool, mail.mq)
+  await expect.poll(() => second.errors).toContainEqual(expect.stringContaining('waits until'))
+  await video.pool.query('alter role earlier login')
+  await expect.poll(() => second.errors).toContainEqual(expect.stringContaining('has stopped'))
+  expect(await clipsAt(mail)).toBe(0)
+})
+
+test('a later relay waits for an earlier one whose broker is away, and is refused when that is back', async () => {
+  const [video, mail] = [await setUp(), await setUp()]
+  await addClip(video)
+  await video.broker.crash()
+  const unconnected = sharedClient(video.broker.url)
+  onTestFinished(() => unconnected.close())
+  relayOf(video, video.pool, unconnected)
+  const second = relayOf(video, video.pool, mail.mq)
+  const waits = expect.stringMatching(/waits until an earlier relay.*its own schema/)
+  await expect.poll(() => second.errors).toEqual([waits])
+  await video.broker.start()
+  await expect.poll(() => second.errors).toEqual([waits, expect.stringContaining('has stopped')])
+  await video.drained()
+  expect([await clipsAt(video), await clipsAt(mail)]).toEqual([1, 0])
+})
+
+test('a relay replaces an unclosed one whose client for the same address is dead', async () => {
+  const video = await setUp()
+  const dead = sharedClient(video.broker.url)
+  onTestFinished(() => dead.close())
+  vi.spyOn(dead, 'isConnected', 'get').mockReturnValue(false)
+  relayOf(video, video.pool, dead)
+  await using mq = await connect(video.broker.url)
+  const second = relayOf(video, video.pool, mq)
+  await addClip(video)
+  await video.drained()
+  expect([await clipsAt(video), second.errors]).toEqual([1, []])
+})
+
 test('add warns of a queue whose log the relay of its schema does not serve', async () => {
   const [video, mail] = [await setUp(), await setUp()]
   const warnings = collectWarnings()
@@ -85,4 +146,21 @@ test('add warns of a queue whose log the relay of its schema does not serve', as
   expect(warnings).toEqual([])
   await video.commit((tx) => video.outbox.add(tx, mail.mq.queue('emails'), 1))
   expect(warnings).toEqual([expect.stringMatching(/"emails" belongs to a client of another cluster.*own schema/)])
+})
+
+test('two relays of one log go on when only one of them has heard that its broker was replaced', () => {
+  const runs = { a: 'old', b: 'old' }
+  const [first, second] = (['a', 'b'] as const).map((host) => {
+    const mq = {
+      isConnected: true,
+      fencePort: { connack: () => ({ logRuns: [{ id: runs[host], startOffset: 0 }] }) },
+      access: { addresses: () => [{ host, port: 1 }] },
+    }
+    const claim = new RelayClaim('replaced', {}, mq as never, { identify: async () => undefined, onWait() {} })
+    onTestFinished(() => claim.release())
+    return () => claim.handleDatabase({ instance: 'one', lineage: 'one' })
+  })
+  expect([first!(), second!()]).toEqual([true, true])
+  runs.a = 'new'
+  expect([first!(), second!()]).toEqual([true, true])
 })

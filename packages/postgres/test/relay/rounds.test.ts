@@ -74,15 +74,15 @@ test('sent rows are kept for keepSentMs', async () => {
 })
 
 /** A relay whose rounds the test starts. */
-function roundsOf({ pool, schema, mq }: Setting): Rounds {
+function roundsOf({ pool, schema, mq }: Setting, warnings: string[] = []): Rounds {
   const database = new RelayDatabase(pool, { channel: 'none', wake() {} })
   onTestFinished(() => database.close())
   return new Rounds(database, new Tables(schema), mq, {
     dedupeMs: 1000,
     keepSentMs: 1e9,
     onRefused() {},
-    onDatabase() {},
-    warn() {},
+    onDatabase: () => true,
+    warn: (text) => void warnings.push(text),
   })
 }
 
@@ -113,4 +113,20 @@ test('after a failure of the database a relay compares the sent rows with the lo
   await pool.query(`alter table ${table('outbox')} rename away to entry; update ${table('sent')} set log_run = 'lost'`)
   await rounds.next()
   expect(await outbox.status(pool)).toMatchObject({ waiting: 1 })
+})
+
+test('an idle relay warns once when another one has sent a row to another log, and resends nothing yet', async () => {
+  const [video, mail] = [await setUp(), await setUp()]
+  const warnings: string[] = []
+  const [own, ally, other] = [roundsOf(video, warnings), roundsOf(video), roundsOf({ ...video, mq: mail.mq })]
+  for (const rounds of [own, ally, other]) await rounds.next()
+  const sendBy = async (rounds: Rounds) => {
+    await video.commit((client) => video.outbox.publish(client, 't/a', 1))
+    for (const each of [rounds, own, own]) await each.next()
+  }
+  await sendBy(ally)
+  expect(warnings).toEqual([])
+  await sendBy(other)
+  expect(warnings).toEqual([expect.stringMatching(/another relay has sent rows.*its own schema/)])
+  expect(await video.values()).toEqual([1])
 })

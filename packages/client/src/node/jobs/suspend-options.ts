@@ -43,8 +43,11 @@ export function splitChildren(given: SuspendOptions | SuspendWithChildren): [rea
   if (!isRecord(given) || !('children' in given)) return [[], given as SuspendOptions]
   const { children, after = [], ...options } = given as SuspendWithChildren
   const all = listOf('children', children, 'an array of { queue, value }')
-  for (const [i, child] of all.entries())
-    if (typeof child?.queue !== 'string') refuse(`children[${i}]`, child, '{ queue, value } with the name of a queue')
+  for (const [i, child] of all.entries()) {
+    if (typeof child !== 'object' || child === null) refuse(`children[${i}]`, child, '{ queue, value }')
+    if (typeof child.queue !== 'string')
+      refuse(`children[${i}].queue`, child.queue, "a name, which means a queue of this job's cluster")
+  }
   return [all, { ...options, after }]
 }
 

@@ -28,14 +28,34 @@ export function logViewOf(client: { readonly isConnected: boolean }): LogView {
   }
 }
 
+/** For the runs of a connection: the runs that were seen at other logs while it was open. */
+const foreignRuns = new WeakMap<readonly LogRun[], Set<string>>()
+
+/** Whether two clients are known to use one log. Whatever is at a shared address now, both will reach it. */
+export function isSameLog(a: LogView, b: LogView): boolean {
+  return (
+    a.runs.some(({ id }) => b.runs.some((run) => run.id === id)) ||
+    a.addresses.some((address) => b.addresses.includes(address))
+  )
+}
+
 /** Whether two clients are known to use different logs (docs/decisions/0112). */
 export function areOtherLogs(a: LogView, b: LogView): boolean {
-  if (a.runs.length === 0 || b.runs.length === 0) return false
-  if (a.runs.some(({ id }) => b.runs.some((run) => run.id === id))) return false
-  // Whatever is at that address now, both clients will reach it.
-  if (a.addresses.some((address) => b.addresses.includes(address))) return false
+  if (a.runs.length === 0 || b.runs.length === 0 || isSameLog(a, b)) return false
   // A list that begins later may continue the other one, as after a restore.
-  return (a.isConnected && b.isConnected) || (a.runs[0]!.startOffset === 0 && b.runs[0]!.startOffset === 0)
+  if (a.runs[0]!.startOffset === 0 && b.runs[0]!.startOffset === 0) return true
+  return isSeenForeign(a, b) || isSeenForeign(b, a)
+}
+
+/** Whether the log of `b` was seen beside the newest connection of `a`, now or earlier. */
+function isSeenForeign(a: LogView, b: LogView): boolean {
+  if (a.isConnected && b.isConnected)
+    for (const [own, other] of [
+      [a, b],
+      [b, a],
+    ] as const)
+      foreignRuns.set(own.runs, (foreignRuns.get(own.runs) ?? new Set<string>()).add(other.runs.at(-1)!.id))
+  return b.runs.some(({ id }) => foreignRuns.get(a.runs)?.has(id))
 }
 
 /** Notes on a queue, group or typed topic which client has made it. */

@@ -20,3 +20,13 @@ test.each([
 ])('whether logs are known to differ: %s', (_, a, b, expected) => {
   expect([areOtherLogs(a, b), areOtherLogs(b, a)]).toEqual([expected, expected])
 })
+
+test('logs that were seen to differ still do while one is away, also after a restart of the other', () => {
+  const [restored, mail] = [view('a', { x: 90 }), view('b', { y: 0 })]
+  const away = { ...mail, isConnected: false }
+  expect(areOtherLogs(restored, away)).toBe(false)
+  expect(areOtherLogs(restored, mail)).toBe(true)
+  const restarted = view('a', { x: 90, z: 95 })
+  expect([areOtherLogs(restored, away), areOtherLogs(restarted, away)]).toEqual([true, true])
+  expect(areOtherLogs(view('c', { w: 120 }), away)).toBe(false)
+})

@@ -79,7 +79,11 @@ export function changeByOperator(
 ): PinnedSettings {
   if ((pin || unpin) && !isOfQueue(name))
     throw new GomqError('INVALID_ARGUMENT', 'only the settings of a queue can be pinned; leave out pin and unpin')
-  if (unpin && !known) throw new GomqError('NO_SUCH_GROUP', `no queue has the name ${shown(queueOf(name))}`)
+  if (unpin && !known)
+    throw new GomqError(
+      'NO_SUCH_GROUP',
+      `no queue has the name ${shown(queueOf(name))}; a queue of another cluster is not known here`,
+    )
   if (!pin && !known) return { settings: completeGroupSettings(name, given), pins: [] }
   const before = known ? withoutPins(name, known, unpin ?? []) : { settings: completeGroupSettings(name, {}), pins: [] }
   const rest = pin ? Object.fromEntries(Object.entries(given).filter(([each]) => !isPinnable(each))) : given

@@ -129,6 +129,9 @@ describe('an operator', () => {
     bench.command(({ groups }, nowMs) => groups.remove('g', nowMs))
     expect(bench.engine.stats['groups']).toBe(0)
     expect(() => bench.engine.commands.groups.remove('g', bench.nowMs)).toThrow(/no group has the name "g"/)
+    expect(() => bench.engine.commands.groups.remove('$queues/q', bench.nowMs)).toThrow(
+      /"q"; a queue of another cluster/,
+    )
     bench.join(2, 'g')
     expect(texts(bench.takeHanded(2))).toEqual(['a'])
   })
