@@ -821,7 +821,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
     ground: 'added',
     reason: 'The old test lists all methods of a job, which now has `write` and `suspend`.',
-    line: 'A program may still assign fields of these names.',
+    line: 'with `job.write`, and `job.output()` reads it',
     releases: ['0.9.0'],
     shownBy: ['every call on a held job outlasts an outage that is longer than the timeout of requests'],
   },
