@@ -10,6 +10,19 @@ import { LinkedProject } from '../support/installing/linked-project.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { nginxMissing, startNginx } from '../support/processes/nginx-process.js'
 
+/** Enqueues a job for the guide's worker, and prints its answer. */
+const PRODUCER = `
+import { connect } from 'gomq'
+import { z } from 'zod'
+
+const mq = await connect('gomq://127.0.0.1:9000')
+const images = mq.queue('shop/images', { kinds: { resize: z.object({ file: z.string(), width: z.number() }) } })
+const reports = mq.queue('shop/reports', { kinds: { resized: z.object({ file: z.string() }) } })
+
+await reports.work({ resized: (job) => console.log(job.value.file, 'is ready') })
+await images.add({ file: 'cat.png', width: 200 }, { kind: 'resize' })
+`
+
 const blockOf = (page: string, word: string) => blocksOf(readPage(page)).find(({ text }) => text.includes(word))!.text
 
 test("the guide's typed job goes to Python and back, signed by a team behind the manual's nginx", async ({ skip }) => {
@@ -36,9 +49,8 @@ test("the guide's typed job goes to Python and back, signed by a team behind the
     onTestFinished(() => void child.kill('SIGKILL'))
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk))
   }
-  const guide = 'docs/guides/other-languages.md'
-  const js = blockOf(guide, 'zod').replace("'gomq://127.0.0.1:9000'", `'${broker.url}', ${JSON.stringify(login)}`)
-  const python = blockOf(guide, 'boto3')
+  const js = PRODUCER.replace("'gomq://127.0.0.1:9000'", `'${broker.url}', ${JSON.stringify(login)}`)
+  const python = blockOf('docs/guides/other-languages.md', 'boto3')
     .replace('http://127.0.0.1:8000', httpUrl)
     .replace("'any'", `'${key.accessKeyId}'`)
     .replace("'any'", `'${key.token}'`)

@@ -296,13 +296,12 @@ const IN_A_HANDLER: Record<string, Check> = {
   'job.updateProgress(40)': async (row, { queue }) => {
     expect(await (await handled(queue, (job) => row.run({ job }))).get()).toMatchObject({ progress: 40 })
   },
-  'job.updateProgress(chunk), to stream text': async (row, { mq, queue }) => {
-    const [output, chunks, received] = [await mq.subscribe('output/+'), [...'streamed'], [] as unknown[]]
-    await handled(queue, async (job) => {
-      for (const chunk of chunks) await row.run({ mq, job, chunk })
+  'job.updateProgress(chunk), to stream text': async (row, { queue }) => {
+    const chunks = [...'streamed']
+    const job = await handled(queue, async (job) => {
+      for (const chunk of chunks) await row.run({ job, chunk })
     })
-    for await (const { value } of output) if (received.push(value) === chunks.length) break
-    expect(received).toEqual(chunks)
+    expect(await allOf(job.output())).toMatchObject(chunks.map((value) => ({ value })))
   },
   'job.failedReason of the previous attempt': async (row, { queue }) => {
     const handler = (job: QueueJob) =>
@@ -721,6 +720,17 @@ const FLOWS: Record<string, Check> = {
     const ends = await parentResult(world, (job) => allOf(row.run({ job })))
     expect(ends).toMatchObject([{ result: 'a' }, {}, { result: 'c' }])
   },
+  'job.moveToWaitingChildren()': async (row, { mq, queue }) => {
+    const ran: unknown[] = []
+    await queue.add('first step')
+    queue.work(async (job) => {
+      ran.push(job.checkpoint ?? job.value)
+      if (ran.at(-1) !== 'first step') return
+      const tx = mq.transaction()
+      await row.run({ tx, job, children: [tx.add(queue, 0), tx.add(queue, 1)], checkpoint: 'last step' })
+    })
+    await expect.poll(() => ran).toEqual(['first step', 0, 1, 'last step'])
+  },
   failParentOnFailure: async (row, { queue }) => {
     const parent = await handled(queue, () => {}, { after: [await handled(queue, fail, ONCE)], ...row.run() })
     expect(await stateOf(parent)).toBe('dead')
@@ -829,17 +839,6 @@ const NOT_BUILT: Record<string, Check> = {
       return job.postpone(1)
     })
     expect(await (await queue.add(data)).result()).toBe(1)
-  },
-  'children for an existing parent, job.moveToWaitingChildren()': async (row, { mq, queue }) => {
-    const ran: unknown[] = []
-    await queue.add('first step')
-    queue.work(async (job) => {
-      ran.push(job.checkpoint ?? job.value)
-      if (ran.at(-1) !== 'first step') return
-      const tx = mq.transaction()
-      await row.run({ tx, job, children: [tx.add(queue, 0), tx.add(queue, 1)], checkpoint: 'last step' })
-    })
-    await expect.poll(() => ran).toEqual(['first step', 0, 1, 'last step'])
   },
   'continueParentOnFailure, job.removeUnprocessedChildren()': async (row, { queue }) => {
     const after = [await handled(queue, fail, ONCE), await queue.add(data, LATER)]

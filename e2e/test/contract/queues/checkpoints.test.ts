@@ -228,3 +228,33 @@ test('a worker over HTTP saves while it has the job, and the checkpoint survives
   const expected = { value: 'payload', checkpoint: { row: 1 } }
   expect([await jobs.get(id), await post('take', { queue: 'q', waitMs: 10_000 })]).toMatchObject([expected, expected])
 })
+
+test('a closing worker repeats no concurrent step that its handler awaits with allSettled', async () => {
+  const queue = (await queueWorld()).mq.queue<number[]>('q')
+  const [begun, closing, calls] = [gate(), gate(), [] as number[]]
+  const scan = async (job: QueueJob<number[], number[]>) => {
+    const done = [...(job.checkpoint ?? [])]
+    const step = async (page: number, turn: Promise<unknown>) => {
+      calls.push(page)
+      await turn
+      done.push(page)
+      await job.saveCheckpoint([...done])
+    }
+    // Each step ends only when the save of the previous one has been answered.
+    const steps: Promise<unknown>[] = []
+    for (const page of job.value.filter((page) => !done.includes(page)))
+      steps.push(step(page, Promise.allSettled([closing.opened, ...steps])))
+    begun.open()
+    for (const end of await Promise.allSettled(steps)) if (end.status === 'rejected') throw end.reason
+  }
+  const worker = queue.work(scan)
+  const job = await queue.add([1, 2, 3])
+  await begun.opened
+  const closed = worker.close()
+  closing.open()
+  await closed
+  expect(await job.get()).toMatchObject({ state: 'queued', checkpoint: [1, 2, 3] })
+  queue.work(scan)
+  await job.result()
+  expect(calls).toEqual([1, 2, 3])
+})
