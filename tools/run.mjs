@@ -139,6 +139,15 @@ const commands = {
       ['passed: style', "not run: 'npm run test:full', which checks the types too, and 'npm run test:nightly'"],
     )
   },
+  'test:image-node': () => {
+    const node = nodeOfImage()
+    if (node === process.execPath) return process.stdout.write("gomq: 'npm test' already runs on the image's Node.js\n")
+    become(
+      [fileURLToPath(import.meta.url), 'test', ...args],
+      { ...env, PATH: dirname(node) + delimiter + env.PATH },
+      node,
+    )
+  },
   'test:watch': () => {
     prepareNamedTests()
     const files = args.length > 0 ? args : ['--mode=package', '--changed']
@@ -244,7 +253,7 @@ function npx(npxArgs, options) {
   return spawnSync('npx', npxArgs, { cwd: root, shell: process.platform === 'win32', ...options })
 }
 
-/** The version of Node.js in the container image. Benchmarks use it because users run it. npm downloads it once. */
+/** The version of Node.js in the container image. Benchmarks and tests use it because users run it. npm downloads it once. */
 function nodeOfImage() {
   const [, major] = /^FROM node:(\d+)/m.exec(readFileSync(join(root, 'apps/broker/Dockerfile'), 'utf8'))
   if (process.versions.node.startsWith(`${major}.`)) return process.execPath
