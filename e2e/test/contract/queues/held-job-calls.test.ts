@@ -15,6 +15,7 @@ const CALLS: Record<string, (job: QueueJob, mq: GomqClient) => unknown> = {
   postpone: (job) => job.postpone(3_600_000),
   extend: (job) => job.extend(),
   progress: (job) => job.progress(1),
+  charge: (job) => job.charge(1),
   log: (job) => job.log('line'),
   update: (job) => job.update({ value: 'saved' }),
   saveCheckpoint: (job) => job.saveCheckpoint(1),
