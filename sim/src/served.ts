@@ -2,7 +2,7 @@ import type { Broker } from '@gomq/broker'
 import type { World } from './world.js'
 
 /** Interval between checks whether the called broker still serves. */
-const LOOK_MS = 50
+const CHECK_MS = 50
 
 /** Gives callers without a connection access to the serving broker. */
 export interface Served {
@@ -33,8 +33,8 @@ export function watchCall<T>(
   }, fail)
   const look = () => {
     if (isOver) return
-    if (site.serving === broker) world.clock.schedule(LOOK_MS, look)
+    if (site.serving === broker) world.clock.schedule(CHECK_MS, look)
     else fail('nobody knows')
   }
-  world.clock.schedule(LOOK_MS, look)
+  world.clock.schedule(CHECK_MS, look)
 }

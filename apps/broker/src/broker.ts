@@ -22,6 +22,7 @@ import { OutageWatch } from './maintenance/outage-watch.js'
 import type { PolicyDryRun } from './maintenance/policy-dry-run.js'
 import type { ClientMeasures } from './measuring/client-measures.js'
 import type { Histogram } from './measuring/histogram.js'
+import { RefusalCounts } from './measuring/refusal-counts.js'
 import { type Stats, statsOf } from './measuring/stats.js'
 import { nativeProtocol } from './protocols/native/native-protocol.js'
 import type { Protocol } from './protocols/protocol.js'
@@ -31,7 +32,7 @@ import type { Leader, Roles } from './role/roles.js'
 import { atMost, monotonicMsOf } from './scheduler.js'
 
 /** Interval at which {@link Broker.drain} checks the workers. */
-const DRAIN_LOOK_INTERVAL_MS = 20
+const DRAIN_CHECK_INTERVAL_MS = 20
 
 /** Life cycle of the broker from {@link Broker.open} to its end, whether it leads or not. */
 type Phase = 'starting' | 'running' | 'stopping' | 'stopped' | 'failed'
@@ -47,7 +48,8 @@ type Phase = 'starting' | 'running' | 'stopping' | 'stopped' | 'failed'
  */
 export class Broker extends ReleasedCommands {
   readonly #options: BrokerOptions
-  readonly #followerRefusals = new Map<string, number>()
+  /** Counts while the broker has no engine. */
+  readonly #refusals = new RefusalCounts()
   #phase: Phase = 'starting'
   readonly #hosted: HostedLog
   #outages: OutageWatch | undefined
@@ -236,9 +238,9 @@ export class Broker extends ReleasedCommands {
     return this.#leaderRole().driver.recorder.history
   }
 
-  /** The connections that were refused while this broker did not lead, by error code. @internal */
-  get followerRefusals(): Map<string, number> {
-    return this.#followerRefusals
+  /** The refusals in the broker's current role. @internal */
+  get refusals(): RefusalCounts {
+    return this.clientMeasures?.refusals ?? this.#refusals
   }
 
   /** Undefined unless this broker leads. @internal */
@@ -453,7 +455,7 @@ export class Broker extends ReleasedCommands {
           { timeoutMs },
           'workers have not finished in time, so their jobs may run again; stop them first',
         )
-      await new Promise<void>((resolve) => scheduler.schedule(DRAIN_LOOK_INTERVAL_MS, resolve))
+      await new Promise<void>((resolve) => scheduler.schedule(DRAIN_CHECK_INTERVAL_MS, resolve))
     }
   }
 
@@ -563,12 +565,10 @@ export function recordRefusal(
   protocol: string,
 ): void {
   broker.historyRecorder?.handleTurnedAway(protocol, remote, code, message)
-  const { clientMeasures, followerRefusals } = broker
-  if (clientMeasures !== undefined) clientMeasures.handleRefusal(code)
-  else followerRefusals.set(code, (followerRefusals.get(code) ?? 0) + 1)
+  broker.refusals.add(code)
 }
 
 /** The refusals in the broker's current role, by error code. */
 export function refusalsOf(broker: Broker): ReadonlyMap<string, number> {
-  return broker.clientMeasures?.refusals ?? broker.followerRefusals
+  return broker.refusals
 }

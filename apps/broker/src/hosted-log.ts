@@ -146,7 +146,7 @@ export class HostedLog {
         if (noRoom === undefined) this.#cleaning?.handleRoom()
         this.#roles?.leaderRole?.handleRoom(noRoom, this.#disk.spareBytes)
       },
-      onLook: () => this.#log.lookAfterFiles(),
+      onCheck: () => this.#log.maintainFiles(),
     })
     const { log, times } = await openBrokerLog(this.#options, {
       onWritten: () => this.#handleWritten(),
@@ -181,7 +181,7 @@ export class HostedLog {
     const skipOffsets = (epoch: Epoch, isLossless?: boolean) =>
       quietly(() =>
         skipOffsetsOf({ fs, directory, crc32, log, roles, nowMs: scheduler.nowMs() }, epoch, isLossless),
-      ).then(() => snapshots.look())
+      ).then(() => snapshots.check())
     const ownOutage = () => health.outage ?? this.#disk.outage
     const parts = { log, handler: roles, appliedOffset: () => roles.appliedOffset, ownOutage, quietly, skipOffsets }
     const levels = { featureLevelMax: this.featureLevelMax, featureLevelAllowed: this.#featureLevelAllowed }

@@ -53,10 +53,10 @@ export const JOINED_FRAME_BYTES_MAX: number = 8 * 1024
 export const SHUTDOWN_SNAPSHOT_BYTES: number = 4 * 1024 * 1024
 
 /** Interval between checks of the free disk space, which other programs use, too. */
-export const DISK_LOOK_INTERVAL_MS = 1_000
+export const DISK_CHECK_INTERVAL_MS = 1_000
 
 /** Interval between checks for outages, which are logged. An outage shorter than this is only an election. */
-export const OUTAGE_LOOK_INTERVAL_MS = 1_000
+export const OUTAGE_CHECK_INTERVAL_MS = 1_000
 
 /**
  * Publishes are accepted again when the free space exceeds the reserve by this share of the reserve. Keeps the broker
@@ -133,8 +133,8 @@ export const HTTP_CONNECTIONS_MAX = 2_000
  */
 export const JOB_COMMANDS_PER_TURN = 32
 
-/** How often a broker looks whether its log can be written and read. */
-export const HEALTH_LOOK_MS = 500
+/** How often a broker checks whether its log can be written and read. */
+export const HEALTH_CHECK_MS = 500
 
 /** A disk hangs if a write or read has waited this long. Shorter waits are common on network volumes. */
 export const DISK_STALL_MS = 5000

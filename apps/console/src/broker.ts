@@ -92,7 +92,7 @@ export function onceHeader(): Record<string, string> {
 }
 
 /** Receives what happens on a stream of messages. */
-export interface Follower {
+export interface StreamListener {
   onOpen(): void
   onMessage(message: MessageJson & { readonly topic: string }): void
   /** Retention has removed messages before they were sent. */
@@ -109,7 +109,7 @@ export interface Follower {
 export async function follow(
   topic: string,
   lastEventId: string | undefined,
-  follower: Follower,
+  listener: StreamListener,
   signal: AbortSignal,
 ): Promise<never> {
   const silence = new AbortController()
@@ -120,7 +120,7 @@ export async function follow(
       signal: AbortSignal.any([signal, silence.signal]),
       headers: { accept: 'text/event-stream', ...(lastEventId && { 'last-event-id': lastEventId }) },
     })
-    follower.onOpen()
+    listener.onOpen()
     const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
     let rest = ''
     for (let read = await reader.read(); !read.done; read = await reader.read()) {
@@ -128,7 +128,7 @@ export async function follow(
       timer = watch()
       const events = (rest + read.value).split('\n\n')
       rest = events.pop()!
-      for (const text of events) handleEvent(text, follower)
+      for (const text of events) handleEvent(text, listener)
     }
   } catch (error) {
     if (error instanceof RequestError) throw error
@@ -138,14 +138,14 @@ export async function follow(
   throw new RequestError(UNREACHABLE)
 }
 
-function handleEvent(text: string, follower: Follower): void {
+function handleEvent(text: string, listener: StreamListener): void {
   const lines = text.split('\n')
   const [id, event, data] = ['id: ', 'event: ', 'data: '].map((name) =>
     lines.find((line) => line.startsWith(name))?.slice(name.length),
   )
-  if (event === 'message') follower.onMessage(JSON.parse(data!))
-  if (event === 'missed') follower.onMissed()
-  if (id !== undefined) follower.onCursor(id)
+  if (event === 'message') listener.onMessage(JSON.parse(data!))
+  if (event === 'missed') listener.onMissed()
+  if (id !== undefined) listener.onCursor(id)
 }
 
 /** @throws RequestError  the broker refuses */

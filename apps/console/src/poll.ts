@@ -59,9 +59,9 @@ export function usePolled<Answer>(
     let tookBeforeMs = 0
     const markOld = (error?: RequestError) =>
       setState((before) => ({ ...(before.url === url && !error?.isForbidden && before), url, error, isOld: true }))
-    const look = async () => {
+    const poll = async () => {
       if (document.hidden)
-        return document.addEventListener('visibilitychange', look, { once: true, signal: abort.signal })
+        return document.addEventListener('visibilitychange', poll, { once: true, signal: abort.signal })
       const beginMs = Date.now()
       let pauseMs = everyMs || INTERVAL_MS
       if (everyMs > 0) {
@@ -83,9 +83,9 @@ export function usePolled<Answer>(
       }
       clearTimeout(timer)
       dueMs = Date.now() + pauseMs
-      if (!abort.signal.aborted) timer = setTimeout(look, pauseMs)
+      if (!abort.signal.aborted) timer = setTimeout(poll, pauseMs)
     }
-    void look()
+    void poll()
     return () => {
       abort.abort()
       clearTimeout(timer)

@@ -12,7 +12,7 @@ import { type ConsumeTask, type Orders, progressOf, type WorkerTask } from './wo
 const LOST_AFTER_MS = [2_000, 20_000] as const
 /** Like {@link LOST_AFTER_MS}, for the warm-up. */
 const LOST_WARM_AFTER_MS = [300, 20_000] as const
-const LOOK_EVERY_MS = 20
+const POLL_EVERY_MS = 20
 
 /** Consumes with all subscribers until each has its messages, or no more arrive. */
 export async function consume(task: WorkerTask & ConsumeTask, orders: Orders): Promise<Measured> {
@@ -173,6 +173,6 @@ async function silence(intake: Intake, ms: number): Promise<void> {
       changedMs = performance.now()
       intake.stop()
     } else if (performance.now() - changedMs > ms) return
-    await sleep(LOOK_EVERY_MS)
+    await sleep(POLL_EVERY_MS)
   }
 }

@@ -15,7 +15,7 @@ const WARM_UP_SHARE = 0.25
  */
 export const WARM_UP_LONG_SEC = 8
 
-const LOOK_EVERY_MS = 2
+const POLL_EVERY_MS = 2
 
 /** Subscribers that read stored messages. */
 const READER = 'late'
@@ -59,7 +59,7 @@ export function messagesFor(ratePerSec: number, seconds: number, messagesMax: nu
 
 /** Waits until the workers together have handled this number of messages. */
 export async function allHave(workers: readonly WorkerProcess[], messages: number): Promise<void> {
-  while (workers.reduce((sum, { progress }) => sum + progress, 0) < messages) await sleep(LOOK_EVERY_MS)
+  while (workers.reduce((sum, { progress }) => sum + progress, 0) < messages) await sleep(POLL_EVERY_MS)
 }
 
 /** Measures a producer and a consumer at the same time. */

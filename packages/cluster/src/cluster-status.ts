@@ -1,6 +1,7 @@
 import { type Epoch, FEATURE_LEVEL_MIN, type Offset } from '@gomq/protocol'
 import type { BrokerAddresses, ClusterView, Replica as Copy, RegisteredBroker } from './cluster-view.js'
 import { weaknessOf } from './core/disk-condition.js'
+import { absentMembersOf } from './core/members.js'
 import type { LinkId } from './core/ready.js'
 import type { Replica } from './core/replica.js'
 import { includesReplica, isSameReplica } from './core/same-replica.js'
@@ -50,7 +51,11 @@ function brokersOf(facts: StatusFacts, view: ClusterView | undefined): BrokerSta
   const known: Copy[] = [self]
   for (const copy of [...(view?.brokers ?? []), ...(view?.inSync?.members ?? [])])
     if (!includesReplica(known, copy)) known.push({ id: copy.id, storeId: copy.storeId })
-  known.push(...lostCopies(known, view))
+  const marks = (view ? absentMembersOf(view, known) : []).flatMap(({ mark }) => mark ?? []).reverse()
+  const isAmong = (copies: readonly Copy[], { id }: Copy) => copies.some((copy) => copy.id === id)
+  // The marks of replaced brokers stay too. With more marks than vacancies, the names of the lost ones are not known.
+  if (view?.copies.every((mark) => isAmong(known, mark) || isAmong(marks, mark)))
+    known.push(...marks.filter((mark) => !isAmong(known, mark)))
   const end = facts.log.logEndOffset
   const leader = replica?.otherLeader
   return known.map((copy) => {
@@ -82,18 +87,6 @@ function levelsOf(stated: RegisteredLevels | undefined): Pick<BrokerStatus, 'fea
   if (stated === undefined) return { featureLevelMax: undefined }
   const { featureLevelMax: allowed = FEATURE_LEVEL_MIN, featureLevelReadable: readable = allowed } = stated
   return { featureLevelMax: readable, ...(allowed < readable && { featureLevelHeld: allowed }) }
-}
-
-/**
- * The brokers that the cluster lacks, and that have left both the registry and the in-sync set. Their marks name them.
- * The marks of brokers that were replaced stay too, so with more marks than vacancies the names are not known.
- */
-function lostCopies(known: readonly Copy[], view: ClusterView | undefined): Copy[] {
-  if (view?.cluster === undefined) return []
-  const ids = new Set(known.map(({ id }) => id))
-  const marks = view.copies.filter(({ id }) => !ids.has(id)).sort((a, b) => a.modRevision - b.modRevision)
-  const lost = new Map(marks.map(({ id, storeId }) => [id, { id, storeId }]))
-  return lost.size <= view.cluster.replicas - ids.size ? [...lost.values()] : []
 }
 
 /** Names the followers that answer their leader, and are not registered. A restart would not help them. */

@@ -20,12 +20,12 @@ export function leftInSyncSet(self: Replica, coordinator: Coordinator, clock: Cl
       resolve()
     }
     const timer = clock.schedule(timeoutMs, end)
-    const look = async () => {
+    const poll = async () => {
       const view = isOver ? undefined : await coordinator.read().catch(() => undefined)
       if (view !== undefined && !isRemovable(view, self)) end()
-      else if (!isOver) clock.schedule(LEAVE_POLL_MS, () => void look())
+      else if (!isOver) clock.schedule(LEAVE_POLL_MS, () => void poll())
     }
-    void look()
+    void poll()
   })
 }
 

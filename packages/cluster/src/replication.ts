@@ -76,7 +76,7 @@ export interface ReplicationHandler {
    * lease is valid (R17).
    */
   handleCommitted(highWatermark: Offset): void
-  /** Called when the lease has expired or is valid again. A suspended broker must send nothing to clients. */
+  /** Called when the lease has expired or is valid again. A broker without a lease must send nothing to clients. */
   handleSuspended(isSuspended: boolean): void
   /** Called when replication cannot continue. The process must end. */
   handleFailure(error: Error): void

@@ -66,7 +66,7 @@ class StopWait {
     const untilMs = clock.monotonicMs() + timeoutMs
     let told: string | undefined
     for (;;) {
-      const verdict = await this.#look()
+      const verdict = await this.#check()
       const nowMs = clock.monotonicMs()
       if (verdict.mayStop || nowMs >= untilMs || nowMs - this.#heardMs >= 2 * leaseMs) return verdict
       if (verdict.reason !== told) onWaiting(verdict.reason)
@@ -75,7 +75,7 @@ class StopWait {
     }
   }
 
-  async #look(): Promise<StopVerdict> {
+  async #check(): Promise<StopVerdict> {
     const { id, address, clock, isReady } = this.#options
     const own = await this.#probe(address)
     if (own === 'refused') return go(`${id} does not run`)

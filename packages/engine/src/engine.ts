@@ -520,7 +520,7 @@ export class Engine extends DeprecatedEngineMethods {
           this.#publishHandler.acknowledge(pending.connectionId, pending.requestId, baseOffsetOf(batch))
         }
         pending.onCommitted?.()
-        for (const run of pending.followers?.splice(0) ?? []) run()
+        for (const run of pending.afterCommit?.splice(0) ?? []) run()
       }
       queue.runWaiters(highWatermark)
       this.#consumerGroups.answerProducers()

@@ -87,6 +87,3 @@ export interface ReadableLevel {
   /** Why it is not higher, as text for the operator. */
   readonly reason: string
 }
-
-/** In the text of each UNSUPPORTED_FEATURE that will end once all brokers allow the level. Workers look for it. */
-export const NEEDS_FEATURE_LEVEL = 'needs feature level'

@@ -23,7 +23,6 @@ export {
   JOB_HOLDS_FEATURE,
   JOB_ROWS_FEATURE,
   JOB_ROWS_LEVEL,
-  NEEDS_FEATURE_LEVEL,
   PINNED_SETTINGS_FEATURE,
   PINNED_SETTINGS_LEVEL,
   PIPELINING_FEATURE,
@@ -76,9 +75,11 @@ export {
   queueBehind,
   queueChangeText,
 } from './jobs/queue-words.js'
+export { stallBackoffMs } from './jobs/stall-backoff.js'
 export { stateNamed, stateWord } from './jobs/state-words.js'
 export {
   BLOCKED_DUE_MS,
+  LIVE_TOPICS_MAX,
   PUBLIST_BATCHES_MAX,
   RECEIPT_LENGTH_MAX,
   START_PERMIT_MS,
@@ -109,7 +110,6 @@ export {
   type Charge,
   isBulk,
   isJobEnd,
-  isNoRoomForJobs,
   JOB_AFTER_MAX,
   JOB_CHECKPOINT_BYTES_MAX,
   JOB_HEADER,
@@ -133,9 +133,7 @@ export {
   LISTED_JOBS_MAX,
   type ListedJob,
   logLineOf,
-  NO_ROOM_FOR_JOBS,
   type ProgressPacket,
-  quotesFullDisk,
   RESULTS_PREFIX,
   SETTLE_RESULTS_MAX,
   SQS_HEADER_PREFIX,
@@ -232,6 +230,14 @@ export { STANDARD_FEATURES } from './standard-features.js'
 export { editDistance } from './text/edit-distance.js'
 export { errorMessage } from './text/error-message.js'
 export { markedVariable, unmarkVariables } from './text/marked-variable.js'
+export {
+  isNoRoomForJobs,
+  NEEDS_FEATURE_LEVEL,
+  NO_ROOM_FOR_JOBS,
+  OLDER_REFUSALS,
+  quotesFullDisk,
+  STORED_ERRORS,
+} from './text/released-texts.js'
 export { queueInOption, queueOption, shellOption, shellWord } from './text/shell-words.js'
 export { shown } from './text/shown-value.js'
 export { mistakesOf, withOwnWildcards } from './topics/filter-mistakes.js'

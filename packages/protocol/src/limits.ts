@@ -243,3 +243,6 @@ export const RECEIPT_LENGTH_MAX = 1_024
 
 /** Number of batches in a PUBLIST. Bounds the work for one packet, and the batches that a producer has in flight. */
 export const PUBLIST_BATCHES_MAX = 32
+
+/** Number of recently used topics whose publishers and last values the leader remembers. Bounds their memory. */
+export const LIVE_TOPICS_MAX = 10_000

@@ -15,7 +15,7 @@ from ._values import encode, json_list, json_object, request_body
 
 # A worker hears of a cancellation only when it extends a lease, so it does that this often.
 _EXTEND_SECONDS = 1.0
-_LOOK_SECONDS = 0.05
+_CHECK_SECONDS = 0.05
 _GATHER_SECONDS = 0.01
 _ITEMS_MAX = 100
 _BATCH_BYTES_MAX = 64 * 1024
@@ -60,7 +60,7 @@ class Leases:
 
     def extend_all(self) -> None:
         """Runs until `close`."""
-        while not self._closed.wait(_LOOK_SECONDS):
+        while not self._closed.wait(_CHECK_SECONDS):
             held = [attempt for attempt in list(self._held.values()) if not attempt.is_lost]
             now = time.monotonic()
             if any(now - each.extended_at >= min(_EXTEND_SECONDS, each.lease_seconds / 3) for each in held):

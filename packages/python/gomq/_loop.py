@@ -9,7 +9,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import ContextVar
 from typing import Any, TypeVar
 
-_LOOK_SECONDS = 0.01
+_CHECK_SECONDS = 0.01
 _THREADS_MIN = 32
 
 _Result = TypeVar('_Result')
@@ -29,7 +29,7 @@ class SideWork:
                 program.terminate()
         while self.calls or self.running_programs():
             with contextlib.suppress(asyncio.CancelledError):
-                await asyncio.sleep(_LOOK_SECONDS)
+                await asyncio.sleep(_CHECK_SECONDS)
 
     def running_programs(self) -> list[asyncio.SubprocessTransport]:
         return [program for program in self.programs if program.get_returncode() is None]

@@ -29,7 +29,7 @@ from ._values import encode, request_body
 # A poll is short and is never cut off, because its answer may be on the way with a job.
 _POLL_SECONDS = 1
 _TAKE_MAX = 100
-_LOOK_SECONDS = 0.05
+_CHECK_SECONDS = 0.05
 # The broker ends a lease so long after the job's time limit. By then its handler is gone, and cannot meet the retry.
 _GRACE_MS = round(2 * STOP_SECONDS * 1000)
 # Time that a handler has to end after `close_timeout`, and a child to exit.
@@ -76,7 +76,7 @@ class Worker:
                 taker, *_ = map(self._start_thread, (self._take_all, self._leases.extend_all, self._leases.settle_all))
                 while not self._is_closing() and not (until and until.is_set()):
                     self._start_children()
-                    self._look()
+                    self._check()
                 self._close_requests = self._close_requests or 1
                 self._close(taker, deadline_in(close_timeout))
             finally:
@@ -141,7 +141,7 @@ class Worker:
             if now >= deadline:
                 for attempt in [each for child in self._children for each in list(child.attempts.values())]:
                     attempt.stop('the worker is closing', HANDED_OVER, _EXIT_SECONDS)
-            self._look()
+            self._check()
 
     # Children
 
@@ -152,7 +152,7 @@ class Worker:
                 self._children.append(child)
                 self._changed.notify_all()
 
-    def _look(self) -> None:
+    def _check(self) -> None:
         for child in list(self._children):
             self._has_loaded = self._has_loaded or child.is_ready
             for attempt in list(child.attempts.values()):
@@ -163,7 +163,7 @@ class Worker:
                     child.kill()
             if child.has_ended:
                 self._handle_ended(child)
-        time.sleep(_LOOK_SECONDS)
+        time.sleep(_CHECK_SECONDS)
 
     def _handle_ended(self, child: Process) -> None:
         with self._changed:

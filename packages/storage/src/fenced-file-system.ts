@@ -11,7 +11,7 @@ const STAGING_PREFIX = 'staging.'
 const HELD = 'held'
 
 /**
- * A file system whose locks also stop an earlier owner that only seemed dead: its machine was suspended, its process
+ * A file system whose locks also stop an earlier owner that only seemed dead: its machine was frozen, its process
  * was stopped, or its volume did not answer. Such an owner may resume in the middle of a call, so a check before the
  * call cannot stop it.
  *

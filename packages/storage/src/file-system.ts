@@ -116,7 +116,7 @@ export interface DirectoryLock {
   /** Names of earlier owners whose process is proven to be gone, so that they cannot write any more. */
   readonly goneOwners?: readonly string[]
   /**
-   * Whether all earlier owners are proven to be gone. If not, one of them may be suspended in the middle of a write, so
+   * Whether all earlier owners are proven to be gone. If not, one of them may be frozen in the middle of a write, so
    * the files that it had open must not be written any more. Left out if unknown.
    */
   readonly isAlone?: boolean

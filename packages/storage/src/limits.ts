@@ -72,7 +72,7 @@ export const ENTRIES_FOUND_MAX = 4_000
  * Number of topic names that a read may check to find those that match its filters. This takes a third of a
  * millisecond. Limits the time for reads with many filters.
  */
-export const NAMES_LOOKED_AT_MAX: number = 4 * ENTRIES_FOUND_MAX
+export const NAMES_COMPARED_MAX: number = 4 * ENTRIES_FOUND_MAX
 
 /** Names that one read adds to the lookup table for topics: a millisecond or less. */
 export const NAMES_TAKEN_AT_ONCE = 2_000
@@ -214,12 +214,12 @@ export const LONELY_BUSY_SHARE_MAX = 0.5
 export const FULL_ROUND_BATCHES = 3
 
 /** Number of small syncs on the event loop after which the loop's load is measured again. */
-export const QUICK_SYNCS_A_LOOK = 64
+export const QUICK_SYNCS_PER_CHECK = 64
 
 /** A sync on the event loop is slow if it takes longer than this: 2 ms. */
 export const SLOW_SYNC_MS_MIN = 2
 
-/** Syncs move to the thread pool if the slow ones among {@link QUICK_SYNCS_A_LOOK} add up to more than 10 ms. */
+/** Syncs move to the thread pool if the slow ones among {@link QUICK_SYNCS_PER_CHECK} add up to more than 10 ms. */
 export const SLOW_SYNCS_MS_MAX = 10
 
 /** Bytes that the cleaner reads at once from a segment: 256 KiB. It skips the bodies of larger batches. */

@@ -209,7 +209,7 @@ async function openActive(
   try {
     const isMarked = await hasSyncMarker(fs, directory)
     const known = isMarked ? undefined : await readActiveIndex(fs, folder, file, base, checkpoint, crc32)
-    // There was no orderly close, and the last owner is not proven to be gone: it may be suspended in the middle of a
+    // There was no orderly close, and the last owner is not proven to be gone: it may be frozen in the middle of a
     // write to this file.
     if (known === undefined && (isMarked || !isAlone)) {
       if (!isMarked) await putSyncMarker(fs, directory)

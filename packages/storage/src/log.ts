@@ -496,8 +496,8 @@ export class Log {
    * removed it, the log writes it again. Every write checks this too, so this call is needed only while the log is
    * idle. Returns at once.
    */
-  lookAfterFiles(): void {
-    if (this.#rebuilding === undefined && this.#closing === undefined) this.#writer.look()
+  maintainFiles(): void {
+    if (this.#rebuilding === undefined && this.#closing === undefined) this.#writer.check()
   }
 
   /**
@@ -549,7 +549,7 @@ export class Log {
     this.hurry()
     const { files, coldReads } = this.#parts
     await this.#rebuilding?.catch(() => undefined)
-    this.#writer.look()
+    this.#writer.check()
     await this.#writer.idle()
     try {
       await this.#changes.take(() =>

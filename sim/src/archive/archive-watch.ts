@@ -12,7 +12,7 @@ import { Losses } from '../losses.js'
 import type { Site } from '../site.js'
 import type { Bucket, World } from '../world.js'
 
-const LOOK_MS = 50
+const CHECK_MS = 50
 /** The bucket is kept for a restore at one of so many looks. */
 const LOOKS_PER_MOMENT = 25
 
@@ -90,7 +90,7 @@ export class ArchiveWatch {
     }
     if (this.#archivedTo > 0 && ++this.#looks % LOOKS_PER_MOMENT === 0)
       this.#moments.push({ objects: new Map(this.#bucket.content.objects), archivedTo: this.#archivedTo })
-    if (isFaulty) clock.schedule(LOOK_MS, () => this.#look())
+    if (isFaulty) clock.schedule(CHECK_MS, () => this.#look())
   }
 
   async #restore(moment: Moment, check: (broker: Broker) => Promise<void>): Promise<void> {

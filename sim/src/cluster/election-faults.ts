@@ -14,7 +14,7 @@ const OLD_MS_MAX = 10_000
 /** How long the other machines stay down after a restore: longer than the lease of a crashed leader. */
 const OLD_ALONE_MS = 7_000
 
-const LOOK_MS = 250
+const CHECK_MS = 250
 
 /**
  * Faults with several steps, which would rarely happen by chance. They choose which broker may ask for leadership, to
@@ -69,7 +69,7 @@ function leaveBehind(world: World, cluster: Vulnerable): boolean {
     const isOut = !isInSync(cluster, member)
     if (wasOut && isOut && offerLeadership(world, cluster, member))
       world.faults.add('leadership offered to one left behind')
-    else world.clock.schedule(LOOK_MS, () => look(isOut))
+    else world.clock.schedule(CHECK_MS, () => look(isOut))
   }
   look(false)
   return true
@@ -86,7 +86,7 @@ function putBack(world: World, cluster: Vulnerable, isFirst: boolean): boolean {
   const untilMs = world.clock.nowMs() + OLD_MS_MAX
   const look = () => {
     if (!world.isFaulty || world.clock.nowMs() > untilMs) return
-    if (!machine.hasOldBackup || !cluster.mayWipe(machine)) return void world.clock.schedule(LOOK_MS, look)
+    if (!machine.hasOldBackup || !cluster.mayWipe(machine)) return void world.clock.schedule(CHECK_MS, look)
     cluster.hasOldCopies = true
     world.faults.add('older copies put back')
     machine.putBack(100)

@@ -8,7 +8,7 @@ import { GROUP_PLANS, TENANT_PLANS } from './group-plan.js'
 
 /** Time without unfinished messages after which the groups count as finished. */
 const QUIET_MS = 600
-const LOOK_MS = 50
+const CHECK_MS = 50
 
 /** The members of all groups of a run, and their faults. */
 export class Crew {
@@ -66,7 +66,7 @@ export class Crew {
 
   #look(): void {
     const { clock } = this.#world
-    clock.schedule(LOOK_MS, () => {
+    clock.schedule(CHECK_MS, () => {
       const broker = this.#site.serving
       const isIdle = broker !== undefined && this.groups.every(({ plan }) => hasNothingToDo(broker, plan.name))
       this.#idleSinceMs = isIdle ? Math.min(this.#idleSinceMs, clock.nowMs()) : Number.POSITIVE_INFINITY

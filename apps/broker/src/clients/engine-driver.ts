@@ -48,8 +48,8 @@ const CLIENT_LEFT_TOPIC = '$SYS/broker/disconnect/clients'
 /** Interval between checks of the connections' deadlines. */
 const SWEEP_INTERVAL_MS = 1_000
 
-/** Interval at which a suspended driver checks whether it may continue. */
-const SUSPENDED_LOOK_INTERVAL_MS = 20
+/** Interval at which a halted driver checks whether it may continue. */
+const LEASE_POLL_INTERVAL_MS = 20
 
 /** Options and dependencies of a driver. */
 export interface EngineDriverOptions {
@@ -81,7 +81,7 @@ export interface EngineDriverOptions {
  * The driver carries out the engine's requests in order, and sends the answers to the peers at the end of the step. It
  * makes no decisions about messages.
  *
- * While the broker may not acknowledge, the driver is suspended: it runs no input, sends nothing and reads from no
+ * While the broker may not acknowledge, the driver is halted: it runs no input, sends nothing and reads from no
  * client, but connections stay open.
  */
 export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost {
@@ -109,8 +109,8 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   readonly #waitingForDisk = new Set<ClientConnection>()
   #nextConnectionId = 1
   #sweepTimer: Timer | undefined
-  #suspendedTimer: Timer | undefined
-  #isSuspended = false
+  #haltedTimer: Timer | undefined
+  #isWithoutLease = false
   #onWiresClosed: (() => void) | undefined
 
   constructor(options: EngineDriverOptions) {
@@ -144,7 +144,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
         if (!(error instanceof LogFailed)) options.onFailure(error)
       },
       mayFlush: this.#mayAcknowledge,
-      onSuspended: () => this.#handleStepsSuspended(),
+      onHalted: () => this.#handleStepsHalted(),
     })
     this.#outbox = new EngineOutbox({
       host: this,
@@ -180,7 +180,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   }
 
   step(run: () => void): void {
-    this.#stalls.look()
+    this.#stalls.check()
     this.#steps.step(run)
   }
 
@@ -224,7 +224,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   /** Called when everything below `highWatermark` has committed. */
   handleCommitted(highWatermark: Offset): void {
     this.#unsynced.handleSynced(highWatermark)
-    if (!this.#mayAcknowledge()) this.#steps.suspend()
+    if (!this.#mayAcknowledge()) this.#steps.halt()
     this.step(() => this.engine.handleCommitted(highWatermark, this.nowMs()))
     this.measures.publishTimes.handleAcknowledged(highWatermark)
     if (this.#waitingForDisk.size > 0 && this.#unsynced.isLow) {
@@ -233,10 +233,10 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     }
   }
 
-  /** Suspends the driver (true), or lets it resume (false). */
-  handleSuspended(isSuspended: boolean): void {
-    this.#isSuspended = isSuspended
-    if (isSuspended) this.#steps.suspend()
+  /** Halts the driver (true), or lets it resume (false). */
+  handleSuspended(isWithoutLease: boolean): void {
+    this.#isWithoutLease = isWithoutLease
+    if (isWithoutLease) this.#steps.halt()
     else this.#resumeIfAllowed()
   }
 
@@ -272,7 +272,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#stalls.stop()
     this.partialFrames.stop()
     this.#sweepTimer?.cancel()
-    this.#suspendedTimer?.cancel()
+    this.#haltedTimer?.cancel()
   }
 
   handleLocalPacket(client: Peer, packet: Packet): void {
@@ -400,22 +400,22 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#steps.step(() => this.engine.handleStall(lostMs, this.nowMs()))
   }
 
-  #handleStepsSuspended(): void {
-    for (const connection of this.#wires) if (connection.isOpen) connection.pause(PauseReason.SUSPENDED)
-    this.#lookWhetherAllowed()
+  #handleStepsHalted(): void {
+    for (const connection of this.#wires) if (connection.isOpen) connection.pause(PauseReason.WITHOUT_LEASE)
+    this.#pollLease()
   }
 
   /** Checks regularly whether the driver may continue, because that can change without an event. */
-  #lookWhetherAllowed(): void {
-    this.#suspendedTimer = this.#scheduler.schedule(SUSPENDED_LOOK_INTERVAL_MS, () => {
-      if (this.#steps.isSuspended && !this.#resumeIfAllowed()) this.#lookWhetherAllowed()
+  #pollLease(): void {
+    this.#haltedTimer = this.#scheduler.schedule(LEASE_POLL_INTERVAL_MS, () => {
+      if (this.#steps.isHalted && !this.#resumeIfAllowed()) this.#pollLease()
     })
   }
 
   #resumeIfAllowed(): boolean {
-    if (this.#isSuspended || !this.#mayAcknowledge()) return false
+    if (this.#isWithoutLease || !this.#mayAcknowledge()) return false
     this.#steps.resume()
-    for (const connection of this.#wires) connection.resume(PauseReason.SUSPENDED)
+    for (const connection of this.#wires) connection.resume(PauseReason.WITHOUT_LEASE)
     return true
   }
 

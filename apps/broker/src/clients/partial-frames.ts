@@ -82,13 +82,13 @@ export class PartialFrames {
     this.#timer ??= this.#scheduler.schedule(RECEIVING_INTERVAL_MS, () =>
       this.#step(() => {
         this.#timer = undefined
-        if (this.#waiting.size > 0) this.#look()
+        if (this.#waiting.size > 0) this.#check()
       }),
     )
   }
 
   /** Tells the waiting senders that the broker is alive, and ends a turn that takes too long. */
-  #look(): void {
+  #check(): void {
     for (const sender of this.#waiting) sender.tellReceiving()
     const turn = this.#turn!
     // Intervals are counted, because the sender is not at fault while this process is busy.

@@ -7,7 +7,7 @@ export const PauseReason = {
   OUTPUT: 1,
   DISK: 2,
   STOPPING: 4,
-  SUSPENDED: 8,
+  WITHOUT_LEASE: 8,
   SUBSCRIBER: 16,
   FRAMES: 32,
   TURN: 64,

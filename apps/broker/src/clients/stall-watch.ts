@@ -1,7 +1,7 @@
 import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 
 /** An idle process reads the clock at this interval. */
-const LOOK_INTERVAL_MS = 200
+const CHECK_INTERVAL_MS = 200
 
 /** A shorter gap between two readings is ordinary load. It is half of the shortest silence that loses a worker. */
 const GAP_MS_MIN = 500
@@ -14,7 +14,7 @@ export class StallWatch {
   readonly #scheduler: Scheduler
   readonly #onStall: (lostMs: number) => void
   #isOn: boolean
-  #lookedMs: number | undefined
+  #checkedMs: number | undefined
   #timer: Timer | undefined
 
   constructor(scheduler: Scheduler, onStall: (lostMs: number) => void) {
@@ -24,17 +24,17 @@ export class StallWatch {
   }
 
   /** Starts the watch, or reports a stall that has just ended. Call it before a deadline is set or checked. */
-  look(): void {
+  check(): void {
     if (!this.#isOn) return
     const nowMs = monotonicMsOf(this.#scheduler)
-    const gapMs = nowMs - (this.#lookedMs ?? nowMs)
-    this.#lookedMs = nowMs
-    this.#timer ??= this.#scheduler.schedule(LOOK_INTERVAL_MS, () => {
+    const gapMs = nowMs - (this.#checkedMs ?? nowMs)
+    this.#checkedMs = nowMs
+    this.#timer ??= this.#scheduler.schedule(CHECK_INTERVAL_MS, () => {
       this.#timer = undefined
-      this.look()
+      this.check()
     })
     // One interval still counts, so deadlines pass even in a process that stalls all the time.
-    if (gapMs >= GAP_MS_MIN) this.#onStall(Math.floor(gapMs - LOOK_INTERVAL_MS))
+    if (gapMs >= GAP_MS_MIN) this.#onStall(Math.floor(gapMs - CHECK_INTERVAL_MS))
   }
 
   stop(): void {

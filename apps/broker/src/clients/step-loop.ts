@@ -2,19 +2,19 @@ import type { Peer } from './peer.js'
 
 /** Callbacks of a step loop. */
 export interface StepLoopOptions {
-  /** Called at the end of each step. No input waits then, unless the loop was suspended during the step. */
+  /** Called at the end of each step. No input waits then, unless the loop was halted during the step. */
   afterStep(): void
   /** An input has thrown an error, which is a bug. No further input runs. */
   onError(error: unknown): void
   /** Whether output may be sent now; called before peers are flushed. By default, output may always be sent. */
   mayFlush?(): boolean
-  /** Output may not be sent: the loop is suspended until {@link StepLoop.resume}. */
-  onSuspended?(): void
+  /** Output may not be sent: the loop is halted until {@link StepLoop.resume}. */
+  onHalted?(): void
 }
 
 /**
  * Runs the inputs of the engine one after another, then flushes every peer that has output. An input that arrives while
- * another runs waits for it, so that the engine is never called recursively. While the loop is suspended, inputs wait
+ * another runs waits for it, so that the engine is never called recursively. While the loop is halted, inputs wait
  * and nothing is sent.
  */
 export class StepLoop {
@@ -22,21 +22,21 @@ export class StepLoop {
   #waiting: (() => void)[] = []
   readonly #dirty = new Set<Pick<Peer, 'flush'>>()
   #isRunning = false
-  #isSuspended = false
+  #isHalted = false
   #isStopped = false
 
   constructor(options: StepLoopOptions) {
     this.#options = options
   }
 
-  get isSuspended(): boolean {
-    return this.#isSuspended
+  get isHalted(): boolean {
+    return this.#isHalted
   }
 
   /** Runs `input` now, or after the one that is running. */
   step(input: () => void): void {
     if (this.#isStopped) return
-    if (this.#isRunning || this.#isSuspended) {
+    if (this.#isRunning || this.#isHalted) {
       this.#waiting.push(input)
       return
     }
@@ -60,21 +60,21 @@ export class StepLoop {
 
   /** Flushes these peers within a step, if output may leave now. */
   flushEarly(isMeant: (peer: Pick<Peer, 'flush'>) => boolean): void {
-    if (this.#isSuspended || this.#options.mayFlush?.() === false) return
+    if (this.#isHalted || this.#options.mayFlush?.() === false) return
     for (const peer of this.#dirty) if (isMeant(peer) && this.#dirty.delete(peer)) peer.flush()
   }
 
   /** Makes inputs wait and peers keep their output. Calling it again does nothing. */
-  suspend(): void {
-    if (this.#isSuspended || this.#isStopped) return
-    this.#isSuspended = true
-    this.#options.onSuspended?.()
+  halt(): void {
+    if (this.#isHalted || this.#isStopped) return
+    this.#isHalted = true
+    this.#options.onHalted?.()
   }
 
-  /** Continues with the inputs that wait. Does nothing if the loop is not suspended. */
+  /** Continues with the inputs that wait. Does nothing if the loop is not halted. */
   resume(): void {
-    if (!this.#isSuspended) return
-    this.#isSuspended = false
+    if (!this.#isHalted) return
+    this.#isHalted = false
     this.step(() => undefined)
   }
 
@@ -86,7 +86,7 @@ export class StepLoop {
   }
 
   #settle(): void {
-    while (!this.#isSuspended && (this.#waiting.length > 0 || this.#dirty.size > 0)) {
+    while (!this.#isHalted && (this.#waiting.length > 0 || this.#dirty.size > 0)) {
       const inputs = this.#waiting
       this.#waiting = []
       for (const input of inputs) input()
@@ -95,7 +95,7 @@ export class StepLoop {
   }
 
   #flush(): void {
-    if (this.#options.mayFlush?.() === false) return this.suspend()
+    if (this.#options.mayFlush?.() === false) return this.halt()
     for (const peer of this.#dirty) {
       this.#dirty.delete(peer)
       peer.flush()

@@ -3,7 +3,7 @@ import type { DiskMeasures } from '@gomq/cluster/internal'
 import { GomqError } from '@gomq/protocol'
 import type { FileSystem } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
-import { DISK_CLEANER_SHARE, DISK_LOOK_INTERVAL_MS, DISK_RESUME_SHARE } from '../limits.js'
+import { DISK_CHECK_INTERVAL_MS, DISK_CLEANER_SHARE, DISK_RESUME_SHARE } from '../limits.js'
 import { knownStats } from '../measuring/stats.js'
 import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 import { DiskForecast } from './disk-forecast.js'
@@ -28,7 +28,7 @@ export interface DiskSpaceOptions {
   /** Called when publishes must be refused with this error from now on; undefined: they are accepted again. */
   onRoom(noRoom: GomqError | undefined): void
   /** Called about once a second, so that other checks of the files need no timer. */
-  readonly onLook?: () => void
+  readonly onCheck?: () => void
 }
 
 /**
@@ -49,7 +49,7 @@ export class DiskSpace {
   #reserveBytes = 0
   #logBytes = 0
   #writtenBytes = 0
-  #isLooking = false
+  #isChecking = false
   #isUnknown = false
   #isLow = false
   /** Whether a write has failed, or only the cleaner's share was free, since the disk was last above its reserve. */
@@ -128,8 +128,8 @@ export class DiskSpace {
 
   /** Makes the first check, and then further ones until {@link stop}. */
   async start(): Promise<void> {
-    await this.#look()
-    this.#lookLater()
+    await this.#check()
+    this.#checkLater()
   }
 
   stop(): void {
@@ -140,9 +140,9 @@ export class DiskSpace {
   /** Counts appended bytes, and checks the disk at once if they may have changed the level of its space. */
   handleAppended(bytes: number): void {
     this.#writtenBytes += bytes
-    if (this.#freeBytes === undefined || this.#hasRunOut || this.#isLooking) return
+    if (this.#freeBytes === undefined || this.#hasRunOut || this.#isChecking) return
     if (this.#freeBytes - this.#writtenBytes < (this.#isLow ? this.#cleanerBytes : this.#reserveBytes))
-      void this.#look()
+      void this.#check()
   }
 
   /** Called with an error when the log starts to wait for disk space, and with undefined when it continues. */
@@ -153,7 +153,7 @@ export class DiskSpace {
     if (error === undefined) brokerLog.info({ directory }, 'the disk has room again: what waited is stored')
     else brokerLog.error({ directory, reason: error.message }, 'the disk is full: nothing is stored until it has room')
     this.#tell()
-    void this.#look()
+    void this.#check()
   }
 
   /** Refuses publishes while commits need the follower `id`, whose disk is full. @internal */
@@ -163,9 +163,9 @@ export class DiskSpace {
     this.#tell()
   }
 
-  async #look(): Promise<void> {
-    if (this.#isLooking || this.#isStopped) return
-    this.#isLooking = true
+  async #check(): Promise<void> {
+    if (this.#isChecking || this.#isStopped) return
+    this.#isChecking = true
     const { fs, directory, brokerLog, reserveBytes, unsyncedBytes } = this.#options
     try {
       this.#writtenBytes = 0
@@ -177,7 +177,7 @@ export class DiskSpace {
         brokerLog.warn({ err: error, directory }, 'the free space of the disk is not known; no reserve is kept')
       this.#isUnknown = true
     }
-    this.#isLooking = false
+    this.#isChecking = false
     if (this.#isStopped) return
     this.#reserveBytes = reserveBytes()
     this.#logBytes = this.#options.logBytes?.() ?? 0
@@ -226,13 +226,13 @@ export class DiskSpace {
     )
   }
 
-  #lookLater(): void {
+  #checkLater(): void {
     if (this.#isStopped) return
-    this.#timer = this.#options.scheduler.schedule(DISK_LOOK_INTERVAL_MS, () => {
-      const { onLook, logBytes, scheduler } = this.#options
-      onLook?.()
+    this.#timer = this.#options.scheduler.schedule(DISK_CHECK_INTERVAL_MS, () => {
+      const { onCheck, logBytes, scheduler } = this.#options
+      onCheck?.()
       if (logBytes !== undefined) this.#forecast.handleTick(logBytes, monotonicMsOf(scheduler))
-      void this.#look().then(() => this.#lookLater())
+      void this.#check().then(() => this.#checkLater())
     })
   }
 }

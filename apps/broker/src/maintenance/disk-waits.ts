@@ -14,7 +14,7 @@ export class DiskWaits {
   longestMs = 0
 
   /** Takes a sample. Work waits while `done` is below `asked`. */
-  look({ asked, done }: { readonly asked: number; readonly done: number }, nowMs: number): void {
+  check({ asked, done }: { readonly asked: number; readonly done: number }, nowMs: number): void {
     if (done !== this.#done) this.#ended.push({ waitMs: this.currentMs, atMs: nowMs })
     if (done !== this.#done || done >= asked) this.#sinceMs = undefined
     if (done < asked) this.#sinceMs ??= nowMs

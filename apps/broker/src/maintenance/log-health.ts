@@ -11,7 +11,7 @@ import {
   writeProgressOf,
 } from '@gomq/storage/internal'
 import type { BrokerLog } from '../broker-log.js'
-import { DISK_STALL_MS, HEALTH_LOOK_MS, REPAIR_PAUSE_MS_MAX, REPAIR_WAIT_MS } from '../limits.js'
+import { DISK_STALL_MS, HEALTH_CHECK_MS, REPAIR_PAUSE_MS_MAX, REPAIR_WAIT_MS } from '../limits.js'
 import type { Stats } from '../measuring/stats.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import type { DiskSpace } from './disk-space.js'
@@ -46,20 +46,20 @@ export class LogHealth implements WatchedLog {
   #isSlow = false
   #saveProgress = () => ({ asked: 0, done: 0 })
   readonly #logged = new WeakSet<Damage>()
-  /** The first look that has seen each damage. */
+  /** The first check that has seen each damage. */
   readonly #foundMs = new WeakMap<Damage, number>()
   /** Reads that wait for the next attempt to repair the log, but no longer than `untilMs`. */
   readonly #waiting = new Set<{ readonly untilMs: number; retry(): void }>()
   /** The damage at which each read of a replay waits. */
   readonly #blockedReplays = new Map<ReadRequest, Damage>()
-  /** Time counted in looks, so that a paused process does not blame its disk. */
+  /** Time counted in checks, so that a paused process does not blame its disk. */
   #nowMs = 0
   #timer: Timer | undefined
   /** Undefined without a cluster. */
   #sources: (() => readonly CopySource[]) | undefined
   #isRepairing = false
   #repairAtMs = 0
-  #pauseMs = HEALTH_LOOK_MS
+  #pauseMs = HEALTH_CHECK_MS
 
   constructor(options: LogHealthOptions) {
     this.#options = options
@@ -92,7 +92,7 @@ export class LogHealth implements WatchedLog {
 
   start(): void {
     this.#parts.damage.onFound = (damage) => this.#logOnce(damage)
-    this.#lookLater()
+    this.#checkLater()
   }
 
   stop(): void {
@@ -208,32 +208,32 @@ export class LogHealth implements WatchedLog {
     this.#options.brokerLog.error(facts, 'a segment of the log is damaged')
   }
 
-  #lookLater(): void {
-    this.#timer = this.#options.scheduler.schedule(HEALTH_LOOK_MS, () => {
-      this.#lookLater()
-      this.#nowMs += HEALTH_LOOK_MS
-      this.#lookAtWaits()
-      this.#syncs.look()
-      this.#lookAtDamage()
+  #checkLater(): void {
+    this.#timer = this.#options.scheduler.schedule(HEALTH_CHECK_MS, () => {
+      this.#checkLater()
+      this.#nowMs += HEALTH_CHECK_MS
+      this.#checkWaits()
+      this.#syncs.check()
+      this.#checkDamage()
     })
   }
 
-  #lookAtWaits(): void {
+  #checkWaits(): void {
     const { brokerLog, scheduler, isExcused } = this.#options
     const wasStalled = this.#stalledMs > 0
     const excuse = (scheduler.isMoved || isExcused()) && { asked: 0 }
-    this.#writes.look({ ...writeProgressOf(this.#parts), ...excuse }, this.#nowMs)
-    this.#reads.look({ ...this.#parts.coldReads.progress, ...excuse }, this.#nowMs)
-    this.#saves.look({ ...this.#saveProgress(), ...excuse }, this.#nowMs)
+    this.#writes.check({ ...writeProgressOf(this.#parts), ...excuse }, this.#nowMs)
+    this.#reads.check({ ...this.#parts.coldReads.progress, ...excuse }, this.#nowMs)
+    this.#saves.check({ ...this.#saveProgress(), ...excuse }, this.#nowMs)
     const reason = this.#stall
     if (reason !== undefined && !wasStalled) brokerLog.error({ reason }, 'the disk hangs')
     else if (reason === undefined && wasStalled) brokerLog.info({}, 'the disk answers again')
   }
 
-  #lookAtDamage(): void {
+  #checkDamage(): void {
     const { all } = this.#parts.damage
     this.#retryReads(all.length === 0 ? Number.POSITIVE_INFINITY : this.#nowMs)
-    // New damage is repaired from the next look on. By then a leader has begun to hand over.
+    // New damage is repaired from the next check on. By then a leader has begun to hand over.
     const known = all.filter((damage) => this.#foundMs.has(damage))
     if (known.length > 0 && !this.#isRepairing && this.#nowMs >= this.#repairAtMs) void this.#repair(known)
     for (const damage of all) {
@@ -242,7 +242,7 @@ export class LogHealth implements WatchedLog {
       // Damage from before the start is logged only now, when it is known whether other brokers can repair it.
       this.#logOnce(damage)
       this.#repairAtMs = this.#nowMs
-      this.#pauseMs = HEALTH_LOOK_MS
+      this.#pauseMs = HEALTH_CHECK_MS
     }
   }
 

@@ -1,6 +1,6 @@
 import type { Outage } from '@gomq/cluster'
 import type { BrokerLog } from '../broker-log.js'
-import { OUTAGE_LOOK_INTERVAL_MS } from '../limits.js'
+import { OUTAGE_CHECK_INTERVAL_MS } from '../limits.js'
 import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 
 /** Options and dependencies of the watch. */
@@ -28,8 +28,8 @@ export class OutageWatch {
   }
 
   start(): void {
-    this.#timer = this.#options.scheduler.schedule(OUTAGE_LOOK_INTERVAL_MS, () => {
-      this.#look()
+    this.#timer = this.#options.scheduler.schedule(OUTAGE_CHECK_INTERVAL_MS, () => {
+      this.#check()
       this.start()
     })
   }
@@ -38,7 +38,7 @@ export class OutageWatch {
     this.#timer?.cancel()
   }
 
-  #look(): void {
+  #check(): void {
     const { scheduler, brokerLog, outage } = this.#options
     const now = outage()
     const nowMs = monotonicMsOf(scheduler)

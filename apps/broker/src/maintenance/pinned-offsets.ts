@@ -5,7 +5,7 @@ import { PINNED_SLICE_OFFSETS } from '../limits.js'
 import type { Scheduler } from '../scheduler.js'
 
 /** Number of offsets between two checks of the clock. */
-const STEPS_PER_LOOK = 64
+const STEPS_PER_TURN = 64
 
 /** Size of one buffer for the copies of pages, in bytes. */
 const SLAB_BYTES = 256 * 1024
@@ -44,7 +44,7 @@ export async function gatherPinned(
       pinned[found++] = offset
     }
     steps++
-    if (steps % STEPS_PER_LOOK !== 0 || (steps < PINNED_SLICE_OFFSETS && scheduler.nowMs() === sliceMs)) continue
+    if (steps % STEPS_PER_TURN !== 0 || (steps < PINNED_SLICE_OFFSETS && scheduler.nowMs() === sliceMs)) continue
     await new Promise<void>((resolve) => scheduler.schedule(0, resolve))
     if (isEnded()) return undefined
     steps = 0

@@ -13,9 +13,9 @@ import type { SnapshotWriter } from './snapshot-writer.js'
 const RETRY_FIRST_MS = 1_000
 const RETRY_SHARE = 1 / 24
 
-/** How long a scrub waits for the sealed batches to commit, and how often it looks. */
+/** How long a scrub waits for the sealed batches to commit, and how often it polls. */
 const COMMIT_WAIT_MS = 1_000
-const COMMIT_LOOK_MS = 20
+const COMMIT_CHECK_MS = 20
 
 /** How long a scrub waits for the archive to copy what it will clean, and how often it asks the archive to hurry. */
 const ARCHIVE_WAIT_MS = 10_000
@@ -51,7 +51,7 @@ export interface ScrubsOptions {
  *
  *     seal the active segment -> replace both snapshots -> rewrite the segments that hold removed messages
  *
- * Each broker does this by itself, and stores nothing about it: after a start it looks again.
+ * Each broker does this by itself, and stores nothing about it: after a start it checks again.
  */
 export class Scrubs {
   readonly #options: ScrubsOptions
@@ -130,8 +130,8 @@ export class Scrubs {
     if (!isUrgent && this.#options.archive !== undefined && !(await this.#isArchived(wantedTo))) return 'later'
     await log.seal()
     const sealedTo = log.sealedSegments.at(-1)?.endOffset ?? log.logStartOffset
-    for (let waitedMs = 0; appliedOffset() < sealedTo && waitedMs < COMMIT_WAIT_MS; waitedMs += COMMIT_LOOK_MS)
-      if (!isStopped()) await new Promise<void>((resolve) => scheduler.schedule(COMMIT_LOOK_MS, resolve))
+    for (let waitedMs = 0; appliedOffset() < sealedTo && waitedMs < COMMIT_WAIT_MS; waitedMs += COMMIT_CHECK_MS)
+      if (!isStopped()) await new Promise<void>((resolve) => scheduler.schedule(COMMIT_CHECK_MS, resolve))
     // The segment with the last applied batch can be cleaned only when all of it has committed.
     const neededTo = log.sealedSegments.find(({ endOffset }) => endOffset >= wantedTo)?.endOffset ?? sealedTo
     if (isStopped() || neededTo < wantedTo || appliedOffset() < neededTo) return 'later'
@@ -154,10 +154,10 @@ export class Scrubs {
   async #isArchived(offset: Offset): Promise<boolean> {
     const { scheduler, isStopped } = this.#options
     const archive = this.#options.archive!
-    for (let waitedMs = 0; archive.copiedTo < offset; waitedMs += COMMIT_LOOK_MS) {
+    for (let waitedMs = 0; archive.copiedTo < offset; waitedMs += COMMIT_CHECK_MS) {
       if (waitedMs >= ARCHIVE_WAIT_MS || isStopped()) return false
       if (waitedMs % ARCHIVE_HURRY_MS === 0) archive.hurry()
-      await new Promise<void>((resolve) => scheduler.schedule(COMMIT_LOOK_MS, resolve))
+      await new Promise<void>((resolve) => scheduler.schedule(COMMIT_CHECK_MS, resolve))
     }
     return true
   }

@@ -68,7 +68,7 @@ export class SnapshotWriter {
     return this.#bytesSince
   }
 
-  /** Bytes of the newest snapshot on disk at the last {@link look}; 0 if there is none. */
+  /** Bytes of the newest snapshot on disk at the last {@link check}; 0 if there is none. */
   get newestBytes(): number {
     return this.#newestBytes
   }
@@ -87,7 +87,7 @@ export class SnapshotWriter {
   }
 
   /** Reads the sizes and begin offsets of the snapshots on disk. */
-  async look(): Promise<void> {
+  async check(): Promise<void> {
     const kept = await keptSnapshots(this.#options.fs, this.#options.directory)
     this.#newestBytes = kept.at(-1)?.bytes ?? 0
     this.#newestBeginOffset = kept.at(-1)?.beginOffset ?? (0 as Offset)
@@ -192,7 +192,7 @@ export class SnapshotWriter {
         nowMs: () => scheduler.nowMs(),
         pause: () => new Promise((resolve) => (this.#isHurried ? resolve() : scheduler.schedule(0, resolve))),
       })
-      await this.look()
+      await this.check()
       brokerLog.debug({ beginOffset }, 'a snapshot of the state was written')
     } catch (error) {
       if (error instanceof Abandoned) return brokerLog.debug({ beginOffset }, 'a snapshot of the state was abandoned')

@@ -40,7 +40,7 @@ export class SyncTimes {
   }
 
   /** Tests a disk that was slow, if nothing was synced since the last call. */
-  look(): void {
+  check(): void {
     if (this.#isIdle && !this.#isProbing && (this.syncMs ?? 0) >= SYNC_PROBED_MS_MIN) {
       this.#isProbing = true
       // The log's own writes report a disk that is full or broken.

@@ -3,6 +3,7 @@ import { OPERATOR_DISCONNECT } from '@gomq/protocol/internal'
 import { Histogram, WAIT_BOUNDS } from './histogram.js'
 import { JobMeasures } from './job-measures.js'
 import { PublishTimes } from './publish-times.js'
+import { RefusalCounts } from './refusal-counts.js'
 import { TopicCounts } from './topic-counts.js'
 import { Traffic } from './traffic.js'
 
@@ -51,7 +52,7 @@ export class ClientMeasures {
   readonly topics: TopicCounts
   readonly #nowMs: () => number
   readonly #traffic = new Map<string, Traffic>()
-  readonly #refusals = new Map<ErrorCode, number>()
+  readonly #refusals = new RefusalCounts()
   readonly #lost = new Map<LossReason, number>(
     (['gone', 'silent', 'slow', 'replaced', 'refused'] as const).map((reason) => [reason, 0]),
   )
@@ -75,7 +76,7 @@ export class ClientMeasures {
   }
 
   /** Refused requests and connections by error code. */
-  get refusals(): ReadonlyMap<ErrorCode, number> {
+  get refusals(): RefusalCounts {
     return this.#refusals
   }
 
@@ -118,7 +119,7 @@ export class ClientMeasures {
   }
 
   handleRefusal(code: ErrorCode): void {
-    this.#refusals.set(code, (this.#refusals.get(code) ?? 0) + 1)
+    this.#refusals.add(code)
   }
 
   /** Counts a connection that the broker closes with this code. */

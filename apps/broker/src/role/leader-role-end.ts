@@ -38,7 +38,7 @@ export async function endLeaderRole(
     // The engine has just written the positions of durable subscriptions.
     await committed()
     await replication.resign(HANDOVER_TIMEOUT_MS)
-    // Disconnects the clients that could not be notified before, because the broker was suspended.
+    // Disconnects the clients that could not be notified before, because the broker had no lease.
     leader.end(new GomqError('SHUTTING_DOWN', 'the broker is stopping; connect to another broker of its cluster'), null)
   }
   await driver.wiresClosed()

@@ -65,7 +65,7 @@ export class Roles implements ReplicationHandler {
   #leader: Leader | undefined
   /** Whether the log was emptied, so that there is no state until a snapshot arrives. */
   #isFilling: boolean
-  #isSuspended = false
+  #isWithoutLease = false
   #isStopping = false
   #leaderships = 0
 
@@ -87,11 +87,11 @@ export class Roles implements ReplicationHandler {
 
   /** Whether clients are accepted now. */
   get isServing(): boolean {
-    return this.#leaderRole?.isServing === true && !this.#isSuspended
+    return this.#leaderRole?.isServing === true && !this.#isWithoutLease
   }
 
   get isSuspended(): boolean {
-    return this.#isSuspended
+    return this.#isWithoutLease
   }
 
   /** Whether this broker follows and has loaded the committed state. */
@@ -153,7 +153,7 @@ export class Roles implements ReplicationHandler {
 
   /** Why no client is accepted now. */
   refusal(): GomqError {
-    if (this.#isSuspended)
+    if (this.#isWithoutLease)
       return new GomqError(
         'NO_LEADER',
         'the broker that leads cannot reach etcd, which may have elected another leader; try again in a moment',
@@ -188,7 +188,7 @@ export class Roles implements ReplicationHandler {
     const followerRole = this.#followerRole
     if (this.#isStopping || followerRole === undefined) return
     this.#leader = undefined
-    this.#isSuspended = false
+    this.#isWithoutLease = false
     this.#leaderships++
     this.#options.snapshots.abandon()
     const promotion = { isOver: false }
@@ -198,7 +198,7 @@ export class Roles implements ReplicationHandler {
 
   handleFollowing(leader: Leader | undefined): void {
     this.#leader = leader
-    this.#isSuspended = false
+    this.#isWithoutLease = false
     if (this.#leaderRole === undefined && this.#promotion === undefined) return
     const leaderRole = this.#leaderRole
     if (!this.#isStopping) this.#leaderRole = undefined
@@ -230,7 +230,7 @@ export class Roles implements ReplicationHandler {
   }
 
   handleSuspended(isSuspended: boolean): void {
-    this.#isSuspended = isSuspended
+    this.#isWithoutLease = isSuspended
     this.#leaderRole?.driver.handleSuspended(isSuspended)
   }
 
@@ -268,7 +268,7 @@ export class Roles implements ReplicationHandler {
       this.#followerRole = undefined
       const leaderRole = makeLeaderRole(epoch, followerRole.state)
       this.#leaderRole = leaderRole
-      if (this.#isSuspended) leaderRole.driver.handleSuspended(true)
+      if (this.#isWithoutLease) leaderRole.driver.handleSuspended(true)
       await leaderRole.begin()
       if (this.#leaderRole === leaderRole && !this.#isStopping) onServing(leaderRole)
     } catch (error) {

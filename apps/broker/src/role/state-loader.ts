@@ -42,7 +42,7 @@ export class StateLoader {
    */
   async recover(state: CommittedState): Promise<LoadedState> {
     const recovered = await recoverState({ ...this.#options, state })
-    await this.#options.snapshots.look()
+    await this.#options.snapshots.check()
     this.#recovered = recovered
     return { appliedOffset: recovered.replayedTo, wholeFrom: 0 as Offset }
   }
@@ -57,7 +57,7 @@ export class StateLoader {
     const range = { logStartOffset, snapshotNeededFrom, logEndOffset: Number.MAX_SAFE_INTEGER as Offset }
     const snapshot = await streamSnapshot({ ...this.#options, log: range }, (entry) => state.restore(entry))
     if (snapshot === undefined) throw new GomqError('CORRUPT_LOG', 'the snapshot that was installed is gone')
-    await snapshots.look()
+    await snapshots.check()
     return { appliedOffset: snapshot.beginOffset, wholeFrom: snapshot.endOffset }
   }
 }

@@ -11,7 +11,7 @@ class StallingScheduler extends ManualScheduler {
 
 test('neither idle time nor a jump of the wall clock is a stall', () => {
   const [scheduler, onStall] = [new StallingScheduler(), vi.fn()]
-  new StallWatch(scheduler, onStall).look()
+  new StallWatch(scheduler, onStall).check()
   scheduler.sleep(60_000)
   scheduler.advance(60_000)
   scheduler.stall(7_000)

@@ -9,7 +9,7 @@ function recorder(): { events: string[]; loop: StepLoop; peer: Pick<Peer, 'flush
     afterStep: () => events.push('after'),
     onError: (error) => events.push(String(error)),
     mayFlush: () => gate.isOpen,
-    onSuspended: () => events.push('held'),
+    onHalted: () => events.push('held'),
   })
   const peer = { flush: () => void events.push('flush') }
   return { events, loop, peer, gate }
@@ -46,13 +46,13 @@ test('while a step may not send its output, the output stays and inputs wait', (
   gate.isOpen = true
   loop.resume()
   expect(events).toEqual(['held', 'after', 'input', 'flush', 'after'])
-  expect(loop.isSuspended).toBe(false)
+  expect(loop.isHalted).toBe(false)
 })
 
 test('a held loop handles nothing, and a stop drops its waiting inputs', () => {
   const { events, loop } = recorder()
-  loop.suspend()
-  loop.suspend()
+  loop.halt()
+  loop.halt()
   loop.step(() => events.push('input'))
   loop.stop()
   loop.resume()
@@ -70,11 +70,11 @@ test.for([true, false])('output leaves early only if it may leave at all: %s', (
   expect(events).toEqual(isOpen ? ['flush', 'rest', 'other', 'after'] : ['rest', 'held', 'after'])
 })
 
-test('no output leaves early from a loop that was suspended during the step', () => {
+test('no output leaves early from a loop that was halted during the step', () => {
   const { events, loop, peer } = recorder()
   loop.step(() => {
     loop.markDirty(peer)
-    loop.suspend()
+    loop.halt()
     loop.flushEarly(() => true)
   })
   expect(events).toEqual(['held', 'after'])

@@ -6,7 +6,7 @@ function waitsOf(...samples: [number, number, number][]): string {
   const waits = new DiskWaits()
   return samples
     .map(([asked, done, nowMs]) => {
-      waits.look({ asked, done }, nowMs)
+      waits.check({ asked, done }, nowMs)
       return `${waits.currentMs}/${waits.longestMs}`
     })
     .join(' ')

@@ -23,7 +23,7 @@ async function synced(durationsMs: readonly number[], turnMs = 0) {
   }
   const idle = async () => {
     for (let i = 0; i < 20; i++) {
-      times.look()
+      times.check()
       await clock.run(500)
     }
   }

@@ -26,7 +26,7 @@ export function useRecent(last: keyof typeof SPANS | undefined): BrokerStats | u
     const abort = new AbortController()
     let timer: ReturnType<typeof setTimeout> | undefined
     let known: BrokerStats | undefined
-    const look = async () => {
+    const poll = async () => {
       if (!document.hidden)
         await ask(call('getStats', { last, after: known?.times.at(-1) }), { signal: abort.signal }).then(
           (added) => {
@@ -36,9 +36,9 @@ export function useRecent(last: keyof typeof SPANS | undefined): BrokerStats | u
           // If this request fails, the other requests of the page show the error.
           () => undefined,
         )
-      if (!abort.signal.aborted) timer = setTimeout(look, everyMs)
+      if (!abort.signal.aborted) timer = setTimeout(poll, everyMs)
     }
-    void look()
+    void poll()
     return () => {
       abort.abort()
       clearTimeout(timer)

@@ -2,7 +2,7 @@ import UPlot from 'uplot'
 import type { Scale } from './scales.js'
 import { type Samples, stacked } from './steps.js'
 
-/** The look of a series, and the name of its colour in the style sheet. `failed` is hatched, and `second` dashed. */
+/** The style of a series, and the name of its colour in the style sheet. `failed` is hatched, and `second` dashed. */
 export type Tone = 'done' | 'failed' | 'first' | 'second'
 
 /** Room for the widest label of the time axis, such as `10:48:30 PM`. */
@@ -27,7 +27,7 @@ export class Plot {
   constructor(element: HTMLElement, options: PlotOptions) {
     const size = () => ({ width: element.clientWidth, height: element.clientHeight })
     this.#isStacked = options.isStacked
-    this.#plot = new UPlot({ ...size(), ...lookOf(getComputedStyle(element), options) }, undefined, element)
+    this.#plot = new UPlot({ ...size(), ...styleOf(getComputedStyle(element), options) }, undefined, element)
     this.#sizes = new ResizeObserver(() => this.#plot.setSize(size()))
     this.#sizes.observe(element)
     this.#scheme.onchange = () => this.#plot.redraw()
@@ -49,7 +49,7 @@ export class Plot {
   }
 }
 
-function lookOf(style: CSSStyleDeclaration, options: PlotOptions): Omit<UPlot.Options, 'width' | 'height'> {
+function styleOf(style: CSSStyleDeclaration, options: PlotOptions): Omit<UPlot.Options, 'width' | 'height'> {
   const { tones, scale, isStacked, onPoint } = options
   const colour = (name: string) => style.getPropertyValue(`--${name}`)
   const axis = { font: `11px ${style.fontFamily}`, stroke: () => colour('dim'), ticks: { show: false } }

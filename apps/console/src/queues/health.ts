@@ -20,7 +20,7 @@ export interface QueueFacts extends Pick<QueueInfo, 'isPaused' | 'waits'> {
 
 /** The reasons that do not end by themselves. */
 const STUCK: readonly JobWaitInfo['reason'][] = ['disk', 'memory', 'lostWorker', 'noWorker', 'window']
-/** A due job that has waited for longer is worth a look, although the broker has no alert for it yet. */
+/** A due job that has waited for longer is worth a check, although the broker has no alert for it yet. */
 const LONG_WAIT_MS = 60_000
 
 /** The worst that can be said of a queue. What stops jobs ranks above jobs that are dead already. */

@@ -1,7 +1,7 @@
 import type { MessageJson } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { type Follower, follow, HEALTH } from '../broker.js'
+import { follow, HEALTH, type StreamListener } from '../broker.js'
 import { MessageLink } from '../messages/message-link.js'
 import { Failure, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
@@ -37,7 +37,7 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
       const lost = hasLoss ? 'Messages' : 'Stored messages were recovered, but QoS 0 messages'
       setGap(`The view was interrupted until ${momentText(Date.now(), Date.now())}. ${lost} may be missing.`)
     }
-    const follower: Follower = {
+    const listener: StreamListener = {
       onOpen() {
         setError(undefined)
         if (lostAtMs !== undefined) markGap(cursor !== undefined)
@@ -52,7 +52,7 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
         cursor = id
       },
     }
-    const look = () => {
+    const poll = () => {
       if (abort !== undefined) lostAtMs ??= Date.now()
       abort?.abort()
       clearTimeout(timer)
@@ -61,18 +61,18 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
       if (document.hidden) return
       if (Date.now() - (lostAtMs ?? 0) > FILLED_MS_MAX) cursor = undefined
       const { signal } = (abort = new AbortController())
-      follow(filter, cursor, follower, signal).catch((failure: RequestError) => {
+      follow(filter, cursor, listener, signal).catch((failure: RequestError) => {
         if (signal.aborted) return
         // The log no longer has the cursor.
         if (failure.status === 416) cursor = undefined
         setError(failure)
-        timer = setTimeout(look, RETRY_MS)
+        timer = setTimeout(poll, RETRY_MS)
       })
     }
-    look()
-    document.addEventListener('visibilitychange', look)
+    poll()
+    document.addEventListener('visibilitychange', poll)
     return () => {
-      document.removeEventListener('visibilitychange', look)
+      document.removeEventListener('visibilitychange', poll)
       abort?.abort()
       clearTimeout(timer)
     }

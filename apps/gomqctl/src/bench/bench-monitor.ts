@@ -14,7 +14,7 @@ export interface BenchProgress {
 
 /** Shows the progress of a benchmark: a bar on a terminal, or a line at each interval. Stops when it is disposed. */
 export class BenchMonitor implements Disposable {
-  readonly #look: () => BenchProgress
+  readonly #check: () => BenchProgress
   readonly #progress: Progress
   readonly #stderr: TextStream
   readonly #timer: NodeJS.Timeout
@@ -25,18 +25,18 @@ export class BenchMonitor implements Disposable {
 
   /** @param intervalMs  interval of the lines; if undefined, a bar is shown */
   constructor(
-    look: () => BenchProgress,
+    readProgress: () => BenchProgress,
     progress: Progress,
     stderr: TextStream,
     intervalMs: number | undefined,
     now: () => number,
   ) {
-    this.#look = look
+    this.#check = readProgress
     this.#progress = progress
     this.#stderr = stderr
     this.#now = now
     this.#startedMs = this.#lastMs = now()
-    this.#lastCounts = look().counts
+    this.#lastCounts = readProgress().counts
     this.#timer =
       intervalMs === undefined
         ? setInterval(() => this.#showProgress(), PROGRESS_INTERVAL_MS)
@@ -46,7 +46,7 @@ export class BenchMonitor implements Disposable {
   /** Writes the rates since the last line. */
   writeLine(): void {
     const nowMs = this.#now()
-    const { counts } = this.#look()
+    const { counts } = this.#check()
     const seconds = (nowMs - this.#lastMs) / 1000
     const rates = Object.entries(counts).map(
       ([name, count]) => `${name} ${Math.round((count - (this.#lastCounts[name] ?? 0)) / seconds)}/s`,
@@ -62,7 +62,7 @@ export class BenchMonitor implements Disposable {
   }
 
   #showProgress(): void {
-    const { done, total } = this.#look()
+    const { done, total } = this.#check()
     this.#progress.update(total === undefined ? done : Math.min(done, total), total)
   }
 }

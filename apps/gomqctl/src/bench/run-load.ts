@@ -48,7 +48,7 @@ export interface BenchContext {
   readonly interruption: Pick<Interruption, 'signalled' | 'exitCode'>
   readonly now: () => number
   /** Shows the progress until the result is disposed. */
-  watch(look: () => BenchProgress): Disposable
+  watch(readProgress: () => BenchProgress): Disposable
 }
 
 interface Listening {

@@ -135,7 +135,8 @@ async function bench(kind: BenchKind, flags: BenchFlags, globals: GlobalOptions)
     interruption,
     now,
     clientIdPrefix: globals.clientId ?? `bench-${plan.kind === 'sub' ? '' : runName(plan.run)}`,
-    watch: (look) => new BenchMonitor(look, new Progress(process.stderr), process.stderr, flags.interval, now),
+    watch: (readProgress) =>
+      new BenchMonitor(readProgress, new Progress(process.stderr), process.stderr, flags.interval, now),
   }
   const reportContext = (brokersInSync: number | null = null): ReportContext => ({
     gomqctlVersion: ownVersion(),

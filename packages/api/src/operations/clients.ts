@@ -2,6 +2,7 @@ import { flag, required, text } from '../field.js'
 import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
 import type { NoInput, Operation } from '../operation.js'
 import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
+import { IS_STUCK } from '../parts/is-stuck.js'
 import { LIVE_TOPIC, type LiveTopicInfo } from '../parts/live-topic.js'
 import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
 import { boolean, count, list, literal, nullable, object, optional, string } from '../shape.js'
@@ -19,10 +20,6 @@ const PAGE_OF_CLIENTS = {
 }
 
 const PROTOCOL = string('`native`, `mqtt`, or `websocket` for MQTT over WebSocket.')
-
-const IS_STUCK = optional(
-  boolean('Set if the client has acknowledged nothing for five minutes while a message waited.'),
-)
 
 /** The message that the broker publishes when a client's connection is lost. */
 export interface ClientWill extends Pick<MessageJson, 'qos' | 'retain' | 'value' | 'encoding' | 'length'> {

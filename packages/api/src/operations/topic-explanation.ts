@@ -1,6 +1,7 @@
 import { digits, topicName, withDefault } from '../field.js'
 import type { Defaulted, Operation } from '../operation.js'
 import { BACKLOG, type Backlog } from '../parts/backlog.js'
+import { IS_STUCK } from '../parts/is-stuck.js'
 import { LIVE_TOPIC, type LiveTopicInfo } from '../parts/live-topic.js'
 import { POLICY, type PolicyInfo } from '../parts/policy-info.js'
 import { MESSAGE, type MessageJson } from '../parts/stored-message.js'
@@ -94,7 +95,7 @@ const READER = object<TopicReader>({
     ),
   ),
   unackedSec: count('Seconds since the oldest of them was stored; for a group, since it was delivered.'),
-  isStuck: optional(boolean('Set if the client has acknowledged nothing for five minutes while a message waited.')),
+  isStuck: IS_STUCK,
   isPaused: optional(boolean('Only for a group.')),
   missedQos0: optional(
     count('Missed QoS 0 messages, for a group under this leader, otherwise on this connection; missing: none.'),

@@ -1,4 +1,4 @@
-import { queueOf } from '@gomq/protocol/internal'
+import { LIVE_TOPICS_MAX, queueOf } from '@gomq/protocol/internal'
 import type {
   NearMatch,
   NearTopic,
@@ -24,8 +24,7 @@ const REASONS: Readonly<Record<string, string>> = {
 }
 
 /** What a reader of live topics must know. */
-export const LIVE_NOTE =
-  'Publishers and last values are kept in memory for up to 10,000 recent topics, and begin anew with each leader.'
+export const LIVE_NOTE: string = `Publishers and last values are kept in memory for up to ${LIVE_TOPICS_MAX.toLocaleString('en-US')} recent topics, and begin anew with each leader.`
 
 /** The name of a publisher: `client till-7 of ann`, `user ann`. */
 export function publisherText({ clientId, user }: TopicPublisher): string {

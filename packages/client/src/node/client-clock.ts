@@ -6,7 +6,7 @@ const SLEPT_MS_MIN = 1_000
 /**
  * Gives monotonic time for durations, and wall time for timestamps. Reading a second clock for each message would be
  * slow, so the wall time is computed from the monotonic time. If the wall clock is set, the computed time is corrected
- * at the next {@link look}.
+ * at the next {@link check}.
  */
 export class ClientClock {
   readonly #wallNowMs: () => number
@@ -22,7 +22,7 @@ export class ClientClock {
     this.#wallNowMs = wallNowMs
     this.#monotonicNowMs = monotonicNowMs
     this.#aheadMs = aheadMs
-    this.look()
+    this.check()
   }
 
   /**
@@ -44,7 +44,7 @@ export class ClientClock {
    * @returns whether the wall clock has jumped ahead by a second or more, because the machine has slept or the clock
    *   was set
    */
-  look(): boolean {
+  check(): boolean {
     // The process may be paused between two readings, and the wall clock shows only whole milliseconds.
     const [firstMs, wallMs, lastMs] = [this.#monotonicNowMs(), this.#wallNowMs(), this.#monotonicNowMs()]
     const beforeMs = this.#aheadMs

@@ -289,7 +289,7 @@ export class ClientDriver {
 
   #noteSleep(nowMs: number): void {
     const wallMs = this.clock.wallMs(nowMs)
-    if (this.clock.look()) this.session.handleSlept(nowMs, this.clock.wallMs(nowMs) - wallMs)
+    if (this.clock.check()) this.session.handleSlept(nowMs, this.clock.wallMs(nowMs) - wallMs)
   }
 
   async #drain(timeoutMs: number, isDefault: boolean): Promise<void> {

@@ -76,7 +76,7 @@ export const put: unique symbol = Symbol.for('gomq.member.put')
 /** A member of `GroupSubscription`. */
 export const putBack: unique symbol = Symbol.for('gomq.member.putBack')
 /** A member of `GroupSubscription`. */
-export const recallCredit: unique symbol = Symbol.for('gomq.member.recallCredit')
+export const resetCredit: unique symbol = Symbol.for('gomq.member.recallCredit')
 /** A member of `Message`. */
 export const record: unique symbol = Symbol.for('gomq.member.record')
 /** A member of `Message`. */

@@ -1,4 +1,5 @@
 import { GomqError } from '@gomq/protocol'
+import { OLDER_REFUSALS } from '@gomq/protocol/internal'
 
 /**
  * The error for a feature that the broker does not have. Brokers blame the request for that, because they cannot know
@@ -11,7 +12,7 @@ export function tooOldFor(feature: string, cause: unknown): GomqError {
 
 /** The refusal of a schedule, as UNSUPPORTED_FEATURE if release 0.3.0 has refused a cron expression with seconds. */
 export function scheduleRefusal(error: GomqError): GomqError {
-  const isOld = / has [67] fields; it needs five/.test(error.message)
+  const isOld = OLDER_REFUSALS.cronSeconds.test(error.message)
   return isOld ? tooOldFor('cron expressions with more than five fields', error) : error
 }
 
@@ -23,13 +24,13 @@ export function operationRefusal(
 ): GomqError {
   const { code, message } = error
   if (code !== 'INVALID_ARGUMENT') return error
-  if (/perMs .*, which is an hour/.test(message)) return tooOldFor('rates with a perMs above an hour', error)
-  if (/rate has no field "costPerJob"/.test(message)) return tooOldFor('rates with a costPerJob', error)
+  if (OLDER_REFUSALS.longRate.test(message)) return tooOldFor('rates with a perMs above an hour', error)
+  if (OLDER_REFUSALS.costPerJob.test(message)) return tooOldFor('rates with a costPerJob', error)
   const route = `${method} ${path}`
   // If the list has the route, the address has a wrong path.
-  const [, routes] = /^there is no such resource; there are (.*)/.exec(message) ?? []
+  const [, routes] = OLDER_REFUSALS.route.exec(message) ?? []
   if (status === 405 || routes?.split(', ').includes(route) === false) return tooOldFor(route, error)
-  const [isUnknown, name] = /^(?:a|the) (?:field|query parameter) (?:"(\w+)" )?is unknown/.exec(message) ?? []
+  const [isUnknown, name] = OLDER_REFUSALS.field.exec(message) ?? []
   // Release 0.1.0 does not name the field.
   if (isUnknown && (name === undefined || Object.hasOwn(input, name)))
     return tooOldFor(name === undefined ? `all these fields of ${route}` : `${name} for ${route}`, error)

@@ -16,7 +16,7 @@ test('timestamps are those of the wall clock, exact to the millisecond, however 
   for (let i = 0; i < 1000; i++) {
     state.wall += 0.3
     state.monotonic += 0.3
-    if (i % 70 === 0) expect(state.clock.look()).toBe(false)
+    if (i % 70 === 0) expect(state.clock.check()).toBe(false)
     expect(state.clock.wallMs(state.clock.nowMs())).toBe(Math.floor(state.wall))
   }
 })
@@ -24,11 +24,11 @@ test('timestamps are those of the wall clock, exact to the millisecond, however 
 test('when the wall clock is set, timestamps follow at the next reading, and durations do not change', () => {
   const state = clocks()
   state.wall -= 3_600_000
-  expect(state.clock.look()).toBe(false)
+  expect(state.clock.check()).toBe(false)
   expect([state.clock.nowMs(), state.clock.wallMs(0)]).toEqual([0, state.wall])
   state.wall += 7_200_000
-  expect(state.clock.look(), 'the machine may have slept').toBe(true)
-  expect([state.clock.look(), state.clock.nowMs(), state.clock.wallMs(0)]).toEqual([false, 0, state.wall])
+  expect(state.clock.check(), 'the machine may have slept').toBe(true)
+  expect([state.clock.check(), state.clock.nowMs(), state.clock.wallMs(0)]).toEqual([false, 0, state.wall])
 })
 
 test('a pause of the process between the readings of the two clocks shifts no timestamp', () => {

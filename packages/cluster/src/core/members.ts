@@ -1,4 +1,4 @@
-import type { ClusterView, CopyMark } from '../cluster-view.js'
+import type { ClusterView, CopyMark, Replica } from '../cluster-view.js'
 
 /** A broker that belongs to the cluster and has no lease. It has stopped, or only cannot reach the coordinator. */
 export interface AbsentMember {
@@ -10,10 +10,14 @@ export interface AbsentMember {
 /**
  * The unregistered brokers of the in-sync set, and as many others as the cluster lacks. The marks of retired brokers
  * stay, so those others are the ones that have set a mark last. A broker that has never run is not listed.
+ * @param known  brokers that belong to the cluster whatever the marks say
  */
-export function absentMembersOf({ brokers, inSync, copies, cluster }: ClusterView): AbsentMember[] {
+export function absentMembersOf(
+  { brokers, inSync, copies, cluster }: ClusterView,
+  known: readonly Replica[] = [],
+): AbsentMember[] {
   const marks = [...copies].sort((a, b) => b.modRevision - a.modRevision)
-  const ids = new Set([...brokers, ...(inSync?.members ?? [])].map(({ id }) => id))
+  const ids = new Set([...known, ...brokers, ...(inSync?.members ?? [])].map(({ id }) => id))
   for (const { id } of marks) if (ids.size < (cluster?.replicas ?? 0)) ids.add(id)
   for (const { id } of brokers) ids.delete(id)
   return [...ids].map((id) => ({ id, mark: marks.find((mark) => mark.id === id) }))

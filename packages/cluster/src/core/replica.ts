@@ -71,7 +71,7 @@ export class Replica {
   #numbers = 0
   #view: ClusterView | undefined
   #leadership: Leadership | undefined
-  #isSuspended = false
+  #isWithoutLease = false
   #leaseId: string | undefined
   #isForming = false
   /** Whether the leader compares the disks. */
@@ -105,7 +105,7 @@ export class Replica {
   }
 
   get role(): ReplicaRole {
-    if (this.#leadership !== undefined) return this.#isSuspended ? 'suspended' : 'leader'
+    if (this.#leadership !== undefined) return this.#isWithoutLease ? 'suspended' : 'leader'
     return this.#view?.cluster === undefined ? 'joining' : 'member'
   }
   /** Whether this broker can neither follow nor lead before its replica record is saved. It writes no log meanwhile. */
@@ -177,7 +177,7 @@ export class Replica {
 
   /** Whether publishes may be acknowledged at `nowMs`: this broker leads, and no other can (R17, R29). */
   mayAcknowledge(nowMs: number): boolean {
-    return this.#leadership !== undefined && !this.#isSuspended && this.#leadership.isSafe(nowMs)
+    return this.#leadership !== undefined && !this.#isWithoutLease && this.#leadership.isSafe(nowMs)
   }
 
   /**
@@ -527,7 +527,7 @@ export class Replica {
     const handleBehind = (reason: string) => this.#copies.handleBehind(reason)
     const context = { ...own, lagMs: this.#options.lagMs, takeNumber: () => ++this.#numbers, handleBehind }
     this.#leadership = new Leadership(context, key, view, nowMs)
-    this.#isSuspended = false
+    this.#isWithoutLease = false
     this.#told.handleLead()
     this.#ready.push({ kind: 'lead', epoch: key.epoch })
     this.#checkLease(nowMs)
@@ -538,18 +538,18 @@ export class Replica {
     const wasResigning = this.#leadership?.isResigning === true
     this.#leadership?.close()
     this.#leadership = undefined
-    this.#isSuspended = false
+    this.#isWithoutLease = false
     if (wasResigning) this.#candidacy.rest(nowMs + this.#options.restMs)
     this.#told.handleStepDown()
     this.#tell()
   }
 
-  /** Suspends or resumes the leadership according to the lease and the followers' promises (R18). */
+  /** Halts or resumes the leadership according to the lease and the followers' promises (R18). */
   #checkLease(nowMs: number): void {
-    if (this.#leadership === undefined || this.#isSuspended !== this.#leadership.isSafe(nowMs)) return
-    this.#isSuspended = !this.#isSuspended
-    this.#ready.push({ kind: 'suspend', isSuspended: this.#isSuspended })
-    if (!this.#isSuspended) this.#leadership.advance(nowMs)
+    if (this.#leadership === undefined || this.#isWithoutLease !== this.#leadership.isSafe(nowMs)) return
+    this.#isWithoutLease = !this.#isWithoutLease
+    this.#ready.push({ kind: 'suspend', isSuspended: this.#isWithoutLease })
+    if (!this.#isWithoutLease) this.#leadership.advance(nowMs)
   }
 
   #removeLeader(leaderRevision: number): void {

@@ -1,10 +1,10 @@
 import type { CoordinatorHealth } from '../coordinator.js'
 
-/** The pause between two looks: while all members answer, and while one does not. */
+/** The pause between two checks: while all members answer, and while one does not. */
 const CALM_MS = 5_000
 const ALERT_MS = 1_000
 
-/** A member is down when it has missed so many looks in a row. One may fall into an election. */
+/** A member is down when it has missed so many checks in a row. One may fall into an election. */
 const MISSES_MIN = 3
 
 /** What a member says that is in touch with a majority. */
@@ -35,7 +35,7 @@ export class EtcdMonitor {
   constructor(endpoints: readonly string[], open: (url: string) => Probe) {
     this.#endpoints = endpoints
     this.#open = open
-    this.#timer = setTimeout(() => void this.#look(), ALERT_MS).unref()
+    this.#timer = setTimeout(() => void this.#check(), ALERT_MS).unref()
   }
 
   close(): void {
@@ -44,7 +44,7 @@ export class EtcdMonitor {
     for (const probe of this.#probes.values()) probe.close()
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const reports = await this.#ask(this.#endpoints)
     const [first] = reports
     const silent = first === undefined ? [] : await this.#silentOf(first.members, reports)
@@ -54,7 +54,7 @@ export class EtcdMonitor {
     const down = silent.filter(({ id }) => this.#misses.get(id)! >= MISSES_MIN).map(({ name }) => name)
     this.health = first && { members: first.members.length, down, alarms: first.alarms }
     if (!this.#isClosed)
-      this.#timer = setTimeout(() => void this.#look(), silent.length > 0 ? ALERT_MS : CALM_MS).unref()
+      this.#timer = setTimeout(() => void this.#check(), silent.length > 0 ? ALERT_MS : CALM_MS).unref()
   }
 
   /** If the endpoints are too few for all members, the addresses that these advertise are asked too. */

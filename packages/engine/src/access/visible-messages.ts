@@ -16,7 +16,7 @@ export function readVisible<Value>(
   then: (values: ReadonlySet<Value>) => void,
 ): void {
   const [wanted, values] = [new Set(offsets), new Set<Value>()]
-  const look = (batch: Uint8Array) => {
+  const collect = (batch: Uint8Array) => {
     const [base, next] = [baseOffsetOf(batch), nextOffsetOf(batch)]
     for (let offset = base; offset < next; offset++) {
       if (!wanted.has(offset) || isHole(batch, offset - base)) continue
@@ -24,5 +24,5 @@ export function readVisible<Value>(
     }
   }
   const isOfMessages = (topic: string) => topic !== ''
-  reads.readEach([...wanted], isOfMessages, Number.POSITIVE_INFINITY, look, () => then(values))
+  reads.readEach([...wanted], isOfMessages, Number.POSITIVE_INFINITY, collect, () => then(values))
 }

@@ -28,7 +28,7 @@ import {
   DELAYED_AHEAD_MS,
   DELAYED_AT_ONCE,
   DELAYED_BYTES_AT_ONCE,
-  DELAYED_LOOK_MS,
+  DELAYED_CHECK_MS,
   DELAYED_PASSED_MAX,
   DELAYED_RETRY_MS,
   READ_BYTES_MAX,
@@ -143,7 +143,7 @@ export class DelayedMessages implements Timed {
     if (due.length > 0 && this.#spareBytes > 0) this.#release(due)
     else if (due.length > 0) this.#notBeforeMs = nowMs + DELAYED_RETRY_MS
     else if (delays.firstMs <= nowMs && unread.length === 0)
-      this.#notBeforeMs = Math.min(nextMs, nowMs + DELAYED_LOOK_MS)
+      this.#notBeforeMs = Math.min(nextMs, nowMs + DELAYED_CHECK_MS)
   }
 
   /** Called when this broker is no longer the leader. */

@@ -44,7 +44,7 @@ export class Backpressure {
   }
 
   /** Stops waiting for the subscription if it has enough credit and output space again. */
-  look(subscription: Subscription, nowMs: number): void {
+  check(subscription: Subscription, nowMs: number): void {
     if (subscription.isShort) return
     subscription.isStalled = false
     this.#end(subscription, nowMs)

@@ -263,7 +263,7 @@ export class Delivery {
 
   /** Continues the deliveries to a subscription. Call it after new credit, free output space or a new position. */
   pump(subscription: Subscription): void {
-    this.backpressure.look(subscription, this.nowMs)
+    this.backpressure.check(subscription, this.nowMs)
     if (subscription.state === 'tailing') return this.#sendHeld(subscription, this.#highWatermark)
     if (subscription.state !== 'catchingUp' || subscription.readToken !== 0 || subscription.isSearching) return
     // First, because this warns: a client with as many gaps grants no more credit.

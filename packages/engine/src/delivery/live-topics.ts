@@ -1,11 +1,6 @@
 import { isReplyTopic } from '@gomq/protocol'
-import {
-  LIVE_LARGE_SHARE,
-  LIVE_REPLACEMENTS_PER_SEC,
-  LIVE_SPARED_MS,
-  LIVE_TOPIC_LENGTH_MAX,
-  LIVE_TOPICS_MAX,
-} from '../limits.js'
+import { LIVE_TOPICS_MAX } from '@gomq/protocol/internal'
+import { LIVE_LARGE_SHARE, LIVE_REPLACEMENTS_PER_SEC, LIVE_SPARED_MS, LIVE_TOPIC_LENGTH_MAX } from '../limits.js'
 import { LiveTopic } from './live-topic.js'
 
 /**

@@ -452,7 +452,7 @@ export class GroupCoordinator {
     if (this.#topics.isBehind(this.#group.positions) && !this.#topics.isBehind(this.positions))
       this.#port.handleProgress(this)
     if (this.outcomeHandler.reviewFailed()) this.#port.handleProgress(this)
-    this.longPolls.look(nowMs)
+    this.longPolls.check(nowMs)
     this.recalls.review(nowMs)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
   }
@@ -476,7 +476,7 @@ export class GroupCoordinator {
       if (this.#messages.locks.isOrdered) this.#messages.resumeAll()
     }
     this.#takeBackFromLost(nowMs)
-    this.#leaseWatch.look(ackTimeoutMs, nowMs, (held) => this.#departures.lease(held, leaseMsFor(ackTimeoutMs), nowMs))
+    this.#leaseWatch.check(ackTimeoutMs, nowMs, (held) => this.#departures.lease(held, leaseMsFor(ackTimeoutMs), nowMs))
     this.#port.handOutLater(this)
   }
 
@@ -485,7 +485,7 @@ export class GroupCoordinator {
     const { ackTimeoutMs } = this.#settings
     for (const member of this.holders.disconnected.takeDue(nowMs))
       this.#departures.takeBack(member, CAUSES.notBack, nowMs)
-    this.#memberWatch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
+    this.#memberWatch.check(ackTimeoutMs, nowMs, (member, silentMs) => {
       this.rates.handleLost(member, this.#messages.ready.tenantQueues?.inWork)
       this.notices.sendRanges(member, 'lost', this.#departures.takeBack(member, silenceCause(silentMs), nowMs))
     })

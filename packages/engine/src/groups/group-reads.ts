@@ -135,8 +135,8 @@ export class GroupReads {
     // The read says nothing about other offsets, such as those that were added meanwhile.
     const unreadBelow = (end: number) => offsets.filter((offset) => offset < end && unread.has(offset))
     const takeFrom = (batches: readonly TopicBatch[], nextOffset: number) => {
-      const lookedTo = Math.max(asked.at(-1)!, batches.length > 0 ? nextOffsetOf(batches.at(-1)!.batch) : 0)
-      const end = unread.reach(from, Math.min(lookedTo, nextOffset), GROUP_MESSAGES_PER_TURN)
+      const searchedTo = Math.max(asked.at(-1)!, batches.length > 0 ? nextOffsetOf(batches.at(-1)!.batch) : 0)
+      const end = unread.reach(from, Math.min(searchedTo, nextOffset), GROUP_MESSAGES_PER_TURN)
       const found = batches.map((each) => takeOut(unread, each, end)).filter(({ positions }) => positions.length > 0)
       const missing = rangesOf(unreadBelow(end))
       for (const [first, to] of pairsOf(missing)) unread.remove(first, to)

@@ -268,7 +268,7 @@ export class GroupReports implements JobsOfGroup {
       for (let offset = ranges[i]!; offset < ranges[i + 1]!; offset++) {
         const job = this.#table.ofMessage(this.#name, offset)
         // A cancelled job is kept until its handler has ended.
-        if (job?.state === 'cancelled') this.#table.watcher.lookAt(job.key, 0)
+        if (job?.state === 'cancelled') this.#table.watcher.checkJob(job.key, 0)
         if (job !== undefined) visit(job)
       }
   }

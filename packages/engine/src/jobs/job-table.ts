@@ -43,7 +43,7 @@ export interface TableWatcher {
    */
   restore(job: Job, member?: null): PassingEvent
   /** Asks for a look at a job at this time, or earlier. */
-  lookAt(key: number, atMs: number): void
+  checkJob(key: number, atMs: number): void
   /** Whether the group is a queue with a retention period. */
   hasRetention(group: string): boolean
   /** Whether a queued job is older than that period. */
@@ -388,7 +388,7 @@ export class JobTable {
     this.states.set(next)
     this.addToList(this.isPending(job.key) ? this.committed(job.key)! : next)
     // A postponed job is queued again when it is due, also if no worker is free.
-    if (next.state === 'delayed' && next.stage === 'queued') this.watcher.lookAt(next.key, next.dueMs)
+    if (next.state === 'delayed' && next.stage === 'queued') this.watcher.checkJob(next.key, next.dueMs)
     return next
   }
 

@@ -40,7 +40,7 @@ export interface PendingBatch {
    * Functions to call, in order, directly after the commit. They deliver unlogged messages that the publisher sent
    * after this batch.
    */
-  followers: (() => void)[] | undefined
+  afterCommit: (() => void)[] | undefined
 }
 
 interface CommitWaiter {
@@ -108,8 +108,8 @@ export class CommitQueue {
    * The functions to call directly after the newest batch has committed, before later batches are delivered. The caller
    * may add to them.
    */
-  get followersOfNewest(): (() => void)[] {
-    return (this.#pending.at(-1)!.followers ??= [])
+  get afterNewest(): (() => void)[] {
+    return (this.#pending.at(-1)!.afterCommit ??= [])
   }
 
   /**
@@ -260,7 +260,7 @@ export class CommitQueue {
   truncate(toOffset: Offset): void {
     const kept = this.#uncommitted().filter((pending) => nextOffsetOf(pending.batch) <= toOffset)
     for (const { batch } of this.#uncommitted().slice(kept.length)) if (isControl(batch)) this.records.delete(batch)
-    const forgotten = { connectionId: 0, requestId: 0, onCommitted: undefined, followers: undefined }
+    const forgotten = { connectionId: 0, requestId: 0, onCommitted: undefined, afterCommit: undefined }
     this.#pending = kept.map((pending) => ({ ...pending, ...forgotten }))
     this.#first = 0
     this.#waiters = []
@@ -284,7 +284,7 @@ export class CommitQueue {
     return encodeControlBatch(records, nowMs, this.#crc32)
   }
 
-  #append(pending: Omit<PendingBatch, 'onCommitted' | 'followers'>, nowMs: number, onCommitted?: () => void): Offset {
+  #append(pending: Omit<PendingBatch, 'onCommitted' | 'afterCommit'>, nowMs: number, onCommitted?: () => void): Offset {
     const { batch, topic, isApplied, connectionId, requestId } = pending
     const baseOffset = this.#logEndOffset
     const isRetained = (attributesOf(batch) & Attribute.RETAIN) !== 0 && !isDelayed(batch)
@@ -296,7 +296,7 @@ export class CommitQueue {
     this.#lastAppendMs = Math.max(this.#lastAppendMs, nowMs)
     stampLeader(pending.batch, baseOffset, this.#epoch, this.#lastAppendMs)
     this.#logEndOffset = nextOffsetOf(pending.batch)
-    this.#pending.push({ batch, topic, isApplied, connectionId, requestId, onCommitted, followers: undefined })
+    this.#pending.push({ batch, topic, isApplied, connectionId, requestId, onCommitted, afterCommit: undefined })
     if (isControl(batch)) this.records.add(batch)
     this.#outbox.append(pending.batch)
     return baseOffset

@@ -86,7 +86,7 @@ export class LogReads {
      * damaged offset is left.
      */
     let count = OFFSETS_MAX
-    const lookedTo = (offset: number) => {
+    const searchedTo = (offset: number) => {
       for (; wanted[at]! < offset; at++) gone.push(wanted[at]!)
     }
     const goOn = (): void => {
@@ -96,7 +96,7 @@ export class LogReads {
       this.ask({ from: part[0]!, bytesMax: readMax, wants, offsets: part }, (result) => {
         if ('error' in result) {
           const error = GomqError.from(result.error)
-          if ((result.logStartOffset ?? 0) > part[0]!) lookedTo(result.logStartOffset!)
+          if ((result.logStartOffset ?? 0) > part[0]!) searchedTo(result.logStartOffset!)
           else if (error.code !== 'CORRUPT_BATCH') return then({ kept, gone, damaged, error })
           else if (part.length > 1) count = part.length >>> 1
           else damaged.set(wanted[at++]!, error)
@@ -104,13 +104,13 @@ export class LogReads {
         }
         count = Math.min(2 * count, OFFSETS_MAX)
         for (const batch of result.batches) {
-          lookedTo(baseOffsetOf(batch))
+          searchedTo(baseOffsetOf(batch))
           if (!(wanted[at]! < nextOffsetOf(batch))) continue
           bytes += inflatedBatchBytesOf(batch)
           const value = keep(batch)
           for (; wanted[at]! < nextOffsetOf(batch); at++) kept.set(wanted[at]!, value)
         }
-        lookedTo(result.nextOffset)
+        searchedTo(result.nextOffset)
         goOn()
       })
     }

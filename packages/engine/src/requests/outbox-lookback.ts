@@ -3,7 +3,7 @@ import { outboxIdOf } from '@gomq/protocol/internal'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import { LEADER_CLOCK_AHEAD_MS_MAX, LOOKS_PER_CONNECTION_MAX } from '../limits.js'
+import { LEADER_CLOCK_AHEAD_MS_MAX, LOOKUPS_PER_CONNECTION_MAX } from '../limits.js'
 import type { LogReads } from '../log/log-reads.js'
 
 /** The fields `agoMs` and `offset` of FENCEREQ. */
@@ -37,7 +37,7 @@ export class OutboxLookback {
     // While the clock is behind the log, as after a new leader, the times in the log tell no age.
     if (delivery.nowMs < queue.lastAppendMs) return then(queue.logEndOffset)
     const waiting = this.#waiting.get(connection) ?? []
-    if (waiting.length === LOOKS_PER_CONNECTION_MAX)
+    if (waiting.length === LOOKUPS_PER_CONNECTION_MAX)
       throw new GomqError('TABLE_FULL', `${waiting.length} cancellations wait for the log, the limit; send more later`)
     this.#waiting.set(connection, waiting)
     // Times are whole milliseconds, and a tie counts as earlier.

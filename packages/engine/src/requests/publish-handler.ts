@@ -30,12 +30,12 @@ import { refusalToAsk } from '../access/reply-access.js'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import {
-  FOLLOWER_BYTES_MAX,
-  FOLLOWERS_MAX,
   PRODUCER_KEPT_MS,
+  PRODUCERS_CHECK_MS,
   PRODUCERS_CROWDED_SHARE,
   PRODUCERS_FORGOTTEN_AT_ONCE,
-  PRODUCERS_LOOK_MS,
+  QOS0_WAITING_BYTES_MAX,
+  QOS0_WAITING_MAX,
   REFUSAL_INTERVAL_MS,
 } from '../limits.js'
 import { checkUnitBytes } from '../log/commit-queue.js'
@@ -96,7 +96,7 @@ export class PublishHandler {
    * When to search next for producers to forget, if there are too many. Infinite while a record that forgets some is
    * pending.
    */
-  readonly #nextLookMs = { producers: 0, keys: 0 }
+  readonly #nextCheckMs = { producers: 0, keys: 0 }
   #dropped = 0
   #refusedForRoom = 0
   #deadLettered = 0
@@ -228,7 +228,7 @@ export class PublishHandler {
       liveTopics.handlePublished(batch, topic, sessionKey, nowMs)
       // Delivered after the messages that the client has sent before, which may still be pending.
       if (queue.isEmpty) this.#fanOut(batch, topic, 0)
-      else queue.followersOfNewest.push(() => this.#fanOut(batch, topic, 0))
+      else queue.afterNewest.push(() => this.#fanOut(batch, topic, 0))
       return
     }
     try {
@@ -427,16 +427,16 @@ export class PublishHandler {
     const { state, queue, delivery, budget } = this.#context
     const { producers } = state
     const [room, held, inherited] = [budget.rooms[table], producers.held[table], producers.inherited[table]]
-    if (nowMs < this.#nextLookMs[table] || held.count === 0) return
+    if (nowMs < this.#nextCheckMs[table] || held.count === 0) return
     const isCrowded = held.count + inherited.count > PRODUCERS_CROWDED_SHARE * room.fixedCountMax
     if (!isCrowded && room.fill <= PRODUCERS_CROWDED_SHARE && !room.isFull) return
     const among = isCrowded ? [held, inherited] : [held]
     const seenMs = nowMs - PRODUCER_KEPT_MS
     const producerIds = producers.longestIdle(PRODUCERS_FORGOTTEN_AT_ONCE, seenMs, delivery.highWatermark, among)
-    this.#nextLookMs[table] = producerIds.length === 0 ? nowMs + PRODUCERS_LOOK_MS : Number.POSITIVE_INFINITY
+    this.#nextCheckMs[table] = producerIds.length === 0 ? nowMs + PRODUCERS_CHECK_MS : Number.POSITIVE_INFINITY
     if (producerIds.length === 0) return
     queue.appendControl([{ kind: 'forgetProducers', producerIds }], nowMs, () => {
-      this.#nextLookMs[table] = 0
+      this.#nextCheckMs[table] = 0
     })
   }
 
@@ -460,16 +460,16 @@ export class PublishHandler {
    * Makes an unlogged batch wait until the earlier messages of its publisher have committed.
    * @returns whether it waits
    */
-  #follows({ id, followsTo, followers, unlogged }: Connection, batch: Uint8Array, topic: string): boolean {
+  #follows({ id, followsTo, afterCommit, unlogged }: Connection, batch: Uint8Array, topic: string): boolean {
     if (followsTo <= this.#context.delivery.highWatermark) return false
-    if (followers.length >= FOLLOWERS_MAX || batch.byteLength > FOLLOWER_BYTES_MAX) {
+    if (afterCommit.length >= QOS0_WAITING_MAX || batch.byteLength > QOS0_WAITING_BYTES_MAX) {
       // All waiting batches are sent now. They overtake the stored messages, but keep their own order [MQTT-4.6.0-6].
       for (const send of unlogged.splice(0)) send()
       return false
     }
     const send = () => this.#fanOut(batch, topic, id)
     unlogged.push(send)
-    followers.push(() => {
+    afterCommit.push(() => {
       // Otherwise the batch was already sent.
       if (unlogged[0] === send) unlogged.shift()!()
     })

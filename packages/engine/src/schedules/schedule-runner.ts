@@ -84,7 +84,7 @@ export class ScheduleRunner {
   /** Schedules whose next run was computed by an earlier leader or a wrong clock and must be computed again. */
   #inherited: string[] = []
   /** The pending calls of {@link afterPassedRuns}, in order. */
-  #followers: { readonly atMs: number; readonly run: (nowMs: number) => void }[] = []
+  #deferred: { readonly atMs: number; readonly run: (nowMs: number) => void }[] = []
   #lastTickMs: number | undefined
   /** Whether the clock jumped ahead by more than a day between the last two ticks. */
   #isDoubtful = false
@@ -121,8 +121,8 @@ export class ScheduleRunner {
    * time had really passed, these runs would have come before a request that arrives now.
    */
   afterPassedRuns(nowMs: number, run: (nowMs: number) => void): void {
-    if (this.#followers.length === 0 && !this.#hasPassedRun(nowMs)) run(nowMs)
-    else this.#followers.push({ atMs: nowMs, run })
+    if (this.#deferred.length === 0 && !this.#hasPassedRun(nowMs)) run(nowMs)
+    else this.#deferred.push({ atMs: nowMs, run })
   }
 
   /**
@@ -255,7 +255,7 @@ export class ScheduleRunner {
       records,
       handleCommitted: () => {
         for (const { settle } of expected) settle()
-        this.#runFollowers(this.#context.delivery.nowMs)
+        this.#runDeferred(this.#context.delivery.nowMs)
       },
     }
   }
@@ -292,7 +292,7 @@ export class ScheduleRunner {
   /** Forgets the pending changes. Called when this broker is no longer the leader. */
   clear(): void {
     this.#pending.clear()
-    this.#followers = []
+    this.#deferred = []
     this.#inherited = []
   }
 
@@ -327,7 +327,7 @@ export class ScheduleRunner {
       this.#catchUp.handleOutage(nowMs)
       if (!this.#failing.has(name)) this.#context.options.outbox.scheduleFailed?.(name, error)
       this.#failing.add(name)
-      this.#runFollowers(nowMs)
+      this.#runDeferred(nowMs)
     }
   }
 
@@ -339,9 +339,8 @@ export class ScheduleRunner {
     return false
   }
 
-  #runFollowers(nowMs: number): void {
-    while (this.#followers.length > 0 && !this.#hasPassedRun(this.#followers[0]!.atMs))
-      this.#followers.shift()!.run(nowMs)
+  #runDeferred(nowMs: number): void {
+    while (this.#deferred.length > 0 && !this.#hasPassedRun(this.#deferred[0]!.atMs)) this.#deferred.shift()!.run(nowMs)
   }
 
   /**
@@ -413,7 +412,7 @@ export class ScheduleRunner {
       job?.handleCommitted()
       settle()
       onCommitted?.(changed)
-      this.#runFollowers(this.#context.delivery.nowMs)
+      this.#runDeferred(this.#context.delivery.nowMs)
     }
     const batches = batch === undefined ? [] : [{ batch, topic: topicOf(batch) }]
     this.#context.queue.appendAtomic(

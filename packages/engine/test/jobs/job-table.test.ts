@@ -1,6 +1,6 @@
 import { GomqError, topicOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { JOB_LOOK_MS } from '../../src/limits.js'
+import { JOB_CHECK_MS } from '../../src/limits.js'
 import { idOf, numberOf } from '../support/job-bench.js'
 import { OPERATOR, QUEUE, QueueBench, queueJob } from '../support/queue-bench.js'
 
@@ -24,10 +24,10 @@ test('a job that a waiting removal has chosen and then skips runs only afterward
   bench.work(2, { settings: {} }, QUEUE)
   const answers = bench.changeAll('remove', 'queued')
   bench.settle(1, [held[0]!], 'retry', { delayMs: 0 })
-  bench.pass(JOB_LOOK_MS)
+  bench.pass(JOB_CHECK_MS)
   expect(bench.takeHanded(2)).toEqual([])
   bench.settle(1, [held[1]!], 'returned')
-  bench.pass(JOB_LOOK_MS)
+  bench.pass(JOB_CHECK_MS)
   expect([answers, bench.takeHanded(2).map(numberOf)]).toMatchObject([[{ count: 1 }], [1]])
 })
 

@@ -1,6 +1,6 @@
 import { offset, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { FENCES_PER_CONNECTION_MAX, LEADER_CLOCK_AHEAD_MS_MAX, LOOKS_PER_CONNECTION_MAX } from '../../src/limits.js'
+import { FENCES_PER_CONNECTION_MAX, LEADER_CLOCK_AHEAD_MS_MAX, LOOKUPS_PER_CONNECTION_MAX } from '../../src/limits.js'
 import { CALLER, JobBench } from '../support/job-bench.js'
 import { QUEUE, queueJob } from '../support/queue-bench.js'
 
@@ -91,7 +91,7 @@ test('a connection holds a limited number of names', () => {
 test('a connection looks back in the log for one question at a time, each from the moment at which it came', () => {
   const bench = fenced()
   const askedMs = bench.nowMs
-  const ids = Array.from({ length: LOOKS_PER_CONNECTION_MAX + 1 }, () => bench.lookBack(100))
+  const ids = Array.from({ length: LOOKUPS_PER_CONNECTION_MAX + 1 }, () => bench.lookBack(100))
   expect(bench.answerTo(ids.at(-1)!)).toMatchObject({ code: 'TABLE_FULL' })
   bench.pass(1000)
   bench.answerSearch(3)

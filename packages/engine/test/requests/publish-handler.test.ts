@@ -1,13 +1,13 @@
 import { continuesUnit, encodeMsgpack, GomqError, NO_OFFSET, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import {
-  FOLLOWER_BYTES_MAX,
-  FOLLOWERS_MAX,
   PRODUCER_KEPT_MS,
   PRODUCER_WINDOW_BATCHES,
   PRODUCERS_CROWDED_SHARE,
   PRODUCERS_FORGOTTEN_AT_ONCE,
   PRODUCERS_LIMIT,
+  QOS0_WAITING_BYTES_MAX,
+  QOS0_WAITING_MAX,
 } from '../../src/limits.js'
 import { KEY_PRODUCER_EPOCH, WILL_PRODUCER_EPOCH } from '../../src/state/producers/producers.js'
 import { batchOf } from '../support/client-batch.js'
@@ -64,8 +64,8 @@ describe('a publish', () => {
   })
 
   test.each([
-    ['more of them than may wait', FOLLOWERS_MAX + 10, 1],
-    ['a batch that is too large to wait', 5, FOLLOWER_BYTES_MAX / 4],
+    ['more of them than may wait', QOS0_WAITING_MAX + 10, 1],
+    ['a batch that is too large to wait', 5, QOS0_WAITING_BYTES_MAX / 4],
   ])('of QoS 0 waits for earlier ones of QoS 1, and never overtakes another of QoS 0: %s', (_, count, valueBytes) => {
     const bench = withPublisher()
     bench.connect(2, 'listens')

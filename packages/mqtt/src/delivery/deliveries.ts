@@ -104,9 +104,9 @@ export class Deliveries {
   #completed = 0
   readonly #packetIds = new Map<MessageKey, number>()
   /** Packet ids of the last connection, for messages that are delivered again [MQTT-4.4.0-1]. */
-  readonly #recalled = new Map<MessageKey, number>()
-  readonly #recalledIds = new Set<number>()
-  /** The ids in `#recalledIds` that are stored in the log (QoS 2). */
+  readonly #remembered = new Map<MessageKey, number>()
+  readonly #rememberedIds = new Set<number>()
+  /** The ids in `#rememberedIds` that are stored in the log (QoS 2). */
   readonly #loggedIds = new Set<number>()
   #waiting: Waiting[] = []
   /** The messages in `#waiting` that have an offset. */
@@ -152,7 +152,7 @@ export class Deliveries {
    * redelivered yet.
    */
   get packetIds(): PacketIdsByKey {
-    const parts = [this.#packetIds, this.#recalled]
+    const parts = [this.#packetIds, this.#remembered]
     return {
       *[Symbol.iterator]() {
         for (const part of parts) yield* part
@@ -178,8 +178,8 @@ export class Deliveries {
 
   /** Frees the packet ids that were kept for a subscription that has caught up or ended. */
   freePassed(): void {
-    this.#lagging.look()
-    if (this.#isStuck) this.#startRecalled()
+    this.#lagging.check()
+    if (this.#isStuck) this.#startRemembered()
     // The subscriptions need packet ids to catch up. The oldest messages are the least likely to be redelivered.
     if (this.#isStuck) this.#freeRestored(RESTORED_FREED_AT_ONCE)
   }
@@ -190,8 +190,8 @@ export class Deliveries {
   }
 
   /** Lets the messages that have a packet id from the last connection pass those that wait for one. */
-  #startRecalled(): void {
-    const rankOf = ({ key }: Waiting) => (this.#recalled.has(key) ? 0 : 1)
+  #startRemembered(): void {
+    const rankOf = ({ key }: Waiting) => (this.#remembered.has(key) ? 0 : 1)
     this.#waiting.sort((a, b) => rankOf(a) - rankOf(b))
     this.#startWaiting()
   }
@@ -215,7 +215,7 @@ export class Deliveries {
     for (const { packetId, offset, isReceived, identifier = 0, filterTag } of sent) {
       const key = keyOf(offset, filterTag ?? identifier)
       if (!isReceived) {
-        this.#recall(key, packetId)
+        this.#remember(key, packetId)
         this.#loggedIds.add(packetId)
         continue
       }
@@ -225,17 +225,17 @@ export class Deliveries {
       this.#send({ cmd: 'pubrel', messageId: packetId })
     }
     for (const [key, packetId] of last ?? [])
-      if (!this.#inflight.has(packetId) && !this.#recalledIds.has(packetId)) this.#recall(key, packetId)
+      if (!this.#inflight.has(packetId) && !this.#rememberedIds.has(packetId)) this.#remember(key, packetId)
   }
 
   /** Called when the session's subscriptions have redelivered all unacknowledged messages. */
   handleRestored(): void {
     this.#freeRestored(this.#restored.length)
-    const waiting = new Set(this.#waiting.map(({ key }) => this.#recalled.get(key)))
-    for (const [key, packetId] of this.#recalled) if (!waiting.has(packetId)) this.#recalled.delete(key)
-    for (const packetId of this.#recalledIds) {
+    const waiting = new Set(this.#waiting.map(({ key }) => this.#remembered.get(key)))
+    for (const [key, packetId] of this.#remembered) if (!waiting.has(packetId)) this.#remembered.delete(key)
+    for (const packetId of this.#rememberedIds) {
       if (waiting.has(packetId)) continue
-      this.#recalledIds.delete(packetId)
+      this.#rememberedIds.delete(packetId)
       if (this.#loggedIds.delete(packetId)) this.#giveUp(packetId)
     }
   }
@@ -383,7 +383,7 @@ export class Deliveries {
     if (own === 0) return own
     const isKnown = (tag: number) => {
       const key = keyOf(offset, tag)
-      return this.#packetIds.has(key) || this.#waitingByKey.has(key) || this.#recalled.has(key)
+      return this.#packetIds.has(key) || this.#waitingByKey.has(key) || this.#remembered.has(key)
     }
     return this.#subscriptions.tagsInFlightOf(subscription, topic, offset).find(isKnown) ?? own
   }
@@ -392,9 +392,9 @@ export class Deliveries {
     const { subscription, offset, key } = copy
     const { isResumed, options } = subscription
     const isBefore = offset < subscription.startOffset
-    const isRecalled = this.#recalled.has(key)
+    const isRemembered = this.#remembered.has(key)
     // A message that has a packet id keeps it, even if its subscription now has QoS 0.
-    const granted = Math.max(this.#subscriptions.qosFor(subscription, topic, offset, isOwn), isRecalled ? 1 : 0)
+    const granted = Math.max(this.#subscriptions.qosFor(subscription, topic, offset, isOwn), isRemembered ? 1 : 0)
     // The client may already have this message with QoS 2. With a lower QoS it would treat the message as new.
     const qos = this.#wasSentOnce(key) ? 2 : (Math.min(attributes & Attribute.QOS_MASK, granted) as Qos)
     if (!isBefore) subscription.passedTo = offset + 1
@@ -403,7 +403,7 @@ export class Deliveries {
       topic,
       payload,
       qos,
-      dup: qos > 0 && ((isBefore && isResumed) || isRecalled),
+      dup: qos > 0 && ((isBefore && isResumed) || isRemembered),
       // The retain flag tells a new subscription that the message is old [MQTT-3.3.1-8, MQTT-3.3.1-9]. Other messages
       // keep the flag only with `retainAsPublished`.
       retain: (options.retainAsPublished || subscription.isRetained(offset)) && (attributes & Attribute.RETAIN) !== 0,
@@ -432,7 +432,7 @@ export class Deliveries {
 
   /** Whether the message was in flight with QoS 2 when the last connection ended. */
   #wasSentOnce(key: MessageKey): boolean {
-    const packetId = this.#recalled.get(key)
+    const packetId = this.#remembered.get(key)
     return packetId !== undefined && this.#loggedIds.has(packetId)
   }
 
@@ -442,7 +442,7 @@ export class Deliveries {
    */
   #mayStart(key: MessageKey): boolean {
     if (this.#inflight.size - this.#completed >= this.#inflightMax) return false
-    return this.#inflight.size + this.#recalledIds.size < PACKET_ID_MAX || this.#recalled.has(key)
+    return this.#inflight.size + this.#rememberedIds.size < PACKET_ID_MAX || this.#remembered.has(key)
   }
 
   #mqtt5BatchOf(link: Mqtt5Link, batch: DeliveredBatch, packet: DeliverPacket | HandoutPacket): Mqtt5Batch {
@@ -495,8 +495,8 @@ export class Deliveries {
 
   #start({ message, key, copies }: Waiting): void {
     const { subscription, offset, tag } = copies[0]!
-    const recalled = this.#recalled.get(key)
-    const messageId = recalled ?? this.#freePacketId()
+    const remembered = this.#remembered.get(key)
+    const messageId = remembered ?? this.#freePacketId()
     const inflight: Inflight = { key, qos: message.qos, copies, isReceived: false, isCompleted: false, repeaters: 0 }
     this.#inflight.set(messageId, inflight)
     if (message.qos === 2 && this.#log.isKept) {
@@ -509,9 +509,9 @@ export class Deliveries {
       this.#link === undefined
         ? { cmd: 'publish', topic, payload, qos, dup, retain, messageId }
         : { ...message, messageId }
-    if (recalled !== undefined) {
-      this.#recalled.delete(key)
-      this.#recalledIds.delete(recalled)
+    if (remembered !== undefined) {
+      this.#remembered.delete(key)
+      this.#rememberedIds.delete(remembered)
     }
     const isLogged = this.#loggedIds.delete(messageId)
     if (qos < 2 || isLogged) return this.#sendInOrder(numbered)
@@ -601,15 +601,15 @@ export class Deliveries {
     }
   }
 
-  #recall(key: MessageKey, packetId: number): void {
-    this.#recalled.set(key, packetId)
-    this.#recalledIds.add(packetId)
+  #remember(key: MessageKey, packetId: number): void {
+    this.#remembered.set(key, packetId)
+    this.#rememberedIds.add(packetId)
   }
 
   /** Returns a packet id that is not in use [MQTT-2.3.1-4]. */
   #freePacketId(): number {
     do this.#lastPacketId = this.#lastPacketId === PACKET_ID_MAX ? 1 : this.#lastPacketId + 1
-    while (this.#inflight.has(this.#lastPacketId) || this.#recalledIds.has(this.#lastPacketId))
+    while (this.#inflight.has(this.#lastPacketId) || this.#rememberedIds.has(this.#lastPacketId))
     return this.#lastPacketId
   }
 }

@@ -37,7 +37,7 @@ export class LaggingFilters {
   }
 
   /** Ends the waits that are over. */
-  look(): void {
+  check(): void {
     for (const [filter, waits] of this.#waits) {
       const reachedTo = this.#subscriptions.ofFilter(filter)?.reachedTo ?? Number.POSITIVE_INFINITY
       const first = waits.findIndex(({ offset }) => offset >= reachedTo)

@@ -26,10 +26,10 @@ test('a redelivered message waits until each other filter has redelivered it, or
   all[1]!.handleDelivered(7 as Offset)
   all[2]!.onTail = undefined
   all[3]!.handleDelivered(6 as Offset)
-  lagging.look()
+  lagging.check()
   expect(passed).toBe(0)
   all[3]!.handleDelivered(7 as Offset)
-  lagging.look()
+  lagging.check()
   expect(passed).toBe(1)
 })
 

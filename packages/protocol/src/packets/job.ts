@@ -66,25 +66,6 @@ export const JOB_AFTER_MAX = 10_000
 export const TRANSACTION_JOBS_MAX = 20_000
 
 /**
- * Begins the message of a LIMIT_EXCEEDED for jobs that fit later. Workers know the refusal by it, also if it has come
- * over HTTP or from a thread, so it never changes.
- */
-export const NO_ROOM_FOR_JOBS = 'there is no room for more jobs now'
-
-/** Whether this is the message of a refusal of jobs that fit later. One that only quotes such a refusal is not. */
-export function isNoRoomForJobs(message: string): boolean {
-  return message.startsWith(NO_ROOM_FOR_JOBS)
-}
-
-/**
- * Whether a text has the code or the message of a refusal for lack of disk space. It is for errors that have lost their
- * code, such as what a program has printed.
- */
-export function quotesFullDisk(text: string): boolean {
-  return /\bDISK_FULL\b|the disk of (the broker|broker \S+) is (nearly )?full/.test(text)
-}
-
-/**
  * The most bytes of a _bulk_, a transaction whose messages are all jobs of queues: 32 MiB of values, and 800 bytes for
  * the options of each job. With its control records it must fit into a frame between brokers.
  */

@@ -10,7 +10,7 @@ import { isFifo } from './addresses.js'
 import { queueNamed, queueWith, resolveName } from './queue.js'
 import { labelsOf, storeCancellation, storeTask, tasksOf } from './stored-move-task.js'
 
-/** Milliseconds between two looks of a task that is ahead of its rate. */
+/** Milliseconds between two checks of a task that is ahead of its rate. */
 const PAUSE_MS = 200
 
 /** The actions that move messages out of a dead-letter queue. */

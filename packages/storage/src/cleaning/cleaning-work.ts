@@ -129,7 +129,7 @@ export class LocalCleaningWork implements CleaningWork {
   #hasLeftovers = false
   /** Number of passes in this cycle that have reached the end of the segments. */
   #passesToEnd = 0
-  #hasLooked = false
+  #hasChecked = false
 
   /** @param keyBytesMax  memory for keys in a compaction pass, from 1 byte to 1 GiB */
   constructor(context: WalkContext, keyBytesMax: number) {
@@ -334,7 +334,7 @@ export class LocalCleaningWork implements CleaningWork {
    */
   async #removeStrays(): Promise<void> {
     const last = this.#segments.at(-1)
-    if (this.#hasLooked || last === undefined) return
+    if (this.#hasChecked || last === undefined) return
     const folder = folderOfSegment(last)
     const known = new Set(this.#segments.map(({ path }) => path))
     for (const name of await this.#context.fs.list(folder)) {
@@ -343,7 +343,7 @@ export class LocalCleaningWork implements CleaningWork {
       if (found === undefined || found.generation === 0 || known.has(path)) continue
       if (found.baseOffset < last.endOffset) await removeSegments(this.#context.fs, folder, [found])
     }
-    this.#hasLooked = true
+    this.#hasChecked = true
   }
 
   /**

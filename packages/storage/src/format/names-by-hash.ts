@@ -1,4 +1,4 @@
-import { NAMES_LOOKED_AT_MAX, PREFIX_TABLE_SLOTS } from '../limits.js'
+import { NAMES_COMPARED_MAX, PREFIX_TABLE_SLOTS } from '../limits.js'
 
 /** Initial value of the 32-bit FNV-1a hash. */
 export const FNV_START = 0x811c9dc5
@@ -8,7 +8,7 @@ export const FNV_FACTOR = 0x01000193
 /** Limits the number of names that one search checks, whatever its filters are. */
 export class SearchBudget {
   readonly #isWanted: (number: number) => boolean
-  #left: number = NAMES_LOOKED_AT_MAX
+  #left: number = NAMES_COMPARED_MAX
 
   /** @param isWanted  a fast check that excludes most names */
   constructor(isWanted: (number: number) => boolean = () => true) {

@@ -101,7 +101,7 @@ class GrowingSegment {
       if (endOffset !== undefined && isShort) throw corruptAt(file.path, this.#at, this.#endOffset)
       return undefined
     }
-    const batch = (await this.#follower()) ?? (await this.#followerNow())
+    const batch = (await this.#nextBatch()) ?? (await this.#nextBatchNow())
     if (batch === undefined) return undefined
     this.#at += batch.byteLength
     this.#count++
@@ -109,7 +109,7 @@ class GrowingSegment {
     return batch
   }
 
-  async #follower(): Promise<Uint8Array | undefined> {
+  async #nextBatch(): Promise<Uint8Array | undefined> {
     const batch = await intactBatchAt(this.#window, this.#at, this.#crc32)
     if (batch === undefined) return undefined
     const base = baseOffsetOf(batch)
@@ -120,13 +120,13 @@ class GrowingSegment {
    * Reads an incomplete batch again, because the broker may have been writing it. The batch is damaged if it is still
    * not intact, although the segment is sealed or the log was synced beyond the batch.
    */
-  async #followerNow(): Promise<Uint8Array | undefined> {
+  async #nextBatchNow(): Promise<Uint8Array | undefined> {
     const isProved =
       this.#place.endOffset !== undefined ||
       this.#endOffset < this.#syncedOffset ||
       (await wasSyncedBehind(this.#window.file, this.#at, this.#endOffset, this.#crc32))
     this.#window.forget()
-    const batch = await this.#follower()
+    const batch = await this.#nextBatch()
     if (batch === undefined && isProved) throw corruptAt(this.#place.file.path, this.#at, this.#endOffset)
     return batch
   }

@@ -188,7 +188,7 @@ class ClaimLock implements DirectoryLock {
   readonly #timer: NodeJS.Timeout
   /**
    * Start of the last successful touch, by the monotonic clock and by the wall clock. Only the monotonic clock stops
-   * while the machine is suspended.
+   * while the machine is frozen.
    */
   #touchedMs: number
   #touchedWallMs: number = Date.now()

@@ -23,7 +23,7 @@ export class NodeFileHandle implements FileHandle {
   #unsyncedBytes = 0
   #unsyncedBatches = 0
   /** The last measurement of the event loop's load. `#syncsMs` is the time spent in synchronous syncs since then. */
-  #looked = performance.eventLoopUtilization()
+  #checked = performance.eventLoopUtilization()
   #syncsMs = 0
 
   private constructor(handle: fs.promises.FileHandle, syncs: QuickSyncs) {
@@ -130,9 +130,9 @@ export class NodeFileHandle implements FileHandle {
   /** Share of the time since the last call in which the event loop was busy, not counting synchronous syncs. */
   readonly #busyShare = (): number => {
     const now = performance.eventLoopUtilization()
-    const { active, idle } = performance.eventLoopUtilization(now, this.#looked)
+    const { active, idle } = performance.eventLoopUtilization(now, this.#checked)
     const busyMs = Math.max(0, active - this.#syncsMs)
-    this.#looked = now
+    this.#checked = now
     this.#syncsMs = 0
     return busyMs / Math.max(1, active + idle)
   }

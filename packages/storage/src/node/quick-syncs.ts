@@ -4,7 +4,7 @@ import {
   LONELY_BUSY_SHARE_MAX,
   QUICK_SYNC_MS_MAX,
   QUICK_SYNC_SAMPLES,
-  QUICK_SYNCS_A_LOOK,
+  QUICK_SYNCS_PER_CHECK,
   SLOW_SYNC_MS_MIN,
   SLOW_SYNCS_MS_MAX,
 } from '../limits.js'
@@ -48,8 +48,8 @@ export class QuickSyncs {
     if (this.#isQuick) {
       if (tookMs > SLOW_SYNC_MS_MIN) this.#slowMs += tookMs
       if (this.#slowMs > SLOW_SYNCS_MS_MAX) this.#decide(false)
-      else if (this.#count === QUICK_SYNCS_A_LOOK) {
-        const areLonely = this.#batches < FULL_ROUND_BATCHES * QUICK_SYNCS_A_LOOK
+      else if (this.#count === QUICK_SYNCS_PER_CHECK) {
+        const areLonely = this.#batches < FULL_ROUND_BATCHES * QUICK_SYNCS_PER_CHECK
         this.#decide(busyShare() <= LONELY_BUSY_SHARE_MAX || !areLonely)
       }
     } else if (this.#count === QUICK_SYNC_SAMPLES)

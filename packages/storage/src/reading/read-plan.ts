@@ -69,8 +69,8 @@ export function planRead(index: SegmentIndex, request: Selection, to: Offset, ca
     if (bytes >= request.bytesMax && request.offsets === undefined) break
   }
   // In a cleaned segment the next read skips the gap after the last batch, but only up to `to`.
-  const lookedTo = entry === 0 ? index.baseOffset : index.endAt(entry - 1)
-  return { index, cached, stretches, nextOffset: Math.max(lookedTo, Math.min(index.offsetAt(entry), to)) as Offset }
+  const searchedTo = entry === 0 ? index.baseOffset : index.endAt(entry - 1)
+  return { index, cached, stretches, nextOffset: Math.max(searchedTo, Math.min(index.offsetAt(entry), to)) as Offset }
 }
 
 /** A read of offsets has few batches, for which workers wait. A read of topics may go through the whole log. */

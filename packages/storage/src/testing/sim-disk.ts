@@ -127,8 +127,8 @@ export class SimDisk {
   }
 
   /**
-   * Takes the lock from the owner of a directory, as if the owner were suspended and seemed dead. Later writes of the
-   * suspended owner still reach the disk.
+   * Takes the lock from the owner of a directory, as if the owner were frozen and seemed dead. Later writes of the
+   * frozen owner still reach the disk.
    */
   takeLock(directory: string): void {
     const owner = this.locks.get(directory)
@@ -327,7 +327,7 @@ class SimFileSystem implements FileSystem {
     let isHeld = true
     return {
       ...owner,
-      // The clock of a suspended owner stopped, too, so it does not notice at once that it has lost the lock.
+      // The clock of a frozen owner stopped, too, so it does not notice at once that it has lost the lock.
       confirm: () => undefined,
       isHeld: async () => {
         await this.#begin()

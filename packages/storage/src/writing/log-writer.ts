@@ -122,7 +122,7 @@ export class LogWriter {
   }
 
   /** Checks that the active segment's file is in its place, and restores it if not. Every round does this, too. */
-  look(): void {
+  check(): void {
     if (this.#failure === undefined) this.#rounds ??= this.#run()
   }
 
@@ -275,7 +275,7 @@ export class LogWriter {
   seal(): Promise<void> {
     if (this.#failure !== undefined) return Promise.resolve()
     const sealed = new Promise<void>((resolve) => this.#sealing.push(resolve))
-    this.look()
+    this.check()
     return sealed
   }
 
@@ -390,7 +390,7 @@ export class LogWriter {
       // be acknowledged.
       const confirmed = this.#lock.confirm(true)
       if (confirmed !== undefined) await confirmed
-      // `confirm` relies on clocks, which may not show that the machine was suspended. So the file is checked too: a
+      // `confirm` relies on clocks, which may not show that the machine was frozen. So the file is checked too: a
       // broker that has taken over the directory has replaced it.
       const restored = this.#keptFileCheck()
       if (restored !== undefined) await restored

@@ -4,7 +4,7 @@ import {
   FULL_ROUND_BATCHES,
   LONELY_BUSY_SHARE_MAX,
   QUICK_SYNC_SAMPLES,
-  QUICK_SYNCS_A_LOOK,
+  QUICK_SYNCS_PER_CHECK,
 } from '../../src/limits.js'
 import { QuickSyncs } from '../../src/node/quick-syncs.js'
 
@@ -36,8 +36,8 @@ test('a disk with only slow syncs never counts as quick', () => {
 
 test('a rare sync of a few milliseconds leaves the next ones on the event loop', () => {
   const syncs = measured(...repeated(QUICK_SYNC_SAMPLES, 0.1))
-  for (let i = 0; i < 10 * QUICK_SYNCS_A_LOOK; i++) {
-    syncs.handleSynced(i % QUICK_SYNCS_A_LOOK === 0 ? 9 : 1.9, 1, IDLE)
+  for (let i = 0; i < 10 * QUICK_SYNCS_PER_CHECK; i++) {
+    syncs.handleSynced(i % QUICK_SYNCS_PER_CHECK === 0 ? 9 : 1.9, 1, IDLE)
     expect(syncs.isQuick).toBe(true)
   }
 })
@@ -67,7 +67,7 @@ test('a busy event loop leaves syncs to the thread pool, which runs them at the 
 test('a busy event loop runs syncs of many batches itself, and leaves those of few batches to the thread pool', () => {
   const after = (batches: number, busyShare: number) => {
     const syncs = measured(...repeated(QUICK_SYNC_SAMPLES, 0.1))
-    for (const ms of repeated(QUICK_SYNCS_A_LOOK - 1, 0.1)) syncs.handleSynced(ms, batches, () => busyShare)
+    for (const ms of repeated(QUICK_SYNCS_PER_CHECK - 1, 0.1)) syncs.handleSynced(ms, batches, () => busyShare)
     expect(syncs.isQuick, 'not looked yet').toBe(true)
     syncs.handleSynced(0.1, batches, () => busyShare)
     return syncs.isQuick

@@ -20,7 +20,7 @@ const BELIEVED_AFTER_MS = 10_000
 const AHEAD_MS_MIN = 100
 
 /** Interval between checks whether the machine has slept, while the wall clock is ahead. */
-const LOOK_INTERVAL_MS = 1_000
+const CHECK_INTERVAL_MS = 1_000
 
 /** The clocks that a {@link SteadyClock} uses, in milliseconds. */
 export interface ClockSources {
@@ -58,7 +58,7 @@ export class SteadyClock {
   #sleptMs: number
   /** Since when the wall clock has been ahead of this clock, on the monotonic clock; undefined if it is not ahead. */
   #aheadSinceMs: number | undefined
-  #lookedMs = Number.NEGATIVE_INFINITY
+  #checkedMs = Number.NEGATIVE_INFINITY
   /** Wall clock minus monotonic clock at the last call. */
   #wallAheadMs: number
   /** Total duration of the machine's sleeps that were noticed. */
@@ -133,8 +133,8 @@ export class SteadyClock {
     const aheadMs = wallMs - monotonicMs
     const hasRunAhead = aheadMs - this.#wallAheadMs >= LEAP_MS_MIN
     this.#wallAheadMs = aheadMs
-    if (!hasRunAhead && !(isBehind && monotonicMs - this.#lookedMs >= LOOK_INTERVAL_MS)) return 0
-    this.#lookedMs = monotonicMs
+    if (!hasRunAhead && !(isBehind && monotonicMs - this.#checkedMs >= CHECK_INTERVAL_MS)) return 0
+    this.#checkedMs = monotonicMs
     const sleptMs = this.#sources.uptimeMs() - monotonicMs
     const sleepMs = sleptMs - this.#sleptMs
     this.#sleptMs = sleptMs

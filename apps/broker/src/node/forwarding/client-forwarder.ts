@@ -21,7 +21,7 @@ const LEADER_TIMEOUT_MS = 10_000
  * Interval between checks of which broker leads. Needed for clients that wait for a leader, and for clients forwarded
  * to a leader whose machine has failed, because those connections do not close by themselves.
  */
-const LOOK_INTERVAL_MS = 200
+const CHECK_INTERVAL_MS = 200
 
 /** Time in which a native client must send its CONNECT to be forwarded. After that it is redirected. */
 const FIRST_REQUEST_MS = 2_000
@@ -60,7 +60,7 @@ export class ClientForwarder {
   readonly #clients = new Set<ForwardedClient>()
   #timer: NodeJS.Timeout | undefined
   /** The next check, for which all waiting clients wait together. */
-  #nextLook: Promise<void> | undefined
+  #nextCheck: Promise<void> | undefined
 
   constructor(options: ClientForwarderOptions) {
     this.#options = options
@@ -104,7 +104,7 @@ export class ClientForwarder {
       } catch (error) {
         reason = errorMessage(error)
       }
-      await this.#afterLook()
+      await this.#afterCheck()
     }
     if (!client.isClosed && !isDecided())
       log.info({ remote: wire.remote, reason }, 'a client was not forwarded to the leader')
@@ -126,7 +126,7 @@ export class ClientForwarder {
     const isWaiting = () =>
       !(isOver ||= client.isClosed || broker.state !== 'following' || broker.leader?.epoch !== leader.epoch)
     const watch = async () => {
-      while (isWaiting()) await this.#afterLook()
+      while (isWaiting()) await this.#afterCheck()
       return undefined
     }
     try {
@@ -139,11 +139,11 @@ export class ClientForwarder {
     }
   }
 
-  #afterLook(): Promise<void> {
-    this.#nextLook ??= sleep(LOOK_INTERVAL_MS).then(() => {
-      this.#nextLook = undefined
+  #afterCheck(): Promise<void> {
+    this.#nextCheck ??= sleep(CHECK_INTERVAL_MS).then(() => {
+      this.#nextCheck = undefined
     })
-    return this.#nextLook
+    return this.#nextCheck
   }
 
   /**
@@ -177,7 +177,7 @@ export class ClientForwarder {
     const link = new TcpWire(socket)
     const client = { link, epoch }
     this.#clients.add(client)
-    this.#timer ??= setInterval(() => this.#look(), LOOK_INTERVAL_MS).unref()
+    this.#timer ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref()
     socket.once('close', () => this.#clients.delete(client))
     const [ofLink, ofClient] = joinWires(link, wire, this.#output)
     link.start(ofLink)
@@ -189,7 +189,7 @@ export class ClientForwarder {
    * Disconnects the clients of a former leader, so that they reconnect. While no leader is known, the former one may
    * still lead, so its clients stay.
    */
-  #look(): void {
+  #check(): void {
     const { state, leader } = this.#options.broker
     for (const { link, epoch } of this.#clients)
       if (state === 'serving' || (leader !== undefined && leader.epoch !== epoch)) link.destroy()

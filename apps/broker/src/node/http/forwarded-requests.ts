@@ -4,7 +4,7 @@ import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../broker.js'
 
 /** Interval between checks of which broker leads. */
-const LOOK_INTERVAL_MS = 500
+const CHECK_INTERVAL_MS = 500
 
 /** A request that a leader has not answered completely. */
 interface ForwardedRequest {
@@ -40,11 +40,11 @@ export class ForwardedRequests {
     const request = { upstream, epoch, endsAtStop, isOutdated: false }
     this.#requests.add(request)
     upstream.once('close', () => this.#requests.delete(request))
-    this.#timer ??= setInterval(() => this.#look(), LOOK_INTERVAL_MS).unref()
+    this.#timer ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref()
   }
 
   /** While no leader is known, the former one may still lead, so its requests stay. */
-  #look(): void {
+  #check(): void {
     if (this.#requests.size === 0) {
       clearInterval(this.#timer)
       this.#timer = undefined

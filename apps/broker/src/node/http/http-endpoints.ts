@@ -38,10 +38,10 @@ export interface HttpEndpointsOptions extends HttpServerOptions {
 }
 
 /** Interval at which idle connections are closed while the server closes. */
-const IDLE_LOOK_INTERVAL_MS = 50
+const IDLE_CHECK_INTERVAL_MS = 50
 
-/** Interval at which a stopping leader looks whether its requests are answered. */
-const DRAIN_LOOK_INTERVAL_MS = 10
+/** Interval at which a stopping leader checks whether its requests are answered. */
+const DRAIN_CHECK_INTERVAL_MS = 10
 
 /** The HTTP server and its addresses: one with TLS, one without, or both. */
 export class HttpEndpoints {
@@ -155,7 +155,7 @@ export class HttpEndpoints {
     this.#isClosed = true
     this.#recorder.close()
     // A connection whose request is answered from now on would be kept alive. Workers that wait always have one.
-    const closing = setInterval(() => this.#server.server.closeIdleConnections(), IDLE_LOOK_INTERVAL_MS)
+    const closing = setInterval(() => this.#server.server.closeIdleConnections(), IDLE_CHECK_INTERVAL_MS)
     try {
       await Promise.all([this.#server.close(), this.#https?.close(), this.#untilNativePortIsFree()])
     } finally {
@@ -165,12 +165,12 @@ export class HttpEndpoints {
 
   /** Resolves when only long polls and streams are unanswered, or after {@link HTTP_DRAIN_MS_MAX}. */
   async drained(): Promise<void> {
-    for (let ms = 0; ms < HTTP_DRAIN_MS_MAX && this.#openRequests > this.#waiting.size; ms += DRAIN_LOOK_INTERVAL_MS)
-      await sleep(DRAIN_LOOK_INTERVAL_MS)
+    for (let ms = 0; ms < HTTP_DRAIN_MS_MAX && this.#openRequests > this.#waiting.size; ms += DRAIN_CHECK_INTERVAL_MS)
+      await sleep(DRAIN_CHECK_INTERVAL_MS)
   }
 
   async #untilNativePortIsFree(): Promise<void> {
-    while (this.#nativePort.size > 0) await sleep(IDLE_LOOK_INTERVAL_MS)
+    while (this.#nativePort.size > 0) await sleep(IDLE_CHECK_INTERVAL_MS)
   }
 
   closeAllConnections(): void {

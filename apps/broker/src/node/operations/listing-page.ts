@@ -2,7 +2,7 @@ import type { Page } from '@gomq/api/internal'
 import { LongWork } from './long-work.js'
 
 /** Number of names between two checks of the clock. */
-const NAMES_PER_LOOK = 100
+const NAMES_PER_STEP = 100
 /** Bytes of a page, not counting its last entry. Keeps a list of long names from filling the memory. */
 const PAGE_BYTES_MAX: number = 8 * 1024 * 1024
 
@@ -78,10 +78,10 @@ export async function smallestAbove(
 ): Promise<string[]> {
   const kept = new Set<string>()
   let bound: string | undefined
-  let looked = 0
+  let checked = 0
   const work = new LongWork()
   for (const name of names) {
-    if (++looked % NAMES_PER_LOOK === 0 && work.isPauseDue) await work.pause()
+    if (++checked % NAMES_PER_STEP === 0 && work.isPauseDue) await work.pause()
     if (name === undefined || (after !== undefined && name <= after) || (bound !== undefined && name >= bound)) continue
     kept.add(name)
     if (kept.size < 2 * count) continue

@@ -50,8 +50,8 @@ export class Requester extends Principal {
    */
   whileKnown(onUnknown: (error: GomqError) => void): () => void {
     if (this.#recheck === undefined) return () => undefined
-    const look = () => this.#recheck!()?.catch((error: unknown) => onUnknown(GomqError.from(error)))
-    const timer = setInterval(() => void look(), RECHECK_INTERVAL_MS).unref()
+    const poll = () => this.#recheck!()?.catch((error: unknown) => onUnknown(GomqError.from(error)))
+    const timer = setInterval(() => void poll(), RECHECK_INTERVAL_MS).unref()
     return () => clearInterval(timer)
   }
 

@@ -10,7 +10,7 @@ import { LoadAverages } from './load-averages.js'
 const INTERVAL_MS = 10_000
 
 /** Interval between checks whether this broker leads, so that a new leader publishes its status soon. */
-const LOOK_INTERVAL_MS = 1_000
+const CHECK_INTERVAL_MS = 1_000
 
 /**
  * Publishes the counts of the broker as retained messages to topics below `$SYS/broker/`, with the names that Mosquitto
@@ -31,8 +31,8 @@ export class StatusTopics {
   ) {
     this.#broker = broker
     this.#intervalMs = intervalMs
-    this.#timer = setInterval(() => this.#look(), Math.min(intervalMs, LOOK_INTERVAL_MS)).unref()
-    this.#look()
+    this.#timer = setInterval(() => this.#check(), Math.min(intervalMs, CHECK_INTERVAL_MS)).unref()
+    this.#check()
   }
 
   /** Stops publishing. */
@@ -40,7 +40,7 @@ export class StatusTopics {
     clearInterval(this.#timer)
   }
 
-  #look(): void {
+  #check(): void {
     if (this.#broker.state !== 'serving') {
       this.#toldMs = undefined
       return

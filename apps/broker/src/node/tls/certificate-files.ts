@@ -7,7 +7,7 @@ import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { BrokerLog } from '../../broker-log.js'
 
 /** Interval between checks of the files. */
-const LOOK_INTERVAL_MS = 10_000
+const CHECK_INTERVAL_MS = 10_000
 
 /** How long before a certificate expires the warnings begin, and the interval between them. */
 const WARN_BEFORE_MS: number = 14 * 86_400_000
@@ -51,7 +51,7 @@ export class CertificateFiles<Loaded extends TlsCredentials = TlsCredentials> {
 
   /** Checks the files every 10 seconds, until {@link close}. */
   watch(): void {
-    this.#timer = setInterval(() => void this.renew(), LOOK_INTERVAL_MS).unref()
+    this.#timer = setInterval(() => void this.renew(), CHECK_INTERVAL_MS).unref()
   }
 
   /**

@@ -10,7 +10,7 @@ import { isPassword } from './secrets.js'
 import { administratorsIn, type DeclaredUser, readUsersFile, type UsersFile } from './users-file.js'
 
 /** Interval between checks whether this broker of a cluster has begun to lead, and must apply the file. */
-const LOOK_INTERVAL_MS = 250
+const CHECK_INTERVAL_MS = 250
 
 const NAMES_PER_RECORD = 1_000
 
@@ -40,7 +40,7 @@ export class DeclaredUsers {
   private constructor(options: DeclaredUsersOptions, declaration: UsersFile) {
     this.#options = options
     this.#declaration = declaration
-    this.#timer = setInterval(() => void this.#say().catch((error) => this.#tell(error)), LOOK_INTERVAL_MS).unref()
+    this.#timer = setInterval(() => void this.#say().catch((error) => this.#tell(error)), CHECK_INTERVAL_MS).unref()
   }
 
   /**

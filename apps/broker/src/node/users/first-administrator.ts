@@ -8,7 +8,7 @@ import { passwordIn } from './password-file.js'
 const NAME = 'admin'
 
 /** Interval between checks whether this broker of a cluster leads and must create the administrator. */
-const LOOK_INTERVAL_MS = 250
+const CHECK_INTERVAL_MS = 250
 
 /** Options for creating the first administrator. */
 export interface FirstAdministratorOptions {
@@ -41,7 +41,7 @@ export async function makeFirstAdministrator(options: FirstAdministratorOptions)
       .finally(() => {
         isMaking = false
       })
-  }, LOOK_INTERVAL_MS).unref()
+  }, CHECK_INTERVAL_MS).unref()
   return () => clearInterval(timer)
 }
 

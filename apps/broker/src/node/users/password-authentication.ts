@@ -32,7 +32,7 @@ export class PasswordAuthentication implements Authentication {
   readonly #known: KnownPasswords
   readonly #failures: FailedAttempts
   /** Slow checks of passwords that run or wait, by an HMAC of user name, password and stored hash. */
-  readonly #looks = new Map<string, Promise<boolean>>()
+  readonly #checks = new Map<string, Promise<boolean>>()
 
   /**
    * @param nowMs     milliseconds since 1970, for the expiry of tokens
@@ -84,7 +84,7 @@ export class PasswordAuthentication implements Authentication {
       return username
     await this.#failures.turn(remote)
     for (const secret of secrets) {
-      const isRight = await this.#look(username, password, secret)
+      const isRight = await this.#check(username, password, secret)
       // The password may have been changed meanwhile.
       if (isRight && this.#secretsOf(users, username).includes(secret)) return username
     }
@@ -104,19 +104,19 @@ export class PasswordAuthentication implements Authentication {
    * and retry every few seconds. (Generated passwords need no slow hash.) Checks are never shared between two user
    * names, because their timing could then reveal which names exist.
    */
-  #look(username: string, password: string, secret: string): Promise<boolean> {
+  #check(username: string, password: string, secret: string): Promise<boolean> {
     const mark = this.#known.markOf(password, `${username}\0${secret}`)
-    const begun = this.#looks.get(mark)
+    const begun = this.#checks.get(mark)
     if (begun !== undefined) return begun
-    const look = this.#hashing
+    const lookup = this.#hashing
       .run(() => isPassword(password, secret))
       .then((isRight) => {
         if (isRight) this.#known.add(password, secret)
         return isRight
       })
-      .finally(() => this.#looks.delete(mark))
-    this.#looks.set(mark, look)
-    return look
+      .finally(() => this.#checks.delete(mark))
+    this.#checks.set(mark, lookup)
+    return lookup
   }
 }
 

@@ -136,12 +136,17 @@ test('a request for another protocol is answered in HTTP/1.1, with its body', as
   expect(await open(off)).toBe(404)
 })
 
-test('a connection that breaks during the request leaves nothing behind', async () => {
-  const broker = await startBroker(MQTT)
-  const socket = connectTcp(broker.http!.port, '127.0.0.1')
-  socket.write('GET /mqtt HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n')
-  socket.resetAndDestroy()
-  await (await connect(broker)).client.publishAsync('a', 'x', { qos: 1 })
+test('a connection that breaks during the request does not keep the place of a client', async () => {
+  const broker = await startBroker([...MQTT, '--connections-max', '1'])
+  const upgrade = 'GET /mqtt HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\n'
+  const handshake = `sec-websocket-version: 13\r\nsec-websocket-key: ${'A'.repeat(22)}==\r\nsec-websocket-protocol: mqtt\r\n`
+  for (const headers of [upgrade, upgrade + handshake]) {
+    const socket = connectTcp(broker.http!.port, '127.0.0.1')
+    await new Promise((resolve) => socket.write(`${headers}\r\n`, resolve))
+    await once(socket.resetAndDestroy(), 'close')
+  }
+  await expect.poll(() => connect(broker).catch(() => undefined)).toBeDefined()
+  await expect(connect(broker)).rejects.toThrow()
 })
 
 test('clients count towards --connections-max, and leave all HTTP connections to requests', async () => {

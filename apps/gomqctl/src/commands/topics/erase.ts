@@ -13,7 +13,7 @@ import { parseOffsetOrJob, withOffsets } from '../../program/job-ids.js'
 import { type GlobalOptions, parseEach, parseFilter, parseQueueName } from '../../program/options.js'
 
 /** Milliseconds between two questions while `--wait` waits. */
-const LOOK_MS = 250
+const CHECK_MS = 250
 
 /** Milliseconds between two questions about the progress of an erasure. */
 const PROGRESS_MS = 2_000
@@ -108,7 +108,7 @@ An erasure goes through the stages log, archive, objects and disks, and ends as 
 /** Tells how far the newest open erasure of the filter is, if the user may know. Returns a function that ends that. */
 function followErasure(globals: GlobalOptions, filter: string, tell: (text: string) => void): () => void {
   let [told, isOver] = ['', false]
-  const look = async () => {
+  const poll = async () => {
     const { items } = await ask(globals, 'listErasures', {}, PROGRESS_MS)
     const erasure = items.find((one) => one.filter === filter && one.stage in STAGE_TEXTS)
     const text = erasure && `${STAGE_TEXTS[erasure.stage]}; ${erasure.messages + erasure.copies} erased so far`
@@ -116,7 +116,7 @@ function followErasure(globals: GlobalOptions, filter: string, tell: (text: stri
   }
   const timer = setInterval(
     () =>
-      look().catch((error: unknown) => {
+      poll().catch((error: unknown) => {
         if (GomqError.from(error).code === 'NOT_AUTHORIZED') clearInterval(timer)
       }),
     PROGRESS_MS,
@@ -159,7 +159,7 @@ async function whenDone(
   while (status.isRequested && !status.isDone) {
     if (told !== statusText(status)) tell(statusText(status))
     told = statusText(status)
-    await sleep(LOOK_MS)
+    await sleep(CHECK_MS)
     status = await ask(globals, 'getScrub', {})
   }
   return status

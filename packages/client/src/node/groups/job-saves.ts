@@ -147,16 +147,16 @@ export function afterOwnTime(ms: number, savesOf: () => (JobSaves | undefined)[]
   const stalls = () => savesOf().map((saves) => saves?.stalledMs ?? 0)
   const [endMs, earlier] = [performance.now() + ms, stalls()]
   let isStopped = false
-  const look = async () => {
+  const poll = async () => {
     const pending = savesOf().flatMap((saves) => saves?.pending ?? [])
     if (pending.length > 0) await Promise.all(pending)
     if (isStopped) return
     const stalledMs = Math.max(...stalls().map((each, i) => each - earlier[i]!))
     const leftMs = endMs + stalledMs - performance.now()
-    if (stalledMs > 0 && leftMs > 0) stopTimer = after(leftMs, look)
+    if (stalledMs > 0 && leftMs > 0) stopTimer = after(leftMs, poll)
     else listener()
   }
-  let stopTimer = after(ms, look)
+  let stopTimer = after(ms, poll)
   return () => {
     isStopped = true
     stopTimer()

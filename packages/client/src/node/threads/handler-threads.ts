@@ -4,8 +4,8 @@ import { type HandlerFile, handlerPath, type MessageCheck } from './handler-file
 import { HandlerThread } from './handler-thread.js'
 import type { WorkExtras } from './thread-messages.js'
 
-/** A thread ends if it gets no message between two looks, which are this many ms apart. */
-const LOOK_MS = 15_000
+/** A thread ends if it gets no message between two checks, which are this many ms apart. */
+const CHECK_MS = 15_000
 
 /** The threads of a worker whose handler is in a file: one for each message that it works on at a time. */
 export class HandlerThreads {
@@ -14,7 +14,7 @@ export class HandlerThreads {
   readonly #all = new Set<HandlerThread>()
   /** The thread that has worked last comes last, and is taken first. */
   readonly #idle: HandlerThread[] = []
-  /** So many of the first idle threads were not taken since the last look. */
+  /** So many of the first idle threads were not taken since the last check. */
   #unusedCount = 0
   /** The callers of {@link reserve} that have no thread yet. At least as many threads are starting. */
   readonly #waiting: { resolve(thread: HandlerThread): void; reject(error: unknown): void }[] = []
@@ -34,7 +34,7 @@ export class HandlerThreads {
 
   /** Starts the first thread. @throws GomqError INVALID_ARGUMENT  the file cannot be loaded */
   async start(): Promise<void> {
-    this.#timer = setInterval(() => this.endUnused(), LOOK_MS).unref()
+    this.#timer = setInterval(() => this.endUnused(), CHECK_MS).unref()
     const free = await this.reserve()
     free()
   }

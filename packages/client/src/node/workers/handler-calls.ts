@@ -10,7 +10,7 @@ import { warnOnce } from '../options/option-rules.js'
 const OVERTIME_MS = 5_000
 
 /** Milliseconds between two searches for handlers whose messages are cancelled or lost. */
-const LOOK_MS = 1_000
+const CHECK_MS = 1_000
 
 /** What one call of a handler gets. */
 export type Work<T> = GroupMessage<T> | readonly GroupMessage<T>[]
@@ -65,9 +65,9 @@ export class HandlerCalls<T> {
 
   /** Gives a watched call its next work. */
   renew(call: Call<T>, work: Work<T>): void {
-    this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref()
+    this.#timer ??= setInterval(() => this.#check(), CHECK_MS).unref()
     call.work = work
-    call.unwantedMs = -LOOK_MS
+    call.unwantedMs = -CHECK_MS
   }
 
   /** Stops watching a call. Safe to call again. */
@@ -98,13 +98,13 @@ export class HandlerCalls<T> {
     }
   }
 
-  #look(): void {
+  #check(): void {
     const running = [...this.#calls].filter(({ work }) => work !== undefined)
     if (running.length === 0) this.close()
     for (const call of running) {
       const error = whyUnwanted([call.work!].flat())
       if (error === undefined) continue
-      call.unwantedMs += LOOK_MS
+      call.unwantedMs += CHECK_MS
       if (call.unwantedMs >= Math.max(OVERTIME_MS, this.#ackTimeoutMs())) this.#giveUp(call, error)
     }
   }

@@ -1,11 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
-import { type JobUpdate, logLineOf, NEEDS_FEATURE_LEVEL, updatedRecord } from '@gomq/protocol/internal'
+import { type JobUpdate, logLineOf, NEEDS_FEATURE_LEVEL, stallBackoffMs, updatedRecord } from '@gomq/protocol/internal'
 import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'
 import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
 import { runsOnce } from './last-attempt.js'
-
-const [WAIT_MS_MIN, WAIT_MS_MAX] = [2_000, 300_000]
 
 /** Most memory for refused saves. Beyond it an attempt fails as with any other error. */
 const BYTES_MAX = 64 * 1024 * 1024
@@ -57,7 +55,7 @@ export class LevelWaits {
   /** How long the next job waits. The time doubles, because a level may be held for days. */
   nextWaitMs(nowMs: number): number {
     this.#sinceMs ??= nowMs
-    return Math.min(Math.max(nowMs - this.#sinceMs, WAIT_MS_MIN), WAIT_MS_MAX)
+    return stallBackoffMs(nowMs - this.#sinceMs)
   }
 
   /** Stores the job's refused save, if it has one. @throws GomqError  as `job.saveCheckpoint` does */

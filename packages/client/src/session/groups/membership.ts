@@ -382,17 +382,17 @@ export class Membership {
    * Takes the unused credit back, in a group from which nothing may be fetched ahead. Calls `then` when no more message
    * is on its way; at once in other groups.
    */
-  recallCredit(then: () => void): void {
+  resetCredit(then: () => void): void {
     this.#prefetch.resetUnusedCredit(then)
   }
 
-  /** Whether the credit is to be reset now. {@link handleRecalled} must be called when the broker has done that. */
-  takeRecall(): boolean {
+  /** Whether the credit is to be reset now. {@link handleCreditReset} must be called when the broker has done that. */
+  takeCreditReset(): boolean {
     return this.#prefetch.takeReset()
   }
 
-  /** Called when the broker has reset the credit. This is not about a recall of messages. */
-  handleRecalled(): void {
+  /** Called when the broker has reset the credit. */
+  handleCreditReset(): void {
     this.#prefetch.handleReset()
   }
 
@@ -796,10 +796,10 @@ export class Membership {
   /** Called about every 100 ms. */
   handleTick(nowMs: number): void {
     this.#nowMs = nowMs
-    const wasSuspended = this.#prefetch.handleTick(nowMs)
+    const wasFrozen = this.#prefetch.handleTick(nowMs)
     this.#startReports.handleTick(nowMs)
     this.#enforceDeadlines(nowMs)
-    if (wasSuspended || this.#prefetch.hasWaitedTooLong(nowMs)) this.#prefetch.giveBack()
+    if (wasFrozen || this.#prefetch.hasWaitedTooLong(nowMs)) this.#prefetch.giveBack()
     const hasReports = !this.#startReports.isEmpty || !this.#progressReports.isEmpty
     if (this.#prefetch.wantsCredit || this.#isClockReadingDue || hasReports) this.#markDirty()
   }

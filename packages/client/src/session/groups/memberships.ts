@@ -71,7 +71,7 @@ interface Entry {
 type Asked =
   | { readonly what: 'join'; readonly entry: Entry; readonly isNew: boolean; readonly sentMs: number }
   | { readonly what: 'leave'; readonly entry: Entry }
-  | { readonly what: 'recall'; readonly entry: Entry }
+  | { readonly what: 'creditReset'; readonly entry: Entry }
   | { readonly what: 'settle'; readonly entry: Entry; readonly settlement: Settlement; readonly sentMs: number }
   | {
       readonly what: 'begin'
@@ -183,7 +183,7 @@ export class Memberships {
       if (membership.isOver) this.#sendClosing(entry)
       else this.#sendChangedSlots(entry)
       // This comes early, or the messages that go back would be handed out again for the old credit.
-      if (membership.takeRecall()) this.#sendRecall(entry)
+      if (membership.takeCreditReset()) this.#sendCreditReset(entry)
       this.#sendSettlements(entry)
       this.#sendStarts(entry)
       if (membership.onDeaths !== undefined && !entry.isListening && !membership.isOver) this.#askForDeaths(entry, true)
@@ -274,9 +274,9 @@ export class Memberships {
   /** Called when the broker has answered SETTLE, BEGIN or a reset of the credit. Ignores unknown ids. */
   handleSettled({ requestId, late, dying }: SettledPacket): void {
     const asked = this.#asked.get(requestId)
-    if (asked?.what !== 'settle' && asked?.what !== 'begin' && asked?.what !== 'recall') return
+    if (asked?.what !== 'settle' && asked?.what !== 'begin' && asked?.what !== 'creditReset') return
     this.#asked.delete(requestId)
-    if (asked.what === 'recall') return asked.entry.membership.handleRecalled()
+    if (asked.what === 'creditReset') return asked.entry.membership.handleCreditReset()
     asked.entry.membership.handleAnswer(asked.sentMs)
     if (asked.what === 'begin') return asked.entry.membership.handleBegun(asked.report, late, this.#port.nowMs())
     const error =
@@ -315,7 +315,7 @@ export class Memberships {
     if (asked.what === 'settle') {
       asked.settlement.finish(() => error)
       this.#sendLeave(asked.entry)
-    } else if (asked.what === 'recall') asked.entry.membership.handleRecalled()
+    } else if (asked.what === 'creditReset') asked.entry.membership.handleCreditReset()
     else if (asked.what === 'begin') {
       for (const held of asked.report.asked) asked.entry.membership.putBack(held)
     } else if (asked.what === 'join' && !asked.isNew && code === 'NO_SUCH_GROUP') {
@@ -444,9 +444,9 @@ export class Memberships {
       this.#port.send({ type: PacketType.DEATHREQ, subscriptionId, isListening })
   }
 
-  #sendRecall(entry: Entry): void {
+  #sendCreditReset(entry: Entry): void {
     const resetId = this.#port.nextRequestId()
-    this.#asked.set(resetId, { what: 'recall', entry })
+    this.#asked.set(resetId, { what: 'creditReset', entry })
     this.#port.send({ type: PacketType.CREDIT, subscriptionId: entry.membership.id, messages: 0, bytes: 0, resetId })
   }
 

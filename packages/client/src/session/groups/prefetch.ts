@@ -180,19 +180,19 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
   take(nowMs: number): Arrived<H> | undefined {
     this.reviewSlots()
     // Also checked here: after a handler has blocked the event loop, `take` runs before the next `handleTick`.
-    if (this.#wasSuspended(nowMs) || (this.#tenantShares.isAhead && this.#mayHoldUpUrgent(nowMs))) this.giveBack()
+    if (this.#wasFrozen(nowMs) || (this.#tenantShares.isAhead && this.#mayHoldUpUrgent(nowMs))) this.giveBack()
     if (this.#member.isOver || !this.#inbox.advance(nowMs)) return undefined
     this.#waitingSinceMs = this.#inbox.messages > 0 ? nowMs : undefined
     this.#speed.measure(nowMs)
     return this.#inbox.current
   }
 
-  /** @returns whether this process was suspended since the last tick, so that the waiting messages must go back */
+  /** @returns whether this process was frozen since the last tick, so that the waiting messages must go back */
   handleTick(nowMs: number): boolean {
     this.#speed.measure(nowMs)
-    const wasSuspended = this.#wasSuspended(nowMs)
+    const wasFrozen = this.#wasFrozen(nowMs)
     this.#lastTickMs = nowMs
-    return wasSuspended
+    return wasFrozen
   }
 
   hasWaitedTooLong(nowMs: number): boolean {
@@ -226,7 +226,7 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
   }
 
   /** Whether this process was stopped for so long that the group may have given the waiting messages to others. */
-  #wasSuspended(nowMs: number): boolean {
+  #wasFrozen(nowMs: number): boolean {
     if (this.#lastTickMs === undefined || this.#member.settings === undefined) return false
     // The broker's timeout starts at this client's last packet, which may be `GROUP_SIGN_MS` before the last tick.
     return nowMs - this.#lastTickMs >= Math.max(this.#member.settings.ackTimeoutMs - GROUP_SIGN_MS, GROUP_SIGN_MS)
@@ -234,7 +234,7 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
 
   // Taking credit back
 
-  /** See `Membership.recallCredit`. */
+  /** See `Membership.resetCredit`. */
   resetUnusedCredit(then: () => void): void {
     if (!this.#member.canResetCredit || !this.#isOnDemand || this.#grantedMessages === 0) return then()
     this.#creditReset ??= { isSent: false, waiting: [] }

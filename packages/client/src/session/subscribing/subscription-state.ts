@@ -350,7 +350,7 @@ export class SubscriptionState {
     if (this.#end !== undefined || offset === NO_OFFSET || !this.keepsAcks) return undefined
     if (this.#isGone(offset, records) || this.#transacting.has(offset)) return undefined
     this.#unacked.remove(offset, offset + 1)
-    this.#lookForStall()
+    this.#checkForStall()
     return this.#openAck(offset)
   }
 
@@ -490,7 +490,7 @@ export class SubscriptionState {
    * Notifies the listener if there are so many unacknowledged ranges that the broker stops delivering. The broker's
    * count equals this one as soon as all acknowledgements have reached it.
    */
-  #lookForStall(): void {
+  #checkForStall(): void {
     const { count } = this.#unacked
     if (count > OUTSTANDING_RANGES_MAX && !this.#isStallTold) {
       this.#isStallTold = true

@@ -9,29 +9,42 @@ import { hasCrashed, packedWait, reasonCodeOf, unpackedWait, type Wait, waitFrom
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 
 /**
- * The {@link Wait} of each unfinished message as the leader sees it. The committed ones, perhaps a million, are in the
- * group. Only newer ones are stored here.
+ * Counts the attempts of a group's unfinished messages, on the leader. The count is part of a message's {@link Wait},
+ * which also says why the message is unfinished and when it is due. A member is a worker or consumer of the group.
+ *
+ * Usually the running attempt is `failures + 1`. The committed waits, perhaps a million, are in the group's state. This
+ * class holds only the waits that differ from them: those not yet committed, and those of messages with a lease.
+ * A lease is a record that a member has the message. It counts the running attempt as failed in advance, so that the
+ * count is right if the leader and the member both die.
+ *
+ * A member that reconnects _claims_ its messages: "I still have this one, in attempt 2". The claim may disagree with
+ * the log in three ways:
+ *
+ * - **Overtaken.** Worker A runs attempt 1, and the leader dies before the log has a lease. The next leader gives the
+ *   message to worker B, also as attempt 1. B fails, and the log says: 1 failure. Then A claims attempt 1. B's failure
+ *   stays counted, and A goes on with attempt 1, although `failures + 1` is 2.
+ * - **Resumed.** Worker A runs attempt 1, and is away for too long. The log says: 1 failure, member lost, will be
+ *   retried. A claims attempt 1 before another worker has the message, so the count goes back to 0. If A now fails, the
+ *   retry of attempt 1 must not be announced a second time.
+ * - **Unrecorded.** Worker A fails attempt 1, and worker B gets attempt 2. The leader dies before the failure has
+ *   committed, so the log says: 0 failures. B claims attempt 2, which proves 1 failure, and finishes the message. If A
+ *   then reconnects and repeats its report, the answer is that its failure has counted.
  */
 export class Attempts {
   readonly #state: CommittedState
   readonly #group: Group
   /** When this leader loaded the group, in ms. */
   readonly #loadedMs: number
-  /**
-   * The numbers and reasons of the waits that are newer than the committed ones. The lease of a running message counts
-   * its attempt as failed. So its entry here has the true count, and stays after the lease has committed.
-   */
-  readonly #recent = new OffsetNumbers()
+  /** By offset, `failures` and `dueMs` of each wait that differs from the committed one, packed into one number. */
+  readonly #recentNumbers = new OffsetNumbers()
+  /** By offset, the other fields of the same waits, packed into a reason code. */
   readonly #recentReasons = new OffsetNumbers()
-  /** Messages that two members got with the same attempt number: one has failed, and the other still works on it. */
+  /** The offsets of the overtaken messages. */
   readonly #overtaken = new Set<number>()
-  /** By message, the attempt that counted as lost until its member came back with it. */
-  readonly #resumed = new Map<number, number>()
-  /**
-   * Failure counts that are known only from a member's claim, because the previous leader's last records were lost. A
-   * count stays when its message is done, because the member that failed may return later.
-   */
-  readonly #unrecorded = new Map<number, number>()
+  /** By offset, the number of the resumed attempt. */
+  readonly #resumedAttempts = new Map<number, number>()
+  /** By offset, the failures that only a claim has proved. They outlast the message, for the worker that failed. */
+  readonly #unrecordedFailures = new Map<number, number>()
   /** Messages that are done or dead, and that the committed group may still list as waiting. */
   readonly #finished = new OffsetRanges()
 
@@ -43,17 +56,17 @@ export class Attempts {
 
   /** Undefined: no record, committed or pending, lists the message as waiting. */
   waitOf(offset: number): Wait | undefined {
-    const recent = this.#recent.get(offset)
+    const recent = this.#recentNumbers.get(offset)
     if (recent !== undefined) return waitFrom(recent, this.#recentReasons.get(offset)!)
     return storedWaitOf(this.#state, this.#group, offset, this.#loadedMs)
   }
 
   /** Number of failed attempts of a message. */
   failuresOf(offset: number): number {
-    return unpackedWait(this.#recent.get(offset) ?? this.#group.waiting.get(offset) ?? 0).failures
+    return unpackedWait(this.#recentNumbers.get(offset) ?? this.#group.waiting.get(offset) ?? 0).failures
   }
 
-  /** How many of these count as interruptions. */
+  /** How many of the failed attempts were interruptions: the member was lost, or its lease ended. */
   interruptionsOf(offset: number): number {
     return this.waitOf(offset)?.interruptions ?? 0
   }
@@ -65,12 +78,12 @@ export class Attempts {
 
   /** Whether {@link waitOf} finds the message. */
   has(offset: number): boolean {
-    return this.#recent.has(offset) || this.#group.waiting.has(offset)
+    return this.#recentNumbers.has(offset) || this.#group.waiting.has(offset)
   }
 
   /** Whether the wait of the message has changed, and the record of that change may not have committed. */
   isRecent(offset: number): boolean {
-    return this.#recent.has(offset)
+    return this.#recentNumbers.has(offset)
   }
 
   /** Whether the message becomes a dead letter if it cannot be handed out again. */
@@ -84,20 +97,20 @@ export class Attempts {
     return wait !== undefined && hasCrashed(wait)
   }
 
-  /** Whether this is the last attempt that counts, and a member has reported its failure. */
+  /** Whether this is the last failed attempt, and a member has reported that failure: it was not lost or silent. */
   isReported(offset: number, attempt: number): boolean {
     const wait = this.waitOf(offset)
     return wait?.failures === attempt && wait.reason !== 'running' && wait.reason !== 'lapsed' && !hasCrashed(wait)
   }
 
   /**
-   * Whether an attempt counts as failed. That the message is done does not prove this: the group may have taken the
-   * message back without counting the attempt, and skipped it when it expired. So for such a message the answer is true
-   * only while the group remembers the failure.
+   * Whether an attempt has counted as failed. A member asks this when it repeats a report after a reconnect.
+   * @param isDone  whether the message is done. Its wait is gone then, so only a remembered failure gives true. Being
+   *   done proves no failure: the message may have been taken back without one, and then have expired
    */
   counts(offset: number, attempt: number, isDone: boolean): boolean {
     if (!isDone) return this.failuresOf(offset) >= attempt || this.#group.dead.has(offset)
-    if ((this.#unrecorded.get(offset) ?? 0) >= attempt) return true
+    if ((this.#unrecordedFailures.get(offset) ?? 0) >= attempt) return true
     return this.#group.failed.of(offset).some((each) => each.attempt >= attempt)
   }
 
@@ -108,11 +121,11 @@ export class Attempts {
 
   set(offset: number, wait: Wait): void {
     this.#finished.remove(offset, offset + 1)
-    this.#recent.set(offset, packedWait(wait.failures, wait.dueMs))
+    this.#recentNumbers.set(offset, packedWait(wait.failures, wait.dueMs))
     this.#recentReasons.set(offset, reasonCodeOf(wait))
   }
 
-  /** Keeps the true count of a message that a member holds, whatever its lease says. */
+  /** Sets the true count of a message that a member holds. Its lease in the log may count one failure more. */
   hold(
     offset: number,
     failures: number,
@@ -122,31 +135,35 @@ export class Attempts {
     this.set(offset, { reason: 'reserved', failures, dueMs: 0, followsCrash, interruptions })
   }
 
-  /**
-   * Called when a member has got a message back that it claims for this attempt. A failure that counted only because
-   * the member was away counts no more.
-   */
+  /** Called when a member has got back a message that it claims for this attempt. See the class for the three cases. */
   handleClaimed(offset: number, attempt: number): void {
-    const wait = this.waitOf(offset)
-    const failures = wait?.failures ?? 0
-    const isOvertaken = this.isReported(offset, attempt)
-    if (isOvertaken) this.#overtaken.add(offset)
-    else this.#overtaken.delete(offset)
-    if (failures === attempt && !isOvertaken) {
-      const { reason, followsCrash, interruptions } = wait!
-      const earlier = reason === 'running' ? interruptions : Math.max(0, interruptions - 1)
-      this.hold(offset, attempt - 1, followsCrash, earlier)
-      if (reason !== 'running') this.#resumed.set(offset, attempt)
-    } else if (failures < attempt - 1) {
-      this.hold(offset, attempt - 1, this.hasCrashed(offset))
-      if (this.#unrecorded.size < GROUP_CLAIMED_MAX) this.#unrecorded.set(offset, attempt - 1)
+    if (this.isReported(offset, attempt)) {
+      this.#overtaken.add(offset)
+      return
     }
+    this.#overtaken.delete(offset)
+    const wait = this.waitOf(offset)
+    if (wait?.failures === attempt) this.#uncount(offset, wait)
+    else if ((wait?.failures ?? 0) < attempt - 1) this.#countUnrecorded(offset, attempt - 1)
   }
 
-  /** Whether this attempt has counted as failed before, while its member was away. */
+  /** Takes back the last failure, because that attempt still runs. */
+  #uncount(offset: number, { reason, failures: attempt, followsCrash, interruptions }: Wait): void {
+    // A lease has counted the attempt only in advance: as no interruption, and without announcing a retry.
+    const isOnlyLeased = reason === 'running'
+    this.hold(offset, attempt - 1, followsCrash, isOnlyLeased ? interruptions : Math.max(0, interruptions - 1))
+    if (!isOnlyLeased) this.#resumedAttempts.set(offset, attempt)
+  }
+
+  #countUnrecorded(offset: number, failures: number): void {
+    this.hold(offset, failures, this.hasCrashed(offset))
+    if (this.#unrecordedFailures.size < GROUP_CLAIMED_MAX) this.#unrecordedFailures.set(offset, failures)
+  }
+
+  /** Whether this attempt is resumed: it has counted as failed before, while its member was away. */
   isResumed(offset: number, attempt: number): boolean {
-    if (this.#resumed.get(offset) === attempt) return true
-    // Under an earlier leader: the log has the attempt's failure, and a lease after it.
+    if (this.#resumedAttempts.get(offset) === attempt) return true
+    // It was resumed under an earlier leader if the log has the attempt's failure, and a lease after that.
     if (this.#group.failed.lastOf(offset, attempt) === undefined) return false
     return storedWaitOf(this.#state, this.#group, offset, this.#loadedMs)?.reason === 'running'
   }
@@ -158,25 +175,35 @@ export class Attempts {
 
   /** Forgets the messages in [from, to), because they are done or dead. */
   finish(from: number, to: number): void {
-    for (let offset = from; offset < to && this.#group.waiting.size + this.#recent.size > 0; offset++)
+    for (let offset = from; offset < to && this.#group.waiting.size + this.#recentNumbers.size > 0; offset++)
       if (this.has(offset)) this.#finished.add(offset, offset + 1)
-    deleteOffsets(this.#recent, from, to)
+    deleteOffsets(this.#recentNumbers, from, to)
     deleteOffsets(this.#recentReasons, from, to)
     deleteOffsets(this.#overtaken, from, to)
-    deleteOffsets(this.#resumed, from, to)
+    deleteOffsets(this.#resumedAttempts, from, to)
   }
 
-  /** Called when a progress record has committed. @param leased  the messages to which this leader has given a lease */
-  handleCommitted({ done, dead, retries, reasons }: GroupProgress, leased: Pick<ReadonlySet<number>, 'has'>): void {
-    for (let i = 0; i < done.length; i += 2) this.#finished.remove(done[i]!, done[i + 1]!)
-    for (const [offset] of pairsOf(dead)) this.#finished.remove(offset, offset + 1)
-    for (let i = 0; i < retries.length; i += 3) {
-      const offset = retries[i]!
-      // Another wait belongs to a later record.
-      if (this.#recent.get(offset) !== packedWait(retries[i + 1]!, retries[i + 2]!)) continue
-      if (this.#recentReasons.get(offset) !== reasons?.[i / 3] || leased.has(offset)) continue
-      this.#recent.delete(offset)
+  /**
+   * Called when a progress record has committed. Forgets what the group's state now says too.
+   * @param leased  the messages to which this leader has given a lease; their true counts stay here
+   */
+  handleCommitted(record: GroupProgress, leased: Pick<ReadonlySet<number>, 'has'>): void {
+    for (const [from, to] of pairsOf(record.done)) this.#finished.remove(from, to)
+    for (const [offset] of pairsOf(record.dead)) this.#finished.remove(offset, offset + 1)
+    for (const { offset, failures, dueMs, reasonCode } of retriesOf(record)) {
+      // If the wait has changed again, a later record has it.
+      const isCommitted =
+        this.#recentNumbers.get(offset) === packedWait(failures, dueMs) &&
+        this.#recentReasons.get(offset) === reasonCode
+      if (!isCommitted || leased.has(offset)) continue
+      this.#recentNumbers.delete(offset)
       this.#recentReasons.delete(offset)
     }
   }
+}
+
+/** The waits in a record, which has three numbers for each in `retries`, and one in `reasons`. */
+function* retriesOf({ retries, reasons }: GroupProgress) {
+  for (let i = 0; i < retries.length; i += 3)
+    yield { offset: retries[i]!, failures: retries[i + 1]!, dueMs: retries[i + 2]!, reasonCode: reasons?.[i / 3] }
 }

@@ -1,9 +1,7 @@
 import type { SettlePacket } from '@gomq/protocol'
-import { NO_ROOM_FOR_JOBS, quotesFullDisk } from '@gomq/protocol/internal'
+import { NO_ROOM_FOR_JOBS, quotesFullDisk, stallBackoffMs } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { Failure } from './failure-queue.js'
-
-const [WAIT_MS_MIN, WAIT_MS_MAX] = [2_000, 300_000]
 
 /** Postpones the messages of a group whose handlers were refused for lack of memory or disk space. */
 export class CapacityWaits {
@@ -34,8 +32,7 @@ export class CapacityWaits {
       return { ...failure, cause: asPast(cause), details: details && { ...details, causes } }
     }
     this.#sinceMs ??= atMs
-    const waitMs = Math.min(Math.max(atMs - this.#sinceMs, WAIT_MS_MIN), WAIT_MS_MAX)
-    return { ...failure, reason: 'noRoom', delayMs: waitMs }
+    return { ...failure, reason: 'noRoom', delayMs: stallBackoffMs(atMs - this.#sinceMs) }
   }
 }
 

@@ -1,7 +1,7 @@
 import { Deadlines } from '../../collections/deadlines.js'
 import { pairsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
-import { DEAD_LOOK_MS_MAX, DEAD_LOOK_MS_MIN, GROUP_MESSAGES_PER_TURN } from '../../limits.js'
+import { DEAD_CHECK_MS_MAX, DEAD_CHECK_MS_MIN, GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
 import { deleteOffsets, type Group } from '../../state/groups/groups.js'
@@ -31,7 +31,7 @@ export class DeadLetterLimits implements Timed {
   /** The groups that may be beyond a limit. */
   readonly #toCheck = new Set<Watched>()
   /** When to find the next `oldBefore` of each group. */
-  readonly #looks = new Deadlines<Watched>()
+  readonly #checks = new Deadlines<Watched>()
 
   constructor(context: EngineContext, groups: ConsumerGroups) {
     this.#context = context
@@ -39,7 +39,7 @@ export class DeadLetterLimits implements Timed {
   }
 
   get nextDeadlineMs(): number | undefined {
-    return this.#looks.nextMs
+    return this.#checks.nextMs
   }
 
   /** Called when this broker becomes the leader. */
@@ -61,7 +61,7 @@ export class DeadLetterLimits implements Timed {
     }
     if (record.dead.length === 0) return
     if (order.count > 2 * group.dead.size + GROUP_MESSAGES_PER_TURN) return this.#watch(record.name)
-    if (order.count + spared.size === 0) this.#lookSoon(watched)
+    if (order.count + spared.size === 0) this.#checkSoon(watched)
     for (let i = 0; i < record.dead.length; i += 2) this.#file(watched, record.dead[i]!, record.dead[i + 1]!)
     this.#toCheck.add(watched)
   }
@@ -76,13 +76,13 @@ export class DeadLetterLimits implements Timed {
   }
 
   handleTick(nowMs: number): void {
-    for (let due = this.#looks.takeDue(nowMs); due !== undefined; due = this.#looks.takeDue(nowMs)) {
+    for (let due = this.#checks.takeDue(nowMs); due !== undefined; due = this.#checks.takeDue(nowMs)) {
       const watched = due
       const keepMs = watched.group.settings.keep!.dead!.ms!
       this.#groups.findOffset(Math.max(0, nowMs - keepMs), (result) => {
         if (this.#watched.get(watched.group.name) !== watched) return
         if ('offset' in result) watched.oldBefore = result.offset
-        if (watched.group.dead.size + watched.order.count > 0) this.#lookSoon(watched)
+        if (watched.group.dead.size + watched.order.count > 0) this.#checkSoon(watched)
         this.#checkLater(watched)
       })
     }
@@ -117,7 +117,7 @@ export class DeadLetterLimits implements Timed {
       isPending: false,
     }
     this.#watched.set(name, watched)
-    if (group.settings.keep.dead.ms !== undefined) this.#looks.set(watched, this.#context.delivery.nowMs)
+    if (group.settings.keep.dead.ms !== undefined) this.#checks.set(watched, this.#context.delivery.nowMs)
     this.#checkLater(watched)
   }
 
@@ -126,14 +126,14 @@ export class DeadLetterLimits implements Timed {
     if (watched === undefined) return
     this.#watched.delete(name)
     this.#toCheck.delete(watched)
-    this.#looks.delete(watched)
+    this.#checks.delete(watched)
   }
 
-  #lookSoon(watched: Watched): void {
+  #checkSoon(watched: Watched): void {
     const keepMs = watched.group.settings.keep!.dead!.ms
     if (keepMs === undefined) return
-    const waitMs = Math.min(Math.max(keepMs / 100, DEAD_LOOK_MS_MIN), DEAD_LOOK_MS_MAX)
-    this.#looks.set(watched, this.#context.delivery.nowMs + Math.ceil(waitMs))
+    const waitMs = Math.min(Math.max(keepMs / 100, DEAD_CHECK_MS_MIN), DEAD_CHECK_MS_MAX)
+    this.#checks.set(watched, this.#context.delivery.nowMs + Math.ceil(waitMs))
   }
 
   #checkLater(watched: Watched): void {

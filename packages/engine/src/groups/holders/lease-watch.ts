@@ -6,9 +6,9 @@ import type { MemberSet } from '../members/member-set.js'
 export class LeaseWatch {
   readonly #memberSet: MemberSet
   readonly #perRecord: number
-  /** Includes all members that hold messages. A look costs nothing for the idle ones, which may be thousands. */
+  /** Includes all members that hold messages. A check costs nothing for the idle ones, which may be thousands. */
   readonly #busy = new Set<Member>()
-  /** When {@link look} must be called; infinity: not before a member gets messages. */
+  /** When {@link check} must be called; infinity: not before a member gets messages. */
   nextMs: number = Number.POSITIVE_INFINITY
 
   /** @param perRecord  most leases that one record starts */
@@ -31,7 +31,7 @@ export class LeaseWatch {
   }
 
   /** @param onLongHeld  gets messages of one member */
-  look(ackTimeoutMs: number, nowMs: number, onLongHeld: (held: HeldByStart) => void): void {
+  check(ackTimeoutMs: number, nowMs: number, onLongHeld: (held: HeldByStart) => void): void {
     if (nowMs < this.nextMs) return
     this.nextMs = Number.POSITIVE_INFINITY
     const afterMs = this.#afterMs

@@ -73,7 +73,7 @@ export class LongPolls {
     this.#leases = leases
   }
 
-  /** When {@link look} must be called; infinity: never. */
+  /** When {@link check} must be called; infinity: never. */
   get nextMs(): number {
     return Math.min(this.#deadlines.nextMs ?? Number.POSITIVE_INFINITY, this.#forgetMs)
   }
@@ -108,7 +108,7 @@ export class LongPolls {
   }
 
   /** Answers the requests that have messages or have waited long enough. Called after each round of handouts. */
-  look(nowMs: number): void {
+  check(nowMs: number): void {
     const port = this.#port
     if (nowMs >= this.#forgetMs) this.#forgetRead()
     for (let due = this.#deadlines.takeDue(nowMs); due !== undefined; due = this.#deadlines.takeDue(nowMs))

@@ -9,7 +9,7 @@ export class MemberWatch {
   readonly #memberSet: MemberSet
   readonly #hasHttpWorkers: (nowMs: number) => boolean
   #hasSilentMember = false
-  #nextLookMs = 0
+  #nextCheckMs = 0
 
   /** @param hasTakers  whether the group has workers over HTTP, which are no members between their requests */
   constructor(context: EngineContext, memberSet: MemberSet, hasHttpWorkers: (nowMs: number) => boolean) {
@@ -18,19 +18,19 @@ export class MemberWatch {
     this.#hasHttpWorkers = hasHttpWorkers
   }
 
-  /** When {@link look} must be called; infinity: never, because no member has messages and none is marked as silent. */
+  /** When {@link check} must be called; infinity: never, because no member has messages or is marked as silent. */
   get nextMs(): number {
-    return this.#memberSet.inWork > 0 || this.#hasSilentMember ? this.#nextLookMs : Number.POSITIVE_INFINITY
+    return this.#memberSet.inWork > 0 || this.#hasSilentMember ? this.#nextCheckMs : Number.POSITIVE_INFINITY
   }
 
   /**
    * Marks members that have been silent for too long. They get no more messages until their client sends a packet.
    * @param onSilent  takes back the messages of such a member
    */
-  look(ackTimeoutMs: number, nowMs: number, onSilent: (member: Member, silentMs: number) => void): void {
-    if (nowMs < this.#nextLookMs) return
+  check(ackTimeoutMs: number, nowMs: number, onSilent: (member: Member, silentMs: number) => void): void {
+    if (nowMs < this.#nextCheckMs) return
     const silenceMsMax = Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN)
-    this.#nextLookMs = nowMs + silenceMsMax / 4
+    this.#nextCheckMs = nowMs + silenceMsMax / 4
     this.#hasSilentMember = false
     const isStalled = ({ stalledMs }: Member) => stalledMs !== undefined && nowMs - stalledMs >= silenceMsMax
     let areAllStalled: boolean | undefined

@@ -74,7 +74,7 @@ const AT_LIMIT: TenantBlock = { reason: 'limit', untilMs: Number.POSITIVE_INFINI
 const NO_MEMORY: TenantBlock = { reason: 'memory', untilMs: Number.POSITIVE_INFINITY }
 
 /** Any group may free the memory for rates. It is checked at this interval, for so many waiting tenants at a time. */
-const [MEMORY_LOOK_MS, ADMITTED_AT_ONCE] = [100, 100]
+const [MEMORY_CHECK_MS, ADMITTED_AT_ONCE] = [100, 100]
 
 /** What {@link TenantScheduler} needs from the group. */
 export interface TenantsPort {
@@ -108,7 +108,7 @@ export class TenantScheduler {
   readonly #reviews = new Deadlines<Tenant>()
   /** The tenants that wait for memory for their rate, the longest wait first. */
   readonly #withoutMemory = new Set<Tenant>()
-  #lookMs = 0
+  #checkMs = 0
   #turn = 0
   /** The turn of the tenants that were served in this cycle. A new tenant ends the cycle, so that none passes it. */
   #cycle = -1
@@ -122,7 +122,7 @@ export class TenantScheduler {
   /** When {@link handleTick} must be called; undefined: not before something changes. */
   get nextMs(): number | undefined {
     const { nextMs } = this.#reviews
-    return this.#withoutMemory.size === 0 ? nextMs : Math.min(nextMs ?? this.#lookMs, this.#lookMs)
+    return this.#withoutMemory.size === 0 ? nextMs : Math.min(nextMs ?? this.#checkMs, this.#checkMs)
   }
 
   values(): IterableIterator<Tenant> {
@@ -184,7 +184,7 @@ export class TenantScheduler {
   handleTick(): void {
     const nowMs = this.#port.nowMs()
     for (let due = this.#reviews.takeDue(nowMs); due !== undefined; due = this.#reviews.takeDue(nowMs)) this.review(due)
-    this.#lookMs = nowMs + MEMORY_LOOK_MS
+    this.#checkMs = nowMs + MEMORY_CHECK_MS
     let left = this.#port.rates.isFull ? 0 : ADMITTED_AT_ONCE
     for (const tenant of this.#withoutMemory) {
       if (left-- === 0) break

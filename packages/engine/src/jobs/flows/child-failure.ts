@@ -1,3 +1,5 @@
+import { STORED_ERRORS } from '@gomq/protocol/internal'
+
 /** The child that has failed its parent. */
 interface FailedChild {
   readonly id: string
@@ -11,6 +13,6 @@ export function childFailureText(child: FailedChild | undefined): string {
 
 /** The inverse of {@link childFailureText}; undefined for any other error. */
 export function failedChildIn(error: string): FailedChild | undefined {
-  const [, id, stage] = /^its child ([0-9a-f]{24}) is (dead|cancelled)$/.exec(error) ?? []
+  const [, id, stage] = STORED_ERRORS.failedChild.exec(error) ?? []
   return id && stage ? { id, stage } : undefined
 }

@@ -29,12 +29,12 @@ export interface SuspendedMessage extends SuspensionTerms {
   readonly offset: number
 }
 
-/** The key of a stored job, or a job that the same transaction adds. */
+/** The `key` of a stored job, or a job that the same transaction adds. */
 type JobRef = number | NewJob
 
-/** A job's key and `unique` name. Its row has the name. */
+/** What makes other jobs wait for a job: its ordering key, and its `unique` name, which is in its row. */
 interface Locks {
-  /** Undefined: it has no key. */
+  /** The ordering key, as its group names it. Undefined: the job has only a `unique` name. */
   readonly orderName: string | undefined
 }
 
@@ -46,11 +46,24 @@ interface JobSuspenderParts {
 }
 
 /**
- * Makes running jobs blocked parents, for packets and for HTTP. The group is done with the job's message, which frees
- * its slot and lease, and unless the job is `exclusive` its key. When the children have ended, the job goes on with
- * that message: see `resumeInPlace`. A job with nothing to wait for gets a new message at once.
+ * Does the broker's part of `job.suspend`, for packets and for HTTP: a running job becomes a blocked parent, and runs
+ * again when its children have finished.
  *
- *     [children 960, 961][962 in $results][812 waits for 960, 961][the group is done with 812][812 is blocked]
+ * A job is a row in the table of jobs, and a message that its queue's group hands to a worker. The row's `key` is the
+ * offset of the job's first message. It is not the manual's key, which is called the ordering key here.
+ *
+ * Example: the handler of the job "report" adds two children, and suspends with a checkpoint. The caller calls
+ * {@link JobSuspender.prepare}, which may refuse, and then its `suspend`. The log gets all of this or nothing:
+ *
+ *     1. the messages of the two children                  from the caller
+ *     2. the checkpoint of "report"                        from this class
+ *     3. "report" waits for the two children               from this class
+ *     4. the group is done with the message of "report"    from the caller; frees the worker's slot and the lease
+ *
+ * When both children have finished, the group hands out the same message again (`resumeInPlace`), so the job keeps its
+ * place in the queue. A job that has nothing to wait for gets a new message at once, at the back of the queue.
+ *
+ * A suspended job gives up its {@link Locks}, unless the suspension is `exclusive`.
  */
 export class JobSuspender {
   readonly #context: EngineContext
@@ -72,33 +85,39 @@ export class JobSuspender {
     const byKey = new Map(all.map((each) => [this.#checkedJobOf(each).key, each]))
     for (const { after } of all) this.#parts.enqueuer.checkChildren(principal, after, added)
     this.#checkCycles(byKey, added)
-    const kept = new Map([...byKey].map(([key, terms]) => [key, this.#keptBy(key, terms)]))
-    if ([...kept.values()].some(Boolean))
+    const keptLocks = new Map([...byKey].map(([key, terms]) => [key, this.#locksToKeep(key, terms)]))
+    if ([...keptLocks.values()].some(Boolean))
       needFeatureLevel(EXCLUSIVE_JOBS_LEVEL, 'an exclusive suspension', delivery.nowMs)
     needFeatureLevel(SUSPENSIONS_LEVEL, 'suspending a job', delivery.nowMs)
-    // New children have just shown that the table has room.
-    if (added.size === 0) for (const [key, { after }] of byKey) this.#book(key, after.length)
-    const unsaid = [...byKey].find(([key, { exclusive }]) => exclusive == null && !kept.get(key) && this.#locksOf(key))
+    // If the request adds jobs, their check has just shown that the table has room.
+    if (added.size === 0) for (const [key, { after }] of byKey) this.#reserveMemory(key, after.length)
+    const losesLocksUnasked = [...byKey].find(
+      ([key, { exclusive }]) => exclusive == null && !keptLocks.get(key) && this.#locksOf(key),
+    )
     return {
-      warning: unsaid && warningOf(unsaid[1].group),
-      suspend: () => [...byKey].flatMap(([key, terms]) => this.#suspend(key, terms, added, kept.get(key))),
+      warning: losesLocksUnasked && warningOf(losesLocksUnasked[1].group),
+      suspend: () => [...byKey].flatMap(([key, terms]) => this.#suspend(key, terms, added, keptLocks.get(key))),
     }
   }
 
-  /** Lets a dead job run again without the children of its last suspension. Its records must be appended at once. */
+  /**
+   * Lets a dead job that was once suspended run again from its start. The job must forget the children of that
+   * suspension, and needs a new message. A suspension without children does both: it replaces the list of children with
+   * an empty one, and so has nothing to wait for. The records must be appended at once.
+   */
   restart(key: number): ControlRecord[] {
     return this.#suspend(key, { after: [], borrowed: [], onChildFailure: null, checkpoint: null }, new Map())
   }
 
-  /** Undefined: the running job has neither a key nor a name. */
+  /** Undefined: the running job has neither an ordering key nor a `unique` name. */
   #locksOf(key: number): Locks | undefined {
     const { kind, offset, name } = this.#context.jobs.get(key)!
     const orderName = this.#parts.groups.of(kind.group).orderNameOf(offset)
     return (orderName ?? name) === undefined ? undefined : { orderName }
   }
 
-  /** Without the option, a job keeps what an earlier suspension has let it keep. */
-  #keptBy(key: number, { exclusive }: SuspensionTerms): Locks | undefined {
+  /** Undefined: none. Without the option `exclusive`, a job keeps its locks if an earlier suspension has kept them. */
+  #locksToKeep(key: number, { exclusive }: SuspensionTerms): Locks | undefined {
     return (exclusive ?? this.#context.jobs.exclusive.has(key)) ? this.#locksOf(key) : undefined
   }
 
@@ -115,19 +134,23 @@ export class JobSuspender {
     return job
   }
 
-  /** Goes by the flows as they will be after the request. */
+  /** Refuses a request after which a job would wait for itself, as when a job names its own parent as a child. */
   #checkCycles(byKey: ReadonlyMap<number, SuspensionTerms>, added: CheckedJobs): void {
     const { jobs } = this.#context
     const newParents = new Map<JobRef, JobRef[]>()
     const link = (parent: JobRef, after: readonly string[]) => {
-      for (const child of after.map((id) => this.#resolve(id, added)))
-        if (!newParents.get(child)?.push(parent)) newParents.set(child, [parent])
+      for (const child of after.map((id) => this.#resolve(id, added))) {
+        const parents = newParents.get(child) ?? []
+        parents.push(parent)
+        newParents.set(child, parents)
+      }
     }
     for (const [key, { after }] of byKey) link(key, after)
     for (const job of added.values()) if (job.earlier === undefined) link(job, job.after)
-    // Only a stored job can lead back.
+    // A cycle needs a child that was stored before this request.
     if (![...newParents.keys()].some((child) => typeof child === 'number')) return
     const parentsOf = (child: JobRef) => {
+      // A job that suspends now stops waiting for its former children.
       const stored = typeof child === 'number' ? [...jobs.parents.parentsOf(child)] : []
       return [...stored.filter((key) => !byKey.has(key)), ...(newParents.get(child) ?? [])]
     }
@@ -143,14 +166,15 @@ export class JobSuspender {
     }
   }
 
-  /** The job that an id stands for, which for a duplicate is the earlier one. */
+  /** The job with this id. For a duplicate by `unique` or `dedupeId`, it is the earlier job that it duplicates. */
   #resolve(id: string, added: CheckedJobs): JobRef {
     let job: JobRef = added.get(id) ?? this.#context.jobs.withId(id)!.key
     while (typeof job === 'object' && job.earlier !== undefined) job = job.earlier
     return job
   }
 
-  #book(key: number, childCount: number): void {
+  /** Reserves what the new list of children needs beyond the former list. Throws if the table of jobs is full. */
+  #reserveMemory(key: number, childCount: number): void {
     const { kind, wait, offset } = this.#context.jobs.get(key)!
     const extraBytes = extraBytesOfJob(null, childCount) - extraBytesOfJob(null, wait?.after.length ?? 0)
     const byGroup = new Map([[kind.group, { count: 0, extraBytes }]])
@@ -158,43 +182,76 @@ export class JobSuspender {
     if (extraBytes > 0) this.#parts.room.book({ user: kind.user, isFollowUp: true, addedBy, byGroup })
   }
 
-  #suspend(key: number, terms: SuspensionTerms, added: CheckedJobs, kept?: Locks): ControlRecord[] {
+  /** Changes the leader's table of jobs, and returns the records that make the same change on every broker. */
+  #suspend(key: number, terms: SuspensionTerms, added: CheckedJobs, keptLocks?: Locks): ControlRecord[] {
     const { jobs, queue, delivery } = this.#context
-    const { enqueuer, sweep } = this.#parts
     const job = jobs.get(key)!
     const { offset, kind } = job
+    const wait = this.#waitOf(terms, added)
+    const hasChildren = wait.after.length > 0
+    jobs.step(job, { type: 'suspend', wait })
+    this.#parts.sweep.release(key)
+    if (hasChildren) jobs.parents.register(key, wait)
+    else jobs.step(jobs.get(key)!, { type: 'unblock' })
+    const exclusion = this.#keepLocks(job, keptLocks, wait.suspendedAt)
+    // If all children have finished already, the job gets a new message instead of resuming with this one.
+    const resumesAt = jobs.parents.waits(jobs.get(key)!) ? offset : undefined
+    if (terms.checkpoint !== null)
+      jobs.results.add(job, { offset, value: terms.checkpoint, code: null, error: null }, 'checkpoint')
+    return [
+      // The job waits as a delayed message: until its children release it, or not at all.
+      { kind: 'delays', due: [key, key + 1, hasChildren ? BLOCKED_DUE_MS : delivery.nowMs] },
+      {
+        kind: 'jobUpdated',
+        key,
+        topic: kind.topic,
+        copies: this.#copiesOf(job),
+        placedAt: queue.logEndOffset,
+        dueMs: 0,
+      },
+      { kind: 'jobSuspended', key, wait, last: { resumesAt, exclusion } },
+    ]
+  }
+
+  /**
+   * What the job waits for. `after` has the keys of all its children. `borrowed` has those of them that the job has not
+   * created: it added a duplicate, and so waits for the earlier job. Such a child does not end with this job's flow.
+   */
+  #waitOf({ after, borrowed, onChildFailure }: SuspensionTerms, added: CheckedJobs) {
+    const { jobs, queue } = this.#context
     const keyOf = (id: string) => {
       const child = this.#resolve(id, added)
       return typeof child === 'number' ? child : jobs.withId(child.id)!.key
     }
-    const wait = {
-      after: terms.after.map(keyOf),
+    return {
+      after: after.map(keyOf),
       dueMs: 0,
       suspendedAt: queue.logEndOffset,
-      onChildFailure: terms.onChildFailure ?? undefined,
-      borrowed: enqueuer.borrowedAmong(terms.after, new Set(terms.borrowed), keyOf),
+      onChildFailure: onChildFailure ?? undefined,
+      borrowed: this.#parts.enqueuer.borrowedAmong(after, new Set(borrowed), keyOf),
     }
-    const isParent = wait.after.length > 0
-    jobs.step(job, { type: 'suspend', wait })
-    sweep.release(key)
-    if (isParent) jobs.parents.register(key, wait)
-    else jobs.step(jobs.get(key)!, { type: 'unblock' })
-    const keyHash = kept?.orderName === undefined ? undefined : hashOfMessageKey(kept.orderName)
-    const exclusion = kept && { since: wait.suspendedAt, keyHash }
-    jobs.exclusive.delete(key)
-    if (exclusion !== undefined) jobs.exclusive.add(job, exclusion, kept!.orderName)
-    jobs.exclusive.handleSuspended(key)
-    const last = { resumesAt: jobs.parents.waits(jobs.get(key)!) ? offset : undefined, exclusion }
-    if (terms.checkpoint !== null)
-      jobs.results.add(job, { offset, value: terms.checkpoint, code: null, error: null }, 'checkpoint')
-    // Only the newest message and payload stay pinned. An erasure finds the earlier messages by their origin.
-    const source = jobs.savedValues.get(key) ?? jobs.stored.updates.sourceOf(offset)
-    const copies = [...new Set([offset, source])].filter((copy) => copy !== key)
-    return [
-      { kind: 'delays', due: [key, key + 1, isParent ? BLOCKED_DUE_MS : delivery.nowMs] },
-      { kind: 'jobUpdated', key, topic: kind.topic, copies, placedAt: queue.logEndOffset, dueMs: 0 },
-      { kind: 'jobSuspended', key, wait, last },
-    ]
+  }
+
+  /** Replaces the locks that the job has kept so far. @returns the new ones as the log stores them; undefined: none */
+  #keepLocks(job: JobRow, locks: Locks | undefined, suspendedAt: number) {
+    const { exclusive } = this.#context.jobs
+    const keyHash = locks?.orderName === undefined ? undefined : hashOfMessageKey(locks.orderName)
+    const exclusion = locks && { since: suspendedAt, keyHash }
+    exclusive.delete(job.key)
+    if (exclusion !== undefined) exclusive.add(job, exclusion, locks!.orderName)
+    exclusive.handleSuspended(job.key)
+    return exclusion
+  }
+
+  /**
+   * The offsets that the log must keep for the job besides its first message: its current message, and the record with
+   * its current payload, which an update may have replaced. The messages between may go. An erasure still finds them,
+   * because each names the job's first message as its origin.
+   */
+  #copiesOf({ key, offset }: JobRow): number[] {
+    const { jobs } = this.#context
+    const payloadOffset = jobs.savedValues.get(key) ?? jobs.stored.updates.sourceOf(offset)
+    return [...new Set([offset, payloadOffset])].filter((copy) => copy !== key)
   }
 }
 

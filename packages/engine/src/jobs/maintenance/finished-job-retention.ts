@@ -1,6 +1,6 @@
 import { JOB_KEEP_MS_MAX, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import { Deadlines } from '../../collections/deadlines.js'
-import { JOB_LOOK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
+import { JOB_CHECK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
 import type { TableCapacity } from '../../memory/table-capacity.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { Job, JobAttributes } from '../../state/jobs/job.js'
@@ -194,7 +194,7 @@ export class FinishedJobRetention {
   /** The time is rounded up, so that many jobs share a record. */
   #keep(row: number, endMs: number, keepMs: number): void {
     const own = this.#ofRow(row)
-    const untilMs = JOB_LOOK_MS * Math.ceil((endMs + Math.max(keepMs, JOB_KEEP_MS_MIN)) / JOB_LOOK_MS)
+    const untilMs = JOB_CHECK_MS * Math.ceil((endMs + Math.max(keepMs, JOB_KEEP_MS_MIN)) / JOB_CHECK_MS)
     if (untilMs < (own.until.firstMs ?? Number.POSITIVE_INFINITY)) this.#deadlines.set(own, untilMs)
     own.until.set(row, untilMs)
   }

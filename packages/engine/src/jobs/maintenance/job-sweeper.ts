@@ -4,7 +4,7 @@ import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort, MessagesOfGroup } from '../../groups/group-port.js'
-import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_SWEPT_PER_TURN } from '../../limits.js'
+import { GROUP_MESSAGES_PER_TURN, JOB_CHECK_MS, JOBS_SWEPT_PER_TURN } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
@@ -52,7 +52,7 @@ export class JobSweeper implements Timed, TableWatcher {
   /** The keys to sweep. A sweep replaces an earlier one of the same group, or of all jobs. */
   readonly #sweeps = new Map<unknown, Iterator<number>>()
   /** By key: when to look at a single job. */
-  readonly #looks = new DueOffsets()
+  readonly #checks = new DueOffsets()
   /** The setting `keep` of each group that has one, with its retention period, as text. */
   readonly #keeps = new Map<string, string>()
   /** Overlooked and doomed jobs that this leader has handed to their group. If that passes one again, it is gone. */
@@ -73,7 +73,7 @@ export class JobSweeper implements Timed, TableWatcher {
   #ledSinceMs = 0
   /** The last turn whose portion was used up. */
   #spentTurn = -1
-  /** The job of the last look, if that has found nothing to do. */
+  /** The job of the last check, if that has found nothing to do. */
   #onlyWaiting: number | undefined
 
   constructor(context: EngineContext, parts: JobSweepParts & { readonly ids: IdFilter }, room: JobCapacity) {
@@ -87,7 +87,7 @@ export class JobSweeper implements Timed, TableWatcher {
     const never = Number.POSITIVE_INFINITY
     const nextMs = Math.min(
       this.#kept.nextMs ?? never,
-      this.#looks.firstMs ?? never,
+      this.#checks.firstMs ?? never,
       this.#capacity.spared.nextMs ?? never,
     )
     return nextMs === never ? undefined : nextMs
@@ -95,7 +95,7 @@ export class JobSweeper implements Timed, TableWatcher {
 
   /** Whether the open job is looked at again at a certain time. */
   hasDeadline({ key }: Job): boolean {
-    return this.#looks.dueMsOf(key) !== undefined
+    return this.#checks.dueMsOf(key) !== undefined
   }
 
   /** Calls `then` when all changes so far have committed, and so have the steps that follow from them here. */
@@ -133,12 +133,12 @@ export class JobSweeper implements Timed, TableWatcher {
     const { state, options, turns, queue, budget } = this.#context
     const freed = this.#capacity.spared.review(nowMs)
     if (freed !== undefined) this.#sweeps.set(freed, freed)
-    if (!this.#isLeading || state.jobs.count + this.#waiting.length + this.#sweeps.size + this.#looks.count === 0)
+    if (!this.#isLeading || state.jobs.count + this.#waiting.length + this.#sweeps.size + this.#checks.count === 0)
       return
     const perTurn = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
     const records: ControlRecord[] = []
-    const isLookDue = () => (this.#looks.firstMs ?? Number.POSITIVE_INFINITY) <= nowMs
-    for (let looks = perTurn; looks > 0 && isLookDue(); looks--) this.#look(this.#looks.first!, records, nowMs)
+    const isCheckDue = () => (this.#checks.firstMs ?? Number.POSITIVE_INFINITY) <= nowMs
+    for (let left = perTurn; left > 0 && isCheckDue(); left--) this.#check(this.#checks.first!, records, nowMs)
     // One turn may have many commits and commands, and each calls this.
     const portion = this.#spentTurn === turns.count ? 0 : Math.min(perTurn, JOBS_SWEPT_PER_TURN)
     let left = portion
@@ -146,7 +146,7 @@ export class JobSweeper implements Timed, TableWatcher {
       while (left > 0 && this.#sweeps.has(name)) {
         const { done, value } = keys.next()
         if (done) this.#sweeps.delete(name)
-        else this.#look(value, records, nowMs)
+        else this.#check(value, records, nowMs)
         // Each turn waits for a timer, and a job that only waits for a worker takes a tenth of the time of others.
         left -= !done && value === this.#onlyWaiting ? portion / perTurn : 1
       }
@@ -164,7 +164,7 @@ export class JobSweeper implements Timed, TableWatcher {
       // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
       if (records.length > 0) this.#parts.delayed.handleTick(this.#context.delivery.nowMs)
     })
-    if (this.#sweeps.size > 0 || isLookDue()) return turns.wake()
+    if (this.#sweeps.size > 0 || isCheckDue()) return turns.wake()
     this.hasFiledAll = true
     if (this.#overdue.size === 0) for (const then of this.#waiting.splice(0)) queue.whenCommitted(then)
   }
@@ -183,7 +183,7 @@ export class JobSweeper implements Timed, TableWatcher {
         for (const { key } of record.changes) this.#handleChanged(jobs.committed(key))
         if (!jobs.exclusive.isEmpty)
           for (const { key, stage } of record.changes) if (isJobEnd(stage)) jobs.exclusive.delete(key)
-        if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#lookAtParents(key)
+        if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#checkParents(key)
         if (state.jobs.checkpoints.byKey.size > 0) for (const { key } of record.changes) this.#rereadForCheckpoint(key)
         return
       case 'flowEnded':
@@ -194,16 +194,16 @@ export class JobSweeper implements Timed, TableWatcher {
         jobs.states.unlist(state.jobs.get(record.key)!)
         return void jobs.addToList(jobs.committed(record.key)!)
       case 'jobsForgotten':
-        if (jobs.parents.heldCount > 0) for (const key of record.keys) this.#lookAtParents(key)
+        if (jobs.parents.heldCount > 0) for (const key of record.keys) this.#checkParents(key)
         return this.#kept.handleForgotten(record.keys)
       case 'delays':
         for (let i = 0; i < record.due.length; i += 3)
-          if (record.due[i + 2] === 0) this.#lookSoon(offsetsOf(record.due.slice(i, i + 2)))
+          if (record.due[i + 2] === 0) this.#checkSoon(offsetsOf(record.due.slice(i, i + 2)))
         return
       case 'erasure':
-        return this.#lookSoon(offsetsOf(record.ranges))
+        return this.#checkSoon(offsetsOf(record.ranges))
       case 'groupProgress':
-        return this.#lookSoon(offsetsOf(record.cancelled ?? []))
+        return this.#checkSoon(offsetsOf(record.cancelled ?? []))
       case 'missed':
         return record.untold === null ? undefined : this.handlePassed(record.name, record.untold)
       case 'group':
@@ -259,8 +259,8 @@ export class JobSweeper implements Timed, TableWatcher {
     this.#parts.groups.of(group).reviewKey(orderName, offsets)
   }
 
-  lookAt(key: number, atMs: number): void {
-    this.#looks.set(key, Math.min(atMs, this.#looks.dueMsOf(key) ?? atMs))
+  checkJob(key: number, atMs: number): void {
+    this.#checks.set(key, Math.min(atMs, this.#checks.dueMsOf(key) ?? atMs))
   }
 
   handlePassed(group: string, ranges: readonly number[], level?: number): void {
@@ -301,7 +301,7 @@ export class JobSweeper implements Timed, TableWatcher {
     if (children.length > 0) this.#sweeps.set(children, children.values())
   }
 
-  /** A job that only waits for its time or for a worker needs no look. */
+  /** A job that only waits for its time or for a worker needs no check. */
   #handleAdded(key: number): void {
     const { state, jobs } = this.#context
     const job = state.jobs.get(key)!
@@ -309,26 +309,26 @@ export class JobSweeper implements Timed, TableWatcher {
     const mayExpire = job.kind.ttlMs > 0 || this.hasRetention(job.kind.group)
     const waitsForWorker = job.stage === 'queued' && !mayExpire && isAhead(state, job)
     const waitsForTime = job.stage === 'delayed' && state.delays.has(key)
-    if (!waitsForWorker && !waitsForTime) this.lookAt(key, 0)
+    if (!waitsForWorker && !waitsForTime) this.checkJob(key, 0)
   }
 
   #handleChanged(job: JobRow | undefined): void {
     if (job === undefined || !this.#context.jobs.addToList(job)) return
     if (isJobEnd(job.state)) this.#handleEnded(job, this.#context.delivery.nowMs)
-    if (isOpen(job) || this.#context.state.jobs.ending.of(job.key)) this.lookAt(job.key, 0)
+    if (isOpen(job) || this.#context.state.jobs.ending.of(job.key)) this.checkJob(job.key, 0)
   }
 
-  #lookAtParents(child: number): void {
+  #checkParents(child: number): void {
     for (const key of this.#parts.parents.handleChanged(child))
-      if (isOpen(this.#context.state.jobs.get(key))) this.lookAt(key, 0)
+      if (isOpen(this.#context.state.jobs.get(key))) this.checkJob(key, 0)
   }
 
   /** @param offsets  of messages, or keys */
-  #lookSoon(offsets: Iterable<number>): void {
+  #checkSoon(offsets: Iterable<number>): void {
     const { jobs } = this.#context.state
     if (jobs.count === 0) return
     for (const offset of offsets)
-      if (jobs.rows.rowOfKey(jobs.keyAt(offset)) !== NO_ROW) this.#looks.set(jobs.keyAt(offset), 0)
+      if (jobs.rows.rowOfKey(jobs.keyAt(offset)) !== NO_ROW) this.#checks.set(jobs.keyAt(offset), 0)
   }
 
   #sweepGroup(name: string): void {
@@ -366,15 +366,15 @@ export class JobSweeper implements Timed, TableWatcher {
 
   /** Drops what only an open job needs. */
   #drop(key: number): void {
-    if (this.#looks.count > 0) this.#looks.delete(key)
+    if (this.#checks.count > 0) this.#checks.delete(key)
     for (const set of [this.#handed, this.#checkedSeeks, this.#overdue]) if (set.size > 0) set.delete(key)
   }
 
-  #look(key: number, records: ControlRecord[], nowMs: number): void {
+  #check(key: number, records: ControlRecord[], nowMs: number): void {
     const { state, jobs } = this.#context
     this.#onlyWaiting = undefined
     this.#overdue.delete(key)
-    this.#looks.delete(key)
+    this.#checks.delete(key)
     const job = jobs.committed(key)
     if (job === undefined || !jobs.addToList(job)) return
     const ending = state.jobs.ending.of(key)
@@ -392,7 +392,7 @@ export class JobSweeper implements Timed, TableWatcher {
     if (fate === 'open' && job.stage !== 'blocked') return this.#keepOpen(job, nowMs)
     const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate)
     if (isHandled) return
-    this.#looks.set(key, nowMs + JOB_LOOK_MS)
+    this.#checks.set(key, nowMs + JOB_CHECK_MS)
     if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(key)
   }
 
@@ -424,10 +424,10 @@ export class JobSweeper implements Timed, TableWatcher {
   #readyGroupOf({ key, kind }: Job, nowMs: number): MessagesOfGroup | undefined {
     const messages = this.#parts.groups.of(kind.group)
     const again = () => {
-      this.lookAt(key, 0)
+      this.checkJob(key, 0)
       this.#context.turns.wake()
     }
-    if (this.#parts.groups.isErasing) this.lookAt(key, nowMs + JOB_LOOK_MS)
+    if (this.#parts.groups.isErasing) this.checkJob(key, nowMs + JOB_CHECK_MS)
     else if (messages.prepare()) return messages
     else messages.whenReady(again)
     return undefined
@@ -451,7 +451,7 @@ export class JobSweeper implements Timed, TableWatcher {
   #keepOpen(job: JobRow, nowMs: number): void {
     const { state, jobs } = this.#context
     const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
-    if (Number.isFinite(nextMs)) this.lookAt(job.key, nextMs)
+    if (Number.isFinite(nextMs)) this.checkJob(job.key, nextMs)
     const mayChange = job.state !== 'queued' || (job.wait !== undefined && job.stage === 'queued')
     if (!mayChange) this.#onlyWaiting = job.key
     if (!mayChange || this.#parts.groups.of(job.kind.group).notesOf(job.offset).isDying) return
@@ -473,9 +473,9 @@ export class JobSweeper implements Timed, TableWatcher {
     if (job.state === 'dead') this.#parts.groups.deadLimits.review(job.kind.group, job.offset)
     if (parents.isHeld(key)) return
     // An erasure cancels a retry before its own record. That job must not push another out of `keep`.
-    if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.lookAt(key, nowMs + JOB_LOOK_MS)
+    if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.checkJob(key, nowMs + JOB_CHECK_MS)
     // The next leader finds the name of a cancelled job whose handler still runs only in its row.
-    if (job.state === 'cancelled' && this.#mayStillRun(job)) this.#looks.set(key, nowMs + JOB_LOOK_MS)
+    if (job.state === 'cancelled' && this.#mayStillRun(job)) this.#checks.set(key, nowMs + JOB_CHECK_MS)
     else this.#kept.add(job, row)
   }
 
@@ -578,7 +578,7 @@ export class JobSweeper implements Timed, TableWatcher {
       ) {
         this.forget(job)
         // A job that `keep` no longer wants stays for a moment, too.
-        if (untilMs > Math.max(nowMs, job.atMs + JOB_KEEP_MS_MIN + JOB_LOOK_MS)) {
+        if (untilMs > Math.max(nowMs, job.atMs + JOB_KEEP_MS_MIN + JOB_CHECK_MS)) {
           this.droppedEarly++
           early ??= new Map()
           early.set(job.kind.group, Math.max(untilMs, early.get(job.kind.group) ?? 0))
@@ -592,9 +592,10 @@ export class JobSweeper implements Timed, TableWatcher {
 
   /** Whether a job that should be kept until `untilMs` stays, although its room is needed. */
   #spares(job: Job, untilMs: number, nowMs: number): boolean {
-    const lookMs = untilMs > nowMs ? this.#capacity.spared.spare(job, nowMs) : undefined
-    if (lookMs !== undefined) this.lookAt(job.key, Math.min(JOB_LOOK_MS * Math.ceil(lookMs / JOB_LOOK_MS), untilMs))
-    return lookMs !== undefined
+    const checkMs = untilMs > nowMs ? this.#capacity.spared.spare(job, nowMs) : undefined
+    if (checkMs !== undefined)
+      this.checkJob(job.key, Math.min(JOB_CHECK_MS * Math.ceil(checkMs / JOB_CHECK_MS), untilMs))
+    return checkMs !== undefined
   }
 }
 

@@ -112,7 +112,7 @@ export class SparedJobs {
     this.#followUps.delete(job.key)
   }
 
-  /** The keys of the jobs that are spared no longer, if it is time to find out. Each needs a look before the next. */
+  /** The keys of the jobs that are spared no longer, if it is time to find out. Each needs a check before the next. */
   review(nowMs: number): Iterator<number> | undefined {
     if (this.#isReviewing || (nowMs < this.#reviewMs && (this.#followUps.isEmpty || !this.#isCrowded))) return undefined
     this.#reviewMs = nowMs + REVIEW_MS

@@ -1,7 +1,7 @@
 import type { JobState } from '@gomq/protocol/internal'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
-import { FETCHED_WAIT_MS, JOB_LOOK_MS } from '../../limits.js'
+import { FETCHED_WAIT_MS, JOB_CHECK_MS } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { Timed } from '../../time/timed.js'
 import type { JobQueryParts } from './job-queries.js'
@@ -11,8 +11,8 @@ export class CommandWaits implements Timed {
   readonly #context: EngineContext
   readonly #parts: Pick<JobQueryParts, 'groups' | 'sweep'>
   /** The commands that wait in {@link waitWhile}. */
-  readonly #looks = new Set<() => void>()
-  #lookMs = 0
+  readonly #checks = new Set<() => void>()
+  #checkMs = 0
 
   constructor(context: EngineContext, parts: Pick<JobQueryParts, 'groups' | 'sweep'>) {
     this.#context = context
@@ -20,22 +20,22 @@ export class CommandWaits implements Timed {
   }
 
   get nextDeadlineMs(): number | undefined {
-    return this.#looks.size > 0 ? this.#lookMs : undefined
+    return this.#checks.size > 0 ? this.#checkMs : undefined
   }
 
   handleTick(nowMs: number): void {
-    if (nowMs >= this.#lookMs) this.work()
+    if (nowMs >= this.#checkMs) this.work()
   }
 
   /** Must be called after each commit. */
   work(): void {
-    this.#lookMs = this.#context.delivery.nowMs + JOB_LOOK_MS / 4
-    for (const look of this.#looks) look()
+    this.#checkMs = this.#context.delivery.nowMs + JOB_CHECK_MS / 4
+    for (const poll of this.#checks) poll()
   }
 
   /** Drops the commands that wait. A worker cannot answer a broker that stops. */
   clear(): void {
-    this.#looks.clear()
+    this.#checks.clear()
   }
 
   /**
@@ -69,13 +69,13 @@ export class CommandWaits implements Timed {
   waitWhile(waits: () => boolean, then: () => void, ms: number = FETCHED_WAIT_MS): void {
     const { delivery } = this.#context
     const untilMs = delivery.nowMs + ms
-    const look = () => {
+    const poll = () => {
       if (waits() && delivery.nowMs < untilMs) return
-      this.#looks.delete(look)
+      this.#checks.delete(poll)
       then()
     }
-    this.#looks.add(look)
-    look()
+    this.#checks.add(poll)
+    poll()
   }
 
   /**

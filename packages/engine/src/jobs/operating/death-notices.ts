@@ -13,7 +13,7 @@ import type { JobReports } from './job-reports.js'
 const PAGE_JOBS = 100
 
 /** Milliseconds between two looks at a queue whose listeners are busy or silent. */
-const LOOK_MS = 250
+const CHECK_MS = 250
 
 interface Queue {
   readonly name: string
@@ -73,9 +73,9 @@ export class DeathNotices implements Timed {
     if (nowMs < (this.nextDeadlineMs ?? Number.POSITIVE_INFINITY)) return
     for (const group of this.#due) {
       const queue = this.#queueOf(group)
-      if (queue === undefined || !this.#look(queue, nowMs)) this.#due.delete(group)
+      if (queue === undefined || !this.#check(queue, nowMs)) this.#due.delete(group)
     }
-    this.nextDeadlineMs = this.#due.size > 0 ? nowMs + LOOK_MS : undefined
+    this.nextDeadlineMs = this.#due.size > 0 ? nowMs + CHECK_MS : undefined
   }
 
   #queueOf(name: string): Queue | undefined {
@@ -83,8 +83,8 @@ export class DeathNotices implements Timed {
     return members && { name, members }
   }
 
-  /** @returns whether to look again without a new request or death */
-  #look(queue: Queue, nowMs: number): boolean {
+  /** @returns whether to check again without a new request or death */
+  #check(queue: Queue, nowMs: number): boolean {
     const notice = this.#notices.get(queue.members)
     if (notice && nowMs < notice.untilMs && (notice.member === undefined || queue.members.has(notice.member)))
       return true

@@ -151,7 +151,7 @@ export class JobQueries {
     then: (page: JobPage | GomqError) => void,
   ): void {
     const { jobs } = this.#context.state
-    const [states, limit] = [statesOf(filter), lookedAtOnce(filter)]
+    const [states, limit] = [statesOf(filter), scannedAtOnce(filter)]
     if (!states.every(isJobEnd))
       throw new GomqError(
         'INVALID_ARGUMENT',
@@ -202,7 +202,7 @@ export class JobQueries {
       const all = this.#childrenOf(principal, parent, filter)
         .filter(({ place }) => place > (after ?? -1))
         .slice(skip ?? 0)
-      const some = all.slice(0, lookedAtOnce(filter))
+      const some = all.slice(0, scannedAtOnce(filter))
       const places = new Map(some.map(({ key, place }) => [key, place]))
       const next = some.length < all.length ? some.at(-1)!.place : null
       this.#search({ keys: [...places.keys()], next }, filter, (selected) =>
@@ -302,7 +302,7 @@ export class JobQueries {
     const { jobs } = this.#context.state
     const { ids, hasError, after, isNewestFirst } = filter
     const states = statesOf(filter).filter((state) => hasError === undefined || WITH_ERROR.includes(state))
-    const [limit, isWanted, step] = [lookedAtOnce(filter), jobChooser(jobs, filter, isAllowed), isNewestFirst ? -1 : 1]
+    const [limit, isWanted, step] = [scannedAtOnce(filter), jobChooser(jobs, filter, isAllowed), isNewestFirst ? -1 : 1]
     const keys: number[] = []
     let skip = filter.skip ?? 0
     const visit = (key: number) => {
@@ -424,6 +424,6 @@ export class JobQueries {
 }
 
 /** Number of jobs in one step. A search reads the log, and few jobs may match, however small a page is. */
-function lookedAtOnce({ limit, hasError, hasPayload }: JobFilter): number {
+function scannedAtOnce({ limit, hasError, hasPayload }: JobFilter): number {
   return hasError || hasPayload ? LISTED_JOBS_MAX : limit
 }

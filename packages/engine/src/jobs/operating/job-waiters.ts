@@ -3,7 +3,7 @@ import { isJobEnd, type ListedJob } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../collections/deadlines.js'
 import type { EngineContext } from '../../engine-context.js'
-import { JOB_LOOK_MS, READ_BYTES_MAX } from '../../limits.js'
+import { JOB_CHECK_MS, READ_BYTES_MAX } from '../../limits.js'
 import type { Timed } from '../../time/timed.js'
 import { noLongerKept } from './job-refusals.js'
 import type { JobReports, Report } from './job-reports.js'
@@ -56,17 +56,17 @@ export class JobWaiters implements Timed {
     if (refusal !== undefined && (waitMs > 0 || waiter.wantsResult)) throw refusal
     budget.waits.add(waiter.user, 1)
     this.#unanswered.add(waiter)
-    if (this.#look(waiter, waitMs === 0)) return this.answerDue()
+    if (this.#check(waiter, waitMs === 0)) return this.answerDue()
     this.#byKey.set(waiter.key, (this.#byKey.get(waiter.key) ?? new Set<JobWaiter>()).add(waiter))
     this.#deadlines.set(waiter, nowMs + waitMs)
     if (waiter.wantsResult) return
-    if (this.#polled.size === 0) this.#pollMs = nowMs + JOB_LOOK_MS
+    if (this.#polled.size === 0) this.#pollMs = nowMs + JOB_CHECK_MS
     this.#polled.add(waiter)
   }
 
   /** Called when the job may have changed. {@link answerDue} must follow. */
   handleChanged(key: number): void {
-    if (this.#byKey.size > 0) for (const waiter of this.#byKey.get(key) ?? []) this.#look(waiter, false)
+    if (this.#byKey.size > 0) for (const waiter of this.#byKey.get(key) ?? []) this.#check(waiter, false)
   }
 
   /** Called when a change of the job's output has committed, before a later change of the job. @internal */
@@ -96,10 +96,10 @@ export class JobWaiters implements Timed {
 
   handleTick(nowMs: number): void {
     for (let waiter = this.#deadlines.takeDue(nowMs); waiter; waiter = this.#deadlines.takeDue(nowMs))
-      this.#look(waiter, true)
+      this.#check(waiter, true)
     if (nowMs >= this.#pollMs) {
-      this.#pollMs = nowMs + JOB_LOOK_MS
-      for (const waiter of this.#polled) this.#look(waiter, false)
+      this.#pollMs = nowMs + JOB_CHECK_MS
+      for (const waiter of this.#polled) this.#check(waiter, false)
     }
     this.answerDue()
   }
@@ -132,7 +132,7 @@ export class JobWaiters implements Timed {
   }
 
   /** @returns whether the wait is over */
-  #look(waiter: JobWaiter, isLate: boolean): boolean {
+  #check(waiter: JobWaiter, isLate: boolean): boolean {
     const { key, wantsResult, seen } = waiter
     const job = this.#context.jobs.committed(key)
     if (job !== undefined && wantsResult && !isLate && !isJobEnd(job.stage)) return false

@@ -38,7 +38,9 @@ export class OutputWrites {
   }
 
   /**
-   * Stores all chunks of a write, or none. The same write may be sent again.
+   * Stores all chunks of a write, or none. The same write may be sent again. Each chunk uses one sequence number. A
+   * write without chunks discards the output since the job's last checkpoint or suspension, or all if it has neither.
+   * It uses one sequence number too.
    * @param holder  a member's delivery, or a receipt
    * @param then    called when the chunks have committed, or with the refusal
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT

@@ -28,7 +28,7 @@ export class ComingStarts {
     const { rate, ratePerSec, tenants } = queue.settings
     const hasRate = Boolean(rate || ratePerSec || tenants?.rate)
     const endMs = delivery.nowMs + withinMs
-    /** Tenants whose other jobs need no look. Undefined stands for the whole queue. */
+    /** Tenants whose other jobs need no check. Undefined stands for the whole queue. */
     const stopped = new Set<string | undefined>()
     for (const [tenant, { isPaused }] of state.tenantLimits.ownOf(group)) if (tenants && isPaused) stopped.add(tenant)
     /** Kinds that no worker has. */

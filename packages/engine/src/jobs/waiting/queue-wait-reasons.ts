@@ -44,8 +44,8 @@ export class QueueWaitReasons {
   ofQueue(group: string, nowMs: number): QueueWait[] {
     const { jobs } = this.#context
     const counted = OPEN_STATES.map((state) => this.#ofState(group, state, nowMs))
-    const lookedAt = counted.reduce((sum, { keys }) => sum + keys, 0)
-    const isExact = lookedAt >= (jobs.stored.ofGroup(group)?.open.size ?? 0)
+    const checkedAt = counted.reduce((sum, { keys }) => sum + keys, 0)
+    const isExact = checkedAt >= (jobs.stored.ofGroup(group)?.open.size ?? 0)
     return countWaits(counted.flatMap(({ waits }) => waits))
       .map(({ key, ...wait }) => ({ ...wait, isExact, job: jobs.idOf(key), ...this.#errorOf(key, wait) }))
       .sort((a, b) => Number(isDueWait(b)) - Number(isDueWait(a)) || a.since - b.since)

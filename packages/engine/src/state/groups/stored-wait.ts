@@ -1,13 +1,8 @@
+import { STORED_ERRORS } from '@gomq/protocol/internal'
 import { GROUP_AWAY_MS, GROUP_ERRORS_MAX, leaseMsFor } from '../../limits.js'
 import type { Group } from './groups.js'
 import type { StoredHttpLeases } from './stored-http-leases.js'
 import { FIXED_DUE_MS, NO_CRASHES, unpackedWait, type Wait, type WaitReason, waitFrom } from './waits.js'
-
-/** The beginnings of the errors that releases before 0.5.0 record for a lost member. */
-const LOSS_ERRORS = ['the connection to the consumer was lost', 'the consumer gave no sign of life for']
-
-/** The error that they record for the end of a lease over HTTP. */
-const LAPSE_ERROR = 'its lease ended before the consumer settled or extended it'
 
 /**
  * Why the log lists a message as waiting; undefined: it does not.
@@ -38,8 +33,9 @@ function guessedReason(
   for (const reason of ['dying', 'redriven', 'returned'] as const) if (dueMs === FIXED_DUE_MS[reason]) return reason
   if (failures === 0) return dueMs <= sinceMs + GROUP_AWAY_MS ? 'reserved' : 'postponed'
   const last = failed.lastOf(offset, failures)
-  if (last?.error === LAPSE_ERROR) return 'lapsed'
-  if (last !== undefined) return LOSS_ERRORS.some((start) => last.error.startsWith(start)) ? 'lost' : 'retry'
+  if (last?.error === STORED_ERRORS.lapsedLease) return 'lapsed'
+  if (last !== undefined)
+    return STORED_ERRORS.lostMember.some((start) => last.error.startsWith(start)) ? 'lost' : 'retry'
   // With so many waiting messages, the errors of most are forgotten.
   const mayBeForgotten = failed.isFull && waiting.size > GROUP_ERRORS_MAX
   return mayBeForgotten || dueMs > sinceMs + leaseMsFor(settings.ackTimeoutMs) ? 'retry' : 'running'

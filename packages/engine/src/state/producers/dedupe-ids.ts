@@ -26,10 +26,10 @@ export const HASHED_IDS_LEVEL = 4
 const KEPT_MS = 5 * 60 * 1000
 
 /** Number of ids that are checked for each new one, so that expired ids are removed as fast as new ones are added. */
-const LOOKS = 4
+const PROBES = 4
 
 /** Number of ids that each deletion of a topic checks. This keeps the list of deleted topics short. */
-const DELETION_LOOKS = 1_000
+const DELETION_PROBES = 1_000
 
 /** Number of hashed ids in one entry of a snapshot. */
 const IDS_PER_BLOCK = 512
@@ -167,7 +167,7 @@ export class DedupeIds implements Feature {
 
   /** Stores the id of a message that was stored at `atMs`, unless the id belongs to a later message. */
   put(topic: string, id: string, known: KnownId, atMs: number): void {
-    if (atMs >= this.firstExpiryMs) this.forget(atMs, LOOKS)
+    if (atMs >= this.firstExpiryMs) this.forget(atMs, PROBES)
     this.#put(topic, id, known)
   }
 
@@ -246,7 +246,7 @@ export class DedupeIds implements Feature {
     for (const [topic, before] of floors)
       this.#deleted.set(this.#table.hashOfTopic(topic), { before, round: this.#round })
     this.#expectExpiry(0)
-    this.forget(0, DELETION_LOOKS)
+    this.forget(0, DELETION_PROBES)
   }
 
   #putRun({ topic, ids, offset, atMs, untilMs, callId }: IdRunRecord): void {

@@ -19,7 +19,7 @@ function workQuickly(key: number | null, ackTimeoutMs: number): number[] {
   const leases = new LeaseWatch(memberSet, 5_000)
   const named: number[] = []
   for (let nowMs = 0; nowMs < 2000; nowMs += 100) {
-    leases.look(ackTimeoutMs, nowMs, ({ begun }) => named.push(...begun))
+    leases.check(ackTimeoutMs, nowMs, ({ begun }) => named.push(...begun))
     const handout = memberSet.hold(member, [nowMs, nowMs + 1])
     leases.handleServed(member, nowMs)
     // If the member still remembered earlier handouts, their lease would be due by now.
@@ -50,8 +50,8 @@ test.each([10, 100])('of %i members, a look visits only those that hold messages
     if (key === 1) memberSet.delete(member)
     if (key > 1) memberSet.release(member, handout, [key, key + 1])
   }
-  leases.look(30_000, leases.nextMs, () => undefined)
+  leases.check(30_000, leases.nextMs, () => undefined)
   const renewed: unknown[] = []
-  leases.look(30_000, leases.nextMs, ({ begun }) => renewed.push(begun))
+  leases.check(30_000, leases.nextMs, ({ begun }) => renewed.push(begun))
   expect(renewed).toEqual([[0, 1]])
 })

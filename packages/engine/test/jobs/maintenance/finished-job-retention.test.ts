@@ -1,12 +1,12 @@
 import type { GroupSettingsPart, Offset, SettleOutcome } from '@gomq/protocol'
 import { JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
-import { JOB_LOOK_MS } from '../../../src/limits.js'
+import { JOB_CHECK_MS } from '../../../src/limits.js'
 import { JobBench, type NewJob, textOf } from '../../support/job-bench.js'
 import { QUEUE, queueJob } from '../../support/queue-bench.js'
 
 /** Within this time a job is forgotten that nothing keeps. */
-const FORGET_MS = JOB_KEEP_MS_MIN + 2 * JOB_LOOK_MS
+const FORGET_MS = JOB_KEEP_MS_MIN + 2 * JOB_CHECK_MS
 
 const job = (number: number, keepMs = 0) => queueJob(number, { keepMs })
 
@@ -34,7 +34,7 @@ test("a job's own keepMs holds in place of the queue's, whether it is shorter or
   for (const number of [1, 2, 3]) {
     bench.pass(4_000)
     expect(bench.status(number)).toBe('done')
-    bench.pass(1_000 + JOB_LOOK_MS)
+    bench.pass(1_000 + JOB_CHECK_MS)
     expect(bench.status(number)).toBe('NO_SUCH_JOB')
   }
 })
@@ -105,7 +105,7 @@ test('the ids of a deleted queue are free at once, unless a parent elsewhere nee
   const parent = queueJob(3, { after: [1] })
   run(bench, 'done', job(1), job(2))
   bench.add(parent)
-  bench.pass(JOB_LOOK_MS)
+  bench.pass(JOB_CHECK_MS)
   bench.settle(1, bench.takeHanded(1), 'dead')
   bench.add(job(4), job(5), { number: 6 }, { number: 7, after: [5, 6] })
   bench.leave(1)

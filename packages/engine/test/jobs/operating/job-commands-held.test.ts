@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { FETCHED_WAIT_MS, JOB_LOOK_MS } from '../../../src/limits.js'
+import { FETCHED_WAIT_MS, JOB_CHECK_MS } from '../../../src/limits.js'
 import { JOB_IN, jobsInEveryState, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 describe.for([
@@ -24,7 +24,7 @@ describe.for([
     const answers = remove()
     expect(answers).toEqual([])
     bench.settle(1, held, 'returned')
-    bench.pass(JOB_LOOK_MS)
+    bench.pass(JOB_CHECK_MS)
     expect([answers, bench.status(1)]).toMatchObject([[{ count: 1 }], 'NO_SUCH_JOB'])
   })
 
@@ -41,7 +41,7 @@ describe.for([
     bench.work(2, { settings: {}, messages: 1 }, QUEUE)
     const answers = remove()
     bench.settle(1, held, 'returned')
-    bench.pass(JOB_LOOK_MS)
+    bench.pass(JOB_CHECK_MS)
     expect([answers, bench.takeHanded(2)]).toMatchObject([[{ count: 1 }], []])
   })
 
@@ -50,7 +50,7 @@ describe.for([
     bench.work(2, { settings: {}, messages: 1 }, QUEUE)
     const answers = remove()
     bench.sendBegin(1, held)
-    bench.pass(JOB_LOOK_MS)
+    bench.pass(JOB_CHECK_MS)
     bench.settle(1, held, 'retry', { delayMs: 0 })
     expect([answers, bench.takeHanded(2).length]).toMatchObject([untouched, 1])
   })
@@ -58,7 +58,7 @@ describe.for([
   test('it is cancelled in a silent worker, and the caller learns that it may have run', () => {
     const { bench, remove, held } = fetched()
     const answers = remove()
-    bench.pass(FETCHED_WAIT_MS + JOB_LOOK_MS)
+    bench.pass(FETCHED_WAIT_MS + JOB_CHECK_MS)
     expect([answers, bench.status(1)]).toMatchObject([[{ code: 'OUTCOME_UNKNOWN' }], 'NO_SUCH_JOB'])
     bench.work(2, { settings: {}, messages: 1 }, QUEUE)
     bench.settle(1, held, 'returned')
@@ -106,6 +106,6 @@ test('the deletion of a topic ends its running and its delayed jobs', () => {
   bench.sendBegin(1, bench.takeHanded(1), 'stored')
   bench.commitAll()
   bench.command(({ policies }, nowMs) => policies.deleteTopic('jobs/a', nowMs))
-  bench.pass(JOB_LOOK_MS)
+  bench.pass(JOB_CHECK_MS)
   for (const number of [1, 2]) expect(bench.status(number)).toBe('cancelled: its topic was deleted')
 })

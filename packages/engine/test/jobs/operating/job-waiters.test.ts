@@ -1,7 +1,7 @@
 import { PacketType } from '@gomq/protocol'
 import type { JobrespPacket } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
-import { JOB_LOOK_MS } from '../../../src/limits.js'
+import { JOB_CHECK_MS } from '../../../src/limits.js'
 import { countWithin, TABLES } from '../../../src/memory/tables.js'
 import { JobBench, textOf } from '../../support/job-bench.js'
 import { team, teamBench } from '../../support/team-bench.js'
@@ -40,11 +40,11 @@ test('each caller of one job waits for its own time, and a watcher hears of each
   const watch = (change: () => void) => {
     const { jobs } = bench.answerTo(bench.sendAsk(1, 'status')) as JobrespPacket
     const id = bench.sendAsk(1, 'status', { seen: jobs[0]!.version, waitMs: 5_000 })
-    bench.pass(2 * JOB_LOOK_MS)
+    bench.pass(2 * JOB_CHECK_MS)
     expect(bench.answerTo(id)).toBeUndefined()
-    expect(bench.engine.nextDeadlineMs()).toBeLessThanOrEqual(bench.nowMs + JOB_LOOK_MS)
+    expect(bench.engine.nextDeadlineMs()).toBeLessThanOrEqual(bench.nowMs + JOB_CHECK_MS)
     change()
-    bench.pass(JOB_LOOK_MS)
+    bench.pass(JOB_CHECK_MS)
     return textOf(bench.answerTo(id))
   }
   const [job] = bench.takeHanded(1)

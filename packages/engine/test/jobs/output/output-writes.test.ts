@@ -25,7 +25,7 @@ test('a worker whose output was discarded cannot finish the job under the next l
   bench.crash()
   bench.rejoin(first)
   bench.settle(first.member, [first.handed])
-  expect(bench.status(1)).not.toBe('done')
+  expect(bench.status(1)).toBe('queued')
 })
 
 test('a gap and a full disk refuse a write, but not its repetition', () => {

@@ -131,7 +131,7 @@ export class ArchiveMaintenance {
   }
 
   /**
-   * Looks whether the store still has what the newest restore needs. An emptied one is noticed by each check. A listing
+   * Checks whether the store still has what the newest restore needs. Each check notices an emptied one. A listing
    * of many pages is made more rarely, so that the cost stays the same as the archive grows.
    */
   async #check(): Promise<void> {

@@ -73,7 +73,7 @@ export class Archiver {
   #term: Term | undefined
   /** End of the archive, as this broker saw it as a follower. */
   #seenTo = 0 as Offset
-  #nextLookMs = 0
+  #nextCheckMs = 0
   #grownBytes = 0
   readonly #errors: Record<'copying' | 'upkeep', string | undefined> = { copying: undefined, upkeep: undefined }
   #failures = 0
@@ -122,7 +122,7 @@ export class Archiver {
 
   /** Copies what has committed soon; a follower asks how far the archive is. The first call starts the archiver. */
   hurry(): void {
-    this.#nextLookMs = 0
+    this.#nextCheckMs = 0
     this.#copying.wake()
   }
 
@@ -234,7 +234,7 @@ export class Archiver {
     const { leadingEpoch, intervalMs, committed, nowMs } = this.#options
     const [epoch, atMs, offset] = [leadingEpoch(), nowMs(), committed()?.offset]
     if (this.#term?.epoch !== epoch) this.#endTerm()
-    if (epoch === undefined || offset === undefined) return this.#look().then(() => intervalMs)
+    if (epoch === undefined || offset === undefined) return this.#check().then(() => intervalMs)
     const term = (this.#term ??= { epoch, beganAtMs: atMs, mutex: new Mutex() })
     const isPurgeWanted = this.#isPurgeWanted
     this.#grownBytes = 0
@@ -286,12 +286,12 @@ export class Archiver {
   }
 
   /** As a follower, finds out how far the leader has copied the log. */
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const { log, nowMs, clusterId, intervalMs } = this.#options
-    if (!clusterId() || log.highWatermark <= this.#seenTo || nowMs() < this.#nextLookMs) return
+    if (!clusterId() || log.highWatermark <= this.#seenTo || nowMs() < this.#nextCheckMs) return
     const objects = await listObjects(await newestLog(this.#source), this.#seenTo)
     this.#seenTo = objects.at(-1)?.to ?? this.#seenTo
-    this.#nextLookMs = nowMs() + FOLLOWER_INTERVALS * intervalMs
+    this.#nextCheckMs = nowMs() + FOLLOWER_INTERVALS * intervalMs
   }
 
   #endTerm(): void {

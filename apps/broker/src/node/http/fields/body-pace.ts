@@ -12,7 +12,7 @@ const REQUEST_TIMEOUT_MS = 30_000
 const BODY_BYTES_PER_SEC_MIN: number = 16 * 1024
 
 /** Interval between checks. A slow body may be noticed this much too late. */
-const LOOK_INTERVAL_MS = 5_000
+const CHECK_INTERVAL_MS = 5_000
 
 interface Body {
   /** Moves ahead by the length of each pause. */
@@ -37,7 +37,7 @@ export class BodyPace {
     const { headers, socket } = request
     if (headers['content-length'] === undefined && headers['transfer-encoding'] === undefined) return
     this.#bodies.set(request, { startedMs: this.#nowMs(), readBytes: socket.bytesRead })
-    this.#timer ??= setInterval(() => this.look(), LOOK_INTERVAL_MS).unref()
+    this.#timer ??= setInterval(() => this.check(), CHECK_INTERVAL_MS).unref()
   }
 
   /** Stops the clock of a request while the broker does not read its body. */
@@ -60,7 +60,7 @@ export class BodyPace {
   }
 
   /** Ends the requests that are too slow. */
-  look(): void {
+  check(): void {
     const nowMs = this.#nowMs()
     for (const [request, { startedMs, pausedAtMs, readBytes }] of this.#bodies) {
       const bytes = request.socket.bytesRead - readBytes

@@ -100,9 +100,9 @@ export function subscribeRoute(broker: Broker, held: RequestMemory, waiting: Wai
             reply.hijack()
             resolve()
           },
-          onOver: () => stopLooking(),
+          onOver: () => stopPolling(),
         })
-        const stopLooking = requester.whileKnown((error) => stream.handleEnded(error))
+        const stopPolling = requester.whileKnown((error) => stream.handleEnded(error))
         const { messages: creditMessages, bytes: creditBytes } = STREAM_CREDIT
         const subscription = { filters: query.topic, ...start, creditMessages, creditBytes }
         stream.use(broker.openLocalSubscriber('http stream', subscription, stream, requester.user))

@@ -16,7 +16,7 @@ import {
   UNREAD,
 } from './alert-rules.js'
 
-/** Most names of groups that do not exist at which one look stops. Each job may name another. */
+/** Most names of groups that do not exist at which one check stops. Each job may name another. */
 const MISSING_GROUPS_MAX = 1_000
 /** A publish that takes longer is slow. It is a bound of the histogram. */
 const SLOW_SEC = 0.5
@@ -40,8 +40,8 @@ export class AlertMonitor {
   /** Since when each rule about the broker has held, by its kind. */
   readonly #sinceMs = new Map<string, number>()
   #last: readonly ReaderAlert[] = []
-  #look: Promise<readonly ReaderAlert[]> | undefined
-  #nextLook: Promise<readonly ReaderAlert[]> | undefined
+  #check: Promise<readonly ReaderAlert[]> | undefined
+  #nextCheck: Promise<readonly ReaderAlert[]> | undefined
 
   constructor(broker: Broker, certificates?: { readonly endMs: number | undefined }) {
     this.#broker = broker
@@ -68,16 +68,16 @@ export class AlertMonitor {
   }
 
   /**
-   * Lists the alerts of all groups and subscriptions, the worst first. Calls that come during a look share the next.
+   * Lists the alerts of all groups and subscriptions, the worst first. Calls that come during a check share the next.
    * @throws GomqError NOT_LEADER, NO_LEADER
    */
   ofReaders(): Promise<readonly ReaderAlert[]> {
-    if (this.#look === undefined) return (this.#look = this.#lookAtAll().finally(() => (this.#look = undefined)))
+    if (this.#check === undefined) return (this.#check = this.#checkAll().finally(() => (this.#check = undefined)))
     const again = () => {
-      this.#nextLook = undefined
+      this.#nextCheck = undefined
       return this.ofReaders()
     }
-    return (this.#nextLook ??= this.#look.then(again, again))
+    return (this.#nextCheck ??= this.#check.then(again, again))
   }
 
   /** @throws GomqError NOT_LEADER, NO_LEADER */
@@ -85,7 +85,7 @@ export class AlertMonitor {
     return this.#alertsOf(await measure(this.#broker, name, lags))
   }
 
-  async #lookAtAll(): Promise<readonly ReaderAlert[]> {
+  async #checkAll(): Promise<readonly ReaderAlert[]> {
     const { listing } = this.#broker
     const [lags, work] = [new LagCounter(this.#broker), new LongWork()]
     const found: ReaderAlert[] = []

@@ -16,7 +16,7 @@ import { awaitScrub } from './scrub-status.js'
 import { covers, type Wanted } from './wanted.js'
 
 /** How often the broker looks for erasures that nobody works on, and how long it waits after a failure. */
-const LOOK_MS = 1_000
+const CHECK_MS = 1_000
 const RETRY_MS = 30_000
 
 /** Number of erasures that may be under way. Each is kept in memory and in every snapshot. */
@@ -58,8 +58,8 @@ export class ErasureRuns {
     this.#broker = broker
     const timer = setInterval(() => {
       if (broker.state === 'stopped' || broker.state === 'failed') clearInterval(timer)
-      else this.#look()
-    }, LOOK_MS).unref()
+      else this.#check()
+    }, CHECK_MS).unref()
   }
 
   /** The newest first. */
@@ -108,7 +108,7 @@ export class ErasureRuns {
   }
 
   /** Goes on with the oldest erasure that an earlier leader or a failure has left. */
-  #look(): void {
+  #check(): void {
     if (this.#broker.state !== 'serving') return this.#leftAtMs.clear()
     if (this.#running.size > 0) return
     const stored = this.#broker.storedErasures

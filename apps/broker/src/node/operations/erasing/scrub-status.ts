@@ -5,7 +5,7 @@ import { sleep } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 
 /** How often a wait looks at the brokers, in ms. */
-const LOOK_MS = 20
+const CHECK_MS = 20
 
 /** How long it waits for a broker that does not run, and for one that does. The leader is not told why one fails. */
 const GONE_MS_MAX = 20_000
@@ -25,12 +25,12 @@ export function scrubStatus(broker: Broker, requestAt: number = broker.scrubs.re
 /**
  * Waits until all brokers have carried out a request for a scrub.
  *
- * @param hasWaited  an earlier call has waited in vain, so this one only looks
+ * @param hasWaited  an earlier call has waited in vain, so this one only checks
  * @returns a text for each broker for which it has waited in vain
  * @throws GomqError NO_LEADER
  */
 export async function awaitScrub(broker: Broker, requestAt: number, hasWaited: boolean): Promise<string[]> {
-  for (const fromMs = performance.now(); ; await sleep(LOOK_MS)) {
+  for (const fromMs = performance.now(); ; await sleep(CHECK_MS)) {
     if (broker.state !== 'serving')
       throw new GomqError('NO_LEADER', 'this broker no longer leads; the next one goes on')
     const { isDone, brokers } = scrubStatus(broker, requestAt)

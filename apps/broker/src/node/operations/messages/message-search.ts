@@ -46,7 +46,7 @@ const PART_BYTES_MAX = 2 * 1024 * 1024
 const PART_OFFSETS = 64
 const PART_OFFSETS_MAX = 1_000_000
 /** Records between two checks of the clock. */
-const RECORDS_PER_LOOK = 16
+const RECORDS_PER_STEP = 16
 
 /** What to look for. A message must match all given fields. */
 interface SearchRequest {
@@ -245,7 +245,7 @@ class LogPart {
     const { queue, state } = this.#request
     const isForJobs = (queue ?? state) !== undefined
     for (let index = 0; index < records.count; index++) {
-      if (index % RECORDS_PER_LOOK === 0) await this.#rest()
+      if (index % RECORDS_PER_STEP === 0) await this.#rest()
       const offset = records.offsetAt(index)
       if (offset >= to) return
       if (isForJobs && !isInState(listing.jobStateAt(offset), state)) continue

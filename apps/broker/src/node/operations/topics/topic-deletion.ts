@@ -18,7 +18,7 @@ import { type Handlers, StatusError } from '../handler.js'
 import { storedChange } from '../stored-change.js'
 
 /** Bytes read at a time while looking for a message of a topic. */
-const LOOK_BYTES = 64 * 1024
+const SEARCH_BYTES = 64 * 1024
 
 /** Removes all stored messages of a topic. */
 export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined): Handlers['deleteTopic'] {
@@ -61,7 +61,7 @@ async function hasMessages(broker: Broker, topic: string): Promise<boolean> {
   for (let from = 0; from < end; ) {
     // Retention may move the start of the log during this loop.
     const start = Math.max(from, broker.logStartOffset) as Offset
-    const { batches, nextOffset } = await broker.read({ from: start, bytesMax: LOOK_BYTES, wants, filters })
+    const { batches, nextOffset } = await broker.read({ from: start, bytesMax: SEARCH_BYTES, wants, filters })
     if (batches.some(isHeld)) return true
     from = nextOffset
   }

@@ -4,7 +4,7 @@ import type { Broker } from '../../../broker.js'
 import type { BrokerLog } from '../../../broker-log.js'
 import type { Configuration } from '../../configuration/configuration.js'
 
-const LOOK_INTERVAL_MS = 1_000
+const CHECK_INTERVAL_MS = 1_000
 
 /** The roles of `--oidc-roles` that are neither built in nor known. */
 export function unknownRoles({ oidcIssuer, oidcRoles }: Configuration, isKnown: (role: string) => boolean): string[] {
@@ -18,13 +18,13 @@ export function unknownRoles({ oidcIssuer, oidcRoles }: Configuration, isKnown: 
  */
 export function warnOfUnknownRoles(roles: readonly string[], broker: Broker, log: BrokerLog): () => void {
   let timer: NodeJS.Timeout | undefined
-  const look = () => {
+  const poll = () => {
     const missing = roles.filter((role) => broker.users?.role(role) === undefined)
     if (missing.length === 0) return
-    if (broker.state !== 'serving') timer = setTimeout(look, LOOK_INTERVAL_MS).unref()
+    if (broker.state !== 'serving') timer = setTimeout(poll, CHECK_INTERVAL_MS).unref()
     else
       log.warn({ roles: missing }, 'these roles of --oidc-roles do not exist, so their groups cannot sign in; add them')
   }
-  look()
+  poll()
   return () => clearTimeout(timer)
 }

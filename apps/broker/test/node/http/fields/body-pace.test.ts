@@ -33,9 +33,9 @@ test('a body of which a byte arrives now and then is cut off after 30 s', async 
   const { time, pace, send, answer } = await slowRequest()
   await send(20)
   time.nowMs = 29_000
-  pace.look()
+  pace.check()
   time.nowMs = 30_100
-  pace.look()
+  pace.check()
   await expect.poll(answer).toMatch(/^HTTP\/1.1 408 /)
 })
 
@@ -43,7 +43,7 @@ test('the time in which the broker checks a password does not count against a bo
   const { time, pace, request } = await slowRequest()
   const isCutOffAt = (nowMs: number) => {
     time.nowMs = nowMs
-    pace.look()
+    pace.check()
     return request.socket.writableEnded
   }
   time.nowMs = 10_000
@@ -58,11 +58,11 @@ test('a body that takes minutes over a slow link has enough time', async () => {
   for (let second = 0; second < 120; second += 10) {
     await send(10 * 16 * 1024)
     time.nowMs = 1000 * (second + 10)
-    pace.look()
+    pace.check()
   }
   expect(answer()).toBe('')
   time.nowMs = 151_000
-  pace.look()
+  pace.check()
   await expect.poll(answer).toMatch(/^HTTP\/1.1 408 /)
 })
 
@@ -72,7 +72,7 @@ test('a request that is injected without a socket is not cut off', () => {
   const request = { headers: { 'content-length': '2' }, socket: {}, complete: false } as unknown as IncomingMessage
   pace.begin(request)
   time.nowMs = 60_000
-  expect(() => pace.look()).not.toThrow()
+  expect(() => pace.check()).not.toThrow()
   pace.end(request)
-  pace.look()
+  pace.check()
 })

@@ -67,7 +67,7 @@ export async function gather<T>(
   const messages: GroupMessage<T>[] = []
   let stopTimer: (() => void) | undefined
   const end = () =>
-    subscription[internal.recallCredit](() => {
+    subscription[internal.resetCredit](() => {
       for (const loop of loops) void loop.return?.()
     })
   const read = async (loop: (typeof loops)[number]) => {

@@ -1,0 +1,35 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+
+const LIST = 'packages/protocol/src/text/released-texts.ts'
+
+/** A released text, and the files that write or read it. If this test fails, restore the text. */
+const PINNED: [text: string, ...files: string[]][] = [
+  ["'there is no room for more jobs now'", LIST, 'packages/python/gomq/_errors.py'],
+  ["'needs feature level'", LIST],
+  ['/\\bDISK_FULL\\b|the disk of (the broker|broker \\S+) is (nearly )?full/', LIST],
+  ['/^its child ([0-9a-f]{24}) is (dead|cancelled)$/', LIST],
+  ['`its child ', 'packages/engine/src/jobs/flows/child-failure.ts'],
+  ["['the connection to the consumer was lost', 'the consumer gave no sign of life for']", LIST],
+  ["'its lease ended before the consumer settled or extended it'", LIST],
+  ['/ has [67] fields; it needs five/', LIST],
+  ['/perMs .*, which is an hour/', LIST],
+  ['/rate has no field "costPerJob"/', LIST],
+  ['/^there is no such resource; there are (.*)/', LIST],
+  ['/^(?:a|the) (?:field|query parameter) (?:"(\\w+)" )?is unknown/', LIST],
+  ["'output' not in error.message", 'packages/python/gomq/_attempt.py'],
+  ['`the output of the job would have', 'packages/engine/src/jobs/output/output-writes.ts'],
+  ['so the output is not stored', 'packages/engine/src/jobs/output/output-writes.ts'],
+  ['dedupe-ids-max', 'packages/engine/src/memory/tables.ts', 'packages/postgres/src/relay/sending/send-rows.ts'],
+  ['jobs\\[(\\d+)\\]: ', 'apps/gomqctl/src/messages/job-lines.ts'],
+  ['/^no broker|did not answer/', 'apps/gomqctl/src/connecting/connection.ts'],
+  ['/--(?:connect|http)\\b/', 'apps/gomqctl/src/connecting/origin.ts'],
+  ["groupDeleted: 'its group was deleted'", 'packages/protocol/src/jobs/cancel-reasons.ts'],
+  ["'the caller has left'", 'packages/nestjs/src/transporter/answers.ts'],
+  ['/^(\\w+): (.*)$/s', 'packages/postgres/src/tracked-job.ts'],
+]
+
+test.each(PINNED)('the released text %s is unchanged', (text, ...files) => {
+  const sourceOf = (file: string) => readFileSync(new URL(`../../../../${file}`, import.meta.url), 'utf8')
+  expect(files.filter((file) => !sourceOf(file).includes(text))).toEqual([])
+})
