@@ -22,11 +22,11 @@ export interface OutboxJobStatus<Progress = unknown> extends Omit<JobStatus<Prog
   readonly state: JobStatus['state'] | 'unsent' | 'refused'
 }
 
-/** How often a wait looks whether the relay has sent the job: at first, and at least, in ms. */
+/** How often a wait checks whether the relay has sent the job: at first, and at least, in ms. */
 const POLL_MS_MIN = 10
 const POLL_MS_MAX = 500
 
-/** A job that may be in the outbox or at the broker. Created by `outbox.job`. Each call looks anew. */
+/** A job that may be in the outbox or at the broker. Created by `outbox.job`. Each call checks anew. */
 export class TrackedJob<Result = unknown, Progress = unknown> {
   readonly #run: Run
   readonly #tables: Tables

@@ -9,7 +9,8 @@ function progressOn(isTTY: boolean): { progress: Progress; stream: PassThrough; 
 }
 
 function written(stream: PassThrough): string {
-  return String(stream.read() ?? '')
+  // On Node.js 26, `read` returns one chunk unless it is given a size.
+  return String(stream.read(stream.readableLength) ?? '')
 }
 
 test('work that takes no longer than a second shows no progress', () => {

@@ -12,7 +12,7 @@ import type { RefusedMessage } from './set-aside.js'
 
 /** Options of `outbox.relay`. */
 export interface RelayOptions {
-  /** Milliseconds between two looks at the table when no notification comes; 250 by default. */
+  /** Milliseconds between two polls of the table when no notification comes; 250 by default. */
   readonly pollMs?: number | undefined
   /** Milliseconds for which the broker recognises a row that is sent again after a crash; an hour by default. */
   readonly dedupeMs?: number | undefined
