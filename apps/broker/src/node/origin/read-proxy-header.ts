@@ -31,7 +31,8 @@ export function readProxyHeader(
     }
     const take = () => {
       try {
-        const chunk = socket.read() as Buffer | null
+        // Without a size, Node.js 26 returns only the first chunk, and no event follows for the others.
+        const chunk = socket.read(socket.readableLength || undefined) as Buffer | null
         if (chunk === null) return
         bytes = Buffer.concat([bytes, chunk])
         const own = mayLack && !mayBeProxyHeader(bytes) ? originOf(socket) : undefined

@@ -17,7 +17,8 @@ export function readPreamble(socket: Socket, run: (isHttp: boolean) => void): vo
     socket.off('readable', take).off('end', close).off('close', stop)
   }
   const take = () => {
-    const chunk = socket.read() as Buffer | null
+    // Without a size, Node.js 26 returns only the first chunk, and no event follows for the others.
+    const chunk = socket.read(socket.readableLength || undefined) as Buffer | null
     if (chunk === null) return
     start = start === undefined ? chunk : Buffer.concat([start, chunk])
     const isHttp = beginsWithAdminPreamble(start)
