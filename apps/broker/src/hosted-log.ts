@@ -146,7 +146,7 @@ export class HostedLog {
         if (noRoom === undefined) this.#cleaning?.handleRoom()
         this.#roles?.leaderRole?.handleRoom(noRoom, this.#disk.spareBytes)
       },
-      onCheck: () => this.#log.maintainFiles(),
+      onCheck: () => this.#log.lookAfterFiles(),
     })
     const { log, times } = await openBrokerLog(this.#options, {
       onWritten: () => this.#handleWritten(),

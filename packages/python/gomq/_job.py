@@ -84,7 +84,9 @@ class BaseJob(Generic[_Done]):
         however the attempt ends. Raises InvalidValueError unless `cost` is a finite number from 0 up.
         """
         if isinstance(cost, bool) or not isinstance(cost, Real) or not 0 <= cost < math.inf:
-            raise InvalidValueError(f'the cost is {cost!r}; expected a finite int or float from 0 up', 'INVALID_ARGUMENT')
+            raise InvalidValueError(
+                f'the cost is {cost!r}; expected a finite int or float from 0 up', 'INVALID_ARGUMENT'
+            )
         return self._tell('add_cost', float(min(cost, COST_MAX)))
 
     def write(self, chunk: object) -> _Done:

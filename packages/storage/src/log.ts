@@ -496,8 +496,8 @@ export class Log {
    * removed it, the log writes it again. Every write checks this too, so this call is needed only while the log is
    * idle. Returns at once.
    */
-  maintainFiles(): void {
-    if (this.#rebuilding === undefined && this.#closing === undefined) this.#writer.check()
+  lookAfterFiles(): void {
+    if (this.#rebuilding === undefined && this.#closing === undefined) this.#writer.look()
   }
 
   /**
@@ -549,7 +549,7 @@ export class Log {
     this.hurry()
     const { files, coldReads } = this.#parts
     await this.#rebuilding?.catch(() => undefined)
-    this.#writer.check()
+    this.#writer.look()
     await this.#writer.idle()
     try {
       await this.#changes.take(() =>

@@ -68,7 +68,7 @@ export class Connection {
   /** Unlogged messages of the client must wait until everything below this offset has committed. */
   followsTo: number = 0
   /** Functions to call, in order, when everything below {@link followsTo} has committed. */
-  afterCommit: (() => void)[] = []
+  followers: (() => void)[] = []
   /** Functions that send the waiting unlogged messages, in order. */
   readonly unlogged: (() => void)[] = []
   /**
@@ -139,9 +139,9 @@ export class Connection {
   }
 
   /** Makes later unlogged messages of the client wait for the batch that was just appended. */
-  follow(queue: Pick<CommitQueue, 'logEndOffset' | 'afterNewest'>): void {
+  follow(queue: Pick<CommitQueue, 'logEndOffset' | 'followersOfNewest'>): void {
     this.followsTo = queue.logEndOffset
-    this.afterCommit = queue.afterNewest
+    this.followers = queue.followersOfNewest
   }
 
   /** When the connection must be closed if no further packet arrives [MQTT-3.1.2-22]. */

@@ -108,7 +108,7 @@ export class CommitQueue {
    * The functions to call directly after the newest batch has committed, before later batches are delivered. The caller
    * may add to them.
    */
-  get afterNewest(): (() => void)[] {
+  get followersOfNewest(): (() => void)[] {
     return (this.#pending.at(-1)!.afterCommit ??= [])
   }
 

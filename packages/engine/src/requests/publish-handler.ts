@@ -228,7 +228,7 @@ export class PublishHandler {
       liveTopics.handlePublished(batch, topic, sessionKey, nowMs)
       // Delivered after the messages that the client has sent before, which may still be pending.
       if (queue.isEmpty) this.#fanOut(batch, topic, 0)
-      else queue.afterNewest.push(() => this.#fanOut(batch, topic, 0))
+      else queue.followersOfNewest.push(() => this.#fanOut(batch, topic, 0))
       return
     }
     try {
@@ -460,16 +460,16 @@ export class PublishHandler {
    * Makes an unlogged batch wait until the earlier messages of its publisher have committed.
    * @returns whether it waits
    */
-  #follows({ id, followsTo, afterCommit, unlogged }: Connection, batch: Uint8Array, topic: string): boolean {
+  #follows({ id, followsTo, followers, unlogged }: Connection, batch: Uint8Array, topic: string): boolean {
     if (followsTo <= this.#context.delivery.highWatermark) return false
-    if (afterCommit.length >= QOS0_WAITING_MAX || batch.byteLength > QOS0_WAITING_BYTES_MAX) {
+    if (followers.length >= QOS0_WAITING_MAX || batch.byteLength > QOS0_WAITING_BYTES_MAX) {
       // All waiting batches are sent now. They overtake the stored messages, but keep their own order [MQTT-4.6.0-6].
       for (const send of unlogged.splice(0)) send()
       return false
     }
     const send = () => this.#fanOut(batch, topic, id)
     unlogged.push(send)
-    afterCommit.push(() => {
+    followers.push(() => {
       // Otherwise the batch was already sent.
       if (unlogged[0] === send) unlogged.shift()!()
     })

@@ -80,7 +80,7 @@ export class SubscribeHandler {
     // Messages that the client has published before must commit first. Otherwise the subscription would get them as new
     // messages. It may only get them as retained messages.
     if (packet.retained && connection.followsTo > this.#context.delivery.highWatermark)
-      connection.afterCommit.push(() => answerErrors(this.#context, connection.id, packet.requestId, subscribe))
+      connection.followers.push(() => answerErrors(this.#context, connection.id, packet.requestId, subscribe))
     else subscribe()
   }
 

@@ -122,7 +122,7 @@ export class LogWriter {
   }
 
   /** Checks that the active segment's file is in its place, and restores it if not. Every round does this, too. */
-  check(): void {
+  look(): void {
     if (this.#failure === undefined) this.#rounds ??= this.#run()
   }
 
@@ -275,7 +275,7 @@ export class LogWriter {
   seal(): Promise<void> {
     if (this.#failure !== undefined) return Promise.resolve()
     const sealed = new Promise<void>((resolve) => this.#sealing.push(resolve))
-    this.check()
+    this.look()
     return sealed
   }
 

@@ -37,7 +37,7 @@ describe('the file of the active segment', () => {
         expect(await contentsOf(log)).toEqual(batches)
         if (when === 'in its sync') isDue = true
         else await lose()
-        if (when === 'and nothing is written') log.maintainFiles()
+        if (when === 'and nothing is written') log.lookAfterFiles()
         else if (when === 'before a close') await log.close()
         else batches.push(...appendBatches(log, 5).map(described))
         await settle()

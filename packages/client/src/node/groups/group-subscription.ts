@@ -365,9 +365,9 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     this.#owner.flushSoon()
   }
 
-  /** Must be called before readers that wait give up. See `Membership.resetCredit`. @internal */
+  /** Must be called before readers that wait give up. See `Membership.recallCredit`. @internal */
   [internal.resetCredit](then: () => void): void {
-    this.#membership.resetCredit(then)
+    this.#membership.recallCredit(then)
     this.#owner.flushSoon()
   }
 

@@ -382,17 +382,17 @@ export class Membership {
    * Takes the unused credit back, in a group from which nothing may be fetched ahead. Calls `then` when no more message
    * is on its way; at once in other groups.
    */
-  resetCredit(then: () => void): void {
+  recallCredit(then: () => void): void {
     this.#prefetch.resetUnusedCredit(then)
   }
 
-  /** Whether the credit is to be reset now. {@link handleCreditReset} must be called when the broker has done that. */
-  takeCreditReset(): boolean {
+  /** Whether the credit is to be reset now. {@link handleRecalled} must be called when the broker has done that. */
+  takeRecall(): boolean {
     return this.#prefetch.takeReset()
   }
 
   /** Called when the broker has reset the credit. */
-  handleCreditReset(): void {
+  handleRecalled(): void {
     this.#prefetch.handleReset()
   }
 

@@ -183,7 +183,7 @@ export class Memberships {
       if (membership.isOver) this.#sendClosing(entry)
       else this.#sendChangedSlots(entry)
       // This comes early, or the messages that go back would be handed out again for the old credit.
-      if (membership.takeCreditReset()) this.#sendCreditReset(entry)
+      if (membership.takeRecall()) this.#sendCreditReset(entry)
       this.#sendSettlements(entry)
       this.#sendStarts(entry)
       if (membership.onDeaths !== undefined && !entry.isListening && !membership.isOver) this.#askForDeaths(entry, true)
@@ -276,7 +276,7 @@ export class Memberships {
     const asked = this.#asked.get(requestId)
     if (asked?.what !== 'settle' && asked?.what !== 'begin' && asked?.what !== 'creditReset') return
     this.#asked.delete(requestId)
-    if (asked.what === 'creditReset') return asked.entry.membership.handleCreditReset()
+    if (asked.what === 'creditReset') return asked.entry.membership.handleRecalled()
     asked.entry.membership.handleAnswer(asked.sentMs)
     if (asked.what === 'begin') return asked.entry.membership.handleBegun(asked.report, late, this.#port.nowMs())
     const error =
@@ -315,7 +315,7 @@ export class Memberships {
     if (asked.what === 'settle') {
       asked.settlement.finish(() => error)
       this.#sendLeave(asked.entry)
-    } else if (asked.what === 'creditReset') asked.entry.membership.handleCreditReset()
+    } else if (asked.what === 'creditReset') asked.entry.membership.handleRecalled()
     else if (asked.what === 'begin') {
       for (const held of asked.report.asked) asked.entry.membership.putBack(held)
     } else if (asked.what === 'join' && !asked.isNew && code === 'NO_SUCH_GROUP') {

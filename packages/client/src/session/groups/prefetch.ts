@@ -234,7 +234,7 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
 
   // Taking credit back
 
-  /** See `Membership.resetCredit`. */
+  /** See `Membership.recallCredit`. */
   resetUnusedCredit(then: () => void): void {
     if (!this.#member.canResetCredit || !this.#isOnDemand || this.#grantedMessages === 0) return then()
     this.#creditReset ??= { isSent: false, waiting: [] }

@@ -32,7 +32,7 @@ const returned = (membership: Membership) =>
 test('messages that were fetched ahead start in their order while that is fair', () => {
   const membership = workerWith(true, 'acme', 'globex', 'acme', 'acme')
   expect([0, 1, 2, 3].map(() => membership.advance(0)?.tenant)).toEqual(['acme', 'globex', 'acme', 'acme'])
-  expect(membership.takeCreditReset()).toBe(false)
+  expect(membership.takeRecall()).toBe(false)
 })
 
 /** Starts the first message of `slow`, and starts and ends that of `quick`. @returns the first */
@@ -56,11 +56,7 @@ test('no message passes one of another priority', () => {
 test('a slow tenant does not get the place of a quick one that has no more messages here: the broker chooses', () => {
   const membership = workerWith(true, 'slow', 'slow', 'quick')
   overtake(membership)
-  expect([membership.advance(0), returned(membership), membership.takeCreditReset()]).toEqual([
-    undefined,
-    [2, 1, 2],
-    true,
-  ])
+  expect([membership.advance(0), returned(membership), membership.takeRecall()]).toEqual([undefined, [2, 1, 2], true])
 })
 
 test('a slow tenant does not get the last place with a message that came behind all quick ones', () => {
@@ -116,7 +112,7 @@ test.each([
   const membership = workerWith(true, 'slow', 'slow', 'quick')
   const first = overtake(membership)
   membership.advance(0)
-  membership.handleCreditReset()
+  membership.handleRecalled()
   membership.handleTick(nowMs - 7)
   membership.settle(first, 'done')
   membership.handleTick(nowMs)
@@ -126,7 +122,7 @@ test.each([
 test('a tenant whose messages were given back no longer holds up another', () => {
   const membership = workerWith(true, 'globex')
   membership.handleTick(GROUP_WAIT_MS_MAX)
-  membership.handleCreditReset()
+  membership.handleRecalled()
   membership.takeCredit()
   for (const offset of [1, 2]) handOut(membership, offset, 'acme', GROUP_WAIT_MS_MAX)
   expect([0, 1].map(() => membership.advance(GROUP_WAIT_MS_MAX)?.tenant)).toEqual(['acme', 'acme'])
@@ -146,11 +142,7 @@ test('the order of the broker stands if nothing was fetched ahead', () => {
 test('a limit or a pause sends back what was fetched ahead, and takes back the credit', () => {
   const membership = workerWith(true, 'acme')
   tell(membership, false)
-  expect([membership.advance(0), returned(membership), membership.takeCreditReset()]).toEqual([
-    undefined,
-    [1, 0, 1],
-    true,
-  ])
+  expect([membership.advance(0), returned(membership), membership.takeRecall()]).toEqual([undefined, [1, 0, 1], true])
 })
 
 test.each<[string, (membership: Membership) => void]>([
@@ -162,10 +154,10 @@ test.each<[string, (membership: Membership) => void]>([
   membership.takeCredit()
   for (const [offset, tenant] of ['slow', 'slow', 'quick', 'slow'].entries()) handOut(membership, offset, tenant)
   giveBack(membership)
-  expect([returned(membership).slice(-3), membership.takeCreditReset()]).toEqual([[4, 3, 4], true])
+  expect([returned(membership).slice(-3), membership.takeRecall()]).toEqual([[4, 3, 4], true])
   handOut(membership, 4, 'quick')
   expect([membership.advance(0)?.offset, returned(membership)]).toEqual([undefined, [5, 4, 5]])
-  membership.handleCreditReset()
+  membership.handleRecalled()
   membership.takeCredit()
   handOut(membership, 2, 'quick')
   expect(membership.advance(0)?.offset).toBe(2)
@@ -189,8 +181,8 @@ test('after a promotion a worker sends back what it has fetched ahead, and asks 
   const membership = workerWith(true, 'acme', 'acme', 'acme', 'acme')
   for (let left = 3; left > 0; left--) membership.settle(membership.advance(0)!, 'done')
   membership.handlePromoted(0)
-  expect([returned(membership), membership.takeCreditReset()]).toEqual([[4, 3, 4], true])
-  membership.handleCreditReset()
+  expect([returned(membership), membership.takeRecall()]).toEqual([[4, 3, 4], true])
+  membership.handleRecalled()
   membership.takeCredit()
   for (const offset of [3, 4]) handOut(membership, offset, 'acme', 150)
   for (let left = 2; left > 0; left--) membership.settle(membership.advance(150)!, 'done')
