@@ -17,11 +17,17 @@ describe.each([
   ['a postponed group', false],
   ['a new limit', true],
   ['a new limit', false],
+  ['a new costPerJob', false],
 ] as const)('the answer to %s (tenants: %s)', (what, hasTenants) => {
   /** A worker has fetched a message of each of the tenants `a` and `b`. Another worker has one of `a`. */
   function fetched(answersRecalls: boolean) {
     const bench = new JobBench()
-    const settings = { filters: ['jobs/#'], ...(hasTenants && { tenants: { by: 'key' as const } }) }
+    const rate = { count: 1_000, perMs: 1_000, burst: 1_000 }
+    const settings = {
+      filters: ['jobs/#'],
+      ...(what === 'a new costPerJob' && { rate }),
+      ...(hasTenants && { tenants: { by: 'key' as const } }),
+    }
     bench.work(WORKER, { settings, answersRecalls, messages: 2 })
     bench.publishFrom('jobs/a', ['a', 'b'], { keys: ['a', 'b'] })
     bench.work(OTHER, { settings, messages: 1 })
@@ -39,6 +45,8 @@ describe.each([
       bench.command(({ groups }, nowMs) => {
         if (what === 'the pause of a tenant') groups.tenants.set('g', 'a', { isPaused: true }, nowMs, answer)
         else if (what === 'the pause of the group') groups.pause('g', true, nowMs, answer)
+        else if (what === 'a new costPerJob')
+          groups.put('g', { rate: { ...rate, costPerJob: 10 } }, undefined, nowMs, answer)
         else groups.put('g', { inWorkMax: 1 }, undefined, nowMs, answer)
       })
     }
