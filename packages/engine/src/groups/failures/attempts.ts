@@ -10,12 +10,13 @@ import { OffsetNumbers } from '../../state/offset-numbers.js'
 
 /**
  * Counts the attempts of a group's unfinished messages, on the leader. The count is part of a message's {@link Wait},
- * which also says why the message is unfinished and when it is due. A member is a worker or consumer of the group.
+ * which also says when it is due, and why it is unfinished (see `REASONS` in `waits.ts`). A member is a worker or
+ * consumer of the group.
  *
  * Usually the running attempt is `failures + 1`. The committed waits, perhaps a million, are in the group's state. This
  * class holds only the waits that differ from them: those not yet committed, and those of messages with a lease.
- * A lease is a record that a member has the message. It counts the running attempt as failed in advance, so that the
- * count is right if the leader and the member both die.
+ * A lease is a wait which says that a member has the message. Once the member has started, its reason is `running`,
+ * and it counts the attempt as failed in advance, so that the count is right if the leader and the member both die.
  *
  * A member that reconnects _claims_ its messages: "I still have this one, in attempt 2". The claim may disagree with
  * the log in three ways:
@@ -24,8 +25,8 @@ import { OffsetNumbers } from '../../state/offset-numbers.js'
  *   message to worker B, also as attempt 1. B fails, and the log says: 1 failure. Then A claims attempt 1. B's failure
  *   stays counted, and A goes on with attempt 1, although `failures + 1` is 2.
  * - **Resumed.** Worker A runs attempt 1, and is away for too long. The log says: 1 failure, member lost, will be
- *   retried. A claims attempt 1 before another worker has the message, so the count goes back to 0. If A now fails, the
- *   retry of attempt 1 must not be announced a second time.
+ *   retried. A claims attempt 1 before another worker has the message, so the count goes back to 0. If A now fails,
+ *   the event `retrying` for attempt 1 must not be sent a second time.
  * - **Unrecorded.** Worker A fails attempt 1, and worker B gets attempt 2. The leader dies before the failure has
  *   committed, so the log says: 0 failures. B claims attempt 2, which proves 1 failure, and finishes the message. If A
  *   then reconnects and repeats its report, the answer is that its failure has counted.
@@ -33,7 +34,7 @@ import { OffsetNumbers } from '../../state/offset-numbers.js'
 export class Attempts {
   readonly #state: CommittedState
   readonly #group: Group
-  /** When this leader loaded the group, in ms. */
+  /** When this leader loaded the group, in ms. Needed only for waits that releases before 0.5.0 have stored. */
   readonly #loadedMs: number
   /** By offset, `failures` and `dueMs` of each wait that differs from the committed one, packed into one number. */
   readonly #recentNumbers = new OffsetNumbers()
@@ -86,7 +87,7 @@ export class Attempts {
     return this.#recentNumbers.has(offset)
   }
 
-  /** Whether the message becomes a dead letter if it cannot be handed out again. */
+  /** Whether the message becomes a dead letter if it expires. One that was only given back, if anything, does not. */
   endsInLetter(offset: number): boolean {
     return (this.waitOf(offset)?.reason ?? 'returned') !== 'returned'
   }
@@ -157,6 +158,7 @@ export class Attempts {
 
   #countUnrecorded(offset: number, failures: number): void {
     this.hold(offset, failures, this.hasCrashed(offset))
+    // Nothing removes an entry while this broker leads, so their number is bounded.
     if (this.#unrecordedFailures.size < GROUP_CLAIMED_MAX) this.#unrecordedFailures.set(offset, failures)
   }
 
@@ -175,6 +177,7 @@ export class Attempts {
 
   /** Forgets the messages in [from, to), because they are done or dead. */
   finish(from: number, to: number): void {
+    // The range may be long, so it is not searched if no message has a wait.
     for (let offset = from; offset < to && this.#group.waiting.size + this.#recentNumbers.size > 0; offset++)
       if (this.has(offset)) this.#finished.add(offset, offset + 1)
     deleteOffsets(this.#recentNumbers, from, to)

@@ -53,15 +53,15 @@ interface JobSuspenderParts {
  * offset of the job's first message. It is not the manual's key, which is called the ordering key here.
  *
  * Example: the handler of the job "report" adds two children, and suspends with a checkpoint. The caller calls
- * {@link JobSuspender.prepare}, which may refuse, and then its `suspend`. The log gets all of this or nothing:
+ * {@link JobSuspender.prepare}, which may refuse. Then, in the same turn of the event loop:
  *
- *     1. the messages of the two children                  from the caller
- *     2. the checkpoint of "report"                        from this class
- *     3. "report" waits for the two children               from this class
- *     4. the group is done with the message of "report"    from the caller; frees the worker's slot and the lease
+ *     1. the caller settles the message of "report", which frees the worker's slot and the lease
+ *     2. the caller adds the two children
+ *     3. `suspend` saves the checkpoint, and makes "report" wait for the children
  *
- * When both children have finished, the group hands out the same message again (`resumeInPlace`), so the job keeps its
- * place in the queue. A job that has nothing to wait for gets a new message at once, at the back of the queue.
+ * The log gets all three or nothing. When both children have finished, the group hands out the same message again (see
+ * `resume-in-place.ts`), so the job keeps its place in the queue. A job without children, or whose children had all
+ * finished before it suspended, gets a new message at the back of the queue.
  *
  * A suspended job gives up its {@link Locks}, unless the suspension is `exclusive`.
  */
@@ -122,15 +122,15 @@ export class JobSuspender {
   }
 
   #checkedJobOf({ group, offset, checkpoint }: SuspendedMessage): JobRow {
-    const { jobs, state, reserve } = this.#context
+    const { jobs, state, reserve: disk } = this.#context
     if (!jobRulesOf(group).ownsMessages) refuse('only the job of a queue can be suspended; add a job with after')
     const job = jobs.ofMessage(group, offset)
     if (job === undefined || state.isErased(job)) throw noLongerKept()
-    // New children would outlive a flow that is being cancelled.
+    // A running job has the stage 'queued' too. New children would outlive a flow that is being cancelled.
     if (job.stage !== 'queued' || isLeaving(jobs, job.key))
       throw new GomqError('JOB_CANCELLED', 'the job was cancelled; nothing is stored')
     if (checkpoint !== null) checkCheckpointSize(checkpoint)
-    if (checkpoint !== null && reserve.noRoom !== undefined) throw reserve.noRoom
+    if (checkpoint !== null && disk.noRoom !== undefined) throw disk.noRoom
     return job
   }
 
@@ -190,17 +190,20 @@ export class JobSuspender {
     const wait = this.#waitOf(terms, added)
     const hasChildren = wait.after.length > 0
     jobs.step(job, { type: 'suspend', wait })
+    // The children of an earlier suspension need not be kept for this job any more.
     this.#parts.sweep.release(key)
     if (hasChildren) jobs.parents.register(key, wait)
     else jobs.step(jobs.get(key)!, { type: 'unblock' })
     const exclusion = this.#keepLocks(job, keptLocks, wait.suspendedAt)
     // If all children have finished already, the job gets a new message instead of resuming with this one.
     const resumesAt = jobs.parents.waits(jobs.get(key)!) ? offset : undefined
+    // The checkpoint is not among the records below. It joins the results, which the log stores together with them.
     if (terms.checkpoint !== null)
       jobs.results.add(job, { offset, value: terms.checkpoint, code: null, error: null }, 'checkpoint')
     return [
       // The job waits as a delayed message: until its children release it, or not at all.
       { kind: 'delays', due: [key, key + 1, hasChildren ? BLOCKED_DUE_MS : delivery.nowMs] },
+      // Tells the log which of the job's messages it must keep.
       {
         kind: 'jobUpdated',
         key,
