@@ -79,16 +79,15 @@ test('the two outboxes of the NestJS reference each send to their own cluster', 
   const block = blocksOf(readPage('docs/reference/nestjs.md')).find((each) => each.text.includes('provideOutbox'))!
   const program = `
     import 'reflect-metadata'
-    import { GomqModule, getGomqToken } from '@gomq/nestjs'
-    import { provideOutbox } from '@gomq/postgres'
+    import { GomqModule } from 'gomq/nestjs'
     import { NestFactory } from '@nestjs/core'
     import pg from '${import.meta.resolve('pg')}'
-    const [DataSource, pool] = ['pool', new pg.Pool({ connectionString: '${server.url}' })]
+    const pool = new pg.Pool({ connectionString: '${server.url}' })
     ${block.text}
     const app = await NestFactory.createApplicationContext({
       module: class App {},
       imports: Object.entries({ video: '${video.url}', mail: '${mail.url}' }).map(([name, url]) => GomqModule.forRoot({ name, url })),
-      providers: [{ provide: DataSource, useValue: pool }, ...providers],
+      providers: [{ provide: 'PG_POOL', useValue: pool }, ...providers],
     }, { logger: false })
     const tx = await pool.connect()
     for (const name of ['video', 'mail']) app.get(getGomqToken(name)).queue('q').work(() => name)
