@@ -34,7 +34,7 @@ export class GroupRates {
 
   /** @param inheritedMs  until this time an earlier leader may have handed out messages */
   constructor(
-    { state }: EngineContext,
+    { state, options }: EngineContext,
     { name, settings }: Group,
     inheritedMs: number,
     memory: GroupMemory,
@@ -44,7 +44,7 @@ export class GroupRates {
     this.#name = name
     this.#inheritedMs = inheritedMs
     this.#settings = settings
-    this.bursts = new PendingRateUsage(state.spentRates, name, needRecord)
+    this.bursts = new PendingRateUsage(state.spentRates, name, needRecord, options.limits.chargesStoredEveryMs)
     this.ofGroup = new RateLimiter(
       rateOf(settings),
       isStored(settings.rate) ? inheritedMs : 0,

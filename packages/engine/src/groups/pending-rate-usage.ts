@@ -10,6 +10,7 @@ export class PendingRateUsage {
   readonly #spent: SpentRates
   readonly #group: string
   readonly #needRecord: () => void
+  readonly #chargesEveryMs: number
   readonly #noted = new Map<string | null, RateLimiter>()
   /** Stands for the next record, if that has some usage. Handouts leave the broker when it has committed. */
   #next: AwaitedRecord | undefined
@@ -19,10 +20,16 @@ export class PendingRateUsage {
   #chargesWaitUntilMs = 0
   #hasCharges = false
 
-  constructor(spent: SpentRates, group: string, needRecord: () => void) {
+  constructor(
+    spent: SpentRates,
+    group: string,
+    needRecord: () => void,
+    chargesEveryMs: number = CHARGES_STORED_EVERY_MS,
+  ) {
     this.#spent = spent
     this.#group = group
     this.#needRecord = needRecord
+    this.#chargesEveryMs = chargesEveryMs
   }
 
   /** The latest record with usage that is not stored yet. */
@@ -61,7 +68,7 @@ export class PendingRateUsage {
 
   handleTick(nowMs: number): void {
     if (nowMs < this.nextMs) return
-    this.#chargesWaitUntilMs = nowMs + CHARGES_STORED_EVERY_MS
+    this.#chargesWaitUntilMs = nowMs + this.#chargesEveryMs
     this.#hasCharges = false
     this.#needRecord()
   }

@@ -260,6 +260,19 @@ describe('over HTTP', () => {
     expect(bench.used).toEqual({ a: 300 })
   })
 
+  test('the cost in an extension is stored before the answer, even just after another charge', () => {
+    const bench = new Bench(under(DAILY))
+    bench.add('a')
+    const items = bench.takeNow()
+    for (const cost of [300, 400]) {
+      bench.cost = cost
+      expect(bench.extend(items)).toEqual(['ok'])
+    }
+    bench.crash()
+    bench.pass(50)
+    expect(bench.used).toEqual({ a: 400 })
+  })
+
   test('a receipt whose message another worker has charges nothing', () => {
     const bench = new Bench(under(DAILY))
     bench.add('a')

@@ -58,6 +58,8 @@ const SQS_WORKER = { principal: OPERATOR, remote: 'sqs' }
 const PAGE_JOBS = 3
 /** Far below the default, so that a crash takes next to no time. */
 const RETURN_MS = 5
+/** Far below the default, so that a charge is stored when the engine has come to rest. */
+const CHARGES_STORED_EVERY_MS = 1
 /** The longest that any call may wait for a timer of the engine. */
 const ANSWER_MS_MAX = 150
 /** The engine's time when the model's is 0. It is a date, as `deliverAt` needs. */
@@ -96,7 +98,8 @@ export class EngineQueue implements QueueCalls {
   #nextConnection = CALLER + 1
 
   constructor(settings: Settings, limits: Limits) {
-    this.bench = new GroupBench({ ...limits, groupReturnMs: RETURN_MS, nowMs: START_MS })
+    const times = { groupReturnMs: RETURN_MS, chargesStoredEveryMs: CHARGES_STORED_EVERY_MS, nowMs: START_MS }
+    this.bench = new GroupBench({ ...limits, ...times })
     this.bench.features = FEATURES
     this.bench.connect(CALLER, 'caller', { features: FEATURES })
     this.#askQueue('create', { settings: groupSettingsOf(settings) })
