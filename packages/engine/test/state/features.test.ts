@@ -98,6 +98,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobRuns'), runs: [{ ...sample('jobRuns').runs[0]!, pausesInRow: 2, handedOverOffset: 812 }] }),
   control(sample('jobsOutput')),
   control({ ...sample('jobSuspended'), last: { resumesAt: 812, exclusion: { since: 970, keyHash: 7 } } }),
+  control({ ...sample('ratesSpent'), rates: [['acme', 1_000, [1_100, 1_150, 2], [530.5]]] }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

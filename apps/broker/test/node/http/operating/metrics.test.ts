@@ -84,6 +84,7 @@ describe('GET /metrics', () => {
       ...{ gomq_group_waiting: 1, gomq_group_dead_messages: 1, gomq_group_window_full: 0, gomq_group_paused: 0 },
       ...{ gomq_group_handed_out_total: 4, gomq_group_done_total: 1, gomq_group_failed_total: 2 },
       gomq_group_dead_letters_total: 1,
+      gomq_group_cost_total: 0,
     })
     consumer.close()
   })
