@@ -45,11 +45,10 @@ export class GroupRates {
     this.#inheritedMs = inheritedMs
     this.#settings = settings
     this.bursts = new PendingRateUsage(state.spentRates, name, needRecord, options.limits.chargesStoredEveryMs)
-    this.ofGroup = new RateLimiter(
-      rateOf(settings),
-      isStored(settings.rate) ? inheritedMs : 0,
-      this.bursts.storedOf(null),
-    )
+    // What was spent counts even if the group has no rate now, because it may get one again.
+    const spent = this.bursts.storedOf(null)
+    const startMs = spent !== undefined || isStored(settings.rate) ? inheritedMs : 0
+    this.ofGroup = new RateLimiter(rateOf(settings), startMs, spent)
     this.ofTenants = new TenantRates(inheritedMs, this.bursts, memory.rates)
   }
 

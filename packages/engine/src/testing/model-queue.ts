@@ -339,6 +339,8 @@ export class ModelQueue implements QueueCalls {
   /** The job becomes a parent. Each child's name is judged while the job still runs. */
   suspend(id: number, { children, after: named, onChildFailure, checkpoint, exclusive }: Waiting): (number | null)[] {
     const [row, rows] = [this.#row(id), [...this.rows]]
+    // Over HTTP a suspension is an outcome, and any outcome frees the slot of a cancelled job.
+    if (row.isReceived && row.state === 'cancelled') this.settle(id, { is: 'done', result: null })
     this.save(id)
     for (const child of named) if (!children.some((job) => job.id === child)) this.#row(child)
     const added = this.add(children)

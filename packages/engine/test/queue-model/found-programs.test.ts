@@ -199,3 +199,31 @@ test('an updated retry gets its turn among workers that take one job and leave (
     outcome: { is: 'done', result: null },
     newJob: {},
   }))
+
+test('a running child goes with its removed parent as soon as its HTTP worker has ended it (seed 209)', () =>
+  run(
+    {},
+    add({}, { after: [0] }),
+    { does: 'receive', job: 0 },
+    { does: 'removeFlow', job: 0 },
+    { does: 'delete', job: 0 },
+  ))
+
+test('an HTTP worker that suspends a cancelled job frees its key (seed 128)', () => {
+  const suspend = { does: 'suspend', job: 0, jobs: [], others: [], isOverHttp: true } as const
+  const terms = { onChildFailure: undefined, checkpoint: undefined, exclusive: undefined }
+  run(
+    {},
+    add({ key: 'a' }, { key: 'a' }),
+    { does: 'receive', job: 0 },
+    { does: 'cancel', job: 0 },
+    { ...suspend, ...terms },
+    start,
+  )
+})
+
+test('a new leader remembers what was spent of a quota that is switched off for a while (seed 155)', () => {
+  const rate = { count: 1, perMs: 86_400_000, burst: 1 }
+  const limitTo = (rate: NonNullable<Settings['rate']>): Deed => ({ does: 'configure', settings: { rate } })
+  run({ rate }, add({}), finish, limitTo(false), crash, add({}), finish, limitTo(rate), add({}), start)
+})

@@ -472,7 +472,10 @@ export class HttpLeases {
 
   /** Ends a message that was cancelled or erased. */
   #drop(lease: Lease): void {
-    this.#port.messages().finish(this.#release(lease))
+    const messages = this.#port.messages()
+    const ranges = this.#release(lease)
+    messages.jobs.handleLeft(ranges)
+    messages.finish(ranges)
     this.#end(lease, 'cancelled', this.#port.context.delivery.nowMs)
   }
 
