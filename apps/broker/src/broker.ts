@@ -240,7 +240,7 @@ export class Broker extends ReleasedCommands {
 
   /** The refusals in the broker's current role. @internal */
   get refusals(): RefusalCounts {
-    return this.clientMeasures?.refusals ?? this.#refusals
+    return this.clientMeasures?.refusalCounts ?? this.#refusals
   }
 
   /** Undefined unless this broker leads. @internal */

@@ -50,9 +50,10 @@ export class ClientMeasures {
   readonly jobs: JobMeasures = new JobMeasures()
   /** Counts for the topic filters of `--count-topics`. */
   readonly topics: TopicCounts
+  /** The counts behind {@link refusals}, to which the broker adds. @internal */
+  readonly refusalCounts: RefusalCounts = new RefusalCounts()
   readonly #nowMs: () => number
   readonly #traffic = new Map<string, Traffic>()
-  readonly #refusals = new RefusalCounts()
   readonly #lost = new Map<LossReason, number>(
     (['gone', 'silent', 'slow', 'replaced', 'refused'] as const).map((reason) => [reason, 0]),
   )
@@ -76,8 +77,8 @@ export class ClientMeasures {
   }
 
   /** Refused requests and connections by error code. */
-  get refusals(): RefusalCounts {
-    return this.#refusals
+  get refusals(): ReadonlyMap<ErrorCode, number> {
+    return this.refusalCounts
   }
 
   /** Number of lost clients by reason. */
@@ -119,7 +120,7 @@ export class ClientMeasures {
   }
 
   handleRefusal(code: ErrorCode): void {
-    this.#refusals.add(code)
+    this.refusalCounts.add(code)
   }
 
   /** Counts a connection that the broker closes with this code. */
