@@ -227,3 +227,21 @@ test('a new leader remembers what was spent of a quota that is switched off for 
   const limitTo = (rate: NonNullable<Settings['rate']>): Deed => ({ does: 'configure', settings: { rate } })
   run({ rate }, add({}), finish, limitTo(false), crash, add({}), finish, limitTo(rate), add({}), start)
 })
+
+const suspend = (exclusive: boolean, ...jobs: JobPlan[]): Deed => ({
+  does: 'suspend',
+  job: 0,
+  jobs,
+  others: [],
+  onChildFailure: undefined,
+  checkpoint: undefined,
+  exclusive,
+})
+const named = (unique: string): JobPlan => ({ unique, uniqueWhile: 'waiting' })
+
+test.for<[string, JobPlan]>([
+  ['key', { key: 'a' }],
+  ['name', named('a')],
+])('a suspended job that has also waited for its %s starts before a new job (seed 200)', ([, shared]) =>
+  run({}, add(shared), suspend(false, {}), add(shared), start, start, settle, add({}), start, add({}), settle, start),
+)

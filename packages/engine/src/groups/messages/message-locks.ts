@@ -53,7 +53,7 @@ export class MessageLocks {
     this.#repeated = new RepeatedKeys(port.inheritedEnd)
     this.#ahead = new KeyReadAhead(port.reads)
     this.#admission = port.jobs.admission((offset) => {
-      port.ready.addAgain(offset, offset + 1)
+      this.#handleUnparked(offset)
       port.wake()
     })
   }
@@ -313,7 +313,7 @@ export class MessageLocks {
       nameAt: jobs.rules.ownsMessages ? (batch, index) => orderNameOf({}, '', keyAt(batch, index)) : nameAt,
       handleAdmitted: (name, offset) => this.#repeated.handleHandedOut(name, offset),
       handleUnparked: (offset, line) => {
-        ready.addAgain(offset, offset + 1)
+        this.#handleUnparked(offset)
         this.#ahead.handleTurn(line, order.keyCount)
       },
       handleFree: (name) => backlogs.handleFree(name),
@@ -336,6 +336,13 @@ export class MessageLocks {
     for (const [from, to] of pairsOf(finished)) unknown.finish(from, to)
     this.#keys = { order, backlogs, unknown }
     return [...steps, unknown.load(group, (offset) => attempts.waitOf(offset)?.reason === 'dying')]
+  }
+
+  /** New messages may pass this one while it is read again, unless its job has suspended, and so keeps its place. */
+  #handleUnparked(offset: number): void {
+    const { ready, jobs } = this.#port
+    if (jobs.hasSuspended(offset)) ready.addGivenBack(offset, offset + 1)
+    else ready.addAgain(offset, offset + 1)
   }
 
   /** For a message that its job's row has parked. It stays the first of its key. */
