@@ -161,7 +161,7 @@ export class ModelQueue implements QueueCalls {
   /** The breaches if this job starts before jobs that have kept their places. */
   placesTakenBy(started: Row, couldStart: (row: Row) => boolean): Breach[] {
     const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
-    const isBack = (row: Row) => row.backBy && row !== started && !this.#hasJustResumed(row)
+    const isBack = (row: Row) => row.backBy && row !== started && !this.#hasJustResumed(row) && !this.#awaitsKey(row)
     const passed = line.filter((row) => isBack(row) && couldStart(row) && this.#isBefore(row, started))
     const isTry = passed.some(({ backBy }) => backBy === 'pause') && takeTry(line)
     // Jobs that have paused keep their order among each other, and so do those that have suspended.
@@ -173,6 +173,12 @@ export class ModelQueue implements QueueCalls {
   /** While the broker stores that a suspended job goes on, a free worker may take another. */
   #hasJustResumed({ resumed }: Row): boolean {
     return resumed?.turn === this.now.turn - 1
+  }
+
+  /** A suspended job may find its key taken. It waits for the key until the broker has stored the other job's end. */
+  #awaitsKey({ backBy, key }: Row): boolean {
+    const hasJustEnded = (other: Row) => other.hasRun && !isOpen(other) && other.ended!.turn === this.now.turn - 1
+    return backBy === 'suspension' && key !== undefined && this.rows.some((row) => row.key === key && hasJustEnded(row))
   }
 
   /** A new leader gives a try again that the last one has given. */

@@ -245,3 +245,6 @@ test.for<[string, JobPlan]>([
 ])('a suspended job that has also waited for its %s starts before a new job (seed 200)', ([, shared]) =>
   run({}, add(shared), suspend(false, {}), add(shared), start, start, settle, add({}), start, add({}), settle, start),
 )
+
+test('a job may pass a suspended one while the end of the last job with its key is stored (seed 200)', () =>
+  run({ tenants: { inWorkMax: 1 } }, add({ key: 'a' }), suspend(false, {}), start, add({ key: 'a' }, {})))
