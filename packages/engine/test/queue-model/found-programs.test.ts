@@ -248,3 +248,18 @@ test.for<[string, JobPlan]>([
 
 test('a job may pass a suspended one while the end of the last job with its key is stored (seed 200)', () =>
   run({ tenants: { inWorkMax: 1 } }, add({ key: 'a' }), suspend(false, {}), start, add({ key: 'a' }, {})))
+
+test('when a key is no longer kept, a child passes the job that waits for the name of its parent (seed 219)', () =>
+  run(
+    {},
+    ...[add(named('a'), { key: 'a' }), suspend(true), suspend(true, { key: 'a', ...named('a') })],
+    ...[suspend(true, { key: 'a' }), start, { does: 'cancel', job: 1 } as const, start],
+  ))
+
+test('a child also passes such a job if that becomes the first of its key', () =>
+  run(
+    {},
+    ...[add(named('a'), named('b')), suspend(true), suspend(true), add({ key: 'a', ...named('a') })],
+    ...[suspend(true, { key: 'a', ...named('b') }), suspend(true, { key: 'a' }), start],
+    ...[{ does: 'cancel', job: 2 } as const, start],
+  ))

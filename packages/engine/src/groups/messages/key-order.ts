@@ -12,6 +12,8 @@ export interface KeyOrderPort {
   nameAt(batch: Uint8Array, index: number): string | undefined
   /** Undefined: no suspended job keeps the key. */
   holderOf(key: string): KeyHolder | undefined
+  /** Called when {@link holderOf} has begun to give another job. */
+  handleNewHolder(key: string): void
   /** Called for each message with a key that {@link KeyOrder.admit} lets through. */
   handleAdmitted(key: string, offset: number): void
   /** Gets a parked message whose turn has come. It must be passed to {@link KeyOrder.admit} again. */
@@ -31,6 +33,8 @@ interface KeyQueue {
   inWork: number
   /** While a suspended job keeps the key: the messages that may use it, and perhaps some that no longer do. */
   allowed?: OffsetRanges
+  /** The row of that job, when the next turn was last looked for. */
+  holder?: number | undefined
 }
 
 /**
@@ -297,12 +301,19 @@ export class KeyOrder {
     return allowed.min
   }
 
+  #noteHolder(queue: KeyQueue): void {
+    const last = queue.holder
+    queue.holder = this.#port.holderOf(queue.key)?.key
+    if (queue.holder !== undefined && queue.holder !== last) this.#port.handleNewHolder(queue.key)
+  }
+
   #advance(queue: KeyQueue): void {
     if (queue.inWork > 0) return
     if (queue.offsets.isEmpty) {
       this.#queues.delete(queue.key)
       return this.#port.handleFree(queue.key)
     }
+    if (queue.allowed !== undefined) this.#noteHolder(queue)
     const first = this.#firstOf(queue)
     if (first === undefined || this.#unparked.has(first)) return
     this.#unparked.set(first, queue)

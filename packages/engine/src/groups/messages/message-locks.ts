@@ -310,6 +310,7 @@ export class MessageLocks {
     const holderOf = (key: string) => this.#holderOf(key)
     const order = new KeyOrder({
       holderOf,
+      handleNewHolder: (key) => this.#lendKey(key, order.firstOf(key)!),
       nameAt: jobs.rules.ownsMessages ? (batch, index) => orderNameOf({}, '', keyAt(batch, index)) : nameAt,
       handleAdmitted: (name, offset) => this.#repeated.handleHandedOut(name, offset),
       handleUnparked: (offset, line) => {
@@ -349,8 +350,13 @@ export class MessageLocks {
   #keepTurn(offset: number): void {
     this.leave(offset, offset + 1)
     const key = this.keyOf(offset)
+    if (key !== undefined) this.#lendKey(key, offset)
+  }
+
+  /** If a message waits for the name of a suspended job, tells its key which messages that job's flow has. */
+  #lendKey(key: string, offset: number): void {
     const holder = this.#admission.nameHolderOf(offset)
-    if (key !== undefined && holder !== undefined) this.reviewKey(key, holder.allowed())
+    if (holder !== undefined) this.reviewKey(key, holder.allowed())
   }
 
   /**

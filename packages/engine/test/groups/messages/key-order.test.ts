@@ -121,7 +121,13 @@ describe('a group ordered by key', () => {
 describe('parked messages', () => {
   /** Offsets from 0 on, which take turns among the keys. */
   function admitted(count: number, keys: number): KeyOrder {
-    const ignored = { holderOf: () => undefined, handleAdmitted() {}, handleUnparked() {}, handleFree() {} }
+    const ignored = {
+      holderOf: () => undefined,
+      handleNewHolder() {},
+      handleAdmitted() {},
+      handleUnparked() {},
+      handleFree() {},
+    }
     const order = new KeyOrder({ nameAt: (_, index) => `k${index % keys}`, ...ignored })
     order.admit(new Uint8Array(128), [0, count])
     return order
