@@ -263,3 +263,10 @@ test('a child also passes such a job if that becomes the first of its key', () =
     ...[suspend(true, { key: 'a', ...named('b') }), suspend(true, { key: 'a' }), start],
     ...[{ does: 'cancel', job: 2 } as const, start],
   ))
+
+test('a job that waits for a kept name does not blame the child that may pass it in its key (seed 219)', () =>
+  run(
+    {},
+    ...[add(named('a'), named('b')), suspend(true), suspend(true, { key: 'a', ...named('a') })],
+    ...[add({ key: 'a' }), suspend(true, { key: 'a', ...named('b') }), start],
+  ))

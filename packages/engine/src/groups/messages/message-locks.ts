@@ -153,6 +153,17 @@ export class MessageLocks {
     return holder?.allows(offset) ? undefined : holder?.key
   }
 
+  /**
+   * The first message of a key, if it waits for the name of a suspended job, and `offset` is not of that job's flow.
+   * @param inLine  an unfinished message with the same key
+   */
+  lenderOf(offset: number, inLine: number): number | undefined {
+    const key = this.keyOf(inLine)
+    return key === undefined || this.#holderOf(key)?.allows(offset) !== false
+      ? undefined
+      : this.#keys!.order.firstOf(key)
+  }
+
   /** See {@link Admission.otherJobOf}. */
   otherJobOf(offset: number): 'name' | 'child' | undefined {
     return this.#admission.otherJobOf(offset)

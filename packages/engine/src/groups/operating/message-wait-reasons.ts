@@ -138,9 +138,10 @@ export class MessageWaitReasons implements WaitFacts {
   }
 
   #otherJobOf(offset: number, coordinator: GroupCoordinator): WaitCause | undefined {
-    const holder = this.#blockers.keyHolders.get(offset) ?? offset
-    const suspended = coordinator.messages.locks.keyHolderOf(offset, holder)
+    const turn = this.#blockers.keyHolders.get(offset) ?? offset
+    const suspended = coordinator.messages.locks.keyHolderOf(offset, turn)
     if (suspended !== undefined) return { reason: 'key', behind: suspended }
+    const holder = coordinator.messages.locks.lenderOf(offset, turn) ?? turn
     const shortage = holder !== offset && this.shortageOf(holder)
     if (shortage) return { reason: shortage }
     if (holder !== offset) return { reason: 'key', behind: holder }
