@@ -72,9 +72,9 @@ export class Notices {
 }
 
 /** The settings in JOINED. Clients of every release take their last attempt from its `maxAttempts`. */
-export function settingsForMembers(group: string, settings: GroupSettings, { knowsCosts }: Connection): GroupSettings {
+export function settingsForMembers(group: string, settings: GroupSettings, connection: Connection): GroupSettings {
   const told = { ...settings, maxAttempts: attemptsMaxOf(group, settings) }
-  if (knowsCosts) return told
+  if (connection.knowsCosts) return told
   const { rate, tenants } = settings
   return {
     ...told,
