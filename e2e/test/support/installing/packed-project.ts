@@ -68,7 +68,10 @@ export function finish(
 
 /** The commands of the section "Install" of the guide to connecting: one packs, two copy, and the others install. */
 function installCommands(): DocCommand[] {
-  const [section = ''] = /^## Install\n.*?^## /ms.exec(readPage('docs/guides/connecting.md')) ?? []
+  const section = readPage('docs/guides/connecting.md')
+    .split(/^(?=## )/m)
+    .find((text) => text.startsWith('## Install\n'))
+  if (section === undefined) throw new Error('docs/guides/connecting.md has no section "Install"')
   return blocksOf(section).flatMap(commandsOf)
 }
 
