@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -104,6 +104,15 @@ async function main() {
 void main()
 `
 
+/** The paths that an entry of `files` in a package.json stands for. Its last part may begin with a `*`. */
+function pathsOf(entry: string): string[] {
+  const [folder = '', ending] = entry.split('/*')
+  if (ending === undefined) return [entry]
+  return readdirSync(join(ROOT, folder))
+    .filter((name) => name.endsWith(ending))
+    .map((name) => join(folder, name))
+}
+
 let tools: PackedProject
 let project: LinkedProject
 let broker: BrokerProcess
@@ -117,7 +126,8 @@ beforeAll(async () => {
   const gomq = join(project.directory, 'node_modules/gomq')
   rmSync(gomq)
   const { files } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { files: string[] }
-  for (const path of ['package.json', ...files]) cpSync(join(ROOT, path), join(gomq, path), { recursive: true })
+  for (const path of ['package.json', ...files.flatMap(pathsOf)])
+    cpSync(join(ROOT, path), join(gomq, path), { recursive: true })
   symlinkSync(join(tools.directory, 'node_modules/webpack'), join(project.directory, 'node_modules/webpack'))
   broker = await BrokerProcess.start()
 })
