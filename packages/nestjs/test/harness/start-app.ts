@@ -46,6 +46,14 @@ export async function sharedBroker(): Promise<TestBroker> {
   return broker
 }
 
+/**
+ * Loads the broker's HTTP server, for tests that call `admin()`. A test broker loads it only for the first such call,
+ * and from source Vitest may need longer to transform it than the client waits for an answer.
+ */
+export async function loadHttpServer(): Promise<void> {
+  await (await startTestBroker({ http: true })).stop()
+}
+
 /** The next dead letter of a group. */
 export async function deadLetter(mq: GomqClient, group: string): Promise<Record<string, unknown>> {
   const letters = await mq.subscribe(`dead/${group}`, { from: 'earliest' })

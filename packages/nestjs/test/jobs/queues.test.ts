@@ -2,12 +2,14 @@ import { TestBroker } from '@gomq/broker/testing'
 import { GomqClient, jobKind, type Queue, type QueueJob, type StandardSchema } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { Body, Injectable, Module, ParseIntPipe, type Type } from '@nestjs/common'
-import { expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { GomqModule } from '../../src/gomq-module.js'
 import type { GomqQueueOptions } from '../../src/module-options.js'
 import { getGomqQueueToken, getGomqToken, InjectGomqQueue } from '../../src/tokens.js'
 import { GomqQueueWorker, OnGomqWorkerEvent } from '../../src/workers/decorators.js'
-import { logged, startApp } from '../harness/start-app.js'
+import { loadHttpServer, logged, startApp } from '../harness/start-app.js'
+
+beforeAll(loadHttpServer)
 
 function registering(name: string, options?: GomqQueueOptions): Type {
   @Module({ imports: [GomqModule.registerQueue(name, options)] })

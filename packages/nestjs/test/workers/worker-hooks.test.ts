@@ -2,11 +2,13 @@ import { GomqClient } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { type DynamicModule, Injectable, type InjectionToken } from '@nestjs/common'
 import { Test } from '@nestjs/testing'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { GomqModule } from '../../src/gomq-module.js'
 import { GomqQueueWorker } from '../../src/workers/decorators.js'
 import { GomqWorkers } from '../../src/workers/gomq-workers.js'
-import { logger, sharedBroker } from '../harness/start-app.js'
+import { loadHttpServer, logger, sharedBroker } from '../harness/start-app.js'
+
+beforeAll(loadHttpServer)
 
 @Injectable()
 class Handlers {
