@@ -26,6 +26,8 @@ interface Line {
   end: number
   /** The job of the last try. */
   tried: number | undefined
+  /** Whether that job has paused, which has ended its try. */
+  hasTriedPaused: boolean
   /** The jobs that have paused although that job has finished. */
   readonly suspects: Set<number>
   /** The jobs that this class has sent to the back. */
@@ -63,6 +65,7 @@ export class PausingJobs {
     const { jobs } = this.#port
     const line = this.#lineOf(offset)
     if (line?.tried !== undefined && !jobs.hasOpen(line.tried, line.tried + 1)) return this.#judge(line, offset)
+    if (line?.tried === offset) line.hasTriedPaused = true
     const pauses = jobs.pausesInRowAt(offset)
     if (pauses > PAUSES_IN_PLACE && pauses % PAUSES_IN_PLACE === 1) this.#beginTry(offset)
     return false
@@ -81,7 +84,7 @@ export class PausingJobs {
   /** @returns whether the job gets a try */
   handleHandedOut(offset: number): boolean {
     const line = this.#tryingLineOf(offset)
-    if (line !== undefined) this.#noteTry(line, offset)
+    if (line !== undefined) this.#noteTry(line, offset, false)
     return line !== undefined
   }
 
@@ -90,7 +93,7 @@ export class PausingJobs {
     if (this.#lines.size === 0) return
     for (const offset of offsetsOf([from, to])) {
       const line = this.#lineOf(offset)
-      if (line?.tried !== offset) continue
+      if (line?.tried !== offset || line.hasTriedPaused) continue
       line.tried = undefined
       line.end = offset - 1
       this.#trying.add(line)
@@ -126,7 +129,7 @@ export class PausingJobs {
   /** For a job that has paused, although the job of the last try has finished. @returns whether it goes to the back */
   #judge(line: Line, offset: number): boolean {
     // This may be the start of an outage.
-    if (offset > line.end) this.#noteTry(line, offset)
+    if (offset > line.end) this.#noteTry(line, offset, true)
     // Its attempt may have begun in the outage that the try has outlasted.
     else if (!line.suspects.has(offset)) line.suspects.add(offset)
     else line.atBack.add(offset)
@@ -146,8 +149,9 @@ export class PausingJobs {
     this.#trying.add(line)
   }
 
-  #noteTry(line: Line, offset: number): void {
+  #noteTry(line: Line, offset: number, hasPaused: boolean): void {
     line.tried = offset
+    line.hasTriedPaused = hasPaused
     line.end = Math.max(line.end, offset)
     line.suspects.clear()
     this.#trying.delete(line)
@@ -170,5 +174,13 @@ export class PausingJobs {
 }
 
 function newLine(id: string): Line {
-  return { id, pausers: new Set(), end: 0, tried: undefined, suspects: new Set(), atBack: new Set() }
+  return {
+    id,
+    pausers: new Set(),
+    end: 0,
+    tried: undefined,
+    hasTriedPaused: false,
+    suspects: new Set(),
+    atBack: new Set(),
+  }
 }

@@ -162,6 +162,18 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
     expect(run(2, ['returned'], undefined, false) + run(2, PAUSE)).toBe('2221')
   })
 
+  test('a job that has paused in its try gets no second one by being fetched', () => {
+    const { bench, run } = queueWith(settings, {}, {})
+    expect(short(run(12, PAUSE))).toBe('1x11 2')
+    bench.work(999, { settings: { maxAttempts: 99, ...settings }, consumer: 'worker', messages: 2 }, QUEUE)
+    bench.pass(10)
+    const fetched = bench.takeHanded(999)
+    expect(fetched.map(numberOf)).toEqual('inWorkMax' in settings ? [1] : [1, 2])
+    bench.sendLeave(999)
+    bench.pass(300)
+    expect(run(3, PAUSE)).toBe('111')
+  })
+
   test('a failure ends a row of pauses', () => {
     const { run } = queueWith(settings, {}, {})
     expect(run(1, PAUSE) + run(1, FAIL) + run(12, PAUSE)).toBe(`${'1'.repeat(13)}2`)
