@@ -209,19 +209,6 @@ test('a running child goes with its removed parent as soon as its HTTP worker ha
     { does: 'delete', job: 0 },
   ))
 
-test('an HTTP worker that suspends a cancelled job frees its key (seed 128)', () => {
-  const suspend = { does: 'suspend', job: 0, jobs: [], others: [], isOverHttp: true } as const
-  const terms = { onChildFailure: undefined, checkpoint: undefined, exclusive: undefined }
-  run(
-    {},
-    add({ key: 'a' }, { key: 'a' }),
-    { does: 'receive', job: 0 },
-    { does: 'cancel', job: 0 },
-    { ...suspend, ...terms },
-    start,
-  )
-})
-
 test('a new leader remembers what was spent of a quota that is switched off for a while (seed 155)', () => {
   const rate = { count: 1, perMs: 86_400_000, burst: 1 }
   const limitTo = (rate: NonNullable<Settings['rate']>): Deed => ({ does: 'configure', settings: { rate } })
@@ -270,3 +257,8 @@ test('a job that waits for a kept name does not blame the child that may pass it
     ...[add(named('a'), named('b')), suspend(true), suspend(true, { key: 'a', ...named('a') })],
     ...[add({ key: 'a' }), suspend(true, { key: 'a', ...named('b') }), start],
   ))
+
+test('an HTTP worker that suspends a cancelled job frees its key (seed 128)', () => {
+  const overHttp = { ...suspend(false), exclusive: undefined, isOverHttp: true }
+  run({}, add({ key: 'a' }, { key: 'a' }), { does: 'receive', job: 0 }, { does: 'cancel', job: 0 }, overHttp, start)
+})
