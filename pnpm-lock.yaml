@@ -50,28 +50,28 @@ importers:
   apps/broker:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.3
+        specifier: 0.1.4
         version: link:../../packages/api
       '@gomq/cluster':
-        specifier: 0.4.6
+        specifier: 0.4.7
         version: link:../../packages/cluster
       '@gomq/console':
         specifier: 0.10.0
         version: link:../console
       '@gomq/engine':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../../packages/engine
       '@gomq/mqtt':
-        specifier: 0.3.8
+        specifier: 0.3.9
         version: link:../../packages/mqtt
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../../packages/protocol
       '@gomq/sqs':
-        specifier: 0.2.3
+        specifier: 0.2.4
         version: link:../../packages/sqs
       '@gomq/storage':
-        specifier: 0.4.6
+        specifier: 0.4.7
         version: link:../../packages/storage
       etcd3:
         specifier: ^1.1.2
@@ -126,10 +126,10 @@ importers:
   apps/console:
     devDependencies:
       '@gomq/api':
-        specifier: ^0.1.3
+        specifier: ^0.1.4
         version: link:../../packages/api
       '@gomq/protocol':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/protocol
       preact:
         specifier: ^11.3.0
@@ -144,19 +144,19 @@ importers:
   apps/gomqctl:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.3
+        specifier: 0.1.4
         version: link:../../packages/api
       '@gomq/client':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../../packages/client
       '@gomq/engine':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../../packages/engine
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../../packages/protocol
       '@gomq/storage':
-        specifier: 0.4.6
+        specifier: 0.4.7
         version: link:../../packages/storage
       cli-progress:
         specifier: ^3.12.0
@@ -178,10 +178,10 @@ importers:
   bench:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../packages/client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -191,7 +191,7 @@ importers:
         specifier: ^3.1193.0
         version: 3.1193.0
       '@gomq/postgres':
-        specifier: ^0.3.5
+        specifier: ^0.3.6
         version: link:../packages/postgres
       '@nats-io/jetstream':
         specifier: ^3.4.0
@@ -233,31 +233,31 @@ importers:
   e2e:
     dependencies:
       '@gomq/api':
-        specifier: ^0.1.3
+        specifier: ^0.1.4
         version: link:../packages/api
       '@gomq/broker':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.6
+        specifier: ^0.4.7
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.6
+        specifier: ^0.4.7
         version: link:../packages/storage
       '@gomq/test-support':
         specifier: ^0.0.0
         version: link:../tools/test-support
       gomqctl:
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../apps/gomqctl
     devDependencies:
       '@arethetypeswrong/core':
@@ -270,7 +270,7 @@ importers:
         specifier: ^3.1193.0
         version: 3.1193.0
       '@gomq/postgres':
-        specifier: ^0.3.5
+        specifier: ^0.3.6
         version: link:../packages/postgres
       '@hono/node-server':
         specifier: ^1.19.20
@@ -358,10 +358,10 @@ importers:
   examples/nest:
     dependencies:
       '@gomq/client':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/client
       '@gomq/nestjs':
-        specifier: ^0.3.5
+        specifier: ^0.3.6
         version: link:../../packages/nestjs
       '@nestjs/common':
         specifier: ^12.8.0
@@ -386,7 +386,7 @@ importers:
         version: 7.8.2
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../apps/broker
       '@nestjs/testing':
         specifier: ^12.8.0
@@ -420,10 +420,10 @@ importers:
   examples/postgres:
     dependencies:
       '@gomq/client':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../packages/client
       '@gomq/postgres':
-        specifier: ^0.3.5
+        specifier: ^0.3.6
         version: link:../../packages/postgres
       pg:
         specifier: ^8.23.1
@@ -436,7 +436,7 @@ importers:
   packages/api:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../protocol
     devDependencies:
       rolldown:
@@ -446,10 +446,10 @@ importers:
   packages/client:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.3
+        specifier: 0.1.4
         version: link:../api
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -474,7 +474,7 @@ importers:
   packages/cluster:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../protocol
       etcd3:
         specifier: ^1.1.2
@@ -483,7 +483,7 @@ importers:
   packages/engine:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -493,11 +493,11 @@ importers:
   packages/mqtt:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../protocol
     devDependencies:
       '@gomq/engine':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../engine
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -509,10 +509,10 @@ importers:
   packages/nestjs:
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -551,14 +551,14 @@ importers:
   packages/postgres:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../protocol
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -612,16 +612,16 @@ importers:
   packages/sqs:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.3
+        specifier: 0.1.4
         version: link:../api
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../protocol
 
   packages/storage:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../protocol
     devDependencies:
       '@aws-sdk/client-s3':
@@ -634,22 +634,22 @@ importers:
   sim:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.6
+        specifier: ^0.4.7
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.11.0
+        specifier: ^0.12.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.6
+        specifier: ^0.4.7
         version: link:../packages/storage
       commander:
         specifier: ^14.0.3

@@ -144,7 +144,7 @@ spec:
       terminationGracePeriodSeconds: 330
       containers:
         - name: gomq
-          image: "gomq:0.11.0"
+          image: "gomq:0.12.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -18,7 +18,7 @@ from ._handle import JobHandle, JobStatus, OutputItem
 from ._job import AsyncJob, Job
 from ._options import JobOptions, NewJob, QueueSettings
 
-__version__ = '0.1.0'
+__version__ = '0.2.0'
 
 __all__ = [
     'AsyncJob',
