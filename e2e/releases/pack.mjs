@@ -47,6 +47,7 @@ const pack = (name, folder, paths) => {
   if (status !== 0) process.exit(status ?? 1)
 }
 pack('program.tgz', directory, ['.'])
+pack('python.tgz', join(checkout, 'packages/python'), ['--exclude=__pycache__', 'gomq'])
 const folders = ['packages', 'apps'].flatMap((parent) =>
   readdirSync(join(checkout, parent)).map((name) => `${parent}/${name}`),
 )

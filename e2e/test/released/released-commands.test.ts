@@ -68,6 +68,13 @@ const SCRIPTS: Readonly<Record<number, string>> = {
     jobs show --queue approvals one --typed-json; jobs complete --queue approvals one --json-value true
     jobs wait --queue approvals one; jobs output --queue drafts written; jobs output --queue drafts written --follow
     topics tree m --live; topics why m/a --live; clients topics meter; clients disconnect till-7`,
+  11: `
+    queues set prompts --rate 5000/1d+5000@250 --tenants on; queues set-tenant prompts acme --rate 250/1d@250
+    jobs add --queue prompts first --tenant acme; work --queue prompts -n 1 -- cat
+    jobs add --queue prompts second --tenant acme; queues show prompts; queues tenants prompts; queues why prompts
+    groups set models p --rate 200000/1m@250 --tenants key; groups set-tenant models acme --rate 1000/1m@250
+    groups show models; groups tenants models
+    pub -t lamps/a -q 1 --retain 1 on; topics clear-retained lamps/+ --dry-run; topics clear-retained lamps/+`,
 }
 
 const FILES = {

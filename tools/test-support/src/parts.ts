@@ -25,6 +25,7 @@ const MANUAL: Part = {
     '^tools/docs/test/(releases/|full/monitoring)',
     e2e(
       'access/tls-page',
+      'clients/release-cures',
       'cluster/(cluster-haproxy|several-clusters)',
       'console/(browser-guide|on-call-tasks)',
       'contract/full/(from-bullmq|payloads)',
@@ -84,7 +85,7 @@ const SIMULATOR: Part = { ...SEEDS, name: 'simulator', files: /^sim\// }
 const RELEASED: Part = {
   name: 'released',
   files: anyOf(e2e('released')),
-  programs: ['etcd', 'postgres'],
+  programs: ['etcd', 'postgres', 'python3'],
   ignores: PAGES_AND_SIMULATOR,
 }
 

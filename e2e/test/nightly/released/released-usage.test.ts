@@ -42,6 +42,10 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
     'typed-topics',
   ],
   '0.10.0': ['hand-overs', 'job-output', 'parent-keys', 'postponed-jobs', 'requests', 'typed-payloads', 'waiting-jobs'],
+  '0.11.0': [
+    ...['job-output', 'kept-messages', 'other-logs', 'python-package', 'queue-costs', 'requests'],
+    ...['served-output', 'waiting-jobs'],
+  ],
 }
 
 /** Matches the examples of old pages that are not about publishing and consuming. The others always run. */

@@ -11,7 +11,9 @@ import { SQS_ARGS } from '../../support/clients/sqs.js'
 import { ROOT } from '../../support/clients/users.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { expectCheckpoints, leaveCheckpoints } from '../../support/released/checkpoint-uses.js'
+import { expectCosts, leaveCosts } from '../../support/released/cost-uses.js'
 import { DEVICES_ARGS, expectDevices, leaveDevices } from '../../support/released/device-uses.js'
+import { expectExclusiveJobs, leaveExclusiveJobs } from '../../support/released/exclusive-uses.js'
 import { expectJobRows, leaveJobRows } from '../../support/released/job-row-uses.js'
 import { expectJobs, leaveJobs } from '../../support/released/job-uses.js'
 import { EVERYTHING_ARGS, soonAfter } from '../../support/released/one-of-everything.js'
@@ -140,6 +142,15 @@ const USES: readonly Uses[] = [
     leave: leaveSuspensions,
     check: expectSuspensions,
   },
+  {
+    level: 11,
+    directory: 'exclusive',
+    archive: 'exclusive-archive',
+    args: QUEUES_ARGS,
+    leave: leaveExclusiveJobs,
+    check: expectExclusiveJobs,
+  },
+  { level: 11, directory: 'costs', archive: 'costs-archive', args: QUEUES_ARGS, leave: leaveCosts, check: expectCosts },
 ]
 
 /** Writes the data directory and the archive of one run of the release. */
