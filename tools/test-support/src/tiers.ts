@@ -8,7 +8,7 @@ export type Tier = (typeof TIERS)[number]
 
 /** The first folder that has a test file decides its tier. */
 const FOLDERS: readonly (readonly [RegExp, Tier])[] = [
-  [/\/test\/nightly\//, 'nightly'],
+  [/\/test\/(released\/programs\/)?nightly\//, 'nightly'],
   [/\/test\/(full|fuzz|contract\/full)\//, 'full'],
   [/^e2e\/test\/(contract|smoke)\//, 'quick'],
   [/^(e2e|packages\/postgres)\//, 'full'],

@@ -13,6 +13,8 @@ test.for([
   ['packages/postgres/test/outbox.test.ts', 'full'],
   ['e2e/test/released/stored/released-data.test.ts', 'full'],
   ['e2e/test/nightly/installing/bundles.test.ts', 'nightly'],
+  ['e2e/test/released/programs/refused-tenant.test.ts', 'full'],
+  ['e2e/test/released/programs/nightly/slow-qos0-readers.test.ts', 'nightly'],
 ])('%s is in the tier %s', ([path, tier]) => expect(tierOf(path!)).toBe(tier))
 
 test.for<[string, string[]]>([
