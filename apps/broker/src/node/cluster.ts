@@ -126,7 +126,7 @@ export async function joinCluster(
     membership,
     etcdCertificates,
     forwardClients: ({ broker, connections, protocol, log }) => {
-      const links = new ClientLinks(shared)
+      const links = new ClientLinks({ ...shared, followers: () => broker.cluster.brokers.length - 1 })
       const { outputBytesMax } = memoryPlan(configuration.memoryBytes)
       const forwarder = new ClientForwarder({
         broker,

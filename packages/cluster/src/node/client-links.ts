@@ -2,22 +2,29 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { type SecretOptions, withSecrets } from './deprecated.js'
 import { type ClientPurpose, type SharedSecret, shakeHands } from './handshake.js'
-import { KEEP_ALIVE_MS, placeOf } from './link-socket.js'
+import { KEEP_ALIVE_MS, placeOf, STRANGERS_MAX } from './link-socket.js'
 import { LinkSecurity, type LinkTls } from './link-tls.js'
 
 /** Timeout for opening a connection, and for its handshake. */
 const TIMEOUT_MS = 3_000
 
 /**
- * Most connections that may be opening at the same time. After a failover all clients arrive at once. The leader's
- * replication port accepts only a few unauthenticated connections, and clients must leave room for members that want to
- * replicate.
+ * Most connections that all followers together open at the same time. After a failover all clients arrive at once, and
+ * they must leave room at the leader's replication port for brokers that want to replicate.
  */
-const OPENING_MAX = 4
+const OPENING_MAX: number = STRANGERS_MAX * (3 / 4)
+
+/** A follower's share of {@link OPENING_MAX} is never smaller. */
+const SHARE_MIN = 4
 
 /** Options of {@link ClientLinks}, the same as for a transport. */
 export interface ClientLinksOptions extends SecretOptions {
   readonly tls?: LinkTls | undefined
+  /**
+   * Returns the number of brokers that may forward clients. They share the room for handshakes at the leader. Without
+   * it, this broker opens four connections at a time.
+   */
+  readonly followers?: () => number
 }
 
 /** Opens connections to the leader. Each carries the bytes of one client that this broker forwards. */
@@ -26,6 +33,8 @@ export class ClientLinks {
   readonly #security: LinkSecurity | undefined
   readonly #waiting: (() => void)[] = []
   #opening = 0
+  /** Limit of `#opening`. It changes only while no connection is opening. */
+  #share = SHARE_MIN
 
   constructor(options: ClientLinksOptions) {
     this.#options = withSecrets(options)
@@ -34,14 +43,15 @@ export class ClientLinks {
 
   /**
    * Opens a connection. The other broker passes it to the callback of its `TcpTransport.takeClients`.
-   * @param addressNow  returns the leader's replication address; called only when fewer than {@link OPENING_MAX} other
-   *   connections are opening, which may take a while. If it throws, so does `open`
-   * @returns the connection, paused
+   * @param addressNow  returns the leader's replication address; called only when it is this connection's turn, which
+   *   may take a while. If it throws, so does `open`
+   * @returns the connection. Its bytes wait until it has a listener for 'data'
    * @throws Error  the other broker is unreachable, does not know the secret, or is of a release that accepts no
    *   forwarded clients
    */
   async open(addressNow: () => string, purpose: ClientPurpose = 'client'): Promise<Socket> {
-    if (this.#opening === OPENING_MAX) await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    if (this.#opening === 0) this.#share = shareOf(this.#options.followers?.())
+    if (this.#opening === this.#share) await new Promise<void>((resolve) => this.#waiting.push(resolve))
     else this.#opening++
     try {
       return await this.#open(addressNow(), purpose)
@@ -57,14 +67,15 @@ export class ClientLinks {
     const socket = this.#security?.isNextSecure(address)
       ? await this.#security.open(address, host, port)
       : await openPlain(host, port)
-    // Without a listener, an error would end the process. 'close' follows every error.
-    socket.on('error', () => undefined)
-    const { first } = await shakeHands(socket, 'opener', this.#options, TIMEOUT_MS, purpose)
+    await shakeHands(socket, 'opener', this.#options, TIMEOUT_MS, purpose)
     socket.setNoDelay(true)
     socket.setKeepAlive(true, KEEP_ALIVE_MS)
-    if (first.byteLength > 0) socket.unshift(first)
     return socket
   }
+}
+
+function shareOf(followers = OPENING_MAX): number {
+  return Math.max(SHARE_MIN, Math.floor(OPENING_MAX / Math.max(1, followers)))
 }
 
 async function openPlain(host: string, port: number): Promise<Socket> {

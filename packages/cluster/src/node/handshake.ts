@@ -1,5 +1,6 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { Socket } from 'node:net'
+import { readFirstBytes } from '@gomq/protocol/node/internal'
 
 const MAGIC_BYTES = 4
 /** In version 2, the heads of messages have a checksum. */
@@ -38,13 +39,6 @@ export interface SharedSecret {
   readonly secrets: string[]
 }
 
-/** The result of a successful handshake. */
-export interface ShakenHands {
-  readonly purpose: LinkPurpose
-  /** Bytes that have already arrived after the handshake. */
-  readonly first: Buffer
-}
-
 /**
  * Both ends prove that they know the secret, without sending it. The opener sends its proof first, so that an
  * unauthenticated peer learns nothing from the acceptor.
@@ -54,6 +48,7 @@ export interface ShakenHands {
  *     acceptor: the same with "acceptor" or "client-acceptor"; with "GMQN", "native" stands for "client"
  *
  * @param purpose  the opener's purpose; an acceptor gets it from the opener
+ * @returns the purpose. The bytes after the handshake stay in the socket
  * @throws Error  the other end does not know the secret, is not a broker, or did not answer in time
  */
 export async function shakeHands(
@@ -62,12 +57,20 @@ export async function shakeHands(
   shared: SharedSecret,
   timeoutMs: number,
   purpose: LinkPurpose = 'replication',
-): Promise<ShakenHands> {
-  const input = new Input(socket, timeoutMs)
+): Promise<LinkPurpose> {
+  const untilMs = performance.now() + timeoutMs
+  const take = async (count: number): Promise<Buffer> => {
+    const taken = await readFirstBytes(socket, Math.max(0, untilMs - performance.now()), (bytes) =>
+      bytes.byteLength < count ? undefined : bytes.subarray(0, count),
+    )
+    if (taken === 'late') throw new Error('the other broker did not answer in time')
+    if (taken === 'ended') throw new Error('the other end closed before it had proved the secret')
+    return taken
+  }
   try {
     const mine = randomBytes(NONCE_BYTES)
     socket.write(Buffer.concat([MAGICS[side === 'opener' ? purpose : 'replication'], Buffer.of(VERSION), mine]))
-    const hello = await input.take(HELLO_BYTES)
+    const hello = await take(HELLO_BYTES)
     const told = purposeOf(hello.subarray(0, MAGIC_BYTES))
     if (told === undefined) throw new Error('the other end is not a broker')
     if (hello[MAGIC_BYTES] !== VERSION)
@@ -78,22 +81,21 @@ export async function shakeHands(
     const label = (end: string) => (agreed === 'replication' ? end : `${agreed}-${end}`)
     const proofBy = (secret: string, end: string) => proof(label(end), shared.cluster, secret, nonces)
     if (side === 'acceptor') {
-      const given = await input.take(PROOF_BYTES)
+      const given = await take(PROOF_BYTES)
       const secret = shared.secrets.find((each) => timingSafeEqual(given, proofBy(each, 'opener')))
       if (secret === undefined) throw new Error(OTHER_SECRET)
       socket.write(proofBy(secret, 'acceptor'))
     } else {
       const secret = shared.secrets[0]!
       socket.write(proofBy(secret, 'opener'))
-      const answer = await input.take(PROOF_BYTES).catch((error: unknown) => {
+      const answer = await take(PROOF_BYTES).catch((error: unknown) => {
         if (shared.secrets[0] === secret) shared.secrets.push(shared.secrets.shift()!)
         throw error
       })
       if (!timingSafeEqual(answer, proofBy(secret, 'acceptor'))) throw new Error(OTHER_SECRET)
     }
-    return { purpose: agreed, first: input.end() }
+    return agreed
   } catch (error) {
-    input.end()
     socket.destroy()
     throw error
   }
@@ -107,67 +109,4 @@ function proof(side: string, cluster: string, secret: string, nonces: readonly B
   const hmac = createHmac('sha256', secret).update(`${side}\0${cluster}\0`)
   for (const nonce of nonces) hmac.update(nonce)
   return hmac.digest()
-}
-
-/** Reads the first bytes of a socket, with one timeout for all of them. */
-class Input {
-  readonly #socket: Socket
-  readonly #timer: NodeJS.Timeout
-  #bytes = Buffer.alloc(0)
-  #wanted = 0
-  #resolve: ((bytes: Buffer) => void) | undefined
-  #reject: ((error: Error) => void) | undefined
-  #failure: Error | undefined
-
-  constructor(socket: Socket, timeoutMs: number) {
-    this.#socket = socket
-    this.#timer = setTimeout(() => this.#fail(new Error('the other broker did not answer in time')), timeoutMs)
-    socket.on('data', this.#handleData)
-    socket.on('close', this.#handleClose)
-  }
-
-  take(bytes: number): Promise<Buffer> {
-    return new Promise((resolve, reject) => {
-      this.#wanted = bytes
-      this.#resolve = resolve
-      this.#reject = reject
-      if (this.#failure !== undefined) reject(this.#failure)
-      else this.#serve()
-    })
-  }
-
-  /** Stops reading and returns the remaining bytes. The socket stays paused until the caller adds a listener. */
-  end(): Buffer {
-    clearTimeout(this.#timer)
-    this.#socket.pause()
-    this.#socket.off('data', this.#handleData)
-    this.#socket.off('close', this.#handleClose)
-    return this.#bytes
-  }
-
-  readonly #handleData = (chunk: Buffer): void => {
-    this.#bytes = Buffer.concat([this.#bytes, chunk])
-    // A broker never sends this much before the handshake has ended.
-    if (this.#bytes.byteLength > 1 << 20) this.#socket.pause()
-    this.#serve()
-  }
-
-  readonly #handleClose = (): void => this.#fail(new Error('the other end closed before it had proved the secret'))
-
-  #serve(): void {
-    if (this.#resolve === undefined || this.#bytes.byteLength < this.#wanted) return
-    const taken = this.#bytes.subarray(0, this.#wanted)
-    this.#bytes = this.#bytes.subarray(this.#wanted)
-    const resolve = this.#resolve
-    this.#resolve = undefined
-    this.#reject = undefined
-    resolve(taken)
-  }
-
-  #fail(error: Error): void {
-    this.#failure ??= error
-    this.#reject?.(this.#failure)
-    this.#reject = undefined
-    this.#resolve = undefined
-  }
 }

@@ -1,10 +1,9 @@
 import type { Socket } from 'node:net'
-import { createServer } from 'node:tls'
+import { type SecureContext, TLSSocket } from 'node:tls'
+import { isDeepStrictEqual } from 'node:util'
 import type { TlsCredentials } from '@gomq/protocol'
-import { openTls, TLS_VERSION_MIN } from '@gomq/protocol/node'
-
-/** First byte of a TLS connection, which begins with a handshake record. */
-const HANDSHAKE_RECORD = 0x16
+import { openTls } from '@gomq/protocol/node'
+import { readFirstBytes, tlsContextOf, tlsStartOf } from '@gomq/protocol/node/internal'
 
 /** TLS settings for connections between brokers. */
 export interface LinkTls {
@@ -23,6 +22,7 @@ export class LinkSecurity {
   readonly #timeoutMs: number
   /** Addresses at which the last attempt with TLS has failed. The next attempt is made without TLS. */
   readonly #plain = new Set<string>()
+  #parsed: { readonly credentials: TlsCredentials; readonly context: SecureContext } | undefined
 
   constructor(tls: LinkTls, timeoutMs: number) {
     this.#tls = tls
@@ -40,7 +40,13 @@ export class LinkSecurity {
   /** Opens a connection with TLS. @throws Error  from the system, the handshake or the check of the certificate */
   async open(address: string, host: string, port: number): Promise<Socket> {
     try {
-      return await openTls({ host, port }, this.#tls.credentials(), AbortSignal.timeout(this.#timeoutMs))
+      const credentials = this.#tls.credentials()
+      return await openTls(
+        { host, port },
+        credentials,
+        AbortSignal.timeout(this.#timeoutMs),
+        this.#contextOf(credentials),
+      )
     } catch (error) {
       if (this.#tls.mode === 'both' && (error as NodeJS.ErrnoException).code !== 'ECONNREFUSED')
         this.#plain.add(address)
@@ -54,41 +60,28 @@ export class LinkSecurity {
    * @throws Error  the reason why the other end is refused
    */
   async accept(socket: Socket): Promise<Socket> {
-    if ((await firstByteOf(socket, this.#timeoutMs)) === HANDSHAKE_RECORD) return this.#shakeHands(socket)
+    const start = await readFirstBytes(socket, this.#timeoutMs, tlsStartOf)
+    if (start === 'late') throw new Error('the other end did not speak in time')
+    if (start === 'ended') throw new Error('the other end closed before it spoke')
+    if (start.isTls) return this.#shakeHands(socket)
     if (this.#tls.mode === 'both') return socket
     throw new Error('the other end does not use TLS, but --replication-tls requires it')
   }
 
   #shakeHands(socket: Socket): Promise<Socket> {
-    // This server never listens. It makes the handshake for a connection that is passed to it.
-    const server = createServer({
-      ...this.#tls.credentials(),
-      minVersion: TLS_VERSION_MIN,
-      handshakeTimeout: this.#timeoutMs,
-    })
-    return new Promise((resolve, reject) => {
-      server.once('secureConnection', resolve)
-      server.once('tlsClientError', reject)
-      socket.once('close', () => reject(new Error('the other end closed within the TLS handshake')))
-      server.emit('connection', socket)
-    })
+    const secureContext = this.#contextOf(this.#tls.credentials())
+    const secure = new TLSSocket(socket, { isServer: true, secureContext })
+    const timer = setTimeout(() => secure.destroy(new Error('the TLS handshake took too long')), this.#timeoutMs)
+    return new Promise<Socket>((resolve, reject) => {
+      secure.once('secure', () => resolve(secure)).on('error', reject)
+      secure.once('close', () => reject(new Error('the other end closed within the TLS handshake')))
+    }).finally(() => clearTimeout(timer))
   }
-}
 
-/** Waits for the first byte, which can still be read from the socket afterwards. */
-function firstByteOf(socket: Socket, timeoutMs: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('the other end did not speak in time')), timeoutMs)
-    socket.once('close', () => {
-      clearTimeout(timer)
-      reject(new Error('the other end closed before it spoke'))
-    })
-    socket.once('readable', () => {
-      clearTimeout(timer)
-      const chunk = socket.read() as Buffer | null
-      if (chunk === null) return void socket.destroy()
-      socket.unshift(chunk)
-      resolve(chunk[0]!)
-    })
-  })
+  /** Each forwarded client has a link, so credentials are parsed only when they have changed. */
+  #contextOf(credentials: TlsCredentials): SecureContext {
+    if (this.#parsed === undefined || !isDeepStrictEqual(credentials, this.#parsed.credentials))
+      this.#parsed = { credentials: { ...credentials }, context: tlsContextOf(credentials) }
+    return this.#parsed.context
+  }
 }

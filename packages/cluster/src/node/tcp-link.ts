@@ -28,8 +28,8 @@ export class TcpLink implements Link {
     return this.#socket.writableLength
   }
 
-  /** Begins to pass messages to `handler`. Call this once. @param first  bytes that have already arrived */
-  start(handler: LinkHandler, first: Uint8Array): void {
+  /** Begins to pass messages to `handler`. Call this once. */
+  start(handler: LinkHandler): void {
     this.#handler = handler
     const socket = this.#socket
     socket.on('data', (chunk) => this.#take(chunk))
@@ -39,10 +39,6 @@ export class TcpLink implements Link {
     socket.on('close', () => this.#close())
     socket.on('end', () => socket.destroy())
     if (socket.destroyed) this.#close()
-    else {
-      this.#take(first)
-      socket.resume()
-    }
   }
 
   send(message: ReplicaMessage): void {

@@ -5,15 +5,12 @@ import { CertificateError } from '@gomq/protocol/node'
 import type { Link, LinkFailure, LinkHandler, Transport } from '../transport.js'
 import { type SecretOptions, withSecrets } from './deprecated.js'
 import { type ClientPurpose, type SharedSecret, shakeHands } from './handshake.js'
-import { KEEP_ALIVE_MS, placeOf } from './link-socket.js'
+import { KEEP_ALIVE_MS, placeOf, STRANGERS_MAX } from './link-socket.js'
 import { LinkSecurity, type LinkTls } from './link-tls.js'
 import { TcpLink } from './tcp-link.js'
 
 /** Default timeout for opening a connection, and for its handshake. */
 const HANDSHAKE_TIMEOUT_MS = 3_000
-
-/** Most connections that may be in their handshake at the same time. More are refused. */
-const STRANGERS_MAX = 64
 
 /** Options of {@link TcpTransport}. */
 export interface TcpTransportOptions extends SecretOptions {
@@ -132,7 +129,7 @@ export class TcpTransport implements Transport {
    * Accepts clients that other brokers forward to this one, each over a connection of its own ({@link ClientLinks}).
    * These brokers have proved that they know the secret. Before this is called, such connections are closed.
    *
-   * @param take  gets the connection, paused, and owns it
+   * @param take  gets the connection, and owns it. Its bytes wait until it has a listener for 'data'
    */
   takeClients(take: (socket: Socket) => void, purpose: ClientPurpose = 'client'): void {
     this.#takers.set(purpose, take)
@@ -169,18 +166,17 @@ export class TcpTransport implements Transport {
         socket = await this.#security.accept(connected)
         this.#keep(socket)
       }
-      const { purpose, first } = await shakeHands(socket, side, this.#options, this.#timeoutMs)
+      const purpose = await shakeHands(socket, side, this.#options, this.#timeoutMs)
       if (this.#isClosed || socket.destroyed) throw new Error('it was closed meanwhile')
       socket.setKeepAlive(true, KEEP_ALIVE_MS)
       if (purpose !== 'replication') {
         const take = this.#takers.get(purpose)
         if (take === undefined)
           throw new Error('it forwards a client, but this broker does not accept forwarded clients')
-        if (first.byteLength > 0) socket.unshift(first)
         return take(socket)
       }
       const link = new TcpLink(socket, remote, refuse)
-      link.start(accept(link), first)
+      link.start(accept(link))
     } catch (error) {
       connected.destroy()
       socket.destroy()

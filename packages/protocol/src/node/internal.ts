@@ -12,4 +12,6 @@ export {
   sendEvents,
 } from './http/server-sent-events.js'
 export { localMembers } from './local-members.js'
+export { readFirstBytes, tlsStartOf } from './read-first-bytes.js'
 export * from './real-timers.js'
+export { tlsContextOf } from './tls/tls-connection.js'

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import { performance } from 'node:perf_hooks'
 import { type Epoch, GomqError, PacketType } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
-import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
+import { clearInterval, clearTimeout, setInterval, setTimeout, sleep } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../broker.js'
 import type { BrokerLog } from '../../broker-log.js'
 import { joinWires } from '../../clients/joined-wire.js'
@@ -15,7 +15,10 @@ import type { OpenConnections } from '../sockets/open-connections.js'
 import { TcpWire } from '../sockets/tcp-wire.js'
 import { WaitingClient } from './waiting-client.js'
 
-/** Time that a client waits for a leader: longer than an election after a crash, shorter than a CONNACK timeout. */
+/**
+ * Time that a client waits for a leader: longer than an election after a crash, shorter than a CONNACK timeout. It
+ * begins again whenever the leader takes another client, because a queue that moves is no reason to refuse.
+ */
 const LEADER_TIMEOUT_MS = 10_000
 /**
  * Interval between checks of which broker leads. Needed for clients that wait for a leader, and for clients forwarded
@@ -58,6 +61,8 @@ export class ClientForwarder {
   readonly #options: ClientForwarderOptions
   readonly #output: PendingOutput
   readonly #clients = new Set<ForwardedClient>()
+  /** When the last client was connected with the leader. */
+  #joinedMs = 0
   #timer: NodeJS.Timeout | undefined
   /** The next check, for which all waiting clients wait together. */
   #nextCheck: Promise<void> | undefined
@@ -94,17 +99,25 @@ export class ClientForwarder {
    */
   async #place(client: WaitingClient, wire: Wire, isForwarded: boolean): Promise<WireHandler | undefined> {
     const { broker, log, leaderTimeoutMs = LEADER_TIMEOUT_MS } = this.#options
-    const untilMs = performance.now() + leaderTimeoutMs
+    const arrivedMs = performance.now()
+    const untilMs = () => Math.max(arrivedMs, isForwarded ? 0 : this.#joinedMs) + leaderTimeoutMs
     let reason = 'nobody leads'
     const isDecided = () => broker.state === 'serving' || broker.state === 'stopping' || broker.state === 'failed'
-    const isWaiting = () => !client.isClosed && performance.now() < untilMs && !isDecided()
-    while (isWaiting()) {
-      try {
-        if (!isForwarded && broker.leader !== undefined) return await this.#join(wire, isWaiting)
-      } catch (error) {
-        reason = errorMessage(error)
+    const isWaiting = () => !client.isClosed && performance.now() < untilMs() && !isDecided()
+    // In a long queue, clients that have given up must take no turn. Earlier, an end may be that of a client which has
+    // sent everything without waiting for an answer.
+    const watch = setTimeout(() => client.watchForEnd(), leaderTimeoutMs).unref()
+    try {
+      while (isWaiting()) {
+        try {
+          if (!isForwarded && broker.leader !== undefined) return await this.#join(wire, isWaiting)
+        } catch (error) {
+          reason = errorMessage(error)
+        }
+        await this.#afterCheck()
       }
-      await this.#afterCheck()
+    } finally {
+      clearTimeout(watch)
     }
     if (!client.isClosed && !isDecided())
       log.info({ remote: wire.remote, reason }, 'a client was not forwarded to the leader')
@@ -177,11 +190,11 @@ export class ClientForwarder {
     const link = new TcpWire(socket)
     const client = { link, epoch }
     this.#clients.add(client)
+    this.#joinedMs = performance.now()
     this.#timer ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref()
     socket.once('close', () => this.#clients.delete(client))
     const [ofLink, ofClient] = joinWires(link, wire, this.#output)
     link.start(ofLink)
-    link.resume()
     return ofClient
   }
 

@@ -24,8 +24,6 @@ export function takeForwardedClients({ intake, isProved, log }: ForwardedClients
     const origin = await readProxyHeader(socket)
     if (origin !== undefined) tellOrigin(socket, isProved ? origin : { ...origin, certificateName: undefined })
     intake.take(socket)
-    // The socket was paused when it was passed to this function.
-    socket.resume()
   }
   return (socket) =>
     void take(socket).catch((error: Error) => {

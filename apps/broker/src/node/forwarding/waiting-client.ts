@@ -5,6 +5,9 @@ import type { Translator } from '../../protocols/protocol.js'
 /** Most chunks of a first request. Each is kept, so a client that sends single bytes would cost much memory. */
 const CHUNKS_MAX = 256
 
+/** Bytes after which {@link WaitingClient.watchForEnd} stops reading. A usual CONNECT is much smaller. */
+const WATCHED_BYTES_MAX = 16 * 1024
+
 /**
  * A temporary handler for a client whose real handler is not known yet. Pauses the wire, and buffers the bytes that
  * still arrive.
@@ -14,7 +17,7 @@ export class WaitingClient implements WireHandler {
   readonly #early: Uint8Array[] = []
   #handler: WireHandler | undefined
   #isClosed = false
-  /** Gets the bytes while {@link firstRequest} waits. */
+  /** Gets the bytes while the wire is read on. */
   #read: ((chunk: Uint8Array) => void) | undefined
 
   constructor(wire: Wire) {
@@ -47,6 +50,16 @@ export class WaitingClient implements WireHandler {
       }
       this.#wire.resume()
     })
+  }
+
+  /** Reads on a little, and keeps the bytes. That a client has given up shows only behind its last byte. */
+  watchForEnd(): void {
+    let bytes = 0
+    this.#read = (chunk) => {
+      bytes += chunk.byteLength
+      if (bytes >= WATCHED_BYTES_MAX || this.#early.length >= CHUNKS_MAX) this.#wire.pause()
+    }
+    this.#wire.resume()
   }
 
   /** Passes all events to `handler` from now on, starting with the buffered ones. Call it once. */

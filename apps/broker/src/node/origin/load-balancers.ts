@@ -56,7 +56,7 @@ export class LoadBalancers {
 
   async #learnOrigin(socket: Socket, mayLack: boolean): Promise<void> {
     const own = originOf(socket)
-    const told = await readProxyHeader(socket, undefined, mayLack)
+    const told = await readProxyHeader(socket, mayLack)
     // The certificate name in the header is ignored: the load balancer may trust other CAs than this broker does.
     if (told !== undefined) tellOrigin(socket, { ...told, certificateName: undefined })
     else if (own !== undefined) tellOrigin(socket, own)

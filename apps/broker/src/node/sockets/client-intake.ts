@@ -2,15 +2,17 @@ import type { Socket } from 'node:net'
 import { performance } from 'node:perf_hooks'
 import type { Duplex } from 'node:stream'
 import { GomqError } from '@gomq/protocol'
+import { ADMIN_PREAMBLE, beginsWithAdminPreamble } from '@gomq/protocol/internal'
+import { readFirstBytes } from '@gomq/protocol/node/internal'
 import { refuseClient } from '../../clients/refuse-client.js'
 import { TimeSlicer } from '../../clients/time-slicer.js'
 import type { Wire, WireHandler } from '../../clients/wire.js'
+import { CONNECT_TIMEOUT_MS } from '../../limits.js'
 import type { Protocol } from '../../protocols/protocol.js'
 import { nextTurn } from '../clock/node-scheduler.js'
 import { placeOf } from '../origin/client-origin.js'
 import type { SocketProtocol } from '../tls/tls-handshake.js'
 import type { OpenConnections } from './open-connections.js'
-import { readPreamble } from './read-preamble.js'
 import { TcpWire } from './tcp-wire.js'
 
 /** A scheduler that runs work in the next turn of the event loop. */
@@ -59,7 +61,8 @@ export class ClientIntake {
   }
 
   /**
-   * Handles a new connection. Closes it if the client's address is not known.
+   * Handles a new connection. Closes it if the client's address is not known. Reading may begin in a later turn, so the
+   * stream must not flow: see {@link readFirstBytes}.
    * @param stream  the stream that the client uses, if it speaks WebSocket on this connection
    */
   take(socket: Socket, stream: Duplex = socket): void {
@@ -82,8 +85,10 @@ export class ClientIntake {
     const { admin, isPlain = false } = this.#options
     if (admin === undefined || refusal !== undefined) return this.#greet(socket, refusal)
     const startedMs = performance.now()
-    readPreamble(socket, (isHttp) => {
-      if (isHttp) admin.take(socket, isPlain).catch((error) => this.#greet(socket, GomqError.from(error)))
+    void readFirstBytes(socket, CONNECT_TIMEOUT_MS, preambleOf).then((start) => {
+      if (start === 'ended') socket.destroy()
+      else if (start !== 'late' && start.isHttp)
+        admin.take(socket, isPlain).catch((error) => this.#greet(socket, GomqError.from(error)))
       else this.#greet(socket, undefined, Math.round(performance.now() - startedMs))
     })
   }
@@ -94,4 +99,10 @@ export class ClientIntake {
     const handler = refusal === undefined ? accept(wire, protocol) : refuseClient(wire, protocol, refusal, null)
     wire.start(handler, this.#turns)
   }
+}
+
+/** Whether a connection carries HTTP, and the length of its preamble; undefined: more bytes are needed to tell. */
+function preambleOf(start: Uint8Array): { readonly isHttp: boolean; readonly byteLength: number } | undefined {
+  const isHttp = beginsWithAdminPreamble(start)
+  return isHttp === undefined ? undefined : { isHttp, byteLength: isHttp ? ADMIN_PREAMBLE.length : 0 }
 }

@@ -82,7 +82,7 @@ export class TcpWire implements Wire {
     return this.#unhandled !== undefined
   }
 
-  /** Starts to pass events to `handler`, in their order. Call it once. */
+  /** Starts the flow of bytes, and passes events to `handler`, in their order. Call it once. */
   start(handler: WireHandler, turns: SocketTurns = AT_ONCE): void {
     this.#handler = handler
     this.#socket.on('data', (chunk: Uint8Array) => {
@@ -91,12 +91,14 @@ export class TcpWire implements Wire {
     })
     // 'close' follows every error. Resets by the client are normal.
     this.#socket.on('error', () => undefined)
-    this.#socket.on('end', () =>
+    const handleEnd = () =>
       turns.run(() => {
         turns.charge(CLOSING_MS)
         this.end()
-      }),
-    )
+      })
+    // Unlike bytes, the end does not wait for a listener.
+    if (this.#socket.readableEnded) handleEnd()
+    else this.#socket.on('end', handleEnd)
     this.#socket.on('close', () => {
       // A socket that was paused for the queue has buffered more, and does not emit these bytes after a reset.
       if (this.#unhandledBytes >= UNHANDLED_BYTES_MAX)

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import { createServer, type TLSSocket } from 'node:tls'
 import { GomqError } from '@gomq/protocol'
 import { certificateComplaint, TLS_VERSION_MIN } from '@gomq/protocol/node'
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { readFirstBytes, tlsStartOf } from '@gomq/protocol/node/internal'
 import { CONNECT_TIMEOUT_MS } from '../../limits.js'
 import { inheritOrigin, remoteOf } from '../origin/client-origin.js'
 import type { RefusalRecorder } from '../sockets/refusal-recorder.js'
@@ -14,9 +14,6 @@ const CIPHERS = [
   ...['ECDHE-ECDSA-AES128-GCM-SHA256', 'ECDHE-RSA-AES128-GCM-SHA256', 'ECDHE-ECDSA-AES256-GCM-SHA384'],
   ...['ECDHE-RSA-AES256-GCM-SHA384', 'ECDHE-ECDSA-CHACHA20-POLY1305', 'ECDHE-RSA-CHACHA20-POLY1305'],
 ].join(':')
-
-/** First byte of a TLS connection: the type of a handshake record. */
-const HANDSHAKE_RECORD = 0x16
 
 /** Takes over the connections of one protocol, whether this broker or another one has accepted them. */
 export interface SocketProtocol {
@@ -77,8 +74,9 @@ export function withTls(
     socket.destroy()
   })
   return (socket) =>
-    whenItSpeaks(socket, (firstByte) => {
-      if (firstByte === HANDSHAKE_RECORD) {
+    void readFirstBytes(socket, CONNECT_TIMEOUT_MS, tlsStartOf).then((start) => {
+      if (typeof start === 'string') socket.destroy()
+      else if (start.isTls) {
         const ends = endsOf(socket)
         connections.set(ends, socket)
         socket.once('close', () => connections.get(ends) === socket && connections.delete(ends))
@@ -99,20 +97,4 @@ export function withTls(
 /** Addresses of both ends of a connection. They are the same for the TLS connection on it. */
 function endsOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
   return [remoteAddress, remotePort, localAddress, localPort].join(' ')
-}
-
-/** Calls `run` when the first byte has arrived, and leaves that byte unread. Closes a connection that sends nothing. */
-function whenItSpeaks(socket: Socket, run: (firstByte: number) => void): void {
-  const timer = setTimeout(() => socket.destroy(), CONNECT_TIMEOUT_MS)
-  // Resets by the client are normal.
-  const ignore = () => undefined
-  socket.on('error', ignore)
-  socket.once('close', () => clearTimeout(timer))
-  socket.once('readable', () => {
-    clearTimeout(timer)
-    const chunk = socket.read() as Buffer | null
-    if (chunk === null) return void socket.destroy()
-    socket.unshift(chunk)
-    run(chunk[0]!)
-  })
 }

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
+import { type AddressInfo, connect as connectTcp, createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClientLinks, TcpTransport } from '@gomq/cluster/node'
 import { connectPacketWith, type Epoch, encodeFrame } from '@gomq/protocol'
@@ -22,7 +22,7 @@ const log = pino({ level: 'silent' })
 const limits = { connectionsMax: 100, connectionsPerAddressMax: 2, linksMax: 100 }
 
 /** A leader, and the server of a member that forwards its clients to the leader. */
-async function startPair({ isProved = true, secret = 's' } = {}) {
+async function startPair({ isProved = true, secret = 's', turn = async () => {} } = {}) {
   const protocol = mqttProtocol({ crc32, inflate, random: systemRandom, nowMs: Date.now })
   const { broker } = await startBroker(['--insecure'])
   const wires: Wire[] = []
@@ -53,7 +53,7 @@ async function startPair({ isProved = true, secret = 's' } = {}) {
   const refused: Wire[] = []
   const links = new ClientLinks({ cluster: 'c', secrets: [secret] })
   const connections = new OpenConnections({ ...limits, connectionsPerAddressMax: 100 })
-  const open: ClientLinks['open'] = (addressNow) => links.open(addressNow)
+  const open: ClientLinks['open'] = (addressNow) => turn().then(() => links.open(addressNow))
   const forwarder = new ClientForwarder({
     broker: member,
     open,
@@ -71,7 +71,7 @@ async function startPair({ isProved = true, secret = 's' } = {}) {
   onTestFinished(() => void server.close())
   await once(server, 'listening')
   const mqtt = { host: '127.0.0.1', port: (server.address() as AddressInfo).port }
-  return { member, lead, wires, refused, connect: () => MqttTestClient.connect({ mqtt }) }
+  return { member, lead, wires, refused, mqtt, forwarder, protocol, connect: () => MqttTestClient.connect({ mqtt }) }
 }
 
 test("a client of a member talks to the leader, which knows the client's own address and certificate", async () => {
@@ -125,6 +125,42 @@ test('a client that connects while there is no leader waits for the next one', a
   await sleep(500)
   lead(2)
   await connecting
+})
+
+/** A pair whose clients wait in `queue`, on a clock that only `pass` moves. */
+async function startQueue() {
+  const queue: (() => void)[] = []
+  const pair = await startPair({ turn: () => new Promise((resolve) => queue.push(resolve)) })
+  let nowMs = performance.now()
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => clock.mockRestore())
+  return { ...pair, queue, pass: (ms: number) => (nowMs += ms) }
+}
+
+test('a client waits beyond the timeout while the leader takes the clients before it', async () => {
+  const { connect, queue, pass, wires, refused, forwarder, protocol } = await startQueue()
+  const connecting = [connect(), connect()]
+  await expect.poll(() => queue).toHaveLength(2)
+  const ofAnotherMember = { pause() {}, resume() {}, end() {} } as unknown as Wire
+  forwarder.accept(ofAnotherMember, protocol, true)
+  pass(1_500)
+  queue[0]!()
+  await Promise.race(connecting)
+  pass(1_500)
+  // This one waits for an election, and not in the queue.
+  await expect.poll(() => refused).toEqual([ofAnotherMember])
+  queue[1]!()
+  await Promise.all(connecting)
+  expect(wires).toHaveLength(2)
+})
+
+test('a client that gives up in a long queue takes no turn', async () => {
+  const { mqtt, queue, wires, refused } = await startQueue()
+  const socket = connectTcp(mqtt).end('the start of a CONNECT')
+  await once(socket.resume(), 'close')
+  queue[0]!()
+  await expect.poll(() => refused).toHaveLength(1)
+  expect(wires).toEqual([])
 })
 
 test('clients of a leader that has lost its role are disconnected, also if it is silent', async () => {

@@ -1,5 +1,5 @@
 import { connectPacketWith, encodeFrame } from '@gomq/protocol'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { Wire } from '../../../src/clients/wire.js'
 import { WaitingClient } from '../../../src/node/forwarding/waiting-client.js'
 import { nativeProtocol } from '../../../src/protocols/native/native-protocol.js'
@@ -16,4 +16,18 @@ test.each([
   const bytes: number[] = []
   client.become({ handleBytes: (chunk) => void bytes.push(...chunk), handleProgress() {}, handleClosed() {} })
   expect(bytes).toEqual([...frame])
+})
+
+test.each([
+  [1, 256],
+  [1024, 16],
+])('a client that is watched for its end is paused again after chunks of %i bytes: %i', (bytes, chunks) => {
+  const wire = { pause: vi.fn(), resume() {} }
+  const client = new WaitingClient(wire as unknown as Wire)
+  client.watchForEnd()
+  wire.pause.mockClear()
+  for (let i = 1; i < chunks; i++) client.handleBytes(new Uint8Array(bytes))
+  expect(wire.pause).not.toHaveBeenCalled()
+  client.handleBytes(new Uint8Array(bytes))
+  expect(wire.pause).toHaveBeenCalled()
 })

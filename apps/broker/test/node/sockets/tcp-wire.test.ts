@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import { PassThrough, Writable } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -96,5 +97,14 @@ test('a wire that has nothing to say ends at once', () => {
   const { socket, wire } = busyWire()
   wire.write([])
   wire.end()
+  expect(socket.writableEnded).toBe(true)
+})
+
+test('a wire ends if its client has ended before it starts', async () => {
+  const socket = new PassThrough()
+  socket.push(null)
+  socket.read(0)
+  await once(socket, 'end')
+  new TcpWire(socket as unknown as Socket).start({ handleBytes() {}, handleProgress() {}, handleClosed() {} })
   expect(socket.writableEnded).toBe(true)
 })

@@ -1,16 +1,33 @@
 import { isIP } from 'node:net'
-import { connect, type TLSSocket } from 'node:tls'
+import { connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls'
 import type { TlsCredentials } from '../../wire/tls-credentials.js'
 import { certificateComplaint } from './certificate-complaint.js'
 
 /** Lowest version of TLS that is used, regardless of Node's own options. */
 export const TLS_VERSION_MIN = 'TLSv1.2'
 
+const CONTEXT_OPTIONS = {
+  minVersion: TLS_VERSION_MIN,
+  // An intermediate CA in `ca` is trusted even without its root.
+  allowPartialTrustChain: true,
+} as const
+
+/** Parses credentials once, for many connections. With the public CAs, that takes far longer than a handshake. */
+export function tlsContextOf(credentials: TlsCredentials): SecureContext {
+  return createSecureContext({ ...credentials, ...CONTEXT_OPTIONS })
+}
+
 /**
  * Begins a TLS connection to a host name or address. Node.js does not check the certificate here, because its errors do
  * not say what the peer sent. So send nothing before {@link certificateComplaint} has accepted the certificate.
+ * @param secureContext  the same credentials, already parsed
  */
-export function startTls(host: string, port: number, credentials: TlsCredentials): TLSSocket {
+export function startTls(
+  host: string,
+  port: number,
+  credentials: TlsCredentials,
+  secureContext?: SecureContext,
+): TLSSocket {
   const socket = connect({
     ...credentials,
     host,
@@ -18,9 +35,8 @@ export function startTls(host: string, port: number, credentials: TlsCredentials
     // The server name extension allows only names, and newer versions of Node.js throw if it is an address. The
     // certificate is checked against the address anyway.
     ...(isIP(host) === 0 && { servername: host }),
-    minVersion: TLS_VERSION_MIN,
-    // An intermediate CA in `ca` is trusted even without its root.
-    allowPartialTrustChain: true,
+    ...CONTEXT_OPTIONS,
+    ...(secureContext && { secureContext }),
     rejectUnauthorized: false,
   })
   return socket.setNoDelay(true)
@@ -29,6 +45,7 @@ export function startTls(host: string, port: number, credentials: TlsCredentials
 /**
  * Opens a TLS connection to a server and checks its certificate.
  *
+ * @param secureContext  the same credentials, already parsed
  * @throws Error  the connection or the handshake failed
  * @throws CertificateError  the certificate is not accepted; the message is the rest of a sentence that begins with the
  *   name of the server
@@ -37,9 +54,10 @@ export function openTls(
   { host, port }: { readonly host: string; readonly port: number },
   credentials: TlsCredentials,
   signal: AbortSignal,
+  secureContext?: SecureContext,
 ): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
-    const socket = startTls(host, port, credentials)
+    const socket = startTls(host, port, credentials, secureContext)
     const abort = () => socket.destroy(signal.reason as Error)
     signal.addEventListener('abort', abort, { once: true })
     const end = () => {
