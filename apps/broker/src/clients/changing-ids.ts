@@ -3,7 +3,7 @@ import { FairMap } from './fair-map.js'
 
 /** A client changes its id if this many connections in a row have had ids that never came again. */
 const SERIES_LENGTH_MIN = 3
-/** How many series of one origin a connection may continue. Bounds the search after many clients were lost at once. */
+/** How many series a connection may continue. Bounds the search after many clients were lost at once. */
 const SERIES_SEARCHED_MAX = 100
 
 /** The connection in which an event has happened. Times are ms since 1970. */
@@ -14,22 +14,26 @@ export interface ConnectionSpan {
   readonly endedMs: number | undefined
 }
 
-/** The user, or else the host, and the host of a client. */
-interface Origin {
+/** What all connections of a client that changes its id have in common. */
+interface Traits {
+  /** The user, or else the host. */
   readonly owner: string
   readonly host: string
+  readonly idLength: number
+  /** Whether the connection has ended with a normal DISCONNECT. */
+  isClosed: boolean
 }
 
 /** What is known of the connections of one client id. */
-export interface IdUse extends Origin {
+export interface IdUse extends Traits {
   /** Undefined: the id has had several connections. */
   only: ConnectionSpan | undefined
 }
 
 /**
- * Finds the clients that take a new id for each connection. Their connections come from one user and host, each after
- * the one before, and no id comes again. Devices that only share a router are connected at the same time, or return
- * under their ids.
+ * Finds the clients that take a new id for each connection. Their connections have the same traits, each follows the
+ * one before, and no id comes again. Devices that only share a router are connected at the same time, or return under
+ * their ids. A dead device does not return either, so only its traits tell it from a script behind the same router.
  */
 export class ChangingIds {
   readonly #uses = new FairMap<IdUse>(CLIENT_HISTORY_IDS_MAX, ({ owner }) => owner)
@@ -41,8 +45,9 @@ export class ChangingIds {
   }
 
   /** @param span  undefined: the event shows that the id has had several connections */
-  handleEvent(key: string, origin: Origin, span: ConnectionSpan | undefined): IdUse {
-    const use = this.#uses.get(key) ?? { ...origin, only: span }
+  handleEvent(key: string, traits: Traits, span: ConnectionSpan | undefined): IdUse {
+    const use = this.#uses.get(key) ?? { ...traits, only: span }
+    use.isClosed = traits.isClosed
     use.only = use.only?.id === span?.id ? span : undefined
     this.#uses.set(key, use)
     return use
@@ -50,18 +55,18 @@ export class ChangingIds {
 
   /** The ids that such clients have used. */
   find(): Set<IdUse> {
-    const byOrigin = new Map<string, IdUse[][]>()
+    const byTraits = new Map<string, IdUse[][]>()
     for (const use of this.#uses.values()) {
       if (use.only?.endedMs === undefined) continue
-      const key = `${use.owner}\0${use.host}`
-      const all = byOrigin.get(key) ?? []
-      byOrigin.set(key, all)
+      const key = [use.owner, use.host, use.idLength, use.isClosed].join('\0')
+      const all = byTraits.get(key) ?? []
+      byTraits.set(key, all)
       const series = takeSeriesBefore(all, use.only.openedMs)
       series.push(use)
       all.push(series)
     }
     return new Set(
-      [...byOrigin.values()].flat().flatMap((series) => (series.length >= SERIES_LENGTH_MIN ? series : [])),
+      [...byTraits.values()].flat().flatMap((series) => (series.length >= SERIES_LENGTH_MIN ? series : [])),
     )
   }
 }

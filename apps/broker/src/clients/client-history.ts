@@ -60,10 +60,11 @@ export class ClientHistory {
     const { count = 0, firstAt = nowMs } = known?.event ?? {}
     const event = { ...given, clientId, message: shortened(given.message), count: count + 1, firstAt, lastAt: nowMs }
     const rank = ++this.#sequence + (part === 'closed' ? Number.MIN_SAFE_INTEGER : 0)
+    const traits = { ...origin, idLength: clientId.length, isClosed: reason === 'closed' }
     const idUse =
       clientId === ''
         ? undefined
-        : this.#changingIds.handleEvent(idKeyOf(user, clientId), origin, reason === 'same-id' ? undefined : span)
+        : this.#changingIds.handleEvent(idKeyOf(user, clientId), traits, reason === 'same-id' ? undefined : span)
     const earlierMs = known?.timesMs ?? []
     // Connections without an id that were open together belong to several clients, so they count once.
     const isOfAnother = clientId === '' && span !== undefined && span.openedMs < (known?.endedMs ?? 0)

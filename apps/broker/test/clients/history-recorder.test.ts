@@ -86,6 +86,37 @@ test('two such devices behind one router share a row', () => {
   expect(rows()).toEqual(['b3 lost 6'])
 })
 
+test.for([
+  ['disconnects', 'close', 'closed', 'id-'],
+  ['just exits', 'lose', 'lost', 'script-'],
+] as const)('dead devices keep their rows beside a script with new ids that %s', ([, end, reason, prefix]) => {
+  const { open, troubled, rows, ...ends } = scene()
+  let runs = 0
+  const runScript = () => {
+    for (let i = 0; i < 3; i++) ends[end](open(`${prefix}${runs++}`))
+  }
+  const [fish, meat] = [open('fish'), open('meat')]
+  ends.lose(fish)
+  runScript()
+  const milk = open('milk')
+  ends.lose(meat)
+  runScript()
+  ends.lose(milk)
+  expect(rows().sort()).toEqual([`${prefix}5 ${reason} 6`, 'fish lost 1', 'meat lost 1', 'milk lost 1'].sort())
+  expect(troubled().dropping.map(({ clientId }) => clientId)).toEqual(end === 'lose' ? ['script-5'] : [])
+})
+
+test('a device that was refused before it died is not summed with a script that was refused too', () => {
+  const { open, lose, close, refuse, rows } = scene()
+  for (const id of ['a', 'b', 'c', 'd']) {
+    const peer = open(id)
+    refuse(peer)
+    if (id === 'b') lose(peer)
+    else close(peer)
+  }
+  expect(rows()).toEqual(['d permission 3', 'b lost 1', 'b permission 1', 'd closed 3'])
+})
+
 test('refused devices are summed only once their connections have ended, and normal ends are no drops', () => {
   const { open, close, refuse, troubled, rows } = scene()
   for (const id of ['a', 'b', 'c']) refuse(open(id))
