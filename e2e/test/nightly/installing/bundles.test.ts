@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -255,5 +255,27 @@ describe.each([['bun'], ['deno', 'run', ...DENO_PERMISSIONS, '--no-lock']])('%s'
     expect(ran).toEqual(printed('invoice 7\n'))
     await esbuild(folder, 'an ES module')
     expect(await deploy(folder, 'an ES module', [runtime, ...flags])).toEqual(printed('invoice 7\n'))
+  })
+
+  test.for([
+    ['has removed its handler', "process.off('SIGTERM', handle)"],
+    ['has a handler that ends it only if it listens alone', ''],
+  ])('ends a program with an open page that %s', async ([, code], context) => {
+    if (status !== 0) context.skip(`${runtime} is not installed`)
+    const folder = sourcesOf({
+      'main.js': `
+        import { connect } from '@gomq/client'
+        const job = await (await connect(process.argv[2])).queue('pages').add('')
+        const handle = () => process.listenerCount('SIGTERM') === 1 && process.off('SIGTERM', handle).kill(process.pid)
+        process.on('SIGTERM', handle)
+        await (await job.serveOutput(new Request('http://127.0.0.1/'))).body.getReader().read()
+        ${code}
+        process.kill(process.pid)`,
+    })
+    const program = spawn(runtime, [...flags, ...(runtime === 'deno' ? ['--allow-run'] : []), 'main.js', broker.url], {
+      cwd: folder,
+    })
+    context.onTestFinished(() => void program.kill('SIGKILL'))
+    await expect.poll(() => program.signalCode).toBe('SIGTERM')
   })
 })

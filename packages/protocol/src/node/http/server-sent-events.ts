@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import type { Writable } from 'node:stream'
+import { endOnStopSignal } from './stop-signals.js'
 
 /** Interval between heartbeats. They show proxies that the stream is alive, and let the server detect lost clients. */
 export const HEARTBEAT_INTERVAL_MS = 15_000
@@ -50,26 +51,46 @@ export async function sendEvents(
   socket.off('close', end)
 }
 
-/** Answers a web `Request` with events. They begin when the body is read, so an unused answer holds nothing. */
+/**
+ * Answers a web `Request` with events. They begin when the body is read, so an unused answer holds nothing. A `Request`
+ * does not show when its server closes, so they end at the signal that stops the process.
+ */
 export function eventsResponse({ signal }: Request, events: Events): Response {
   const left = new AbortController()
   const texts = events(left.signal)
-  let isCancelled = false
-  const leave = () => left.abort()
+  let isOver = false
+  let isAwaited = false
+  let release: (() => void) | undefined
+  const leave = () => {
+    release?.()
+    left.abort()
+  }
+  const finish = () => {
+    isOver = true
+    leave()
+  }
+  const stop = (controller: ReadableStreamDefaultController) => {
+    finish()
+    if (isAwaited) controller.close()
+    // A page that does not read would keep a closed stream open.
+    else
+      controller.error(new DOMException('the process is stopping, and a page does not read its events', 'AbortError'))
+  }
   if (signal.aborted) leave()
   else signal.addEventListener('abort', leave, { once: true })
   const body = new ReadableStream<Uint8Array>(
     {
       async pull(controller) {
+        release ??= endOnStopSignal(() => stop(controller))
+        isAwaited = true
         const { done, value } = await texts.next()
-        if (isCancelled) return
-        if (done) controller.close()
-        else controller.enqueue(Buffer.from(value))
+        isAwaited = false
+        if (isOver) return
+        if (!done) return controller.enqueue(Buffer.from(value))
+        finish()
+        controller.close()
       },
-      cancel() {
-        isCancelled = true
-        leave()
-      },
+      cancel: finish,
     },
     { highWaterMark: 0 },
   )
