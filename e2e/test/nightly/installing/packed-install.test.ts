@@ -9,12 +9,14 @@ import { REQUIRES, USE_GOMQ } from '../../support/clients/fake-timers-program.js
 import {
   addCommand,
   copyCommand,
+  finish,
   type PackageName,
   type PackedFiles,
   PackedProject,
   packAll,
   TSC,
 } from '../../support/installing/packed-project.js'
+import { missingSourceMaps } from '../../support/installing/source-maps.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 
 const JAVASCRIPT = `
@@ -247,6 +249,14 @@ describe('the packed tarballs', () => {
         paths.some((path) => path.endsWith('/LICENCES.txt')),
         name,
       ).toBe(isBundled)
+    }
+  })
+
+  test('contain every source map that their files name', async () => {
+    for (const [name, { tarball, paths }] of packed) {
+      const folder = mkdtempSync(join(directory, 'unpacked-'))
+      expect(await finish('tar', ['-xzf', tarball, '--strip-components=1'], folder)).toMatchObject({ code: 0 })
+      expect(missingSourceMaps(folder, paths), name).toEqual([])
     }
   })
 

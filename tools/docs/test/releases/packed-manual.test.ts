@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { posix } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { missingSourceMaps } from '../../../../e2e/test/support/installing/source-maps.js'
 import { packages } from '../../../packages.mjs'
 import { deadLinks, linksOf } from '../support/links.js'
 import { root } from '../support/pages.js'
@@ -26,6 +28,10 @@ test('every link in the package `gomq` leads to a file and a heading in it', () 
   expect(manual).toEqual(expect.arrayContaining(['README.md', 'docs/README.md', 'docs/guides/first-day.md']))
   const dead = manual.flatMap((page) => deadLinks(page, linksOf(page), isPacked).map((link) => `${page}: ${link}`))
   expect(dead, 'pack the file, or write: `its/path` in the repository').toEqual([])
+})
+
+test('the package has every source map that its files name', () => {
+  expect(missingSourceMaps(fileURLToPath(root), packed)).toEqual([])
 })
 
 test('the runbook of every alert is in the package', () => {
