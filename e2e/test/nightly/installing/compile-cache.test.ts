@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test, vi } from 'vitest'
@@ -14,7 +14,7 @@ const DEBUG = { NODE_DEBUG_NATIVE: 'COMPILE_CACHE' }
 /** The names of the files that Node.js has taken from the cache, according to its debug output. */
 const cachedIn = (stderr: string) => [...stderr.matchAll(/cache for .*\/(\S+) was accepted/g)].map(([, name]) => name)
 
-test("the image's last step fills the caches, and its broker and gomqctl read them", async () => {
+test("the image's last step fills the caches, its programs read them, and other users can only read them", async () => {
   const node = nodeOfVersion(NODE_LTS)
   const image = temporaryDirectory()
   for (const path of ['broker/dist/program', 'gomqctl/dist/gomqctl.js', 'gomqctl/dist/compile-cache.js'].concat(
@@ -28,7 +28,7 @@ test("the image's last step fills the caches, and its broker and gomqctl read th
     GOMQ_READY_FILE: join(image, 'ready'),
   }
   const step = [...DOCKERFILE.matchAll(/^RUN (.*)/gm)].at(-1)![1]!.replace('/broker/', `${image}/broker/`)
-  expect(await finish('sh', ['-c', step], image, '', env)).toMatchObject({ code: 0 })
+  expect(await finish('sh', ['-c', `umask 0; ${step}`], image, '', env)).toMatchObject({ code: 0 })
 
   const { stderr } = await finish('gomqctl', ['--version'], image, '', { ...env, ...DEBUG })
   expect(cachedIn(stderr)).toContain('gomqctl.js')
@@ -41,6 +41,9 @@ test("the image's last step fills the caches, and its broker and gomqctl read th
   })
   await broker.stop()
   expect(cachedIn(broker.stderr)).toEqual(expect.arrayContaining(['gomq.js', 'broker-process.js', 'http-endpoints.js']))
+
+  const made = readdirSync(image, { recursive: true, encoding: 'utf8' }).filter((path) => path.includes('node_modules'))
+  expect(new Set(made.map((path) => statSync(join(image, path)).mode & 0o777))).toEqual(new Set([0o755, 0o644]))
 })
 
 test.for(['22.2.0', NODE_LTS])(

@@ -1,4 +1,4 @@
-import { mkdirSync, statfsSync, statSync } from 'node:fs'
+import { chmodSync, mkdirSync, readdirSync, statfsSync, statSync } from 'node:fs'
 import { Module } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -26,29 +26,55 @@ export async function loadWithCompileCache(
   node: CompileCache = Module as CompileCache,
 ): Promise<void> {
   const isChosen = process.env['NODE_COMPILE_CACHE'] || process.env['NODE_DISABLE_COMPILE_CACHE']
-  if (node.enableCompileCache !== undefined && !isChosen) {
-    const folder = privateFolder(fileURLToPath(packageUrl))
-    if (folder !== undefined) node.enableCompileCache(folder)
+  // Without a flush, Node.js writes the files too late for `makeReadable`.
+  const folder = node.flushCompileCache === undefined || isChosen ? undefined : enable(fileURLToPath(packageUrl), node)
+  const flush = () => {
+    node.flushCompileCache?.()
+    if (folder !== undefined) makeReadable(folder)
   }
+  // A program loads some modules later, and may exit while it loads.
+  if (folder !== undefined) process.on('exit', flush)
   await load()
   // Node.js would write the cache only at the exit, and a broker may be killed.
-  node.flushCompileCache?.()
+  flush()
 }
 
-/** The cache holds code that Node.js runs, so no other user may write to its folder. */
-function privateFolder(packageFolder: string): string | undefined {
+/**
+ * The cache holds code that Node.js runs, so no other user may write to its folder.
+ * @returns the folder; undefined if it is not suitable
+ */
+function enable(packageFolder: string, node: CompileCache): string | undefined {
   const folder = join(packageFolder, 'node_modules/.cache/gomq')
   // Windows has no user ids. There the folder inherits the permissions of the package.
   const user = process.geteuid?.()
+  let umask: number | undefined
   try {
+    // Node.js makes a folder inside ours, and only the umask decides who may write to that one.
+    umask = process.umask(0o022)
     // The owner of the package could not remove a folder that root has made.
-    if (user === undefined || statSync(packageFolder).uid === user) mkdirSync(folder, { recursive: true, mode: 0o700 })
+    if (user === undefined || statSync(packageFolder).uid === user) mkdirSync(folder, { recursive: true })
     const { uid, mode } = statSync(folder)
-    const isPrivate = user === undefined || (uid === user && (mode & 0o022) === 0)
+    const isOwn = user === undefined || (uid === user && (mode & 0o022) === 0)
     const { bavail, bsize } = statfsSync(folder)
-    return isPrivate && bavail * bsize >= FREE_BYTES_MIN ? folder : undefined
+    if (!isOwn || bavail * bsize < FREE_BYTES_MIN) return undefined
+    node.enableCompileCache?.(folder)
+    return folder
   } catch {
-    // The folder is missing, and cannot be made.
+    // The folder is missing and cannot be made, or this is a worker thread, which cannot set the umask.
     return undefined
+  } finally {
+    if (umask !== undefined) process.umask(umask)
+  }
+}
+
+/** Node.js lets only the owner read the cache's files, so that other users could not copy or bundle the package. */
+function makeReadable(folder: string): void {
+  try {
+    for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+      const path = join(folder, name)
+      if ((statSync(path).mode & 0o777) === 0o600) chmodSync(path, 0o644)
+    }
+  } catch {
+    // The disk is read-only, or another process is writing the cache and does this afterwards.
   }
 }

@@ -10,12 +10,15 @@ const WITHOUT_CACHE = ['load', 'flush']
 const hasUsers = process.geteuid !== undefined
 let home: string
 let folder: string
+const exitListeners = process.listeners('exit')
+const addedExitListeners = () => process.listeners('exit').filter((listener) => !exitListeners.includes(listener))
 
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'gomq-cache-'))
   folder = join(home, 'node_modules/.cache/gomq')
   for (const name of ['NODE_COMPILE_CACHE', 'NODE_DISABLE_COMPILE_CACHE']) vi.stubEnv(name, undefined)
   return () => {
+    for (const listener of addedExitListeners()) process.off('exit', listener)
     vi.unstubAllEnvs()
     vi.restoreAllMocks()
     syncBuiltinESMExports()
@@ -36,9 +39,30 @@ function beAnotherUser(): void {
   vi.spyOn(process as Required<typeof process>, 'geteuid').mockReturnValue(statSync(home).uid + 1)
 }
 
-test('the cache is in a private folder of the package, and is written when the program has started', async () => {
+test('the cache is in a folder of the package, and is written when the program has started', async () => {
   expect(await stepsOfStart()).toEqual([folder, 'load', 'flush'])
-  if (hasUsers) expect(statSync(folder).mode & 0o777).toBe(0o700)
+})
+
+test.for([0o000, 0o077])('others can read all of the cache and write none of it: umask %i', async (umask, context) => {
+  context.skip(!hasUsers, 'needs user ids')
+  const before = process.umask(umask)
+  context.onTestFinished(() => void process.umask(before))
+  let count = 0
+  await loadWithCompileCache(pathToFileURL(home), async () => {}, {
+    enableCompileCache: (directory) => mkdirSync(join(directory, 'v26')),
+    flushCompileCache: () => writeFileSync(join(folder, `v26/${count++}`), '', { mode: 0o600 }),
+  })
+  const modes = () =>
+    readdirSync(home, { recursive: true, encoding: 'utf8' }).map((name) => statSync(join(home, name)).mode & 0o777)
+  expect([process.umask(umask), modes()]).toEqual([umask, [0o755, 0o755, 0o755, 0o755, 0o644]])
+  for (const listener of addedExitListeners()) listener(0)
+  expect(modes().slice(4)).toEqual([0o644, 0o644])
+})
+
+test('the program ends normally if the cache has been deleted', async () => {
+  await stepsOfStart()
+  rmSync(folder, { recursive: true })
+  expect(addedExitListeners()[0]).not.toThrow()
 })
 
 test.for([0o720, 0o702])('a folder that others can write is not used: mode %i', async (mode, { skip }) => {
@@ -79,9 +103,9 @@ test.for(['NODE_COMPILE_CACHE', 'NODE_DISABLE_COMPILE_CACHE'])('%s leaves the ca
   expect(readdirSync(home)).toEqual([])
 })
 
-test('a Node.js without a compile cache only loads the program', async () => {
+test('a Node.js that cannot flush a compile cache only loads the program', async () => {
   const load = vi.fn(async () => {})
-  await loadWithCompileCache(pathToFileURL(home), load, {})
+  await loadWithCompileCache(pathToFileURL(home), load, { enableCompileCache: () => {} })
   expect(load).toHaveBeenCalledOnce()
   expect(readdirSync(home)).toEqual([])
 })
