@@ -16,7 +16,7 @@ COPY --from=build /gomq/apps/gomqctl/dist/s3 /gomqctl/dist/s3
 COPY --from=build /gomq/apps/gomqctl/bin /gomqctl/bin
 # docker exec gomq gomqctl list
 RUN install -d -o node -g node /data
-RUN install -d -m 700 -o node -g node /broker/node_modules/.cache/gomq /gomqctl/node_modules/.cache/gomq
+RUN install -d -o node -g node /broker/node_modules/.cache/gomq /gomqctl/node_modules/.cache/gomq
 RUN ln -s /gomqctl/bin/gomqctl.js /usr/local/bin/gomqctl
 # A container has a network of its own, so that the broker must listen on all of its addresses for anybody to reach it. GOMQ_INSECURE lets
 # everybody in for as long as there are no users: add some, or publish the ports only where every client is trusted.
@@ -34,6 +34,8 @@ RUN set -e; gomqctl --version; data=$(mktemp -d); \
     until [ -e "$GOMQ_READY_FILE" ]; do kill -0 $!; sleep 0.1; done; \
     kill $!; wait $!; rm -r "$data"
 VOLUME /data
+# The health check needs the ready file, also if the root is read-only.
+VOLUME /tmp
 EXPOSE 9000 8000 1883
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=3s --start-period=10s \

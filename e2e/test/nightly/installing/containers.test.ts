@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { type ConnectOptions, connect, type GomqClient } from '@gomq/client'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { CertificateAuthority } from '../../support/clients/certificates.js'
 import { blocksOf, commandsOf } from '../../support/installing/doc-blocks.js'
 import { readPage } from '../../support/installing/doc-pages.js'
 import { finish } from '../../support/installing/packed-project.js'
@@ -107,9 +108,27 @@ test('the container of docs/operating/security.md has an administrator, and its 
     await mq.close()
     await expect(connect(HOST_URLS[0]!)).rejects.toMatchObject({ code: 'AUTH_FAILED' })
   } finally {
-    await docker('rm', '--force', container)
+    await docker('rm', '--force', '--volumes', container)
     await docker('volume', 'rm', container)
     rmSync(folder, { recursive: true })
+  }
+})
+
+test.for([
+  ['TLS', '--env GOMQ_TLS_CERT=/tls/broker.pem --env GOMQ_TLS_KEY=/tls/broker.key'],
+  ['a read-only root', '--read-only'],
+] as const)('a container with %s becomes healthy, also after it was killed', async ([, flags]) => {
+  await compose('build')
+  using authority = new CertificateAuthority()
+  authority.issue('broker', { hosts: ['mq.test'] })
+  chmodSync(authority.directory, 0o755)
+  const mount = `--volume=${authority.directory}:/tls:ro`
+  const container = (await docker('create', '--health-interval=1s', mount, ...flags.split(' '), 'gomq')).trim()
+  onTestFinished(async () => void (await docker('rm', '--force', '--volumes', container)))
+  for (let i = 0; i < 2; i++) {
+    await docker('start', container)
+    await expect.poll(() => docker('inspect', '--format={{json .State.Health}}', container)).toContain('"healthy"')
+    await docker('kill', container)
   }
 })
 

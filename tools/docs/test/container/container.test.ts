@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import type { Configuration } from '../../../../apps/broker/src/node/configuration/configuration.js'
@@ -44,10 +45,10 @@ function configurationOf(variables: Record<string, string>): Configuration {
 
 describe('the image', () => {
   test('sets variables that are options, listens beyond the container and keeps its data in the volume', () => {
-    const { tcp, http, mqtt, dataDir, insecure } = configurationOf(environment)
+    const { tcp, http, mqtt, dataDir, insecure, readyFile } = configurationOf(environment)
     expect([tcp.host, http!.host, mqtt!.host, insecure]).toEqual(['0.0.0.0', '0.0.0.0', '0.0.0.0', true])
     expect(lastStage(dockerfile, 'EXPOSE')).toEqual([`${tcp.port} ${http!.port} ${mqtt!.port}`])
-    expect(lastStage(dockerfile, 'VOLUME')).toEqual([dataDir])
+    expect(lastStage(dockerfile, 'VOLUME')).toEqual([dataDir, dirname(readyFile!)])
     expect(lastStage(dockerfile, 'RUN')).toContain(`install -d -o node -g node ${dataDir}`)
   })
 
