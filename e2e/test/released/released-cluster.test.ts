@@ -4,9 +4,10 @@ import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { RELEASED, TESTED } from '../../releases/versions.js'
 import { isLong } from '../support/campaign.js'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { type Surviving, survive } from '../support/loads/survival.js'
 import { BROKER_MAIN, type BrokerProcess } from '../support/processes/broker-process.js'
-import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
+import { ClusterProcesses, nextLeader, statusOf } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 import { Release } from '../support/released/release.js'
 
@@ -234,3 +235,31 @@ if (TESTED.includes('0.5.0'))
     expect(await level(), 'clients of 0.5.0 do not raise it').toBe(5)
     await workTogether(true)
   })
+
+test.each(TESTED.filter((version) => version === RELEASED.at(-1)))(
+  'devices get in through a follower of release %s or of this version, while the other one leads',
+  async (version) => {
+    using release = new Release(version)
+    await using cluster = await ClusterProcesses.start({ main: release.broker, args: ['--mqtt', '127.0.0.1:0'] })
+    const old = await cluster.leader()
+    const letIn = async (follower: BrokerProcess) => {
+      // A leader of 0.11.0 or earlier may lose a CONNECT, so the devices try again.
+      const devices = await Promise.all(Array.from({ length: 100 }, () => connectMqtt(follower.mqttUrl)))
+      await devices[0]!.subscribeAsync('a', { qos: 1 })
+      const received = new Promise((resolve) => devices[0]!.once('message', (_, payload) => resolve(String(payload))))
+      await devices.at(-1)!.publishAsync('a', 'through', { qos: 1 })
+      expect(await received).toBe('through')
+      for (const device of devices) device.end(true)
+    }
+    for (const follower of cluster.others(old)) {
+      await follower.stop()
+      await follower.restart({ main: BROKER_MAIN })
+      await cluster.settled()
+    }
+    await letIn(cluster.others(old)[0]!)
+    await old.stop()
+    await nextLeader(cluster.others(old))
+    await old.restart()
+    await letIn(old)
+  },
+)

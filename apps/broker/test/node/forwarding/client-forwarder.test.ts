@@ -22,7 +22,7 @@ const log = pino({ level: 'silent' })
 const limits = { connectionsMax: 100, connectionsPerAddressMax: 2, linksMax: 100 }
 
 /** A leader, and the server of a member that forwards its clients to the leader. */
-async function startPair({ isProved = true, secret = 's', turn = async () => {} } = {}) {
+async function startPair({ isProved = true, secret = 's', turn = async () => {}, leaderTimeoutMs = 2_000 } = {}) {
   const protocol = mqttProtocol({ crc32, inflate, random: systemRandom, nowMs: Date.now })
   const { broker } = await startBroker(['--insecure'])
   const wires: Wire[] = []
@@ -60,7 +60,7 @@ async function startPair({ isProved = true, secret = 's', turn = async () => {} 
     connections,
     outputBytesMax: 1e6,
     log,
-    leaderTimeoutMs: 2_000,
+    leaderTimeoutMs,
   })
   const door = new ClientIntake({ protocol, connections, accept: (wire) => forwarder.accept(wire, protocol) })
   const server = createServer({ allowHalfOpen: true }, (socket) => {
@@ -161,6 +161,12 @@ test('a client that gives up in a long queue takes no turn', async () => {
   queue[0]!()
   await expect.poll(() => refused).toHaveLength(1)
   expect(wires).toEqual([])
+})
+
+test('a client that sends its bytes and ends without waiting for an answer is forwarded', async () => {
+  const { mqtt, wires } = await startPair({ turn: () => sleep(50), leaderTimeoutMs: 600_000 })
+  connectTcp(mqtt).end('the start of a CONNECT').resume()
+  await expect.poll(() => wires).toHaveLength(1)
 })
 
 test('clients of a leader that has lost its role are disconnected, also if it is silent', async () => {
