@@ -45,8 +45,8 @@ const ONCE = REPEAT.replace('retries = 2', 'retries = 0')
 
 test.for([
   ['a request that is sent again outlives its worker', REPEAT, 120],
-  ['so does one without failFast', ONCE.replace(', { failFast: true }', ''), 120],
-  ['one with failFast fails', ONCE, 'RESPONDER_FAILED'],
+  ['a request without failFast outlives its worker', ONCE.replace(', { failFast: true }', ''), 120],
+  ['a request with failFast fails with its worker', ONCE, 'RESPONDER_FAILED'],
 ] as const)('%s', async ([, code, outcome]) => {
   await using broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)

@@ -22,7 +22,7 @@ program('0.11.0', 'late in an outage, a pause still stops all tenants, although 
   )
 
   await expect.poll(() => refusals).toBeGreaterThanOrEqual(REFUSALS)
-  await untilStill(prompts, () => startsAfterLastPause)
+  await untilStill(prompts, () => Math.min(startsAfterLastPause, 2))
   expect(startsAfterLastPause, 'only the other slot may have been quicker').toBeLessThanOrEqual(1)
   expect((await prompts.counts()).done, 'jobs of the tenant that gets through').toBeGreaterThan(0)
 })

@@ -22,8 +22,10 @@ const CHOICES: Readonly<Record<string, readonly [choices: readonly (boolean | un
 const queuesOf = (half: string) =>
   Object.entries(SHARED).flatMap(([what, options]) =>
     Object.entries(CHOICES).map(([how, [choices, isKept]]) => ({
-      ...{ name: `${half}/${what} ${how}` },
-      ...{ options, choices, isKept },
+      name: `${half}/${what} ${how}`,
+      options,
+      choices,
+      isKept,
     })),
   )
 

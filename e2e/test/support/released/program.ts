@@ -6,7 +6,7 @@ import { BROKER_MAIN, BrokerProcess, type BrokerProcessOptions } from '../proces
 import { Release } from './release.js'
 
 /** A new broker and a client of it. Both end with the test. */
-export interface Service {
+interface Service {
   readonly broker: BrokerProcess
   readonly mq: today.GomqClient
   /** Connects another client of the same version. */

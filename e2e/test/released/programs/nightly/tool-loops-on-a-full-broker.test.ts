@@ -1,0 +1,35 @@
+import { expect } from 'vitest'
+import { backlog, program } from '../../../support/released/program.js'
+import { until } from '../../../support/until.js'
+
+const [AGENTS, ROUNDS] = [300, 16]
+
+program('0.11.0', 'agents that together need more memory than is left do not all get stuck', async (start) => {
+  const { mq } = await start({ args: ['--memory-bytes', '192MiB'] })
+  const [turns, thumbnails] = [mq.queue('turns'), mq.queue('thumbnails')]
+  await turns.addAll(backlog(AGENTS))
+  for (const count of [5000, 500]) {
+    const fill = async () => {
+      for (;;) await thumbnails.addAll(backlog(count))
+    }
+    await expect(fill()).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' })
+  }
+
+  mq.queue('tools').work(() => 'found', { concurrency: 20 })
+  let runs = 0
+  const worker = turns.work(
+    async (job) => {
+      runs++
+      const round = Number(job.checkpoint ?? 0)
+      // The first round only makes a plan, so every agent begins while it still looks small.
+      for (let i = 0; i < (round === 0 ? 1 : 1000); i++) await job.write('word')
+      const tool = { queue: 'tools', value: round, delayMs: 2000 }
+      if (round < ROUNDS) await job.suspend({ children: [tool], checkpoint: round + 1 })
+    },
+    { concurrency: 20 },
+  )
+  worker.on('failed', () => {})
+
+  await until('an agent is done', async () => (await turns.counts()).done > 0, 600_000)
+  expect(runs, 'no more than all agents need').toBeLessThanOrEqual(AGENTS * (ROUNDS + 1))
+})
