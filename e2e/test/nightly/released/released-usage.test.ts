@@ -43,7 +43,7 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
   ],
   '0.10.0': ['hand-overs', 'job-output', 'parent-keys', 'postponed-jobs', 'requests', 'typed-payloads', 'waiting-jobs'],
   '0.11.0': [
-    ...['job-output', 'kept-messages', 'other-logs', 'python-package', 'queue-costs', 'requests'],
+    ...['kept-messages', 'other-logs', 'python-package', 'queue-costs', 'requests'],
     ...['served-output', 'waiting-jobs'],
   ],
 }
