@@ -90,7 +90,7 @@ function programOf(folder: string): { names: string[]; lines: WrapperLine[] } {
     }
   }
   const known = names.includes('StandardSchema') ? 'StandardSchema<string, number>' : 'never'
-  return { names, lines: [{ name: '', text: `type S = ${known}; type T = unknown` }, ...lines] }
+  return { names, lines: [{ name: '', text: `type S = ${known}; type T = unknown; type State = unknown` }, ...lines] }
 }
 
 /** Undefined for what is internal, and for getters and constructors. */
@@ -109,6 +109,10 @@ function usesOfMethod(type: string, name: string, signatures: readonly string[])
     `(x: ${type}, ...given: ${parameters}) => x.${name}(...given)`,
     `(x: ${type}, saved: Promise<number | void>) => saved.then(x.${name}.bind(x))`,
     `(x: ${type}, list: ${parameters}[0][]) => list.forEach(x.${name}, x)`,
+    // A wrapper takes its arguments' types from the method, and reads them as the release declared them.
+    ...[0, 1, 2].map(
+      (at) => `(given: ${parameters}[${at}]): Parameters<{ ${signatures.join(' ')} }['${name}']>[${at}] => given`,
+    ),
   ]
 }
 
