@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { connect, type GomqClient, type Job } from '@gomq/client'
+import { connect, type GomqClient, type Job, type QueueJobOptions } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -272,6 +272,47 @@ test.for([1, 3])('an imported job waits for the newer children of its suspension
   expect(await gomqctl(target, ['log', 'import'], { input: await exportOf(source) })).toMatchObject({ code: 0 })
   for (const name of ['documents', 'parts']) to.queue(name).work(async (own) => [own.value, ...(await resultsOf(own))])
   expect(await to.queue('documents').job(job.id).result()).toEqual(['document', ['chapter', ['page']]])
+})
+
+/** Exports three turns of a conversation, of which the first waits for an approval. */
+async function exportOfTurns(lock: QueueJobOptions, checkpoint?: string) {
+  await using source = await BrokerProcess.start()
+  await using mq = await connect(source.url)
+  const turns = mq.queue('turns')
+  const approval = await mq.queue('approvals').add(null, { delayMs: HOUR_MS })
+  turns.work((job) => job.suspend({ after: [approval], checkpoint, exclusive: true }))
+  await reaches(await turns.add(1, { ...lock, ttlMs: HOUR_MS }), { state: 'blocked' })
+  for (const turn of [2, 3]) await turns.add(turn, lock)
+  await turns.add(0, { delayMs: HOUR_MS })
+  return { input: await exportOf(source), approval: approval.id }
+}
+
+test.for([
+  ['key', undefined, [1, 2, 3]],
+  ['key', 'asked', [1, 2, 3]],
+  // The third turn is a duplicate of the second.
+  ['name', undefined, [1, 2]],
+] as const)('an imported exclusive job keeps its %s; checkpoint: %s', async ([kept, checkpoint, order]) => {
+  const lock: QueueJobOptions = kept === 'key' ? { key: 'ann' } : { unique: 'ann', uniqueWhile: 'waiting' }
+  const { input, approval } = await exportOfTurns(lock, checkpoint)
+  expect(input, 'a job that has suspended does not expire').not.toMatch(/expiresAt|ttlMs/)
+  await using target = await BrokerProcess.start()
+  await using mq = await connect(target.url)
+  const [turns, ran] = [mq.queue<number>('turns'), [] as number[]]
+  await turns.work((job) => void ran.push(job.value)).ready
+  expect(await gomqctl(target, ['log', 'import'], { input })).toMatchObject({ code: 0 })
+  await (await turns.add(0)).result()
+  await mq.queue('approvals').job(approval).complete()
+  await expect.poll(() => ran.filter(Boolean)).toEqual(order)
+})
+
+test('a broker below feature level 11 imports an exclusive job as a plain one, with a warning', async () => {
+  const { input } = await exportOfTurns({ key: 'ann' })
+  await using target = await BrokerProcess.start({ args: ['--feature-level-max', '10'] })
+  await using mq = await connect(target.url)
+  const { code, stderr } = await gomqctl(target, ['log', 'import'], { input })
+  expect([code, stderr]).toEqual([0, expect.stringContaining('jobs that are no longer exclusive: 1; later jobs')])
+  expect(await mq.queue('turns').counts()).toMatchObject({ blocked: 1, queued: 2, delayed: 1 })
 })
 
 test('the export of a stopped broker has the last checkpoint of each job', async () => {

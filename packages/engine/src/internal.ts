@@ -50,7 +50,7 @@ export {
 } from './state/groups/setting-pins.js'
 export { storedWaitOf } from './state/groups/stored-wait.js'
 export { isPostponement } from './state/groups/waits.js'
-export { hasCheckpoint } from './state/jobs/jobs.js'
+export { hasCheckpoint, suspensionOf } from './state/jobs/jobs.js'
 export { hashOfMessageKey } from './state/jobs/message-keys.js'
 export { CHART_SPANS, CHART_SUMS, type ChartSpan, QueueCharts, type QueueSample } from './state/jobs/queue-charts.js'
 export { erasesIn } from './state/retention/erasure-records.js'

@@ -170,6 +170,7 @@ export {
 } from './packets/queue.js'
 export type { ChangeSubscriptionPacket } from './packets/session.js'
 export {
+  EXCLUSIVE_IMPORTS_FEATURE,
   EXCLUSIVE_JOBS_FEATURE,
   JOB_WAITS_FEATURE,
   SUSPENSIONS_MAX,

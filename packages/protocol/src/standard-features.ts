@@ -24,7 +24,7 @@ import { OUTPUT_LISTS_FEATURE } from './packets/output-lists.js'
 import { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 import { QUEUES_FEATURE } from './packets/queue.js'
 import { SCHEDULES_FEATURE } from './packets/schedule.js'
-import { EXCLUSIVE_JOBS_FEATURE, JOB_WAITS_FEATURE } from './packets/suspension.js'
+import { EXCLUSIVE_IMPORTS_FEATURE, EXCLUSIVE_JOBS_FEATURE, JOB_WAITS_FEATURE } from './packets/suspension.js'
 import { TENANTS_FEATURE } from './packets/tenant.js'
 
 /** The features that every client of this release asks for, and that every broker of it grants. */
@@ -57,4 +57,5 @@ export const STANDARD_FEATURES: readonly string[] = [
   OUTPUT_LISTS_FEATURE,
   EXCLUSIVE_JOBS_FEATURE,
   COSTS_FEATURE,
+  EXCLUSIVE_IMPORTS_FEATURE,
 ]

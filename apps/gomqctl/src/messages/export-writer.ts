@@ -3,7 +3,7 @@ import { Exit, ExitCode } from '../output/exit.js'
 import { Output } from '../output/output.js'
 import type { Reporter } from '../output/reporter.js'
 import { messagesText } from '../output/units.js'
-import type { ExportedJob } from './exported-job.js'
+import type { ExportedJob, FoundJob } from './exported-job.js'
 import { exportedMessage } from './exported-message.js'
 import type { StoredRecord, UnreadableRecord } from './stored-records.js'
 
@@ -13,8 +13,13 @@ export class ExportWriter {
   hasReader = true
   readonly #reporter: Reporter
   readonly #output = new Output(process.stdout, () => (this.hasReader = false))
-  /** The lines of blocked jobs, by id. They come last, because a child may follow its parent in the log. */
+  /**
+   * The lines of blocked jobs, by id. They come last, because a child may follow its parent in the log. So do the jobs
+   * that wait for the key or name of such a job, which must not start before that job is imported.
+   */
   readonly #parents = new Map<string, { readonly line: string; readonly children: string[] }>()
+  /** The keys and names that these jobs keep, as in {@link locksOf}. */
+  readonly #kept = new Set<string>()
   readonly #filters: readonly string[]
   readonly #origin: readonly string[] | undefined
   /** The filters that have matched nothing yet. */
@@ -59,8 +64,9 @@ export class ExportWriter {
     batch: Uint8Array,
     record: StoredRecord | UnreadableRecord,
     ownDueMs?: number,
-    job?: ExportedJob,
+    found?: FoundJob,
   ): Promise<void> | void {
+    const job = found?.job
     if ('reason' in record) return this.warn(`the record at offset ${record.offset} cannot be read: ${record.reason}`)
     const dueMs = job?.state === 'queued' ? this.#dueInLine(job, record, ownDueMs) : ownDueMs
     this.#count++
@@ -68,9 +74,14 @@ export class ExportWriter {
     if (dueMs !== undefined) this.#delayedCount++
     // An ended job is imported only after a user has changed its state.
     const notInto = job && (this.#filters.includes(job.queue) || isJobEnd(job.state) ? [] : this.#origin)
-    const line = `${JSON.stringify({ ...exportedMessage(batch, record, dueMs, job), notInto })}\n`
-    if (job?.state !== 'blocked') return this.#output.write(line)
+    const line = `${JSON.stringify({ ...exportedMessage(batch, record, dueMs, found), notInto })}\n`
+    if (job === undefined || (job.state !== 'blocked' && !this.#isKept(job, record))) return this.#output.write(line)
+    if (found!.isExclusive) for (const lock of locksOf(job, record)) this.#kept.add(lock)
     this.#parents.set(job.id, { line, children: [...(job.after ?? [])] })
+  }
+
+  #isKept(job: ExportedJob, record: StoredRecord): boolean {
+    return this.#kept.size > 0 && !isJobEnd(job.state) && locksOf(job, record).some((lock) => this.#kept.has(lock))
   }
 
   /** An imported job that is delayed holds no key. So the jobs behind it get its time, which keeps their order. */
@@ -108,4 +119,12 @@ export class ExportWriter {
     this.#reporter.report(`${messagesText(this.#count)} exported${delayed}${jobs}`)
     if (!this.#isComplete) throw new Exit(ExitCode.DATA)
   }
+}
+
+/** The key and the `unique` name of a job, each with its queue. */
+function locksOf({ queue, unique }: ExportedJob, { key }: StoredRecord): string[] {
+  return [
+    ...(key === null ? [] : [`${queue}\0key ${Buffer.from(key).toString('base64')}`]),
+    ...(unique === undefined ? [] : [`${queue}\0name ${unique}`]),
+  ]
 }

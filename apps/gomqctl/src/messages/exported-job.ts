@@ -1,5 +1,5 @@
 import type { CommittedState } from '@gomq/engine'
-import { hasCheckpoint, isPostponement, storedWaitOf } from '@gomq/engine/internal'
+import { hasCheckpoint, isPostponement, storedWaitOf, suspensionOf } from '@gomq/engine/internal'
 import { type JobState, type JobTraits, jobTraitsOf, queueOf, type StoppingRule } from '@gomq/protocol/internal'
 
 /** What an exported line says about the job of a queue, besides its message. */
@@ -17,16 +17,25 @@ export interface ExportedJob extends JobTraits {
   readonly onChildFailure?: StoppingRule | undefined
 }
 
+/** A job in a log. */
+export interface FoundJob {
+  readonly job: ExportedJob
+  /** When it is due, if it waits for that. */
+  readonly dueMs: number | undefined
+  /** The offset of its value. */
+  readonly source: number
+  readonly hasCheckpoint: boolean
+  /** Whether it has ever suspended, and so no longer expires. */
+  readonly hasSuspended: boolean
+  /** Whether it keeps its key and its `unique` name until it ends. */
+  readonly isExclusive: boolean
+}
+
 /**
- * The job whose message is at `offset` in a topic of a queue, and when it is due if it waits for that. Undefined for a
- * job that is removed, and for an earlier copy of a job's message. A requeued job may have only such copies.
- * `source` is where its value is.
+ * The job whose message is at `offset` in a topic of a queue. Undefined for a job that is removed, and for an earlier
+ * copy of a job's message. A requeued job may have only such copies.
  */
-export function exportedJobAt(
-  state: CommittedState,
-  offset: number,
-  nowMs: number,
-): { job: ExportedJob; dueMs: number | undefined; source: number; hasCheckpoint: boolean } | undefined {
+export function exportedJobAt(state: CommittedState, offset: number, nowMs: number): FoundJob | undefined {
   const { jobs, delays } = state
   const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.keyAt(offset))
   if (row === undefined || (row.offset !== offset && row.offset !== row.key)) return undefined
@@ -55,6 +64,7 @@ export function exportedJobAt(
           : delays.dueMsOf(row.offset),
     source: jobs.updates.sourceOf(row.offset),
     hasCheckpoint: hasCheckpoint(jobs, key),
+    ...suspensionOf(jobs, key),
   }
 }
 

@@ -2,7 +2,7 @@ import type { OutgoingMessage } from '@gomq/client'
 import { Attribute, appendTimeMsOf, attributesOf, DELAYED_PREFIX, decodeUtf8, qosOf, ttlMsOf } from '@gomq/protocol'
 import { groupOfQueue, JOB_ID_PATTERN, jobTopicOf, publishedTopicOf } from '@gomq/protocol/internal'
 import { usageError } from '../output/exit.js'
-import type { ExportedJob } from './exported-job.js'
+import type { ExportedJob, FoundJob } from './exported-job.js'
 import type { StoredRecord } from './stored-records.js'
 
 /** Text is exported as it is. Binary data is exported as base64, so that no byte changes. */
@@ -29,6 +29,8 @@ export interface ExportedMessage {
   readonly headers?: Readonly<Record<string, ExportedBytes>>
   readonly value: ExportedBytes
   readonly job?: ExportedJob
+  /** The job keeps its key and its `unique` name. It is not in `job`, where older imports take no new field. */
+  readonly exclusive?: true
   /**
    * For a job: the ids of its log, where an import checks whether it has run. Empty if the export has named its queue,
    * or the job has ended. Missing if that is not known, as in exports of 0.6.0.
@@ -39,6 +41,7 @@ export interface ExportedMessage {
 /** A job to import, and where it came from. */
 export interface ImportedJob extends ExportedJob {
   readonly origin: Pick<ExportedMessage, 'topic' | 'offset' | 'timestamp' | 'notInto'>
+  readonly isExclusive?: boolean
 }
 
 /**
@@ -49,13 +52,14 @@ export function exportedMessage(
   batch: Uint8Array,
   record: StoredRecord,
   deliverAt?: number,
-  job?: ExportedJob,
+  { job, hasSuspended, isExclusive }: Partial<FoundJob> = {},
 ): ExportedMessage {
   const { offset, timestamp, key, value, isText, headers } = record
-  const ttlMs = ttlMsOf(batch)
+  const ttlMs = hasSuspended ? 0 : ttlMsOf(batch)
   return {
     topic: job ? jobTopicOf(groupOfQueue(job.queue), job) : publishedTopicOf(batch),
     ...(job && { job }),
+    ...(isExclusive && { exclusive: true }),
     offset,
     timestamp,
     qos: qosOf(batch) as 0 | 1 | 2,
@@ -103,7 +107,11 @@ export function importedMessage(
     }),
     value: imported(message.value),
     ...(message.job && {
-      job: { ...message.job, origin: { topic, timestamp, offset: message.offset, notInto: message.notInto } },
+      job: {
+        ...message.job,
+        origin: { topic, timestamp, offset: message.offset, notInto: message.notInto },
+        ...(message.exclusive === true && { isExclusive: true }),
+      },
     }),
   }
 }

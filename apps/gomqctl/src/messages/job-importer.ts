@@ -22,6 +22,7 @@ export class JobImporter {
   #nameTakenCount = 0
   #endedCount = 0
   #knownCount = 0
+  #notExclusive: { readonly count: number; readonly why: string } | undefined
 
   /** @param log  undefined: the broker is too old to tell, and has no queues */
   constructor(mq: GomqClient, reporter: Reporter, log: TargetLog | undefined, isAskedFor: (queue: string) => boolean) {
@@ -47,7 +48,7 @@ export class JobImporter {
 
   /** @returns whether the job was added */
   async add(
-    { queue, id, state: _state, origin: _origin, duplicates, ...own }: ImportedJob,
+    { queue, id, state: _state, origin: _origin, duplicates, isExclusive, ...own }: ImportedJob,
     message: OutgoingMessage,
   ): Promise<boolean> {
     const { topic: _topic, retain: _retain, qos: _qos, value, ...options } = message
@@ -56,8 +57,10 @@ export class JobImporter {
     if (own.unique !== undefined) this.#names.add(name)
     const borrowed = new Set(duplicates)
     const after = own.after && childrenWithIds(own.after, (i) => borrowed.has(own.after![i]!))
+    const add = (exclusive?: boolean) =>
+      this.#mq.queue(queue).add(value, withJobId({ ...options, ...own, after }, id, sharesName, undefined, exclusive))
     try {
-      const job = await this.#mq.queue(queue).add(value, withJobId({ ...options, ...own, after }, id, sharesName))
+      const job = await (isExclusive ? this.#addExclusive(add) : add())
       if (!job.isDuplicate) return true
       if (job.id !== id) this.#nameTakenCount++
       else await this.#countKnown(job)
@@ -72,7 +75,20 @@ export class JobImporter {
     }
   }
 
-  /** Tells of the jobs that were not added. */
+  /** A broker before 0.12.0, or one that is kept below feature level 11, takes the job only as a plain one. */
+  async #addExclusive(add: (exclusive: boolean) => Promise<Job>): Promise<Job> {
+    try {
+      return await add(true)
+    } catch (error) {
+      const { code, message } = GomqError.from(error)
+      if (code !== 'UNSUPPORTED_FEATURE') throw error
+      const job = await add(false)
+      if (!job.isDuplicate) this.#notExclusive = { count: (this.#notExclusive?.count ?? 0) + 1, why: message }
+      return job
+    }
+  }
+
+  /** Tells of the jobs that were not added, or not as they were. */
   report(): void {
     const { finished, unknown } = this.#leftOut
     if (finished > 0)
@@ -91,6 +107,10 @@ export class JobImporter {
       )
     if (this.#nameTakenCount > 0)
       this.#reporter.warn(`jobs left out: ${this.#nameTakenCount}; other unfinished jobs have their unique names`)
+    if (this.#notExclusive !== undefined)
+      this.#reporter.warn(
+        `jobs that are no longer exclusive: ${this.#notExclusive.count}; later jobs with their keys or names can run first; ${this.#notExclusive.why}`,
+      )
   }
 
   /** The broker refuses to show the job of another user only if it has that job. */

@@ -13,6 +13,7 @@ import {
   COSTS_FEATURE,
   countsCost,
   DEVICES_FEATURE,
+  EXCLUSIVE_IMPORTS_FEATURE,
   EXCLUSIVE_JOBS_FEATURE,
   FENCES_FEATURE,
   hasBurst,
@@ -55,6 +56,7 @@ export type Need =
   | 'output'
   | 'waits'
   | 'exclusive'
+  | 'exclusiveImports'
   | 'costs'
   | 'devices'
   | 'pins'
@@ -118,6 +120,7 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
     EXCLUSIVE_JOBS_FEATURE,
     'has no option exclusive for suspend; it came with @gomq/broker 0.11.0; upgrade it',
   ],
+  exclusiveImports: [EXCLUSIVE_IMPORTS_FEATURE, 'imports no exclusive jobs; that came with @gomq/broker 0.12.0'],
   costs: [COSTS_FEATURE, 'has no costPerJob and no charge; they came with @gomq/broker 0.11.0; upgrade it'],
   devices: [
     DEVICES_FEATURE,

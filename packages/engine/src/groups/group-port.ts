@@ -18,6 +18,8 @@ export interface GroupPort {
   readonly isErasing: boolean
   /** Undefined: the connection has no such membership. */
   membershipOf(connection: Connection, id: number): { readonly group: string; readonly member: Worker } | undefined
+  /** @internal The name that a queue has for the key of a job; undefined: the job has no key. */
+  orderNameOfKey(key: string | Uint8Array | null): string | undefined
   /** Number of messages that the connection holds for groups with jobs. */
   jobsHeldBy(connection: Connection): number
   /** Appends all pending changes of groups and jobs, in one atomic unit with these batches and records. */

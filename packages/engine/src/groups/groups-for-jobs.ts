@@ -2,6 +2,7 @@ import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from './consumer-groups.js'
 import { DeadLetterLimits } from './failures/dead-letter-limits.js'
 import type { GroupPort } from './group-port.js'
+import { orderNameOf } from './messages/message-key.js'
 import type { GroupCommands } from './operating/group-commands.js'
 import { JobMessages } from './operating/job-messages.js'
 import { verifyGroups } from './verify-groups.js'
@@ -21,6 +22,7 @@ export function groupsForJobs(context: EngineContext, groups: ConsumerGroups, co
       const found = groups.membershipOf(connection, id)
       return found && { group: found.coordinator.name, member: found.member }
     },
+    orderNameOfKey: (key) => orderNameOf({}, '', key),
     jobsHeldBy: (connection) => groups.jobsHeldBy(connection),
     write: (batches, records, onCommitted) => groups.records.write(batches, delivery.nowMs, onCommitted, records),
     flush: () => groups.records.flush(delivery.nowMs),

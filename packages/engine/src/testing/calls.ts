@@ -31,6 +31,8 @@ export interface NewJob extends JobTraits {
   readonly maxWaitMs?: number
   readonly after?: readonly number[]
   readonly onChildFailure?: StoppingRule
+  /** Whether it is imported, and had suspended with `exclusive`. */
+  readonly isExclusive?: boolean
 }
 
 /**

@@ -114,6 +114,10 @@ export class ModelQueue implements QueueCalls {
     }
     if (job.replace) row.dueMs = Math.min(row.dueMs, untilMs)
     if (job.dedupeId !== undefined) this.#ids.set(job.dedupeId, { row, untilMs })
+    if (job.isExclusive) {
+      Object.assign(row, { hasSuspended: true, wasSuspended: Boolean(job.after) })
+      row.exclusiveNumber = ++this.#exclusions
+    }
     if ((job.after ?? job.delayMs) === undefined) this.#wait(row)
     this.rows.push(row)
     return row

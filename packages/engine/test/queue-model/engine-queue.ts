@@ -149,6 +149,7 @@ export class EngineQueue implements QueueCalls {
           ...{ group, keepMs, ids: alike.map(({ id }) => idOf(id)), after: after?.map(idOf) ?? null },
           names: unique === undefined ? null : alike.map((job) => job.unique ?? null),
           onChildFailure,
+          isExclusive: alike[0]!.isExclusive,
           isUniqueWhileWaiting: uniqueWhile === 'waiting',
           columns: hasColumns
             ? {
@@ -768,9 +769,9 @@ function inBatches(jobs: readonly NewJob[], hasColumns: boolean): NewJob[][] {
           job.uniqueWhile,
           !job.delayMs,
           !key,
-          job.after && id,
+          (job.after || job.isExclusive) && id,
         ])
-      : JSON.stringify([job, !key, !unique, !dedupeId, (job.after || job.replace) && id])
+      : JSON.stringify([job, !key, !unique, !dedupeId, (job.after || job.replace || job.isExclusive) && id])
   const batches: NewJob[][] = []
   for (const [i, job] of jobs.entries())
     if (i > 0 && shapeOf(jobs[i - 1]!) === shapeOf(job)) batches.at(-1)!.push(job)

@@ -7,6 +7,7 @@ import {
   costPrograms,
   exclusivePrograms,
   httpPrograms,
+  importPrograms,
   longJobPrograms,
   programs,
   sqsPrograms,
@@ -29,6 +30,7 @@ export function testSeeds(first: number, count: number): void {
   test.for(seeds)('it does so with hand-overs and pauses: GOMQ_SEED=%i', (seed) => check(seed, longJobPrograms, 4))
   test.for(seeds)('it does so with suspended jobs: GOMQ_SEED=%i', (seed) => check(seed, waitingPrograms, 6))
   test.for(seeds)('it does so with kept keys: GOMQ_SEED=%i', (seed) => check(seed, exclusivePrograms, 6))
+  test.for(seeds)('it does so with imported jobs: GOMQ_SEED=%i', (seed) => check(seed, importPrograms, 3))
   test.for(seeds)('it does so with HTTP workers: GOMQ_SEED=%i', (seed) => check(seed, httpPrograms, 6))
   test.for(seeds)('it does so with charges: GOMQ_SEED=%i', (seed) => check(seed, costPrograms, 4))
   test.for(seeds)('each job gets its turn: GOMQ_SEED=%i', (seed) => check(seed, churnPrograms, 4))

@@ -338,6 +338,27 @@ export const exclusivePrograms: fc.Arbitrary<Program> = record<Program>({
   hasTinyLimits: fc.boolean(),
 })
 
+const importedJob = someOf<JobPlan>(2, [record({ after }), record({ ttlMs: ms }), record({ delayMs: ms })])
+
+/** The same, and an import adds jobs that keep their keys and names already. */
+export const importPrograms: fc.Arbitrary<Program> = fc
+  .tuple(exclusivePrograms, fc.array(importedJob, { minLength: 5, maxLength: 5 }))
+  .map(([{ steps, ...program }, plans]) => {
+    // It keeps a key or a name. Of two jobs that keep one key, an import cannot tell which has borrowed it.
+    const imported = ({ unique, uniqueWhile, ...job }: JobPlan, i: number): JobPlan => ({
+      ...job,
+      ...plans[i % plans.length],
+      ...(job.key === undefined && unique && uniqueWhile && { unique, uniqueWhile }),
+      isExclusive: true,
+    })
+    // An import adds one job at a time.
+    const withImport = (step: Step, i: number): Step[] =>
+      step.does === 'add'
+        ? step.jobs.map((job, n) => ({ ...step, jobs: [n === i % 3 ? imported(job, i) : job] }))
+        : [step]
+    return { ...program, steps: steps.flatMap(withImport) }
+  })
+
 const sqsJob = someOf<JobPlan>(3, [
   record({ maxAttempts: of(9) }),
   record({ key: name }),

@@ -142,6 +142,11 @@ export interface BatchJobs {
   readonly onChildFailure?: StoppingRule | null | undefined
   /** The indexes in `after` of jobs that the sender has only duplicated. They do not end with the job's flow. */
   readonly borrowed?: number[] | null | undefined
+  /**
+   * With the feature `exclusive-imports`, for a queue's job in a batch of its own: it had suspended with `exclusive` in
+   * an earlier log, and keeps its key and name from now on.
+   */
+  readonly isExclusive?: boolean | null | undefined
 }
 
 /** What the jobs of a batch need not have in common. The topic of the batch ends with their priority. */
@@ -303,6 +308,7 @@ export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
   laterParent: addedLater(word),
   onChildFailure: addedLater(oneOf('wait', 'fail')),
   borrowed: addedLater(list(integer(0, JOB_AFTER_MAX), JOB_AFTER_MAX)),
+  isExclusive: addedLater(bool),
 })
 
 /** Pairs of ids in TRANSACTED. */

@@ -78,7 +78,7 @@ export async function exportMessages(
       if (hasJobs ? found === undefined : isDelayed(batch) && dueMs === undefined) continue
       const content = found && found.source !== record.offset ? await savedAt(found.source) : record
       if (found?.hasCheckpoint && !isJobEnd(found.job.state)) checkpointCount++
-      const room = writer.write(batch, content, dueMs, found?.job)
+      const room = writer.write(batch, content, dueMs, found)
       if (room !== undefined) await room
     }
     if (!writer.hasReader) return

@@ -92,6 +92,8 @@ export async function importMessages(
         // The children may be in other queues, whose jobs the client sends in any order.
         if (message?.job?.after !== undefined) while (underWay.length > 0) await settleOldest()
         publish(message, each.byteLength)
+        // It may have to be sent again, and the next jobs must not pass it.
+        if (message?.job?.isExclusive) while (underWay.length > 0) await settleOldest()
         while (bytes > UNDER_WAY_BYTES_MAX || underWay.length > UNDER_WAY_MAX) await settleOldest()
       }
     while (underWay.length > 0) await settleOldest()

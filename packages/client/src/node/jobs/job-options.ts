@@ -24,7 +24,7 @@ import {
 } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
 import { Job, type JobCommit, noSuchJob } from './job.js'
-import { chosenJobId, laterParentOf, newJobId, sharesName } from './job-ids.js'
+import { chosenJobId, isExclusive, laterParentOf, newJobId, sharesName } from './job-ids.js'
 
 /** Options of `group.add` and `transaction.add`: those of `publish`, except `retain` and QoS 0, and some more. */
 export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
@@ -71,6 +71,7 @@ export interface JobRequest {
   readonly isUniqueWhileWaiting?: true | undefined
   readonly sharesName?: true | undefined
   readonly laterParent?: string | undefined
+  readonly isExclusive?: true | undefined
   /** Only for a queue: the settings with which it is made. */
   readonly settings?: GroupSettingsPart | null | undefined
 }
@@ -145,6 +146,7 @@ export function jobRequest(
     isUniqueWhileWaiting,
     sharesName: shares,
     laterParent: laterParentOf(given),
+    isExclusive: isExclusive(given) || undefined,
     settings: queue?.settings,
   }
   return { job, options }

@@ -49,6 +49,7 @@ export function needsOf({ batches, ids, jobs }: TransactionForm): Needs {
           each.isUniqueWhileWaiting && 'queues',
           ...needsOfGroup(each.group, each.settings),
           each.onChildFailure && 'flows',
+          each.isExclusive && 'exclusiveImports',
         ]
       : []
   return [

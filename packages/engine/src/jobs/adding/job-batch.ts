@@ -42,7 +42,7 @@ export function topicsIn({ batch, topic, jobs }: JobBatch): readonly string[] {
 export function checkForm(given: JobBatch, nowMs: number): void {
   if (given.isFormChecked) return
   const { batch, ids: dedupeIds } = given
-  const { group, ids, names, after, keepMs, columns, laterParent } = given.jobs!
+  const { group, ids, names, after, keepMs, columns, laterParent, isExclusive } = given.jobs!
   const topic = publishedTopicOf(batch, given.topic)
   validateGroupName(group)
   const { ownsMessages } = jobRulesOf(group)
@@ -69,4 +69,5 @@ export function checkForm(given: JobBatch, nowMs: number): void {
     refuse('the broker takes duplicates out of a batch of jobs; send it uncompressed')
   if (after?.length && (ids.length > 1 || !isDelayed(batch)))
     refuse('a job with after needs a delayed batch of its own')
+  if (isExclusive && (ids.length > 1 || !ownsMessages)) refuse('an exclusive job needs a queue, and a batch of its own')
 }

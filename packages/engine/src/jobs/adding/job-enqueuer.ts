@@ -41,6 +41,7 @@ import type { ControlRecord } from '../../state/control-record.js'
 import type { Job } from '../../state/jobs/job.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../../state/jobs/job-records.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import { EXCLUSIVE_JOBS_LEVEL } from '../../state/jobs/job-suspensions.js'
 import { allows } from '../../state/jobs/job-transition.js'
 import { bytesOfAttributes, extraBytesOfJob } from '../../state/jobs/job-usage.js'
 import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
@@ -161,6 +162,8 @@ export class JobEnqueuer {
       this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'onChildFailure', nowMs)
     if (given.some((each) => each.jobs?.columns))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
+    if (given.some((each) => each.jobs?.isExclusive))
+      this.#context.needFeatureLevel(EXCLUSIVE_JOBS_LEVEL, 'an exclusive job', nowMs)
     for (const { jobs: each } of given)
       if (each !== null && jobRulesOf(each.group).ownsMessages)
         this.#groups.of(each.group).makeQueue(each.settings ?? {}, principal, nowMs)
@@ -316,7 +319,7 @@ export class JobEnqueuer {
    */
   #add(
     given: JobBatch,
-    { group, ids, keepMs, names, after, columns, laterParent, onChildFailure, borrowed }: BatchJobs,
+    { group, ids, keepMs, names, after, columns, laterParent, onChildFailure, borrowed, isExclusive }: BatchJobs,
     { baseOffset, own }: { baseOffset: number; own: number[] },
     adding: Adding,
     nowMs: number,
@@ -350,7 +353,8 @@ export class JobEnqueuer {
       const { ownsMessages } = jobRulesOf(group)
       // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
       const mayHaveKeys = !ownsMessages && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
-      const hashes = mayHaveKeys ? this.#keyHashes(batch, stored) : []
+      const keys = mayHaveKeys ? this.#keysOf(batch, stored) : []
+      const hashes = keys.map((key) => (key === null ? KEYLESS_HASH : hashOfMessageKey(key)))
       const hasKeys = hashes.some((hash) => hash !== KEYLESS_HASH)
       const ofStored = <T>(all: Column<T>) =>
         stored.length === ids.length ? all : columnOf(stored.map((i) => valueAt(all, i)))
@@ -377,6 +381,7 @@ export class JobEnqueuer {
         for (const [n, i] of stored.entries())
           if (!adding.debounced.has(baseOffset + n))
             adding.due.push(baseOffset + n, baseOffset + n + 1, dueMsAt(given, i, nowMs))
+      if (isExclusive) adding.records.push(...this.#keepLocks(baseOffset, batch))
     }
     for (const [i, key] of repeated)
       adding.knownJobs.push(ids[i]!, changes.get(key)?.kind.group === group ? changes.idOf(key)! : '')
@@ -399,13 +404,25 @@ export class JobEnqueuer {
     return borrowed.length > 0 ? borrowed : undefined
   }
 
-  #keyHashes(batch: Uint8Array, indexes: readonly number[]): number[] {
+  /** Lets a new job keep its key and name, as if it had suspended with `exclusive`. */
+  #keepLocks(key: number, batch: Uint8Array): ControlRecord[] {
+    const { jobs } = this.#context
+    const job = jobs.get(key)!
+    const orderName = this.#groups.orderNameOfKey(this.#keysOf(batch, [0])[0]!)
+    const exclusion = jobs.exclusive.keep(job, key, orderName)
+    jobs.exclusive.handleSuspended(key)
+    const { dueMs, ...children } = job.wait ?? { after: [], dueMs: 0 }
+    return [
+      { kind: 'jobSuspended', key, wait: { ...children, dueMs: 0, suspendedAt: key }, last: { exclusion } },
+      // The first record stores no time, so this one comes second.
+      { kind: 'jobUpdated', key, topic: job.kind.topic, copies: [], placedAt: key, dueMs },
+    ]
+  }
+
+  #keysOf(batch: Uint8Array, indexes: readonly number[]): (string | Uint8Array | null)[] {
     const { inflate, crc32 } = this.#context.options
     const readable = inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
-    return indexes.map((index) => {
-      const { key } = storedRecord(readable, index)
-      return key === null ? KEYLESS_HASH : hashOfMessageKey(key)
-    })
+    return indexes.map((index) => storedRecord(readable, index).key)
   }
 
   /** A topic that has left the group may be back in a moment: its workers are being deployed. */

@@ -48,6 +48,17 @@ export class ExclusiveJobs {
     return this.#byJob.has(key)
   }
 
+  /**
+   * Like {@link add}, for locks that are not stored yet.
+   * @param orderName  of the job's key; undefined: it has none
+   * @returns the locks as the log stores them
+   */
+  keep(job: Job, since: number, orderName: string | undefined): Exclusion {
+    const exclusion = { since, keyHash: orderName === undefined ? undefined : hashOfMessageKey(orderName) }
+    this.add(job, exclusion, orderName)
+    return exclusion
+  }
+
   /** Gives a job its locks. It must have none. */
   add({ key, kind: { group }, name }: Job, { keyHash }: Exclusion, orderName?: string): void {
     const locks: Lock[] = []

@@ -10,7 +10,6 @@ import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { EXCLUSIVE_JOBS_LEVEL } from '../../state/jobs/job-suspensions.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { extraBytesOfJob } from '../../state/jobs/job-usage.js'
-import { hashOfMessageKey } from '../../state/jobs/message-keys.js'
 import type { NewJob } from '../adding/job-duplicates.js'
 import type { CheckedJobs, JobEnqueuer } from '../adding/job-enqueuer.js'
 import type { JobCapacity } from '../job-capacity.js'
@@ -238,10 +237,8 @@ export class JobSuspender {
   /** Replaces the locks that the job has kept so far. @returns the new ones as the log stores them; undefined: none */
   #keepLocks(job: JobRow, locks: Locks | undefined, suspendedAt: number) {
     const { exclusive } = this.#context.jobs
-    const keyHash = locks?.orderName === undefined ? undefined : hashOfMessageKey(locks.orderName)
-    const exclusion = locks && { since: suspendedAt, keyHash }
     exclusive.delete(job.key)
-    if (exclusion !== undefined) exclusive.add(job, exclusion, locks!.orderName)
+    const exclusion = locks && exclusive.keep(job, suspendedAt, locks.orderName)
     exclusive.handleSuspended(job.key)
     return exclusion
   }

@@ -694,3 +694,8 @@ export class Jobs implements Feature {
 export function hasCheckpoint(jobs: Jobs, key: number): boolean {
   return jobs.checkpoints.byKey.has(key)
 }
+
+/** What an export must keep of a job's suspensions. */
+export function suspensionOf(jobs: Jobs, key: number): { hasSuspended: boolean; isExclusive: boolean } {
+  return { hasSuspended: jobs.hasSuspended(key), isExclusive: jobs.suspensions.exclusions.has(key) }
+}
