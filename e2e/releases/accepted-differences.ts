@@ -876,6 +876,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['unsafe', 'Jobs were stored in both clusters.', 'A second relay of one process for the same outbox tables'],
     ],
   ),
+  ...withoutCalls(
+    ['0.11.0'],
+    [
+      ['restored', 'Jobs that poll by suspending starved their queue.', 'A job that keeps suspending'],
+      ['wrong', 'The jobs of a key ran out of order, or a started job was lost.', '`log export` keeps `exclusive`'],
+    ],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

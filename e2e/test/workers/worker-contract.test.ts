@@ -163,6 +163,15 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
     expect(await admin(mq).jobs.counts({ queue: queue.name })).toMatchObject({ done: 5, dead: 0 })
   })
 
+  test('jobs that suspend without end let a later job run', async () => {
+    const { queue, add, start } = await scene(kind)
+    await queue.set({ inWorkMax: 1 })
+    for (let i = 0; i < 3; i++) await add([['poll']])
+    const later = await add([['return', 'ran']])
+    start()
+    expect(await later.result()).toBe('ran')
+  })
+
   test('what exceeds the prepayment counts however an attempt ends, and holds back only its tenant', async () => {
     const { queue, add, start, wait } = await scene(kind)
     await queue.set({ tenants: { rate: DAILY } })

@@ -53,7 +53,7 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs, ...item }) {
       controller.signal.throwIfAborted()
     },
     async suspend({ children: given, checkpoint }) {
-      const children = given.map(({ queue, value }) => ({ queue, body: value }))
+      const children = given.map(({ value, ...child }) => ({ ...child, body: value }))
       await request('POST', 'jobs/suspend', { receipt, children, checkpoint, sequence, cost })
       isSuspended = true
     },

@@ -32,6 +32,8 @@ export default async function runScript(job) {
     } else if (does === 'split') {
       const children = argument.map((value) => ({ queue: job.queue, value }))
       return job.suspend({ children, checkpoint: at + 1 })
+    } else if (does === 'poll') {
+      return job.suspend({ children: [{ queue: job.queue, value: [], priority: 9 }], checkpoint: at })
     } else if (does === 'collect') {
       const results = []
       for await (const { result } of job.results()) results.push(result)

@@ -48,6 +48,8 @@ def take_step(job, at, does, argument=None):
         return job.fail(argument), True
     elif does == 'split':
         return job.suspend(children=map(queue.prepare, argument), checkpoint=at + 1), True
+    elif does == 'poll':
+        return job.suspend(children=[queue.prepare([], priority=9)], checkpoint=at), True
     elif does == 'sleep':
         say(f'process {os.getpid()}')
         time.sleep(argument / 1000)

@@ -18,6 +18,8 @@ export type Step =
   | readonly ['wait', path: string]
   /** Suspends the job for new children in the same queue. `collect` returns their results. */
   | readonly ['split', children: readonly (readonly Step[])[]]
+  /** Suspends the job for an urgent child in the same queue, and then takes this step again. */
+  | readonly ['poll']
   /** Not over HTTP: says the id of its process, and blocks its thread. */
   | readonly ['sleep', ms: number]
 

@@ -146,8 +146,12 @@ export interface JobsOfGroup {
   pausesInRowAt(offset: number): number
   /** @internal Whether a worker has handed the job over, and no other has started it since. */
   isHandedOver(offset: number): boolean
+  /** @internal The key of the row of a message's job. It stays the same if the job gets another message. */
+  keyAt(offset: number): number
   /** @internal Whether a handler has ever suspended the job. */
   hasSuspended(offset: number): boolean
+  /** @internal Whether the job has got this message back after a suspension, and so its old place. */
+  hasResumed(offset: number): boolean
   /** @internal Undefined: no suspended job keeps the key with this order name. */
   holderOfKey(orderName: string): KeyHolder | undefined
   /** @internal The job's time to live; 0: it has none, or has suspended. */

@@ -26,7 +26,7 @@ import { HANDED_OVER } from './calls.js'
 import { Quotas } from './quotas.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 import type { Breach } from './rules.js'
-import { checkPlace, countPass, noteOutcome, takeTry } from './turns.js'
+import { checkPlace, countPass, noteFirstStart, noteOutcome, noteStep, takeTry } from './turns.js'
 
 /** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
 export type Choice = (id: number) => BrokerJob | undefined
@@ -185,10 +185,12 @@ export class ModelQueue implements QueueCalls {
     return backBy === 'suspension' && key !== undefined && this.rows.some((row) => row.key === key && hasJustEnded(row))
   }
 
-  /** A new leader gives a try again that the last one has given. */
+  /** A new leader gives a try again that the last one has given, and counts the steps of jobs anew. */
   handleCrash(): void {
-    for (const row of this.rows)
-      Object.assign(row, { pausesAtTry: undefined, passes: row.passes && { ...row.passes, pausesLeft: NEVER } })
+    for (const row of this.rows) {
+      row.pausesAtTry = undefined
+      row.passes &&= { ...row.passes, pausesLeft: NEVER, stepsLeft: new Map() }
+    }
   }
 
   /** Whether a job with the same key waits with another priority or tenant. */
@@ -267,6 +269,8 @@ export class ModelQueue implements QueueCalls {
     const hasKey = row.key !== undefined && other.key === row.key
     if (other.isRunning) return hasKey || (row.unique !== undefined && other.unique === row.unique)
     if (this.#hasJustResumed(other) || (hasKey && this.#passesForKeeper(row, other))) return false
+    // A job that loops takes its key only at its turn.
+    if (other.isLooping && other.backBy === 'suspension') return false
     // A parent that waits for a retried child gives up its turn, because that child may be behind it.
     if (!hasKey || this.#keeperOf(other, 'key') || (other.dueMs <= this.now.ms && this.#waitsForChild(other)))
       return false
@@ -282,6 +286,8 @@ export class ModelQueue implements QueueCalls {
   start(id: number, isReceived = false): number {
     const row = this.#row(id)
     this.#quotas.start(this.settings, row.tenant ?? '')
+    if (!row.hasRun && !row.hadRun && !row.hasSuspended)
+      noteFirstStart(this.rows.filter((other) => this.#shareLine(other, row)))
     Object.assign(row, {
       state: 'inWork',
       attempt: row.attempt + 1,
@@ -363,7 +369,8 @@ export class ModelQueue implements QueueCalls {
     this.#noteFinished(row)
     this.#requeue(Object.assign(row, { state: 'blocked', attempt: 0, isRunning: false }), 0)
     Object.assign(row, { after, borrowed: after.filter((child) => !named.includes(child)), onChildFailure })
-    Object.assign(row, { retriedAfter: 0, losses: 0, returns: 0, passes: undefined, wasSuspended: after.length > 0 })
+    Object.assign(row, { retriedAfter: 0, losses: 0, passes: undefined, wasSuspended: after.length > 0 })
+    row.returns = row.postponements ?? 0
     Object.assign(row, { hasSuspended: true, hadFairShare, oldPlace: this.#waitsForChild(row) ? queued : undefined })
     row.exclusiveNumber = (exclusive ?? row.exclusiveNumber) ? ++this.#exclusions : undefined
     row.checkpoint = checkpoint ?? row.checkpoint
@@ -777,9 +784,10 @@ export class ModelQueue implements QueueCalls {
     Object.assign(row, { state, attempt, dueMs: this.now.ms + delayMs })
     if (state !== 'delayed') this.#lastStep = this.now
     if (state !== 'queued' || row.queued !== undefined) return
-    if (row.oldPlace)
+    if (row.oldPlace) {
       Object.assign(row, { queued: row.oldPlace, oldPlace: undefined, resumed: this.now, backBy: 'suspension' })
-    else Object.assign(row, { queued: this.now, wasLate: (row.delayMs ?? row.after) !== undefined })
+      noteStep(row)
+    } else Object.assign(row, { queued: this.now, wasLate: (row.delayMs ?? row.after) !== undefined })
   }
 
   #end(row: Row, state: JobState, more: Partial<Row> = {}): void {

@@ -28,15 +28,17 @@ export interface Row extends NewJob {
   charged?: number
   /**
    * Set while other jobs pass it. `left`: how many more starts it may have to wait for. `pausesLeft`: the same for
-   * the starts of jobs that have paused.
+   * the starts of jobs that have paused. `stepsLeft`: the same, by id, for each job that goes on after a suspension.
    */
-  passes?: { left: number; pausesLeft: number } | undefined
+  passes?: { left: number; pausesLeft: number; stepsLeft: Map<number, number> } | undefined
   /** Whether it had waited for a time or for children when it got that place. */
   wasLate?: boolean
   /** How it came back from its last attempt, if that may keep its place. Set only until it starts or is moved. */
   backBy?: 'release' | 'pause' | 'handOver' | 'suspension' | undefined
   /** The number of its failures, postponements and releases. */
   returns?: number
+  /** Of these, only its postponements still count after a suspension. */
+  postponements?: number
   handOvers?: number
   pausesInRow?: number
   /** The `pausesInRow` of the job that had the last try of its line, under this leader. */
@@ -59,6 +61,10 @@ export interface Row extends NewJob {
   oldPlace?: Moment | undefined
   /** When it last got that place back. */
   resumed?: Moment
+  /** How often it has got that place back since a job of its line has had its first start. */
+  steps?: number
+  /** Whether `steps` was ever too high. Then other jobs may go first. */
+  isLooping?: boolean
   /** Set while it keeps its key and name through suspensions. Of several such jobs, the highest number decides. */
   exclusiveNumber?: number | undefined
   /** The children that only stand in for a duplicate. */

@@ -1,11 +1,13 @@
 import type { Outcome } from './calls.js'
-import type { Row } from './row.js'
+import { isOpen, type Row } from './row.js'
 import type { Breach, Rule } from './rules.js'
 
 /** How many failures, postponements and releases leave a job its place. */
 const RETURNS_IN_PLACE = 2
 /** After this many pauses in a row, and each time after as many more, a later job gets a try. */
 const PAUSES_IN_PLACE = 10
+/** How often a job gets its place back after a suspension, while no job of its line has its first start. */
+const STEPS_IN_PLACE = 32
 /** How often a job may start while another waits: three times from its own place, and once from the back. */
 const STARTS_PER_TURN = 4
 
@@ -18,10 +20,26 @@ export function noteOutcome(row: Row, outcome: Outcome): void {
   }
   row.returns = (row.returns ?? 0) + 1
   if (outcome.is === 'returned' && outcome.delayMs === null) row.backBy = 'release'
+  else if (outcome.is === 'returned') row.postponements = (row.postponements ?? 0) + 1
   if (outcome.is === 'returned' && outcome.pauses) row.backBy = 'pause'
   row.hasSeenLaterPause = false
   row.pausesInRow = row.backBy === 'pause' ? (row.pausesInRow ?? 0) + 1 : 0
   if (row.pausesInRow <= 1) Object.assign(row, { mayBeBad: false, pausesAtTry: undefined })
+}
+
+/** Notes that a suspended job has got its place back. */
+export function noteStep(row: Row): void {
+  row.steps = (row.steps ?? 0) + 1
+  row.isLooping ||= row.steps > STEPS_IN_PLACE
+}
+
+/** Notes a job's first start, which shows that its line moves. @param line  the jobs with its priority and tenant */
+export function noteFirstStart(line: readonly Row[]): void {
+  const hasLoops = line.some((row) => isOpen(row) && row.isLooping)
+  for (const row of line) {
+    if (!hasLoops) row.steps = 0
+    row.passes?.stepsLeft.clear()
+  }
 }
 
 /**
@@ -48,9 +66,10 @@ function ruleOfPlace({
   handOvers = 0,
   pausesInRow = 0,
   hasSeenLaterPause,
+  isLooping,
 }: Row): Rule | undefined {
   if (backBy === undefined) return undefined
-  if (backBy === 'suspension') return 'a job that has waited for a child takes its old place'
+  if (backBy === 'suspension') return isLooping ? undefined : 'a job that has waited for a child takes its old place'
   if (backBy === 'pause' && pausesInRow > PAUSES_IN_PLACE) return 'an outage keeps the order'
   if (backBy === 'pause')
     return hasSeenLaterPause
@@ -69,11 +88,21 @@ function ruleOfPlace({
 export function countPass(passed: Row, started: Row, lineLength: number): Breach[] {
   // Each other job of the line may cause a try before this one gets it, and the judgment of a try takes two pauses.
   const pausesLeft = (PAUSES_IN_PLACE + 3) * (lineLength - 1)
-  const passes = (passed.passes ??= { left: STARTS_PER_TURN * lineLength, pausesLeft })
+  const anew = { left: STARTS_PER_TURN * lineLength, pausesLeft }
+  const passes = (passed.passes ??= { ...anew, stepsLeft: new Map() })
   const { id, backBy } = started
   const text = `job ${id} starts, and job ${passed.id} has waited for too long`
   // The job only goes on with the turn that it had.
-  if (backBy === 'handOver' || backBy === 'suspension') return []
-  if (backBy !== 'pause') return --passes.left < 0 ? [{ rule: 'each job gets its turn', text }] : []
-  return --passes.pausesLeft < 0 ? [{ rule: 'a job that keeps pausing lets the others run', text }] : []
+  if (backBy === 'handOver') return []
+  if (backBy === 'suspension') {
+    // It takes its steps in place. Then it takes a few for each other job that does so.
+    const stepsLeft = (passes.stepsLeft.get(id) ?? STEPS_IN_PLACE + STARTS_PER_TURN * lineLength) - 1
+    Object.assign(passes, anew).stepsLeft.set(id, stepsLeft)
+    return stepsLeft < 0 ? [{ rule: 'a job that keeps suspending lets the others run', text }] : []
+  }
+  if (backBy === 'pause')
+    return --passes.pausesLeft < 0 ? [{ rule: 'a job that keeps pausing lets the others run', text }] : []
+  // A job that has come back in another way has had one more try.
+  if (started.hasRun) passes.pausesLeft += PAUSES_IN_PLACE + 3
+  return --passes.left < 0 ? [{ rule: 'each job gets its turn', text }] : []
 }

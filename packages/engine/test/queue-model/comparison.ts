@@ -280,6 +280,8 @@ export class Comparison {
         return this.#mayExpire || this.#both('complete', this.#anyJob(step.job, isOpen), step.result)
       case 'churn':
         return this.#churn(step)
+      case 'loop':
+        return this.#loop(step)
       case 'log':
       case 'progress':
         return this.#withJob(step.job, isRunning, (id) =>
@@ -451,6 +453,31 @@ export class Comparison {
       if ([...this.#model.paused.values()].some(Number.isFinite)) this.#wait()
     }
     this.#wait()
+  }
+
+  #loop(step: Extract<Step, { does: 'loop' }>): void {
+    const endless = this.#model.rows.filter(isOpen).map(({ id }) => id)
+    const ways = step.ways.map((each) => [...each])
+    for (let round = 0; round < step.rounds; round++) {
+      this.#withStarted(round, step, (id) => {
+        const own = ways[endless.indexOf(id)] ?? [DELETED]
+        const way = own.shift()!
+        own.push(way)
+        if (way === 'suspend') this.#takeStep(id, step.exclusive)
+        else this.#settle(id, way)
+      })
+      this.#rest()
+      if ([...this.#model.paused.values()].some(Number.isFinite)) this.#wait()
+    }
+  }
+
+  /** Suspends a job for a child, and removes that child before it can start. */
+  #takeStep(id: number, exclusive: boolean | undefined): void {
+    const children = this.#jobsOf([{ delayMs: ROUND_MS }])
+    const after = children.map((child) => child.id)
+    this.#engine.stopIdleWorker()
+    this.#both('suspend', id, { children, after, onChildFailure: undefined, checkpoint: undefined, exclusive })
+    this.#both('change', 'remove', after[0]!)
   }
 
   #receive(): void {

@@ -279,11 +279,12 @@ export class EngineQueue implements QueueCalls {
   }
 
   /** Starts a worker that waits for a job, unless there is one. */
-  startWorker(): void {
+  startWorker(kinds?: string[]): void {
     if (this.#idle !== undefined) return
     this.#idle = this.#nextConnection++
     this.bench.features = this.#idle % 3 > 0 ? [...FEATURES, 'job-rows'] : FEATURES
-    this.bench.join(this.#idle, QUEUE, { settings: {}, member: this.#idle, consumer: 'worker', messages: 1 })
+    const join = { settings: {}, member: this.#idle, consumer: 'worker', messages: 1 } as const
+    this.bench.join(this.#idle, QUEUE, { ...join, ...(kinds && { kinds }) })
   }
 
   /** Gives the worker of a job another slot, which makes it the idle worker. There must be no other. */

@@ -17,6 +17,11 @@ const laterPause = programOf({ tenants: { inWorkMax: 0 } }, [
   { does: 'crash' },
 ])
 
+const loop = programOf({}, [
+  { does: 'add', jobs: [{}, {}] },
+  { does: 'loop', rounds: 45, ways: [['suspend']], exclusive: undefined },
+])
+
 const retriedChild = programOf({}, [
   { does: 'add', jobs: [{ key: 'a' }, { key: 'a', after: [0] }] },
   { does: 'work', job: 0, outcome: { is: 'dead', error: 'no' } },
@@ -29,7 +34,7 @@ const breachOf = (rule: string) => breaches.find((breach) => breach.rule === rul
 
 // Any other error fails this hook, so `test.fails` cannot take it for a known fault.
 beforeAll(() => {
-  breaches.push(...compare(laterPause, RULES))
+  breaches.push(...compare(laterPause, RULES), ...compare(loop, RULES))
   const isMissing = () => !Object.keys(KNOWN_FAULTS).every(breachOf)
   for (let i = 0; i < (isMissing() ? SEEDS.most : SEEDS.least); i++) {
     const [program] = fc.sample(longJobPrograms, { seed: SEEDS.first + i, numRuns: 1, unbiased: true })

@@ -9,6 +9,7 @@ import {
   httpPrograms,
   importPrograms,
   longJobPrograms,
+  loopPrograms,
   programs,
   sqsPrograms,
   waitingPrograms,
@@ -34,4 +35,5 @@ export function testSeeds(first: number, count: number): void {
   test.for(seeds)('it does so with HTTP workers: GOMQ_SEED=%i', (seed) => check(seed, httpPrograms, 6))
   test.for(seeds)('it does so with charges: GOMQ_SEED=%i', (seed) => check(seed, costPrograms, 4))
   test.for(seeds)('each job gets its turn: GOMQ_SEED=%i', (seed) => check(seed, churnPrograms, 4))
+  test.for(seeds)('it does so beside jobs that loop: GOMQ_SEED=%i', (seed) => check(seed, loopPrograms, 1))
 }

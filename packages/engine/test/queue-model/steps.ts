@@ -30,6 +30,7 @@ export type Deed =
   | { readonly does: 'list'; readonly filter: Filter; readonly isNewestFirst: boolean; readonly skip?: number }
   | { readonly does: 'settle' | 'work'; readonly job: number; readonly outcome: Outcome }
   | { readonly does: 'churn'; readonly rounds: number; readonly outcome: Outcome; readonly newJob: JobPlan | undefined }
+  | LoopDeed
   | { readonly does: 'configure'; readonly settings: Partial<Settings> }
   | { readonly does: 'pause'; readonly isPaused: boolean; readonly tenant: string | undefined }
   | {
@@ -52,13 +53,24 @@ interface SuspendDeed extends Pick<Waiting, 'onChildFailure' | 'checkpoint' | 'e
   readonly others: readonly number[]
 }
 
+/**
+ * The first jobs never end. Each has a list of `ways` to come back, and uses them in turn. All other jobs succeed.
+ * `suspend` waits for a child that ends at once, so that the job is ready before the next start.
+ */
+interface LoopDeed {
+  readonly does: 'loop'
+  readonly rounds: number
+  readonly ways: readonly (readonly (Outcome | 'suspend')[])[]
+  readonly exclusive: boolean | undefined
+}
+
 /** One step of a program. */
 export type Step = Deed & {
   /** What follows: the engine comes to rest; it is also compared; or the next step begins right after the answer. */
   readonly ending: 'rest' | 'compare' | 'hurry'
   /** See `EngineQueue.crashesAfter`. */
   readonly crashesAfter: number | undefined
-  /** For `work`, `charge`, `suspend` and `churn`: whether the worker takes its job over HTTP. */
+  /** For `work`, `charge`, `suspend`, `churn` and `loop`: whether the worker takes its job over HTTP. */
   readonly isOverHttp?: boolean
 }
 
@@ -394,14 +406,15 @@ const returningJob = someOf<JobPlan>(4, [
   record({ priority: of(3) }),
 ])
 const addReturning = stepOf('add', { jobs: fc.array(returningJob, { minLength: 2, maxLength: 4 }) })
+const comingBack = of<Outcome[]>(
+  { is: 'retry', error: 'error x', delayMs: 0 },
+  { is: 'returned', delayMs: 0 },
+  { is: 'returned', delayMs: null },
+)
 const churn = stepOf('churn', {
   // Enough starts to show that one of a few jobs starves.
   rounds: of(24),
-  outcome: of<Outcome[]>(
-    { is: 'retry', error: 'error x', delayMs: 0 },
-    { is: 'returned', delayMs: 0 },
-    { is: 'returned', delayMs: null },
-  ),
+  outcome: comingBack,
   newJob: fc.oneof(of(undefined), returningJob),
 })
 const fewSteps = fc.array(weighted([3, step], [1, stepOf('crash')], [1, stepOf('configure', { settings })]), {
@@ -412,6 +425,28 @@ const fewSteps = fc.array(weighted([3, step], [1, stepOf('crash')], [1, stepOf('
 export const churnPrograms: fc.Arbitrary<Program> = record<Program>({
   steps: fc.tuple(addReturning, churn, fewSteps, churn, fewSteps).map((steps) => steps.flat()),
   settings: record<Settings>({ ...SETTINGS, maxAttempts: of(99), keep: of({ done: KEEP_ALL, dead: KEEP_ALL }) }),
+  hasTinyLimits: fc.boolean(),
+})
+
+const way = weighted<Outcome | 'suspend'>([8, of('suspend')], [3, comingBack], [1, pauseOf(of(1_000))])
+const loopOf = (rounds: number) =>
+  stepOf('loop', {
+    rounds: of(rounds),
+    ways: fc.array(fc.array(way, { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 3 }),
+    exclusive: of(undefined, undefined, true),
+    isOverHttp: fc.boolean(),
+  })
+
+/** Random programs in which jobs suspend without end, beside jobs that fail, postpone or pause without end. */
+export const loopPrograms: fc.Arbitrary<Program> = record<Program>({
+  // The first loop is long enough to show that one of a few jobs starves.
+  steps: fc.tuple(addReturning, loopOf(120), fewSteps, addReturning, loopOf(20), fewSteps).map((steps) => steps.flat()),
+  settings: record<Settings>({
+    ...SETTINGS,
+    tenants: of<Settings['tenants'][]>(false, false, { inWorkMax: 0 }, { inWorkMax: 1 }),
+    maxAttempts: of(999),
+    keep: of({ done: KEEP_ALL, dead: KEEP_ALL }),
+  }),
   hasTinyLimits: fc.boolean(),
 })
 

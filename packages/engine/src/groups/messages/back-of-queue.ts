@@ -7,6 +7,9 @@ import type { TenantQueues } from '../tenants/tenant-queues.js'
 /** Most lines that one handout looks at without finding a job. */
 const MISSES_MAX = 32
 
+/** The due time of a job that lets any other go first. */
+export const LAST_MS: number = Number.MAX_SAFE_INTEGER
+
 const ANY_TIME = Number.POSITIVE_INFINITY
 
 /**

@@ -28,6 +28,7 @@ import { BackOfQueuePolicy } from './back-of-queue-policy.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
 import { DeliveryChecks } from './delivery-checks.js'
+import { LoopingJobs } from './looping-jobs.js'
 import { MessageExpiry, type MessageExpiryPort } from './message-expiry.js'
 import { MessageLocks, type MessageLocksPort } from './message-locks.js'
 import { MessageProgress } from './message-progress.js'
@@ -157,6 +158,8 @@ export class MessageStates {
   readonly capacityWaits: CapacityWaits = new CapacityWaits()
   /** @internal */
   readonly pausing: PausingJobs
+  /** @internal */
+  readonly looping: LoopingJobs
   readonly #backPolicy: BackOfQueuePolicy
   readonly #expiry: MessageExpiry
   /** The last checks before a message goes to a member. They may park it or end it. */
@@ -196,12 +199,15 @@ export class MessageStates {
       port.perTurn,
       (offset) => this.#backPolicy.urgentMsOf(offset),
     )
-    this.pausing = new PausingJobs({
+    const backPort = {
       jobs: this.jobs,
       back: this.#back,
-      takeOut: (offset) => this.ready.removeAgain(offset, offset + 1).length > 0,
-      putBack: (offset) => this.ready.addGivenBack(offset, offset + 1),
-    })
+      takeOut: (offset: number) => this.ready.removeAgain(offset, offset + 1).length > 0,
+      putBack: (offset: number) => this.ready.addGivenBack(offset, offset + 1),
+      keepsComingBack: (offset: number) => this.#backPolicy.keepsComingBack(offset),
+    }
+    this.pausing = new PausingJobs(backPort)
+    this.looping = new LoopingJobs(backPort)
     this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group, context.failFast)
     this.suspects = new CrashSuspects(this.attempts, this.policy)
     const retriesPort = { ...port, pending: this.#pending, back: this.#back, backPolicy: this.#backPolicy }
@@ -656,13 +662,13 @@ export class MessageStates {
   }
 
   /**
-   * Done -> ready, for the message of a job that has suspended.
+   * Done -> ready or at the back, for the message of a job that has suspended.
    * @returns a function to call when the next record has committed. Only then does the message have its job again
    */
   resume(offset: number): () => void {
     this.#retries.noteWait(offset, REDRIVEN)
     this.#port.handleProgress()
-    return () => this.ready.addGivenBack(offset, offset + 1)
+    return () => this.looping.resume(offset)
   }
 
   /** Dead -> done. */

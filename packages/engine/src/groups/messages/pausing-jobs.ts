@@ -1,12 +1,9 @@
 import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { JobsOfGroup } from '../job-port.js'
-import type { BackOfQueue } from './back-of-queue.js'
+import { type BackOfQueue, LAST_MS } from './back-of-queue.js'
 
 /** A job keeps its place for this many pauses in a row. Then a later job gets a try, and the count begins again. */
 const PAUSES_IN_PLACE = 10
-
-/** The due time of a job that lets any other go first. */
-const LAST_MS = Number.MAX_SAFE_INTEGER
 
 interface PausingJobsPort {
   readonly jobs: JobsOfGroup
