@@ -28,5 +28,6 @@ const include = [...unit.test.include, ...slow].filter((path) => tests.some((par
 export default defineConfig({
   ...unit,
   ...FROM_SOURCE,
-  test: { ...unit.test, include, sequence: { sequencer: QuickestFirst } },
+  // Stryker runs the tests in threads, which take no flags of V8.
+  test: { ...unit.test, execArgv: [], include, sequence: { sequencer: QuickestFirst } },
 })
