@@ -99,6 +99,40 @@ test('a job is not looping, however long it is, while new jobs start between its
   }
 })
 
+test('a looping job keeps its place if a new job has started while it was suspended', () => {
+  const { queue, start, run } = queueWith({}, LOOP, ...times(3))
+  run(34)
+  expect([start(undefined, false), start()]).toEqual([1, 3])
+  queue.complete(10_034, null)
+  expect(run(2)).toEqual([1, 4])
+})
+
+test('a looping job that has left the back does not use up the turn of another', () => {
+  const { start, run, add } = queueWith({}, LOOP, LOOP)
+  run(71)
+  const blocked = start(undefined, false)
+  run(1)
+  add({}, {})
+  expect(run(3)).toEqual([3, 3 - blocked, 4])
+})
+
+test.for([undefined, 'other'])('the end of a job changes nothing for the others; its kind: %s', (kind) => {
+  const { queue, run, add } = queueWith({}, { ...LOOP, ...(kind && { kind }) }, LOOP, LOOP)
+  const counts = [0, 0, 0, 0]
+  while (counts[3]! < 20) counts[run(1)[0]!]!++
+  queue.cancel(1)
+  add(...times(4))
+  expect(run(18)).toEqual([...times(13).map(() => 3), 2, 4, 3, 5, 2])
+})
+
+test('a job may end after a new job has started since its last step', () => {
+  const { queue, start, run } = queueWith({}, LOOP, {}, {})
+  run(3)
+  expect([start(undefined, false), start()]).toEqual([1, 2])
+  queue.cancel(1)
+  expect(start()).toBe(3)
+})
+
 test('the new jobs of another priority or tenant do not count', () => {
   const { add, run } = queueWith({ tenants: { inWorkMax: 0 } }, LOOP, {})
   const starts = times(40).flatMap(() => {
