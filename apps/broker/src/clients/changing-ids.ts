@@ -5,6 +5,8 @@ import { FairMap } from './fair-map.js'
 const SERIES_LENGTH_MIN = 3
 /** How many series a connection may continue. Bounds the search after many clients were lost at once. */
 const SERIES_SEARCHED_MAX = 100
+/** Ids of different lengths are alike if this many characters at their start are the same, as in `web_`. */
+const PREFIX_LENGTH = 4
 
 /** The connection in which an event has happened. Times are ms since 1970. */
 export interface ConnectionSpan {
@@ -14,12 +16,12 @@ export interface ConnectionSpan {
   readonly endedMs: number | undefined
 }
 
-/** What all connections of a client that changes its id have in common. */
+/** What the connections of a client that changes its id have in common. Their ids are only alike. */
 interface Traits {
   /** The user, or else the host. */
   readonly owner: string
   readonly host: string
-  readonly idLength: number
+  readonly clientId: string
   /** Whether the connection has ended with a normal DISCONNECT. */
   isClosed: boolean
 }
@@ -58,10 +60,10 @@ export class ChangingIds {
     const byTraits = new Map<string, IdUse[][]>()
     for (const use of this.#uses.values()) {
       if (use.only?.endedMs === undefined) continue
-      const key = [use.owner, use.host, use.idLength, use.isClosed].join('\0')
+      const key = [use.owner, use.host, use.isClosed].join('\0')
       const all = byTraits.get(key) ?? []
       byTraits.set(key, all)
-      const series = takeSeriesBefore(all, use.only.openedMs)
+      const series = takeSeriesBefore(all, use.only.openedMs, use.clientId)
       series.push(use)
       all.push(series)
     }
@@ -71,9 +73,16 @@ export class ChangingIds {
   }
 }
 
-/** Removes and returns the last series that had ended at this time, or returns a new one. */
-function takeSeriesBefore(all: IdUse[][], atMs: number): IdUse[] {
-  for (let at = all.length - 1; at >= Math.max(0, all.length - SERIES_SEARCHED_MAX); at--)
-    if (all[at]!.at(-1)!.only!.endedMs! <= atMs) return all.splice(at, 1)[0]!
+/** Removes and returns the last series that had ended at this time with such an id, or returns a new one. */
+function takeSeriesBefore(all: IdUse[][], atMs: number, clientId: string): IdUse[] {
+  for (let at = all.length - 1; at >= Math.max(0, all.length - SERIES_SEARCHED_MAX); at--) {
+    const last = all[at]!.at(-1)!
+    if (last.only!.endedMs! <= atMs && areAlike(last.clientId, clientId)) return all.splice(at, 1)[0]!
+  }
   return []
+}
+
+/** Many programs append a random number without leading zeros to a fixed text. */
+function areAlike(id: string, other: string): boolean {
+  return id.length === other.length || id.slice(0, PREFIX_LENGTH) === other.slice(0, PREFIX_LENGTH)
 }

@@ -60,7 +60,7 @@ export class ClientHistory {
     const { count = 0, firstAt = nowMs } = known?.event ?? {}
     const event = { ...given, clientId, message: shortened(given.message), count: count + 1, firstAt, lastAt: nowMs }
     const rank = ++this.#sequence + (part === 'closed' ? Number.MIN_SAFE_INTEGER : 0)
-    const traits = { ...origin, idLength: clientId.length, isClosed: reason === 'closed' }
+    const traits = { ...origin, clientId, isClosed: reason === 'closed' }
     const idUse =
       clientId === ''
         ? undefined

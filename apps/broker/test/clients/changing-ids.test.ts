@@ -5,7 +5,7 @@ import { CLIENT_HISTORY_IDS_MAX } from '../../src/limits.js'
 test('ever new client ids push out the oldest', () => {
   const ids = new ChangingIds()
   const use = (id: number) =>
-    ids.handleEvent(`${id}`, { owner: 'a', host: 'a', idLength: 1, isClosed: false }, undefined)
+    ids.handleEvent(`${id}`, { owner: 'a', host: 'a', clientId: `${id}`, isClosed: false }, undefined)
   const uses = Array.from({ length: CLIENT_HISTORY_IDS_MAX + 1 }, (_, id) => use(id))
   expect(use(1)).toBe(uses[1])
   expect(use(0)).not.toBe(uses[0])
