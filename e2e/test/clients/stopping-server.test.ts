@@ -79,7 +79,7 @@ test.for(['SIGTERM', 'SIGINT'] as const)(
     const page = (await open()).on('data', (data) => (events += data))
     await expect.poll(() => events).toContain('"first"')
     expect(await Promise.all([stop(signal), once(page, 'end')])).toEqual([0, []])
-    expect(events.match(/(?<=event: )\w+/g)).toEqual(['message'])
+    expect(events.match(/(?<=event: )\w+/g)).toEqual(['message', 'end'])
     resumed.open()
     const rest = await text(await (await startNext()).open('/', { 'last-event-id': /id: (.*)/.exec(events)![1] }))
     expect(rest.match(/(?<=data: )"\w+"|finished/g)).toEqual(['"last"', 'finished'])
@@ -96,6 +96,11 @@ test.for([
   [
     'puts a handler first that exits only if it is alone',
     "process.prependListener('SIGTERM', () => process.exit(process.listenerCount('SIGTERM')))",
+    1,
+  ],
+  [
+    'counts the listeners after its cleanup',
+    "process.on('SIGTERM', () => setImmediate(() => process.exit(process.listenerCount('SIGTERM'))))",
     1,
   ],
   [
@@ -118,7 +123,8 @@ test.for([
   const { open, run, nextLine, stop } = await scene()
   for (const path of ['/', '/copy']) (await open(path)).resume()
   await run(code)
-  if (name.endsWith('blocked')) await nextLine()
+  // The answer may come before the code's next tick, and Node.js loses a signal whose listeners are then all removed.
+  await (name.endsWith('blocked') ? nextLine() : run('0'))
   expect(await stop()).toBe(outcome)
 })
 

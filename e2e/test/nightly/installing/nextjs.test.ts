@@ -48,7 +48,7 @@ test("the guide's application builds without a broker on the newest Next.js, run
 
   const page = await fetch(`http://127.0.0.1:${port}/output`)
   server.signal('SIGTERM')
-  expect(await page.text()).toMatch(/^(: heartbeat\n\n)+$/)
+  expect(await page.text()).toMatch(/^(: heartbeat\n\n)+event: end\n.*\n\n$/)
   await expect.poll(() => server.isRunning).toBe(false)
   expect(server.stderr).toBe('')
 })

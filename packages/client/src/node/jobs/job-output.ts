@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http'
 import { PassThrough, type Writable } from 'node:stream'
 import { GomqError } from '@gomq/protocol'
 import { isJobEnd, type JobOutputItem, offsetOfCursor, outputItemsOf } from '@gomq/protocol/internal'
-import { type Events, eventsResponse, outputEvents, sendEvents } from '@gomq/protocol/node/internal'
+import { type Events, eventsResponse, outputEndEvent, outputEvents, sendEvents } from '@gomq/protocol/node/internal'
 import { abortError } from '../abort.js'
 import { checkNames } from '../options/option-names.js'
 import { checkOptions, oneOf, optionRules } from '../options/option-rules.js'
@@ -82,7 +82,10 @@ export async function serveOutput(
     (after: string | undefined): Events =>
     (left) =>
       outputEvents({ after, showsErrors: showErrors, read: readsForPage(open, left) }, left)
-  if (isWebRequest(to)) return eventsResponse(to, eventsAfter(to.headers.get(LAST_ID) ?? undefined))
+  if (isWebRequest(to)) {
+    const stopEvent = outputEndEvent(new GomqError('CLOSED', 'the server is stopping'), showErrors)
+    return eventsResponse(to, eventsAfter(to.headers.get(LAST_ID) ?? undefined), stopEvent)
+  }
   const response = rawResponseOf(to)
   const events = eventsAfter(response.req.headers[LAST_ID]?.toString())
   endWithItsServer(response)

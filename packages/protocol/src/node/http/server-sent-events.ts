@@ -53,9 +53,11 @@ export async function sendEvents(
 
 /**
  * Answers a web `Request` with events. They begin when the body is read, so an unused answer holds nothing. A `Request`
- * does not show when its server closes, so they end at the signal that stops the process.
+ * does not show when its server closes, so they end at the signal that stops the process. Only those of a GET do,
+ * because a page cannot repeat another request to resume.
+ * @param stopEvent  the last event at that signal. Without it, a reader would take the events so far for all
  */
-export function eventsResponse({ signal }: Request, events: Events): Response {
+export function eventsResponse({ method, signal }: Request, events: Events, stopEvent: string): Response {
   const left = new AbortController()
   const texts = events(left.signal)
   let isOver = false
@@ -71,17 +73,20 @@ export function eventsResponse({ signal }: Request, events: Events): Response {
   }
   const stop = (controller: ReadableStreamDefaultController) => {
     finish()
-    if (isAwaited) controller.close()
     // A page that does not read would keep a closed stream open.
-    else
-      controller.error(new DOMException('the process is stopping, and a page does not read its events', 'AbortError'))
+    if (!isAwaited)
+      return controller.error(
+        new DOMException('the process is stopping, and a page does not read its events', 'AbortError'),
+      )
+    controller.enqueue(Buffer.from(stopEvent))
+    controller.close()
   }
   if (signal.aborted) leave()
   else signal.addEventListener('abort', leave, { once: true })
   const body = new ReadableStream<Uint8Array>(
     {
       async pull(controller) {
-        release ??= endOnStopSignal(() => stop(controller))
+        if (method === 'GET') release ??= endOnStopSignal(() => stop(controller))
         isAwaited = true
         const { done, value } = await texts.next()
         isAwaited = false

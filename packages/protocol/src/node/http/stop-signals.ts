@@ -25,12 +25,14 @@ export function endOnStopSignal(end: () => void): () => void {
 function watchSignals(): EndOnStop {
   const ends = new Set<() => void>()
   let signalledAtMs: number | undefined
-  for (const signal of ['SIGTERM', 'SIGINT'] as const)
+  const renewals = (['SIGTERM', 'SIGINT'] as const).map((signal) =>
     listenBesideProgram(signal, () => {
       signalledAtMs = performance.now()
       for (const end of ends) end()
-    })
+    }),
+  )
   return (end) => {
+    for (const renew of renewals) renew()
     const timer = signalledAtMs === undefined ? undefined : setTimeout(end, lateStreamMs(signalledAtMs)).unref()
     ends.add(end)
     return () => {
@@ -45,17 +47,20 @@ function lateStreamMs(signalledAtMs: number): number {
   return Math.min(LATE_STREAM_MS_MIN + (performance.now() - signalledAtMs) / 4, LATE_STREAM_MS_MAX)
 }
 
-/** Listens only while the program does, because any listener keeps the signal from ending the process. */
-function listenBesideProgram(signal: NodeJS.Signals, handle: () => void): void {
+/**
+ * Listens only while the program does, because any listener keeps the signal from ending the process.
+ * @returns a function that listens for the next signal. A handler may count the listeners after its cleanup, so they
+ *   are not renewed at once
+ */
+function listenBesideProgram(signal: NodeJS.Signals, handle: () => void): () => void {
   // Deno ignores the order of `prependListener` for signals.
-  if ('Deno' in globalThis) return
+  if ('Deno' in globalThis) return () => {}
   // It runs first and removes itself, because libraries such as signal-exit end the process only if they listen alone.
   const listener = () => {
     // Only in Bun, which does not report that the program has removed its listener.
     const isAlone = process.listenerCount(signal) === 1 && process.listeners(signal)[0] === listener
     process.off(signal, listener)
     if (isAlone) process.kill(process.pid, signal)
-    nextTick(renew)
     handle()
   }
   const renew = () => {
@@ -65,5 +70,5 @@ function listenBesideProgram(signal: NodeJS.Signals, handle: () => void): void {
   process.on('newListener', (event, added) => event === signal && added !== listener && nextTick(renew))
   // At once, because the program may now send itself the signal.
   process.on('removeListener', () => process.listenerCount(signal) === 1 && process.off(signal, listener))
-  renew()
+  return renew
 }

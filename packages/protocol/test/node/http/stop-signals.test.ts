@@ -27,10 +27,12 @@ afterEach(() => {
 
 test('each signal ends the streams that are open', async () => {
   const [open, closed] = [vi.fn(), vi.fn()]
-  const release = endOnStopSignal(open)
-  endOnStopSignal(closed)()
-  for (let i = 0; i < 2; i++) await signal()
-  release()
+  for (let i = 0; i < 2; i++) {
+    const release = endOnStopSignal(open)
+    endOnStopSignal(closed)()
+    await signal()
+    release()
+  }
   expect([open.mock.calls.length, closed.mock.calls.length]).toEqual([2, 0])
 })
 
@@ -56,10 +58,11 @@ test.for(['ends', 'is cancelled', 'is aborted', 'is stopped'])('a response that 
   await signal()
   const [aborting, seen] = [new AbortController(), [] as AbortSignal[]]
   const request = new Request('http://127.0.0.1/', { signal: aborting.signal })
-  const response = eventsResponse(request, async function* (left) {
+  async function* events(left: AbortSignal) {
     seen.push(left)
     yield* ['a', 'b']
-  })
+  }
+  const response = eventsResponse(request, events, 'stopped')
   const reader = response.body!.getReader()
   expect(vi.getTimerCount()).toBe(0)
   for (let i = 0; i < 2; i++) await reader.read()
