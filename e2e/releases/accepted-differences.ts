@@ -881,6 +881,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     [
       ['restored', 'Jobs that poll by suspending starved their queue.', 'A job that keeps suspending'],
       ['wrong', 'The jobs of a key ran out of order, or a started job was lost.', '`log export` keeps `exclusive`'],
+      ['unsafe', 'One open page kept its server from stopping.', '`job.serveOutput` with a web `Request`'],
     ],
   ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
