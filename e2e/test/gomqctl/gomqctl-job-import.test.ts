@@ -306,6 +306,24 @@ test.for([
   await expect.poll(() => ran.filter(Boolean)).toEqual(order)
 })
 
+test('the jobs behind an exclusive one keep their order, whatever else waits for them or holds them up', async () => {
+  await using source = await BrokerProcess.start()
+  await using mq = await connect(source.url)
+  const [turns, reports] = [mq.queue('turns'), mq.queue('reports')]
+  const named = { unique: 'ann', uniqueWhile: 'waiting' } as const
+  const report = await reports.add('report')
+  const approval = await mq.queue('approvals').add('approval', { delayMs: HOUR_MS })
+  const worker = turns.work((job) => job.suspend({ after: [approval], exclusive: true }))
+  await reaches(await turns.add('first', named), { state: 'blocked' })
+  await worker.close()
+  await turns.add('second', { ...named, key: 'k' })
+  await turns.add('third', { key: 'k' })
+  reports.work((job) => job.suspend({ children: [{ queue: 'turns', value: 'fourth', key: 'k' }] }))
+  await reaches(report, { state: 'blocked' })
+  const lines = (await exportOf(source)).trim().split('\n')
+  expect(lines.map((line) => JSON.parse(line).value).join(' ')).toBe('approval first second third fourth report')
+})
+
 test('a broker below feature level 11 imports an exclusive job as a plain one, with a warning', async () => {
   const { input } = await exportOfTurns({ key: 'ann' })
   await using target = await BrokerProcess.start({ args: ['--feature-level-max', '10'] })

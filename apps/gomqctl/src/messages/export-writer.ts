@@ -7,6 +7,14 @@ import type { ExportedJob, FoundJob } from './exported-job.js'
 import { exportedMessage } from './exported-message.js'
 import type { StoredRecord, UnreadableRecord } from './stored-records.js'
 
+/** The line of a job that is written at the end. */
+interface LateLine {
+  readonly line: string
+  /** Whether later jobs with its key or name wait for it. A blocked job holds up others only if it is exclusive. */
+  readonly isInLine: boolean
+  readonly children: string[]
+}
+
 /** Writes the messages of an export to standard output, and counts them and what could not be read. */
 export class ExportWriter {
   /** False when the reader has closed standard output. */
@@ -17,8 +25,8 @@ export class ExportWriter {
    * The lines of blocked jobs, by id. They come last, because a child may follow its parent in the log. So do the jobs
    * that wait for the key or name of such a job, which must not start before that job is imported.
    */
-  readonly #parents = new Map<string, { readonly line: string; readonly children: string[] }>()
-  /** The keys and names that these jobs keep, as in {@link locksOf}. */
+  readonly #parents = new Map<string, LateLine>()
+  /** The keys and names of those of them that are in line, as in {@link locksOf}. */
   readonly #kept = new Set<string>()
   readonly #filters: readonly string[]
   readonly #origin: readonly string[] | undefined
@@ -76,8 +84,9 @@ export class ExportWriter {
     const notInto = job && (this.#filters.includes(job.queue) || isJobEnd(job.state) ? [] : this.#origin)
     const line = `${JSON.stringify({ ...exportedMessage(batch, record, dueMs, found), notInto })}\n`
     if (job === undefined || (job.state !== 'blocked' && !this.#isKept(job, record))) return this.#output.write(line)
-    if (found!.isExclusive) for (const lock of locksOf(job, record)) this.#kept.add(lock)
-    this.#parents.set(job.id, { line, children: [...(job.after ?? [])] })
+    const isInLine = found!.isExclusive || job.state !== 'blocked'
+    if (isInLine) for (const lock of locksOf(job, record)) this.#kept.add(lock)
+    this.#parents.set(job.id, { line, isInLine, children: [...(job.after ?? [])] })
   }
 
   #isKept(job: ExportedJob, record: StoredRecord): boolean {
@@ -99,7 +108,9 @@ export class ExportWriter {
 
   /** An import needs each child before its parent, and a suspended job is older than its children. */
   *#takeParents(): Generator<string> {
-    for (const id of this.#parents.keys())
+    // Otherwise an older parent would bring its child ahead of the jobs with that child's key.
+    const inLine = [...this.#parents].filter(([, { isInLine }]) => isInLine).map(([id]) => id)
+    for (const id of [...inLine, ...this.#parents.keys()])
       for (const path = [id]; path.length > 0; ) {
         const parent = this.#parents.get(path.at(-1)!)
         if (parent?.children.length) path.push(parent.children.shift()!)
