@@ -79,6 +79,11 @@ export class LoopingJobs {
     }
   }
 
+  /** Must be called when a line has only jobs at the back. Looping ones come last there, perhaps behind thousands. */
+  handleIdle(line: string, kinds: Iterable<string> | undefined): void {
+    for (const [lane, waiting] of this.#waiting.of(line, kinds)) this.#restore(lane, waiting, waiting.offsets.size)
+  }
+
   /** Must be called when a job that has suspended ends. It may be blocked, and so have no message. */
   handleEnded(key: number): void {
     const lane = this.#laneOf(key)
@@ -144,7 +149,7 @@ class Lanes<Value> {
   }
 
   /** The lanes of a line that have these kinds; undefined: all. They may be deleted meanwhile. */
-  *of(line: string, kinds: ReadonlySet<string> | undefined): Generator<[Lane, Value]> {
+  *of(line: string, kinds: Iterable<string> | undefined): Generator<[Lane, Value]> {
     const byKind = this.#lines.get(line)
     if (byKind === undefined) return
     for (const kind of kinds ?? byKind.keys()) if (byKind.has(kind)) yield [{ line, kind }, byKind.get(kind)!]

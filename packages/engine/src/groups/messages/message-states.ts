@@ -454,7 +454,10 @@ export class MessageStates {
     const { ready } = this
     if (next === undefined && (this.#port.reads.isAnyPending || ready.isReadingAhead || ready.hasRedeliveries))
       return false
-    const offsets = [...this.#back.takeUrgent(this.#port.context.delivery.nowMs), ...this.#back.take(demand, next)]
+    const offsets = [
+      ...this.#back.takeUrgent(this.#port.context.delivery.nowMs),
+      ...this.#back.take(demand, next, (line, kinds) => this.looping.handleIdle(line, kinds)),
+    ]
     for (const offset of offsets) ready.addGivenBack(offset, offset + 1)
     this.pausing.handleLeftBack(offsets)
     return offsets.length > 0

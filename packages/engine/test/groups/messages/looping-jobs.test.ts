@@ -14,7 +14,7 @@ const times = (length: number, plan: Plan = {}): Plan[] => Array.from({ length }
 
 /** A queue with the jobs 1, 2, ... Each start has a new worker with one slot, and a child ends at once. */
 function queueWith(settings: Partial<Settings>, ...first: Plan[]) {
-  const queue = new EngineQueue(programOf({ maxAttempts: 999, ...settings }, []).settings, {})
+  const queue = new EngineQueue(programOf({ maxAttempts: 999, ...settings }, []).settings, { groupMessagesPerTurn: 4 })
   const plans: Plan[] = []
   const underWay = new Set<number>()
   let [child, mostUnderWay] = [10_000, 0]
@@ -71,6 +71,12 @@ describe.each<Partial<Settings>>([{}, { tenants: { inWorkMax: 1 } }])('with %j',
 
   test('a job that fails for ever does not count as a new one', () => {
     expect(queueWith(settings, { outcome: FAIL }, LOOP, {}).run(100)).toContain(3)
+  })
+
+  test('a looping job goes on beside more jobs that fail for ever than leave the back at once', () => {
+    const { run } = queueWith(settings, LOOP, ...times(6, { outcome: FAIL }))
+    run(120)
+    expect(run(12)).toContain(1)
   })
 
   test('the new jobs of a worker that lacks the kind of a looping job do not count', () => {
