@@ -100,6 +100,8 @@ export function countPass(passed: Row, started: Row, lineLength: number): Breach
     Object.assign(passes, anew).stepsLeft.set(id, stepsLeft)
     return stepsLeft < 0 ? [{ rule: 'a job that keeps suspending lets the others run', text }] : []
   }
+  // The first runs of a job show that the line moves, even if they do not end it.
+  if (!started.hasSuspended && (started.returns ?? 0) <= RETURNS_IN_PLACE) passes.stepsLeft.clear()
   if (backBy === 'pause')
     return --passes.pausesLeft < 0 ? [{ rule: 'a job that keeps pausing lets the others run', text }] : []
   // A job that has come back in another way has had one more try.

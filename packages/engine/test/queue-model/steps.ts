@@ -363,11 +363,13 @@ export const importPrograms: fc.Arbitrary<Program> = fc
       ...(job.key === undefined && unique && uniqueWhile && { unique, uniqueWhile }),
       isExclusive: true,
     })
-    // An import adds one job at a time.
-    const withImport = (step: Step, i: number): Step[] =>
-      step.does === 'add'
-        ? step.jobs.map((job, n) => ({ ...step, jobs: [n === i % 3 ? imported(job, i) : job] }))
-        : [step]
+    const withImport = (step: Step, i: number): Step[] => {
+      // A parent that a child fails keeps its key until its death is stored, and the model ends it at once.
+      if (step.does === 'suspend' && step.onChildFailure === 'fail') return [{ ...step, onChildFailure: 'wait' }]
+      if (step.does !== 'add') return [step]
+      // An import adds one job at a time.
+      return step.jobs.map((job, n) => ({ ...step, jobs: [n === i % 3 ? imported(job, i) : job] }))
+    }
     return { ...program, steps: steps.flatMap(withImport) }
   })
 
