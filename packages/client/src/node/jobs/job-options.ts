@@ -71,6 +71,7 @@ export interface JobRequest {
   readonly isUniqueWhileWaiting?: true | undefined
   readonly sharesName?: true | undefined
   readonly laterParent?: string | undefined
+  /** @internal */
   readonly isExclusive?: true | undefined
   /** Only for a queue: the settings with which it is made. */
   readonly settings?: GroupSettingsPart | null | undefined
