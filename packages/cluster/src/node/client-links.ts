@@ -23,7 +23,6 @@ export interface ClientLinksOptions extends SecretOptions {
   /**
    * Returns the number of brokers that may forward clients. They share the room for handshakes at the leader. Without
    * it, this broker opens four connections at a time.
-   * @unstable
    */
   readonly followers?: () => number
 }

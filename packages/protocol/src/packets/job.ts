@@ -145,7 +145,6 @@ export interface BatchJobs {
   /**
    * With the feature `exclusive-imports`, for a queue's job in a batch of its own: it had suspended with `exclusive` in
    * an earlier log, and keeps its key and name from now on.
-   * @unstable
    */
   readonly isExclusive?: boolean | null | undefined
 }
