@@ -1,11 +1,10 @@
 import { expect } from 'vitest'
-import { backlog, program, remoteCall } from '../../support/released/program.js'
+import { backlog, program } from '../../support/released/program.js'
 
 for (const steps of [30, 60])
   program('0.11.0', `a backlog of jobs with ${steps} steps has fewer than ${steps} under way`, async (start) => {
     const { mq } = await start()
-    const turns = mq.queue('turns')
-    const askModel = remoteCall(mq)
+    const turns = mq.queue('turns', { inWorkMax: 4 })
     await mq.queue('tools').work(() => 'found', { concurrency: 50 }).ready
     await turns.addAll(backlog(10_000))
 
@@ -14,7 +13,8 @@ for (const steps of [30, 60])
       async (job) => {
         const step = Number(job.checkpoint ?? 0)
         if (step === 0) most = Math.max(most, ++begun - done)
-        await askModel()
+        // The model is slower than the tools. While these lag, every release fills its free slots with new jobs.
+        while ((await turns.counts()).blocked > 0);
         if (step === steps) return void done++
         await job.suspend({ children: [{ queue: 'tools', value: step }], checkpoint: step + 1 })
       },
