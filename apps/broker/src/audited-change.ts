@@ -12,7 +12,17 @@ export function isAudited({ method, right }: { readonly method: string; readonly
 const FILTER_FIELDS = ['id', 'ids', 'states', 'kind', 'tenant', 'since', 'until', 'error', 'errorKind', 'offsets']
 
 /** The fields in which answers count what was changed. */
-const COUNT_FIELDS = ['count', 'retried', 'hurried', 'removed', 'redriven', 'discarded', 'cancelled', 'purged']
+const COUNT_FIELDS = [
+  'count',
+  'retried',
+  'hurried',
+  'removed',
+  'redriven',
+  'discarded',
+  'cancelled',
+  'purged',
+  'cleared',
+]
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -51,6 +51,8 @@ export interface AskOptions {
   /** The body as JSON text, in place of the request's. */
   readonly json?: string
   readonly timeoutMs?: number | undefined
+  /** Gets the broker's warning about a change that has succeeded. */
+  readonly onWarning?: (text: string) => void
 }
 
 /**
@@ -67,6 +69,8 @@ export async function ask<Answer>({ method, url, body }: Call<Answer>, options: 
       headers: { ...(json && { 'content-type': 'application/json' }), ...headers },
       body: json ?? null,
     })
+    const warning = response.headers.get('gomq-warning')
+    if (warning !== null) options.onWarning?.(warning)
     return (await response.json()) as Answer
   } catch (error) {
     if (error instanceof RequestError) throw error

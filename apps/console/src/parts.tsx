@@ -271,9 +271,15 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
             change,
           })
       }
-      const answer = await ask(call(change.operation, change.input), { headers: { ...once, ...headers }, timeoutMs })
+      let note = ''
+      const onWarning = (text: string) => (note = ` Note: ${text}.`)
+      const answer = await ask(call(change.operation, change.input), {
+        headers: { ...once, ...headers },
+        timeoutMs,
+        onWarning,
+      })
       setAsked(undefined)
-      tell(change.done(answer))
+      tell(change.done(answer) + note)
       onDone?.(answer)
     })
   return (

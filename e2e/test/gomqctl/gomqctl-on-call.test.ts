@@ -53,6 +53,7 @@ test('queues set says what it creates and drops', async () => {
 
 test('queues tenants says how much of a budget is used', async () => {
   await said('queues set budgets --tenants rate=9000/1d@5')
+  expect(await said('queues reset-used budgets acme')).toMatch(/tenant acme of .*budgets had used 0 of its rate/)
   const { stdout } = await gomqctl(broker, ['queues', 'tenants', 'budgets', 'acme'])
   expect(stdout).toContain('9000/1d@5 (0 of 9,000 used)')
 })

@@ -25,7 +25,7 @@ import { PUBLISH_LISTS_FEATURE } from './packets/publish.js'
 import { QUEUES_FEATURE } from './packets/queue.js'
 import { SCHEDULES_FEATURE } from './packets/schedule.js'
 import { EXCLUSIVE_IMPORTS_FEATURE, EXCLUSIVE_JOBS_FEATURE, JOB_WAITS_FEATURE } from './packets/suspension.js'
-import { TENANTS_FEATURE } from './packets/tenant.js'
+import { RESETS_FEATURE, TENANTS_FEATURE } from './packets/tenant.js'
 
 /** The features that every client of this release asks for, and that every broker of it grants. */
 export const STANDARD_FEATURES: readonly string[] = [
@@ -58,4 +58,5 @@ export const STANDARD_FEATURES: readonly string[] = [
   EXCLUSIVE_JOBS_FEATURE,
   COSTS_FEATURE,
   EXCLUSIVE_IMPORTS_FEATURE,
+  RESETS_FEATURE,
 ]

@@ -555,6 +555,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       countMax: 1,
       change: { inWorkMax: null, rate: { count: 30, perMs: 60_000 } },
       call: null,
+      isReset: null,
     },
   ],
   [
@@ -597,6 +598,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         startsSoon: null,
         workers: null,
         nextMs: null,
+        warning: null,
       },
       jobs: [
         {
@@ -620,6 +622,8 @@ export const samplePackets: [name: string, packet: Packet][] = [
     {
       type: PacketType.TENANTRESP,
       requestId: 36,
+      warning: null,
+      cleared: null,
       tenants: [
         {
           name: 'acme',

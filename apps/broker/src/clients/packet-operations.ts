@@ -9,6 +9,7 @@ export type NativeOperation = Extract<
   | (typeof OF_QUEUES)[keyof typeof OF_QUEUES]
   | `list${'Delayed' | 'InProgress' | 'Waiting' | 'Tenants'}`
   | `set${'Group' | 'Tenant' | 'Schedule'}`
+  | 'resetUsed'
   | 'cancelRetries'
   | 'retryNow'
   | 'cancelDelayed'
@@ -78,7 +79,7 @@ export function operationOf(packet: EngineRequest): NamedOperation | undefined {
     }
     case PacketType.TENANTREQ:
       return [
-        packet.change === null ? 'listTenants' : 'setTenant',
+        packet.isReset ? 'resetUsed' : packet.change === null ? 'listTenants' : 'setTenant',
         { name: packet.group, tenant: packet.tenant ?? undefined },
       ]
     case PacketType.SCHEDULE:
@@ -110,8 +111,9 @@ export function operationOf(packet: EngineRequest): NamedOperation | undefined {
   }
 }
 
-/** The number of jobs that a request has changed, if its answer tells. */
+/** The number of jobs that a request has changed, or the amount that it has cleared, if its answer tells. */
 export function changedCountOf(answer: Packet | undefined): number | undefined {
   if (answer?.type === PacketType.JOBRESP) return Number(answer.isCancelled)
+  if (answer?.type === PacketType.TENANTRESP) return answer.cleared ?? undefined
   return answer?.type === PacketType.QUEUERESP ? answer.counts[0] : undefined
 }

@@ -7,6 +7,7 @@ import { CheckField } from '../fields.js'
 import { Facts } from '../messages/message-value.js'
 import { Change } from '../parts.js'
 import { groupText } from '../words.js'
+import { ResetUsed } from './reset-used.js'
 import { SettingPin } from './setting-pin.js'
 import { settingsOf } from './setting-table.js'
 import { useSettingsForm } from './settings-form.js'
@@ -58,6 +59,7 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
             }}
           />
           {isOfQueue(name) && <CheckField label="Pin, so that no worker undoes it" isChecked={pin} onChange={setPin} />}
+          {group.rate && <ResetUsed group={name} onDone={onDone} />}
         </div>
       )}
     </form>

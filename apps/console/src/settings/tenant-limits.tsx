@@ -1,6 +1,7 @@
 import type { AnswerOf } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { Change } from '../parts.js'
+import { ResetUsed } from './reset-used.js'
 import type { Setting } from './setting.js'
 import { readConcurrency, readRate } from './setting-table.js'
 import { useSettingsForm } from './settings-form.js'
@@ -55,11 +56,12 @@ export function TenantLimits(props: {
         {tenant.hasOwnLimits && (
           <Change
             {...change}
-            label="Reset"
+            label="Reset limits"
             question="Use the same limits as for other tenants?"
             input={{ ...target, inWorkMax: null, rate: null }}
           />
         )}
+        {tenant.rate && <ResetUsed group={group} tenant={tenant.name} onDone={props.onDone} />}
       </div>
     </form>
   )

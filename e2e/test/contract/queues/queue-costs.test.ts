@@ -117,3 +117,52 @@ test('an HTTP worker hears of a cost that is odd, is for several jobs, or holds 
   const metrics = await (await fetch(`${broker.httpUrl}/metrics`)).text()
   expect(metrics).toContain('gomq_group_cost_total{group="$queues/q"} 2.5')
 })
+
+test.for([
+  ['acme', { tenants: { rate } }],
+  [null, { rate }],
+] as const)('a reset of what %s has used lets the next job start', async ([tenant, settings]) => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue<number>('q', settings)
+  queue.work((job) => job.charge(job.value))
+  await (await queue.add(25_000, { tenant: 'acme' })).result()
+  const second = await queue.add(2_000, { tenant: 'acme' })
+  expect(await queue.resetUsed(tenant)).toBe(25_000)
+  await second.result()
+  const third = await queue.add(1, { tenant: 'acme' })
+  expect(await admin(mq).groups.resetUsed('$queues/q', tenant)).toEqual({ cleared: 2_000 })
+  await third.result()
+})
+
+test('a reset refuses a tenant that is undefined, or of a queue without tenants', async () => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q', { rate })
+  await expect(queue.resetUsed(null)).rejects.toMatchObject({ code: 'NO_SUCH_GROUP' })
+  await queue.add(1)
+  for (const tenant of [undefined as never, 'acme']) {
+    await expect(queue.resetUsed(tenant)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+    await expect(admin(mq).groups.resetUsed('$queues/q', tenant)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+  }
+})
+
+test('each way to replace a rate of cost by one of jobs warns, and stores that rate', async () => {
+  const { mq } = await queueWorld()
+  const warnings = collectWarnings()
+  const queue = mq.queue('plans', { rate, tenants: { rate } })
+  const { groups } = admin(mq)
+  const ofJobs = (count: number) => ({ count, perMs: DAY_MS })
+  await queue.setTenant('acme', { rate })
+  await queue.setTenant('acme', { inWorkMax: 2 })
+  await queue.setTenant('acme', { rate: false })
+  expect(warnings).toEqual([])
+  await queue.setTenant('acme', { rate: ofJobs(1) })
+  expect((await groups.setTenant('$queues/plans', 'acme', { rate: ofJobs(2) })).rate).toEqual(ofJobs(2))
+  await queue.set({ rate: ofJobs(3) })
+  await groups.set('$queues/plans', { tenants: { by: 'key', rate: ofJobs(4) } })
+  await groups.setTenant('$queues/plans', 'own', { rate })
+  await groups.setTenant('$queues/plans', 'own', { rate: ofJobs(5) })
+  await groups.setTenant('$queues/plans', 'own', { rate: ofJobs(6) })
+  expect(warnings).toEqual(
+    [1, 2, 3, 4, 5].map((count) => expect.stringMatching(`allows ${count} jobs, .* add costPerJob: 10$`)),
+  )
+})

@@ -65,6 +65,7 @@ const VALID: Readonly<Record<string, readonly (readonly unknown[])[]>> = {
   'Queue.events': [[{}]],
   'Queue.jobs': [[{}]],
   'Queue.remove': [[{ states: ['done'] }]],
+  'Queue.resetUsed': [['t']],
   'Queue.setTenant': [['t', { inWorkMax: 1 }]],
   'Worker.on': [['failed', nothing]],
   reply: [[1, {}]],

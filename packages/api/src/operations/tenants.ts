@@ -4,7 +4,7 @@ import { digits, type Field, flag, oneOf, required, text, wholeNumber, withDefau
 import type { Defaulted, Operation } from '../operation.js'
 import { ONE_GROUP, RATE_FIELD } from '../parts/group-fields.js'
 import { TENANT } from '../parts/tenant.js'
-import { count, list, object } from '../shape.js'
+import { amount, count, list, object } from '../shape.js'
 
 /** A key may be longer than the name of its tenant. */
 const NAME_LENGTH_MAX = 65_535
@@ -61,6 +61,29 @@ export const setTenant: Operation<{ readonly name: string; readonly tenant: stri
   },
   example: '{"name": "exporter", "tenant": "acme", "inWorkMax": 20}',
   answer: { description: 'The tenant as it is now.', shape: TENANT },
+  problems: [404, 507],
+}
+
+export const resetUsed: Operation<
+  { readonly name: string; readonly tenant?: string | undefined },
+  { readonly cleared: number }
+> = {
+  method: 'PUT',
+  path: '/v1/groups/reset-used',
+  right: 'manage',
+  summary:
+    'Forgets what a tenant or the group has used of its rate. Waiting messages start at once. Running ones count only what they charge afterwards.',
+  input: {
+    name: ONE_GROUP,
+    tenant: text(NAME_LENGTH_MAX, "Name of the tenant. Without it only the group's own rate is reset."),
+  },
+  example: '{"name": "exporter", "tenant": "acme"}',
+  answer: {
+    description: 'The reset is committed.',
+    shape: object<{ readonly cleared: number }>({
+      cleared: amount('The cost, or the number of starts, that was used.'),
+    }),
+  },
   problems: [404, 507],
 }
 

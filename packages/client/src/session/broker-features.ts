@@ -28,6 +28,7 @@ import {
   PINNED_SETTINGS_FEATURE,
   QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
+  RESETS_FEATURE,
   TENANTS_FEATURE,
 } from '@gomq/protocol/internal'
 
@@ -58,6 +59,7 @@ export type Need =
   | 'exclusive'
   | 'exclusiveImports'
   | 'costs'
+  | 'resets'
   | 'devices'
   | 'pins'
   | LaterTraitName
@@ -122,6 +124,7 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
   ],
   exclusiveImports: [EXCLUSIVE_IMPORTS_FEATURE, 'imports no exclusive jobs; that came with @gomq/broker 0.12.0'],
   costs: [COSTS_FEATURE, 'has no costPerJob and no charge; they came with @gomq/broker 0.11.0; upgrade it'],
+  resets: [RESETS_FEATURE, 'has no resetUsed; it came with @gomq/broker 0.12.0; upgrade it'],
   devices: [
     DEVICES_FEATURE,
     "has no storeQos0 and no orderBy 'keyOrTopic'; they came with @gomq/broker 0.9.0; upgrade it",

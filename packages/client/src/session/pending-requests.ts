@@ -310,7 +310,7 @@ function isCall(request: BrokerRequest): boolean {
   if (request.type === PacketType.SCHEDREQ) return request.action !== 'list'
   if (request.type === PacketType.JOBREQ) return request.action === 'cancel'
   if (request.type === PacketType.QUEUEREQ) return !REPEATABLE_ACTIONS.includes(request.action)
-  if (request.type === PacketType.TENANTREQ) return request.change !== null
+  if (request.type === PacketType.TENANTREQ) return request.change !== null || request.isReset === true
   return request.type === PacketType.RETRYREQ || request.type === PacketType.SCHEDULE
 }
 
@@ -378,7 +378,11 @@ function needsOf(request: BrokerRequest): Needs {
     case PacketType.JOBREQ:
       return [request.action === 'output' && 'output', request.withChildren && 'flows', 'jobs']
     case PacketType.TENANTREQ:
-      return [...needsOfGroup(request.group, { rate: request.change?.rate || false }), 'tenants']
+      return [
+        request.isReset && 'resets',
+        ...needsOfGroup(request.group, { rate: request.change?.rate || false }),
+        'tenants',
+      ]
     case PacketType.QUEUEREQ:
       return [
         request.action === 'write' && 'output',

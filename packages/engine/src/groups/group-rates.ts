@@ -97,8 +97,15 @@ export class GroupRates {
     const rate = this.#rateOf(tenant)
     if (rate?.costPerJob === undefined) return undefined
     const used = tenant === null ? this.ofGroup.usedAt(nowMs) : this.ofTenants.usedBy(tenant, rate, nowMs)
-    // Sums of fractions are not exact.
-    return { rate, used: Math.max(0, Number(used.toFixed(6))) }
+    return { rate, used: rounded(used) }
+  }
+
+  /** Forgets what a tenant, or with null the group, has used of its rate. @returns that amount @internal */
+  reset(tenant: string | null, nowMs: number): number {
+    if (tenant !== null) return rounded(this.ofTenants.reset(tenant, this.#rateOf(tenant), nowMs))
+    const used = rateOf(this.#settings) === undefined ? 0 : this.ofGroup.usedAt(nowMs)
+    this.ofGroup.reset()
+    return rounded(used)
   }
 
   /** Gives the quotas back what these messages took at `handedMs`. They are still in work, and never started. */
@@ -155,6 +162,11 @@ export class GroupRates {
     if (this.ofGroup.refund(count, handedMs) && isStored(this.#settings.rate)) this.bursts.note(null, this.ofGroup)
     for (const tenant of tenants) this.ofTenants.refund(tenant, this.#rateOf(tenant), handedMs)
   }
+}
+
+/** Sums of fractions are not exact. */
+function rounded(used: number): number {
+  return Math.max(0, Number(used.toFixed(6)))
 }
 
 function rateOf({ rate, ratePerSec }: GroupSettings): Rate | undefined {

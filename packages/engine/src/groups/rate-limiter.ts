@@ -184,6 +184,13 @@ export class RateLimiter {
     return true
   }
 
+  /** Forgets all handouts and charges. A later {@link refund} of them gives nothing back. @internal */
+  reset(): void {
+    this.#passed = []
+    this.#used = this.#changedCount = 0
+    this.#left = this.#burst
+  }
+
   /** The runs that have changed since the last call. */
   takeSpent(tenant: string | null): SpentRate {
     const changed = this.#passed.slice(Math.max(0, this.#passed.length - this.#changedCount))

@@ -114,6 +114,8 @@ export interface QueueCalls {
   configure(settings: Settings): void
   /** @param tenant  undefined: the whole queue */
   pause(isPaused: boolean, tenant?: string): void
+  /** @param tenant  undefined: the queue's own rate */
+  resetUsed(tenant?: string): void
   purge(): void
   /** A worker that listens comes and goes. @returns the jobs of whose deaths it hears, ascending */
   hearDeaths(): number[]

@@ -554,6 +554,11 @@ export class ModelQueue implements QueueCalls {
       else if (tenant === undefined || tenant === (row.tenant ?? '')) row.backBy = undefined
   }
 
+  resetUsed(tenant?: string): void {
+    if (tenant !== undefined && !this.settings.tenants) refuse('INVALID_ARGUMENT')
+    this.#quotas.reset(tenant)
+  }
+
   /** Of two pauses the later end counts. */
   pauseFor(ms: number, tenant: string | undefined): void {
     for (const row of this.rows) if (row.dueMs <= this.now.ms) row.hasSeenLaterPause = true

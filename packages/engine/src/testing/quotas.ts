@@ -12,7 +12,7 @@ interface Entry {
 
 /** What a model's queue and its tenants have used of their quotas. No period ends. */
 export class Quotas {
-  readonly #entries: Entry[] = []
+  #entries: Entry[] = []
 
   start(settings: Settings, tenant: string): void {
     for (const by of [undefined, tenant]) {
@@ -27,6 +27,10 @@ export class Quotas {
       const cost = total - Math.max(before, rateOf(settings, by)?.costPerJob ?? total)
       if (cost > 0) this.#entries.push({ by, isStart: false, cost })
     }
+  }
+
+  reset(by: string | undefined): void {
+    this.#entries = this.#entries.filter((entry) => entry.by !== by)
   }
 
   /** Whether the quota has no room for a start. */

@@ -31,6 +31,13 @@ class Bench extends TakingBench {
     return this.takeHanded(worker)
   }
 
+  /** @returns the amount that was used */
+  reset(tenant: string | null): unknown {
+    let cleared: unknown
+    this.command(({ groups }) => groups.tenants.resetUsed('g', tenant, (result) => (cleared = result)))
+    return cleared
+  }
+
   get used(): Record<string, number | undefined> {
     return Object.fromEntries(this.tenants().map(({ name, used }) => [name, used]))
   }
@@ -244,6 +251,57 @@ test('a stream of small charges shares few records, and is stored without an out
   bench.crash()
   bench.pass(50)
   expect(bench.used).toEqual({ a: 100 })
+})
+
+describe('a reset', () => {
+  const SHORT = { count: 1_000, perMs: MINUTE_MS, costPerJob: 10 }
+
+  test.for([
+    ['a', under(DAILY)],
+    ['a', under(SHORT)],
+    [null, { rate: DAILY }],
+    [null, { rate: SHORT }],
+  ] as const)('of %s under %j lets a waiting message start at once', ([tenant, settings]) => {
+    const bench = new Bench(settings)
+    bench.add('a')
+    const [job] = bench.start(1, 2)
+    bench.charge(1, job!, 5_000)
+    bench.add('a')
+    bench.pass(1_000)
+    expect([bench.takeHanded(1), bench.reset(tenant), bench.takeHanded(1).length]).toEqual([[], 5_000, 1])
+  })
+
+  test('leaves a running attempt only its later charges, and refunds nothing from before', () => {
+    const bench = new Bench(under(DAILY))
+    bench.add('a', 2)
+    const [running, unbegun] = bench.start(1, 2)
+    bench.charge(1, running!, 300)
+    bench.pass(1)
+    expect(bench.reset('a')).toBe(310)
+    bench.charge(1, running!, 305)
+    bench.settle(1, [unbegun!], 'returned', { isUnbegun: true })
+    expect(bench.used).toEqual({ a: 5 })
+  })
+
+  test.for([false, true])('outlasts a crash, and spares other tenants and the group; snapshot: %s', (hasSnapshot) => {
+    const bench = new Bench({ ...under(DAILY), rate: { ...DAILY, count: 5_000, burst: 5_000 } })
+    const restart = () => {
+      if (hasSnapshot) bench.takeSnapshot()
+      bench.crash()
+    }
+    for (const tenant of 'abc') bench.add(tenant)
+    const jobs = bench.start(1, 3)
+    for (const job of jobs) bench.charge(1, job, 400)
+    bench.reset('a')
+    bench.charge(1, jobs.find(({ text }) => text === 'a')!, 407)
+    bench.settle(1, jobs)
+    bench.leave(1)
+    restart()
+    expect(bench.reset('b')).toBe(400)
+    restart()
+    expect(['a', 'b', 'c', null].map((tenant) => bench.reset(tenant))).toEqual([7, 0, 400, 1_207])
+    expect([...(bench.state.spentRates.allOf('g')! as Iterable<unknown> & Iterator<unknown>)]).toEqual([])
+  })
 })
 
 describe('over HTTP', () => {

@@ -256,6 +256,8 @@ export class Comparison {
         return this.#both('configure', { ...model.settings, ...step.settings })
       case 'pause':
         return this.#both('pause', step.isPaused, model.settings.tenants ? step.tenant : undefined)
+      case 'resetUsed':
+        return this.#both('resetUsed', step.tenant)
       case 'hearDeaths':
         return this.#hearDeaths()
       case 'purge':

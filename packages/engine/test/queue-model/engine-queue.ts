@@ -259,6 +259,16 @@ export class EngineQueue implements QueueCalls {
     else this.#command(({ groups }, reply) => groups.tenants.set(QUEUE, tenant, { isPaused }, this.bench.nowMs, reply))
   }
 
+  resetUsed(tenant?: string): void {
+    const about = { group: QUEUE, tenant: tenant ?? null, countMax: 1 }
+    this.#request(PacketType.TENANTRESP, true, () => ({
+      type: PacketType.TENANTREQ,
+      ...about,
+      change: null,
+      isReset: true,
+    }))
+  }
+
   purge(): void {
     this.#command(({ groups }, reply) => groups.purge(QUEUE, this.bench.nowMs, reply))
     this.#command((commands, reply) => commands.whenJobsReviewed!(() => reply(undefined)))

@@ -23,6 +23,7 @@ export type Deed =
   | { readonly does: 'saveCheckpoint' | 'startOver'; readonly job: number }
   | { readonly does: 'complete'; readonly job: number; readonly result: string | null }
   | { readonly does: 'charge'; readonly job: number; readonly cost: number }
+  | { readonly does: 'resetUsed'; readonly tenant: string | undefined }
   | SuspendDeed
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
@@ -508,10 +509,11 @@ const budgets = {
 const costStep = weighted(
   [10, stepOf('charge', { job, cost: of(0, 3, 7.5, 12, 12, 40, 500) })],
   [1, stepOf('configure', { settings: record(budgets) })],
+  [2, stepOf('resetUsed', { tenant: of(undefined, '', ...NAMES) })],
   [1, stepOf('crash')],
 )
 
-/** The programs of HTTP workers, with rates that count cost, and a charge, a crash or new rates after some steps. */
+/** The programs of HTTP workers, with rates that count cost, and a charge, reset, crash or new rate between steps. */
 export const costPrograms: fc.Arbitrary<Program> = fc
   .tuple(httpPrograms, record(budgets), fc.array(costStep, { minLength: 30, maxLength: 30 }))
   .map(([{ steps, settings, ...program }, rates, more]) => ({

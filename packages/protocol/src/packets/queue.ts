@@ -1,6 +1,6 @@
 import { JOB_KIND_BYTES_MAX } from '../jobs/job-trait-table.js'
 import { PROCESS_NAME_LENGTH_MAX } from '../jobs/process-name.js'
-import { GROUP_NAME_BYTES_MAX, GROUP_PRIORITY_MAX } from '../limits.js'
+import { GROUP_DETAIL_LENGTH_MAX, GROUP_NAME_BYTES_MAX, GROUP_PRIORITY_MAX } from '../limits.js'
 import type { GroupSettingsPart } from '../settings/group-settings.js'
 import { TENANT_BYTES_MAX } from '../settings/tenants.js'
 import { type Call, callField } from './call.js'
@@ -238,6 +238,8 @@ export interface QueuerespPacket {
   readonly workers?: ListedWorker[] | null | undefined
   /** For a list by end: when the job of `next` ended, ms since 1970. */
   readonly nextMs?: number | null | undefined
+  /** For `set`: the change may be a mistake. */
+  readonly warning?: string | null | undefined
 }
 
 /**
@@ -352,6 +354,7 @@ export const QUEUERESP: PacketTable<QueuerespPacket> = {
       ),
     ),
     nextMs: addedLater(counter),
+    warning: addedLater(message(GROUP_DETAIL_LENGTH_MAX)),
   },
 }
 

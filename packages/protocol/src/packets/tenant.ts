@@ -1,4 +1,4 @@
-import { GROUP_IN_WORK_MAX, GROUP_NAME_BYTES_MAX } from '../limits.js'
+import { GROUP_DETAIL_LENGTH_MAX, GROUP_IN_WORK_MAX, GROUP_NAME_BYTES_MAX } from '../limits.js'
 import { fromRateField, type Rate, rateField } from '../settings/rate.js'
 import { TENANT_BYTES_MAX, TENANTS_LISTED_MAX, type TenantChange, type TenantInfo } from '../settings/tenants.js'
 import { type Call, callField } from './call.js'
@@ -9,6 +9,7 @@ import {
   type Field,
   integer,
   list,
+  message,
   nullable,
   oneOf,
   refuseField,
@@ -21,7 +22,10 @@ import type { PacketType } from './packet-type.js'
 /** The feature that a client must request in CONNECT to use the packets below, tenants, rates and pauses. */
 export const TENANTS_FEATURE = 'tenants'
 
-/** Lists the tenants of a group, or changes the limits of one. */
+/** The feature for `isReset` in TENANTREQ. */
+export const RESETS_FEATURE = 'resets'
+
+/** Lists the tenants of a group, changes the limits of one, or resets what was used of a rate. */
 export interface TenantreqPacket {
   readonly type: typeof PacketType.TENANTREQ
   readonly requestId: number
@@ -33,6 +37,8 @@ export interface TenantreqPacket {
   readonly change: TenantChange | null
   /** Makes a change safe to send again. */
   readonly call?: Call | null | undefined
+  /** With the feature `resets`, in place of `change`: forgets what `tenant`, or with null the group, has used. */
+  readonly isReset?: boolean | null | undefined
 }
 
 /** The answer to TENANTREQ, sent when a change is safe. */
@@ -41,6 +47,10 @@ export interface TenantrespPacket {
   readonly requestId: number
   /** The busiest first. Empty after a change. */
   readonly tenants: TenantInfo[]
+  /** After a change that may be a mistake. */
+  readonly warning?: string | null | undefined
+  /** After a reset: the amount that was used. */
+  readonly cleared?: number | null | undefined
 }
 
 const counter = integer(0, Number.MAX_SAFE_INTEGER)
@@ -124,11 +134,17 @@ export const TENANTREQ: PacketTable<TenantreqPacket> = {
     countMax: integer(1, TENANTS_LISTED_MAX),
     change: nullable(change),
     call: addedLater(callField),
+    isReset: addedLater(bool),
   },
 }
 
 /** Fields of TENANTRESP, in their order on the wire. */
 export const TENANTRESP: PacketTable<TenantrespPacket> = {
   name: 'TENANTRESP',
-  fields: { requestId: u32, tenants: list(tenant, TENANTS_LISTED_MAX) },
+  fields: {
+    requestId: u32,
+    tenants: list(tenant, TENANTS_LISTED_MAX),
+    warning: addedLater(message(GROUP_DETAIL_LENGTH_MAX)),
+    cleared: addedLater(amount(Number.MAX_VALUE)),
+  },
 }

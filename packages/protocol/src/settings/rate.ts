@@ -69,6 +69,18 @@ export function uncountedChargeWarning(group: string, settings: WithRates): stri
   return `${namedGroup(group)} has no rate with a costPerJob, so charges hold back no jobs${exception}; add costPerJob to its rate`
 }
 
+/** What a program is told that replaces a rate of cost by one of jobs; undefined: it does not. It is ASCII. */
+export function lostCostWarning(before: WithRates['rate'], after: WithRates['rate']): string | undefined {
+  if (!before || !after || before.costPerJob == null || after.costPerJob != null) return undefined
+  return `the new rate has no costPerJob, so it allows ${after.count} jobs, whatever they cost; to count cost, add costPerJob: ${before.costPerJob}`
+}
+
+/** {@link lostCostWarning} for the rates of a group and of its tenants. */
+export function lostCostWarningOf(before: WithRates | undefined, after: WithRates): string | undefined {
+  const ofTenants = (settings: WithRates | undefined) => (settings?.tenants ? settings.tenants.rate : undefined)
+  return lostCostWarning(before?.rate, after.rate) ?? lostCostWarning(ofTenants(before), ofTenants(after))
+}
+
 /** The most starts that a rate allows, for a client that would take cost for a number of jobs. */
 export function rateOfStarts(rate: Rate): Rate {
   const { count, perMs, burst, costPerJob } = rate

@@ -39,6 +39,7 @@ export const STORED_CHANGES: ReadonlySet<OperationName> = new Set<OperationName>
   'deleteRole',
   'setGroup',
   'setTenant',
+  'resetUsed',
   'setSchedule',
   'editSchedule',
 ])

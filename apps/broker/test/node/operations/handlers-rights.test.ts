@@ -195,6 +195,7 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     setGroup: { input: { ...jobs, maxAttempts: 3, tenants: { by: 'key' } }, outcomes: NONE },
     listTenants: { ...readsGroup, input: { ...jobs, tenant: 'a' }, packet: tenants(null) },
     setTenant: { ...changesGroup, input: { ...jobs, tenant: 'a', inWorkMax: 1 }, packet: tenants({ inWorkMax: 1 }) },
+    resetUsed: { ...changesGroup, input: { ...jobs, tenant: 'a' }, packet: { ...tenants(null), isReset: true } },
     deleteGroup: { ...changesGroup, allowed: 'SUBSCRIPTION_IN_USE' },
     pauseSchedule: schedule('pause'),
     resumeSchedule: schedule('resume'),

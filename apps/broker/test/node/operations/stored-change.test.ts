@@ -105,6 +105,28 @@ test('a change of a policy, a role or settings gets its answer from the next bro
   ])
 })
 
+test('a reset gets its answer from the next broker, and leaves what was used since', async () => {
+  const directory = await temporaryDirectory()
+  const broker = await startBroker([], directory)
+  const rate = { count: 1_000, perMs: 86_400_000, burst: 1_000, costPerJob: 10 }
+  await put(broker, '/v1/groups', { name: 'g', filters: ['a'], rate })
+  const start = async () => {
+    await publish(broker, { topic: 'a', body: 'x' })
+    await call(broker, 'POST', '/v1/groups/take', { name: 'g' })
+  }
+  const reset: Request = ['PUT', '/v1/groups/reset-used', { name: 'g' }]
+  await start()
+  await interrupt(broker, reset)
+  await start()
+  await start()
+  await broker.stop()
+  const next = await startBroker([], directory)
+  expect([(await send(next, reset)).json, (await call(next, ...reset)).json]).toEqual([
+    { cleared: 10 },
+    { cleared: 20 },
+  ])
+})
+
 test.for<Request>([
   ['PUT', '/v1/groups', { name: 'g', isPaused: true }],
   ['PUT', '/v1/groups/tenants', { name: 'g', tenant: 't', isPaused: true }],

@@ -25,7 +25,7 @@ interface TenantOptions {
   readonly resume?: boolean
 }
 
-/** Adds `tenants` and `set-tenant` to `groups` or to `queues`. */
+/** Adds `tenants`, `set-tenant` and `reset-used` to `groups` or to `queues`. */
 export function addTenants(parent: Command, noun: 'group' | 'queue'): void {
   const parseName = noun === 'queue' ? parseQueueGroup : parseGroupName
   const nouns = noun === 'queue' ? QUEUE_NOUNS : GROUP_NOUNS
@@ -113,6 +113,25 @@ The change applies to the tenant's next ${message}, and stays when a worker chan
     )
     .option('--pause', `stop delivering the tenant's ${message}s`)
   set.addOption(set.createOption('--resume', `resume the tenant, even if a ${consumer} paused it`).conflicts('pause'))
+
+  addAdminCommand(parent, 'reset-used', {
+    operation: 'resetUsed',
+    description: `forget what a tenant or the ${noun} has used of its rate`,
+    help: `
+Examples:
+  gomqctl ${noun}s reset-used exporter acme
+  gomqctl ${noun}s reset-used exporter          the ${noun}'s own rate, and no tenant's
+
+Waiting ${message}s start at once. Running ones count only what they charge afterwards.
+`,
+    action: async ({ call, report }, name: string, tenant: string | undefined) => {
+      const answer = await call({ name, tenant })
+      const owner = `${tenant === undefined ? '' : `tenant ${tenant} of `}${placeText(name)}`
+      await report(printable(`${owner} had used ${answer.cleared} of its rate, and begins at 0 again`), answer)
+    },
+  })
+    .argument('<name>', `name of the ${noun}`, parseName)
+    .argument('[tenant]', `name of the tenant; '' for ${message}s without one`)
 }
 
 function orGroup<T>(parse: (text: string) => T): (text: string) => T | typeof AS_GROUP {

@@ -25,7 +25,7 @@ import {
 } from '../jobs/job-lists.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
 import { checkExtraOptions } from '../options/extra-options.js'
-import { checkOptions, integer, listOf, optionRules, refuse } from '../options/option-rules.js'
+import { checkOptions, integer, listOf, optionRules, refuse, warnOnce } from '../options/option-rules.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import type { TypedTopic } from '../typed/typed-topic.js'
@@ -302,7 +302,27 @@ export class Group {
   async setTenant(tenant: string, change: TenantChange): Promise<void> {
     if (!TENANT_RULE.accepts(tenant)) refuse('the tenant', tenant, TENANT_RULE.expected)
     validateTenantChange(change)
-    await this.#ask({ type: PacketType.TENANTREQ, group: this.name, tenant: shortTenant(tenant), countMax: 1, change })
+    const about = { group: this.name, tenant: shortTenant(tenant), countMax: 1 }
+    const { warning } = (await this.#ask({ type: PacketType.TENANTREQ, ...about, change })) as TenantrespPacket
+    if (warning) warnOnce(`cost of tenants of ${this.name}`, `setTenant(${JSON.stringify(tenant)}): ${warning}`)
+  }
+
+  /**
+   * Forgets what a tenant has used of its rate, or with null what the group has used of its own. Waiting messages start
+   * at once. Running ones count only what they charge afterwards. Resolves with the amount that was used, when the
+   * broker has stored the reset.
+   *
+   *     await exporter.resetUsed('acme')
+   *
+   * @throws GomqError INVALID_ARGUMENT  a tenant is named, and the group has no tenants
+   * @throws GomqError  as {@link retry}
+   */
+  async resetUsed(tenant: string | null): Promise<number> {
+    if (tenant !== null && !TENANT_RULE.accepts(tenant))
+      refuse('the tenant', tenant, `${TENANT_RULE.expected}, or null for the rate that all share`)
+    const about = { group: this.name, tenant: tenant && shortTenant(tenant), countMax: 1 }
+    const answer = await this.#ask({ type: PacketType.TENANTREQ, ...about, change: null, isReset: true })
+    return (answer as TenantrespPacket).cleared!
   }
 
   get #port(): GroupPort {

@@ -18,7 +18,7 @@ import type { JobWaitOptions } from '../jobs/job-wait-options.js'
 import * as internal from '../member-keys.js'
 import { checkExtraOptions } from '../options/extra-options.js'
 import { checkNames } from '../options/option-names.js'
-import { listOf, refuse } from '../options/option-rules.js'
+import { listOf, refuse, warnOnce } from '../options/option-rules.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from '../publishing/schedules.js'
 import type { HandlerFile } from '../threads/handler-file.js'
 import type { Transaction } from '../transactions/transaction.js'
@@ -335,11 +335,12 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     // A later `work` of this object must not undo the change. It cannot undo a pin.
     const ownAfter = ({ settings: own }: QueueTarget) =>
       own && Object.fromEntries(Object.entries(own).filter(([name]) => pin || Object(settings)[name] == null))
-    await Promise.all([
+    const [, { warning }] = await Promise.all([
       this[internal.target].settings && this.#ask('create', ownAfter(this[internal.target])),
       askAboutQueue(this.#port, this[internal.target].group, { action: 'set', settings, pin }),
     ])
     this[internal.target] = { ...this[internal.target], settings: ownAfter(this[internal.target]) }
+    if (warning) warnOnce(`cost of ${this.name}`, `the queue ${JSON.stringify(this.name)}: ${warning}`)
   }
 
   /**
@@ -391,6 +392,11 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
       settings: this[internal.target].settings,
     })
     return this.#group.setTenant(tenant, change)
+  }
+
+  /** Forgets what a tenant, or with null the queue, has used of its rate. See {@link Group.resetUsed}. */
+  resetUsed(tenant: string | null): Promise<number> {
+    return this.#group.resetUsed(tenant)
   }
 
   #ask(action: 'create' | 'workers' | 'delete', settings: QueueTarget['settings'] = null) {

@@ -153,20 +153,34 @@ export class GroupQueries {
     const { authorizer, calls, send } = this.#context
     const principal = new Principal(authorizer, connection.identity)
     const type = PacketType.TENANTRESP
+    if (packet.isReset) return this.#resetUsed(connection, principal, packet)
     if (change === null)
       return this.listTenants(principal, { group: name, tenant: tenant ?? undefined, countMax }, (tenants) =>
         send(connection.id, { type, requestId, tenants: tenants.map((each) => tenantFor(connection, each)) }),
       )
+    const warning = this.#commands.tenants.warningOf(name, tenant ?? '', change)
     calls.once(
       connection,
       packet,
-      () => ({ type, requestId, tenants: [] }),
+      () => ({ type, requestId, tenants: [], warning }),
       (reply: Reply<number>) => {
         checkManagesGroup(principal, this.#groupOf(principal, name))
         if (tenant === null) throw new GomqError('INVALID_ARGUMENT', 'a change of limits needs the name of a tenant')
         this.#commands.tenants.set(name, tenant, change, nowMs, reply)
       },
     )
+  }
+
+  #resetUsed(connection: Connection, principal: Principal, packet: TenantreqPacket): void {
+    const { requestId, group: name, tenant } = packet
+    const answerOf = (result: number | GomqError) =>
+      result instanceof GomqError
+        ? { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
+        : { type: PacketType.TENANTRESP, requestId, tenants: [], cleared: result }
+    this.#context.calls.once(connection, packet, answerOf, (reply) => {
+      checkManagesGroup(principal, this.#groupOf(principal, name))
+      this.#commands.tenants.resetUsed(name, tenant, reply)
+    })
   }
 
   #groupOf(principal: Principal, name: string): Group {

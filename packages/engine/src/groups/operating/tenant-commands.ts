@@ -5,6 +5,7 @@ import {
   hasBurst,
   hasQuota,
   isOfQueue,
+  lostCostWarning,
   namedGroup,
   nounsOf,
   QUEUE_CALLS_LEVEL,
@@ -21,6 +22,7 @@ import { Ranking } from '../../collections/ranking.js'
 import type { EngineContext } from '../../engine-context.js'
 import { TENANT_OWN_LIMITS_MAX } from '../../limits.js'
 import type { LogReads } from '../../log/log-reads.js'
+import { resetRecordOf } from '../../state/groups/spent-rates.js'
 import { NO_OWN_LIMITS, type OwnLimits, type TenantRecord } from '../../state/groups/tenant-limits.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
@@ -30,7 +32,7 @@ import { sampleOffsets, type TenantView, tenantViews, withoutMessages } from './
 /** Finds the queued jobs of a queue. */
 export type FindQueued = (group: string, then: (queued: readonly QueuedOfTopic[]) => void) => void
 
-/** Lists the tenants of groups, and changes the limits of single ones. */
+/** Lists the tenants of groups, changes the limits of single ones, and resets what was used of a rate. */
 export class TenantCommands {
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
@@ -118,6 +120,37 @@ export class TenantCommands {
     this.#context.queue.appendControl([...records, ...recordsOf(onCommitted, 1)], nowMs, () => {
       this.#groups.coordinatorOf(name)?.handleTenantChanged(tenant)
       this.#groups.afterRecall(name, onCommitted)?.(1)
+    })
+  }
+
+  /** The warning about a change that is not made yet; undefined: there is none. @unstable */
+  warningOf(name: string, tenant: string, { rate }: TenantChange): string | undefined {
+    const ofAll = this.#groups.records.latest(name)?.settings.tenants?.rate
+    return lostCostWarning(this.#latest(name, shortTenant(tenant)).rate, rate) ?? lostCostWarning(ofAll, rate)
+  }
+
+  /**
+   * Forgets what a tenant, or with null the group itself, has used of its rate. Running attempts count only what they
+   * charge from now on.
+   * @param reply  gets the amount that was used, when the reset has committed
+   * @throws GomqError NO_SUCH_GROUP, INVALID_ARGUMENT
+   * @unstable
+   */
+  resetUsed(name: string, given: string | null, reply: Reply<number | GomqError>): void {
+    if (given !== null) this.#check(name)
+    const tenant = given === null ? null : shortTenant(given)
+    this.#groups.whenReady(name, (coordinator) => {
+      if (coordinator === undefined) return reply(noSuchGroup(name))
+      const { queue, delivery } = this.#context
+      // The charges so far come before the reset in the log.
+      this.#groups.records.dirty.add(coordinator)
+      this.#groups.records.flush(delivery.nowMs)
+      const cleared = coordinator.rates.reset(tenant, delivery.nowMs)
+      queue.appendControl([...recordsOf(reply, cleared), resetRecordOf(name, tenant)], delivery.nowMs, () =>
+        reply(cleared),
+      )
+      if (tenant === null) this.#groups.handOutLater(coordinator)
+      else coordinator.handleTenantChanged(tenant, false)
     })
   }
 

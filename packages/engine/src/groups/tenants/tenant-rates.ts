@@ -92,6 +92,17 @@ export class TenantRates {
     if (limiter?.refund(1, handedMs)) this.#note(tenant, rate, limiter)
   }
 
+  /** See {@link RateLimiter.reset}. @returns what the tenant had used of its rate @internal */
+  reset(tenant: string, rate: Rate | undefined, nowMs: number): number {
+    const used = rate === undefined ? 0 : this.usedBy(tenant, rate, nowMs)
+    const spent = this.#bursts.storedOf(tenant)
+    // An empty limiter hides the stored runs until their removal has committed.
+    if (spent !== undefined && !this.#limiters.has(tenant))
+      this.#limiterOf(tenant, rate ?? { count: 1, perMs: spent[1] }, nowMs)
+    this.#limiters.get(tenant)?.limiter.reset()
+    return used
+  }
+
   handleTick(nowMs: number): void {
     for (let tenant = this.#rested.takeDue(nowMs); tenant !== undefined; tenant = this.#rested.takeDue(nowMs)) {
       const { limiter, bytes } = this.#limiters.get(tenant)!

@@ -5,6 +5,7 @@ import {
   jobTopicOf,
   LISTED_WORKERS_MAX,
   type ListedWrite,
+  lostCostWarningOf,
   type QueuereqPacket,
   type QueuerespPacket,
   queueTopics,
@@ -156,7 +157,12 @@ export class QueueRequests {
     const answer = mappedReply(reply, () => done)
     if (action === 'set') {
       const change = { ...settings, ...(pin && { pin }), ...(unpin && { unpin: validatePinNames(unpin) }) }
-      return groups.of(group).set(change, principal, answer)
+      const warning = lostCostWarningOf(this.#context.state.groups.get(group)?.settings, change)
+      return groups.of(group).set(
+        change,
+        principal,
+        mappedReply(reply, () => ({ ...done, warning })),
+      )
     }
     if (action === 'delete')
       return groups.of(group).whenReady(() => {

@@ -23,6 +23,15 @@ export interface SpentRecord {
   readonly rates: readonly SpentRate[]
 }
 
+/**
+ * The record that removes all stored runs of a rate. Its one empty run replaces those from the time 0 on, and has ended
+ * at once.
+ * @internal
+ */
+export function resetRecordOf(name: string, tenant: string | null): SpentRecord {
+  return { kind: 'ratesSpent', name, rates: [[tenant, 0, [0, 0, 0]]] }
+}
+
 interface SpentOfGroup {
   /** By tenant, the one with the latest handout last. */
   readonly rates: Map<string | null, readonly [tenant: string | null, perMs: number, runs: number[], costs?: number[]]>

@@ -5,11 +5,12 @@ import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'
+import { storedChange } from '../stored-change.js'
 import { changeGroupOnce } from './group-change.js'
 import { checkManages } from './group-lookup.js'
 
 /** The operations on the tenants of a group. */
-export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | 'setTenant'> {
+export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | 'setTenant' | 'resetUsed'> {
   return {
     listTenants: ({ name, tenant, contains = '', paused, limit }, { requester }) => {
       const part = contains.toLowerCase()
@@ -23,14 +24,29 @@ export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | '
       )
     },
 
-    setTenant: async ({ name, tenant, ...change }, { requester, memory }) => {
+    setTenant: async ({ name, tenant, ...change }, { requester, memory, warn }) => {
       checkManages(broker, name, requester)
+      const warning = await commandAnswer<string | undefined>(broker, ({ groups }, _nowMs, then) =>
+        then(groups.tenants.warningOf(name, tenant, change)),
+      )
       await changeGroupOnce(broker, name, memory, ({ groups }, nowMs, reply) =>
         groups.tenants.set(name, tenant, change, nowMs, reply),
       )
+      if (warning !== undefined) warn?.(warning)
       // Another request may have removed the tenants meanwhile.
       const now = await tenantNamed(broker, name, tenant, requester)
       return now ?? refuse(`${namedGroup(name)} has no tenants any more`)
+    },
+
+    resetUsed: async ({ name, tenant = null }, { requester, memory }) => {
+      checkManages(broker, name, requester)
+      const { answer } = await storedChange(
+        broker,
+        memory,
+        (cleared: number) => ({ answer: { cleared } }),
+        ({ groups }, _nowMs, reply) => groups.tenants.resetUsed(name, tenant, reply),
+      )
+      return answer
     },
   }
 }

@@ -136,6 +136,11 @@ export class GroupsAdmin {
     return await this.#calls.call('setTenant', { name, tenant }, change)
   }
 
+  /** Forgets what a tenant has used of its rate, or with null what the group has used of its own. */
+  async resetUsed(name: string, tenant: string | null, options?: CallOptions): Promise<{ readonly cleared: number }> {
+    return await this.#calls.call('resetUsed', tenant === null ? { name } : { name, tenant }, signalOnly(options))
+  }
+
   /** Delivers the messages of dead letters again, as if they were new. */
   redrive(name: string, options?: MessageSelectionOptions): Promise<RedriveResult> {
     return this.#calls.call('redrive', { name }, options)

@@ -1,0 +1,23 @@
+import type { JSX } from 'preact'
+import { Change } from '../parts.js'
+import { countText, groupText } from '../words.js'
+
+/** The button that forgets what a tenant, or without one the group, has used of its rate. */
+export function ResetUsed(props: {
+  readonly group: string
+  readonly tenant?: string
+  readonly onDone: () => void
+}): JSX.Element {
+  const { group, tenant, onDone } = props
+  const owner = tenant === undefined ? groupText(group) : 'this tenant'
+  return (
+    <Change
+      label="Reset usage"
+      question={`Forget what ${owner} has used of its rate? Waiting work starts at once.`}
+      operation="resetUsed"
+      input={{ name: group, tenant }}
+      done={({ cleared }) => `The usage is reset from ${countText(Math.round(cleared))} to 0.`}
+      onDone={onDone}
+    />
+  )
+}
