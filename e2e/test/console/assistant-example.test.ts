@@ -9,6 +9,11 @@ import { nginxMissing } from '../support/processes/nginx-process.js'
 
 /** By default nginx ends a response that is silent for 60 seconds. */
 const LONG_WAIT_MS = 63_000
+const HOUR_MS = 3_600_000
+/** What each start of a turn prepays. */
+const COST_PER_JOB = 100
+/** Makes a prompt of about 1,000 tokens. */
+const PADDING = 'w'.repeat(4_000)
 const COUNTED = Array.from({ length: 60 }, (_, index) => index + 1).join(' ')
 const DONE = 'That is all done.'
 
@@ -74,9 +79,9 @@ describe('the assistant behind nginx', () => {
     await expectAnswers(page, [found, COUNTED, refunded(11) + DONE])
   })
 
-  test('a 429 is retried, and repeats no text, no refund and no message of the history', async () => {
+  test('a 429 and a broken stream repeat no text, no refund and no message of the history', async () => {
     const page = await openChat()
-    const id = await ask(page, 'Refund order 20, even if you are busy')
+    const id = await ask(page, 'Refund order 20, even if you are busy and flaky')
     await decide(page, 20, 'Approve')
     await expectAnswers(page, [refunded(20) + DONE])
     expect(await turnOf(mq, id).get()).toMatchObject({ state: 'done', attempt: 2 })
@@ -88,11 +93,80 @@ describe('the assistant behind nginx', () => {
 
   test("a turn charges its tokens to its user's budget", async () => {
     const page = await openChat()
-    const turn = turnOf(mq, await ask(page, 'w'.repeat(4_000)))
-    await turn.result()
-    const { tenant } = await turn.get()
-    const tenants = await mq.queue('assistant/turns').tenants()
-    expect(tenants.find(({ name }) => name === tenant)?.used).toBeGreaterThan(1_000)
+    const id = await ask(page, PADDING)
+    await turnOf(mq, id).result()
+    // The reply repeats the question. The estimate alone is lower.
+    expect(await usedFor(mq, id)).toBeGreaterThan(2_000)
+  })
+
+  test.for(['unknown', 'NaN'])('a reply whose usage is %s charges an estimate', async (usage) => {
+    const id = await ask(await openChat(), JSON.stringify({ usage, PADDING }))
+    await turnOf(mq, id).result()
+    expect(await usedFor(mq, id)).toBeGreaterThan(1_600)
+    expect(await usedFor(mq, id)).toBeLessThan(2_000)
+  })
+
+  test('a turn that is cancelled while it streams has charged its prompt', async () => {
+    const page = await openChat()
+    const id = await ask(page, `Hello ${'word '.repeat(800)}`)
+    await page.locator('.answer', { hasText: 'You wrote' }).waitFor()
+    expect(await turnOf(mq, id).cancel()).toBe(true)
+    await expect.poll(() => usedFor(mq, id)).toBeGreaterThan(800)
+  })
+
+  test.for(['seconds', 'a date'])('a 429 pauses the queue for a Retry-After with %s', async (form) => {
+    const [page, turns] = [await openChat(), turnsOf(mq)]
+    const earliestMs = Date.now() + HOUR_MS - 1_000
+    const retryAfter = form === 'seconds' ? '3600' : new Date(Date.now() + HOUR_MS).toUTCString()
+    const question = JSON.stringify({ refusals: 1, retryAfter, PADDING })
+    const id = await ask(page, question)
+    await expect.poll(() => turnOf(mq, id).status()).toMatchObject({ state: 'delayed' })
+    const dueMs = (await turnOf(mq, id).status()).at!.getTime()
+    expect(dueMs).toBeGreaterThan(earliestMs)
+    expect(dueMs).toBeLessThan(Date.now() + HOUR_MS + 1_000)
+    expect(await turns.isPaused()).toBe(true)
+    expect(await usedFor(mq, id)).toBeLessThanOrEqual(COST_PER_JOB)
+
+    await ask(page, 'Thanks')
+    await page.reload()
+    await expect.poll(() => page.locator('[aria-busy=true] .question').allTextContents()).toEqual([question, 'Thanks'])
+    await turns.resume()
+    await turnOf(mq, id).runNow()
+    await expectAnswers(page, [echo(question, 0), echo('Thanks', 2)])
+    expect(await turnOf(mq, id).get()).toMatchObject({ attempt: 1 })
+  })
+
+  test.for([undefined, 'soon'])('a 429 whose Retry-After is %s uses no attempt', async (retryAfter) => {
+    const [page, question] = [await openChat(), JSON.stringify({ refusals: 1, retryAfter })]
+    const id = await ask(page, question)
+    await expectAnswers(page, [echo(question, 0)])
+    expect(await turnOf(mq, id).get()).toMatchObject({ attempt: 1 })
+  })
+
+  test('a turn that is always refused fails, and pauses the queue no more', async () => {
+    const page = await openChat()
+    const turn = turnOf(mq, await ask(page, JSON.stringify({ refusals: 100, retryAfter: '3600' })))
+    for (let pauses = 0; pauses < 12; pauses++) {
+      await expect.poll(() => turn.status()).toMatchObject({ state: 'delayed' })
+      await turnsOf(mq).resume()
+      await turn.runNow()
+    }
+    await expectAnswers(page, ['This answer is incomplete.'])
+    expect(await turnsOf(mq).isPaused()).toBe(false)
+  })
+
+  test('the page says that a turn waits for the budget, until it goes on', async () => {
+    const page = await openChat()
+    const { tenant } = await turnOf(mq, await ask(page, 'Hello')).get()
+    const budgetOf = (count: number) => ({ rate: { count, burst: count, perMs: HOUR_MS, costPerJob: COST_PER_JOB } })
+    await turnsOf(mq).setTenant(tenant!, budgetOf(1_000))
+    await ask(page, PADDING)
+    await ask(page, 'Thanks')
+    const notice = page.getByRole('status').filter({ hasText: 'You have used up your budget' })
+    await notice.waitFor()
+    await turnsOf(mq).setTenant(tenant!, budgetOf(100_000))
+    await expectAnswers(page, [echo('Hello', 0), echo(PADDING, 2), echo('Thanks', 4)])
+    await notice.waitFor({ state: 'detached' })
   })
 
   test('a second click on an approval does not approve the next one', async () => {
@@ -245,8 +319,18 @@ async function untilSuspended({ url }: BrokerProcess, id: string): Promise<void>
   await expect.poll(async () => (await turnOf(mq, id).get()).state).toBe('blocked')
 }
 
+function turnsOf(mq: GomqClient) {
+  return mq.queue('assistant/turns')
+}
+
 function turnOf(mq: GomqClient, id: string) {
-  return mq.queue('assistant/turns').job(id)
+  return turnsOf(mq).job(id)
+}
+
+/** The tokens that the user of this turn has used. */
+async function usedFor(mq: GomqClient, id: string): Promise<number | undefined> {
+  const { tenant } = await turnOf(mq, id).get()
+  return (await turnsOf(mq).tenants({ tenant: tenant! }))[0]?.used
 }
 
 function refundsOf({ printed }: AssistantSite, order: number): number {

@@ -15,8 +15,8 @@ interface Reply {
   readonly call?: { readonly toolName: string; readonly order: number }
 }
 
-/** The prompts whose last request got a 429. */
-const refused = new Set<string>()
+/** The prompts whose last request has failed, each with the word that asked for it. */
+const failed = new Set<string>()
 
 export const model: Model = {
   specificationVersion: 'v3',
@@ -25,8 +25,10 @@ export const model: Model = {
   supportedUrls: {},
   doGenerate: () => Promise.reject(new Error('the scripted model only streams')),
   doStream: async ({ prompt }) => {
+    if (fails(prompt, 'busy')) throw apiError(429, 'Too Many Requests')
     const parts = partsOf(prompt, replyTo(prompt))
-    const chunks = isRateLimited(prompt) ? [...parts.slice(0, 3), rateLimitError()] : parts
+    const broken: Part[] = [...parts.slice(0, 3), { type: 'error', error: apiError(500, 'Internal Server Error') }]
+    const chunks = fails(prompt, 'flaky') ? broken : parts
     return { stream: simulateReadableStream({ chunks, chunkDelayInMs: 60 }) }
   },
 }
@@ -56,17 +58,17 @@ function lastTurnOf(prompt: Prompt) {
   }
 }
 
-/** If the question has the word "busy", the first attempt of each step fails. */
-function isRateLimited(prompt: Prompt): boolean {
-  const key = JSON.stringify(prompt)
-  if (!/busy/i.test(lastTurnOf(prompt).question) || refused.delete(key)) return false
-  refused.add(key)
+/** If the question has this word, every other request of a step fails. */
+function fails(prompt: Prompt, word: string): boolean {
+  const key = word + JSON.stringify(prompt)
+  if (!lastTurnOf(prompt).question.toLowerCase().includes(word) || failed.delete(key)) return false
+  failed.add(key)
   return true
 }
 
-function rateLimitError(): Part {
-  const details = { message: 'Too Many Requests', statusCode: 429, url: 'script', requestBodyValues: {} }
-  return { type: 'error', error: new APICallError(details) }
+function apiError(statusCode: number, message: string): APICallError {
+  const responseHeaders = { 'retry-after': '2' }
+  return new APICallError({ message, statusCode, responseHeaders, url: 'script', requestBodyValues: {} })
 }
 
 function partsOf(prompt: Prompt, { text, call }: Reply): Part[] {

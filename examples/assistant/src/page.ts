@@ -1,18 +1,21 @@
 // Runs in the browser. All text of users and of the model is added as text, and never as HTML.
 import type { Chunk } from './queues.js'
-import type { ShownTurn } from './server.js'
+import type { Budget, ShownTurn } from './server.js'
 import type { Decision } from './tools.js'
 
 const RECONNECT_MS = 1000
+const BUDGET_POLL_MS = 3000
 
 const log = document.querySelector('[role=log]')!
-const notice = document.querySelector('[role=status]')!
+const notice = document.querySelector('#notice')!
+const budget = document.querySelector('#budget')!
 const input = document.querySelector('input')!
 
 /** The unfinished turns. Only the first has a stream, because a browser opens just six connections to a server. */
 let open: { id: string; article: HTMLElement; answer: HTMLElement }[] = []
 /** Each request waits for the one before it, so two quick questions arrive in order. */
 let requests = load()
+void watchBudget()
 
 input.form!.addEventListener('submit', (event) => {
   event.preventDefault()
@@ -36,6 +39,16 @@ async function send(question: string): Promise<void> {
   notice.textContent = turn === undefined ? 'Your message may not have arrived.' : ''
   if (turn === undefined) input.value ||= question
   else showTurn(turn)
+}
+
+/** A turn that waits for the user's budget writes nothing, possibly for hours. So the page says why. */
+async function watchBudget(): Promise<void> {
+  const heldUntil = open.length === 0 ? undefined : (await fetchJson<Budget>('/budget'))?.heldUntil
+  const time = heldUntil && new Date(heldUntil).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' })
+  const text = time ? `You have used up your budget. The answer follows on ${time}.` : ''
+  // A screen reader would repeat a text that is set again.
+  if (budget.textContent !== text) budget.textContent = text
+  setTimeout(watchBudget, BUDGET_POLL_MS)
 }
 
 function showTurn({ id, question, chunks }: ShownTurn): void {

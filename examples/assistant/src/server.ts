@@ -19,6 +19,12 @@ export interface ShownTurn {
   readonly chunks?: Chunk[]
 }
 
+/** What the page learns of its user's budget. */
+export interface Budget {
+  /** Only while a turn waits for the budget: when it goes on, in milliseconds since 1970. */
+  readonly heldUntil?: number | undefined
+}
+
 /** Serves the page and its API. */
 export function createChatServer(services: Services): Server {
   return createServer((request, response) =>
@@ -53,6 +59,11 @@ async function route(request: IncomingMessage, response: ServerResponse, service
       // Jobs with the same key run one at a time and in order, so each turn knows the answer before it.
       const job = await turns.add({ user, text: question }, { key: user, tenant: user })
       return sendJson(response, { id: job.id, question })
+    }
+
+    case 'GET /budget': {
+      const [tenant] = await turns.tenants({ tenant: user })
+      return sendJson(response, { heldUntil: tenant?.waitsFor === 'rate' ? tenant.heldUntil : undefined })
     }
 
     case 'GET /output':
@@ -101,7 +112,8 @@ async function isOwner(user: string, job: Job<unknown, unknown, { user: string }
 async function conversationOf(user: string, { queues, history }: Services): Promise<ShownTurn[]> {
   // The broker is asked first, so a turn that finishes between the two reads is not missed.
   const open: ShownTurn[] = []
-  const states = ['queued', 'inWork', 'blocked', 'retrying'] as const
+  // A postponed turn is `delayed`.
+  const states = ['queued', 'inWork', 'blocked', 'delayed', 'retrying'] as const
   for await (const { id, value } of queues.turns.jobs({ tenant: user, states })) open.push({ id, question: value.text })
   const finished = (await history.read(user)).filter((turn) => !open.some(({ id }) => id === turn.id))
   return [...finished.map(({ id, question, steps }) => ({ id, question, chunks: steps.flatMap(chunksOf) })), ...open]
@@ -112,7 +124,7 @@ function chunksOf({ text, calls }: Step): Chunk[] {
   return [{ type: 'text', text }, ...results.map((text): Chunk => ({ type: 'result', text }))]
 }
 
-function sendJson(response: ServerResponse, body: ShownTurn | ShownTurn[]): void {
+function sendJson(response: ServerResponse, body: ShownTurn | ShownTurn[] | Budget): void {
   response.writeHead(200, { 'content-type': 'application/json', 'cache-control': 'no-store' }).end(JSON.stringify(body))
 }
 

@@ -2,10 +2,13 @@ import { type ModelMessage, streamText } from 'ai'
 import type { GomqClient, QueueJob } from 'gomq'
 import { type History, messagesOf, type Step, type Turn } from './history.js'
 import { model } from './model.js'
+import { isRateLimit, retryAfterMsOf, TokenMeter } from './provider.js'
 import type { Chunk, Question, Queues } from './queues.js'
 import { approvalTextOf, type ToolCall, tools } from './tools.js'
 
 const STEPS_MAX = 10
+/** A request that is refused every time must not pause all users for ever. */
+const POSTPONEMENTS_MAX = 12
 const APPROVAL_TIMEOUT_MS = 86_400_000
 
 /**
@@ -20,11 +23,23 @@ export interface Services {
   readonly history: History
 }
 
+/** The handler of a turn. At a 429 it pauses the queue, because all users share the provider's limit. */
+export async function runTurn(job: TurnJob, services: Services): Promise<void> {
+  try {
+    await runStep(job, services)
+  } catch (error) {
+    if (!isRateLimit(error)) throw error
+    if (job.postponements >= POSTPONEMENTS_MAX) return job.fail(error)
+    // This uses no attempt. The pauses grow, so that they outlast a limit of one minute even without `Retry-After`.
+    await job.postpone(Math.max(retryAfterMsOf(error), 1000 * (job.postponements + 1)), { wholeGroup: true })
+  }
+}
+
 /**
- * The handler of a turn. Each run is one step: it asks the model, and suspends the job if the model calls tools. When
+ * Each run of the handler is one step: it asks the model, and suspends the job if the model calls tools. When
  * the tools have finished, the handler runs again from the top. A retry does too, so all of it is safe to repeat.
  */
-export async function runTurn(job: TurnJob, { mq, queues, history }: Services): Promise<void> {
+async function runStep(job: TurnJob, { mq, queues, history }: Services): Promise<void> {
   const { user, text: question } = job.value
   const stepsDone = job.checkpoint ?? 0
   const turns = await history.read(user)
@@ -75,11 +90,13 @@ async function askModel(job: TurnJob, messages: ModelMessage[]) {
     maxRetries: 0,
     onError: () => {},
   })
+  const meter = new TokenMeter(job, JSON.stringify(messages))
   // `streamText` does not throw for a 429: `textStream` just ends, and the job would be done without its answer.
   // Only `fullStream` has the error.
   for await (const part of reply.fullStream) {
     if (part.type === 'error') throw part.error
-    if (part.type === 'finish-step') job.charge(part.usage.totalTokens ?? 0)
+    if (part.type === 'text-delta' || part.type === 'reasoning-delta') meter.add(part.text)
+    if (part.type === 'finish-step') meter.finish(part.usage.totalTokens)
     if (part.type === 'text-delta') await job.write({ type: 'text', text: part.text })
   }
   job.signal.throwIfAborted()

@@ -1,14 +1,36 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { freePort } from '@gomq/test-support'
 import { startNginx } from './nginx-process.js'
 
 const MAIN = fileURLToPath(new URL('../../../../examples/assistant/dist/main.js', import.meta.url))
+
+/**
+ * Wraps the example's model. A question in JSON can ask for `refusals`, each a 429 with the header `retryAfter`, and
+ * for a reply whose usage is `unknown` or `NaN`.
+ */
+const FAULTY_PROVIDER = `
+  import { createRequire } from 'node:module'
+  import { model } from ${JSON.stringify(new URL('model.js', pathToFileURL(MAIN)))}
+  const { APICallError } = createRequire(${JSON.stringify(MAIN)})('ai')
+  const [{ doStream }, refused] = [model, new Map()]
+  model.doStream = async (options) => {
+    const [{ text }] = options.prompt.findLast(({ role }) => role === 'user').content
+    const { refusals = 0, retryAfter, usage } = text.startsWith('{') ? JSON.parse(text) : {}
+    if (refused.set(text, (refused.get(text) ?? 0) + 1).get(text) <= refusals) {
+      const responseHeaders = retryAfter && { 'retry-after': retryAfter }
+      throw new APICallError({ message: 'Too Many Requests', statusCode: 429, responseHeaders })
+    }
+    const tokens = { total: usage === 'NaN' ? NaN : undefined }
+    const withoutUsage = (part) => ({ ...part, usage: { inputTokens: tokens, outputTokens: tokens } })
+    const transform = (part, out) => out.enqueue(usage && part.type === 'finish' ? withoutUsage(part) : part)
+    return { stream: (await doStream(options)).stream.pipeThrough(new TransformStream({ transform })) }
+  }`
 
 type Nginx = Awaited<ReturnType<typeof startNginx>>
 
@@ -51,7 +73,10 @@ export class AssistantSite {
 
   /** Starts the example, and waits until it listens. */
   startServer(): Promise<void> {
-    const child = spawn(process.execPath, [MAIN], { env: { ...process.env, ...this.#env }, stdio: 'pipe' })
+    const provider = join(this.#directory, 'provider.mjs')
+    writeFileSync(provider, FAULTY_PROVIDER)
+    const args = ['--import', pathToFileURL(provider).href, MAIN]
+    const child = spawn(process.execPath, args, { env: { ...process.env, ...this.#env }, stdio: 'pipe' })
     this.#child = child
     this.#ended = once(child, 'close')
     let stderr = ''
