@@ -881,6 +881,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     [
       ['restored', 'Jobs that poll by suspending starved their queue.', 'A job that keeps suspending'],
       ['wrong', 'The jobs of a key ran out of order, or a started job was lost.', '`log export` keeps `exclusive`'],
+      ['wrong', 'A budget that did its work raised an alert.', '`GomqGroupBehind` leaves out'],
       ['unsafe', 'One open page kept its server from stopping.', '`job.serveOutput` with a web `Request`'],
     ],
   ),

@@ -58,6 +58,7 @@ function longRunText({ reason }: JobWaitInfo, waits: readonly JobWaitInfo[], now
 
 /** How much attention a wait needs. */
 export function levelOf(wait: JobWaitInfo, nowMs: number): Level {
+  if (wait.isPlanned) return 'idle'
   if (STUCK.includes(wait.reason)) return 'bad'
   if (wait.reason === 'pause' || (wait.reason === 'children' && wait.heldBy !== undefined)) return 'warn'
   if (isDueWait(wait) && nowMs - wait.since >= LONG_WAIT_MS) return 'warn'

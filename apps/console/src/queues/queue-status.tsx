@@ -41,6 +41,7 @@ export function QueueStatus(props: {
         !wait.postponements,
         !wait.heldBy,
         wait.isIsolating,
+        wait.isPlanned,
       ]),
       level: levelOf(wait, brokerNowMs()),
       text: (

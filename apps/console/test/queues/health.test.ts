@@ -20,6 +20,12 @@ test.each<[string, Partial<QueueFacts>, string[]]>([
   ['ok Healthy: ', { waits: [wait('running')] }, []],
   ['ok Healthy: 2 jobs wait for busy', { waits: [wait('busy')] }, []],
   ['warn Waiting: 2 jobs wait for busy', { waits: [wait('busy', { since: 0 })] }, []],
+  ['ok Healthy: 2 jobs wait for rate', { waits: [wait('rate', { since: 0, isPlanned: true })] }, []],
+  [
+    'bad Behind: 2 jobs wait for busy',
+    { waits: [wait('key', { since: 0, isPlanned: true }), wait('busy', { since: 0 })] },
+    ['behind'],
+  ],
   ['warn Waiting: 2 jobs wait for pause', { waits: [wait('pause', { tenant: 'acme' })] }, []],
   ['warn Waiting: 2 jobs wait for children', { waits: [wait('children', { heldBy: 'a' })] }, []],
   [

@@ -82,15 +82,17 @@ test('jobs without a worker come before those that wait as planned', async () =>
 
 test('a retry is a trouble only once it is overdue', async () => {
   const { broker, mq } = await world()
-  const queue = mq.queue('q', { rate, retry: { delaysMs: [HOUR_MS / 3] } })
-  queue.work(() => Promise.reject(new Error('down')))
+  const [queue, hang] = [mq.queue('q', { inWorkMax: 1, retry: { delaysMs: [HOUR_MS / 3] } }), gate()]
+  onTestFinished(hang.open)
+  queue.work(({ value }) => (value === 1 ? Promise.reject(new Error('down')) : hang.opened))
   await reaches(await queue.add(1), { state: 'retrying' })
+  await reaches(await queue.add(2), { state: 'inWork' })
   const troubles = async () => (await admin(mq).cluster.troubles()).troubles.map(({ text }) => text)
   await broker.moveClock(HOUR_MS / 6)
   expect(await troubles()).toEqual([])
   await broker.moveClock(HOUR_MS / 2)
   expect(await troubles()).toEqual([
-    'The queue q is behind: its oldest job has waited for 20m, and waits for the rate limit of the queue.',
+    'The queue q is behind: its oldest job has waited for 20m, and waits for the limit on running jobs of the queue.',
   ])
   expect((await admin(mq).groups.get('$queues/q')).lagSec).toBeGreaterThanOrEqual(1200)
 })

@@ -25,6 +25,7 @@ const SHAPES: Shapes<JobWaitInfo> = {
   isIsolating: optional(
     boolean('With `busy`: workers run the suspects of a crash apart, to find the job that causes it.'),
   ),
+  isPlanned: optional(boolean('Set if the job is due, and waits as its application has asked. That raises no alert.')),
   heldBy: optional(string('The id of the job that it waits for.')),
   worker: optional(string('The worker that has the job, or that is lost.')),
   text: string('The reason for people, to follow "waits for".'),

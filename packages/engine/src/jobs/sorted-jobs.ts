@@ -204,6 +204,17 @@ export class SortedJobs {
     return wanted.map((kind) => this.#byAttributes.get(kind)![end])
   }
 
+  /** The wanted kinds with the oldest jobs, `countMax` at most. A kind whose oldest job has left may seem older. */
+  oldestKinds(countMax: number, isWanted: (kind: JobAttributes) => boolean): JobAttributes[] {
+    const found: (readonly [kind: JobAttributes, first: number])[] = []
+    for (const [kind, { first }] of this.#byAttributes) {
+      if (first > (found[countMax - 1]?.[1] ?? first) || !isWanted(kind)) continue
+      found.push([kind, first])
+      found.sort((a, b) => a[1] - b[1]).splice(countMax)
+    }
+    return found.map(([kind]) => kind)
+  }
+
   #countIn(key: number, kind: JobAttributes): void {
     const own = this.#byAttributes.get(kind)
     if (own === undefined)

@@ -16,6 +16,7 @@ import {
   messagesInWork,
   messagesWaiting,
 } from '../groups/operating/message-views.js'
+import { PlannedHolds } from '../groups/operating/planned-holds.js'
 import { recentFailuresOf } from '../jobs/operating/job-errors.js'
 import type { JobsView } from '../jobs/operating/jobs-view.js'
 import type { QueueWaitReasons } from '../jobs/waiting/queue-wait-reasons.js'
@@ -661,6 +662,12 @@ export class Listing {
     const position = coordinator?.messages.locks.firstBehindKey() as Offset
     if (group === undefined || !Number.isFinite(position)) return []
     return placesOf(state, group, coordinator).map((place) => ({ ...place, position }))
+  }
+
+  /** The offset below which all waiting messages of a group are held back as planned; it may be infinite. @unstable */
+  firstUnplannedOf(name: string): number {
+    const [{ state, delivery }, coordinator] = [this.#context, this.#coordinatorOf(name)]
+    return coordinator === undefined ? 0 : new PlannedHolds(state, coordinator, delivery.nowMs).firstFree()
   }
 
   /** Positions and lag of the groups that are not paused and have a lag above 0, without queues. */

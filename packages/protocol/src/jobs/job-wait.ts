@@ -27,6 +27,11 @@ export function isDueWait({ reason }: Pick<JobWaitFacts, 'reason'>): boolean {
   return JOB_WAIT_REASONS.indexOf(reason) < JOB_WAIT_REASONS.indexOf('running')
 }
 
+/** Whether a job is due, and its application has not asked for the wait. Only such a wait can mean trouble. */
+export function isUnplannedWait(wait: Pick<JobWaitFacts, 'reason' | 'isPlanned'>): boolean {
+  return isDueWait(wait) && !wait.isPlanned
+}
+
 /** Why an open job waits, and since when. Times are in ms since 1970. */
 export interface JobWaitFacts {
   readonly reason: JobWaitReason
@@ -46,6 +51,8 @@ export interface JobWaitFacts {
   readonly postponements?: number | undefined
   /** With `busy`: workers run the suspects of a crash apart, to find the job that causes it. */
   readonly isIsolating?: boolean | undefined
+  /** Set if the job is due, and waits as its application has asked, such as for a budget or an approval. */
+  readonly isPlanned?: boolean | undefined
   /** The id of the job that it waits for. */
   readonly heldBy?: string | undefined
   /** The worker that has the job, or that is lost. */

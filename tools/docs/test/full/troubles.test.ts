@@ -46,6 +46,7 @@ const SCENES: Readonly<Record<string, readonly Scene[]>> = {
     { stats: { archiveLagSeconds: 120, lastingJobs: 799, dedupeIds: 799 }, certificateSec: 7 * DAY_SEC + 3600 },
     { stats: { diskLastsSec: 14 * DAY_SEC }, minutes: 370, view: { isPaused: true, isWindowFull: true } },
     { group: { ...WAITS, lagSec: 300, inWorkSec: 3600 }, each: { quick: 995, slow: 5 } },
+    { group: { ...WAITS, lagSec: 3600, behindSec: 300 } },
     { view: { waiting: 1 }, each: { failed: 89, done: 11 } },
     { group: { lag: 5, lagSec: 301, isLagExact: false }, view: { members: [] } },
   ],
@@ -201,7 +202,8 @@ function factsOf(scene: Scene, minute: number): { readonly broker: BrokerFacts; 
       attempts,
       jobs: { counts: {}, unreadTopic: scene.unreadTopic, hasExpiredJobs: scene.hasExpiredJobs },
     },
-    ...{ lag: 0, lagMin: 0, lagSec: 0, isLagExact: true, inWorkSec: 0, isAtRisk: false, ...scene.group },
+    ...{ lag: 0, lagMin: 0, lagSec: 0, isLagExact: true, inWorkSec: 0, isAtRisk: false },
+    ...{ behindSec: scene.group?.lagSec ?? 0, ...scene.group },
   }
   return { broker, group: group as unknown as GroupFacts }
 }

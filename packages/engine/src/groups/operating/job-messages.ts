@@ -29,6 +29,7 @@ import { groupView } from './group-view.js'
 import { messageStanding } from './message-standing.js'
 import { type GroupNow, messageState } from './message-state.js'
 import { MessageWaitReasons } from './message-wait-reasons.js'
+import { PlannedHolds } from './planned-holds.js'
 
 /** Answers the questions of jobs about the messages of a group, and carries out their commands. */
 export class JobMessages implements MessagesOfGroup {
@@ -144,6 +145,14 @@ export class JobMessages implements MessagesOfGroup {
 
   waitsOf(offsets: readonly number[], nowMs: number): WaitFacts {
     return new MessageWaitReasons(this.#context, this.#at(nowMs)!, offsets)
+  }
+
+  plannedHolds(nowMs: number): PlannedHolds | undefined {
+    return this.#coordinator && new PlannedHolds(this.#context.state, this.#coordinator, nowMs)
+  }
+
+  get reach(): readonly number[] {
+    return this.#coordinator?.messages.ready.reach ?? []
   }
 
   whyStranded(topic: string, offset: number, nowMs: number): string | undefined {

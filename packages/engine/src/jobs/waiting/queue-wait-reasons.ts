@@ -5,6 +5,7 @@ import {
   JOB_STATES,
   type JobState,
   type JobWaitFacts,
+  type JobWaitReason,
   type QueueWait,
 } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
@@ -13,11 +14,21 @@ import { JOB_ATTRIBUTES_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'
 import { isOpen } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { recentFailuresOf } from '../operating/job-errors.js'
+import type { SortedJobs } from '../sorted-jobs.js'
 import { AttributeCounts } from './attribute-counts.js'
 import { JobReasons } from './job-reasons.js'
 import { type CountedWait, countWaits } from './wait-counts.js'
 
 const OPEN_STATES = JOB_STATES.filter((state) => !isJobEnd(state))
+
+/** These are no fault while a plan holds the job back anyway. */
+const ORDINARY: readonly JobWaitReason[] = ['key', 'name', 'limit', 'rate', 'busy']
+
+/** How far a wait is followed from job to job: behind a key, whose first job waits for a name, and so on. */
+const HOLDERS_MAX = 3
+
+/** Number of tenants, kinds and priorities outside of planned holds whose oldest job is in each sample. */
+const FREE_KINDS_SAMPLED = 10
 
 /** Tells why the jobs of queues wait. It checks no permissions, and waits for no commit. */
 export class QueueWaitReasons {
@@ -32,7 +43,7 @@ export class QueueWaitReasons {
   /** By id, for those of the jobs that are open and in this queue. */
   ofJobs(group: string, ids: readonly string[], nowMs: number): Map<string, JobWaitFacts> {
     const { jobs } = this.#context
-    const waits = this.ofKeys(
+    const waits = this.#withPlans(
       group,
       ids.flatMap((id) => jobs.stored.keyOfId(id) ?? []),
       nowMs,
@@ -63,7 +74,7 @@ export class QueueWaitReasons {
     const { stored, states } = this.#context.jobs
     const list = states.listOf(group, state)
     const sample = new Map(list?.sample(JOB_SAMPLE_MAX))
-    const waitsOfSample = () => this.ofKeys(group, [...sample.keys()], nowMs)
+    const waitsOfSample = () => this.#withPlans(group, [...sample.keys()], nowMs)
     const scaled = () => waitsOfSample().map(([key, wait]) => ({ ...wait, key, count: sample.get(key)! }))
     if (list === undefined || sample.size === list.count || state === 'blocked' || state === 'delayed')
       return { waits: scaled(), keys: sample.size }
@@ -72,9 +83,10 @@ export class QueueWaitReasons {
     const first = list.earliest((keys) =>
       this.ofKeys(group, keys, nowMs).map(([key, wait]) => [key, wait.reason === 'retry' ? wait.until! : wait.since]),
     )
-    if (first !== undefined && !sample.has(first)) {
+    for (const key of [first, ...this.#oldestUnplanned(group, list, nowMs)]) {
+      if (key === undefined || sample.has(key)) continue
       const [shared, count] = [...sample].find(([, each]) => each > 1)!
-      sample.set(shared, count - 1).set(first, 1)
+      sample.set(shared, count - 1).set(key, 1)
     }
     if (list.kinds.size > JOB_ATTRIBUTES_COUNTED_MAX) return { waits: scaled(), keys: sample.size }
     const kinds = new AttributeCounts(list.kinds, stored)
@@ -85,7 +97,40 @@ export class QueueWaitReasons {
     return { waits: kinds.weigh(scaled()), keys: sample.size }
   }
 
-  /** Like {@link ofJobs}, by key. */
+  /** The jobs with which a small backlog may begin that a sample would miss among many planned waits. */
+  #oldestUnplanned(name: string, list: SortedJobs, nowMs: number): number[] {
+    const group = this.#groups.of(name)
+    const planned = group.plannedHolds(nowMs)
+    const { kinds } = this.#context.jobs.stored
+    const free = list.oldestKinds(FREE_KINDS_SAMPLED, (kind) => !planned?.holds(kinds.traitsOf(kind).tenant ?? ''))
+    const unread = group.reach.flatMap((offset) => list.find(offset - 1, 1, 1, () => true).found)
+    return [...list.endsOf(free, 'first'), ...unread]
+  }
+
+  /** Like {@link ofKeys}, with `isPlanned`. */
+  #withPlans(name: string, keys: readonly number[], nowMs: number, depth = 0): [key: number, wait: JobWaitFacts][] {
+    const { stored } = this.#context.jobs
+    const waits = this.ofKeys(name, keys, nowMs)
+    if (waits.length === 0) return waits
+    const planned = this.#groups.of(name).plannedHolds(nowMs)
+    const holderOf = ({ reason, heldBy }: JobWaitFacts) =>
+      heldBy !== undefined && (reason === 'key' || reason === 'name') ? stored.keyOfId(heldBy) : undefined
+    const holders = depth < HOLDERS_MAX ? [...new Set(waits.flatMap(([, wait]) => holderOf(wait) ?? []))] : []
+    const ofHolders = new Map<number | undefined, JobWaitFacts>(this.#withPlans(name, holders, nowMs, depth + 1))
+    // A job far back in the line of a key does not know its holder, which is one of these.
+    const areAllResting = holders.length > 0 && holders.every((key) => isResting(ofHolders.get(key)))
+    const isPlanned = (key: number, wait: JobWaitFacts) => {
+      const { reason, tenant, worker, heldBy } = wait
+      if (tenant !== undefined && (reason === 'pause' || reason === 'rate')) return true
+      if (!ORDINARY.includes(reason) || worker !== undefined) return false
+      const kind = stored.kindAt(key)
+      if (kind && planned?.holds(stored.kinds.traitsOf(kind).tenant ?? '')) return true
+      return reason === 'key' && heldBy === undefined ? areAllResting : isResting(ofHolders.get(holderOf(wait)))
+    }
+    return waits.map(([key, wait]) => [key, isPlanned(key, wait) ? { ...wait, isPlanned: true } : wait])
+  }
+
+  /** Like {@link ofJobs}, by key, and without `isPlanned`. */
   ofKeys(name: string, keys: readonly number[], nowMs: number): [key: number, wait: JobWaitFacts][] {
     const { state, jobs } = this.#context
     const group = state.groups.get(name)
@@ -97,4 +142,10 @@ export class QueueWaitReasons {
     const reasons = new JobReasons(this.#context, this.#groups.of(name), open, nowMs)
     return open.map((job) => [job.key, reasons.of(job)])
   }
+}
+
+/** Whether a job waits as its application has asked, so that the jobs behind it do too. */
+function isResting(wait: JobWaitFacts | undefined): boolean {
+  if (wait?.reason === 'children') return wait.heldBy === undefined
+  return wait !== undefined && (wait.isPlanned === true || wait.reason === 'delay' || wait.postponements !== undefined)
 }

@@ -24,8 +24,8 @@ export function countWaits(waits: readonly CountedWait[]): CountedWait[] {
   })
 }
 
-function causeOf({ reason, tenant, kind, postponements, isIsolating, rate }: JobWaitFacts): string {
-  return `${reason} ${(tenant ?? kind ?? postponements ?? isIsolating) !== undefined} ${rate !== undefined}`
+function causeOf({ reason, tenant, kind, postponements, isIsolating, rate, isPlanned }: JobWaitFacts): string {
+  return `${reason} ${(tenant ?? kind ?? postponements ?? isIsolating) !== undefined} ${rate !== undefined} ${isPlanned}`
 }
 
 function sumOf(waits: readonly CountedWait[]): CountedWait {

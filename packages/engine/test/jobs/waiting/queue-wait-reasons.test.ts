@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { NO_ROOM_FOR_JOBS, tenantLevelOf } from '@gomq/protocol/internal'
+import { isUnplannedWait, NO_ROOM_FOR_JOBS, tenantLevelOf } from '@gomq/protocol/internal'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Window } from '../../../src/groups/window.js'
 import { JobReasons } from '../../../src/jobs/waiting/job-reasons.js'
@@ -281,4 +281,28 @@ test('a job that a worker has fetched names the cancelled job whose handler keep
   bench.sendBegin(1, [fetched!], 'stored')
   bench.add(queueJob(3))
   expect(waitsOf(bench).map(({ heldBy }) => heldBy)).toEqual([undefined, undefined])
+})
+
+test('a sample has the one job that waits for a worker, among thousands of tenants that have used their quota', () => {
+  const bench = new QueueBench()
+  const tenants = { by: BY_TENANT.by, rate: { count: 1, perMs: 86_400_000 } }
+  bench.work(1, { settings: { tenants }, messages: 2_000 }, QUEUE)
+  const addRound = (base: number) => addMany(bench, (number) => queueJob(base + number, {}, { tenant: `t${number}` }))
+  addRound(0)
+  bench.pass(1_000)
+  bench.settle(1, bench.takeHanded(1))
+  addRound(2_000)
+  bench.add(queueJob(9_000, {}, { tenant: 'other' }))
+  addRound(4_000)
+  expect(waitsOf(bench).filter(isUnplannedWait)).toMatchObject([{ reason: 'busy', job: idOf(9_000) }])
+})
+
+test('a sample has the one job that waits for a worker, after thousands behind a postponed job', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, messages: 2 }, QUEUE)
+  addMany(bench, (number) => queueJob(number, { keys: ['k'] }))
+  bench.settle(1, bench.takeHanded(1), 'returned', { delayMs: 600_000 })
+  bench.add(queueJob(2_001), queueJob(2_002))
+  expect(waitsOf(bench).filter(isUnplannedWait)).toContainEqual(expect.objectContaining({ job: idOf(2_002) }))
+  expect(waitsOf(bench).filter(({ reason }) => reason === 'key')).toMatchObject([{ isPlanned: true }])
 })

@@ -7,7 +7,7 @@ import type { Metric } from './exposition.js'
 
 /**
  * Largest number of groups in the metrics; the first ones by name are taken. The limit protects the metrics database:
- * each group adds 18 series, or 61 with jobs, and the database keeps every name that it has ever seen.
+ * each group adds 19 series, or 62 with jobs, and the database keeps every name that it has ever seen.
  */
 export const GROUPS_TOLD_MAX = 200
 /** The same for groups that do not exist, and for which jobs wait. */
@@ -38,6 +38,11 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
     name: 'gomq_group_lag_seconds',
     help: 'Age of the oldest undelivered message, even if it waits for its key; an upper bound if `gomq_group_lag` is one. For a queue: the longest wait of a job that is due.',
     numberOf: ({ lagSec }) => lagSec,
+  },
+  {
+    name: 'gomq_group_behind_seconds',
+    help: 'Like `gomq_group_lag_seconds`, without waits that the application has asked for, such as for a budget.',
+    numberOf: ({ behindSec }) => behindSec,
   },
   { name: 'gomq_group_in_work', help: 'Messages that consumers are processing.', numberOf: ({ view }) => view.inWork },
   {

@@ -1,7 +1,7 @@
 import { durationText, type Trouble } from '@gomq/api/internal'
 import type { ClusterStatus, Outage } from '@gomq/cluster'
 import type { JobsView } from '@gomq/engine/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue, isUnplannedWait } from '@gomq/protocol/internal'
 import type { Stats } from '../../../measuring/stats.js'
 import { leftUsersText } from '../../users/left-users.js'
 import { BEHIND_SEC, type SubscriptionWait } from '../clients/subscription-waits.js'
@@ -307,11 +307,7 @@ export const GROUP_RULES: readonly AlertRule<GroupFacts>[] = [
   {
     kind: 'behind',
     alert: 'GomqGroupBehind',
-    textOf: ({ view, lagMin, lagSec, waits: [oldest] = [] }) =>
-      lagSec > BEHIND_SEC &&
-      (lagMin > 0 || oldest !== undefined) &&
-      !view.isPaused &&
-      `is behind: its oldest ${nounOf(view)} has waited for ${spanText(1000 * lagSec)}${oldest ? `, and waits for ${waitWords(view.name, { ...oldest, worker: undefined }, true).text}` : ''}`,
+    textOf: behindText,
   },
 ]
 
@@ -322,6 +318,13 @@ export const SUBSCRIPTION_BEHIND: AlertRule<SubscriptionWait> = {
   textOf: ({ clientId, name, unacked, waitSec }) =>
     waitSec > BEHIND_SEC &&
     `the subscription ${name} of the client ${clientId} is behind: its oldest message has waited for ${spanText(1000 * waitSec)}${unacked > 0 ? `, and it has not acknowledged ${counted(unacked, 'message')}` : ''}`,
+}
+
+function behindText({ view, lagMin, behindSec, waits = [] }: GroupFacts): string | false {
+  const oldest = waits.find(isUnplannedWait)
+  if (behindSec <= BEHIND_SEC || view.isPaused || (lagMin === 0 && oldest === undefined)) return false
+  const cause = oldest && `, and waits for ${waitWords(view.name, { ...oldest, worker: undefined }, true).text}`
+  return `is behind: its oldest ${nounOf(view)} has waited for ${spanText(1000 * behindSec)}${cause ?? ''}`
 }
 
 function failingText({ view, attempts }: GroupFacts): string | false {

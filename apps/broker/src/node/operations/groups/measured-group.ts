@@ -1,6 +1,7 @@
 import type { Backlog } from '@gomq/api/internal'
 import type { GroupView } from '@gomq/engine'
 import type { JobsView } from '@gomq/engine/internal'
+import type { Offset } from '@gomq/protocol'
 import type { QueueWait } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { LagCounter } from '../lag-counter.js'
@@ -12,6 +13,8 @@ export interface MeasuredGroup extends Backlog {
   /** Seconds since the oldest message that a consumer still has was handed out; 0 if there is none. */
   readonly inWorkSec: number
   readonly isAtRisk: boolean
+  /** Like `lagSec`, without the waits that the application has asked for. */
+  readonly behindSec: number
   /** Only for a queue. */
   readonly waits?: readonly QueueWait[]
 }
@@ -34,5 +37,15 @@ export async function measure(broker: Broker, name: string, lags: LagCounter): P
   const startedMs = ofQueue?.waits.find(({ reason }) => reason === 'running')?.since ?? nowMs
   const inWorkSec = Math.max(0, nowMs - Math.min(startedMs, view.inWorkSinceMs ?? nowMs)) / 1000
   const isAtRisk = await lags.isAtRisk(view.places)
-  return { name, group: { view, inWorkSec, isAtRisk, ...(await groupBacklog(view, lags)), ...ofQueue }, jobs }
+  const backlog = await groupBacklog(view, lags)
+  const behindSec = ofQueue?.behindSec ?? (await behindSecOf(broker, view, backlog.lagSec, lags))
+  return { name, group: { view, inWorkSec, isAtRisk, behindSec, ...backlog, ...ofQueue }, jobs }
+}
+
+/** For a group that is no queue. */
+async function behindSecOf(broker: Broker, view: GroupView, lagSec: number, lags: LagCounter): Promise<number> {
+  const from = lagSec === 0 ? 0 : (broker.listing.firstUnplannedOf(view.name) as Offset)
+  if (from === 0) return lagSec
+  if (from === Number.POSITIVE_INFINITY) return 0
+  return Math.min(lagSec, await lags.lagSecOf(view.places.map((place) => ({ ...place, position: from }))))
 }

@@ -1,5 +1,13 @@
 import type { JobInfo, QueueWaitInfo } from '@gomq/api/internal'
-import { isDueWait, isJobEnd, isOfQueue, type JobWaitFacts, jobTopicOf, type QueueWait } from '@gomq/protocol/internal'
+import {
+  isDueWait,
+  isJobEnd,
+  isOfQueue,
+  isUnplannedWait,
+  type JobWaitFacts,
+  jobTopicOf,
+  type QueueWait,
+} from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Requester } from '../requester.js'
@@ -9,6 +17,8 @@ import { faultWords, waitWords } from './wait-explanations.js'
 export interface MeasuredWaits {
   readonly waits: readonly QueueWait[]
   readonly lagSec: number
+  /** The same without planned waits. */
+  readonly behindSec: number
   readonly logFault?: string | undefined
 }
 
@@ -17,10 +27,12 @@ export function measureWaits(broker: Broker, group: string): MeasuredWaits | und
   if (!isOfQueue(group)) return undefined
   const nowMs = broker.nowMs()
   const waits = broker.listing.waits.ofQueue(group, nowMs)
+  const secOf = (wait: QueueWait | undefined) => Math.max(0, Math.floor((nowMs - (wait?.since ?? nowMs)) / 1000))
   return {
     waits,
     logFault: broker.logFault,
-    lagSec: Math.max(0, Math.floor((nowMs - (waits.find(isDueWait)?.since ?? nowMs)) / 1000)),
+    lagSec: secOf(waits.find(isDueWait)),
+    behindSec: secOf(waits.find(isUnplannedWait)),
   }
 }
 

@@ -78,6 +78,7 @@ describe('GET /metrics', () => {
     const groups = [...samples].filter(([name]) => name.endsWith('{group="g"}'))
     expect(Object.fromEntries(groups.map(([name, value]) => [name.replace('{group="g"}', ''), value]))).toEqual({
       gomq_group_oldest_in_work_seconds: expect.any(Number),
+      gomq_group_behind_seconds: expect.any(Number),
       gomq_group_work_seconds_total: expect.any(Number),
       ...{ gomq_group_members: 1, gomq_group_lag: 0, gomq_group_lag_min: 0, gomq_group_lag_seconds: 0 },
       ...{ gomq_group_in_work: 1, gomq_group_at_risk: 0, gomq_group_missed_messages: 0 },
