@@ -98,7 +98,7 @@ export class QueueWaitReasons {
   }
 
   /** The jobs with which a small backlog may begin that a sample would miss among many planned waits. */
-  #oldestUnplanned(name: string, list: SortedJobs, nowMs: number): number[] {
+  #oldestUnplanned(name: string, list: Omit<SortedJobs, 'add' | 'delete' | 'retime'>, nowMs: number): number[] {
     const group = this.#groups.of(name)
     const planned = group.plannedHolds(nowMs)
     const { kinds } = this.#context.jobs.stored
