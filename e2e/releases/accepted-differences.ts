@@ -882,6 +882,21 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['restored', 'Jobs that poll by suspending starved their queue.', 'A job that keeps suspending'],
       ['wrong', 'The jobs of a key ran out of order, or a started job was lost.', '`log export` keeps `exclusive`'],
       ['wrong', 'A budget that did its work raised an alert.', '`GomqGroupBehind` leaves out'],
+      [
+        'unsafe',
+        "A provider's refusals locked a tenant out for a day.",
+        'An attempt that pauses its queue or tenant, and has charged nothing',
+      ],
+      [
+        'unsafe',
+        'A tenant paid twice, and was locked out.',
+        'A restart or failover no longer charges running jobs again',
+      ],
+      [
+        'wrong',
+        'The manual promised that the debt stays.',
+        'A rate of cost with a `burst` and a period of up to an hour',
+      ],
       ['unsafe', 'One open page kept its server from stopping.', '`job.serveOutput` with a web `Request`'],
     ],
   ),

@@ -204,6 +204,26 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
     expect(await held.status()).toMatchObject({ state: 'queued', attempt: 0 })
   })
 
+  test('an attempt that pauses its tenant or queue costs a budget nothing, unless it has charged', async () => {
+    const { queue, add, start } = await scene(kind)
+    await queue.set({ tenants: { rate: DAILY } })
+    const jobs = await Promise.all([
+      add([['pauseTwice', 'tenant']], { tenant: 'tenant' }),
+      add([['pauseTwice', 'queue']], { tenant: 'queue' }),
+      add(
+        [
+          ['charge', 3],
+          ['pauseTwice', 'queue'],
+        ],
+        { tenant: 'charged' },
+      ),
+    ])
+    start({ concurrency: 2 })
+    for (const job of jobs) await job.result()
+    const used = Object.fromEntries((await queue.tenants()).map(({ name, used }) => [name, used]))
+    expect(used).toEqual({ tenant: 10, queue: 10, charged: 30 })
+  })
+
   if (kind !== 'HTTP')
     test('a charge arrives while its handler blocks', async () => {
       const { queue, add, start } = await scene(kind)
@@ -247,8 +267,9 @@ describe('every kind', () => {
         await queue.set({ tenants: { rate: DAILY } })
         const worker = start()
         await (await add([['charge', 995]], { tenant: 'before' })).result()
-        const job = await add([wait, ['charge', 995]], { tenant: 'meanwhile' })
+        const job = await add([['charge', 600], wait, ['charge', 395]], { tenant: 'meanwhile' })
         await said(worker, 'waiting')
+        await expect.poll(() => queue.tenants({ tenant: 'meanwhile' })).toMatchObject([{ used: 600 }])
         return { kind, queue, add, open, job }
       }),
     )

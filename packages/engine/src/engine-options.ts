@@ -53,8 +53,6 @@ export interface EngineOptions {
     readonly groupTenantsMax?: number | undefined
     /** Milliseconds after a start in which group members may reconnect and claim their messages; 2,000 by default. */
     readonly groupReturnMs?: number | undefined
-    /** @internal Milliseconds between two records that only charges ask for; 250 by default. */
-    readonly chargesStoredEveryMs?: number | undefined
   }
   /** What an acknowledgement guarantees about a committed batch. */
   readonly durability: Durability

@@ -29,6 +29,28 @@ test.for([
   },
 )
 
+test('the jobs of a batch pay nothing for a pause, and their charges count once through a restart', async () => {
+  const { broker, mq } = await queueWorld()
+  const queue = mq.queue<number>('q', { tenants: { rate } })
+  const jobs = await queue.addAll([1, 2].map((value) => ({ value, tenant: 'acme' })))
+  let finish = () => {}
+  const finished = new Promise<void>((resolve) => (finish = resolve))
+  queue.work(
+    async (batch) => {
+      for (const job of batch)
+        if (job.postponements === 0) await job.postpone(10, { wholeGroup: true })
+        else job.charge(300)
+      if (batch.some((job) => job.postponements > 0)) await finished
+    },
+    { batch: { size: 2 }, concurrency: 2 },
+  )
+  await expect.poll(() => queue.tenants()).toMatchObject([{ used: 600 }])
+  await broker.stop().then(() => broker.start())
+  finish()
+  for (const job of jobs) await job.result()
+  expect(await queue.tenants()).toMatchObject([{ used: 600 }])
+})
+
 test('the advice keeps a budget, for tenants that are not named and for one that is only spread out', async () => {
   const { mq } = await queueWorld()
   const waitsOf = async (name: string) =>

@@ -42,7 +42,7 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs, ...item }) {
       // The first charge comes at once, and the others with the outcome.
       if (cost === more) reports = reports.then(() => extend({ cost }))
     },
-    postpone: (delayMs) => (decided ??= { outcome: 'returned', delayMs }),
+    postpone: (delayMs, pauses) => (decided ??= { outcome: 'returned', delayMs, ...pauses }),
     fail: (reason) => (decided ??= { outcome: 'dead', reason }),
     async write(chunk) {
       sequence = (await request('POST', 'jobs/output', { id, receipt, sequence, chunks: [chunk] })).sequence

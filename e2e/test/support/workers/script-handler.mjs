@@ -20,6 +20,8 @@ export default async function runScript(job) {
     else if (does === 'failBefore' && job.attempt < argument)
       throw Object.assign(new Error(`attempt ${job.attempt} of ${job.maxAttempts}`), { code: 'NOT_YET' })
     else if (does === 'postponeOnce' && job.postponements === 0) return job.postpone(1)
+    else if (does === 'pauseTwice' && job.postponements < 2)
+      return job.postpone(10, argument === 'tenant' ? { wholeTenant: true } : { wholeGroup: true })
     else if (does === 'giveUp') return job.fail(argument)
     else if (does === 'wait') {
       say('waiting')

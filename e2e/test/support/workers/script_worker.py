@@ -44,6 +44,8 @@ def take_step(job, at, does, argument=None):
         raise NotYet(f'attempt {job.attempt} of {job.max_attempts}')
     elif does == 'postponeOnce' and job.postponements == 0:
         return job.postpone(delay_ms=1), True
+    elif does == 'pauseTwice' and job.postponements < 2:
+        return job.postpone(delay_ms=10, **{f'whole_{argument}': True}), True
     elif does == 'giveUp':
         return job.fail(argument), True
     elif does == 'split':

@@ -10,6 +10,8 @@ export type Step =
   | readonly ['save' | 'postponeOnce' | 'collect']
   /** Throws in the attempts before this one. */
   | readonly ['failBefore', attempt: number]
+  /** Pauses its tenant or queue for a moment, until the job was postponed twice. */
+  | readonly ['pauseTwice', whole: 'tenant' | 'queue']
   | readonly ['charge', cost: number]
   /** Charges this cost when a later `wait` is told to stop. */
   | readonly ['chargeAtStop', cost: number]

@@ -1,4 +1,5 @@
 import type { GroupSettings, Rate } from '@gomq/protocol'
+import { isQuota, type JobHolder } from '@gomq/protocol/internal'
 import { countOf, offsetsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
 import { GROUP_LOST_MEMBERS_MAX } from '../limits.js'
@@ -34,7 +35,7 @@ export class GroupRates {
 
   /** @param inheritedMs  until this time an earlier leader may have handed out messages */
   constructor(
-    { state, options }: EngineContext,
+    { state }: EngineContext,
     { name, settings }: Group,
     inheritedMs: number,
     memory: GroupMemory,
@@ -44,7 +45,7 @@ export class GroupRates {
     this.#name = name
     this.#inheritedMs = inheritedMs
     this.#settings = settings
-    this.bursts = new PendingRateUsage(state.spentRates, name, needRecord, options.limits.chargesStoredEveryMs)
+    this.bursts = new PendingRateUsage(state.spentRates, name, needRecord)
     // What was spent counts even if the group has no rate now, because it may get one again.
     const spent = this.bursts.storedOf(null)
     const startMs = spent !== undefined || isStored(settings.rate) ? inheritedMs : 0
@@ -90,6 +91,42 @@ export class GroupRates {
       if (isStored(rate)) this.bursts.noteCharge(null, this.ofGroup, nowMs)
     }
     return true
+  }
+
+  /**
+   * What this or an earlier leader has counted of an attempt's total; 0: the attempt has got its prepayment back.
+   * @internal
+   */
+  totalOf(offset: number, delivery: JobHolder | undefined): number | undefined {
+    return (
+      delivery && (this.bursts.totalOf(offset, delivery) ?? this.#state.countedTotals.get(this.#name, offset, delivery))
+    )
+  }
+
+  /** A member that joins gets handouts with higher numbers, so that no earlier total is taken for theirs. @internal */
+  get handoutMax(): number {
+    return Math.max(this.bursts.handoutMax, this.#state.countedTotals.handoutMaxOf(this.#name))
+  }
+
+  /** False: neither the group nor a tenant has a {@link isBudget budget}. @internal */
+  get mayHaveBudget(): boolean {
+    return this.#settings.tenants !== undefined || this.isBudget(null)
+  }
+
+  /**
+   * Whether the rate of a tenant, or with null of the group, is a _budget_: it only limits the cost of a long period,
+   * and does not space the starts.
+   * @internal
+   */
+  isBudget(tenant: string | null): boolean {
+    const rate = this.#rateOf(tenant)
+    return rate?.costPerJob !== undefined && isQuota(rate) && rate.burst === rate.count
+  }
+
+  /** Gives a budget one prepayment back. See {@link RateLimiter.refundStart}. @internal */
+  refundStart(tenant: string | null, handedMs: number, nowMs: number): void {
+    if (tenant !== null) this.ofTenants.refundStart(tenant, this.#rateOf(tenant)!, handedMs, nowMs)
+    else if (this.ofGroup.refundStart(handedMs)) this.bursts.note(null, this.ofGroup)
   }
 
   /** The rate of a tenant, or with null of the group, and what is used of it; undefined: it counts no cost. */

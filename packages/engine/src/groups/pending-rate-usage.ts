@@ -1,5 +1,7 @@
+import type { JobHolder } from '@gomq/protocol/internal'
 import { AwaitedRecord } from '../log/awaited-record.js'
-import type { SpentRate, SpentRates, SpentRecord } from '../state/groups/spent-rates.js'
+import { addTotal, totalIn } from '../state/groups/counted-totals.js'
+import type { CountedTotal, SpentRate, SpentRates, SpentRecord } from '../state/groups/spent-rates.js'
 import type { RateLimiter } from './rate-limiter.js'
 
 /** Charges ask for a record at most this often. A handler may charge for each token of a stream. */
@@ -10,26 +12,23 @@ export class PendingRateUsage {
   readonly #spent: SpentRates
   readonly #group: string
   readonly #needRecord: () => void
-  readonly #chargesEveryMs: number
   readonly #noted = new Map<string | null, RateLimiter>()
   /** Stands for the next record, if that has some usage. Handouts leave the broker when it has committed. */
   #next: AwaitedRecord | undefined
   /** The same for each pending record. */
   readonly #pending: (AwaitedRecord | undefined)[] = []
+  /** By offset, the totals for the next record, and those in each pending one. */
+  #totals = new Map<number, CountedTotal[]>()
+  readonly #pendingTotals: (ReadonlyMap<number, CountedTotal[]> | undefined)[] = []
+  #handoutMax = 0
   /** Before this time no charge asks for a record. */
   #chargesWaitUntilMs = 0
   #hasCharges = false
 
-  constructor(
-    spent: SpentRates,
-    group: string,
-    needRecord: () => void,
-    chargesEveryMs: number = CHARGES_STORED_EVERY_MS,
-  ) {
+  constructor(spent: SpentRates, group: string, needRecord: () => void) {
     this.#spent = spent
     this.#group = group
     this.#needRecord = needRecord
-    this.#chargesEveryMs = chargesEveryMs
   }
 
   /** The latest record with usage that is not stored yet. */
@@ -61,6 +60,26 @@ export class PendingRateUsage {
     this.handleTick(nowMs)
   }
 
+  /** Must be called in the step in which the limiters count a total, so that one record has both. @internal */
+  noteTotal(offset: number, { member, handout }: JobHolder, total: number, nowMs: number): void {
+    addTotal(this.#totals, [offset, member, handout, total])
+    this.#handoutMax = Math.max(this.#handoutMax, handout)
+    this.#hasCharges = true
+    this.handleTick(nowMs)
+  }
+
+  /** The latest total of an attempt that is not stored yet. @internal */
+  totalOf(offset: number, delivery: JobHolder): number | undefined {
+    let total: number | undefined
+    for (const totals of [...this.#pendingTotals, this.#totals]) total = totalIn(totals?.get(offset), delivery) ?? total
+    return total
+  }
+
+  /** The highest handout number that {@link noteTotal} has got. @internal */
+  get handoutMax(): number {
+    return this.#handoutMax
+  }
+
   /** When {@link handleTick} must be called; infinity: never. */
   get nextMs(): number {
     return this.#hasCharges ? this.#chargesWaitUntilMs : Number.POSITIVE_INFINITY
@@ -68,7 +87,7 @@ export class PendingRateUsage {
 
   handleTick(nowMs: number): void {
     if (nowMs < this.nextMs) return
-    this.#chargesWaitUntilMs = nowMs + this.#chargesEveryMs
+    this.#chargesWaitUntilMs = nowMs + CHARGES_STORED_EVERY_MS
     this.#hasCharges = false
     this.#needRecord()
   }
@@ -78,14 +97,19 @@ export class PendingRateUsage {
     this.#pending.push(this.#next)
     this.#next = undefined
     this.#hasCharges = false
-    if (this.#noted.size === 0) return []
+    const totals = this.#totals.size === 0 ? undefined : this.#totals
+    this.#pendingTotals.push(totals)
+    if (totals !== undefined) this.#totals = new Map()
+    else if (this.#noted.size === 0) return []
     const all = Array.from(this.#noted, ([tenant, limiter]) => limiter.takeSpent(tenant))
     this.#noted.clear()
-    return [{ kind: 'ratesSpent', name: this.#group, rates: all.filter(([, , runs]) => runs.length > 0) }]
+    const rates = all.filter(([, , runs]) => runs.length > 0)
+    return [{ kind: 'ratesSpent', name: this.#group, rates, ...(totals && { totals: [...totals.values()].flat() }) }]
   }
 
   /** Must be called when a progress record has committed. */
   handleWritten(nowMs: number): void {
+    this.#pendingTotals.shift()
     this.#pending.shift()?.handleStored(nowMs)
   }
 }

@@ -90,6 +90,11 @@ export class RateLimiter {
     this.#countedMs = startMs
     this.#left = rate?.costPerJob ?? 1
     this.setRate(rate)
+    if (this.#isQuota || this.#costPerJob === undefined || this.#passed.length === 0) return
+    // A shorter rate has saved up nothing, but keeps its debt.
+    this.#replay()
+    this.#grow(startMs)
+    this.#left = Math.min(this.#left, this.#costPerJob)
   }
 
   get entryCount(): number {
@@ -108,13 +113,8 @@ export class RateLimiter {
     this.#costPerJob = costPerJob
     this.#used = this.#passed.reduce((sum, run) => sum + this.#amountOf(run), 0)
     this.#left = Math.max(this.#leftMin, this.#left)
-    if (!this.#isQuota) return
     // A quota has saved up what its known handouts have left.
-    this.#countedMs = Number.NEGATIVE_INFINITY
-    for (const run of this.#passed) {
-      this.#grow(run.atMs)
-      this.#left = Math.max(this.#leftMin, this.#left - this.#amountOf(run))
-    }
+    if (this.#isQuota) this.#replay()
   }
 
   /** Number of messages that may be handed out now. */
@@ -174,6 +174,23 @@ export class RateLimiter {
     const at = this.#passed.findLastIndex(({ firstMs }) => firstMs <= handedMs)
     const run = this.#passed[at]
     if (run === undefined || run.atMs < handedMs || run.count < count) return false
+    this.#refund(at, count)
+    return true
+  }
+
+  /**
+   * Like {@link refund} for one message, whose handout was at `handedMs` or earlier. A new leader knows no more than
+   * that, so the latest start up to then is taken back.
+   * @internal
+   */
+  refundStart(handedMs: number): boolean {
+    const at = this.#passed.findLastIndex(({ firstMs, count }) => Math.floor(firstMs) <= handedMs && count > 0)
+    if (at >= 0) this.#refund(at, 1)
+    return at >= 0
+  }
+
+  #refund(at: number, count: number): void {
+    const run = this.#passed[at]!
     const before = this.#amountOf(run)
     run.count -= count
     run.cost &&= Math.max(0, run.cost - count * (this.#costPerJob ?? 0))
@@ -181,7 +198,6 @@ export class RateLimiter {
     this.#used -= amount
     this.#left = Math.min(this.#burst, this.#left + amount)
     this.#changedCount = Math.max(this.#changedCount, this.#passed.length - at)
-    return true
   }
 
   /** Forgets all handouts and charges. A later {@link refund} of them gives nothing back. @internal */
@@ -239,6 +255,15 @@ export class RateLimiter {
     if (last.cost !== undefined) last.cost += amount
     last.atMs = nowMs
     last.record = record
+  }
+
+  /** Fills the bucket, and takes the known handouts and charges out again. */
+  #replay(): void {
+    this.#countedMs = Number.NEGATIVE_INFINITY
+    for (const run of this.#passed) {
+      this.#grow(run.atMs)
+      this.#left = Math.max(this.#leftMin, this.#left - this.#amountOf(run))
+    }
   }
 
   #grow(nowMs: number): void {

@@ -3,6 +3,7 @@ import { Delays } from './delays/delays.js'
 import { Schedules } from './delays/schedules.js'
 import type { Feature, RecordFormat } from './feature.js'
 import { CancelledMessages } from './groups/cancelled-messages.js'
+import { CountedTotals } from './groups/counted-totals.js'
 import { GroupBacklogs } from './groups/group-backlogs.js'
 import { Groups } from './groups/groups.js'
 import { IdleGroups } from './groups/idle-groups.js'
@@ -81,6 +82,8 @@ export class Features {
   readonly taken: StoredHttpLeases = new StoredHttpLeases()
   readonly rosters: Rosters = new Rosters()
   readonly spentRates: SpentRates = new SpentRates()
+  /** @internal */
+  readonly countedTotals: CountedTotals = new CountedTotals(this.groups)
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

@@ -241,11 +241,6 @@ export class ModelQueue implements QueueCalls {
     return this.#quotas.costOf(this.settings, tenant)
   }
 
-  /** A new leader does not know what running attempts have charged, so it counts their next totals whole. */
-  forgetCharges(): void {
-    for (const row of this.rows) row.charged = 0
-  }
-
   /** The suspended job that keeps this one from using its key or name. Its descendants may use both. */
   #keeperOf(row: Row, what: 'key' | 'unique'): Row | undefined {
     const keepers = this.rows.filter(
@@ -333,6 +328,8 @@ export class ModelQueue implements QueueCalls {
     row.isRunning = false
     this.#lastStep = this.now
     if (!isOpen(row)) return
+    if (outcome.is === 'returned' && outcome.pauses && outcome.delayMs && !row.charged)
+      this.#quotas.refund(this.settings, row.tenant ?? '')
     if (outcome.is === 'done') return this.#end(row, 'done', { result: outcome.result })
     if (outcome.is === 'handedOver' && this.runsOnce(row)) outcome = { is: 'dead', error: HANDED_OVER }
     noteOutcome(row, outcome)

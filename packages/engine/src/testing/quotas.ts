@@ -21,6 +21,15 @@ export class Quotas {
     }
   }
 
+  /** Budgets take back the start of an attempt that has paused, and charged nothing. */
+  refund(settings: Settings, tenant: string): void {
+    for (const by of [undefined, tenant]) {
+      const { count, burst, costPerJob } = rateOf(settings, by) ?? {}
+      const at = this.#entries.findLastIndex((entry) => entry.by === by && entry.isStart)
+      if (at >= 0 && costPerJob !== undefined && burst === count) this.#entries.splice(at, 1)
+    }
+  }
+
   /** @param before  the attempt's total until now */
   charge(settings: Settings, tenant: string, before: number, total: number): void {
     for (const by of [undefined, tenant]) {

@@ -38,6 +38,11 @@ class Bench extends TakingBench {
     return cleared
   }
 
+  /** As far as the log has it. */
+  get usedByGroup(): number {
+    return this.state.spentRates.get('g', null)?.[3]?.reduce((sum, cost) => sum + cost) ?? 0
+  }
+
   get used(): Record<string, number | undefined> {
     return Object.fromEntries(this.tenants().map(({ name, used }) => [name, used]))
   }
@@ -185,6 +190,157 @@ test("a new leader counts the charge of a returning worker before the tenant's n
   bench.charge(1, claims[0]!, 2_000)
   bench.settle(1, claims)
   expect([bench.start(2), bench.used]).toEqual([[], { a: 2_000 }])
+})
+
+describe('a total that is sent again', () => {
+  const BOTH = { ...under(DAILY), rate: DAILY }
+  const usage = (bench: Bench) => [bench.used['a'], bench.usedByGroup]
+  const rejoin = (bench: Bench, worker: number, claims: Handed[]) =>
+    bench.join(worker, 'g', { settings: {}, member: 1, messages: 0, claims })
+
+  test.for([false, true])('counts once through three crashes, stored or not; snapshot: %s', (hasSnapshot) => {
+    const bench = new Bench(BOTH)
+    bench.add('a')
+    const claims = bench.start(1)
+    for (const total of [100, 200, 300]) {
+      bench.pass(300)
+      bench.charge(1, claims[0]!, total - 50)
+      bench.pass(10)
+      bench.charge(1, claims[0]!, total)
+      if (hasSnapshot) bench.takeSnapshot()
+      bench.crash()
+      rejoin(bench, 1, claims)
+      bench.charge(1, claims[0]!, total)
+      bench.pass(10)
+      expect(usage(bench)).toEqual([total, total])
+    }
+    bench.settle(1, claims)
+    expect(bench.state.countedTotals.get('g', claims[0]!.offset, { member: 1, handout: 1 })).toBeUndefined()
+  })
+
+  test('counts once beside an outcome whose answer was lost', () => {
+    const bench = new Bench(BOTH)
+    bench.add('a')
+    const givenUp = bench.start(1)
+    for (let times = 0; times < 2; times++) {
+      bench.charge(1, givenUp[0]!, 300)
+      bench.settle(1, givenUp, 'returned')
+      bench.crash()
+      bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], givenUp })
+    }
+    expect(usage(bench)).toEqual([300, 300])
+  })
+
+  test.for(['crash', 'leave'])("is not taken for that of the member's next attempt, after a %s", (what) => {
+    const bench = new Bench(BOTH)
+    bench.add('a')
+    for (let times = 0; times < 2; times++) {
+      const jobs = bench.start(1)
+      bench.charge(1, jobs[0]!, 300)
+      bench.settle(1, jobs, 'returned')
+      if (what === 'crash') bench.crash()
+      else bench.leave(1)
+    }
+    bench.pass(50)
+    expect(usage(bench)).toEqual([600, 600])
+  })
+
+  test.for([
+    ['a restart', (bench: Bench) => bench.crash()],
+    ['a lapse of the lease', (bench: Bench) => bench.pass(40_000)],
+  ] as const)('over HTTP counts once after %s', ([, disturb]) => {
+    const bench = new Bench(BOTH)
+    bench.add('a')
+    const items = bench.takeNow()
+    bench.cost = 300
+    bench.extend(items)
+    disturb(bench)
+    bench.cost = 400
+    expect([bench.finish(items), usage(bench)]).toEqual([['ok'], [400, 400]])
+  })
+})
+
+describe.each(['group', 'tenant'] as const)('an attempt that pauses its %s', (pauses) => {
+  const pause = (bench: Bench, jobs: Handed[]) => bench.settle(1, jobs, 'returned', { delayMs: 1, pauses })
+
+  test.for([
+    [DAILY, 0, 0],
+    [DAILY, 3, 10],
+    [{ ...DAILY, burst: 990 }, 0, 10],
+    [{ ...DAILY, perMs: 60 * MINUTE_MS }, 0, 10],
+  ] as const)('under %j, with a charge of %i, costs %i', ([rate, total, used]) => {
+    const bench = new Bench({ ...under(rate), rate })
+    bench.add('a')
+    const jobs = bench.start(1)
+    if (total > 0) bench.charge(1, jobs[0]!, total)
+    pause(bench, jobs)
+    bench.crash()
+    bench.pass(50)
+    expect([bench.used['a'], bench.usedByGroup]).toEqual([used, used])
+  })
+
+  test('frees the last start of a budget', () => {
+    const bench = new Bench(under({ ...DAILY, count: 10, burst: 10 }))
+    bench.add('a')
+    pause(bench, bench.start(1, 2))
+    bench.pass(50)
+    expect(bench.takeHanded(1)).toHaveLength(1)
+  })
+
+  test('gets one prepayment back from new leaders, however often it reports that', () => {
+    const bench = new Bench({ ...under(DAILY), rate: DAILY })
+    bench.add('a', 2)
+    const [other, job] = bench.start(1, 2)
+    bench.settle(1, [other!])
+    for (let times = 0; times < 3; times++) {
+      bench.crash()
+      bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], givenUp: [job!] })
+      pause(bench, [job!])
+      bench.pass(50)
+    }
+    expect([bench.used['a'], bench.usedByGroup]).toEqual([10, 10])
+  })
+})
+
+test.for([false, true])('a message that has not begun costs a budget nothing; given back before a crash: %s', (was) => {
+  const bench = new Bench(under(DAILY))
+  bench.add('a', 2)
+  const [other, job] = bench.start(1, 2)
+  bench.settle(1, [other!])
+  if (was) bench.settle(1, [job!], 'returned', { isUnbegun: true })
+  bench.crash()
+  bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], givenUp: [job!] })
+  bench.settle(1, [job!], 'returned', { isUnbegun: true })
+  expect(bench.used).toEqual({ a: 10 })
+})
+
+describe('an hourly rate with a burst', () => {
+  const HOURLY = { count: 1_000, perMs: 60 * MINUTE_MS, burst: 100, costPerJob: 10 }
+  const afterCrash = (settings: GroupChange) => {
+    const bench = new Bench(settings)
+    bench.add('a')
+    bench.cost = 900
+    bench.finish(bench.takeNow())
+    bench.crash()
+    bench.connect(9, 'producer')
+    bench.pass(50)
+    return bench
+  }
+
+  test.for([under(HOURLY), { rate: HOURLY }])('keeps its debt across a crash: %j', (settings) => {
+    const bench = afterCrash(settings)
+    bench.add('a')
+    const takenAfter = (minutes: number) => {
+      bench.nowMs += minutes * MINUTE_MS
+      bench.pass(50)
+      return bench.takeNow().length
+    }
+    expect([takenAfter(48), takenAfter(7)]).toEqual([0, 1])
+  })
+
+  test('still lists an idle tenant after a crash', () => {
+    expect(afterCrash(under(HOURLY)).used).toEqual({ a: 900 })
+  })
 })
 
 test('a new leader waits for the gap of one prepayment, under a rate that is not stored', () => {

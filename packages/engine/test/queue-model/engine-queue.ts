@@ -58,8 +58,6 @@ const SQS_WORKER = { principal: OPERATOR, remote: 'sqs' }
 const PAGE_JOBS = 3
 /** Far below the default, so that a crash takes next to no time. */
 const RETURN_MS = 5
-/** Far below the default, so that a charge is stored when the engine has come to rest. */
-const CHARGES_STORED_EVERY_MS = 1
 /** The longest that any call may wait for a timer of the engine. */
 const ANSWER_MS_MAX = 150
 /** The engine's time when the model's is 0. It is a date, as `deliverAt` needs. */
@@ -70,6 +68,8 @@ export type Limits = NonNullable<ConstructorParameters<typeof GroupBench>[0]>
 
 /** A slot of a worker. Those of one worker share a connection. */
 interface Worker {
+  /** What its attempt has charged. */
+  total?: number
   readonly connection: number
   readonly job: Handed
   readonly progress?: string
@@ -81,7 +81,6 @@ interface Worker {
  */
 export class EngineQueue implements QueueCalls {
   hasKilledWorker = false
-  crashCount = 0
   readonly bench: GroupBench
   /** By job id: what HTTP and SQS workers have received, the newest first. */
   readonly receipts: Map<number, { readonly receipt: string; readonly offset: number }[]> = new Map()
@@ -98,7 +97,7 @@ export class EngineQueue implements QueueCalls {
   #nextConnection = CALLER + 1
 
   constructor(settings: Settings, limits: Limits) {
-    const times = { groupReturnMs: RETURN_MS, chargesStoredEveryMs: CHARGES_STORED_EVERY_MS, nowMs: START_MS }
+    const times = { groupReturnMs: RETURN_MS, nowMs: START_MS }
     this.bench = new GroupBench({ ...limits, ...times })
     this.bench.features = FEATURES
     this.bench.connect(CALLER, 'caller', { features: FEATURES })
@@ -375,7 +374,10 @@ export class EngineQueue implements QueueCalls {
       const receipts = [this.receipts.get(id)![0]!.receipt]
       const news = { leaseMs: undefined, progress: undefined, cost: total }
       this.#command(({ taking }, reply) => taking.extend(SQS_WORKER, receipts, news, this.bench.nowMs, reply))
-    } else this.bench.charge(worker.connection, worker.job, total)
+    } else {
+      worker.total = total
+      this.bench.charge(worker.connection, worker.job, total)
+    }
     this.rest()
   }
 
@@ -622,7 +624,6 @@ export class EngineQueue implements QueueCalls {
   crash(absentMs = 0): void {
     const { bench } = this
     this.#idle = undefined
-    this.crashCount++
     bench.crash()
     bench.closed.clear()
     bench.connect(CALLER, 'caller', { features: FEATURES })
@@ -638,6 +639,7 @@ export class EngineQueue implements QueueCalls {
       bench.join(member, QUEUE, { settings: {}, member, consumer: 'worker', messages: 0, claims })
       bench.sendBegin(member, claims)
     }
+    for (const { connection, job, total } of this.#workers.values()) if (total) bench.charge(connection, job, total)
     // A broker has progress only in its memory until the attempt ends.
     for (const [id, { progress }] of this.#workers) if (progress !== undefined) this.progress(id, progress)
     this.passTo(bench.nowMs + RETURN_MS - START_MS)

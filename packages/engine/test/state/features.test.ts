@@ -99,6 +99,10 @@ const LOG: readonly Uint8Array[] = [
   control(sample('jobsOutput')),
   control({ ...sample('jobSuspended'), last: { resumesAt: 812, exclusion: { since: 970, keyHash: 7 } } }),
   control({ ...sample('ratesSpent'), rates: [['acme', 1_000, [1_100, 1_150, 2], [530.5]]] }),
+  control(
+    { ...sample('groupProgress'), opened: [990, 991] },
+    { ...sample('ratesSpent'), totals: [[990, 7, 3, 530.5]] },
+  ),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

@@ -130,7 +130,6 @@ export class EngineBench {
   /** The subscriptions of which the engine has warned that they get nothing more. */
   readonly stalls: string[] = []
   readonly #groupReturnMs: number
-  readonly #chargesStoredEveryMs: number | undefined
   readonly #backlogLimits: BacklogLimits | undefined
   readonly #messageBytesMax: number
   /** A change holds from the next crash on. */
@@ -153,7 +152,6 @@ export class EngineBench {
       groupMessagesPerTurn?: number
       /** By default, groups continue at once after a crash. */
       groupReturnMs?: number
-      chargesStoredEveryMs?: number
       backlogLimits?: BacklogLimits
       messageBytesMax?: number
       budgetBytes?: number
@@ -169,7 +167,6 @@ export class EngineBench {
     this.#groupMessagesPerTurn = init.groupMessagesPerTurn
     this.#backlogLimits = init.backlogLimits
     this.#groupReturnMs = init.groupReturnMs ?? 0
-    this.#chargesStoredEveryMs = init.chargesStoredEveryMs
     this.#messageBytesMax = init.messageBytesMax ?? 100_000
     this.limits = { ...tableLimitsOf(init), budgetBytes: init.budgetBytes }
     this.log.push(...(init.log ?? []))
@@ -616,7 +613,6 @@ export class EngineBench {
         retainedTopicsMax: this.limits.retainedTopicsMax ?? 1_000_000,
         groupMessagesPerTurn: this.#groupMessagesPerTurn,
         groupReturnMs: this.#groupReturnMs,
-        chargesStoredEveryMs: this.#chargesStoredEveryMs,
         ...this.#backlogLimits,
       },
       durability: 'synced',

@@ -29,6 +29,8 @@ export interface ClaimsPort {
   readonly inheritedMembers: InheritedMembers
   group(): Group
   messages(): MessageStates
+  /** See `GroupRates.handoutMax`. @internal */
+  handoutMax(): number
 }
 
 /** Decides what a member gets back that returns on another connection, or that joined under an earlier leader. */
@@ -109,7 +111,7 @@ export class Claims {
       this.#port.leases.watch(disconnected)
       return { member: disconnected, lost }
     }
-    const member = new Member(connection, packet)
+    const member = new Member(connection, packet, this.#port.handoutMax())
     const lost = this.#restore(member, packet, nowMs)
     this.#port.inheritedMembers.handleJoined(member.key)
     return { member, lost }

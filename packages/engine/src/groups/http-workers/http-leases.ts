@@ -448,6 +448,7 @@ export class HttpLeases {
 
   #add(offset: number, delivery: TakenDelivery, httpWorker: HttpWorker, handout: number): Lease {
     const lease = { offset, delivery, httpWorker, handout, untilMs: 0, extraMs: 0, version: 0 }
+    httpWorker.delivery ??= httpDelivery(delivery.number)
     this.#leases.set(offset, lease)
     return lease
   }

@@ -1,4 +1,5 @@
 import type { HandoutPacket } from '@gomq/protocol'
+import type { JobHolder } from '@gomq/protocol/internal'
 import { Connection } from '../../connections/connection.js'
 import { sessionKeyOf } from '../../state/sessions/session-key.js'
 import { Member } from '../members/member.js'
@@ -36,6 +37,8 @@ export interface HttpWorkerCredit {
  */
 export class HttpWorker extends Member {
   override readonly isRequest: boolean = true
+  /** Set when it has leases. @internal */
+  delivery: JobHolder | undefined
   #credit: HttpWorkerCredit | undefined
 
   /** @param credit  undefined: the request was answered earlier, perhaps by another leader */
@@ -56,6 +59,11 @@ export class HttpWorker extends Member {
 
   override takes(topic: string): boolean {
     return this.#credit?.takes(topic) ?? false
+  }
+
+  /** @internal */
+  override deliveryOf(): JobHolder | undefined {
+    return this.delivery
   }
 
   receive(part: TakenPart): void {

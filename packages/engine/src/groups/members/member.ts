@@ -1,7 +1,9 @@
 import { OffsetRanges, type SessionJoinPacket, topicMatches } from '@gomq/protocol'
+import type { JobHolder } from '@gomq/protocol/internal'
 import { offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import type { Connection } from '../../connections/connection.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'
+import { deliveryTo } from '../holders/deliveries.js'
 import { rangeSetOf } from '../range-sets.js'
 import { BegunMessages } from './begun-messages.js'
 import type { ClockEcho } from './clock-echo.js'
@@ -98,7 +100,7 @@ export class Member {
   /** Undefined: the member does not report its starts. */
   readonly #begun: BegunMessages | undefined
   #held = new HeldMessages()
-  #nextHandout = 1
+  #nextHandout: number
   /**
    * The handout of the last settled message, and the offset after that message. Members process messages in order, so
    * the member has started all earlier messages. Only needed if the member does not report its starts.
@@ -118,7 +120,8 @@ export class Member {
   readonly #served: { handout: number; readonly atMs: number }[] = []
   #renewMs = 0
 
-  constructor(connection: Connection, join: MemberJoin) {
+  /** @param handoutMax  its handouts get higher numbers */
+  constructor(connection: Connection, join: MemberJoin, handoutMax = 0) {
     this.connection = connection
     this.id = join.subscriptionId
     this.key = join.member ?? undefined
@@ -136,6 +139,7 @@ export class Member {
     this.creditBytes = join.creditBytes
     this.#consumer = join.consumer
     this.#begun = join.consumer == null ? undefined : new BegunMessages()
+    this.#nextHandout = handoutMax + 1
     // A number that the client still knows from an earlier leader must not name other messages.
     for (const [handout] of claimsOf(join.claims, join.givenUp, join.done))
       this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
@@ -334,6 +338,16 @@ export class Member {
   /** The messages in [from, to) of a handout that the member holds, as half-open ranges. */
   heldWithin(handout: number, from: number, to: number): number[] {
     return this.#held.get(handout)?.offsets.within(from, to) ?? []
+  }
+
+  /** Names the delivery of a handout to every leader; undefined: the member cannot claim its messages. @internal */
+  deliveryOf(handout: number): JobHolder | undefined {
+    return this.key === undefined ? undefined : deliveryTo(this, handout)
+  }
+
+  /** The messages of a handout for which the member has charged something. @internal */
+  chargedIn(handout: number): Pick<ReadonlySet<number>, 'has'> | undefined {
+    return this.#held.get(handout)?.costs
   }
 
   /**

@@ -60,9 +60,12 @@ export class TenantRates {
     return this.#isKnown(tenant, rate, nowMs) ? this.#limiterOf(tenant, rate, nowMs).usedAt(nowMs) : 0
   }
 
-  /** The tenants that are remembered. */
-  names(): Iterable<string> {
-    return this.#limiters.keys()
+  /** The tenants that are remembered, or whose usage is stored. A name may come twice. */
+  *names(): Iterable<string> {
+    yield* this.#limiters.keys()
+    const stored = this.#bursts.stored()
+    for (let next = stored?.next(); next?.done === false; next = stored!.next())
+      if (next.value[0] !== null) yield next.value[0]
   }
 
   /** Whether a delivery to the tenant could be counted. */
@@ -101,6 +104,12 @@ export class TenantRates {
       this.#limiterOf(tenant, rate ?? { count: 1, perMs: spent[1] }, nowMs)
     this.#limiters.get(tenant)?.limiter.reset()
     return used
+  }
+
+  /** See {@link RateLimiter.refundStart}. @internal */
+  refundStart(tenant: string, rate: Rate, handedMs: number, nowMs: number): void {
+    const limiter = this.#isKnown(tenant, rate, nowMs) ? this.#limiterOf(tenant, rate, nowMs) : undefined
+    if (limiter?.refundStart(handedMs)) this.#note(tenant, rate, limiter)
   }
 
   handleTick(nowMs: number): void {

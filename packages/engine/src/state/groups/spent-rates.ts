@@ -16,11 +16,16 @@ export type SpentRate = readonly [
   costs?: readonly number[],
 ]
 
+/** What the rates have counted of the attempt that began with a delivery. 0: it has got its prepayment back. */
+export type CountedTotal = readonly [offset: number, member: number, handout: number, total: number]
+
 /** The latest runs of some rates. They replace the stored runs from the same time on. Earlier versions skip it. */
 export interface SpentRecord {
   readonly kind: 'ratesSpent'
   readonly name: string
   readonly rates: readonly SpentRate[]
+  /** The totals that have changed with them. Earlier versions ignore this field. @internal */
+  readonly totals?: readonly CountedTotal[]
 }
 
 /**
@@ -44,8 +49,13 @@ export class SpentRates implements Feature {
   readonly records: RecordFormats<SpentRecord> = {
     ratesSpent: {
       type: 221,
-      toBody: ({ name, rates }) => [name, rates],
-      fromBody: ([name, rates]) => ({ kind: 'ratesSpent', name, rates }),
+      toBody: ({ name, rates, totals }) => (totals ? [name, rates, totals] : [name, rates]),
+      fromBody: ([name, rates, ...later]) => ({
+        kind: 'ratesSpent',
+        name,
+        rates,
+        ...(later.length > 0 && { totals: later.at(0)! }),
+      }),
     },
   }
   readonly snapshot: readonly SnapshotPart[] = [
