@@ -1,6 +1,6 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import { DRILLS, type DrillName } from './drills/drill-table.js'
-import { CLUSTER_PLANTS, DISK_PLANTS, ETCD_PLANTS, PLANTS, type Plant, RESTORE_PLANTS } from './plant.js'
+import { CHARGE_PLANTS, CLUSTER_PLANTS, DISK_PLANTS, ETCD_PLANTS, PLANTS, type Plant, RESTORE_PLANTS } from './plant.js'
 
 /** Options of `npm run sim`. */
 export interface RunOptions {
@@ -18,6 +18,7 @@ export interface RunOptions {
   readonly isRestored: boolean
   readonly isArchived: boolean
   readonly hasQueue: boolean
+  readonly hasCharges?: boolean
   readonly hasFailingDisk?: boolean
   readonly hasEtcdOutage?: boolean
   readonly drill: DrillName | undefined
@@ -46,6 +47,7 @@ interface Values {
   readonly restore?: boolean
   readonly archive?: boolean
   readonly queue?: boolean
+  readonly charges?: boolean
   readonly failingDisk?: boolean
   readonly etcdOutage?: boolean
   readonly drill?: DrillName
@@ -127,12 +129,19 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
       ]),
     )
     .addOption(
+      new Option(
+        '--charges',
+        'Run a queue with budgets, whose workers charge, in place of all other clients.',
+      ).conflicts(['queue', 'drill', 'etcdOutage', 'failingDisk', 'ungoverned', 'upgrade', 'restore', 'archive']),
+    )
+    .addOption(
       new Option('--plant <bug>', 'Plant a bug.').choices([
         ...PLANTS,
         ...CLUSTER_PLANTS,
         ...DISK_PLANTS,
         ...ETCD_PLANTS,
         ...RESTORE_PLANTS,
+        ...CHARGE_PLANTS,
       ]),
     )
     .addOption(new Option('--plants', 'Print the table of planted bugs of a cluster, of 3 brokers at least.'))
@@ -163,6 +172,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     isRestored: restore,
     isArchived: command.opts<Values>().archive ?? false,
     hasQueue: command.opts<Values>().queue ?? false,
+    ...(command.opts<Values>().charges && { hasCharges: true }),
     ...(command.opts<Values>().failingDisk && { hasFailingDisk: true }),
     ...(command.opts<Values>().etcdOutage && { hasEtcdOutage: true }),
     drill,

@@ -80,6 +80,9 @@ export const ETCD_PLANTS = ['no-promises', 'forgotten-promises'] as const
  */
 export const RESTORE_PLANTS = ['unknown-runs', 'reused-offsets'] as const
 
+/** Bugs that need workers that charge: a new leader counts the totals of running attempts again. */
+export const CHARGE_PLANTS = ['recounted-totals'] as const
+
 /** One of {@link PLANTS}, {@link CLUSTER_PLANTS} or {@link RESTORE_PLANTS}. */
 export type Plant =
   | (typeof PLANTS)[number]
@@ -87,6 +90,7 @@ export type Plant =
   | (typeof DISK_PLANTS)[number]
   | (typeof ETCD_PLANTS)[number]
   | (typeof RESTORE_PLANTS)[number]
+  | (typeof CHARGE_PLANTS)[number]
 
 /** The packet that a client with the planted bug sends instead of `packet`. */
 export function plantedPacket(plant: Plant | null, packet: Packet, crc32: Crc32): Packet {

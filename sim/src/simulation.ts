@@ -4,6 +4,7 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { MemoryStore } from '@gomq/storage/internal'
 import { ArchiveWatch } from './archive/archive-watch.js'
 import { BrokerMachine, SOLO_ADDRESS } from './broker-machine.js'
+import { PaidService } from './charges/paid-service.js'
 import { check, type Violation, willValue } from './checker.js'
 import { Eraser } from './clients/eraser.js'
 import { Operator } from './clients/operator.js'
@@ -101,6 +102,8 @@ export interface SimulationOptions {
   readonly isArchived?: boolean
   /** Whether a queue and its workers take the place of all other clients; false by default. */
   readonly hasQueue?: boolean
+  /** Whether a queue with budgets, whose workers charge, takes the place of all other clients; false by default. */
+  readonly hasCharges?: boolean
   /** Whether one disk of a cluster hangs or rots after the other faults; false by default. */
   readonly hasFailingDisk?: boolean
   /** Whether all brokers of a cluster lose etcd after the other faults. */
@@ -140,7 +143,8 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const { seed, steps, crc32, settle } = options
   const { brokers = 1, plant = null, isUpgraded = false, isRestored = false } = options
   const { isGoverned = !isRestored } = options
-  const { hasQueue = false, stopsWhenCaught = false, traceLinesMax = 60 } = options
+  const { hasCharges = false, hasQueue: hasOffice = false, stopsWhenCaught = false, traceLinesMax = 60 } = options
+  const hasQueue = hasOffice || hasCharges
   const random = new SeededRandom(seed)
   const clock = new VirtualClock(START_MS)
   const trace = new Trace(() => clock.nowMs() - START_MS, traceLinesMax)
@@ -198,6 +202,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   let crew: Crew | undefined
   let restores: number | undefined
   let office: JobOffice | undefined
+  let service: PaidService | undefined
   const result = (): SimulationResult => {
     const { events } = clock
     const { reigns = 0, compared = 0, inspections = 0 } = witness ?? {}
@@ -211,6 +216,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       ...work,
       ...(restores !== undefined && { restores }),
       ...office?.counts,
+      ...service?.counts,
       events,
       inspections,
       reigns,
@@ -242,12 +248,19 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     site.heal()
     return true
   }
+  const sufferInQueue = (ofWorkers: readonly Fault[]) => {
+    // A cluster has about three times as many faults of its own.
+    const weighted = ofWorkers.map((fault) => ({ ...fault, weight: fault.weight * (brokers > 1 ? 3 : 1) }))
+    return suffer([...site.faults, ...weighted], QUEUE_FAULT_MS, { publishers: [], subscribers: [] })
+  }
+  if (hasCharges) {
+    service = new PaidService(world, site, new SeededRandom(seed + 18_000_041))
+    if (await sufferInQueue(service.faults)) await service.end(run)
+    return result()
+  }
   if (hasQueue) {
     office = new JobOffice(world, site, new SeededRandom(seed + 11_000_027), queuePlan(seed))
-    // A cluster has about three times as many faults of its own.
-    const ofWorkers = office.faults.map((fault) => ({ ...fault, weight: fault.weight * (brokers > 1 ? 3 : 1) }))
-    if (!(await suffer([...site.faults, ...ofWorkers], QUEUE_FAULT_MS, { publishers: [], subscribers: [] })))
-      return result()
+    if (!(await sufferInQueue(office.faults))) return result()
     await endQueue(world, site, office, (isDone) => run(HEAL_MS, isDone))
     return endWithDrill()
   }

@@ -1,0 +1,139 @@
+import type { HeldMessage, Membership } from '@gomq/client/testing'
+import { DeliveredRecords, decodeUtf8, type Packet, PacketType } from '@gomq/protocol'
+import type { SeededRandom } from '@gomq/protocol/testing'
+import { ClientProcess } from '../clients/client-process.js'
+import { NEVER } from '../jobs/job-history.js'
+import type { JobPlan } from '../jobs/job-plan.js'
+import { jobIdIn } from '../jobs/job-value.js'
+import type { World } from '../world.js'
+import type { Attempt, Ledger } from './ledger.js'
+import type { ProviderCall } from './provider.js'
+
+const CONCURRENCY = 3
+/** For so long a broker may hand jobs to a worker that has died. */
+const UNNOTICED_MS = 6_000
+
+/** What a worker that charges needs. */
+export interface ChargingEmployer {
+  readonly plan: JobPlan
+  readonly ledger: Ledger
+  callProvider(): ProviderCall
+}
+
+/** One process of a worker whose handlers charge for each part of a stream. */
+export class ChargingWorker {
+  readonly process: ClientProcess
+  readonly #world: World
+  readonly #random: SeededRandom
+  readonly #employer: ChargingEmployer
+  /** By offset. */
+  readonly #ids = new Map<number, string>()
+  /** The jobs that wait for the permission to begin. */
+  readonly #starting = new Set<HeldMessage>()
+  readonly #running = new Map<HeldMessage, Attempt>()
+  #membership: Membership | undefined
+  #epoch = 0
+
+  constructor(name: string, world: World, random: SeededRandom, employer: ChargingEmployer) {
+    this.#world = world
+    this.#random = random
+    this.#employer = employer
+    this.process = new ClientProcess(name, name, world, () => world.report('service resumes', `${name} is expelled`))
+    this.process.onPacket = (_, packet) => this.#hear(packet)
+    this.process.onSend = ({ type }) => type === PacketType.CONNECT && employer.ledger.handleLoss(world.clock.nowMs())
+    this.process.schedule(random.below(500), () => this.#join())
+  }
+
+  kill(): void {
+    const nowMs = this.process.nowMs()
+    this.#employer.ledger.handleLoss(nowMs, nowMs + UNNOTICED_MS)
+    this.#world.trace.add(this.process.name, 'dies')
+    this.process.kill()
+  }
+
+  #hear(packet: Packet): void {
+    if (packet.type === PacketType.CONNACK && packet.epoch !== this.#epoch) {
+      this.#epoch = packet.epoch
+      // The planted bug: a new leader counts the total of each running attempt once more.
+      if (this.#world.plant === 'recounted-totals')
+        for (const [held, { total }] of this.#running) if (total > 0) held.handout.membership.charge(held, total)
+    }
+    if (packet.type !== PacketType.HANDOUT) return
+    const records = DeliveredRecords.ofPacket(packet, this.#world.crc32)
+    for (let i = 0; i < records.count; i++)
+      this.#ids.set(records.offsetAt(i), jobIdIn(decodeUtf8(records.record(i).value))!)
+  }
+
+  #join(): void {
+    const { process } = this
+    const limits = { heldMax: 16, bytesMax: 65_536 }
+    const request = { ...this.#employer.plan, ...limits, from: { kind: 'new' }, consumer: 'worker' } as const
+    const workSoon = () => process.schedule(0, () => this.#work())
+    const waiter = {
+      resolve: () => {
+        this.#membership = membership
+        workSoon()
+      },
+      reject: () => process.schedule(100, () => this.#join()),
+    }
+    this.#membership = undefined
+    const membership = process.session.join(request, { handleReadable: workSoon }, waiter, process.nowMs())
+    process.flush()
+  }
+
+  /** Begins as many jobs as it has room for. */
+  #work(): void {
+    const { process } = this
+    const membership = this.#membership
+    if (membership === undefined) return
+    if (membership.isOver) return this.#join()
+    const room = () => CONCURRENCY - this.#running.size - this.#starting.size
+    while (room() > 0) {
+      const held = membership.take(process.nowMs())
+      if (held === undefined) break
+      this.#starting.add(held)
+    }
+    for (const held of this.#starting) {
+      const answer = held.handout.membership.begin(held, process.nowMs())
+      if (answer === 'later') held.onAnswer = () => process.schedule(0, () => this.#work())
+      else this.#starting.delete(held)
+      if (answer !== 'later' && answer !== 'never') this.#run(held)
+    }
+    membership.handleReaders(room())
+    process.flush()
+  }
+
+  #run(held: HeldMessage): void {
+    const { process } = this
+    const id = this.#ids.get(held.offset)!
+    const attempt = this.#employer.ledger.begin(id, process.nowMs())
+    const { costs, verdict } = this.#employer.callProvider()
+    held.deadlineMs = NEVER
+    this.#running.set(held, attempt)
+    this.#world.trace.add(process.name, `begins ${id} at ${held.offset} in handout ${held.handout.number}`)
+    const goOn = () =>
+      process.schedule(1 + this.#random.below(100), () => {
+        const cost = costs.shift()
+        if (cost === undefined) this.#settle(held, attempt, verdict)
+        else {
+          attempt.total += cost
+          held.handout.membership.charge(held, cost)
+          goOn()
+        }
+        this.#work()
+      })
+    goOn()
+  }
+
+  #settle(held: HeldMessage, attempt: Attempt, { outcome, ...details }: ProviderCall['verdict']): void {
+    const { process } = this
+    const say = (text: string) => this.#world.trace.add(process.name, `${this.#ids.get(held.offset)}: ${text}`)
+    this.#running.delete(held)
+    Object.assign(attempt, { endMs: process.nowMs(), hasPaused: details.pauses !== undefined })
+    say(`${outcome} after ${attempt.total}, pauses ${details.pauses}`)
+    held.handout.membership.settle(held, outcome, details)?.onFinished((errorOf) => {
+      attempt.isConfirmed = errorOf(held.offset) === null
+      say(attempt.isConfirmed ? 'confirmed' : 'refused')
+    })
+  }
+}
