@@ -144,7 +144,7 @@ export class HostedLog {
       logBytes: () => this.#log.bytes,
       onRoom: (noRoom) => {
         if (noRoom === undefined) this.#cleaning?.handleRoom()
-        this.#roles?.leaderRole?.handleRoom(noRoom, this.#disk.spareBytes)
+        this.#roles?.leaderRole?.handleRoom(noRoom, this.#disk.spareBytes, this.#disk.credit)
       },
       onCheck: () => this.#log.lookAfterFiles(),
     })
@@ -361,7 +361,7 @@ export class HostedLog {
 
   #handleServing(leaderRole: LeaderRole): void {
     const recovered = this.#countRecovered()
-    if (this.#disk.noRoom !== undefined) leaderRole.handleRoom(this.#disk.noRoom, this.#disk.spareBytes)
+    leaderRole.handleRoom(this.#disk.noRoom, this.#disk.spareBytes, this.#disk.credit)
     leaderRole.openLocalPublisher()
     const { storeId, highWatermark } = this.#log
     const { epoch } = this.#replication.status

@@ -70,6 +70,12 @@ export const DISK_RESUME_SHARE: number = 1 / 8
  */
 export const DISK_CLEANER_SHARE: number = 1 / 2
 
+/** Share of the disk's reserve that the results and the output of all jobs may use. */
+export const DISK_ALLOWANCE_SHARE: number = 1 / 4
+
+/** Bytes of results and output that a leader stores beside a full follower, whose free space it does not know. */
+export const FOLLOWER_OVERDRAFT_BYTES_MAX: number = 4 * 1024 * 1024
+
 /**
  * On a nearly full disk, the end of the log is made cleanable again when it has grown by this share of the space that
  * delayed messages may still use.

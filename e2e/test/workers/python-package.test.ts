@@ -404,6 +404,19 @@ test('results has all children, also beyond a page', async () => {
   expect(results).toEqual([...Array(501).keys()])
 })
 
+test('a parent that reads only the result of a child gets an error if a full disk has dropped it', async () => {
+  const { run } = await scene()
+  const lines = await run(`from gomq._children import children_of
+lost = {'id': 'a', 'state': 'done', 'attempt': 1, 'progress': None, 'result': None, 'error': 'no room'}
+for code in ('DISK_FULL', 'INVALID_ARGUMENT'): attempt(lambda: [child.result for child in children_of([{**lost, 'code': code}])])
+attempt(lambda: [(child.result, child.error) for child in children_of([{**lost, 'code': 'DISK_FULL'}])])`)
+  expect(lines).toEqual([
+    'GomqError DISK_FULL job a is done, but has no result: no room',
+    '[None]',
+    "[(None, 'no room')]",
+  ])
+})
+
 test('it works with users and TLS, and ends with the words of a broker that refuses it', async () => {
   using authority = new CertificateAuthority()
   const { cert, key } = authority.issue('broker')

@@ -9,8 +9,9 @@ from concurrent.futures import Future
 from numbers import Real
 from typing import Any, Generic, Literal, Protocol, TypeVar
 
+from ._children import children_of
 from ._errors import InvalidValueError, JobStopped
-from ._handle import JobStatus, status_of
+from ._handle import JobStatus
 from ._options import HasId, NewJob, children_in
 from ._values import COST_MAX, encode, json_list, json_object, value_in
 
@@ -191,7 +192,7 @@ class Job(BaseJob[None]):
         index: int | None = 0
         while index is not None:
             page = self._parent.call(self._receipt, 'read_children', index).result()
-            yield from map(_child_of, page['children'])
+            yield from children_of(page['children'])
             index = page['next']
 
     def _done(self, answer: Future[Any] | None) -> None:
@@ -215,8 +216,8 @@ class AsyncJob(BaseJob[Awaitable[None]]):
         while index is not None:
             answer = self._parent.call(self._receipt, 'read_children', index)
             await _end_of(answer)
-            for child in answer.result()['children']:
-                yield _child_of(child)
+            for child in children_of(answer.result()['children']):
+                yield child
             index = answer.result()['next']
 
     def _done(self, answer: Future[Any] | None) -> Awaitable[None]:
@@ -255,10 +256,3 @@ async def _end_of(answer: Future[Any]) -> None:
     ended, loop = asyncio.Event(), asyncio.get_running_loop()
     answer.add_done_callback(lambda _: loop.call_soon_threadsafe(ended.set))
     await ended.wait()
-
-
-def _child_of(child: Mapping[str, Any] | None) -> JobStatus:
-    if child is None:
-        # An erased child counts as cancelled.
-        return JobStatus('', 'cancelled', 0, None, None, 'the job is no longer kept', 'NO_SUCH_JOB')
-    return status_of(child)

@@ -1,9 +1,16 @@
 import type { Outage } from '@gomq/cluster'
 import type { DiskMeasures } from '@gomq/cluster/internal'
+import type { DiskCredit } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import type { FileSystem } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
-import { DISK_CHECK_INTERVAL_MS, DISK_CLEANER_SHARE, DISK_RESUME_SHARE } from '../limits.js'
+import {
+  DISK_ALLOWANCE_SHARE,
+  DISK_CHECK_INTERVAL_MS,
+  DISK_CLEANER_SHARE,
+  DISK_RESUME_SHARE,
+  FOLLOWER_OVERDRAFT_BYTES_MAX,
+} from '../limits.js'
 import { knownStats } from '../measuring/stats.js'
 import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 import { DiskForecast } from './disk-forecast.js'
@@ -93,6 +100,19 @@ export class DiskSpace {
   get spareBytes(): number {
     if (this.#stalled !== undefined || this.#fullFollowerId !== undefined) return 0
     return Math.max(0, (this.#freeBytes ?? 0) - this.#cleanerBytes)
+  }
+
+  /**
+   * What results and output may use while publishes are refused, as of the last check. The overdraft is compared with
+   * what was taken of it, so it ends at a third of the space that was free: by itself it never reaches the cleaner's.
+   * @internal
+   */
+  get credit(): DiskCredit {
+    const freeBytes = this.#stalled === undefined ? (this.#freeBytes ?? 0) : 0
+    const overdraftBytes = Math.min(freeBytes, this.#reserveBytes) / 2
+    if (this.#fullFollowerId !== undefined)
+      return { allowanceBytes: 0, overdraftBytes: Math.min(overdraftBytes / 4, FOLLOWER_OVERDRAFT_BYTES_MAX) }
+    return { allowanceBytes: Math.max(0, freeBytes - (1 - DISK_ALLOWANCE_SHARE) * this.#reserveBytes), overdraftBytes }
   }
 
   /** {@link noRoom} as an outage. */

@@ -1,4 +1,5 @@
 import type { Commands, CommittedState } from '@gomq/engine'
+import type { DiskCredit } from '@gomq/engine/internal'
 import { tableLimitsOf } from '@gomq/engine/internal'
 import { type Epoch, GomqError, type LogRun, type Offset, type ReadableLevel } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
@@ -93,8 +94,8 @@ export class LeaderRole implements SnapshotState {
   }
 
   /** See `Engine.handleRoom`. */
-  handleRoom(noRoom: GomqError | undefined, spareBytes: number): void {
-    this.driver.step(() => this.driver.engine.handleRoom(noRoom, spareBytes))
+  handleRoom(noRoom: GomqError | undefined, spareBytes: number, credit?: DiskCredit): void {
+    this.driver.step(() => this.driver.engine.handleRoom(noRoom, spareBytes, credit))
   }
 
   /** See `Engine.handleLogStart`. */
@@ -237,6 +238,7 @@ export function makeLeaderRole(
     // In a cluster, a worker survives the end of its broker's leadership.
     isLocalMember: cluster === undefined ? options.isLocalMember : undefined,
     isClockMoved: scheduler.isMoved,
+    holdsJobsForResults: options.holdsJobsForResults,
     limits: { messageBytesMax, jobOutputBytesMax, subscriptionsPerClientMax, ...tables, ...options.groupLimits },
     durability: cluster === undefined ? 'synced' : 'replicated',
     logStartOffset,

@@ -57,6 +57,21 @@ test('after a minute the counts say how long the space above the reserve lasts',
   expect(space.stats['diskLastsSec']).toBe(1_000)
 })
 
+test('jobs may use a quarter of the reserve, and overdraw little beside a full follower or on a stalled log', async () => {
+  const { space, disk, second } = await watched(78 * MIB)
+  const credit = () => [space.credit.allowanceBytes / MIB, space.credit.overdraftBytes / MIB]
+  expect(credit()).toEqual([18, 39])
+  disk.freeBytes = 10 * MIB
+  await second()
+  expect(credit()).toEqual([0, 5])
+  disk.freeBytes = 500 * MIB
+  await second()
+  space.handleFullFollower('b')
+  expect(credit()).toEqual([0, 4])
+  space.handleFull(new GomqError('DISK_FULL', 'no space'))
+  expect(credit()).toEqual([0, 0])
+})
+
 test('R28: a disk on which a write has failed counts as full until it is above its reserve again', async () => {
   const { space, disk, second } = await watched(200 * MIB)
   const levelAt = async (freeMib: number) => {

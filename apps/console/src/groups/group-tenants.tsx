@@ -28,7 +28,7 @@ export function GroupTenants(props: {
   readonly tenant?: string | undefined
 }): JSX.Element {
   const { name, mayChange } = props.group
-  const [worker, jobs] = isOfQueue(name) ? ['worker', 'jobs'] : ['consumer', 'messages']
+  const [worker, job, jobs] = isOfQueue(name) ? ['worker', 'job', 'jobs'] : ['consumer', 'message', 'messages']
   const [text, setText] = useState(props.tenant ?? '')
   const [opened, setOpened] = useState(props.tenant)
   const input = { name, contains: text || undefined, limit: LISTED_MAX }
@@ -98,7 +98,7 @@ export function GroupTenants(props: {
               {
                 head: 'State',
                 cell: (tenant) =>
-                  tenantHoldText(tenant, (at) => momentText(at, brokerNowMs())) ??
+                  tenantHoldText(tenant, (at) => momentText(at, brokerNowMs()), false, job) ??
                   (tenant.queued > 0 && `waits for a ${worker}`),
               },
               {

@@ -112,13 +112,17 @@ test.for(['function', 'thread', 'batch'])('output above the limit makes the job 
 test.for(['function', 'thread', 'batch'])('a full disk costs a %s no attempt, not even the last', async (how) => {
   const { mq, broker } = await queueWorld()
   const queue = mq.queue('q', { retry, maxAttempts: 2 })
+  const plain = await queue.add('plain')
   const jobs = await queue.addAll(
     ENDS.flatMap((ends) => [false, true].map((failsOnce) => ({ value: { ends, failsOnce } }))),
   )
-  const full = vi.spyOn(SimDisk.prototype, 'freeBytes').mockReturnValue(200 * 2 ** 20)
+  const full = vi.spyOn(SimDisk.prototype, 'freeBytes').mockReturnValue(1000)
   onTestFinished(() => full.mockRestore())
   await broker.crash()
   await broker.start()
+  // After a plain job, the kind is not held back, and each job meets the refusal.
+  const first = queue.work(() => void first.close())
+  await plain.result()
   const deaths: unknown[] = []
   ;(await workAs(how, queue, WRITER)).on('dead', (event) => deaths.push(event))
   const countOf = async (state: 'delayed' | 'retrying') => (await allOf(queue.jobs({ states: [state] }))).length
@@ -126,6 +130,19 @@ test.for(['function', 'thread', 'batch'])('a full disk costs a %s no attempt, no
   full.mockRestore()
   await Promise.all(jobs.map((job) => job.result()))
   expect(deaths).toEqual([])
+})
+
+test.for(['function', 'thread', 'batch'])('a %s writes into the reserve of a full disk', async (how) => {
+  const { mq, broker } = await queueWorld()
+  const queue = mq.queue('q', { maxAttempts: 1 })
+  const job = await queue.add({ ends: 'returns' })
+  const full = vi.spyOn(SimDisk.prototype, 'freeBytes').mockReturnValue(200 * 2 ** 20)
+  onTestFinished(() => full.mockRestore())
+  await broker.crash()
+  await broker.start()
+  await workAs(how, queue, WRITER)
+  expect(await textOf(job)).toBe('x'.repeat(1000))
+  await expect(queue.add('more')).rejects.toMatchObject({ code: 'DISK_FULL' })
 })
 
 test('a request that times out on a full disk costs its handler no attempt', async () => {

@@ -66,11 +66,15 @@ export function tenantHoldText(
   isPiped = false,
   noun = 'message',
 ): string | undefined {
-  const { waitsFor, inWork, inWorkMax, rate, isPaused, pausedUntil, heldUntil } = tenant
+  const { waitsFor, inWork, inWorkMax, rate, isPaused, pausedUntil, heldUntil, heldBy } = tenant
   if (isPaused) return 'is paused'
   if (pausedUntil !== null) return `is paused until ${timeText(pausedUntil)}`
   if (waitsFor === 'limit') return `has ${inWork} of ${inWorkMax} ${isPiped ? 'in work' : 'running'}`
-  if (heldUntil !== undefined) return `is held back by a budget until ${timeText(heldUntil)}`
+  if (heldBy === 'memory') return "waits for the broker's memory"
+  if (heldBy === 'disk') return 'waits for disk space'
+  const until = heldUntil === undefined ? '' : ` until ${timeText(heldUntil)}`
+  if (heldBy === 'rate') return `waits for the rate of the whole ${noun === 'job' ? 'queue' : 'group'}${until}`
+  if (heldUntil !== undefined) return `is held back by a budget${until}`
   if (waitsFor === 'rate' && rate !== null) return `waits for its rate of ${rateText(rate)}`
   return waitsFor === 'key' ? `waits for earlier ${noun}s with the same keys` : undefined
 }

@@ -23,4 +23,10 @@ export const TENANT: Shape<TenantInfo> = object<TenantInfo>({
   heldUntil: optional(
     count('Only while such a rate, or that of the group, lets no message start: when the next may, ms since 1970.'),
   ),
+  heldBy: optional(
+    literal(
+      ['memory', 'disk', 'rate'],
+      "Only if the oldest waits for a cause outside the tenant: the broker's memory or disk, or the rate limit of the group.",
+    ),
+  ),
 })

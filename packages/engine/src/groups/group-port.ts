@@ -102,6 +102,8 @@ export interface MessagesOfGroup {
   keyLines(): Iterable<[holder: number, ranges: readonly number[]]>
   /** @internal Called when jobs may no longer be held back. @param offset  of one for which a started job waits now */
   reviewHeldBack(offset?: number): void
+  /** @internal Called when other jobs wait for disk space than before. Recalls those that members have fetched. */
+  reviewDiskHolds(): void
 
   /** Asks the members to give back those of the messages that they have fetched and not started. */
   recall(offsets: readonly number[]): void

@@ -13,13 +13,18 @@ import { NOTHING, restOf, sumOf, type TableUsage, times, UsageByUser } from '../
 import type { JobParents } from './flows/job-parents.js'
 import { FollowUpCapacity, type JobSender } from './follow-up-capacity.js'
 import { SparedJobs } from './maintenance/spared-jobs.js'
-import { StartedCapacity } from './started-capacity.js'
+import { DiskLoans } from './room/disk-loans.js'
+import { LoanBook } from './room/loan-book.js'
+import { StartedCapacity } from './room/started-capacity.js'
 
 /** How deep into the reserve these may go. */
 const DEPTH_MAX = { history: 1 / 8, smallerBacklogs: 1 / 2 }
 
 /** Workers are warned when a backlog that is so many times as large would be refused. */
 const WARNING_GROWTH = 1.25
+
+/** What decides which jobs wait for room. */
+export type JobRoom = Pick<JobCapacity, 'started' | 'disk'>
 
 /** The new jobs of one request. */
 export interface JobsToBook extends JobSender {
@@ -36,6 +41,8 @@ export class JobCapacity {
   readonly counts = { jobRefusals: 0, jobNotesDropped: 0 }
   readonly spared: SparedJobs
   readonly started: StartedCapacity
+  readonly disk: DiskLoans
+  readonly loans: LoanBook
   readonly #context: EngineContext
   readonly #parents: JobParents
   readonly #capacity: TableCapacity
@@ -49,7 +56,9 @@ export class JobCapacity {
   constructor(context: EngineContext, groups: GroupPort, parents: JobParents) {
     this.#context = context
     this.spared = new SparedJobs(context, groups)
-    this.started = new StartedCapacity(context, groups, this.spared)
+    this.loans = new LoanBook(context)
+    this.started = new StartedCapacity(context, groups, this.spared, this.loans)
+    this.disk = new DiskLoans(context, groups, this.loans)
     this.#followUps = new FollowUpCapacity(context, groups, this.#pending, this.spared.held)
     this.#parents = parents
     this.#capacity = context.budget.rooms.jobs

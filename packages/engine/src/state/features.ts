@@ -18,6 +18,7 @@ import { BacklogSizes } from './jobs/backlog-sizes.js'
 import { EarlyDrops } from './jobs/early-drops.js'
 import { JobDroppers } from './jobs/job-droppers.js'
 import { Jobs } from './jobs/jobs.js'
+import { Loans } from './jobs/loans.js'
 import { QueueCharts } from './jobs/queue-charts.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
 import { ProducerOwners } from './producers/producer-owners.js'
@@ -84,6 +85,8 @@ export class Features {
   readonly spentRates: SpentRates = new SpentRates()
   /** @internal */
   readonly countedTotals: CountedTotals = new CountedTotals(this.groups)
+  /** @internal */
+  readonly loans: Loans = new Loans()
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

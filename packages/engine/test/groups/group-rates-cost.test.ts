@@ -139,6 +139,22 @@ test.for([DAILY, { count: 1_000, perMs: MINUTE_MS, costPerJob: 10 }])(
   },
 )
 
+test("the list of tenants tells the group's budget from a tenant's own", () => {
+  const bench = new Bench({ ...under(DAILY), rate: { ...DAILY, count: 1_500, burst: 1_500 } })
+  for (const [worker, tenant, cost] of [
+    [1, 'a', 1_200],
+    [2, 'b', 400],
+  ] as const) {
+    bench.add(tenant, 2)
+    bench.charge(worker, bench.start(worker)[0]!, cost)
+  }
+  bench.start(3)
+  expect(bench.tenants().map(({ name, used, heldBy }) => [name, used, heldBy])).toEqual([
+    ['a', 1_200, undefined],
+    ['b', 400, 'rate'],
+  ])
+})
+
 test('a charge counts for a tenant that was forgotten while its job ran, and for one with a rate of its own', () => {
   const bench = new Bench(under({ count: 1_000, perMs: 1_000 }))
   bench.setTenant('a', { rate: { count: 100, perMs: 1_000, costPerJob: 10 } })

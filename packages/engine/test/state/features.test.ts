@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|usersFile)/.test(
+      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|loans|usersFile)/.test(
         kind,
       ),
   ).map((record) => control(record)),
@@ -103,6 +103,7 @@ const LOG: readonly Uint8Array[] = [
     { ...sample('groupProgress'), opened: [990, 991] },
     { ...sample('ratesSpent'), totals: [[990, 7, 3, 530.5]] },
   ),
+  control(sample('loans')),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

@@ -105,9 +105,10 @@ const change = fields<TenantChange>(
 )
 
 const waitsFor = oneOf('pause', 'limit', 'rate', 'key', 'consumer')
+const heldBy = oneOf('memory', 'disk', 'rate')
 
 const tenant = fields<TenantInfo>(
-  `[name, running, queued, time of the oldest or nil, what they wait for (${waitsFor.description}) or nil, concurrency limit, rate or nil, has own limits, paused, end of a pause or nil], then any cost used and time of the next start`,
+  `[name, running, queued, time of the oldest or nil, what they wait for (${waitsFor.description}) or nil, concurrency limit, rate or nil, has own limits, paused, end of a pause or nil], then any cost used, time of the next start, and cause outside the tenant (${heldBy.description})`,
   {
     name,
     inWork: counter,
@@ -121,6 +122,7 @@ const tenant = fields<TenantInfo>(
     pausedUntil: nullable(counter),
     used: optional(amount(Number.MAX_VALUE)),
     heldUntil: optional(counter),
+    heldBy: optional(heldBy),
   },
 )
 

@@ -62,6 +62,11 @@ export interface TenantInfo {
   readonly used?: number | undefined
   /** Only while such a rate, or the group's, lets none of its messages start: when the next may. */
   readonly heldUntil?: number | undefined
+  /**
+   * Only if the oldest waits for a cause that {@link waitsFor} has no name for: the broker's `memory` or `disk`, or the
+   * `rate` of the whole group.
+   */
+  readonly heldBy?: 'memory' | 'disk' | 'rate' | undefined
 }
 
 /** The tenant of a message. It is the empty name if the message has no key, or its topic has no such level. */

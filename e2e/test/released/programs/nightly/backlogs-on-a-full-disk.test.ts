@@ -12,7 +12,7 @@ interface Scans {
   readonly settings?: QueueOptions
   /** The part of the backlog that must be done; by default all. */
   readonly share?: number
-  handle(number: number, mq: GomqClient): unknown
+  handle(number: number, mq: GomqClient, job: { write(chunk: unknown): Promise<void> }): unknown
 }
 
 const text = (length: number) => randomBytes(length / 2).toString('hex')
@@ -39,6 +39,14 @@ program('0.10.0', 'a backlog with one attempt frees its full disk although a few
   }),
 )
 
+program('0.11.0', 'a backlog frees its full disk although some jobs write more than all others free', (start) =>
+  drain(start, { bytes: 20_000, share: 0.9, handle: (n, _, job) => n % 10 === 0 && job.write(text(300_000)) }),
+)
+
+program('0.11.0', 'a backlog with one attempt frees its full disk although half of its jobs enqueue', (start) =>
+  drain(start, { bytes: 20_000, settings: { maxAttempts: 1 }, share: 0.5, handle: (n, mq) => n % 2 && review(n, mq) }),
+)
+
 /** Fills a disk with scans, and expects a worker to finish them and free the disk without an operator. */
 async function drain(start: Start, { bytes, settings, share = 1, handle }: Scans): Promise<void> {
   const disk = SmallDisk.mount(32)
@@ -56,7 +64,7 @@ async function drain(start: Start, { bytes, settings, share = 1, handle }: Scans
   const { queued } = await scans.counts()
 
   let done = 0
-  const worker = scans.work(({ value }) => handle(value.number, mq) || undefined, { concurrency: 10 })
+  const worker = scans.work((job) => handle(job.value.number, mq, job) || undefined, { concurrency: 10 })
   worker.on('completed', () => done++)
   for (const event of ['failed', 'dead'] as const) worker.on(event, () => {})
 

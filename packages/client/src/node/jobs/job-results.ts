@@ -92,7 +92,29 @@ export async function* endsOf<Result>(
         throw new GomqError('NO_SUCH_JOB', 'the job has ended before, and the results of its after are no longer kept')
       const { id, state, result, error, code } = child
       const end = state === 'done' || state === 'cancelled' ? state : 'dead'
-      yield { id, state: end, result: unpacked(result) as Result | undefined, error, code }
+      const ended = { id, state: end, result: unpacked(result) as Result | undefined, error, code } as const
+      if (state === 'done' && code !== null) yield* withoutResult(ended)
+      else yield ended
     }
   }
+}
+
+/**
+ * Yields a child that is done, but whose result was not stored. A parent that reads `result`, and neither `error` nor
+ * `code`, takes the lost result for none. It gets a warning, or an error if a full disk has dropped a sound result.
+ */
+function* withoutResult<Result>(child: JobEnd<Result>): Generator<JobEnd<Result>, void, undefined> {
+  const read = new Set<string>()
+  const note = (name: keyof JobEnd) => ({ enumerable: true, get: () => read.add(name) && child[name] })
+  const message = `job ${child.id} is done, but has no result: ${child.error}`
+  try {
+    yield Object.defineProperties({ ...child }, { result: note('result'), error: note('error'), code: note('code') })
+  } finally {
+    if (!read.has('error') && !read.has('code')) reportLoss(child, message, read.has('result'))
+  }
+}
+
+function reportLoss({ code }: JobEnd, message: string, wasTaken: boolean): void {
+  if (wasTaken && code === 'DISK_FULL') throw new GomqError(code, message, { retriable: false })
+  warnOnce(`lost result ${code}`, message)
 }

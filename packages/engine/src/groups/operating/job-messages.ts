@@ -24,6 +24,7 @@ import { httpDelivery } from '../holders/deliveries.js'
 import { HTTP_WORKER_CLIENT_ID } from '../http-workers/http-worker.js'
 import { parseReceipt } from '../http-workers/receipt.js'
 import type { WorkerRun } from '../job-port.js'
+import { isForDisk } from '../job-port.js'
 import type { GroupCommands } from './group-commands.js'
 import { groupView } from './group-view.js'
 import { messageStanding } from './message-standing.js'
@@ -197,6 +198,12 @@ export class JobMessages implements MessagesOfGroup {
     if (coordinator === undefined) return
     if (offset !== undefined && coordinator.messages.isAside(offset)) coordinator.messages.handlePriority(offset)
     this.#groups.handOutLater(coordinator)
+  }
+
+  reviewDiskHolds(): void {
+    const coordinator = this.#coordinator
+    coordinator?.recalls.recall((offset) => isForDisk(coordinator.messages.jobs.holdOf(offset)))
+    this.reviewHeldBack()
   }
 
   recall(offsets: readonly number[]): void {

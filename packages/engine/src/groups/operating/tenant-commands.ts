@@ -27,7 +27,7 @@ import { NO_OWN_LIMITS, type OwnLimits, type TenantRecord } from '../../state/gr
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { QueuedOfTopic } from '../job-port.js'
-import { sampleOffsets, type TenantView, tenantViews, withoutMessages } from './tenant-views.js'
+import { sampleOffsets, type TenantView, tenantViews, withOutsideCauses, withoutMessages } from './tenant-views.js'
 
 /** Finds the queued jobs of a queue. */
 export type FindQueued = (group: string, then: (queued: readonly QueuedOfTopic[]) => void) => void
@@ -72,7 +72,11 @@ export class TenantCommands {
         if (kept.count === countMax) kept.delete(kept.first!)
         kept.set(view, loadOf(view))
       }
-      const views = kept.values.sort((a, b) => loadOf(b) - loadOf(a) || (a.name < b.name ? -1 : 1))
+      const busiest = kept.values.sort((a, b) => loadOf(b) - loadOf(a) || (a.name < b.name ? -1 : 1))
+      const { state, delivery } = this.#context
+      const [group, coordinator] = [state.groups.get(name), this.#groups.coordinatorOf(name)]
+      const now = group && coordinator && { state, group, coordinator, nowMs: delivery.nowMs }
+      const views = now ? withOutsideCauses(this.#context, now, busiest) : busiest
       const offsets = [...new Set(views.flatMap(({ oldestOffset }) => oldestOffset ?? []))]
       const any = () => true
       this.#reads.readEach(offsets, any, Number.POSITIVE_INFINITY, appendTimeMsOf, ({ kept: times }) =>

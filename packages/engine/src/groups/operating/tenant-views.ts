@@ -1,11 +1,14 @@
 import type { TenantInfo } from '@gomq/protocol'
 import { countsCost, tenantOf } from '@gomq/protocol/internal'
 import { countOf } from '../../collections/flat-ranges.js'
+import type { EngineContext } from '../../engine-context.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { QueuedOfTopic } from '../job-port.js'
 import { tenantOfOrderName } from '../messages/message-key.js'
 import { limitsOf } from '../tenants/tenant-scheduler.js'
+import type { GroupNow } from './message-state.js'
+import { MessageWaitReasons } from './message-wait-reasons.js'
 
 /** A tenant of a group, as operators see it. */
 export interface TenantView extends Omit<TenantInfo, 'oldestAt'> {
@@ -90,6 +93,20 @@ export function* tenantViews(
       ...(nextMs > Math.ceil(nowMs) && { heldUntil: nextMs }),
     }
   }
+}
+
+/** Adds `heldBy` to the views. It comes from the same reasons as the wait of a single job. */
+export function withOutsideCauses(context: EngineContext, now: GroupNow, views: readonly TenantView[]): TenantView[] {
+  const mayBeHeld = ({ waitsFor }: TenantView) => waitsFor === 'consumer' || waitsFor === 'key'
+  const offsets = views.flatMap((view) => (mayBeHeld(view) ? view.oldestOffset! : []))
+  const reasons = new MessageWaitReasons(context, now, offsets)
+  return views.map((view) => {
+    if (!mayBeHeld(view)) return view
+    const traits = now.coordinator!.messages.jobs.traitsAt(view.oldestOffset!) ?? { tenant: view.name }
+    const { reason, tenant } = reasons.causeOf(view.oldestOffset!, traits, false)
+    const isOutside = reason === 'memory' || reason === 'disk' || (reason === 'rate' && tenant === undefined)
+    return isOutside ? { ...view, heldBy: reason } : view
+  })
 }
 
 /** Some offsets at which these tenants have messages: the first and the last that wait, and one in work. */

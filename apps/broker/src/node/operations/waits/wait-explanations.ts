@@ -68,7 +68,7 @@ export function waitWords(
         ]
       : [
           'memory for jobs',
-          'The broker holds back new jobs while started ones need the memory for their output, or it is full and refuses what handlers enqueue or write. Finish or remove jobs, or give it more memory or a higher --jobs-max.',
+          'The broker holds back new jobs because started ones of their kind and tenant have taken the last of the memory, or it is full and refuses what handlers enqueue or write. Finish or remove jobs, or give it more memory or a higher --jobs-max.',
         ],
     disk: ['room on the disk', 'Free some space. To see what uses it: gomqctl disk'],
     pause: [

@@ -1,9 +1,9 @@
 import { PacketType } from '@gomq/protocol'
 import { groupOfQueue, jobTopicOf } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
-import type { Handed } from '../support/group-bench.js'
-import { idOf, numberOf } from '../support/job-bench.js'
-import { QUEUE, QueueBench, queueJob } from '../support/queue-bench.js'
+import type { Handed } from '../../support/group-bench.js'
+import { idOf, numberOf } from '../../support/job-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 const CHUNKS = Array(1000).fill(Uint8Array.of(1))
 const OTHER = groupOfQueue('other')
@@ -72,9 +72,10 @@ test('started jobs hold back those of their kind only when memory is short, and 
   expect(bench.takeHanded(1).map(numberOf)).toEqual([4, 5])
 })
 
-test('a new leader knows from a snapshot which jobs have started', () => {
+test('a new leader knows what was taken during the shortage, and forgets it when that has ended', () => {
   const bench = new ShortBench(1, queueJob(1), queueJob(2))
-  bench.writeUntil(0.8)
+  bench.writeUntil(0.82)
+  bench.pass(300)
   bench.leave(1)
   const { fill } = bench
   bench.takeSnapshot()
@@ -83,12 +84,61 @@ test('a new leader knows from a snapshot which jobs have started', () => {
   expect(bench.fill).toBeCloseTo(fill, 1)
   bench.pass(2_500)
   expect([1, 2].map((number) => bench.reasonOf(number))).toEqual(['busy', 'memory'])
+  bench.cancel(1)
+  expect(bench.started(1_500)).toEqual([2])
+  expect(bench.state.loans.byName.size).toBe(0)
+})
+
+test('memory that was taken before a shortage holds back no job', () => {
+  const bench = new ShortBench(1, queueJob(1))
+  bench.writeUntil(0.6)
+  bench.settle(1, bench.running, 'retry', { delayMs: 86_400_000 })
+  bench.addMixed(2, Array(600).fill({}))
+  bench.addMixed(602, Array(600).fill({}))
+  expect(bench.state.jobs.lastingCount).toBeGreaterThan(600)
+  expect(bench.started()).toHaveLength(100)
+})
+
+test('jobs that are done repay the debt of their kind and tenant, but earn no credit', () => {
+  const bench = new ShortBench(201, ...Array.from({ length: 203 }, (_, i) => queueJob(i + 1)))
+  const [writer, ...plain] = bench.running as [Handed, ...Handed[]]
+  const writeUntilHeld = () => {
+    while (bench.reasonOf(203) !== 'memory') bench.writeUntil(bench.fill + 0.001, writer)
+    return bench.fill
+  }
+  const heldAt = writeUntilHeld()
+  bench.settle(1, plain)
+  expect(bench.reasonOf(203)).toBe('busy')
+  expect(writeUntilHeld()).toBeLessThan(heldAt + 0.1)
+})
+
+test('a kind and tenant whose write was refused waits, until writes are accepted again', () => {
+  const bench = new ShortBench(2, ...['a', 'b', 'b', 'c'].map((tenant, i) => queueJob(i + 1, {}, { tenant })))
+  const [first, second] = bench.running as [Handed, Handed]
+  bench.writeUntil(1.16, first)
+  expect(bench.writeUntil(1.2, second)).toBe(false)
+  bench.settle(1, [second], 'retry', { delayMs: 86_400_000 })
+  expect(bench.started(1_500)).toEqual([4])
+  bench.cancel(1)
+  bench.settle(1, [first])
+  expect(bench.started(1_500)).toEqual([3])
 })
 
 test('a job whose kind has not started is held back if the kinds are many', () => {
   const bench = new ShortBench(17, ...Array.from({ length: 18 }, (_, i) => queueJob(i + 1, {}, { kind: `k${i}` })))
-  for (const [i, handed] of bench.running.entries()) bench.writeUntil(0.047 * (i + 1), handed)
+  for (const [i, handed] of bench.running.entries()) bench.writeUntil(0.79 + 0.012 * (i + 1), handed)
   expect(bench.started()).toEqual([])
+})
+
+test('the started jobs of one tenant hold back no other', () => {
+  const bench = new ShortBench(1, ...['a', 'a', 'b'].map((tenant, i) => queueJob(i + 1, {}, { tenant })))
+  bench.command(({ groups }, nowMs) => groups.put(QUEUE, { tenants: { by: 'key' } }, undefined, nowMs))
+  bench.writeUntil(0.82)
+  expect(bench.started()).toEqual([3])
+  expect(bench.tenants(QUEUE).map(({ name, heldBy }) => [name, heldBy])).toEqual([
+    ['a', 'memory'],
+    ['b', undefined],
+  ])
 })
 
 test('a job that a running handler has added starts: at once if it names the handler, or else when nothing moves', () => {

@@ -1,11 +1,14 @@
-import type { RunningMessages } from '@gomq/protocol/internal'
-import { offsetsOf } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
-import type { GroupPort } from '../groups/group-port.js'
-import { OUTPUT_RESERVE_SHARE } from '../limits.js'
-import { isOpen, type Job } from '../state/jobs/job.js'
-import type { Timed } from '../time/timed.js'
-import type { SparedJobs } from './maintenance/spared-jobs.js'
+import type { JobTraits, RunningMessages } from '@gomq/protocol/internal'
+import { offsetsOf } from '../../collections/flat-ranges.js'
+import type { EngineContext } from '../../engine-context.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import type { Hold } from '../../groups/job-port.js'
+import { OUTPUT_RESERVE_SHARE } from '../../limits.js'
+import { isOpen, type Job } from '../../state/jobs/job.js'
+import type { Timed } from '../../time/timed.js'
+import type { SparedJobs } from '../maintenance/spared-jobs.js'
+import type { LoanBook } from './loan-book.js'
+import { MemoryLoan } from './memory-loan.js'
 
 /** The started jobs of a queue may take so many times the memory that is free. Alone they get 80% of it. */
 const FREE_FACTOR = 4
@@ -13,8 +16,14 @@ const FREE_FACTOR = 4
 /** Share of the memory that the started jobs of all queues may take even if it is full, so that a backlog drains. */
 const STARTED_SHARE_MIN = 1 / 32
 
-/** With so many kinds of started jobs, a kind does not tell whether a job will take memory. */
-const KINDS_MAX = 16
+/** Share of the memory that a queue may take during a shortage, beyond what its jobs free. */
+const ALLOWANCE_SHARE = 1 / 256
+
+/** When a queue has used up its allowance, the jobs of a kind and tenant wait if they have taken this share. */
+const DEBT_SHARE_MAX = 1 / 1024
+
+/** From this fill of the memory, only the finisher of a queue may grow. */
+const FINISHER_FILL = 1 + OUTPUT_RESERVE_SHARE / 2
 
 const REVIEW_MS = 1_000
 
@@ -26,6 +35,9 @@ const SEARCHED_MAX = 10_000
 
 /** A queue whose started jobs take as much memory as they may. */
 interface Shortage {
+  readonly loan: MemoryLoan
+  /** Whose writes were refused; they take no memory, but others like them would start in vain. Undefined: none. */
+  refusals: MemoryLoan | undefined
   /** The key of the job that may use the last of the memory. */
   finisher: number | undefined
   /** The memory of its started jobs, and since when it is the same. */
@@ -36,9 +48,9 @@ interface Shortage {
 }
 
 /**
- * Lets started jobs finish when memory is short (docs/decisions/0062). The numbers are shares of the memory for jobs.
+ * Lets started jobs finish when memory is short (docs/decisions/0114). The numbers are shares of the memory for jobs.
  *
- *     from 0.8     a queue whose started jobs take much of it holds back its other jobs of those kinds
+ *     from 0.8     a queue whose started jobs take much of it holds back the kinds and tenants that take still more memory
  *     from 1.125   only one job of such a queue may grow, until it ends: its _finisher_
  *     from 1.25    no job may
  *
@@ -48,26 +60,58 @@ export class StartedCapacity implements Timed {
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #spared: SparedJobs
+  readonly #book: LoanBook
   readonly #shortages = new Map<string, Shortage>()
   /** By key: the jobs that a review has found to wait for this one. */
   readonly #waiters = new Map<number, Set<number>>()
   #reviewMs = 0
 
-  constructor(context: EngineContext, groups: GroupPort, spared: SparedJobs) {
+  constructor(context: EngineContext, groups: GroupPort, spared: SparedJobs, book: LoanBook) {
     this.#context = context
     this.#groups = groups
     this.#spared = spared
+    this.#book = book
   }
 
   get nextDeadlineMs(): number | undefined {
     return this.#shortages.size === 0 ? undefined : this.#reviewMs
   }
 
-  /** Whether the queue holds back jobs of this kind; without a kind: of any. */
-  holdsBack(group: string, kind?: string): boolean {
-    if (this.#shortageOf(group) === undefined) return false
-    const kinds = this.#context.state.jobs.started.byQueue.get(group)!
-    return kind === undefined || kinds.of(kind).extraBytes > 0 || kinds.userCount > KINDS_MAX
+  /** Called when this broker becomes the leader. The first review drops the loans of a shortage that has ended. */
+  start(): void {
+    for (const [[, group, kind, tenant], bytes] of this.#book.stored('memory'))
+      this.#beginShortage(group).loan.add(kind, tenant, bytes)
+  }
+
+  /** False if the queue holds back no job. */
+  holdsBack(group: string): boolean {
+    const shortage = this.#shortageOf(group)
+    return shortage !== undefined && (shortage.refusals !== undefined || this.#isOverdrawn(shortage))
+  }
+
+  /** See {@link MemoryLoan.holdOf}. */
+  holdOf(group: string, kind: string, tenant?: string): Hold | undefined {
+    const shortage = this.#shortageOf(group)
+    const forDebt = shortage && this.#isOverdrawn(shortage) ? shortage.loan.holdOf(kind, tenant) : undefined
+    return forDebt ?? shortage?.refusals?.holdOf(kind, tenant)
+  }
+
+  /** Called when a started job takes memory, or gives it back. */
+  handleResized(group: string, { kind = '', tenant = '' }: JobTraits, bytes: number): void {
+    const loan = this.#shortages.get(group)?.loan
+    if (loan === undefined) return
+    loan.add(kind, tenant, bytes)
+    this.#book.set(['memory', group, kind, tenant], loan.debtOf(kind, tenant))
+  }
+
+  /** Called when any job is done. Its row repays a debt, but earns no credit: a producer may take that memory again. */
+  handleDone(job: Job): void {
+    const loan = this.#shortages.size === 0 ? undefined : this.#shortages.get(job.kind.group)?.loan
+    if (loan === undefined) return
+    const { state, budget } = this.#context
+    const traits = state.jobs.kinds.traitsOf(job.kind)
+    const debt = loan.debtOf(traits.kind ?? '', traits.tenant ?? '')
+    if (debt > 0) this.handleResized(job.kind.group, traits, -Math.min(debt, budget.rooms.jobs.table.entryBytes))
   }
 
   /** Whether the job has started, or a job that has started waits for it. */
@@ -81,11 +125,16 @@ export class StartedCapacity implements Timed {
    * @param pendingBytes  the memory for all writes that have not committed
    */
   admitsOutput(job: Job, pendingBytes: number): boolean {
-    const table = this.#context.budget.rooms.jobs
-    const memoryFill = table.memoryFill + table.memoryShareOf({ count: 0, extraBytes: pendingBytes })
-    if (memoryFill < 1 + OUTPUT_RESERVE_SHARE / 2) return true
+    const { budget, state } = this.#context
+    const memoryFill = budget.rooms.jobs.memoryFill + this.#shareOf(pendingBytes)
     const shortage = this.#shortageOf(job.kind.group)
-    return memoryFill < 1 + OUTPUT_RESERVE_SHARE && (shortage === undefined || this.#finishes(job, shortage))
+    if (memoryFill < FINISHER_FILL) return true
+    if (memoryFill < 1 + OUTPUT_RESERVE_SHARE && (shortage === undefined || this.#finishes(job, shortage))) return true
+    if (shortage === undefined) return false
+    const { kind = '', tenant = '' } = state.jobs.kinds.traitsOf(job.kind)
+    shortage.refusals ??= new MemoryLoan(1)
+    shortage.refusals.add(kind, tenant, 1)
+    return false
   }
 
   /** Whether one of these handlers may add jobs to a full table. Its job may become a finisher. */
@@ -118,17 +167,18 @@ export class StartedCapacity implements Timed {
     for (const [group, shortage] of this.#shortages) {
       // Another queue may have freed the memory.
       this.#groups.of(group).reviewHeldBack()
-      if (this.#shortageOf(group) === undefined) this.#shortages.delete(group)
+      if (this.#shortageOf(group) === undefined) this.#endShortage(group, shortage)
       else this.#review(group, shortage, nowMs)
     }
     if (this.#shortages.size === 0) this.#waiters.clear()
   }
 
   #review(group: string, shortage: Shortage, nowMs: number): void {
+    if (this.#context.budget.rooms.jobs.memoryFill < FINISHER_FILL) shortage.refusals = undefined
     shortage.search ??= this.#findBehindKeys(group)
     for (let left = SEARCHED_MAX; left > 0 && shortage.search !== undefined; left--)
       if (shortage.search.next().done) shortage.search = undefined
-    const bytes = this.#context.state.jobs.started.byQueue.get(group)!.extraBytes
+    const bytes = this.#context.state.jobs.started.byQueue.get(group)!
     if (bytes === shortage.bytes && nowMs < shortage.sinceMs + STALL_MS) return
     if (bytes === shortage.bytes) this.#findUnnamedChildren(group)
     Object.assign(shortage, { bytes, sinceMs: nowMs })
@@ -185,16 +235,40 @@ export class StartedCapacity implements Timed {
 
   /** Undefined: the started jobs of the queue may take more memory. Otherwise the queue is reviewed from now on. */
   #shortageOf(group: string): Shortage | undefined {
-    const { state, budget, delivery } = this.#context
+    const { state, budget } = this.#context
     const { byQueue } = state.jobs.started
-    const bytes = byQueue.get(group)?.extraBytes
+    const bytes = byQueue.size === 0 ? undefined : byQueue.get(group)
     if (bytes === undefined) return undefined
-    const table = budget.rooms.jobs
-    const free = 1 - Math.max(table.memoryFill, budget.fill)
+    const free = 1 - Math.max(budget.rooms.jobs.memoryFill, budget.fill)
     const shareMax = Math.max(FREE_FACTOR * free, STARTED_SHARE_MIN / byQueue.size)
-    if (table.memoryShareOf({ count: 0, extraBytes: bytes }) < shareMax) return undefined
-    if (!this.#shortages.has(group))
-      this.#shortages.set(group, { finisher: undefined, bytes, sinceMs: delivery.nowMs, search: undefined })
-    return this.#shortages.get(group)
+    if (this.#shareOf(bytes) < shareMax) return undefined
+    return this.#beginShortage(group)
+  }
+
+  /** Returns the shortage that has begun already, if there is one. */
+  #beginShortage(group: string): Shortage {
+    const shortage = this.#shortages.get(group) ?? {
+      loan: new MemoryLoan(Math.ceil(DEBT_SHARE_MAX / this.#shareOf(1))),
+      refusals: undefined,
+      finisher: undefined,
+      bytes: this.#context.state.jobs.started.byQueue.get(group) ?? 0,
+      sinceMs: this.#context.delivery.nowMs,
+      search: undefined,
+    }
+    this.#shortages.set(group, shortage)
+    return shortage
+  }
+
+  #endShortage(group: string, { loan }: Shortage): void {
+    for (const debtor of loan.debtors()) this.#book.set(['memory', group, ...debtor], 0)
+    this.#shortages.delete(group)
+  }
+
+  #isOverdrawn({ loan }: Shortage): boolean {
+    return this.#shareOf(loan.bytes) >= ALLOWANCE_SHARE
+  }
+
+  #shareOf(extraBytes: number): number {
+    return this.#context.budget.rooms.jobs.memoryShareOf({ count: 0, extraBytes })
   }
 }

@@ -1,0 +1,44 @@
+import type { ListedJob } from '@gomq/protocol/internal'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { endsOf, type JobEnd } from '../../../src/node/jobs/job-results.js'
+
+/** Reads a child that is done without a result, and then a sound one. @returns how many children were read */
+async function read(code: string, use: (child: JobEnd) => unknown): Promise<number> {
+  const lost = { id: 'a', state: 'done', result: null, error: 'no room', code }
+  const page = [lost, { ...lost, id: 'b', error: null, code: null }] as ListedJob[]
+  let count = 0
+  for await (const child of endsOf(async (index) => page.slice(index))) {
+    count++
+    if (use(child) === 'leaves') break
+  }
+  return count
+}
+
+test.for<[string, (child: JobEnd) => unknown]>([
+  ['goes on', ({ state, result }) => [state, result]],
+  ['leaves the loop', ({ result }) => result ?? 'leaves'],
+])('a parent that reads only a dropped result, and %s, gets an error', async ([, use]) => {
+  await expect(read('DISK_FULL', use)).rejects.toMatchObject({
+    code: 'DISK_FULL',
+    retriable: false,
+    message: 'job a is done, but has no result: no room',
+  })
+})
+
+test.for<[string, (child: JobEnd) => unknown]>([
+  ['code', ({ result, code }) => [result, code]],
+  ['error', ({ result, error }) => [result, error]],
+  ['whole end', (child) => expect({ ...child }).toMatchObject({ state: 'done', result: undefined })],
+  ['state alone', ({ state }) => state],
+])('a parent that reads the %s of a child without a result goes on', async ([, use]) => {
+  expect(await read('DISK_FULL', use)).toBe(2)
+})
+
+test('a result that could not be encoded is only warned of, and not if the parent reads why', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  await read('INVALID_ARGUMENT', ({ result, error }) => [result, error])
+  expect(warn).not.toHaveBeenCalled()
+  expect(await read('INVALID_ARGUMENT', ({ result }) => result)).toBe(2)
+  expect(String(warn.mock.calls[0]?.[0])).toContain('job a is done, but has no result')
+})

@@ -1,0 +1,204 @@
+import { GomqError, PacketType } from '@gomq/protocol'
+import { describe, expect, test } from 'vitest'
+import type { Handed } from '../../support/group-bench.js'
+import { idOf, numberOf } from '../../support/job-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+
+const NO_ROOM = new GomqError('DISK_FULL', 'the disk is nearly full')
+const LARGE = 'r'.repeat(10_000)
+const upTo = (count: number) => Array.from({ length: count }, (_, i) => i + 1)
+const jobs = (count: number) => upTo(count).map((number) => queueJob(number))
+/** A parent for which there is no worker. */
+const parentOf = (after: number[]) => queueJob(99, { after, delay: 86_400_000 })
+
+/** A broker whose disk is full, and a worker that gets one job at a time. */
+class FullBench extends QueueBench {
+  readonly #settings: { maxAttempts?: number; tenants?: { by: 'key' } }
+  #hasCredit = false
+
+  constructor(added: ReturnType<typeof queueJob>[], { holdsJobsForResults = false, settings = {} } = {}) {
+    super({ options: { holdsJobsForResults } })
+    this.#settings = settings
+    this.work(1, { settings, messages: 0 }, QUEUE)
+    this.add(...added)
+  }
+
+  /** A quarter of the overdraft counts as allowance. */
+  check(allowanceBytes: number, overdraftBytes = 36_000): this {
+    this.engine.handleRoom(NO_ROOM, 1_000_000, { allowanceBytes, overdraftBytes })
+    return this
+  }
+
+  restart(): this {
+    this.pass(300)
+    this.leave(1)
+    this.takeSnapshot()
+    this.crash()
+    this.work(1, { settings: this.#settings, messages: 0 }, QUEUE)
+    this.#hasCredit = false
+    return this.check(0)
+  }
+
+  next(): Handed | undefined {
+    if (!this.#hasCredit) this.credit(1, 1)
+    this.pass(2_100)
+    const [handed] = this.takeHanded(1)
+    this.#hasCredit = handed === undefined
+    if (handed !== undefined) this.sendBegin(1, [handed], 'stored')
+    return handed
+  }
+
+  /** Runs jobs until none starts. @returns their numbers */
+  run(handle: (handed: Handed) => unknown): number[] {
+    const numbers: number[] = []
+    for (let handed = this.next(); handed !== undefined; handed = this.next()) {
+      numbers.push(numberOf(handed))
+      handle(handed)
+      this.commitAll()
+    }
+    return numbers
+  }
+
+  returnLarge = (handed: Handed): unknown => this.sendDone(1, handed, LARGE)
+
+  refuse = (handed: Handed): unknown => this.settle(1, [handed], 'retry', { lacksRoom: true })
+
+  /** Writes as much as a large result, and ends the attempt as a worker would. */
+  writeLarge = (handed: Handed): unknown => {
+    const requestId = this.requestId()
+    this.packet(1, {
+      ...{ type: PacketType.QUEUEREQ, requestId, action: 'write', group: QUEUE, selection: null, settings: null },
+      id: idOf(numberOf(handed)),
+      holder: { member: 1, handout: handed.handout },
+      output: { sequence: 0, chunks: [new Uint8Array(LARGE.length)] },
+    })
+    return this.answerTo(requestId, 1)?.type === PacketType.ERROR ? this.refuse(handed) : this.settle(1, [handed])
+  }
+
+  /** The numbers of the jobs that have their large result. */
+  get kept(): number[] {
+    return upTo(20).filter((number) => this.status(number) === `done: ${LARGE}`)
+  }
+
+  reasonOf(number: number): string | undefined {
+    return this.engine.listing.waits.ofJobs(QUEUE, [idOf(number)], this.nowMs).get(idOf(number))?.reason
+  }
+}
+
+describe('results', () => {
+  test('that no parent needs are dropped beyond the allowance, which this shortage does not renew', () => {
+    const bench = new FullBench(jobs(6)).check(25_000)
+    expect(bench.run((handed) => bench.check(25_000).returnLarge(handed))).toEqual(upTo(6))
+    expect(bench.kept).toEqual([1, 2, 3])
+    expect(bench.status(4)).toMatch(/^done: the broker's disk was nearly full/)
+  })
+
+  test('that a parent needs are kept, and the other children wait until there is an allowance', () => {
+    const bench = new FullBench([...jobs(7), parentOf([1, 2, 3, 4, 5])]).check(15_000)
+    expect(bench.run(bench.returnLarge)).toEqual([1, 2, 6, 7])
+    expect([bench.kept, bench.reasonOf(3)]).toEqual([[1, 2], 'disk'])
+    expect(bench.check(0).run(bench.returnLarge)).toEqual([])
+    expect(bench.check(1).run(bench.returnLarge)).toEqual([3])
+    bench.engine.handleRoom(undefined)
+    expect(bench.run(bench.returnLarge)).toEqual([4, 5])
+    expect(bench.kept).toEqual(upTo(5))
+  })
+
+  test('of any job hold back their kind if the broker is told so, and no other kind', () => {
+    const bench = new FullBench([...jobs(3), queueJob(4, {}, { kind: 'mail' })], { holdsJobsForResults: true })
+    expect(bench.check(0).run(bench.returnLarge)).toEqual([1, 4])
+    expect([bench.kept, bench.reasonOf(2)]).toEqual([[1, 4], 'disk'])
+  })
+
+  test('of running children are dropped only beyond the overdraft', () => {
+    const bench = new FullBench([...jobs(5), parentOf(upTo(5))]).check(0)
+    for (const handed of upTo(5).map(() => bench.next()!)) bench.returnLarge(handed)
+    bench.commitAll()
+    expect(bench.kept).toEqual([1, 2, 3])
+  })
+
+  test('recall the children that a worker has fetched ahead', () => {
+    const bench = new FullBench([...jobs(2), parentOf([1, 2])]).check(0)
+    bench.leave(1)
+    bench.work(1, { settings: {}, messages: 2, answersRecalls: true }, QUEUE)
+    const [first, second] = bench.takeHanded(1)
+    bench.returnLarge(first!)
+    const recalled = bench.take(1).flatMap((each) => (each.type === PacketType.JOINED && each.recalled) || [])
+    expect(recalled).toEqual([second!.offset, second!.offset + 1])
+  })
+})
+
+describe('output', () => {
+  test('is stored beyond the allowance, and then its kind waits', () => {
+    const bench = new FullBench(jobs(4)).check(15_000)
+    expect(bench.run(bench.writeLarge)).toEqual([1, 2])
+    expect([bench.status(2), bench.reasonOf(3)]).toEqual(['done', 'disk'])
+    expect(bench.check(30_000).run(bench.writeLarge)).toEqual([3, 4])
+  })
+
+  test('does not hold back a kind that has plain jobs, which may free the disk', () => {
+    const bench = new FullBench(jobs(5)).check(0)
+    const ran = bench.run((handed) => (numberOf(handed) % 2 ? bench.settle(1, [handed]) : bench.writeLarge(handed)))
+    expect(ran).toEqual(upTo(5))
+    expect([bench.status(5), bench.reasonOf(2), bench.reasonOf(4)]).toEqual(['done', 'disk', 'disk'])
+  })
+
+  test('holds back its kind only until a job that ran beside it turns out to be plain', () => {
+    const bench = new FullBench(jobs(3)).check(0)
+    const [writer, plain] = [bench.next()!, bench.next()!]
+    bench.writeLarge(writer)
+    expect(bench.next()).toBeUndefined()
+    bench.settle(1, [plain])
+    expect(numberOf(bench.next()!)).toBe(3)
+  })
+
+  test('holds back a kind with plain jobs too, if the broker is told so', () => {
+    const bench = new FullBench(jobs(3), { holdsJobsForResults: true }).check(0)
+    bench.settle(1, [bench.next()!])
+    expect(bench.run(bench.writeLarge)).toEqual([2])
+  })
+})
+
+describe('refusals that kill jobs', () => {
+  const settings = { maxAttempts: 1 }
+
+  test('stop their kind after the second, until publishes are accepted', () => {
+    const bench = new FullBench(jobs(4), { settings }).check(0)
+    expect(bench.run(bench.refuse)).toEqual([1, 2])
+    expect(bench.check(50_000).run(bench.refuse)).toEqual([])
+    bench.engine.handleRoom(undefined)
+    expect(bench.run(bench.returnLarge)).toEqual([3, 4])
+  })
+
+  test.for([
+    { begins: 'before', ran: [2, 3] },
+    { begins: 'during', ran: [2, 3, 4] },
+  ])('a job that began $begins the shortage and is done lets $ran start', ({ begins, ran }) => {
+    const bench = new FullBench(jobs(4), { settings })
+    const first = (begins === 'during' ? bench.check(0) : bench).next()!
+    bench.pass(10)
+    bench.check(0).settle(1, [first])
+    expect(bench.run(bench.refuse)).toEqual(ran)
+  })
+})
+
+test('a new leader knows who waits and what was lent, until it finds room', () => {
+  const others = upTo(4).map((i) => queueJob(10 + i, { delay: i * 100_000 }, { kind: `k${i}` }))
+  const bench = new FullBench([...jobs(2), ...others], { holdsJobsForResults: true }).check(0)
+  expect(bench.run(bench.returnLarge)).toEqual([1])
+  for (const i of upTo(4)) {
+    bench.restart().pass(100_000)
+    expect(bench.run(bench.returnLarge)).toEqual([10 + i])
+  }
+  expect(bench.kept).toEqual([1, 11, 12])
+  bench.engine.handleRoom(undefined)
+  expect(bench.run(bench.returnLarge)).toEqual([2])
+  expect(bench.state.loans.byName.size).toBe(0)
+})
+
+test('the list of tenants names the disk', () => {
+  const added = [queueJob(1, {}, { tenant: 'a' }), queueJob(2, {}, { tenant: 'b' })]
+  const bench = new FullBench(added, { settings: { tenants: { by: 'key' } } }).check(0)
+  expect(bench.run(bench.writeLarge)).toEqual([1])
+  expect(bench.tenants(QUEUE)).toMatchObject([{ name: 'b', heldBy: 'disk' }])
+})
