@@ -44,6 +44,7 @@ export function brokerParts(
     ...(world.hasTenants && {
       groupLimits: { groupMessagesPerTurn: 20, groupQueueRangesMax: 2, groupCrowdedRanges: 1 },
     }),
+    ...world.brokerOptions,
   }
 }
 

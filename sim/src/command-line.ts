@@ -1,6 +1,15 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import { DRILLS, type DrillName } from './drills/drill-table.js'
-import { CHARGE_PLANTS, CLUSTER_PLANTS, DISK_PLANTS, ETCD_PLANTS, PLANTS, type Plant, RESTORE_PLANTS } from './plant.js'
+import {
+  CHARGE_PLANTS,
+  CLUSTER_PLANTS,
+  DISK_PLANTS,
+  ETCD_PLANTS,
+  PLANTS,
+  type Plant,
+  RESTORE_PLANTS,
+  ROOM_PLANTS,
+} from './plant.js'
 
 /** Options of `npm run sim`. */
 export interface RunOptions {
@@ -19,6 +28,7 @@ export interface RunOptions {
   readonly isArchived: boolean
   readonly hasQueue: boolean
   readonly hasCharges?: boolean
+  readonly hasLittleRoom?: boolean
   readonly hasFailingDisk?: boolean
   readonly hasEtcdOutage?: boolean
   readonly drill: DrillName | undefined
@@ -48,6 +58,7 @@ interface Values {
   readonly archive?: boolean
   readonly queue?: boolean
   readonly charges?: boolean
+  readonly room?: boolean
   readonly failingDisk?: boolean
   readonly etcdOutage?: boolean
   readonly drill?: DrillName
@@ -135,6 +146,19 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
       ).conflicts(['queue', 'drill', 'etcdOutage', 'failingDisk', 'ungoverned', 'upgrade', 'restore', 'archive']),
     )
     .addOption(
+      new Option('--room', 'Run a queue with little memory and full disks, and restart its brokers.').conflicts([
+        'queue',
+        'charges',
+        'ungoverned',
+        'drill',
+        'upgrade',
+        'restore',
+        'archive',
+        'failingDisk',
+        'etcdOutage',
+      ]),
+    )
+    .addOption(
       new Option('--plant <bug>', 'Plant a bug.').choices([
         ...PLANTS,
         ...CLUSTER_PLANTS,
@@ -142,6 +166,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
         ...ETCD_PLANTS,
         ...RESTORE_PLANTS,
         ...CHARGE_PLANTS,
+        ...ROOM_PLANTS,
       ]),
     )
     .addOption(new Option('--plants', 'Print the table of planted bugs of a cluster, of 3 brokers at least.'))
@@ -173,6 +198,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     isArchived: command.opts<Values>().archive ?? false,
     hasQueue: command.opts<Values>().queue ?? false,
     ...(command.opts<Values>().charges && { hasCharges: true }),
+    ...(command.opts<Values>().room && { hasLittleRoom: true }),
     ...(command.opts<Values>().failingDisk && { hasFailingDisk: true }),
     ...(command.opts<Values>().etcdOutage && { hasEtcdOutage: true }),
     drill,

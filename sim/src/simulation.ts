@@ -38,6 +38,8 @@ import { endQueue } from './jobs/queue-ending.js'
 import type { Plant } from './plant.js'
 import { checkRestored } from './restore-checker.js'
 import { Restorer } from './restorer.js'
+import { brokerOptionsOf, roomPlan } from './room/room-plan.js'
+import { Shortage } from './room/shortage.js'
 import { Deployment } from './schedules/deployment.js'
 import { isRun } from './schedules/run-name.js'
 import type { Site } from './site.js'
@@ -104,6 +106,8 @@ export interface SimulationOptions {
   readonly hasQueue?: boolean
   /** Whether a queue with budgets, whose workers charge, takes the place of all other clients; false by default. */
   readonly hasCharges?: boolean
+  /** Whether a queue with little memory and full disks takes the place of all clients and other faults. */
+  readonly hasLittleRoom?: boolean
   /** Whether one disk of a cluster hangs or rots after the other faults; false by default. */
   readonly hasFailingDisk?: boolean
   /** Whether all brokers of a cluster lose etcd after the other faults. */
@@ -165,7 +169,9 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   // Tenants need the newest feature level. Planted bugs are looked for with the usual groups.
   const hasTenants = hasGroups && !isUpgraded && plant === null && TENANT_SEEDS.includes(seed % 12)
   const hasGroupJobs = isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1
+  const room = options.hasLittleRoom ? roomPlan(seed, brokers) : undefined
   const shared = {
+    brokerOptions: room && brokerOptionsOf(room),
     addresses,
     witness,
     plant,
@@ -181,7 +187,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const keepMs = seed % 2 === 0 ? ARCHIVE_KEEP_MS : undefined
   const bucket = options.isArchived ? { content: new MemoryStore(), keepMs, awayUntilMs: 0 } : undefined
   const world: World = { ...shared, hasQueue, bucket, clock, random, network, trace, history, faults, crc32 }
-  const site: Site = brokers > 1 ? new Cluster(world, seed) : new BrokerMachine(world)
+  const site = brokers > 1 ? new Cluster(world, seed) : new BrokerMachine(world)
 
   /**
    * Runs events for `durationMs` of virtual time, or until `isDone` returns true. Inspects the site after each event
@@ -230,6 +236,11 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     else if (options.diskScript === 'damaged replay') await damageAheadOfReplay(world, site, run)
     else await new WeakDisks(world, site, run).play(options.diskScript)
     return result()
+  }
+  if (room !== undefined) {
+    const shortage = new Shortage(world, site, run, room)
+    await shortage.play()
+    return { ...result(), counts: { ...shortage.counts, events: clock.events } }
   }
   const drill = options.drill && DRILLS[options.drill]
   const drillFaults = drill && site instanceof Cluster ? [drill.fault(site)] : []

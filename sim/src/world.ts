@@ -1,3 +1,4 @@
+import type { Broker } from '@gomq/broker'
 import type { VirtualClock } from '@gomq/cluster/testing'
 import type { Crc32 } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
@@ -33,6 +34,8 @@ export interface World {
   readonly witness: Witness | null
   /** Where the brokers archive their log; absent if they do not. */
   readonly bucket?: Bucket | undefined
+  /** What the brokers of this run have in place of the usual options. */
+  readonly brokerOptions?: Partial<Parameters<typeof Broker.open>[0]> | undefined
   readonly plant: Plant | null
   /** Whether an operator sets policies. If not, nothing is published to the topics meant for policies. */
   readonly isGoverned: boolean
