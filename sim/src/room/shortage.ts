@@ -70,7 +70,7 @@ export class Shortage {
 
     if (plan.restartsEarly) for (let i = 0; i < 2; i++) await this.#restart(world.random.below(REIGN_MS))
     await this.#expectFinished('no worker idles without need', this.#rolesThatGoOn)
-    for (let i = 0; i < RESTARTS; i++) await this.#restart(REIGN_MS)
+    await this.#restartOften()
 
     world.trace.add('world', 'the disks have space')
     this.#full = []
@@ -131,6 +131,16 @@ export class Shortage {
     for (const { disk } of this.#full) disk.faults.bytesMax = usedBytesOf(disk) + DISK_RESERVE_BYTES / 2 + spareBytes
     this.#world.faults.add(`full disk: ${fullDisk}`)
     await this.#pass(NOTICE_MS)
+  }
+
+  /** The first restarts leave time for the jobs that may still run. After them, no leader may start further drafts. */
+  async #restartOften(): Promise<void> {
+    const draftsAfter = async (restarts: number) => {
+      for (let i = 0; i < restarts; i++) await this.#restart(REIGN_MS)
+      return this.#orders.countOpen(['draft'])
+    }
+    const started = (await draftsAfter(RESTARTS / 2)) - (await draftsAfter(RESTARTS / 2))
+    if (started > 0) this.#report('a new leader lends no more memory', `${started} more drafts have taken some`)
   }
 
   /** Kills or stops the serving broker after `afterMs`, and waits for the next one. */
