@@ -292,8 +292,9 @@ test('a sample has the one job that waits for a worker, among thousands of tenan
   bench.pass(1_000)
   bench.settle(1, bench.takeHanded(1))
   addRound(2_000)
-  bench.add(queueJob(9_000, {}, { tenant: 'other' }))
   addRound(4_000)
+  bench.add(queueJob(9_000, {}, { tenant: 'other' }))
+  addRound(6_000)
   expect(waitsOf(bench).filter(isUnplannedWait)).toMatchObject([{ reason: 'busy', job: idOf(9_000) }])
 })
 
