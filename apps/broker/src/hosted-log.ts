@@ -361,7 +361,8 @@ export class HostedLog {
 
   #handleServing(leaderRole: LeaderRole): void {
     const recovered = this.#countRecovered()
-    leaderRole.handleRoom(this.#disk.noRoom, this.#disk.spareBytes, this.#disk.credit)
+    const { noRoom, spareBytes, credit } = this.#disk
+    if (noRoom !== undefined) leaderRole.handleRoom(noRoom, spareBytes, credit)
     leaderRole.openLocalPublisher()
     const { storeId, highWatermark } = this.#log
     const { epoch } = this.#replication.status

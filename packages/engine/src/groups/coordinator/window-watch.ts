@@ -28,7 +28,7 @@ export class WindowWatch {
     const { memberSet, memory } = this.#parts
     // The log lists messages with a lease as waiting, so those in work are counted apart.
     const ranges = Math.max(this.#openRanges, memberSet.inWorkRanges)
-    const waiting = this.#parts.group().waiting.size
+    const waiting = this.#waiting
     if (this.#window.update(ranges, waiting, memory.fillOfUnfinished(ranges, waiting)))
       for (const member of memberSet.members) this.tell(member)
     return this.#window.isFull
@@ -44,7 +44,7 @@ export class WindowWatch {
 
   /** Tells the other groups what this one takes of their memory. Call it when its committed state has changed. */
   noteMemory(): void {
-    this.#parts.memory.fillOfUnfinished(this.#openRanges, this.#parts.group().waiting.size)
+    this.#parts.memory.fillOfUnfinished(this.#openRanges, this.#waiting)
     this.backlogsFill()
   }
 
@@ -73,5 +73,10 @@ export class WindowWatch {
   get #openRanges(): number {
     const messages = this.#parts.messages()
     return Math.max(0, this.#parts.group().open.count + messages.progress.openRanges - messages.jobsAside)
+  }
+
+  /** Number of waiting messages that count for the window. Again, jobs that are set aside do not. */
+  get #waiting(): number {
+    return Math.max(0, this.#parts.group().waiting.size - this.#parts.messages().retriesAside)
   }
 }

@@ -4,10 +4,14 @@ import type { GroupPort } from '../../groups/group-port.js'
 import type { Hold } from '../../groups/job-port.js'
 import { type DiskCredit, isSmallResult } from '../../log/disk-reserve.js'
 import type { Job } from '../../state/jobs/job.js'
+import type { Timed } from '../../time/timed.js'
 import type { LoanBook } from './loan-book.js'
 
 /** So much of the overdraft counts as allowance, and at most a quarter of it. Other files may have left no other. */
 const ALLOWANCE_BYTES_MIN = 2 * 1024 * 1024
+
+/** Milliseconds in which a new leader learns whether its own disk is full, or that of a follower which it needs. */
+const UNSURE_MS = 2_000
 
 const NO_RESULT = {
   value: null,
@@ -34,7 +38,7 @@ type Fact =
  * there is an allowance again. Only running jobs can free a disk that their own backlog has filled. So, by default, a
  * result that no parent needs is dropped instead, and a kind with plain jobs goes on while its writes are refused.
  */
-export class DiskLoans {
+export class DiskLoans implements Timed {
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #book: LoanBook
@@ -49,6 +53,8 @@ export class DiskLoans {
   #overdrawnBytes = 0
   /** For results that may be dropped. It is not renewed, or they would take all the space that their jobs free. */
   #droppableBytes = 0
+  /** When the loans of earlier leaders end; undefined: there are none, or this leader has found the disk full. */
+  nextDeadlineMs: number | undefined
 
   constructor(context: EngineContext, groups: GroupPort, book: LoanBook) {
     this.#context = context
@@ -57,18 +63,22 @@ export class DiskLoans {
   }
 
   /** Called when this broker becomes the leader. */
-  start(): void {
+  start(nowMs: number): void {
     for (const [[, group, kind, fact], amount] of this.#book.stored('disk'))
       if (fact === 'overdrawn') this.#overdrawnBytes = amount
       else this.#factsOf(group, kind).add(fact as Fact)
+    if (this.#sinceMs === undefined && this.#facts.size + this.#overdrawnBytes > 0)
+      this.nextDeadlineMs = nowMs + UNSURE_MS
+  }
+
+  handleTick(nowMs: number): void {
+    if (nowMs >= (this.nextDeadlineMs ?? Number.POSITIVE_INFINITY)) this.#endShortage()
   }
 
   /** Called after each check of a full disk, and with undefined when publishes are accepted. */
   handleCredit(credit: DiskCredit | undefined): void {
-    if (credit === undefined) {
-      this.#sinceMs = undefined
-      return this.#forgive(['results', 'output', 'deaths', 'plain'])
-    }
+    if (credit === undefined) return this.#sinceMs === undefined ? undefined : this.#endShortage()
+    this.nextDeadlineMs = undefined
     this.#allowanceBytes = credit.allowanceBytes
     this.#overdraftBytes = credit.overdraftBytes
     if (this.#sinceMs === undefined) this.#droppableBytes = credit.allowanceBytes + this.#allowanceBytesMin
@@ -161,6 +171,11 @@ export class DiskLoans {
     facts.add(fact)
     this.#book.set(['disk', group, kind, fact], 1)
     if (this.holdOf(group, kind) !== before) this.#groups.of(group).reviewDiskHolds()
+  }
+
+  #endShortage(): void {
+    this.#sinceMs = this.nextDeadlineMs = undefined
+    this.#forgive(['results', 'output', 'deaths', 'plain'])
   }
 
   #forgive(which: readonly Fact[]): void {

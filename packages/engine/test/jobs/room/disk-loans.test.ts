@@ -36,7 +36,7 @@ class FullBench extends QueueBench {
     this.crash()
     this.work(1, { settings: this.#settings, messages: 0 }, QUEUE)
     this.#hasCredit = false
-    return this.check(0)
+    return this
   }
 
   next(): Handed | undefined {
@@ -182,17 +182,17 @@ describe('refusals that kill jobs', () => {
   })
 })
 
-test('a new leader knows who waits and what was lent, until it finds room', () => {
+test('a new leader knows who waits and what was lent, until it has had room for a while', () => {
   const others = upTo(4).map((i) => queueJob(10 + i, { delay: i * 100_000 }, { kind: `k${i}` }))
   const bench = new FullBench([...jobs(2), ...others], { holdsJobsForResults: true }).check(0)
   expect(bench.run(bench.returnLarge)).toEqual([1])
   for (const i of upTo(4)) {
-    bench.restart().pass(100_000)
+    bench.restart().pass(1_000)
+    bench.check(0).pass(100_000)
     expect(bench.run(bench.returnLarge)).toEqual([10 + i])
   }
   expect(bench.kept).toEqual([1, 11, 12])
-  bench.engine.handleRoom(undefined)
-  expect(bench.run(bench.returnLarge)).toEqual([2])
+  expect(bench.restart().run(bench.returnLarge)).toEqual([2])
   expect(bench.state.loans.byName.size).toBe(0)
 })
 

@@ -124,6 +124,26 @@ test('a kind and tenant whose write was refused waits, until writes are accepted
   expect(bench.started(1_500)).toEqual([3])
 })
 
+test('jobs that are set aside after an attempt do not fill the window of their queue, until they run again', () => {
+  const bench = new ShortBench(1, queueJob(1))
+  for (const first of [2, 602]) bench.addMixed(first, Array(600).fill({}))
+  bench.credit(1, 1_200)
+  bench.pass(100)
+  bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 1_000 })
+  bench.leave(1)
+  bench.work(3, { settings: {}, kinds: ['plain'], messages: 9 }, QUEUE)
+  bench.add(queueJob(1_202, {}, { kind: 'plain' }))
+  expect([bench.takeHanded(3), bench.reasonOf(1_202)]).toEqual([[], 'window'])
+  for (let i = 0; i < 20; i++) bench.pass(100)
+  expect(bench.takeHanded(3).map(numberOf)).toEqual([1_202])
+
+  bench.work(1, { settings: {}, messages: 1_201 }, QUEUE)
+  bench.pass(100)
+  bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 1_000 })
+  bench.add(queueJob(1_203, {}, { kind: 'plain' }))
+  expect(bench.reasonOf(1_203)).toBe('window')
+})
+
 test('a job whose kind has not started is held back if the kinds are many', () => {
   const bench = new ShortBench(17, ...Array.from({ length: 18 }, (_, i) => queueJob(i + 1, {}, { kind: `k${i}` })))
   for (const [i, handed] of bench.running.entries()) bench.writeUntil(0.79 + 0.012 * (i + 1), handed)
