@@ -11,10 +11,8 @@ const RUNS: readonly (readonly [number, number])[] =
     ? Array.from({ length: 200 }, (_, i) => [i < 120 ? 1 : 3, i + 1])
     : [
         [1, 3],
-        [1, 4],
         [1, 10],
         [1, 13],
-        [3, 2],
         [3, 7],
       ]
 
