@@ -46,7 +46,7 @@ test('at 1,280 px the box of waits shows two budgets whole', async () => {
 test('an operator resets what a tenant and the queue have used, and is warned of a rate without a cost', async () => {
   const [waiting] = await spentQueue('plans', ['acme'])
   const page = await open('queues/plans?view=tenants&tenant=acme')
-  await change(page, 'Reset usage', 'Forget what this tenant has used')
+  await change(page, 'Reset usage', 'Discard what this tenant has used')
   await see(page, 'The usage is reset from 120,000 to 0.')
   await waiting!.result()
   await page.getByLabel('Its rate cost per job').fill('')
@@ -54,6 +54,6 @@ test('an operator resets what a tenant and the queue have used, and is warned of
   await see(page, /The limits are saved. Note: the new rate has no costPerJob/)
   await page.getByRole('link', { name: 'Settings' }).click()
   await page.getByRole('button', { name: 'Save settings' }).waitFor()
-  await change(page, 'Reset usage', 'Forget what plans has used')
+  await change(page, 'Reset usage', 'Discard what plans has used')
   await see(page, 'The usage is reset from 120,300 to 0.')
 })

@@ -13,9 +13,9 @@ export function ResetUsed(props: {
   return (
     <Change
       label="Reset usage"
-      question={`Forget what ${owner} has used of its rate? Waiting work starts at once.`}
+      question={`Discard what ${owner} has used of its rate? Waiting work starts at once.`}
       operation="resetUsed"
-      input={{ name: group, tenant }}
+      input={{ name: group, tenant: tenant ?? null }}
       done={({ cleared }) => `The usage is reset from ${countText(Math.round(cleared))} to 0.`}
       onDone={onDone}
     />

@@ -40,12 +40,12 @@ test('public objects have only these property names, also in a thread', async ()
   expect(Object.fromEntries(objects.map((each) => [each.constructor.name, namesOf(each)]))).toMatchInlineSnapshot(`
     {
       "GomqClient": "access broker clientId close delayed fencePort group isClosed isConnected on publish publishAll queue queues request schedule schedules sessionPresent subscribe topic transaction worker writable",
-      "Group": "add cancel counts find inWork job jobs name remove retry setTenant tenants waiting",
+      "Group": "add cancel counts find inWork job jobs name remove resetUsed retry setTenant tenants waiting",
       "GroupMessage": "ack acknowledge attempt bytes cancel charge extend fail group headers isDead isRetained isSettled jobId key nack offset postpone progress qos recordOrigin release reply results signal tenant text timestamp topic value",
       "GroupSubscription": "batches close groups next settings stop",
       "Job": "cancel complete get group id isDuplicate kind logs output queue remove result retry runNow serveOutput status toJSON update watch",
       "Message": "ack acknowledge bytes headers isRetained key offset qos recordOrigin reply text timestamp topic value",
-      "Queue": "add addAll counts delete events find isPaused job jobs kinds name page pause remove resume retry schedule schedules set setTenant target tenants unpin whenEmpty work workers",
+      "Queue": "add addAll counts delete events find isPaused job jobs kinds name page pause remove resetUsed resume retry schedule schedules set setTenant target tenants unpin whenEmpty work workers",
       "QueueJob": "ack acknowledge attempt bytes cancel charge checkpoint extend fail group headers id isDead isRetained isSettled jobId key kind log maxAttempts nack offset postpone postponements priority progress qos queue recordOrigin release reply results saveCheckpoint signal suspend tenant text timestamp toJSON topic update value write",
       "QueueSet": "counts job jobs page remove retry",
       "Schedules": "list pause remove resume run",

@@ -65,7 +65,7 @@ export const setTenant: Operation<{ readonly name: string; readonly tenant: stri
 }
 
 export const resetUsed: Operation<
-  { readonly name: string; readonly tenant?: string | undefined },
+  { readonly name: string; readonly tenant: string | null },
   { readonly cleared: number }
 > = {
   method: 'PUT',
@@ -75,7 +75,7 @@ export const resetUsed: Operation<
     'Forgets what a tenant or the group has used of its rate. Waiting messages start at once. Running ones count only what they charge afterwards.',
   input: {
     name: ONE_GROUP,
-    tenant: text(NAME_LENGTH_MAX, "Name of the tenant. Without it only the group's own rate is reset."),
+    tenant: required(orNull(text(NAME_LENGTH_MAX, 'Name of the tenant.'), "the group's own rate, and no tenant's")),
   },
   example: '{"name": "exporter", "tenant": "acme"}',
   answer: {
@@ -87,9 +87,12 @@ export const resetUsed: Operation<
   problems: [404, 507],
 }
 
-function orNull<T>({ schema: { description, ...schema }, parse }: Field<T>): Field<T | null> {
+function orNull<T>(
+  { schema: { description, ...schema }, parse }: Field<T>,
+  meaning = "as the group's setting says",
+): Field<T | null> {
   return {
-    schema: { oneOf: [schema, { type: 'null' }], description: `${description} Null: as the group's setting says.` },
+    schema: { oneOf: [schema, { type: 'null' }], description: `${description} Null: ${meaning}.` },
     parse: (value, name) => (value === null ? null : parse(value, name)),
   }
 }

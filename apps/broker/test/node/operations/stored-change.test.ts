@@ -114,7 +114,7 @@ test('a reset gets its answer from the next broker, and leaves what was used sin
     await publish(broker, { topic: 'a', body: 'x' })
     await call(broker, 'POST', '/v1/groups/take', { name: 'g' })
   }
-  const reset: Request = ['PUT', '/v1/groups/reset-used', { name: 'g' }]
+  const reset: Request = ['PUT', '/v1/groups/reset-used', { name: 'g', tenant: null }]
   await start()
   await interrupt(broker, reset)
   await start()

@@ -125,7 +125,7 @@ Examples:
 Waiting ${message}s start at once. Running ones count only what they charge afterwards.
 `,
     action: async ({ call, report }, name: string, tenant: string | undefined) => {
-      const answer = await call({ name, tenant })
+      const answer = await call({ name, tenant: tenant ?? null })
       const owner = `${tenant === undefined ? '' : `tenant ${tenant} of `}${placeText(name)}`
       await report(printable(`${owner} had used ${answer.cleared} of its rate, and begins at 0 again`), answer)
     },

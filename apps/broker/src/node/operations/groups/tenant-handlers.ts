@@ -38,7 +38,7 @@ export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | '
       return now ?? refuse(`${namedGroup(name)} has no tenants any more`)
     },
 
-    resetUsed: async ({ name, tenant = null }, { requester, memory }) => {
+    resetUsed: async ({ name, tenant }, { requester, memory }) => {
       checkManages(broker, name, requester)
       const { answer } = await storedChange(
         broker,

@@ -110,7 +110,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'PUT /v1/groups/cancel': { body: { name: 'g' }, before: groupMade },
   'GET /v1/groups/tenants': { query: '?name=t', before: tenantsMade },
   'PUT /v1/groups/tenants': { body: { name: 't', tenant: 'a' }, before: tenantsMade },
-  'PUT /v1/groups/reset-used': { body: { name: 'g' }, before: groupMade },
+  'PUT /v1/groups/reset-used': { body: { name: 'g', tenant: null }, before: groupMade },
   'POST /v1/groups/take': { body: { name: 'g' }, before: groupMade },
   'POST /v1/groups/extend': { body: { receipts: ['a'] } },
   'POST /v1/groups/settle': { body: { items: [{ receipt: 'a', outcome: 'done' }] } },
