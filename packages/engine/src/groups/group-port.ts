@@ -80,7 +80,7 @@ export interface MessagesOfGroup {
   /** Why these messages of an existing group wait. */
   waitsOf(offsets: readonly number[], nowMs: number): WaitFacts
   /** @internal Tells whether a tenant's messages are held back as the application has planned. */
-  plannedHolds(nowMs: number): { holds(tenant: string): boolean } | undefined
+  plannedHolds(nowMs: number): { readonly hasFreeWorker: boolean; holds(tenant: string): boolean } | undefined
   /** @internal For each priority, the offset from which on the group has not looked at its messages. */
   readonly reach: readonly number[]
   /** For a check at rest: why nothing will move an unfinished message; undefined: something will. */

@@ -14,17 +14,25 @@ const SHORT_PERIOD_MS_MAX = 300_000
  * rate, or by a rate of the group with a long period. More workers would not start them.
  */
 export class PlannedHolds {
+  readonly hasFreeWorker: boolean
   readonly #state: CommittedState
   readonly #coordinator: GroupCoordinator
   readonly #nowMs: number
   readonly #holdsAll: boolean
+  /** A rate is the cause of a wait only if it lasts beyond this time. */
+  readonly #soonMs: number
 
   constructor(state: CommittedState, coordinator: GroupCoordinator, nowMs: number) {
-    const { settings, rates } = coordinator
+    const { settings, rates, members, holders, httpLeases } = coordinator
     this.#state = state
     this.#coordinator = coordinator
     this.#nowMs = nowMs
-    this.#holdsAll = (settings.rate?.perMs ?? 0) > SHORT_PERIOD_MS_MAX && rates.ofGroup.leftAt(nowMs) < 1
+    // Each start uses up a rate for a moment, also if the workers are too few to reach it.
+    this.hasFreeWorker =
+      [...members].some(({ isReady }) => isReady) || (httpLeases.isEmpty && holders.hasHttpWorkers(nowMs))
+    this.#soonMs = this.hasFreeWorker ? nowMs : nowMs + SHORT_PERIOD_MS_MAX
+    const isLong = (settings.rate?.perMs ?? 0) > SHORT_PERIOD_MS_MAX
+    this.#holdsAll = isLong && rates.ofGroup.leftAt(nowMs) < 1 && rates.ofGroup.nextMsFrom(nowMs) >= this.#soonMs
   }
 
   holds(tenant: string): boolean {
@@ -32,7 +40,7 @@ export class PlannedHolds {
     if (this.#holdsAll || settings.tenants === undefined) return this.#holdsAll
     const { rate, isPaused } = limitsOf(settings.tenants, this.#state.tenantLimits.ownOf(name).get(tenant))
     if (isPaused || pauses.untilMsOf(tenant) > this.#nowMs) return true
-    return rate !== undefined && rates.ofTenants.nextMsOf(tenant, rate, this.#nowMs) > this.#nowMs
+    return rate !== undefined && rates.ofTenants.nextMsOf(tenant, rate, this.#nowMs) > this.#soonMs
   }
 
   /** All waiting messages below this offset are held. It takes a pass over the tenants. */

@@ -8,6 +8,7 @@ import {
   type JobWaitReason,
   type QueueWait,
 } from '@gomq/protocol/internal'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { JOB_ATTRIBUTES_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'
@@ -104,7 +105,22 @@ export class QueueWaitReasons {
     const { kinds } = this.#context.jobs.stored
     const free = list.oldestKinds(FREE_KINDS_SAMPLED, (kind) => !planned?.holds(kinds.traitsOf(kind).tenant ?? ''))
     const unread = group.reach.flatMap((offset) => list.find(offset - 1, 1, 1, () => true).found)
-    return [...list.endsOf(free, 'first'), ...unread]
+    return [...list.endsOf(free, 'first'), ...unread, ...this.#oldestBehindAttempts(name, list)]
+  }
+
+  /** The oldest job that waits behind the key of one that runs or has failed, if it is in this list. */
+  #oldestBehindAttempts(name: string, list: Pick<SortedJobs, 'find'>): number[] {
+    const { jobs } = this.#context
+    let oldest = Number.POSITIVE_INFINITY
+    for (const [holder, line] of this.#groups.of(name).keyLines()) {
+      const state = jobs.ofMessage(name, holder)?.state
+      if (state !== 'inWork' && state !== 'retrying') continue
+      const [first, second] = offsetsOf(line)
+      oldest = Math.min(oldest, (first === holder ? second : first) ?? oldest)
+    }
+    if (!Number.isFinite(oldest)) return []
+    const key = jobs.stored.keyAt(oldest)
+    return list.find(key - 1, 1, 1, (each) => each === key).found
   }
 
   /** Like {@link ofKeys}, with `isPlanned`. */
@@ -121,7 +137,7 @@ export class QueueWaitReasons {
     const areAllResting = holders.length > 0 && holders.every((key) => isResting(ofHolders.get(key)))
     const isPlanned = (key: number, wait: JobWaitFacts) => {
       const { reason, tenant, worker, heldBy } = wait
-      if (tenant !== undefined && (reason === 'pause' || reason === 'rate')) return true
+      if (tenant !== undefined && (reason === 'pause' || (reason === 'rate' && planned?.hasFreeWorker))) return true
       if (!ORDINARY.includes(reason) || worker !== undefined) return false
       const kind = stored.kindAt(key)
       if (kind && planned?.holds(stored.kinds.traitsOf(kind).tenant ?? '')) return true

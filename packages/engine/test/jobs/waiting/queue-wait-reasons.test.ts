@@ -307,3 +307,36 @@ test('a sample has the one job that waits for a worker, after thousands behind a
   expect(waitsOf(bench).filter(isUnplannedWait)).toContainEqual(expect.objectContaining({ job: idOf(2_002) }))
   expect(waitsOf(bench).filter(({ reason }) => reason === 'key')).toMatchObject([{ isPlanned: true }])
 })
+
+test('a sample has the one job behind a running job, among thousands behind postponed ones', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, messages: 2_000 }, QUEUE)
+  addMany(bench, (number) => queueJob(number, { keys: [`k${number}`] }))
+  bench.pass(100)
+  const handed = bench.takeHanded(1)
+  bench.sendBegin(1, handed.splice(1_233, 1), 'stored')
+  bench.settle(1, handed, 'returned', { delayMs: 600_000 })
+  addMany(bench, (number) => queueJob(2_000 + number, { keys: [`k${number}`] }))
+  bench.credit(1, 10)
+  bench.pass(100)
+  const behindKeys = waitsOf(bench).filter((wait) => wait.reason === 'key' && isUnplannedWait(wait))
+  expect(behindKeys).toMatchObject([{ job: idOf(3_234) }])
+})
+
+test.for([
+  { of: 'a tenant', perMs: 60_000, slots: 1, isPlanned: false },
+  { of: 'a tenant', perMs: 60_000, slots: 2, isPlanned: true },
+  { of: 'a tenant', perMs: 3_600_000, slots: 1, isPlanned: true },
+  { of: 'the queue', perMs: 3_600_000, count: 60, slots: 1, isPlanned: false },
+  { of: 'the queue', perMs: 3_600_000, count: 60, slots: 2, isPlanned: true },
+  { of: 'the queue', perMs: 3_600_000, slots: 1, isPlanned: true },
+])('a wait for a rate of $of is planned if it is long, or a worker is free: %j', (given) => {
+  const { of, count = 1, perMs, slots, isPlanned } = given
+  const [bench, rate] = [new QueueBench(), { count, perMs }]
+  const settings = of === 'a tenant' ? { tenants: { by: BY_TENANT.by, rate } } : { rate }
+  bench.work(1, { settings, messages: slots }, QUEUE)
+  bench.pass(perMs)
+  bench.add(...[1, 2].map((number) => queueJob(number, {}, { tenant: 't' })))
+  bench.pass(1_000)
+  expect(waitsOf(bench).find(({ job }) => job === idOf(2))!.isPlanned === true).toBe(isPlanned)
+})
