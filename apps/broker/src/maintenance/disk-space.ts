@@ -112,7 +112,8 @@ export class DiskSpace {
     const overdraftBytes = Math.min(freeBytes, this.#reserveBytes) / 2
     if (this.#fullFollowerId !== undefined)
       return { allowanceBytes: 0, overdraftBytes: Math.min(overdraftBytes / 4, FOLLOWER_OVERDRAFT_BYTES_MAX) }
-    return { allowanceBytes: Math.max(0, freeBytes - (1 - DISK_ALLOWANCE_SHARE) * this.#reserveBytes), overdraftBytes }
+    const allowanceBytes = Math.max(0, freeBytes - (1 - DISK_ALLOWANCE_SHARE) * this.#reserveBytes)
+    return { allowanceBytes, overdraftBytes, missingBytes: this.#resumeBytes - freeBytes }
   }
 
   /** {@link noRoom} as an outage. */

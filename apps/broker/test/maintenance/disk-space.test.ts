@@ -60,7 +60,7 @@ test('after a minute the counts say how long the space above the reserve lasts',
 test('jobs may use a quarter of the reserve, and overdraw little beside a full follower or on a stalled log', async () => {
   const { space, disk, second } = await watched(78 * MIB)
   const credit = () => [space.credit.allowanceBytes / MIB, space.credit.overdraftBytes / MIB]
-  expect(credit()).toEqual([18, 39])
+  expect([...credit(), space.credit.missingBytes]).toEqual([18, 39, 12 * MIB])
   disk.freeBytes = 10 * MIB
   await second()
   expect(credit()).toEqual([0, 5])

@@ -112,7 +112,7 @@ test.for(['function', 'thread', 'batch'])('output above the limit makes the job 
 test.for(['function', 'thread', 'batch'])('a full disk costs a %s no attempt, not even the last', async (how) => {
   const { mq, broker } = await queueWorld()
   const queue = mq.queue('q', { retry, maxAttempts: 2 })
-  const plain = await queue.add('plain')
+  const plain = await queue.addAll(Array(8).fill({ value: 'plain' }))
   const jobs = await queue.addAll(
     ENDS.flatMap((ends) => [false, true].map((failsOnce) => ({ value: { ends, failsOnce } }))),
   )
@@ -120,9 +120,9 @@ test.for(['function', 'thread', 'batch'])('a full disk costs a %s no attempt, no
   onTestFinished(() => full.mockRestore())
   await broker.crash()
   await broker.start()
-  // After a plain job, the kind is not held back, and each job meets the refusal.
-  const first = queue.work(() => void first.close())
-  await plain.result()
+  // After some plain jobs, the kind is not held back, and each job meets the refusal.
+  const first = queue.work(({ id }) => void (id === plain.at(-1)!.id && first.close()))
+  await plain.at(-1)!.result()
   const deaths: unknown[] = []
   ;(await workAs(how, queue, WRITER)).on('dead', (event) => deaths.push(event))
   const countOf = async (state: 'delayed' | 'retrying') => (await allOf(queue.jobs({ states: [state] }))).length

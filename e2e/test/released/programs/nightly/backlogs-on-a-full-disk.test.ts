@@ -47,6 +47,10 @@ program('0.11.0', 'a backlog with one attempt frees its full disk although half 
   drain(start, { bytes: 20_000, settings: { maxAttempts: 1 }, share: 0.5, handle: (n, mq) => n % 2 && review(n, mq) }),
 )
 
+program('0.11.0', 'a backlog frees its full disk although its first 200 jobs all write', (start) =>
+  drain(start, { bytes: 20_000, share: 0.7, handle: (n, _, job) => n < 200 && job.write(text(200_000)) }),
+)
+
 /** Fills a disk with scans, and expects a worker to finish them and free the disk without an operator. */
 async function drain(start: Start, { bytes, settings, share = 1, handle }: Scans): Promise<void> {
   const disk = SmallDisk.mount(32)

@@ -100,21 +100,22 @@ export async function* endsOf<Result>(
 }
 
 /**
- * Yields a child that is done, but whose result was not stored. A parent that reads `result`, and neither `error` nor
- * `code`, takes the lost result for none. It gets a warning, or an error if a full disk has dropped a sound result.
+ * Yields a child that is done, but whose result was not stored, and warns. A parent that reads `result`, and neither
+ * `error` nor `code`, takes the lost result for none. It gets an error if a full disk has dropped a sound result.
  */
 function* withoutResult<Result>(child: JobEnd<Result>): Generator<JobEnd<Result>, void, undefined> {
   const read = new Set<string>()
   const note = (name: keyof JobEnd) => ({ enumerable: true, get: () => read.add(name) && child[name] })
   const message = `job ${child.id} is done, but has no result: ${child.error}`
+  warnOnce(`lost result ${child.code}`, message)
   try {
     yield Object.defineProperties({ ...child }, { result: note('result'), error: note('error'), code: note('code') })
   } finally {
-    if (!read.has('error') && !read.has('code')) reportLoss(child, message, read.has('result'))
+    if (child.code === 'DISK_FULL' && read.size === 1 && read.has('result')) failParent(message)
   }
 }
 
-function reportLoss({ code }: JobEnd, message: string, wasTaken: boolean): void {
-  if (wasTaken && code === 'DISK_FULL') throw new GomqError(code, message, { retriable: false })
-  warnOnce(`lost result ${code}`, message)
+/** Also reaches a parent that leaves its loop early. */
+function failParent(message: string): never {
+  throw new GomqError('DISK_FULL', message, { retriable: false })
 }

@@ -34,11 +34,9 @@ test.for<[string, (child: JobEnd) => unknown]>([
   expect(await read('DISK_FULL', use)).toBe(2)
 })
 
-test('a result that could not be encoded is only warned of, and not if the parent reads why', async () => {
+test('a result that could not be encoded is only warned of', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
   onTestFinished(() => warn.mockRestore())
-  await read('INVALID_ARGUMENT', ({ result, error }) => [result, error])
-  expect(warn).not.toHaveBeenCalled()
   expect(await read('INVALID_ARGUMENT', ({ result }) => result)).toBe(2)
   expect(String(warn.mock.calls[0]?.[0])).toContain('job a is done, but has no result')
 })

@@ -5,13 +5,17 @@ import type { Hold } from '../../groups/job-port.js'
 import { type DiskCredit, isSmallResult } from '../../log/disk-reserve.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { Timed } from '../../time/timed.js'
+import { DiskAllowance, OVERDRAWN } from './disk-allowance.js'
 import type { LoanBook } from './loan-book.js'
-
-/** So much of the overdraft counts as allowance, and at most a quarter of it. Other files may have left no other. */
-const ALLOWANCE_BYTES_MIN = 2 * 1024 * 1024
 
 /** Milliseconds in which a new leader learns whether its own disk is full, or that of a follower which it needs. */
 const UNSURE_MS = 2_000
+
+/** Milliseconds for which jobs are held back although they could free the disk. Other work may free it meanwhile. */
+const PATIENCE_MS = 30_000
+
+/** A kind goes on through so many refusals for each plain job, and through at most so many in a row. */
+const [REFUSALS_PER_PLAIN_JOB, REFUSALS_MAX] = [4, 32]
 
 const NO_RESULT = {
   value: null,
@@ -27,8 +31,10 @@ type Fact =
   | 'output'
   /** They die of refusals, one after another. */
   | 'deaths'
-  /** One has run from start to end without output or a fatal refusal. Others like it may free the disk. */
+  /** Enough of them have run from start to end without output or a refusal. Others like them may free the disk. */
   | 'plain'
+  /** The held-back jobs are large enough to free the disk, and later ones may be plain. */
+  | 'large'
 
 /**
  * Lends the reserve of a full disk to the results and the output of jobs, and holds back the kinds that have taken too
@@ -36,53 +42,69 @@ type Fact =
  *
  * All jobs share an _allowance_. Beyond it, a running job finishes out of an _overdraft_, and jobs like it wait until
  * there is an allowance again. Only running jobs can free a disk that their own backlog has filled. So, by default, a
- * result that no parent needs is dropped instead, and a kind with plain jobs goes on while its writes are refused.
+ * result that no parent needs is dropped instead, and a kind that may free the disk goes on while its writes fail.
  */
 export class DiskLoans implements Timed {
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #book: LoanBook
+  readonly #allowance: DiskAllowance
   /** By group and kind. */
   readonly #facts = new Map<string, Map<string, Set<Fact>>>()
+  /** By the facts of a kind with plain jobs: the refusals that it may still have. */
+  readonly #refusalsLeft = new WeakMap<Set<Fact>, number>()
   /** When this leader began to refuse publishes; undefined: it does not. */
   #sinceMs: number | undefined
-  /** What the last check of the disk has found, less what was taken since. */
-  #allowanceBytes = 0
-  #overdraftBytes = 0
-  /** Since a check last found an allowance. */
-  #overdrawnBytes = 0
-  /** For results that may be dropped. It is not renewed, or they would take all the space that their jobs free. */
-  #droppableBytes = 0
-  /** When the loans of earlier leaders end; undefined: there are none, or this leader has found the disk full. */
+  /** See {@link DiskCredit.missingBytes}. */
+  #missingBytes = Number.POSITIVE_INFINITY
+  /** What the messages of the held-back jobs take in the log. */
+  #heldBytes = 0
+  /** In a shortage, when held-back jobs get a try. Before one, when the loans of earlier leaders end. */
   nextDeadlineMs: number | undefined
 
   constructor(context: EngineContext, groups: GroupPort, book: LoanBook) {
     this.#context = context
     this.#groups = groups
     this.#book = book
+    this.#allowance = new DiskAllowance(book)
   }
 
   /** Called when this broker becomes the leader. */
   start(nowMs: number): void {
-    for (const [[, group, kind, fact], amount] of this.#book.stored('disk'))
-      if (fact === 'overdrawn') this.#overdrawnBytes = amount
+    for (const [[, group, kind, fact], amount] of this.#book.stored('disk')) {
+      if (group === OVERDRAWN[1]) this.#allowance.restore(amount)
       else this.#factsOf(group, kind).add(fact as Fact)
-    if (this.#sinceMs === undefined && this.#facts.size + this.#overdrawnBytes > 0)
-      this.nextDeadlineMs = nowMs + UNSURE_MS
+      if (this.#sinceMs === undefined) this.nextDeadlineMs = nowMs + UNSURE_MS
+    }
   }
 
   handleTick(nowMs: number): void {
-    if (nowMs >= (this.nextDeadlineMs ?? Number.POSITIVE_INFINITY)) this.#endShortage()
+    if (nowMs < (this.nextDeadlineMs ?? Number.POSITIVE_INFINITY)) return
+    if (this.#sinceMs === undefined) return this.#endShortage()
+    this.nextDeadlineMs = nowMs + PATIENCE_MS
+    if (this.#heldBytes < this.#missingBytes) return
+    for (const [group, kinds] of this.#facts)
+      for (const [kind, facts] of kinds) if (facts.has('output')) this.#note(group, kind, 'large')
+    // The next death stops its kind again, so each try costs only the jobs that run at one time.
+    this.#forgive(['deaths'])
+  }
+
+  /** Called when jobs are held back with their whole kind. @param bytes  of their messages in the log */
+  handleHeld(bytes: number): void {
+    this.#heldBytes += bytes
+    this.#tryLater()
   }
 
   /** Called after each check of a full disk, and with undefined when publishes are accepted. */
-  handleCredit(credit: DiskCredit | undefined): void {
+  handleCredit(credit: DiskCredit | undefined, spareBytes: number): void {
     if (credit === undefined) return this.#sinceMs === undefined ? undefined : this.#endShortage()
-    this.nextDeadlineMs = undefined
-    this.#allowanceBytes = credit.allowanceBytes
-    this.#overdraftBytes = credit.overdraftBytes
-    if (this.#sinceMs === undefined) this.#droppableBytes = credit.allowanceBytes + this.#allowanceBytesMin
-    this.#sinceMs ??= this.#context.delivery.nowMs
+    if (this.#sinceMs === undefined) {
+      this.#sinceMs = this.#context.delivery.nowMs
+      this.nextDeadlineMs = undefined
+      this.#tryLater()
+    }
+    this.#missingBytes = credit.missingBytes ?? Number.POSITIVE_INFINITY
+    this.#allowance.handleCredit(credit, spareBytes)
     if (credit.allowanceBytes > 0) this.#forgive(['results', 'output'])
   }
 
@@ -95,17 +117,17 @@ export class DiskLoans implements Timed {
   holdOf(group: string, kind: string): Extract<Hold, `disk${string}`> | undefined {
     const facts = this.#facts.get(group)?.get(kind)
     if (facts === undefined) return undefined
-    const needsSpace = facts.has('output') || facts.has('deaths')
-    if (this.#holdsAll ? needsSpace || facts.has('results') : needsSpace && !facts.has('plain')) return 'disk'
+    if (this.#holdsAll) return facts.has('results') || facts.has('output') || facts.has('deaths') ? 'disk' : undefined
+    if (!facts.has('plain') && (facts.has('deaths') || (facts.has('output') && !facts.has('large')))) return 'disk'
     return facts.has('results') ? 'diskForChildren' : undefined
   }
 
   /** Whether a running job may write these bytes. They are counted. */
   lendToOutput(job: Job, bytes: number): boolean {
-    if (this.#sinceMs === undefined || this.#takeAllowance(bytes)) return true
-    this.#note(job, 'output')
+    if (this.#sinceMs === undefined || this.#allowance.take(bytes)) return true
+    this.#noteRefusal(job, 'output')
     // Nothing would end the overdraft of a kind that goes on.
-    return this.holdOf(job.kind.group, this.#kindOf(job)) === 'disk' && this.#overdraw(bytes, this.#overdraftBytes)
+    return this.holdOf(job.kind.group, this.#kindOf(job)) === 'disk' && this.#allowance.overdraw(bytes)
   }
 
   /** The result, whose bytes are counted, or a note for the job's caller that it was not stored. */
@@ -119,67 +141,59 @@ export class DiskLoans implements Timed {
     if (this.#sinceMs === undefined) return
     const { runs, outputs } = this.#context.jobs
     // A job that began earlier may have had its room then.
-    if (Math.min(begunMs, runs.of(job.key)?.begunMs ?? begunMs) >= this.#sinceMs && !outputs.of(job.key))
-      this.#note(job, 'plain')
+    if (Math.min(begunMs, runs.of(job.key)?.begunMs ?? begunMs) < this.#sinceMs || outputs.of(job.key)) return
+    const [{ group }, kind] = [job.kind, this.#kindOf(job)]
+    const facts = this.#factsOf(group, kind)
+    const left = Math.max(0, this.#refusalsLeft.get(facts) ?? 0)
+    this.#refusalsLeft.set(facts, Math.min(left + REFUSALS_PER_PLAIN_JOB, REFUSALS_MAX))
+    this.#note(group, kind, 'plain')
   }
 
   /** Called when a refusal has used up the last attempt of a job, and no job was done since the refusal before. */
   handleDiedOfRefusal(job: Job): void {
-    if (this.#sinceMs !== undefined) this.#note(job, 'deaths')
+    if (this.#sinceMs !== undefined) this.#noteRefusal(job, 'deaths')
   }
 
   get #holdsAll(): boolean {
     return this.#context.options.holdsJobsForResults === true
   }
 
-  get #allowanceBytesMin(): number {
-    return Math.min(ALLOWANCE_BYTES_MIN, this.#overdraftBytes / 4)
-  }
-
   #lendToResult(job: Job, bytes: number): boolean {
-    if (!this.#holdsAll && !this.#context.jobs.parents.isHeld(job.key)) {
-      const isLent = bytes <= this.#droppableBytes && this.#takeAllowance(bytes)
-      if (isLent) this.#droppableBytes -= bytes
-      return isLent
-    }
-    if (this.#takeAllowance(bytes)) return true
-    this.#note(job, 'results')
-    return this.#overdraw(bytes, this.#overdraftBytes)
+    if (!this.#holdsAll && !this.#context.jobs.parents.isHeld(job.key)) return this.#allowance.takeDroppable(bytes)
+    if (this.#allowance.take(bytes)) return true
+    this.#note(job.kind.group, this.#kindOf(job), 'results')
+    return this.#allowance.overdraw(bytes)
   }
 
-  #takeAllowance(bytes: number): boolean {
-    if (bytes > this.#allowanceBytes) return this.#overdraw(bytes, this.#allowanceBytesMin)
-    this.#allowanceBytes -= bytes
-    return true
+  #tryLater(): void {
+    if (this.#heldBytes > 0 && !this.#holdsAll) this.nextDeadlineMs ??= this.#context.delivery.nowMs + PATIENCE_MS
   }
 
-  #overdraw(bytes: number, bytesMax: number): boolean {
-    const fits = this.#overdrawnBytes + bytes <= bytesMax
-    if (fits) this.#setOverdrawn(this.#overdrawnBytes + bytes)
-    return fits
-  }
-
-  #setOverdrawn(bytes: number): void {
-    if (bytes !== this.#overdrawnBytes) this.#book.set(['disk', '', '', 'overdrawn'], bytes)
-    this.#overdrawnBytes = bytes
-  }
-
-  #note(job: Job, fact: Fact): void {
+  #noteRefusal(job: Job, fact: 'output' | 'deaths'): void {
     const [{ group }, kind] = [job.kind, this.#kindOf(job)]
+    const facts = this.#factsOf(group, kind)
+    const left = (this.#refusalsLeft.get(facts) ?? REFUSALS_PER_PLAIN_JOB) - 1
+    this.#note(group, kind, fact)
+    if (facts.has('plain')) this.#refusalsLeft.set(facts, left)
+    if (left <= 0) this.#note(group, kind, 'plain', false)
+  }
+
+  #note(group: string, kind: string, fact: Fact, isTrue = true): void {
     const [facts, before] = [this.#factsOf(group, kind), this.holdOf(group, kind)]
-    if (facts.has(fact)) return
-    facts.add(fact)
-    this.#book.set(['disk', group, kind, fact], 1)
+    if (facts.has(fact) === isTrue) return
+    facts[isTrue ? 'add' : 'delete'](fact)
+    this.#book.set(['disk', group, kind, fact], Number(isTrue))
     if (this.holdOf(group, kind) !== before) this.#groups.of(group).reviewDiskHolds()
   }
 
   #endShortage(): void {
     this.#sinceMs = this.nextDeadlineMs = undefined
-    this.#forgive(['results', 'output', 'deaths', 'plain'])
+    this.#heldBytes = 0
+    this.#allowance.handleRoom()
+    this.#forgive(['results', 'output', 'deaths', 'plain', 'large'])
   }
 
   #forgive(which: readonly Fact[]): void {
-    this.#setOverdrawn(0)
     for (const [group, kinds] of this.#facts) {
       for (const [kind, facts] of kinds) {
         for (const fact of which) if (facts.delete(fact)) this.#book.set(['disk', group, kind, fact], 0)

@@ -51,6 +51,10 @@ export class MemoryLoan {
     this.#kinds = new Debts(limit)
   }
 
+  get hasDebts(): boolean {
+    return this.#kinds.spread > 0
+  }
+
   /** The kinds and tenants whose debt is not 0. */
   *debtors(): Generator<[kind: string, tenant: string]> {
     for (const [kind, tenants] of this.#tenantsByKind) for (const tenant of tenants.byName.keys()) yield [kind, tenant]

@@ -27,6 +27,9 @@ const FINISHER_FILL = 1 + OUTPUT_RESERVE_SHARE / 2
 
 const REVIEW_MS = 1_000
 
+/** Milliseconds for which refusals hold back jobs. Later ones may need no memory, and be the only ones to free it. */
+const REFUSED_MS = 30_000
+
 /** If the started jobs of a queue have not changed for so long, running handlers may wait for held-back jobs. */
 const STALL_MS = 3_000
 
@@ -36,8 +39,12 @@ const SEARCHED_MAX = 10_000
 /** A queue whose started jobs take as much memory as they may. */
 interface Shortage {
   readonly loan: MemoryLoan
-  /** Whose writes were refused; they take no memory, but others like them would start in vain. Undefined: none. */
+  /**
+   * The refused writes, less the jobs that were done since the first. Those jobs take no memory, but others like them
+   * would start in vain. Undefined: no write was refused.
+   */
   refusals: MemoryLoan | undefined
+  refusedMs: number
   /** The key of the job that may use the last of the memory. */
   finisher: number | undefined
   /** The memory of its started jobs, and since when it is the same. */
@@ -106,11 +113,13 @@ export class StartedCapacity implements Timed {
 
   /** Called when any job is done. Its row repays a debt, but earns no credit: a producer may take that memory again. */
   handleDone(job: Job): void {
-    const loan = this.#shortages.size === 0 ? undefined : this.#shortages.get(job.kind.group)?.loan
-    if (loan === undefined) return
+    const shortage = this.#shortages.size === 0 ? undefined : this.#shortages.get(job.kind.group)
+    if (shortage === undefined) return
     const { state, budget } = this.#context
     const traits = state.jobs.kinds.traitsOf(job.kind)
-    const debt = loan.debtOf(traits.kind ?? '', traits.tenant ?? '')
+    const { kind = '', tenant = '' } = traits
+    shortage.refusals?.add(kind, tenant, -1)
+    const debt = shortage.loan.debtOf(kind, tenant)
     if (debt > 0) this.handleResized(job.kind.group, traits, -Math.min(debt, budget.rooms.jobs.table.entryBytes))
   }
 
@@ -134,6 +143,7 @@ export class StartedCapacity implements Timed {
     const { kind = '', tenant = '' } = state.jobs.kinds.traitsOf(job.kind)
     shortage.refusals ??= new MemoryLoan(1)
     shortage.refusals.add(kind, tenant, 1)
+    shortage.refusedMs = this.#context.delivery.nowMs
     return false
   }
 
@@ -175,6 +185,8 @@ export class StartedCapacity implements Timed {
 
   #review(group: string, shortage: Shortage, nowMs: number): void {
     if (this.#context.budget.rooms.jobs.memoryFill < FINISHER_FILL) shortage.refusals = undefined
+    else if (shortage.refusals?.hasDebts && nowMs >= shortage.refusedMs + REFUSED_MS)
+      shortage.refusals = new MemoryLoan(1)
     shortage.search ??= this.#findBehindKeys(group)
     for (let left = SEARCHED_MAX; left > 0 && shortage.search !== undefined; left--)
       if (shortage.search.next().done) shortage.search = undefined
@@ -250,6 +262,7 @@ export class StartedCapacity implements Timed {
     const shortage = this.#shortages.get(group) ?? {
       loan: new MemoryLoan(Math.ceil(DEBT_SHARE_MAX / this.#shareOf(1))),
       refusals: undefined,
+      refusedMs: 0,
       finisher: undefined,
       bytes: this.#context.state.jobs.started.byQueue.get(group) ?? 0,
       sinceMs: this.#context.delivery.nowMs,

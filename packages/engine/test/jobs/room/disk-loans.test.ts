@@ -24,8 +24,8 @@ class FullBench extends QueueBench {
   }
 
   /** A quarter of the overdraft counts as allowance. */
-  check(allowanceBytes: number, overdraftBytes = 36_000): this {
-    this.engine.handleRoom(NO_ROOM, 1_000_000, { allowanceBytes, overdraftBytes })
+  check(allowanceBytes: number, missingBytes = 1_000_000): this {
+    this.engine.handleRoom(NO_ROOM, 1_000_000, { allowanceBytes, overdraftBytes: 36_000, missingBytes })
     return this
   }
 
@@ -91,6 +91,16 @@ describe('results', () => {
     expect(bench.run((handed) => bench.check(25_000).returnLarge(handed))).toEqual(upTo(6))
     expect(bench.kept).toEqual([1, 2, 3])
     expect(bench.status(4)).toMatch(/^done: the broker's disk was nearly full/)
+  })
+
+  test.for([
+    { spareBytes: 0, kept: [1, 2, 3] },
+    { spareBytes: 25_000, kept: [1] },
+  ])('that no parent needs leave half of $spareBytes spare bytes', ({ spareBytes, kept }) => {
+    const bench = new FullBench(jobs(4))
+    bench.engine.handleRoom(NO_ROOM, spareBytes, { allowanceBytes: 0, overdraftBytes: 120_000 })
+    bench.run(bench.returnLarge)
+    expect(bench.kept).toEqual(kept)
   })
 
   test('that a parent needs are kept, and the other children wait until there is an allowance', () => {
@@ -171,6 +181,16 @@ describe('refusals that kill jobs', () => {
   })
 
   test.for([
+    { plain: 1, deaths: 5 },
+    { plain: 3, deaths: 13 },
+    { plain: 20, deaths: 33 },
+  ])('stop their kind after $deaths, if $plain plain jobs came first', ({ plain, deaths }) => {
+    const bench = new FullBench(jobs(60), { settings }).check(0)
+    const ran = bench.run((handed) => (numberOf(handed) <= plain ? bench.settle(1, [handed]) : bench.refuse(handed)))
+    expect(ran).toEqual(upTo(plain + deaths))
+  })
+
+  test.for([
     { begins: 'before', ran: [2, 3] },
     { begins: 'during', ran: [2, 3, 4] },
   ])('a job that began $begins the shortage and is done lets $ran start', ({ begins, ran }) => {
@@ -179,6 +199,35 @@ describe('refusals that kill jobs', () => {
     bench.pass(10)
     bench.check(0).settle(1, [first])
     expect(bench.run(bench.refuse)).toEqual(ran)
+  })
+})
+
+describe('after half a minute, held-back jobs', () => {
+  /** The jobs that start before and after that time, if the first three need room. */
+  function tried(bench: FullBench, needRoom: (handed: Handed) => unknown): number[][] {
+    const run = () => bench.run((handed) => (numberOf(handed) <= 3 ? needRoom(handed) : bench.settle(1, [handed])))
+    return [0, 20_000, 10_000, 30_000].map((ms) => {
+      bench.pass(ms)
+      return run()
+    })
+  }
+
+  test('that are large enough to free the disk go on, although the first ones write', () => {
+    const bench = new FullBench(jobs(5)).check(0, 40)
+    expect(tried(bench, bench.writeLarge)).toEqual([[1], [], [2, 3, 4, 5], []])
+  })
+
+  test('that are large enough get one try, if the first ones die', () => {
+    const bench = new FullBench(jobs(5), { settings: { maxAttempts: 1 } }).check(0, 40)
+    expect(tried(bench, bench.refuse)).toEqual([[1, 2], [], [3], [4, 5]])
+  })
+
+  test.for([
+    { why: 'they are too small', missingBytes: 10_000, holdsJobsForResults: false },
+    { why: 'the broker is told so', missingBytes: 40, holdsJobsForResults: true },
+  ])('still wait if $why', ({ missingBytes, holdsJobsForResults }) => {
+    const bench = new FullBench(jobs(5), { holdsJobsForResults }).check(0, missingBytes)
+    expect(tried(bench, bench.writeLarge)).toEqual([[1], [], [], []])
   })
 })
 

@@ -1,4 +1,4 @@
-import { PacketType } from '@gomq/protocol'
+import { GomqError, PacketType } from '@gomq/protocol'
 import { groupOfQueue, jobTopicOf } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import type { Handed } from '../../support/group-bench.js'
@@ -124,6 +124,17 @@ test('a kind and tenant whose write was refused waits, until writes are accepted
   expect(bench.started(1_500)).toEqual([3])
 })
 
+test.for(['a job like it is done', 'half a minute has passed'])('a refused write holds back no job once %s', (end) => {
+  const bench = new ShortBench(3, ...['a', 'b', 'b', 'b'].map((tenant, i) => queueJob(i + 1, {}, { tenant })))
+  const [first, writer, plain] = bench.running as [Handed, Handed, Handed]
+  bench.writeUntil(1.16, first)
+  expect(bench.writeUntil(1.2, writer)).toBe(false)
+  expect(bench.started(1_500)).toEqual([])
+  if (end === 'a job like it is done') bench.settle(1, [plain])
+  else for (let i = 0; i < 29; i++) bench.pass(1_000)
+  expect(bench.started(1_500)).toContain(4)
+})
+
 test('jobs that are set aside after an attempt do not fill the window of their queue, until they run again', () => {
   const bench = new ShortBench(1, queueJob(1))
   for (const first of [2, 602]) bench.addMixed(first, Array(600).fill({}))
@@ -142,6 +153,17 @@ test('jobs that are set aside after an attempt do not fill the window of their q
   bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 1_000 })
   bench.add(queueJob(1_203, {}, { kind: 'plain' }))
   expect(bench.reasonOf(1_203)).toBe('window')
+})
+
+test('a job that a full disk has refused runs soon under a leader with space, although memory is short', () => {
+  const bench = new ShortBench(1, queueJob(1))
+  bench.writeUntil(0.9)
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.settle(1, bench.running, 'retry', { lacksRoom: true })
+  bench.leave(1)
+  bench.crash()
+  bench.work(1, { settings: {}, messages: 0 }, QUEUE)
+  expect(bench.started(2_500)).toEqual([1])
 })
 
 test('a job whose kind has not started is held back if the kinds are many', () => {
