@@ -23,10 +23,13 @@ const NO_RESULT = {
   error: "the broker's disk was nearly full when the job ended; free space there, and add the job again",
 }
 
+/** The place of a child in its flow. A branch has children too, and frees their results when it ends. */
+type Role = Extract<Hold, `disk/${string}`>
+
 /** What the jobs of a kind have shown during this shortage. */
 type Fact =
-  /** One has returned a result that must be kept, beyond the allowance. */
-  | 'results'
+  /** One with this role has returned a result beyond the allowance. */
+  | Role
   /** One has written output beyond the allowance. */
   | 'output'
   /** They die of refusals, one after another. */
@@ -35,6 +38,9 @@ type Fact =
   | 'plain'
   /** The held-back jobs are large enough to free the disk, and later ones may be plain. */
   | 'large'
+
+/** The facts that end when there is an allowance again. */
+const OVERDRAWING: readonly Fact[] = ['disk/branches', 'disk/leaves', 'output']
 
 /**
  * Lends the reserve of a full disk to the results and the output of jobs, and holds back the kinds that have taken too
@@ -105,7 +111,7 @@ export class DiskLoans implements Timed {
     }
     this.#missingBytes = credit.missingBytes ?? Number.POSITIVE_INFINITY
     this.#allowance.handleCredit(credit, spareBytes)
-    if (credit.allowanceBytes > 0) this.#forgive(['results', 'output'])
+    if (credit.allowanceBytes > 0) this.#forgive(OVERDRAWING)
   }
 
   /** False if the group holds back no job. */
@@ -113,13 +119,21 @@ export class DiskLoans implements Timed {
     return this.#facts.size > 0 && this.#facts.has(group)
   }
 
-  /** Which jobs of a kind wait; undefined: none. */
-  holdOf(group: string, kind: string): Extract<Hold, `disk${string}`> | undefined {
+  /** Why a job must wait; undefined: it may start. */
+  holdOf(job: Job): Hold | undefined {
+    const [{ group }, kind] = [job.kind, this.#kindOf(job)]
+    if (!this.holdsBack(group)) return undefined
+    if (this.isInForce(group, kind, 'disk')) return 'disk'
+    const role = this.#roleOf(job)
+    return role && this.isInForce(group, kind, role) ? role : undefined
+  }
+
+  /** Whether these jobs of a kind wait. */
+  isInForce(group: string, kind: string, hold: 'disk' | Role): boolean {
     const facts = this.#facts.get(group)?.get(kind)
-    if (facts === undefined) return undefined
-    if (this.#holdsAll) return facts.has('results') || facts.has('output') || facts.has('deaths') ? 'disk' : undefined
-    if (!facts.has('plain') && (facts.has('deaths') || (facts.has('output') && !facts.has('large')))) return 'disk'
-    return facts.has('results') ? 'diskForChildren' : undefined
+    if (facts === undefined || hold !== 'disk') return facts?.has(hold as Role) === true
+    if (this.#holdsAll) return [...OVERDRAWING, 'deaths' as const].some((fact) => facts.has(fact))
+    return !facts.has('plain') && (facts.has('deaths') || (facts.has('output') && !facts.has('large')))
   }
 
   /** Whether a running job may write these bytes. They are counted. */
@@ -127,7 +141,7 @@ export class DiskLoans implements Timed {
     if (this.#sinceMs === undefined || this.#allowance.take(bytes)) return true
     this.#noteRefusal(job, 'output')
     // Nothing would end the overdraft of a kind that goes on.
-    return this.holdOf(job.kind.group, this.#kindOf(job)) === 'disk' && this.#allowance.overdraw(bytes)
+    return this.holdOf(job) === 'disk' && this.#allowance.overdraw(bytes)
   }
 
   /** The result, whose bytes are counted, or a note for the job's caller that it was not stored. */
@@ -159,10 +173,17 @@ export class DiskLoans implements Timed {
   }
 
   #lendToResult(job: Job, bytes: number): boolean {
-    if (!this.#holdsAll && !this.#context.jobs.parents.isHeld(job.key)) return this.#allowance.takeDroppable(bytes)
+    const role = this.#roleOf(job)
+    if (role === undefined && !this.#holdsAll) return this.#allowance.takeDroppable(bytes)
     if (this.#allowance.take(bytes)) return true
-    this.#note(job.kind.group, this.#kindOf(job), 'results')
+    this.#note(job.kind.group, this.#kindOf(job), role ?? 'disk/leaves')
     return this.#allowance.overdraw(bytes)
+  }
+
+  /** Undefined: no parent needs the job. */
+  #roleOf({ key, wait }: Job): Role | undefined {
+    if (!this.#context.jobs.parents.isHeld(key)) return undefined
+    return wait?.after.length ? 'disk/branches' : 'disk/leaves'
   }
 
   #tryLater(): void {
@@ -179,18 +200,18 @@ export class DiskLoans implements Timed {
   }
 
   #note(group: string, kind: string, fact: Fact, isTrue = true): void {
-    const [facts, before] = [this.#factsOf(group, kind), this.holdOf(group, kind)]
+    const facts = this.#factsOf(group, kind)
     if (facts.has(fact) === isTrue) return
     facts[isTrue ? 'add' : 'delete'](fact)
     this.#book.set(['disk', group, kind, fact], Number(isTrue))
-    if (this.holdOf(group, kind) !== before) this.#groups.of(group).reviewDiskHolds()
+    this.#groups.of(group).reviewDiskHolds()
   }
 
   #endShortage(): void {
     this.#sinceMs = this.nextDeadlineMs = undefined
     this.#heldBytes = 0
     this.#allowance.handleRoom()
-    this.#forgive(['results', 'output', 'deaths', 'plain', 'large'])
+    this.#forgive([...OVERDRAWING, 'deaths', 'plain', 'large'])
   }
 
   #forgive(which: readonly Fact[]): void {

@@ -114,6 +114,14 @@ describe('results', () => {
     expect(bench.kept).toEqual(upTo(5))
   })
 
+  test('of leaves hold back no child that has children, until such a child overdraws too', () => {
+    const branches = [queueJob(5, { after: [1] }), queueJob(6, { after: [2] }), queueJob(7, { after: [2] })]
+    const bench = new FullBench([...jobs(3), ...branches, parentOf([3, 5, 6, 7])]).check(15_000)
+    const handle = (handed: Handed) => (numberOf(handed) === 5 ? bench.settle(1, [handed]) : bench.returnLarge(handed))
+    expect(bench.run(handle)).toEqual([1, 2, 5, 6])
+    expect([bench.reasonOf(3), bench.reasonOf(7)]).toEqual(['disk', 'disk'])
+  })
+
   test('of any job hold back their kind if the broker is told so, and no other kind', () => {
     const bench = new FullBench([...jobs(3), queueJob(4, {}, { kind: 'mail' })], { holdsJobsForResults: true })
     expect(bench.check(0).run(bench.returnLarge)).toEqual([1, 4])
