@@ -104,7 +104,7 @@ export class DiskSpace {
 
   /**
    * What results and output may use while publishes are refused, as of the last check. The overdraft is compared with
-   * what was taken of it, so it ends at a third of the space that was free: by itself it never reaches the cleaner's.
+   * what was taken of it, so it ends at a third of the space that was free.
    * @internal
    */
   get credit(): DiskCredit {
@@ -113,7 +113,8 @@ export class DiskSpace {
     if (this.#fullFollowerId !== undefined)
       return { allowanceBytes: 0, overdraftBytes: Math.min(overdraftBytes / 4, FOLLOWER_OVERDRAFT_BYTES_MAX) }
     const allowanceBytes = Math.max(0, freeBytes - (1 - DISK_ALLOWANCE_SHARE) * this.#reserveBytes)
-    return { allowanceBytes, overdraftBytes, missingBytes: this.#resumeBytes - freeBytes }
+    const spareMissingBytes = Math.max(0, this.#cleanerBytes - freeBytes)
+    return { allowanceBytes, overdraftBytes, missingBytes: this.#resumeBytes - freeBytes, spareMissingBytes }
   }
 
   /** {@link noRoom} as an outage. */

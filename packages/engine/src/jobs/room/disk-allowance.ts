@@ -43,6 +43,14 @@ export class DiskAllowance {
     if (allowanceBytes > 0) this.#setOverdrawn(0)
   }
 
+  /**
+   * Spare bytes in place of those that the overdraft has taken. A parent is stored again when its children have ended,
+   * and only then can it free their results.
+   */
+  spareBytesOf({ overdraftBytes, spareMissingBytes = Number.POSITIVE_INFINITY }: DiskCredit): number {
+    return Math.max(0, Math.min(this.#overdrawnBytes, overdraftBytes / 4) - spareMissingBytes)
+  }
+
   /** Called when the disk has room again. */
   handleRoom(): void {
     this.#droppableBytes = undefined

@@ -51,10 +51,10 @@ const OVERDRAWING: readonly Fact[] = ['disk/branches', 'disk/leaves', 'output']
  * result that no parent needs is dropped instead, and a kind that may free the disk goes on while its writes fail.
  */
 export class DiskLoans implements Timed {
+  readonly allowance: DiskAllowance
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #book: LoanBook
-  readonly #allowance: DiskAllowance
   /** By group and kind. */
   readonly #facts = new Map<string, Map<string, Set<Fact>>>()
   /** By the facts of a kind with plain jobs: the refusals that it may still have. */
@@ -72,13 +72,13 @@ export class DiskLoans implements Timed {
     this.#context = context
     this.#groups = groups
     this.#book = book
-    this.#allowance = new DiskAllowance(book)
+    this.allowance = new DiskAllowance(book)
   }
 
   /** Called when this broker becomes the leader. */
   start(nowMs: number): void {
     for (const [[, group, kind, fact], amount] of this.#book.stored('disk')) {
-      if (group === OVERDRAWN[1]) this.#allowance.restore(amount)
+      if (group === OVERDRAWN[1]) this.allowance.restore(amount)
       else this.#factsOf(group, kind).add(fact as Fact)
       if (this.#sinceMs === undefined) this.nextDeadlineMs = nowMs + UNSURE_MS
     }
@@ -110,7 +110,7 @@ export class DiskLoans implements Timed {
       this.#tryLater()
     }
     this.#missingBytes = credit.missingBytes ?? Number.POSITIVE_INFINITY
-    this.#allowance.handleCredit(credit, spareBytes)
+    this.allowance.handleCredit(credit, spareBytes)
     if (credit.allowanceBytes > 0) this.#forgive(OVERDRAWING)
   }
 
@@ -138,10 +138,10 @@ export class DiskLoans implements Timed {
 
   /** Whether a running job may write these bytes. They are counted. */
   lendToOutput(job: Job, bytes: number): boolean {
-    if (this.#sinceMs === undefined || this.#allowance.take(bytes)) return true
+    if (this.#sinceMs === undefined || this.allowance.take(bytes)) return true
     this.#noteRefusal(job, 'output')
     // Nothing would end the overdraft of a kind that goes on.
-    return this.holdOf(job) === 'disk' && this.#allowance.overdraw(bytes)
+    return this.holdOf(job) === 'disk' && this.allowance.overdraw(bytes)
   }
 
   /** The result, whose bytes are counted, or a note for the job's caller that it was not stored. */
@@ -174,10 +174,10 @@ export class DiskLoans implements Timed {
 
   #lendToResult(job: Job, bytes: number): boolean {
     const role = this.#roleOf(job)
-    if (role === undefined && !this.#holdsAll) return this.#allowance.takeDroppable(bytes)
-    if (this.#allowance.take(bytes)) return true
+    if (role === undefined && !this.#holdsAll) return this.allowance.takeDroppable(bytes)
+    if (this.allowance.take(bytes)) return true
     this.#note(job.kind.group, this.#kindOf(job), role ?? 'disk/leaves')
-    return this.#allowance.overdraw(bytes)
+    return this.allowance.overdraw(bytes)
   }
 
   /** Undefined: no parent needs the job. */
@@ -210,7 +210,7 @@ export class DiskLoans implements Timed {
   #endShortage(): void {
     this.#sinceMs = this.nextDeadlineMs = undefined
     this.#heldBytes = 0
-    this.#allowance.handleRoom()
+    this.allowance.handleRoom()
     this.#forgive([...OVERDRAWING, 'deaths', 'plain', 'large'])
   }
 

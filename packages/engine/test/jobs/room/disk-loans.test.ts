@@ -122,6 +122,21 @@ describe('results', () => {
     expect([bench.reasonOf(3), bench.reasonOf(7)]).toEqual(['disk', 'disk'])
   })
 
+  test.for([
+    { spareMissingBytes: 8_000, ran: [1, 2] },
+    { spareMissingBytes: 9_000, ran: [1] },
+  ])('that have taken the spare bytes let their parent start if few are missing: %j', ({ spareMissingBytes, ran }) => {
+    const bench = new FullBench([queueJob(1), queueJob(2, { after: [1] })])
+    const check = () =>
+      bench.engine.handleRoom(NO_ROOM, 0, { allowanceBytes: 0, overdraftBytes: 36_000, spareMissingBytes })
+    check()
+    const handle = (handed: Handed) => {
+      bench.returnLarge(handed)
+      check()
+    }
+    expect(bench.run(handle)).toEqual(ran)
+  })
+
   test('of any job hold back their kind if the broker is told so, and no other kind', () => {
     const bench = new FullBench([...jobs(3), queueJob(4, {}, { kind: 'mail' })], { holdsJobsForResults: true })
     expect(bench.check(0).run(bench.returnLarge)).toEqual([1, 4])
