@@ -330,6 +330,26 @@ test.for([false, true])('a message that has not begun costs a budget nothing; gi
   expect(bench.used).toEqual({ a: 10 })
 })
 
+test('of two messages in one handout, the one that has not begun gets one prepayment back', () => {
+  const bench = new Bench({ rate: DAILY })
+  bench.add('a', 2)
+  const [, job] = bench.start(1, 2)
+  bench.settle(1, [job!], 'returned', { isUnbegun: true })
+  expect(bench.usedByGroup).toBe(10)
+})
+
+test('a new leader ignores a total below the one that it has inherited', () => {
+  const bench = new Bench({ rate: DAILY })
+  bench.add('a')
+  const [job] = bench.start(1)
+  bench.charge(1, job!, 100)
+  bench.pass(300)
+  bench.crash()
+  bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [job!] })
+  for (const total of [50, 100]) bench.charge(1, job!, total)
+  expect(bench.usedByGroup).toBe(100)
+})
+
 describe('an hourly rate with a burst', () => {
   const HOURLY = { count: 1_000, perMs: 60 * MINUTE_MS, burst: 100, costPerJob: 10 }
   const afterCrash = (settings: GroupChange) => {
