@@ -335,6 +335,7 @@ test('of two messages in one handout, the one that has not begun gets one prepay
   bench.add('a', 2)
   const [, job] = bench.start(1, 2)
   bench.settle(1, [job!], 'returned', { isUnbegun: true })
+  bench.pass(300)
   expect(bench.usedByGroup).toBe(10)
 })
 
@@ -346,7 +347,10 @@ test('a new leader ignores a total below the one that it has inherited', () => {
   bench.pass(300)
   bench.crash()
   bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [job!] })
-  for (const total of [50, 100]) bench.charge(1, job!, total)
+  for (const total of [50, 100]) {
+    bench.charge(1, job!, total)
+    bench.pass(300)
+  }
   expect(bench.usedByGroup).toBe(100)
 })
 
