@@ -141,8 +141,7 @@ export class Shortage {
     }
     const started = (await draftsAfter(RESTARTS / 2)) - (await draftsAfter(RESTARTS / 2))
     // A full disk refuses checkpoints, so those drafts have not had their allowance yet.
-    const { fullDisk, draftChunks } = this.#plan
-    if (draftChunks === 0 && (fullDisk === 'all' || fullDisk === 'needed follower')) return
+    if (this.#plan.draftChunks === 0 && this.#refusesPublishes) return
     if (started > 0) this.#report('a new leader lends no more memory', `${started} more drafts have taken some`)
   }
 
