@@ -91,6 +91,7 @@ describe('results', () => {
     expect(bench.run((handed) => bench.check(25_000).returnLarge(handed))).toEqual(upTo(6))
     expect(bench.kept).toEqual([1, 2, 3])
     expect(bench.status(4)).toMatch(/^done: the broker's disk was nearly full/)
+    expect(bench.answerTo(bench.sendAsk(4, 'result'))).toMatchObject({ jobs: [{ code: 'DISK_FULL' }] })
   })
 
   test.for([
@@ -120,6 +121,16 @@ describe('results', () => {
     const handle = (handed: Handed) => (numberOf(handed) === 5 ? bench.settle(1, [handed]) : bench.returnLarge(handed))
     expect(bench.run(handle)).toEqual([1, 2, 5, 6])
     expect([bench.reasonOf(3), bench.reasonOf(7)]).toEqual(['disk', 'disk'])
+    expect(bench.check(50_000).run(handle).sort()).toEqual([3, 7])
+  })
+
+  test('get a whole overdraft again after each check that finds an allowance', () => {
+    const bench = new FullBench([...jobs(6), parentOf(upTo(6))]).check(0)
+    bench.run((handed) => {
+      bench.returnLarge(handed)
+      bench.check(1)
+    })
+    expect(bench.kept).toEqual(upTo(6))
   })
 
   test.for([
@@ -251,6 +262,8 @@ describe('after half a minute, held-back jobs', () => {
   ])('still wait if $why', ({ missingBytes, holdsJobsForResults }) => {
     const bench = new FullBench(jobs(5), { holdsJobsForResults }).check(0, missingBytes)
     expect(tried(bench, bench.writeLarge)).toEqual([[1], [], [], []])
+    const dying = new FullBench(jobs(5), { holdsJobsForResults, settings: { maxAttempts: 1 } }).check(0, missingBytes)
+    expect(tried(dying, dying.refuse)).toEqual([[1, 2], [], [], []])
   })
 })
 
@@ -266,6 +279,19 @@ test('a new leader knows who waits and what was lent, until it has had room for 
   expect(bench.kept).toEqual([1, 11, 12])
   expect(bench.restart().run(bench.returnLarge)).toEqual([2])
   expect(bench.state.loans.byName.size).toBe(0)
+})
+
+test('a job that began under an earlier leader does not count as plain', () => {
+  const bench = new FullBench(jobs(4), { settings: { maxAttempts: 1 } })
+  bench.leave(1)
+  bench.work(1, { settings: {}, member: 1, messages: 1 }, QUEUE)
+  const claims = bench.takeHanded(1)
+  bench.sendBegin(1, claims, 'stored')
+  bench.pass(1_000)
+  bench.crash()
+  bench.check(0).work(1, { settings: {}, member: 1, messages: 0, claims }, QUEUE)
+  bench.settle(1, claims)
+  expect([bench.status(1), bench.run(bench.refuse)]).toEqual(['done', [2, 3]])
 })
 
 test('the list of tenants names the disk', () => {

@@ -9,7 +9,7 @@ function loanOf(count: number, debtorOf: (i: number) => [kind: string, tenant: s
 
 test('a kind and tenant waits from its limit on, and no other', () => {
   const loan = loanOf(1, () => ['k', 'a'], 99)
-  expect(loan.holdOf('k', 'a')).toBeUndefined()
+  expect([loan.holdOf('k', 'a'), loan.hasDebts]).toEqual([undefined, true])
   loan.add('k', 'a', 1)
   expect(loan.holdOf('k', 'a')).toBe('memory/a')
   loan.add('k', 'a', 1_000_000)
@@ -32,5 +32,5 @@ test("one tenant's credit does not pay for the debts of others, and a repaid deb
   loan.add('k', 'old', -5_000)
   expect([loan.holdOf('k'), loan.bytes]).toEqual(['memory', -3_300])
   for (const debtor of [...loan.debtors()]) loan.add(...debtor, -loan.debtOf(...debtor))
-  expect([loan.holdOf('k'), loan.bytes, [...loan.debtors()]]).toEqual([undefined, 0, []])
+  expect([loan.holdOf('k'), loan.bytes, loan.hasDebts, [...loan.debtors()]]).toEqual([undefined, 0, false, []])
 })
