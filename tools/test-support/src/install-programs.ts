@@ -15,16 +15,20 @@ const wanted =
   (Object.keys(PROGRAMS) as ProgramName[]).filter((name) => tiers.includes(PROGRAMS[name].tier ?? 'full'))
 
 if (process.platform === 'linux') {
-  if (process.getuid?.() === 0) installFromDebian(missingPackages('debian'))
-  installFromConda(missingPackages('conda'))
+  if (process.getuid?.() === 0) installFromDebian(missingPackages('debian', wanted))
+  const environmentOf = (name: ProgramName) => PROGRAMS[name].environment ?? 'env'
+  for (const environment of new Set(wanted.map(environmentOf))) {
+    const names = wanted.filter((name) => environmentOf(name) === environment)
+    installFromConda(environment, missingPackages('conda', names))
+  }
   for (const reason of tiers.includes('full') ? wanted.flatMap((name) => missing(name) ?? []) : []) {
     process.stderr.write(`gomq: ${reason}\n`)
     process.exitCode = 1
   }
 }
 
-function missingPackages(source: 'debian' | 'conda'): string[] {
-  return [...new Set(wanted.filter(missing).flatMap((name) => PROGRAMS[name][source]?.split(' ') ?? []))]
+function missingPackages(source: 'debian' | 'conda', names: readonly ProgramName[]): string[] {
+  return [...new Set(names.filter(missing).flatMap((name) => PROGRAMS[name][source]?.split(' ') ?? []))]
 }
 
 function installFromDebian(packages: readonly string[]): void {
@@ -37,9 +41,9 @@ function installFromDebian(packages: readonly string[]): void {
     process.stdout.write(`the Debian packages ${packages.join(', ')}, with what they depend on\n`)
 }
 
-function installFromConda(packages: readonly string[]): void {
+function installFromConda(environment: string, packages: readonly string[]): void {
   if (packages.length === 0) return
-  const prefix = join(CONDA_FOLDER, 'env')
+  const prefix = join(CONDA_FOLDER, environment)
   const command = existsSync(join(prefix, 'conda-meta')) ? 'install' : 'create'
   const options = ['--yes', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge']
   // Keeps the downloads and the list of environments in the checkout, too.

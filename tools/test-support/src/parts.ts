@@ -96,17 +96,18 @@ const CLUSTER: Part = {
   ignores: PAGES_AND_SIMULATOR,
 }
 
-/** GoMQ with other products: PostgreSQL, S3, Prometheus, MQTT clients and a browser. */
+/** GoMQ with other products: PostgreSQL, S3, Prometheus, MQTT clients, Python's versions and a browser. */
 const INTEGRATIONS: Part = {
   name: 'integrations',
   files: anyOf(
     '^packages/postgres/',
     '/test/full/(mosquitto|s3-store-servers|version-purge|troubles)\\.',
-    e2e('archive', 'console', 'contract/full/queue-guides', 'monitoring', 'mqtt', 'postgres'),
+    e2e('archive', 'console', 'contract/full/queue-guides', 'monitoring', 'mqtt', 'postgres', 'python'),
   ),
   programs: [
     'chromium',
     'etcd',
+    'fastapi',
     'minio',
     'mosquitto',
     'mosquitto_sub',
@@ -116,6 +117,8 @@ const INTEGRATIONS: Part = {
     'postgres',
     'prometheus',
     'promtool',
+    'python-newest',
+    'python-oldest',
     'weed',
   ],
   ignores: PAGES_AND_SIMULATOR,

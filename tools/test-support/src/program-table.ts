@@ -8,6 +8,8 @@ export interface Program {
   readonly probe?: readonly string[]
   readonly debian?: string
   readonly conda?: string
+  /** A conda environment apart from the shared one, for a certain version. The program is looked for only there. */
+  readonly environment?: string
   /** The first tier that uses it; by default `full`. */
   readonly tier?: Tier
 }
@@ -22,6 +24,9 @@ export type ProgramName =
   | 'mosquitto'
   | 'mosquitto_sub'
   | 'python3'
+  | 'python-oldest'
+  | 'python-newest'
+  | 'fastapi'
   | 'pip'
   | 'ruff'
   | 'mypy'
@@ -53,6 +58,19 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   mosquitto: { debian: 'mosquitto' },
   mosquitto_sub: { debian: 'mosquitto-clients' },
   python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python' },
+  'python-oldest': {
+    files: ['python3.10'],
+    probe: ['-c', 'import numpy, pydantic'],
+    conda: 'python=3.10 numpy pydantic',
+    environment: 'python-oldest',
+  },
+  'python-newest': { files: ['python3.15'], conda: 'python=3.15', environment: 'python-newest' },
+  fastapi: {
+    files: ['python3.10'],
+    probe: ['-c', 'import fastapi, uvicorn'],
+    conda: 'python=3.10 fastapi-core uvicorn',
+    environment: 'python-oldest',
+  },
   pip: { files: ['python3'], probe: ['-c', 'import pip'], debian: 'python3-pip', conda: 'pip', tier: 'nightly' },
   ruff: { conda: 'ruff=0.16' },
   mypy: { conda: 'mypy=1.20' },

@@ -19,9 +19,12 @@ export const PROGRAMS_PATH: string = [process.env['PATH'], '/usr/sbin', join(CON
 /** The file of a program; undefined if it is not installed. */
 export function pathOf(name: ProgramName): string | undefined {
   if (!isListed(name)) return undefined
-  const { files = [name], probe } = PROGRAMS[name]
+  const { files = [name], probe, environment } = PROGRAMS[name]
+  const folders = environment
+    ? [join(CONDA_FOLDER, environment, 'bin')]
+    : [...PROGRAMS_PATH.split(delimiter), ...postgresFolders()]
   return files
-    .flatMap((file) => [...PROGRAMS_PATH.split(delimiter), ...postgresFolders()].map((folder) => join(folder, file)))
+    .flatMap((file) => folders.map((folder) => join(folder, file)))
     .find((path) => existsSync(path) && (probe === undefined || spawnSync(path, probe).status === 0))
 }
 
