@@ -903,6 +903,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['wrong', 'A parent took a dropped result for a real one.', '`job.results()` throws `DISK_FULL`'],
       ['wrong', 'The list named a worker or a budget that was not the cause.', 'The list of tenants says when'],
       ['unsafe', 'One open page kept its server from stopping.', '`job.serveOutput` with a web `Request`'],
+      ['unsafe', 'A Python handler that returned a date lost its result.', 'Dates, `Decimal`, `UUID`, paths, enums'],
     ],
   ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),

@@ -427,7 +427,7 @@ test('it works with users and TLS, and ends with the words of a broker that refu
   await addUser(secure.httpPlainUrl!, { name: 'shop', password: 'pässword 123', publish: ['scans'] }, ROOT)
   const { run } = await scene()
   const lines = await run(`import threading
-def queue_of(**login): return gomq.connect('${secure.httpUrl}', **login).queue('scans')
+def queue_of(settings={}, **login): return gomq.connect('${secure.httpUrl}', **login).queue('scans', **settings)
 def run(job): return job.value + 1
 if __name__ == '__main__':
     trust, done = {'ca_file': '${authority.ca}'}, threading.Event()
@@ -438,8 +438,14 @@ if __name__ == '__main__':
     done.set()
     worker.join()
     attempt(lambda: shop.work(run))
+    attempt(lambda: queue_of({'max_attempts': 2}, user='shop', password='pässword 123', **trust).work(run))
     attempt(lambda: queue_of(token='wrong', **trust).add(1))
     attempt(lambda: queue_of().add(1))`)
-  const refusals = [/NOT_AUTHORIZED/, /AUTH_FAILED/, /give connect the ca_file/]
+  const refusals = [
+    /NOT_AUTHORIZED/,
+    /NOT_AUTHORIZED .*publish and subscribe/,
+    /AUTH_FAILED/,
+    /give connect the ca_file/,
+  ]
   expect(lines).toEqual(['2', ...refusals.map((pattern) => expect.stringMatching(pattern))])
 })

@@ -1,8 +1,10 @@
 """Workers and producers for the job queues of GoMQ.
 
-Begin with `connect`. `Queue.add` enqueues a job, and `Queue.work` runs jobs in child processes.
+Begin with `connect`. `Queue.add` enqueues a job, and `Queue.work` runs jobs in child processes. A producer in asyncio
+begins with `connect_async`.
 """
 
+from ._async import AsyncClient, AsyncJobHandle, AsyncQueue, connect_async
 from ._client import Client, Queue, connect
 from ._errors import (
     GomqError,
@@ -16,12 +18,15 @@ from ._errors import (
 )
 from ._handle import JobHandle, JobStatus, OutputItem
 from ._job import AsyncJob, Job
-from ._options import JobOptions, NewJob, QueueSettings
+from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes
 
 __version__ = '0.2.0'
 
 __all__ = [
+    'AsyncClient',
     'AsyncJob',
+    'AsyncJobHandle',
+    'AsyncQueue',
     'Client',
     'GomqError',
     'InvalidValueError',
@@ -37,7 +42,10 @@ __all__ = [
     'OutputItem',
     'Queue',
     'QueueSettings',
+    'ScheduleTimes',
+    'ScheduledJobOptions',
     'UnavailableError',
     'WaitTimeoutError',
     'connect',
+    'connect_async',
 ]

@@ -9,11 +9,24 @@ import threading
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
+from ._errors import GomqError
 from ._handle import JobHandle, deadline_in
 from ._job import Handler
-from ._options import JobOptions, NewJob, QueueSettings, fields_of, new_job, running_job
+from ._options import (
+    JobOptions,
+    NewJob,
+    QueueSettings,
+    ScheduledJobOptions,
+    ScheduleTimes,
+    fields_of,
+    new_job,
+    new_schedule,
+    running_job,
+    with_python_names,
+)
+from ._settings import check_settings
 from ._transport import Transport, log
-from ._values import json_list, request_body
+from ._values import encode
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -94,21 +107,11 @@ class Queue:
             NoRoomError: The broker is full.
             UnavailableError: No broker has answered, and the job may or may not be stored.
         """
-        body = self.prepare(value, **options)._json(queue=self.name, followUpOf=running_job.get(), exactIntegers=True)
-        return self._handle_of(self._store('jobs', body))
+        return self._add(self.prepare(value, **options))
 
     def add_all(self, jobs: Iterable[object], **options: Unpack[JobOptions]) -> list[JobHandle]:
         """Enqueues up to 1,000 jobs, all or none. Each comes from `prepare`, or is a value for the `options`."""
-        if isinstance(jobs, str | bytes | Mapping):
-            raise TypeError('add_all takes a list of values; use add for one')
-        new = [job if isinstance(job, NewJob) else self.prepare(job, **options) for job in jobs]
-        if any(job.queue != self.name for job in new):
-            raise ValueError(f'a job was prepared for another queue than {self.name}')
-        if not new:
-            return []
-        encoded = json_list(job._json(followUpOf=running_job.get()) for job in new)
-        answer = self._store('jobs/add-all', request_body({'queue': self.name}, jobs=encoded))
-        return [self._handle_of(added) for added in answer['jobs']]
+        return self._add_all(self._prepare_all(jobs, options))
 
     def prepare(self, value: object, **options: Unpack[JobOptions]) -> NewJob:
         """Describes a job for `add_all`, or for the `children` of `Job.suspend`. It stores nothing."""
@@ -117,6 +120,28 @@ class Queue:
     def job(self, id: str) -> JobHandle:
         """Returns the job with this id, without asking the broker."""
         return JobHandle(self._transport, self._timeout, id)
+
+    def schedule(
+        self, name: str, when: ScheduleTimes, value: object = None, **options: Unpack[ScheduledJobOptions]
+    ) -> None:
+        """Creates or replaces a schedule, each run of which adds a job. Every process may call this at its start.
+
+        Args:
+            name: Unique in this queue.
+            when: Such as `{'cron': '0 2 * * *', 'time_zone': 'Europe/Berlin'}` or `{'every_ms': 60_000}`.
+        """
+        self._schedule(new_schedule(self.name, name, when, value, options))
+
+    def remove_schedule(self, name: str) -> bool:
+        """Removes a schedule of this queue. Its jobs stay. Returns False if there is none with this name."""
+        prefix = f'{self.name}#'
+        try:
+            self._change('DELETE', 'schedules', {'name': prefix + name.removeprefix(prefix)})
+        except GomqError as error:
+            if error.code != 'NO_SUCH_SCHEDULE':
+                raise
+            return False
+        return True
 
     def work(
         self,
@@ -149,8 +174,36 @@ class Queue:
         worker = Worker(self._transport, self.name, self._settings, handler, processes, concurrency)
         worker.run(close_timeout, until)
 
-    def _store(self, path: str, body: bytes) -> Any:
-        return self._transport.request('POST', path, body, is_change=True, deadline=deadline_in(self._timeout))
+    def _prepare_all(self, jobs: Iterable[object], options: JobOptions) -> list[NewJob]:
+        if isinstance(jobs, str | bytes | Mapping):
+            raise TypeError('add_all takes a list of values; use add for one')
+        new = [job if isinstance(job, NewJob) else self.prepare(job, **options) for job in jobs]
+        if any(job.queue != self.name for job in new):
+            raise ValueError(f'a job was prepared for another queue than {self.name}')
+        return new
+
+    def _add(self, job: NewJob) -> JobHandle:
+        request = job._item(queue=self.name, followUpOf=running_job.get(), exactIntegers=True)
+        return self._handle_of(self._store('POST', 'jobs', request))
+
+    def _add_all(self, jobs: list[NewJob]) -> list[JobHandle]:
+        if not jobs:
+            return []
+        items = [job._item(followUpOf=running_job.get()) for job in jobs]
+        answer = self._store('POST', 'jobs/add-all', {'queue': self.name, 'jobs': items, 'exactIntegers': True})
+        return [self._handle_of(added) for added in answer['jobs']]
+
+    def _schedule(self, request: object) -> None:
+        if warning := self._store('PUT', 'schedules', request).get('warning'):
+            log.warning('%s', with_python_names(warning))
+
+    def _store(self, method: str, path: str, request: object) -> Any:
+        answer = self._change(method, path, encode(request))
+        check_settings(self._transport, self.name, self._settings)
+        return answer
+
+    def _change(self, method: str, path: str, content: bytes | Mapping[str, object]) -> Any:
+        return self._transport.request(method, path, content, is_change=True, deadline=deadline_in(self._timeout))
 
     def _handle_of(self, added: Mapping[str, Any]) -> JobHandle:
         if 'warning' in added:

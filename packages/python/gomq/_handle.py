@@ -5,12 +5,12 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Literal
 
 from ._errors import GomqError, JobCancelledError, JobDeadError, WaitTimeoutError
 from ._transport import PATIENCE_SECONDS, Transport, is_crowded
-from ._values import encode, request_body, value_in
+from ._values import request_body, snapshot, value_in
 
 _POLL_SECONDS = 20.0
 # The broker may wait for a worker that has fetched the job ahead.
@@ -30,6 +30,9 @@ class JobStatus:
     error: str | None
     """The last error, why the job was cancelled, or why a job that is done has no result."""
     code: str | None
+    value: Any = field(default=None, compare=False, repr=False)
+    """The payload. None if it is no longer stored. The children in `Job.results` have no `value` or `tenant`."""
+    tenant: str | None = field(default=None, compare=False)
 
 
 @dataclass(frozen=True)
@@ -39,6 +42,20 @@ class OutputItem:
     type: Literal['chunk', 'reset']
     value: Any
     cursor: str
+
+
+class Wait:
+    """The time that a caller waits for a job. Another thread may end it early."""
+
+    def __init__(self, timeout: float | None) -> None:
+        self.deadline = deadline_in(timeout)
+
+    def is_over(self) -> bool:
+        return time.monotonic() >= self.deadline
+
+    def close(self) -> None:
+        """No request follows the one that is under way."""
+        self.deadline = -math.inf
 
 
 class JobHandle:
@@ -60,8 +77,12 @@ class JobHandle:
 
     def status(self) -> JobStatus:
         """The job's state now."""
-        query = {'id': self.id, 'exactIntegers': 'true'}
-        return status_of(self._transport.request('GET', 'jobs', query, deadline=deadline_in(self._timeout)))
+        query, deadline = {'id': self.id, 'exactIntegers': 'true'}, deadline_in(self._timeout)
+        job = self._transport.request('GET', 'jobs', query, deadline=deadline)
+        if job.get('encoding') == 'text':
+            # Only `raw` tells text from bytes that are valid UTF-8.
+            job = self._transport.request('GET', 'jobs', {**query, 'raw': 'true'}, deadline=deadline)
+        return status_of(job)
 
     def result(self, timeout: float | None = None) -> Any:
         """Waits until the job has finished, also through a failover, and returns what its handler has returned.
@@ -71,13 +92,7 @@ class JobHandle:
             GomqError: The job is done, but its result could not be stored.
             WaitTimeoutError: It has not finished within `timeout` seconds.
         """
-        deadline = deadline_in(timeout)
-        while (job := status_of(self._poll('jobs', deadline))).state not in _ENDS:
-            self._check_time(deadline, job)
-        _check_success(job)
-        if job.result is None and job.code is not None:
-            raise GomqError(f'job {job.id} is done, but has no result: {job.error}', job.code)
-        return job.result
+        return self._result(Wait(timeout))
 
     def output(self, after: str | None = None, timeout: float | None = None) -> Iterator[OutputItem]:
         """Yields the job's output as it is written, until the job has finished. Raises as `result` does.
@@ -86,16 +101,8 @@ class JobHandle:
             after: The `cursor` of the last item that you have.
             timeout: Seconds for the whole loop.
         """
-        deadline = deadline_in(timeout)
-        while True:
-            page = self._poll('jobs/chunks', deadline, after)
-            for item in page['output']:
-                after = item['cursor']
-                yield OutputItem(item['type'], value_in(item), item['cursor'])
-            if 'job' in page:
-                if (job := status_of(page['job'])).state in _ENDS:
-                    return _check_success(job)
-                self._check_time(deadline, job)
+        for page in self._pages(after, Wait(timeout)):
+            yield from page
 
     def cancel(self, *, children: bool = False) -> bool:
         """Cancels the job, and with `children` its descendants. Returns False if all had finished before."""
@@ -104,8 +111,29 @@ class JobHandle:
 
     def complete(self, result: object = None) -> None:
         """Makes a waiting job done without running it, as an approval does. Raises GomqError if it is not waiting."""
-        encoded = None if result is None else encode(result, 'the result')
-        self._change('PUT', 'jobs/complete', request_body({'id': self.id}, result=encoded))
+        self._complete(snapshot(result, 'the result'))
+
+    def _complete(self, result: object) -> None:
+        self._change('PUT', 'jobs/complete', request_body({'id': self.id, 'result': result}))
+
+    def _result(self, wait: Wait) -> Any:
+        while (job := status_of(self._poll('jobs', wait))).state not in _ENDS:
+            self._check_time(wait, job)
+        _check_success(job)
+        if job.result is None and job.code is not None:
+            raise GomqError(f'job {job.id} is done, but has no result: {job.error}', job.code)
+        return job.result
+
+    def _pages(self, after: str | None, wait: Wait) -> Iterator[list[OutputItem]]:
+        while True:
+            page = self._poll('jobs/chunks', wait, after)
+            if items := [OutputItem(item['type'], value_in(item), item['cursor']) for item in page['output']]:
+                after = items[-1].cursor
+                yield items
+            if 'job' in page:
+                if (job := status_of(page['job'])).state in _ENDS:
+                    return _check_success(job)
+                self._check_time(wait, job)
 
     def _change(self, method: str, path: str, content: bytes | Mapping[str, object]) -> Any:
         deadline = deadline_in(self._timeout)
@@ -113,14 +141,20 @@ class JobHandle:
             method, path, content, is_change=True, patience=_RECALL_SECONDS, deadline=deadline
         )
 
-    def _poll(self, path: str, deadline: float, after: str | None = None) -> Any:
-        seconds = max(0, min(_POLL_SECONDS, deadline - time.monotonic()))
-        query = {'id': self.id, 'after': after, 'waitMs': math.ceil(seconds * 1000), 'exactIntegers': 'true'}
-        patience = seconds + PATIENCE_SECONDS
-        return self._transport.request('GET', path, query, patience=patience, deadline=deadline, may_pass=is_crowded)
+    def _poll(self, path: str, wait: Wait, after: str | None = None) -> Any:
+        seconds = max(0, min(_POLL_SECONDS, wait.deadline - time.monotonic()))
+        return self._transport.request(
+            'GET',
+            path,
+            {'id': self.id, 'after': after, 'waitMs': math.ceil(seconds * 1000), 'exactIntegers': 'true'},
+            patience=seconds + PATIENCE_SECONDS,
+            deadline=wait.deadline,
+            gives_up=wait.is_over,
+            may_pass=is_crowded,
+        )
 
-    def _check_time(self, deadline: float, job: JobStatus) -> None:
-        if time.monotonic() >= deadline:
+    def _check_time(self, wait: Wait, job: JobStatus) -> None:
+        if wait.is_over():
             raise WaitTimeoutError(f'job {self.id} has not finished in time; it is {job.state}', 'TIMEOUT')
 
 
@@ -131,7 +165,8 @@ def deadline_in(seconds: float | None) -> float:
 
 def status_of(job: Mapping[str, Any]) -> JobStatus:
     """Reads a job in an answer."""
-    return JobStatus(job['id'], job['state'], job['attempt'], job['progress'], job['result'], job['error'], job['code'])
+    fields = {name: job[name] for name in ('id', 'state', 'attempt', 'progress', 'result', 'error', 'code')}
+    return JobStatus(**fields, value=value_in(job), tenant=job.get('tenant'))
 
 
 def _check_success(job: JobStatus) -> None:

@@ -13,7 +13,7 @@ from ._children import children_of
 from ._errors import InvalidValueError, JobStopped
 from ._handle import JobStatus
 from ._options import HasId, NewJob, children_in
-from ._values import COST_MAX, encode, json_list, json_object, value_in
+from ._values import COST_MAX, encode, json_object, value_in
 
 # A handler waits for the broker after it has written so much. A chunk counts 64 bytes more than its value.
 _UNCONFIRMED_BYTES_MAX = 256 * 1024
@@ -137,7 +137,7 @@ class BaseJob(Generic[_Done]):
             raise TypeError('children come from queue.prepare(value); pass jobs that exist in after')
         terms = json_object(
             {**children_in(after), 'onChildFailure': on_child_failure, 'exclusive': exclusive},
-            children=json_list(job._json(queue=job.queue) for job in new),
+            children=encode([job._item(queue=job.queue) for job in new], 'the list of children'),
             checkpoint=None if checkpoint is None else self._encoded(checkpoint, 'the checkpoint'),
         )
         return self._save('suspend', terms)

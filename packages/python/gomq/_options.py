@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import difflib
+import re
 from collections.abc import Collection, Iterable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
@@ -11,10 +12,13 @@ from datetime import datetime
 from typing import Any, Literal, Protocol, TypedDict
 
 from ._errors import InvalidValueError
-from ._values import encode, json_object
+from ._values import snapshot
 
 # The id of the job whose handler is running. A full broker keeps room for the jobs that handlers add.
 running_job: ContextVar[str | None] = ContextVar('gomq.running_job', default=None)
+
+# The options inside `retry` and `rate`.
+_NESTED = ('first_ms', 'max_ms', 'delays_ms', 'per_ms', 'cost_per_job')
 
 
 class HasId(Protocol):
@@ -49,6 +53,29 @@ class JobOptions(TypedDict, total=False):
     on_child_failure: Literal['run', 'wait', 'fail']
 
 
+class ScheduleTimes(TypedDict, total=False):
+    """When a schedule runs. It needs `cron` or `every_ms`."""
+
+    cron: str
+    time_zone: str
+    every_ms: int
+    missed: Literal['last', 'skip', 'all']
+    skip_while_open: bool
+    start_at: datetime
+    end_at: datetime
+    max_runs: int
+    version: int
+
+
+class ScheduledJobOptions(TypedDict, total=False):
+    """The options of the jobs that `Queue.schedule` adds."""
+
+    kind: str
+    key: str
+    headers: Mapping[str, str]
+    ttl_ms: int
+
+
 class QueueSettings(TypedDict, total=False):
     """The settings that a worker gives its queue. False removes a setting."""
 
@@ -70,26 +97,36 @@ class NewJob:
 
     queue: str
     _fields: Mapping[str, object]
-    _body: bytes = field(repr=False)
+    _value: object = field(repr=False)
 
-    def _json(self, **more: object) -> bytes:
-        return json_object({**self._fields, **more}, body=self._body)
+    def _item(self, **more: object) -> dict[str, object]:
+        """The job in a request."""
+        given = {name: value for name, value in {**self._fields, **more}.items() if value is not None}
+        return {**given, 'body': self._value}
 
 
 def new_job(queue: str, value: object, options: Mapping[str, Any]) -> NewJob:
-    """Checks the options, and encodes the value. Raises TypeError or InvalidValueError."""
+    """Checks the options, and copies the value. Raises TypeError or InvalidValueError."""
     fields = fields_of({**options, 'after': None, 'headers': None}, JobOptions.__annotations__)
     fields['headers'] = options.get('headers') and dict(options['headers'])
     if options.get('after') is not None:
         fields.update(children_in(options['after']))
-    if isinstance(time := fields.get('deliverAt'), datetime):
-        if time.tzinfo is None:
-            raise InvalidValueError('deliver_at has no time zone; give it a tzinfo', 'INVALID_ARGUMENT')
-        fields['deliverAt'] = round(time.timestamp() * 1000)
     if isinstance(value, bytes | bytearray | memoryview):
         fields['encoding'] = 'base64'
         value = base64.b64encode(value).decode()
-    return NewJob(queue, fields, encode(value, 'the value'))
+    return NewJob(queue, fields, snapshot(value, 'the value'))
+
+
+def new_schedule(queue: str, name: str, when: ScheduleTimes, value: object, options: Mapping[str, Any]) -> object:
+    """The request for a schedule. Raises TypeError or InvalidValueError."""
+    if not isinstance(when, Mapping):
+        raise TypeError(f"the times are {when!r}; give a dict, such as {{'cron': '0 2 * * *'}}")
+    times = fields_of(when, ScheduleTimes.__annotations__)
+    if not isinstance(skips := times.get('skipWhileOpen', False), bool):
+        raise TypeError(f'skip_while_open is {skips!r}; give True or False')
+    times['skipWhileOpen'] = queue if skips else None
+    _check_names(options, ScheduledJobOptions.__annotations__)
+    return new_job(queue, value, options)._item(queue=queue, name=name, **times)
 
 
 def children_in(after: Iterable[HasId | str]) -> dict[str, list[str]]:
@@ -107,18 +144,37 @@ def children_in(after: Iterable[HasId | str]) -> dict[str, list[str]]:
 
 def fields_of(options: Mapping[str, Any], known: Collection[str]) -> dict[str, Any]:
     """The options with the broker's names, also in nested dicts. Raises TypeError for an unknown name."""
+    _check_names(options, known)
+    return _renamed(options)
+
+
+def with_python_names(message: str) -> str:
+    """A message of the broker, with the options spelled as in Python. A quoted value stays as it is."""
+    known = (*JobOptions.__annotations__, *QueueSettings.__annotations__, *ScheduleTimes.__annotations__, *_NESTED)
+    names = {form % _field_name(name): form % name for name in known for form in ('%s', '"%s":')}
+    return re.sub(r'"\w+":|"(?:\\.|[^"\\])*"|\w+', lambda word: names.get(word[0], word[0]), message)
+
+
+def _check_names(options: Iterable[str], known: Collection[str]) -> None:
     for name in options:
         if name not in known:
             meant = difflib.get_close_matches(name.lower(), known, 1)
             advice = f'did you mean {meant[0]}?' if meant else f'the options are {", ".join(known)}'
             raise TypeError(f'the option {name!r} is unknown; {advice}')
-    return _renamed(options)
 
 
 def _renamed(options: Mapping[str, Any]) -> dict[str, Any]:
-    fields = {}
-    for name, value in options.items():
-        first, *others = name.split('_')
-        if value is not None:
-            fields[first + ''.join(map(str.title, others))] = _renamed(value) if isinstance(value, Mapping) else value
-    return fields
+    return {_field_name(name): _field_value(name, value) for name, value in options.items() if value is not None}
+
+
+def _field_name(name: str) -> str:
+    first, *others = name.split('_')
+    return first + ''.join(map(str.title, others))
+
+
+def _field_value(name: str, value: object) -> object:
+    if isinstance(value, datetime):
+        if value.tzinfo is None:
+            raise InvalidValueError(f'{name} has no time zone; give it a tzinfo', 'INVALID_ARGUMENT')
+        return round(value.timestamp() * 1000)
+    return _renamed(value) if isinstance(value, Mapping) else value

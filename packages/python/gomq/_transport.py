@@ -18,6 +18,7 @@ from typing import Any
 from urllib.parse import SplitResult, urlencode, urlsplit
 
 from ._errors import GomqError, UnavailableError, refusal
+from ._options import with_python_names
 
 log = logging.getLogger('gomq')
 
@@ -26,6 +27,16 @@ PATIENCE_SECONDS = 5.0
 
 _PAUSE_SECONDS = 0.2
 _IDLE_CONNECTIONS_MAX = 16
+
+_TRUST_ADVICE = 'give connect the ca_file of your brokers, and a host name that the certificate has'
+# OpenSSL's codes for the checks of VERIFY_X509_STRICT, which is the default from Python 3.13 on.
+_STRICT_CODES = range(80, 95)
+_STRICT_ADVICE = (
+    "Python 3.13 and newer check certificates strictly. If the CA's lacks keyUsage, issue it again with its own key "
+    "and subject, and the brokers' stay valid: openssl req -x509 -key ca.key -subj '/CN=Our CA' -days 3650 "
+    '-addext keyUsage=critical,keyCertSign,cRLSign -out ca.pem. '
+    'Or give connect an ssl_context with verify_flags &= ~ssl.VERIFY_X509_STRICT'
+)
 
 
 @functools.lru_cache(maxsize=100)
@@ -84,7 +95,7 @@ class Transport:
                 status, text = self._exchange(index, method, path, body, headers, seconds)
                 answer = _answer_in(status, text, self._addresses[index])
             except ssl.SSLCertVerificationError as error:
-                advice = 'give connect the ca_file of your brokers, and a host name that the certificate has'
+                advice = _STRICT_ADVICE if error.verify_code in _STRICT_CODES else _TRUST_ADVICE
                 raise GomqError(f'{self._addresses[index].netloc}: {error}; {advice}', 'AUTH_FAILED') from error
             except (OSError, http.client.HTTPException) as error:
                 self._handle_failure(index, error)
@@ -191,7 +202,7 @@ def _answer_in(status: int, text: bytes, address: SplitResult) -> Any:
         raise ConnectionError(detail)
     if '"exactIntegers" is unknown' in detail:
         raise GomqError('this package needs a broker of 0.11.0 or newer; upgrade the broker', 'UNSUPPORTED_VERSION')
-    raise refusal(detail, code)
+    raise refusal(with_python_names(detail) if code == 'INVALID_ARGUMENT' else detail, code)
 
 
 def _close_all(idle: dict[tuple[int, int], list[http.client.HTTPConnection]]) -> None:

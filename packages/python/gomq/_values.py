@@ -3,9 +3,15 @@
 from __future__ import annotations
 
 import base64
+import dataclasses
 import json
 from collections.abc import Iterable, Mapping
+from datetime import date, time
+from decimal import Decimal
+from enum import Enum
+from pathlib import PurePath
 from typing import Any
+from uuid import UUID
 
 from ._errors import InvalidValueError
 
@@ -19,17 +25,27 @@ _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(','
 
 
 def encode(value: object, what: str = 'the request') -> bytes:
-    """Strict JSON in UTF-8. Raises InvalidValueError."""
+    """Strict JSON in UTF-8, with everyday values such as dates converted. Raises InvalidValueError."""
     try:
-        # A lone surrogate, as in an undecodable file name, becomes a JSON escape.
-        encoded = _ENCODER.encode(value).encode(errors='backslashreplace')
-    except (TypeError, ValueError, RecursionError) as error:
-        advice = 'use dicts, lists, text, finite numbers, booleans and None'
+        try:
+            text = _ENCODER.encode(value)
+        except TypeError:
+            # The encoder's own hook is not called for keys.
+            text = _ENCODER.encode(_converted(value))
+    except Exception as error:
+        advice = 'use dicts, lists, text, finite numbers, booleans, None, dates or dataclasses'
         raise InvalidValueError(f'{what} is not JSON: {error}; {advice}', 'INVALID_ARGUMENT') from error
+    # A lone surrogate, as in an undecodable file name, becomes a JSON escape.
+    encoded = text.encode(errors='backslashreplace')
     if len(encoded) > _BYTES_MAX:
         advice = 'store large data elsewhere, and send where it is'
         raise InvalidValueError(f'{what} has {len(encoded)} bytes; {advice}', 'MESSAGE_TOO_LARGE')
     return encoded
+
+
+def snapshot(value: object, what: str) -> Any:
+    """The value as it will arrive, safe from later changes by its owner. Raises InvalidValueError."""
+    return json.loads(encode(value, what))
 
 
 def json_object(fields: Mapping[str, object], **encoded: bytes | None) -> bytes:
@@ -54,3 +70,32 @@ def value_in(item: Mapping[str, Any]) -> Any:
     if item.get('isBytes'):
         return item['value'].encode()
     return base64.b64decode(item['value']) if item.get('encoding') == 'base64' else item.get('value')
+
+
+def _converted(value: Any) -> Any:
+    """Knows the values of pydantic and numpy by their methods, so that neither library is imported."""
+    if value is None or isinstance(value, str | int | float):
+        return value
+    if isinstance(value, dict):
+        return {key if isinstance(key, tuple) else _converted(key): _converted(each) for key, each in value.items()}
+    if isinstance(value, list | tuple):
+        return [_converted(each) for each in value]
+    if isinstance(value, Enum):
+        return _converted(value.value)
+    if isinstance(value, date | time):
+        return value.isoformat()
+    if isinstance(value, Decimal | UUID | PurePath):
+        return str(value)
+    kind = type(value)
+    if dataclasses.is_dataclass(kind):
+        return {field.name: _converted(getattr(value, field.name)) for field in dataclasses.fields(kind)}
+    if hasattr(kind, 'model_dump'):
+        return value.model_dump(mode='json')
+    if hasattr(kind, '__fields__') and hasattr(kind, 'json'):
+        # A model of pydantic 1.
+        return json.loads(value.json())
+    if hasattr(kind, 'tolist') and hasattr(kind, 'dtype'):
+        # By itself, `tolist` makes a time with nanoseconds an integer.
+        has_times = getattr(value.dtype, 'kind', None) == 'M'
+        return _converted((value.astype(str) if has_times else value).tolist())
+    raise TypeError(f'Object of type {kind.__name__} is not JSON serializable')

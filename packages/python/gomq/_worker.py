@@ -193,7 +193,7 @@ class Worker:
         poll.update(waitMs=_POLL_SECONDS * 1000, graceMs=_GRACE_MS)
         try:
             if self._settings:
-                self._request('PUT', 'groups', encode({**self._settings, 'name': f'$queues/{self._name}'}))
+                self._apply_settings()
             while slots := self._wait_for_slots():
                 for item in self._request('POST', 'groups/take', request_body({**poll, 'max': slots}))['items']:
                     self._start(item)
@@ -205,6 +205,15 @@ class Worker:
                 raise
             message = f'your user may not work on the queue {self._name}; allow it to publish and subscribe to it'
             raise GomqError(message, 'NOT_AUTHORIZED') from None
+
+    def _apply_settings(self) -> None:
+        try:
+            self._request('PUT', 'groups', encode({**self._settings, 'name': f'$queues/{self._name}'}))
+        except GomqError as error:
+            if error.code != 'NOT_AUTHORIZED':
+                raise
+            advice = 'to work on a queue and give it settings, a user must be allowed to publish and subscribe to it'
+            raise GomqError(f'{advice}; the broker has refused the settings: {error}', error.code) from None
 
     def _request(self, method: str, path: str, body: bytes) -> Any:
         return self._transport.request(

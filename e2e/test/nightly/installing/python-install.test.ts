@@ -22,4 +22,6 @@ test("the guide's command installs the typed Python package from the files that 
   expect(await run('-m', 'pip', ...args, '--target', 'site')).toMatchObject({ code: 0 })
   const program = "import gomq._worker, importlib.resources as r; print(r.files('gomq').joinpath('py.typed').is_file())"
   expect(await run('-c', program)).toMatchObject({ code: 0, stdout: 'True\n' })
+  const files = await run('-c', "import importlib.metadata as m; print(*m.files('gomq'))")
+  expect(files.stdout).toMatch(/dist-info\/\S*LICENSE/)
 })

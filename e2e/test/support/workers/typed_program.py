@@ -19,3 +19,10 @@ scans.work(ocr)
 scans.work({'ocr': ocr, 'ask': ask})
 scans.add(1, priority='high')  # type: ignore[arg-type]
 scans.add(1, delay=5)  # type: ignore[call-arg]
+scans.schedule('nightly', {'cron': '0 2 * * *'}, 'sales', kind='report')
+scans.schedule('nightly', {'every_ms': '1h'})  # type: ignore[typeddict-item]
+
+
+async def serve() -> list[object]:
+    job = await gomq.connect_async().queue('answers').add('why?', tenant='ann')
+    return [(await job.status()).tenant, *[item.value async for item in job.output()]]

@@ -1,0 +1,159 @@
+"""Producers for asyncio.
+
+They run the code of the blocking producers, each call in a daemon thread of its own. In a pool, a few waits for results
+would hold up every later call, and the program's exit.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import contextvars
+import os
+import ssl
+import threading
+from collections.abc import AsyncIterator, Callable, Iterable
+from concurrent.futures import Future
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from ._client import Client, Queue, connect
+from ._handle import JobHandle, JobStatus, OutputItem, Wait
+from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes, new_schedule
+from ._values import snapshot
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+_Answer = TypeVar('_Answer')
+
+
+def connect_async(
+    urls: str | Iterable[str] = 'http://127.0.0.1:8000',
+    *,
+    token: str | None = None,
+    user: str | None = None,
+    password: str | None = None,
+    ca_file: str | os.PathLike[str] | None = None,
+    ssl_context: ssl.SSLContext | None = None,
+    timeout: float = 30,
+) -> AsyncClient:
+    """Like `connect`, for a producer that awaits its calls. It sends nothing, and belongs to no event loop."""
+    return AsyncClient(
+        connect(
+            urls, token=token, user=user, password=password, ca_file=ca_file, ssl_context=ssl_context, timeout=timeout
+        )
+    )
+
+
+class AsyncClient:
+    """Like `Client`. Get it from `connect_async`."""
+
+    def __init__(self, client: Client) -> None:
+        self._client = client
+
+    async def __aenter__(self) -> AsyncClient:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    def queue(self, name: str, **settings: Unpack[QueueSettings]) -> AsyncQueue:
+        """See `Client.queue`."""
+        return AsyncQueue(self._client.queue(name, **settings))
+
+    async def close(self) -> None:
+        """See `Client.close`."""
+        self._client.close()
+
+
+class AsyncQueue:
+    """Like `Queue`, without `work`. A change whose task is cancelled may be stored all the same."""
+
+    def __init__(self, queue: Queue) -> None:
+        self.name = queue.name
+        self._queue = queue
+
+    def __repr__(self) -> str:
+        return f'<AsyncQueue {self.name}>'
+
+    async def add(self, value: object, **options: Unpack[JobOptions]) -> AsyncJobHandle:
+        """See `Queue.add`."""
+        job = self.prepare(value, **options)
+        return AsyncJobHandle(await _in_thread(lambda: self._queue._add(job)))
+
+    async def add_all(self, jobs: Iterable[object], **options: Unpack[JobOptions]) -> list[AsyncJobHandle]:
+        """See `Queue.add_all`."""
+        new = self._queue._prepare_all(jobs, options)
+        return [AsyncJobHandle(job) for job in await _in_thread(lambda: self._queue._add_all(new))]
+
+    def prepare(self, value: object, **options: Unpack[JobOptions]) -> NewJob:
+        """See `Queue.prepare`."""
+        return self._queue.prepare(value, **options)
+
+    def job(self, id: str) -> AsyncJobHandle:
+        """See `Queue.job`."""
+        return AsyncJobHandle(self._queue.job(id))
+
+    async def schedule(
+        self, name: str, when: ScheduleTimes, value: object = None, **options: Unpack[ScheduledJobOptions]
+    ) -> None:
+        """See `Queue.schedule`."""
+        request = new_schedule(self.name, name, when, value, options)
+        await _in_thread(lambda: self._queue._schedule(request))
+
+    async def remove_schedule(self, name: str) -> bool:
+        """See `Queue.remove_schedule`."""
+        return await _in_thread(lambda: self._queue.remove_schedule(name))
+
+
+class AsyncJobHandle:
+    """Like `JobHandle`. Cancelling the task that waits for a job does not cancel the job."""
+
+    def __init__(self, job: JobHandle) -> None:
+        self.id = job.id
+        self.is_duplicate = job.is_duplicate
+        self._job = job
+
+    def __repr__(self) -> str:
+        return f'<AsyncJobHandle {self.id}>'
+
+    async def status(self) -> JobStatus:
+        """See `JobHandle.status`."""
+        return await _in_thread(self._job.status)
+
+    async def result(self, timeout: float | None = None) -> Any:
+        """See `JobHandle.result`."""
+        with contextlib.closing(Wait(timeout)) as wait:
+            return await _in_thread(lambda: self._job._result(wait))
+
+    async def output(self, after: str | None = None, timeout: float | None = None) -> AsyncIterator[OutputItem]:
+        """See `JobHandle.output`."""
+        with contextlib.closing(Wait(timeout)) as wait:
+            pages = self._job._pages(after, wait)
+            while page := await _in_thread(lambda: next(pages, None)):
+                for item in page:
+                    yield item
+
+    async def cancel(self, *, children: bool = False) -> bool:
+        """See `JobHandle.cancel`."""
+        return await _in_thread(lambda: self._job.cancel(children=children))
+
+    async def complete(self, result: object = None) -> None:
+        """See `JobHandle.complete`."""
+        copy = snapshot(result, 'the result')
+        await _in_thread(lambda: self._job._complete(copy))
+
+
+async def _in_thread(call: Callable[[], _Answer]) -> _Answer:
+    # Blocking producers need not load asyncio.
+    import asyncio
+
+    def run() -> None:
+        if answer.set_running_or_notify_cancel():
+            try:
+                answer.set_result(call())
+            except BaseException as error:
+                answer.set_exception(error)
+
+    answer: Future[_Answer] = Future()
+    threading.Thread(target=contextvars.copy_context().run, args=[run], name='gomq request', daemon=True).start()
+    return await asyncio.wrap_future(answer)

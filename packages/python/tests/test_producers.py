@@ -1,0 +1,132 @@
+"""These tests need a broker without users, whose HTTP address is in GOMQ_URL."""
+
+import asyncio
+import inspect
+import json
+import os
+import socket
+import threading
+import unittest
+import uuid
+from datetime import date, datetime, timezone
+from urllib.parse import quote
+from urllib.request import Request, urlopen
+
+import gomq
+
+URL = os.environ.get('GOMQ_URL', '')
+
+needs_broker = unittest.skipUnless(URL, 'needs a broker in GOMQ_URL')
+
+
+def call(method, path, body=None):
+    data = body and json.dumps(body).encode()
+    with urlopen(Request(f'{URL}/v1/{path}', data, {'Content-Type': 'application/json'}, method=method)) as response:
+        return json.load(response)
+
+
+def new_queue(connect=gomq.connect, **settings):
+    return connect(URL).queue(uuid.uuid4().hex, **settings)
+
+
+@needs_broker
+class ProducerTest(unittest.TestCase):
+    def test_the_status_has_the_value_and_the_tenant(self):
+        queue = new_queue()
+        for value in [{'id': 2**63}, 'text', b'text', b'\xff', None]:
+            status = queue.add(value, tenant='ann').status()
+            self.assertEqual((status.value, status.tenant), (value, 'ann'))
+            self.assertIn(status, {status})
+
+    def test_a_prepared_job_keeps_the_value_that_it_was_given(self):
+        queue, value = new_queue(), [1]
+        prepared = queue.prepare(value)
+        value.append(2)
+        self.assertEqual(queue.add_all([prepared])[0].status().value, [1])
+
+    def test_a_refusal_has_the_names_of_python(self):
+        for name, value in [('ttl_ms', -1), ('max_attempts', 0), ('retry', {'first_ms': -1})]:
+            with self.subTest(name), self.assertRaises(gomq.InvalidValueError) as raised:
+                new_queue().add(1, **{name: value})
+            self.assertIn(name, str(raised.exception))
+            self.assertNotRegex(str(raised.exception), '[a-z][A-Z]')
+        with self.assertRaisesRegex(gomq.InvalidValueError, '"ttlMs"'):
+            new_queue().schedule('nightly', {'cron': '@daily', 'time_zone': 'ttlMs'})
+
+    def test_settings_without_effect_cause_one_warning(self):
+        name = uuid.uuid4().hex
+        with self.assertLogs('gomq') as logs:
+            for _ in range(3):
+                gomq.connect(URL).queue(name, max_attempts=1).add(1)
+        self.assertEqual(len(logs.output), 1)
+        self.assertIn('no effect in a producer: max_attempts;', logs.output[0])
+
+    def test_settings_that_the_queue_has_cause_no_warning(self):
+        queue = new_queue(max_attempts=1, retry={'delays_ms': (5,)}, rate=False)
+        call('PUT', 'groups', {'name': f'$queues/{queue.name}', 'maxAttempts': 1, 'retry': {'delaysMs': [5]}})
+        with self.assertNoLogs('gomq'):
+            queue.add(1)
+
+    def test_a_schedule_adds_jobs_until_it_is_removed(self):
+        queue, end = new_queue(), datetime(2100, 1, 1, tzinfo=timezone.utc)
+        when = {'cron': '0 2 * * *', 'time_zone': 'Europe/Berlin', 'skip_while_open': True, 'end_at': end}
+        queue.schedule('nightly', when, {'since': date(2027, 3, 1)}, kind='report', headers={'a_b': 'c'})
+        name = f'{queue.name}#nightly'
+        call('POST', 'schedules/run', {'name': name})
+        [stored] = call('GET', f'schedules?name={quote(name)}')['items']
+        self.assertEqual(
+            [stored['timeZone'], stored['skipWhileOpen'], stored['endAt']],
+            ['Europe/Berlin', f'$queues/{queue.name}', end.timestamp() * 1000],
+        )
+        job = call('GET', f'jobs?id={stored["lastRuns"][0]["jobId"]}')
+        self.assertEqual([job['value'], job['kind'], job['headers']['a_b']], [{'since': '2027-03-01'}, 'report', 'c'])
+        self.assertEqual([queue.remove_schedule('nightly'), queue.remove_schedule('nightly')], [True, False])
+
+    def test_an_outdated_schedule_causes_a_warning(self):
+        queue = new_queue()
+        queue.schedule('hourly', {'every_ms': 3_600_000, 'version': 2})
+        with self.assertLogs('gomq') as logs:
+            queue.schedule('hourly', {'every_ms': 60_000, 'version': 1})
+        self.assertIn('version', logs.output[0])
+
+
+class AsyncProducerTest(unittest.IsolatedAsyncioTestCase):
+    def test_it_has_the_calls_of_the_blocking_producer(self):
+        def calls_of(kind):
+            names = [name for name in vars(kind) if name[0] != '_' and name != 'work']
+            return {name: inspect.signature(getattr(kind, name)).parameters for name in names}
+
+        self.assertEqual(inspect.signature(gomq.connect_async).parameters, inspect.signature(gomq.connect).parameters)
+        for kind in (gomq.Client, gomq.Queue, gomq.JobHandle):
+            self.assertEqual(calls_of(getattr(gomq, f'Async{kind.__name__}')), calls_of(kind))
+
+    @needs_broker
+    async def test_it_adds_awaits_completes_cancels_and_schedules(self):
+        queue = new_queue(gomq.connect_async)
+        approval, other = await queue.add_all([1, queue.prepare(2, unique='u')])
+        self.assertTrue((await queue.add(3, unique='u')).is_duplicate)
+        with self.assertRaises(gomq.WaitTimeoutError):
+            await approval.result(timeout=0.01)
+        await queue.job(approval.id).complete(date(2027, 3, 1))
+        self.assertEqual([await approval.result(), (await approval.status()).value], ['2027-03-01', 1])
+        self.assertTrue(await other.cancel())
+        with self.assertRaises(gomq.JobCancelledError):
+            await anext(other.output())
+        await queue.schedule('nightly', {'cron': '@daily'})
+        self.assertTrue(await queue.remove_schedule('nightly'))
+
+    async def test_a_cancelled_wait_ends_its_thread_although_no_broker_answers(self):
+        with socket.socket() as closed:
+            closed.bind(('127.0.0.1', 0))
+            job = gomq.connect_async(f'127.0.0.1:{closed.getsockname()[1]}').queue('scans').job('a')
+            before = set(threading.enumerate())
+            with self.assertLogs('gomq') as logs:
+                waits = asyncio.gather(job.result(), anext(job.output()))
+                while not logs.output:
+                    await asyncio.sleep(0.01)
+                threads = set(threading.enumerate()) - before
+                waits.cancel()
+                await asyncio.gather(waits, return_exceptions=True)
+                for thread in threads:
+                    await asyncio.to_thread(thread.join, 20)
+            self.assertEqual([thread.is_alive() for thread in threads], [False, False])
