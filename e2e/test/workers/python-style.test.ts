@@ -5,7 +5,16 @@ import { expect, test } from 'vitest'
 import { PYTHON_PACKAGE } from '../support/workers/worker-process.js'
 
 const TESTS = fileURLToPath(new URL('../support/workers', import.meta.url))
-const RUFF = ['--no-cache', '--config', 'pyproject.toml', 'gomq', 'tests', TESTS, '../../bench/python']
+const RUFF = [
+  '--no-cache',
+  '--config',
+  'pyproject.toml',
+  'gomq',
+  'tests',
+  TESTS,
+  '../../bench/python',
+  '../../examples/python/fastapi_app',
+]
 
 test.for([
   ['ruff', 'check', RUFF],
