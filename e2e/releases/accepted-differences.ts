@@ -897,6 +897,8 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'The manual promised that the debt stays.',
         'A rate of cost with a `burst` and a period of up to an hour',
       ],
+      ['unsafe', 'One job made sound jobs dead.', 'When a child crashes with several jobs'],
+      ['unsafe', "A job saw another job's user or trace.", 'Each job has its own `contextvars`'],
       ['restored', 'Approvals stopped jobs that needed no memory.', 'Jobs wait for memory'],
       ['unsafe', 'Parents lost the results of their children, and backlogs died.', 'Results and output'],
       ['unsafe', 'Paid calls were repeated in vain.', 'A job whose handler a full disk refuses waits until'],

@@ -43,12 +43,13 @@ ${program}`)
   return { mq, queue, start, run, work }
 }
 
-/** Passes requests on to the broker, and keeps them. While it `hangs`, it returns no answer. */
+/** Passes requests on to the broker, and keeps them. While it `hangs`, it returns no answer. It `refuses` one path. */
 async function startProxy() {
-  const proxy = { address: '', hangs: false, requests: [] as object[] }
+  const proxy = { address: '', hangs: false, refuses: '', requests: [] as { url: string }[] }
   const server = createServer(async (request, response) => {
     const [{ method = '', url }, key, body] = [request, request.headers['idempotency-key'], await text(request)]
     proxy.requests.push({ url, hasKey: key !== undefined, ...JSON.parse(body) })
+    if (url === proxy.refuses) return void response.writeHead(503).end()
     const headers = { 'content-type': 'application/json', ...(key && { 'idempotency-key': `${key}` }) }
     const answer = await fetch(`${broker.httpUrl}${url}`, { method, headers, body }).catch(() => undefined)
     if (answer && !proxy.hangs) response.writeHead(answer.status).end(await answer.text())
@@ -92,6 +93,77 @@ test('a crash or an exit fails only its own job', async () => {
   await expect(resultOf(queue, 'sys.exit(4)')).rejects.toThrow('SystemExit: 4')
   expect(await resultOf(queue, '1 + 1')).toBe(2)
   expect(await neighbour.status()).toMatchObject({ state: 'inWork' })
+})
+
+test('only the crash of a lone job uses an attempt, and the child takes several jobs again afterwards', async () => {
+  const { queue, work } = await scene()
+  await queue.set({ maxAttempts: 2, retry: { delaysMs: [0] } })
+  const meeting = 'import threading; met = threading.Barrier(3)'
+  const first = 'job.checkpoint or [job.save_checkpoint(1), met.wait()]'
+  const [culprit, ...sound] = await queue.addAll(
+    [`[${first}, os._exit(3)]`, ...Array(2).fill(`${first} and time.sleep(999)`)].map((value) => ({ value })),
+  )
+  const worker = work('concurrency=3', meeting)
+  await expect(culprit!.result()).rejects.toThrow('exited with code 3')
+  for (const job of sound) expect([await job.result(), (await job.status()).attempt]).toEqual([1, 1])
+  const crashes = () => worker.stderr.match(/(?<=while it ran ).*/g)?.map((line) => line.match(/\w{24}/g)!.sort())
+  await expect.poll(crashes).toEqual([[culprit!, ...sound].map(({ id }) => id).sort(), [culprit!.id], [culprit!.id]])
+  expect((await Promise.all([1, 2, 3].map(() => resultOf(queue, 'met.wait()')))).sort()).toEqual([0, 1, 2])
+})
+
+test.for(['def', 'async def'])('setup runs once, and each job of a %s has around and its own context', async (def) => {
+  const { queue, start } = await scene()
+  const worker = start(`import contextlib, contextvars, logging
+logging.basicConfig(level=logging.INFO)
+seen = contextvars.ContextVar('seen', default='')
+def setup():
+    print('setup')
+    seen.set('setup')
+@contextlib.contextmanager
+def around(job):
+    seen.set(f'{seen.get()} {job.value}')
+    try: yield
+    except KeyError: print('noticed'); raise
+${def} run(job): return {'a': seen.get(), 'b': seen.get()}[job.value]
+if __name__ == '__main__': queue.work(run, setup=setup, around=around, concurrency=2)`)
+  for (const value of 'abab') expect(await resultOf(queue, value)).toBe(`setup ${value}`)
+  await expect(resultOf(queue, 'c')).rejects.toThrow('KeyError')
+  await expect.poll(() => worker.stdout).toBe('setup\nnoticed\n')
+  expect(worker.stderr).toContain(`the worker of ${queue.name} starts`)
+})
+
+test('a child is replaced after max_jobs, and no job notices', async () => {
+  const { queue, work } = await scene()
+  const jobs = await queue.addAll(Array(7).fill({ value: 'os.getpid()' }))
+  const worker = work('concurrency=2, max_jobs=3')
+  const pids = await Promise.all(jobs.map((job) => job.result()))
+  expect([...new Set(pids)].map((pid) => pids.filter((each) => each === pid).length)).toEqual([3, 3, 1])
+  expect([isRunning(pids[0] as number), worker.stderr]).toEqual([false, ''])
+})
+
+test('a worker whose outcomes are not stored holds at most twice its concurrency', async () => {
+  const [{ queue, work }, proxy] = [await scene(), await startProxy()]
+  proxy.refuses = '/v1/groups/settle'
+  await queue.addAll(Array(50).fill({ value: '1' }))
+  work('concurrency=3', '', proxy.address)
+  await expect.poll(() => proxy.requests.filter(({ url }) => url === proxy.refuses).length).toBeGreaterThan(5)
+  await expect.poll(() => queue.counts()).toMatchObject({ inWork: 6 })
+  proxy.refuses = ''
+  await expect.poll(() => queue.counts()).toMatchObject({ done: 50 })
+})
+
+test('a handler can use a pool of processes, and setup chooses how they start', async () => {
+  const { queue, work } = await scene()
+  const more = `import multiprocessing
+state = []
+def size(_): return len(state)
+def setup():
+    state.append(1)
+    multiprocessing.set_start_method('fork', force=True)
+def pooled():
+    with multiprocessing.Pool(1) as pool: return pool.map(size, [0])`
+  work('setup=setup', more)
+  expect(await resultOf(queue, 'pooled()')).toEqual([1])
 })
 
 test('a handler that hangs is killed with its programs, and the other jobs of its process are handed over', async () => {
@@ -198,6 +270,23 @@ if __name__ == '__main__': queue.work(run, concurrency=2)`)
   const job = await queue.add(1, { attemptTimeoutMs: 1_000, maxAttempts: 2, retry: { delaysMs: [0] } })
   await expect(job.result()).rejects.toThrow('within 1000 ms')
   await expect.poll(() => worker.stdout).toBe('begun\nstep ended\n'.repeat(2))
+  expect(worker.stderr).not.toContain('killed')
+})
+
+test('a time limit is logged, and ends the whole pipeline of an async handler', async () => {
+  const { queue, start } = await scene()
+  const worker = start(`async def run(job):
+    shell = await asyncio.create_subprocess_shell("sh -c 'echo $$; exec sleep 999' | cat")
+    try: await shell.wait()
+    finally:
+        if job.value == 'kills': shell.kill(); await shell.wait()
+if __name__ == '__main__': queue.work(run, timeout=2, concurrency=2)`)
+  const jobs = await queue.addAll([{ value: 'leaves' }, { value: 'kills' }])
+  for (const job of jobs) {
+    await expect(job.result()).rejects.toThrow('within 2000 ms')
+    await expect.poll(() => worker.stderr).toContain(`job ${job.id} has failed: the handler did not end`)
+  }
+  expect(worker.stdout.match(/\d+/g)!.map(Number).map(isRunning)).toEqual([false, false])
   expect(worker.stderr).not.toContain('killed')
 })
 

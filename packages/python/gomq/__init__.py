@@ -4,6 +4,7 @@ Begin with `connect`. `Queue.add` enqueues a job, and `Queue.work` runs jobs in 
 begins with `connect_async`.
 """
 
+from . import testing
 from ._async import AsyncClient, AsyncJobHandle, AsyncQueue, connect_async
 from ._client import Client, Queue, connect
 from ._errors import (
@@ -17,7 +18,7 @@ from ._errors import (
     WaitTimeoutError,
 )
 from ._handle import JobHandle, JobStatus, OutputItem
-from ._job import AsyncJob, Job
+from ._job import AsyncJob, Handler, Job
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes
 
 __version__ = '0.2.0'
@@ -29,6 +30,7 @@ __all__ = [
     'AsyncQueue',
     'Client',
     'GomqError',
+    'Handler',
     'InvalidValueError',
     'Job',
     'JobCancelledError',
@@ -48,4 +50,5 @@ __all__ = [
     'WaitTimeoutError',
     'connect',
     'connect_async',
+    'testing',
 ]

@@ -11,6 +11,25 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ._errors import GomqError, JobStopped, NoRoomError
+from ._messages import (
+    Answer,
+    Begun,
+    Charge,
+    Chunk,
+    Decision,
+    Flush,
+    Line,
+    Progress,
+    ReadChildren,
+    Refusal,
+    Report,
+    Request,
+    SaveCheckpoint,
+    Signalled,
+    Stop,
+    Suspend,
+    ToChild,
+)
 from ._outcomes import HANDED_OVER, RETURNED, Outcome, failure_of
 from ._transport import Transport, is_crowded, log, warn_once
 from ._values import json_list, request_body
@@ -37,13 +56,16 @@ class Attempt:
 
     Attributes:
         is_lost: Whether the lease has ended without this worker.
+        has_begun: Whether the job has reached its child.
+        runs_once: Whether a hand-over would make the job dead.
+        runs_alone: Whether its child takes no other job meanwhile.
     """
 
     def __init__(
         self,
         item: Mapping[str, Any],
         transport: Transport,
-        send: Callable[[tuple[object, ...]], None],
+        send: Callable[[ToChild], None],
         settle: Callable[[Attempt, Outcome | None, bytes | None], None],
         is_closing: Callable[[], bool],
     ) -> None:
@@ -51,8 +73,8 @@ class Attempt:
         self.receipt: str = item['receipt']
         self.lease_seconds: float = item['leaseMs'] / 1000
         self.extended_at = time.monotonic()
-        self.is_lost = False
-        self._runs_once: bool = item.get('runsOnce', False)
+        self.is_lost = self.has_begun = self.runs_alone = False
+        self.runs_once: bool = item.get('runsOnce', False)
         self._limit_ms: float = item.get('attemptTimeoutMs', math.inf)
         self._limit_at = self._stop_by = math.inf
         self._transport, self._send, self._settle, self._is_closing = transport, send, settle, is_closing
@@ -70,7 +92,7 @@ class Attempt:
         self._stop_reason: str | None = None
         self._sequence = 0
         self._write_error: GomqError | None = None
-        self._has_begun = self._is_suspending = self._is_suspended = self._is_reported = False
+        self._is_suspending = self._is_suspended = self._is_reported = False
 
     # What the worker does
 
@@ -81,7 +103,12 @@ class Attempt:
     @property
     def is_overdue(self) -> bool:
         """Whether the handler was told to stop, and has had its time for that."""
-        return self._has_begun and time.monotonic() >= self._stop_by
+        return self.has_begun and time.monotonic() >= self._stop_by
+
+    @property
+    def is_decided(self) -> bool:
+        """Whether the way in which the handler ends no longer counts."""
+        return self._decision is not None or self._is_suspended
 
     def decide(self, outcome: Outcome) -> None:
         with self._changed:
@@ -94,11 +121,14 @@ class Attempt:
             self._stop_by = min(self._stop_by, time.monotonic() + seconds)
             if self._stop_reason is None:
                 self._stop_reason = reason
-                self._send(('stop', self.receipt, reason, interrupts))
+                self._send(Stop(self.receipt, reason, interrupts))
 
     def check_time_limit(self) -> None:
         if time.monotonic() >= self._limit_at:
+            self._limit_at = math.inf
             reason = f'the handler did not end within {self._limit_ms} ms'
+            if not self.is_decided:
+                log.error('job %s has failed: %s', self.id, reason)
             self.stop(reason, {'outcome': 'retry', 'reason': reason, 'code': 'TIMEOUT'})
 
     def handle_refusal(self, code: str, detail: str) -> None:
@@ -131,88 +161,97 @@ class Attempt:
 
     def end_with_process(self, outcome: Outcome) -> None:
         """Like `end`. A job that has not reached its handler goes back, without using an attempt."""
-        if not self._has_begun:
-            self._decision = RETURNED if self._runs_once else HANDED_OVER
+        if not self.has_begun:
+            self._decision = RETURNED if self.runs_once else HANDED_OVER
         self.end(outcome)
 
     # What the handler tells
 
-    def handle_begun(self) -> None:
+    def handle_report(self, report: Report) -> None:
+        with self._changed:
+            match report:
+                case Begun():
+                    self._begin()
+                case Signalled():
+                    # A supervisor that signals all processes also ends the handler's programs.
+                    if self._is_closing() and not self.runs_once:
+                        self.decide(HANDED_OVER)
+                case Decision(outcome):
+                    self.decide(outcome)
+                case Chunk(chunk):
+                    self._steps.append(chunk)
+                    self._wake()
+                case Line(line):
+                    self._lines.append(line)
+                    self._wake()
+                case Progress(progress):
+                    self._progress = progress
+                    self._wake()
+                case Charge(cost):
+                    if cost > 0:
+                        self._cost += cost
+                        self._is_cost_new = True
+                        self._wake()
+
+    def _begin(self) -> None:
         """Another job may have blocked the child, and that time does not count."""
         now = time.monotonic()
         self._limit_at = now + self._limit_ms / 1000
         if self.is_stopping:
             self._stop_by = max(self._stop_by, now + STOP_SECONDS)
-        self._has_begun = True
-
-    def handle_signalled(self) -> None:
-        """Called before a failure. A supervisor that signals all processes also ends the handler's programs."""
-        if self._is_closing() and not self._runs_once:
-            self.decide(HANDED_OVER)
-
-    def add_chunk(self, chunk: bytes) -> None:
-        with self._changed:
-            self._steps.append(chunk)
-            self._wake()
-
-    def add_line(self, line: str) -> None:
-        with self._changed:
-            self._lines.append(line)
-            self._wake()
-
-    def set_progress(self, progress: bytes) -> None:
-        with self._changed:
-            self._progress = progress
-            self._wake()
-
-    def add_cost(self, cost: float) -> None:
-        with self._changed:
-            if cost > 0:
-                self._cost += cost
-                self._is_cost_new = True
-                self._wake()
+        self.has_begun = True
 
     # What the handler waits for. These run in the sender's thread, after all earlier chunks.
 
-    def handle_call(self, name: str, arguments: tuple[object, ...], number: int) -> None:
+    def handle_request(self, request: Request, number: int) -> None:
         def answer() -> None:
             try:
-                self._send(('answer', number, marshal.dumps(getattr(self, name)(*arguments)), None))
+                self._send(Answer(number, marshal.dumps(self._answer_to(request))))
             except (GomqError, JobStopped) as error:
-                self._send(('answer', number, None, error))
+                self._send(Refusal(number, error))
 
         self._add_call(answer)
 
-    def flush(self) -> None:
+    def _answer_to(self, request: Request) -> Any:
+        match request:
+            case Flush():
+                self._flush()
+            case SaveCheckpoint(checkpoint):
+                self._save_checkpoint(checkpoint)
+            case Suspend():
+                self._suspend(request)
+            case ReadChildren(index):
+                return self._request('GET', 'jobs/children', {'id': self.id, 'from': index, 'exactIntegers': 'true'})
+        return None
+
+    def _flush(self) -> None:
         if self._write_error is not None:
             raise self._write_error
 
-    def save_checkpoint(self, checkpoint: bytes) -> None:
-        self.flush()
+    def _save_checkpoint(self, checkpoint: bytes) -> None:
+        self._flush()
         body = request_body({'id': self.id, **self._holder()}, checkpoint=checkpoint)
         # Without a key, a request that a frozen broker passes on later could replace a newer checkpoint.
         self._request('PUT', 'jobs/update', body, lambda error: error.code == 'DISK_FULL', is_change=True)
-        if self._is_closing() and not self._runs_once:
+        if self._is_closing() and not self.runs_once:
             reason = 'the worker is closing; another worker goes on from the checkpoint'
             self.stop(reason, HANDED_OVER, interrupts=False)
         if self._stop_reason is not None:
             raise JobStopped(self._stop_reason)
 
-    def suspend(self, terms: bytes) -> None:
-        self.flush()
-        if self._decision is not None or self._is_suspended:
+    def _suspend(self, terms: Suspend) -> None:
+        self._flush()
+        if self.is_decided:
             raise JobStopped(self._stop_reason or 'the attempt has an outcome already')
+        body = request_body({**self._holder(), **terms.fields}, children=terms.children, checkpoint=terms.checkpoint)
         self._is_suspending = True
         try:
-            answer = self._request('POST', 'jobs/suspend', request_body(self._holder())[:-1] + b',' + terms[1:])
+            answer = self._request('POST', 'jobs/suspend', body)
             self._is_suspended = True
         finally:
             self._is_suspending = self._is_suspended
         if 'warning' in answer:
             log.warning('%s', answer['warning'])
-
-    def read_children(self, index: int) -> Any:
-        return self._request('GET', 'jobs/children', {'id': self.id, 'from': index, 'exactIntegers': 'true'})
 
     # The sender
 

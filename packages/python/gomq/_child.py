@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import contextvars
 import ctypes
-import inspect
 import itertools
 import marshal
 import os
+import pickle
 import queue
 import signal
 import sys
 import threading
 import traceback
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from concurrent.futures import Future
 from multiprocessing.connection import Connection
 from typing import Any
@@ -22,13 +23,27 @@ from typing import Any
 from ._errors import InvalidValueError, JobStopped
 from ._job import AsyncJob, BaseJob, Job
 from ._loop import SideWork, new_loop, side_work
+from ._messages import (
+    Answer,
+    Ask,
+    Begun,
+    End,
+    Ready,
+    Refusal,
+    Report,
+    Request,
+    Signalled,
+    Start,
+    Stop,
+    Tell,
+    ToChild,
+    ToParent,
+)
 from ._options import running_job
 from ._outcomes import Outcome, failure_of
+from ._program import Program, is_async
 from ._transport import log
 from ._values import encode
-
-# By kind; under None, the handler of all jobs.
-Handlers = Mapping[str | None, Callable[[Any], Any]]
 
 _PR_SET_PDEATHSIG = 1
 _SIGNALS = (signal.SIGINT, signal.SIGTERM)
@@ -37,11 +52,14 @@ _SIGNALS = (signal.SIGINT, signal.SIGTERM)
 _signalled: list[bool] = []
 
 
-def serve(pipe: Connection, parent_pid: int, name: str, handlers: Handlers, concurrency: int) -> None:
-    """Runs the jobs that come through the pipe, until the parent says to end."""
-    for number in _SIGNALS:
-        # Programs that a handler starts would inherit SIG_IGN.
-        signal.signal(number, lambda *_: _signalled.append(True))
+def serve(
+    pipe: Connection, parent_pid: int, name: str, concurrency: int, setup: Callable[[], object] | None, pickled: bytes
+) -> None:
+    """Runs the jobs that come through the pipe, until the parent says to end.
+
+    The program comes pickled, because its modules may need `setup` before they can be imported.
+    """
+    _note_signals()
     if sys.platform != 'win32':
         # Lets the parent kill those programs together with this process, and keeps them off its terminal.
         os.setsid()
@@ -52,7 +70,18 @@ def serve(pipe: Connection, parent_pid: int, name: str, handlers: Handlers, conc
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
         if os.getppid() != parent_pid:
             return
-    _Child(pipe, name, handlers, concurrency).run()
+    if setup is not None:
+        setup()
+    program = pickle.loads(pickled)
+    # A library may have set its own handlers meanwhile.
+    _note_signals()
+    _Child(pipe, name, program, concurrency).run()
+
+
+def _note_signals() -> None:
+    for number in _SIGNALS:
+        # Programs that a handler starts would inherit SIG_IGN.
+        signal.signal(number, lambda *_: _signalled.append(True))
 
 
 def _restore_signals() -> None:
@@ -61,55 +90,52 @@ def _restore_signals() -> None:
         signal.signal(number, signal.SIG_DFL)
 
 
-def is_async(handler: object) -> bool:
-    """Whether a call returns a coroutine, also that of an object with `__call__`."""
-    return inspect.iscoroutinefunction(handler) or inspect.iscoroutinefunction(type(handler).__call__)
-
-
 class _Child:
-    def __init__(self, pipe: Connection, name: str, handlers: Handlers, concurrency: int) -> None:
+    def __init__(self, pipe: Connection, name: str, program: Program, concurrency: int) -> None:
         self._pid = os.getpid()
         self._concurrency = concurrency
         self._pipe = pipe
         self._name = name
-        self._handlers = handlers
+        self._program = program
+        # Each job gets a copy, with what `setup` and the imports have set.
+        self._context = contextvars.copy_context()
         self._sending = threading.Lock()
         self._jobs: dict[str, BaseJob[Any]] = {}
         self._calls: dict[int, Future[Any]] = {}
         self._numbers = itertools.count()
         self._for_threads: queue.SimpleQueue[Job | None] = queue.SimpleQueue()
-        self._tasks: dict[str, asyncio.Task[None]] = {}
+        self._tasks: dict[str, tuple[asyncio.Task[None], SideWork]] = {}
         self._loop = new_loop(concurrency)
         self._is_ending = False
 
     def run(self) -> None:
         """A single job at a time runs in the main thread, which some libraries need."""
-        are_async = [is_async(handler) for handler in self._handlers.values()]
+        are_async = [is_async(handler) for handler in self._program.handlers.values()]
         loops: list[Callable[[], None]] = [self._run_tasks] if any(are_async) else []
         if not all(are_async):
             loops = [self._run_functions] * self._concurrency + loops
         for loop in [self._read, *loops[1:]]:
             threading.Thread(target=_run_or_crash, args=[loop], daemon=True).start()
-        self._send('ready')
+        self._send(Ready())
         _run_or_crash(loops[0])
 
-    def tell(self, receipt: str, name: str, *arguments: object) -> None:
-        self._send('tell', receipt, name, arguments)
+    def tell(self, receipt: str, report: Report) -> None:
+        self._send(Tell(receipt, report))
 
-    def call(self, receipt: str, name: str, *arguments: object) -> Future[Any]:
+    def ask(self, receipt: str, request: Request) -> Future[Any]:
         number = next(self._numbers)
         answer = self._calls[number] = Future()
-        self._send('call', receipt, name, arguments, number)
+        self._send(Ask(receipt, request, number))
         return answer
 
-    def _send(self, *message: object) -> None:
+    def _send(self, message: ToParent) -> None:
         with self._sending:
             self._pipe.send(message)
 
     def _read(self) -> None:
         try:
             while (message := self._pipe.recv()) is not None:
-                getattr(self, f'_handle_{message[0]}')(*message[1:])
+                self._handle(message)
         except (EOFError, OSError):
             # The parent is gone, so other workers will get these jobs.
             os._exit(1)
@@ -117,12 +143,22 @@ class _Child:
         self._for_threads.put(None)
         self._loop.call_soon_threadsafe(self._loop.stop)
 
-    def _handle_job(self, packed: bytes) -> None:
-        item = marshal.loads(packed)
-        self.tell(item['receipt'], 'handle_begun')
-        if is_async(self._handler_of(item.get('kind'))):
+    def _handle(self, message: ToChild) -> None:
+        match message:
+            case Start(item):
+                self._handle_job(marshal.loads(item))
+            case Stop(receipt, reason, interrupts):
+                self._handle_stop(receipt, reason, interrupts)
+            case Answer(number, value):
+                self._calls.pop(number).set_result(marshal.loads(value))
+            case Refusal(number, error):
+                self._calls.pop(number).set_exception(error)
+
+    def _handle_job(self, item: dict[str, Any]) -> None:
+        self.tell(item['receipt'], Begun())
+        if is_async(self._program.handler_of(item.get('kind'))):
             job = self._jobs[item['receipt']] = AsyncJob(self, self._name, item)
-            self._loop.call_soon_threadsafe(self._start_task, job)
+            self._loop.call_soon_threadsafe(self._start_task, job, context=self._context.copy())
         else:
             plain = self._jobs[item['receipt']] = Job(self, self._name, item)
             self._for_threads.put(plain)
@@ -134,24 +170,19 @@ class _Child:
                 # A task that is cancelled before its first step would report nothing, so this takes two turns.
                 self._loop.call_soon_threadsafe(self._loop.call_soon, self._cancel_task, receipt, reason)
 
-    def _handle_answer(self, number: int, value: bytes, error: BaseException | None) -> None:
-        answer = self._calls.pop(number)
-        if error is None:
-            answer.set_result(marshal.loads(value))
-        else:
-            answer.set_exception(error)
-
     def _run_functions(self) -> None:
         while (job := self._for_threads.get()) is not None:
-            running_job.set(job.id)
-            try:
-                result = self._handler_of(job.kind)(job)
-                _check_has_run(result)
-            except BaseException as error:
-                self._fail(job, error)
-            else:
-                self._succeed(job, result)
+            self._context.copy().run(self._run_function, job)
         self._for_threads.put(None)
+
+    def _run_function(self, job: Job) -> None:
+        running_job.set(job.id)
+        try:
+            result = self._program.call(job)
+        except BaseException as error:
+            self._fail(job, error)
+        else:
+            self._succeed(job, result)
 
     def _run_tasks(self) -> None:
         asyncio.set_event_loop(self._loop)
@@ -161,34 +192,34 @@ class _Child:
                 self._loop.run_forever()
 
     def _start_task(self, job: AsyncJob) -> None:
-        task = self._tasks[job._receipt] = self._loop.create_task(self._run_async(job))
+        work = SideWork()
+        task = self._loop.create_task(self._run_async(job, work))
+        self._tasks[job._receipt] = task, work
         task.add_done_callback(lambda _: _run_or_crash(task.result))
 
     def _cancel_task(self, receipt: str, reason: str) -> None:
-        if (task := self._tasks.get(receipt)) is not None:
+        if receipt in self._tasks:
+            task, work = self._tasks[receipt]
+            # The handler may kill a shell as it ends, and nothing leads to the shell's programs after that.
+            work.note_descendants()
             task.cancel(reason)
 
-    async def _run_async(self, job: AsyncJob) -> None:
+    async def _run_async(self, job: AsyncJob, work: SideWork) -> None:
         running_job.set(job.id)
-        side_work.set(work := SideWork())
+        side_work.set(work)
         try:
             try:
-                result = await self._handler_of(job.kind)(job)
-                await job._await_rest()
+                result = await self._program.call_async(job)
             finally:
                 # The next attempt must not run beside what the cancelled task has left behind.
                 if job.stop.is_set():
                     await work.end()
-            _check_has_run(result)
         except BaseException as error:
             self._fail(job, error)
         else:
             self._succeed(job, result)
         finally:
             del self._tasks[job._receipt]
-
-    def _handler_of(self, kind: str | None) -> Callable[[Any], Any]:
-        return self._handlers[None if None in self._handlers else kind]
 
     def _succeed(self, job: BaseJob[Any], result: object) -> None:
         self._exit_if_forked(SystemExit())
@@ -207,7 +238,7 @@ class _Child:
         if not (job.stop.is_set() and isinstance(error, JobStopped | asyncio.CancelledError)):
             log.error('job %s of %s has failed in attempt %d', job.id, job.queue, job.attempt, exc_info=error)
         if _signalled:
-            self.tell(job._receipt, 'handle_signalled')
+            self.tell(job._receipt, Signalled())
         self._end(job, failure_of(error, job._refusals))
 
     def _exit_if_forked(self, end: BaseException) -> None:
@@ -221,7 +252,7 @@ class _Child:
         with contextlib.suppress(Exception):
             sys.stdout.flush()
         del self._jobs[job._receipt]
-        self._send('end', job._receipt, outcome, result)
+        self._send(End(job._receipt, outcome, result))
 
 
 def _run_or_crash(loop: Callable[[], None]) -> None:
@@ -231,12 +262,3 @@ def _run_or_crash(loop: Callable[[], None]) -> None:
     except BaseException:
         traceback.print_exc()
         os._exit(1)
-
-
-def _check_has_run(result: Any) -> None:
-    """A job must not be done if its code has never run."""
-    if inspect.iscoroutine(result):
-        result.close()
-        raise TypeError('the handler has returned a coroutine; make it and its decorators async def, and await that')
-    if inspect.isgenerator(result) or inspect.isasyncgen(result):
-        raise TypeError('the handler has returned a generator; call job.write for each chunk')

@@ -6,12 +6,12 @@ import base64
 import os
 import ssl
 import threading
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ._errors import GomqError
 from ._handle import JobHandle, deadline_in
-from ._job import Handler
+from ._job import Handlers
 from ._options import (
     JobOptions,
     NewJob,
@@ -24,6 +24,7 @@ from ._options import (
     running_job,
     with_python_names,
 )
+from ._program import Around, Program
 from ._settings import check_settings
 from ._transport import Transport, log
 from ._values import encode
@@ -145,12 +146,16 @@ class Queue:
 
     def work(
         self,
-        handler: Handler | Mapping[str, Handler],
+        handler: Handlers,
         *,
         processes: int = 1,
         concurrency: int = 1,
         close_timeout: float | None = 20,
         until: threading.Event | None = None,
+        setup: Callable[[], object] | None = None,
+        around: Around | None = None,
+        timeout: float | None = None,
+        max_jobs: int | None = None,
     ) -> None:
         """Runs the queue's jobs in child processes, until SIGTERM or Ctrl-C.
 
@@ -164,6 +169,11 @@ class Queue:
             close_timeout: Seconds that running jobs get after the signal. A job is handed over to another worker at
                 its next checkpoint, or else after this time. None waits until they have finished.
             until: Closes the worker as a signal does, for a worker outside the main thread.
+            setup: Runs once in each child, before it imports the handler's module and before it takes a job.
+            around: Is called with each job, and returns a context manager in which the handler runs. For an async
+                handler, that may be an async one.
+            timeout: The time limit in seconds for jobs that have no `attempt_timeout_ms`.
+            max_jobs: A child is replaced when it has run so many jobs.
 
         Raises:
             GomqError: The broker refuses the worker, or a child cannot load the handler.
@@ -171,7 +181,17 @@ class Queue:
         # Producers need not load multiprocessing and asyncio.
         from ._worker import Worker
 
-        worker = Worker(self._transport, self.name, self._settings, handler, processes, concurrency)
+        worker = Worker(
+            self._transport,
+            self.name,
+            self._settings,
+            Program(handler, around),
+            setup=setup,
+            processes=processes,
+            concurrency=concurrency,
+            timeout=timeout,
+            max_jobs=max_jobs,
+        )
         worker.run(close_timeout, until)
 
     def _prepare_all(self, jobs: Iterable[object], options: JobOptions) -> list[NewJob]:

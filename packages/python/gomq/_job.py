@@ -7,13 +7,26 @@ import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping
 from concurrent.futures import Future
 from numbers import Real
-from typing import Any, Generic, Literal, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, Literal, Protocol, TypeVar
 
 from ._children import children_of
 from ._errors import InvalidValueError, JobStopped
 from ._handle import JobStatus
+from ._messages import (
+    Charge,
+    Chunk,
+    Decision,
+    Flush,
+    Line,
+    Progress,
+    ReadChildren,
+    Report,
+    Request,
+    SaveCheckpoint,
+    Suspend,
+)
 from ._options import HasId, NewJob, children_in
-from ._values import COST_MAX, encode, json_object, value_in
+from ._values import COST_MAX, encode, value_in
 
 # A handler waits for the broker after it has written so much. A chunk counts 64 bytes more than its value.
 _UNCONFIRMED_BYTES_MAX = 256 * 1024
@@ -21,17 +34,24 @@ _CHUNK_OVERHEAD_BYTES = 64
 _LOG_LINE_LENGTH_MAX = 1000
 
 _Done = TypeVar('_Done')
+if TYPE_CHECKING:
+    import typing_extensions
+
+    # Before Python 3.13, only type checkers know defaults.
+    _Value = typing_extensions.TypeVar('_Value', default=Any)
+else:
+    _Value = TypeVar('_Value')
 
 
 class Parent(Protocol):
-    """The process that holds the job's lease. Each name is that of a method of its `Attempt`."""
+    """The process that holds the job's lease."""
 
-    def tell(self, receipt: str, name: str, *arguments: object) -> None: ...
+    def tell(self, receipt: str, report: Report) -> None: ...
 
-    def call(self, receipt: str, name: str, *arguments: object) -> Future[Any]: ...
+    def ask(self, receipt: str, request: Request) -> Future[Any]: ...
 
 
-class BaseJob(Generic[_Done]):
+class BaseJob(Generic[_Done, _Value]):
     """What `Job` and `AsyncJob` share.
 
     Attributes:
@@ -50,7 +70,7 @@ class BaseJob(Generic[_Done]):
     def __init__(self, parent: Parent, queue: str, item: Mapping[str, Any]) -> None:
         self.id: str = item['id']
         self.queue = queue
-        self.value: Any = value_in(item)
+        self.value: _Value = value_in(item)
         self.kind: str | None = item.get('kind')
         self.key: str | None = item.get('key')
         self.tenant: str | None = item.get('tenant')
@@ -72,11 +92,11 @@ class BaseJob(Generic[_Done]):
 
     def progress(self, value: object) -> _Done:
         """Reports how far the job is, as a JSON value of up to 1 KiB. It does not wait for the broker."""
-        return self._tell('set_progress', encode(value, 'the progress'))
+        return self._tell(Progress(encode(value, 'the progress')))
 
     def log(self, *parts: object) -> _Done:
         """Adds a line to the job's log, formatted as by `print`. It does not wait for the broker."""
-        return self._tell('add_line', ' '.join(map(str, parts))[:_LOG_LINE_LENGTH_MAX])
+        return self._tell(Line(' '.join(map(str, parts))[:_LOG_LINE_LENGTH_MAX]))
 
     def charge(self, cost: float) -> _Done:
         """Adds to the cost of this attempt, such as its tokens. It does not wait for the broker.
@@ -88,7 +108,7 @@ class BaseJob(Generic[_Done]):
             raise InvalidValueError(
                 f'the cost is {cost!r}; expected a finite int or float from 0 up', 'INVALID_ARGUMENT'
             )
-        return self._tell('add_cost', float(min(cost, COST_MAX)))
+        return self._tell(Charge(float(min(cost, COST_MAX))))
 
     def write(self, chunk: object) -> _Done:
         """Adds a JSON value to the job's output. None writes nothing.
@@ -101,9 +121,9 @@ class BaseJob(Generic[_Done]):
         if chunk is None:
             return self._done(None)
         encoded = self._encoded(chunk, 'the chunk')
-        done = self._tell('add_chunk', encoded)
+        done = self._tell(Chunk(encoded))
         self._unconfirmed_bytes += len(encoded) + _CHUNK_OVERHEAD_BYTES
-        return done if self._unconfirmed_bytes < _UNCONFIRMED_BYTES_MAX else self._save('flush')
+        return done if self._unconfirmed_bytes < _UNCONFIRMED_BYTES_MAX else self._save(Flush())
 
     def save_checkpoint(self, checkpoint: object) -> _Done:
         """Stores a JSON value of up to 64 KiB, which later attempts get as `checkpoint`. It waits through an outage.
@@ -112,7 +132,7 @@ class BaseJob(Generic[_Done]):
         """
         encoded = self._encoded(checkpoint, 'the checkpoint')
         self.checkpoint = checkpoint
-        return self._save('save_checkpoint', encoded)
+        return self._save(SaveCheckpoint(encoded))
 
     def suspend(
         self,
@@ -135,12 +155,12 @@ class BaseJob(Generic[_Done]):
         new = list(children)
         if not all(isinstance(job, NewJob) for job in new):
             raise TypeError('children come from queue.prepare(value); pass jobs that exist in after')
-        terms = json_object(
+        terms = Suspend(
             {**children_in(after), 'onChildFailure': on_child_failure, 'exclusive': exclusive},
             children=encode([job._item(queue=job.queue) for job in new], 'the list of children'),
             checkpoint=None if checkpoint is None else self._encoded(checkpoint, 'the checkpoint'),
         )
-        return self._save('suspend', terms)
+        return self._save(terms)
 
     def postpone(self, *, delay_ms: float, whole_queue: bool = False, whole_tenant: bool = False) -> _Done:
         """Lets the job run again later, without using an attempt. Return after this call.
@@ -148,11 +168,11 @@ class BaseJob(Generic[_Done]):
         `whole_queue` and `whole_tenant` also pause the other jobs for that time, as after a rate limit.
         """
         pauses = {'wholeGroup': whole_queue or None, 'wholeTenant': whole_tenant or None}
-        return self._tell('decide', {'outcome': 'returned', 'delayMs': round(delay_ms), **pauses})
+        return self._tell(Decision({'outcome': 'returned', 'delayMs': round(delay_ms), **pauses}))
 
     def fail(self, reason: object) -> _Done:
         """Makes the job dead, even if it has attempts left. Return after this call."""
-        return self._tell('decide', {'outcome': 'dead', 'reason': str(reason)[:_LOG_LINE_LENGTH_MAX]})
+        return self._tell(Decision({'outcome': 'dead', 'reason': str(reason)[:_LOG_LINE_LENGTH_MAX]}))
 
     def _done(self, answer: Future[Any] | None) -> _Done:
         raise NotImplementedError
@@ -161,13 +181,13 @@ class BaseJob(Generic[_Done]):
         self._stop_reason = reason
         self.stop.set()
 
-    def _tell(self, name: str, argument: object) -> _Done:
-        self._parent.tell(self._receipt, name, argument)
+    def _tell(self, report: Report) -> _Done:
+        self._parent.tell(self._receipt, report)
         return self._done(None)
 
-    def _save(self, name: str, *arguments: bytes) -> _Done:
+    def _save(self, request: Request) -> _Done:
         self._unconfirmed_bytes = 0
-        return self._done(self._parent.call(self._receipt, name, *arguments))
+        return self._done(self._parent.ask(self._receipt, request))
 
     def _encoded(self, value: object, what: str) -> bytes:
         try:
@@ -184,14 +204,14 @@ class BaseJob(Generic[_Done]):
             raise error
 
 
-class Job(BaseJob[None]):
-    """What a handler gets that is a plain function."""
+class Job(BaseJob[None, _Value]):
+    """What a handler gets that is a plain function. `Job[Order]` tells a type checker the type of `value`."""
 
     def results(self) -> Iterator[JobStatus]:
         """Yields the children that the job has waited for: those of `after`, and then those of `children`."""
         index: int | None = 0
         while index is not None:
-            page = self._parent.call(self._receipt, 'read_children', index).result()
+            page = self._parent.ask(self._receipt, ReadChildren(index)).result()
             yield from children_of(page['children'])
             index = page['next']
 
@@ -200,7 +220,7 @@ class Job(BaseJob[None]):
             self._raise_refusal(answer)
 
 
-class AsyncJob(BaseJob[Awaitable[None]]):
+class AsyncJob(BaseJob[Awaitable[None], _Value]):
     """What an `async def` handler gets. Its task is cancelled when `stop` is set.
 
     Await its methods. A call that you do not await takes effect too, and its error fails the attempt.
@@ -214,7 +234,7 @@ class AsyncJob(BaseJob[Awaitable[None]]):
         """Yields the children that the job has waited for: those of `after`, and then those of `children`."""
         index: int | None = 0
         while index is not None:
-            answer = self._parent.call(self._receipt, 'read_children', index)
+            answer = self._parent.ask(self._receipt, ReadChildren(index))
             await _end_of(answer)
             for child in children_of(answer.result()['children']):
                 yield child
@@ -247,7 +267,17 @@ class _Call:
         return self._job._await(self._answer).__await__()
 
 
-Handler = Callable[[Job], object] | Callable[[AsyncJob], Awaitable[object]]
+Handler = Callable[[Job[Any]], object] | Callable[[AsyncJob[Any]], Awaitable[object]]
+
+
+class _Function(Protocol):
+    """All that mypy infers for the values of a dict with both plain and async handlers."""
+
+    @property
+    def __code__(self) -> object: ...
+
+
+Handlers = Handler | Mapping[str, Handler | _Function]
 
 
 async def _end_of(answer: Future[Any]) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import queue
 import threading
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from ._attempt import Attempt
@@ -32,8 +33,8 @@ class _Settlement:
 class Leases:
     """Holds each lease until the broker has stored its outcome. Extending and settling each have a thread."""
 
-    def __init__(self, transport: Transport) -> None:
-        self._transport = transport
+    def __init__(self, transport: Transport, slots: int, on_free: Callable[[], None]) -> None:
+        self._transport, self._slots, self._on_free = transport, slots, on_free
         self._held: dict[str, Attempt] = {}
         self._unsettled: queue.SimpleQueue[_Settlement | None] = queue.SimpleQueue()
         self._closed = threading.Event()
@@ -41,6 +42,11 @@ class Leases:
 
     def __len__(self) -> int:
         return len(self._held)
+
+    @property
+    def room(self) -> int:
+        """How many more jobs the worker may take. Each slot has one that runs, and one whose outcome is on its way."""
+        return 2 * self._slots - len(self._held)
 
     def close(self) -> None:
         self._closed.set()
@@ -55,6 +61,7 @@ class Leases:
         """Without an outcome, the lease has ended already."""
         if outcome is None:
             del self._held[attempt.receipt]
+            self._on_free()
         else:
             self._unsettled.put(_Settlement(attempt, outcome, result))
 
@@ -77,7 +84,9 @@ class Leases:
                 batch.append(settlement)
                 size += len(settlement.result or b'')
             self._settle(batch)
-            if 1 < len(batch) + self._unsettled.qsize() < _ITEMS_MAX and size < _BATCH_BYTES_MAX:
+            self._on_free()
+            # A longer wait for more outcomes would leave no room for the next jobs.
+            if 1 < len(batch) + self._unsettled.qsize() < min(_ITEMS_MAX, self._slots) and size < _BATCH_BYTES_MAX:
                 time.sleep(_GATHER_SECONDS)
 
     def _extend(self, attempts: list[Attempt]) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import traceback
 from collections.abc import Collection, Mapping
 
@@ -24,16 +25,43 @@ def failure_of(error: BaseException, final: Collection[BaseException] = ()) -> O
     while len(chain) <= _CAUSES_MAX and (cause := _cause_of(chain[-1])) is not None:
         chain.append(cause)
     code = _attribute_of(error, 'code')
-    # The first frame is the worker's own.
-    frames = traceback.format_tb(error.__traceback__)[1:]
     return {
         'outcome': 'dead' if any(each is refusal for each in chain for refusal in final) else 'retry',
         'reason': _line_of(error)[:_REASON_LENGTH_MAX],
         'code': code if isinstance(code, str) else None,
-        'stack': ''.join(frames)[-_DETAIL_LENGTH_MAX:],
+        'stack': _stack_of(error),
         'causes': '\n'.join(_line_of(each)[: _DETAIL_LENGTH_MAX // _CAUSES_MAX] for each in chain[1:]),
         'lacksRoom': any(isinstance(each, NoRoomError) for each in chain) or None,
     }
+
+
+def _stack_of(error: BaseException) -> str:
+    """If the traceback is too long, the source lines go first, and then the frames of libraries."""
+    frames = traceback.extract_tb(error.__traceback__)
+    while frames and os.path.dirname(frames[0].filename) == os.path.dirname(__file__):
+        del frames[0]
+    if len((whole := ''.join(frames.format())).encode(errors='replace')) <= _DETAIL_LENGTH_MAX:
+        return whole
+    kept: set[int] = set()
+    backwards = range(len(frames) - 1, -1, -1)
+    for index in [0, len(frames) - 1, *(at for at in backwards if not _is_library(frames[at].filename)), *backwards]:
+        if len(_outline_of(frames, kept | {index}).encode(errors='replace')) > _DETAIL_LENGTH_MAX:
+            break
+        kept.add(index)
+    return _outline_of(frames, kept)
+
+
+def _outline_of(frames: traceback.StackSummary, kept: set[int]) -> str:
+    lines = []
+    for index in sorted(kept):
+        frame, gap = frames[index], '' if index == 0 or index - 1 in kept else '  ...\n'
+        path = os.sep.join(frame.filename.split(os.sep)[-2:])
+        lines.append(f'{gap}  File "{path}", line {frame.lineno}, in {frame.name}\n')
+    return ''.join(lines)
+
+
+def _is_library(path: str) -> bool:
+    return path.startswith((os.path.dirname(os.__file__), '<')) or 'site-packages' in path or 'dist-packages' in path
 
 
 def _cause_of(error: BaseException) -> BaseException | None:

@@ -10,11 +10,13 @@ import signal
 import sys
 import threading
 from collections.abc import Callable
-from typing import Any
+from multiprocessing.reduction import ForkingPickler
 
 from ._attempt import LATE_CHARGE, Attempt
-from ._child import Handlers, serve
+from ._child import serve
 from ._errors import JobStopped
+from ._messages import Ask, Charge, End, Ready, Refusal, Tell, ToChild, ToParent
+from ._program import Program
 from ._transport import warn_once
 
 # A fork would copy the locks of other threads, and the connections of the user's libraries.
@@ -31,20 +33,29 @@ class Process:
 
     Attributes:
         attempts: Those whose handlers have not ended, by receipt.
+        job_count: How many jobs it was given.
         is_ready: Whether it has loaded the handlers.
         was_killed: Whether the worker has ended it.
     """
 
-    def __init__(self, name: str, handlers: Handlers, concurrency: int, on_free: Callable[[], None]) -> None:
+    def __init__(
+        self,
+        name: str,
+        concurrency: int,
+        setup: Callable[[], object] | None,
+        program: Program,
+        on_free: Callable[[], None],
+    ) -> None:
         self.attempts: dict[str, Attempt] = {}
+        self.job_count = 0
         self.is_ready = False
         self.was_killed = False
         self._has_hung_up = False
         self._on_free = on_free
-        self._outgoing: queue.SimpleQueue[tuple[object, ...] | None] = queue.SimpleQueue()
+        self._outgoing: queue.SimpleQueue[ToChild | None] = queue.SimpleQueue()
         self._pipe, theirs = _SPAWN.Pipe()
         with theirs:
-            arguments = (theirs, os.getpid(), name, handlers, concurrency)
+            arguments = (theirs, os.getpid(), name, concurrency, setup, _Pickled(program))
             self._process = _SPAWN.Process(target=serve, args=arguments, name=f'gomq {name}')
             self._process.start()
         self._threads = [threading.Thread(target=each, daemon=True) for each in (self._read, self._write)]
@@ -53,15 +64,15 @@ class Process:
 
     @property
     def takes_jobs(self) -> bool:
-        """False also while one of its handlers is stopping, because the process may be killed for that."""
-        is_stopping = any(attempt.is_stopping for attempt in list(self.attempts.values()))
-        return self.is_ready and not (self.was_killed or self._has_hung_up or is_stopping)
+        """False also while a job runs alone, or a handler is stopping, because the process may be killed for that."""
+        is_reserved = any(attempt.is_stopping or attempt.runs_alone for attempt in list(self.attempts.values()))
+        return self.is_ready and not (self.was_killed or self._has_hung_up or is_reserved)
 
     @property
     def has_ended(self) -> bool:
         return self._has_hung_up or not self._process.is_alive()
 
-    def send(self, message: tuple[object, ...] | None) -> None:
+    def send(self, message: ToChild | None) -> None:
         """Never blocks. None asks the child to exit."""
         self._outgoing.put(message)
 
@@ -97,28 +108,36 @@ class Process:
         try:
             with contextlib.suppress(EOFError, OSError):
                 while True:
-                    kind, *arguments = self._pipe.recv()
-                    getattr(self, f'_handle_{kind}')(*arguments)
+                    self._handle(self._pipe.recv())
         finally:
             self._has_hung_up = True
 
-    def _handle_ready(self) -> None:
-        self.is_ready = True
-        self._on_free()
+    def _handle(self, message: ToParent) -> None:
+        match message:
+            case Ready():
+                self.is_ready = True
+                self._on_free()
+            case Tell(receipt, report):
+                if (attempt := self.attempts.get(receipt)) is not None:
+                    attempt.handle_report(report)
+                elif isinstance(report, Charge):
+                    warn_once(LATE_CHARGE)
+            case Ask(receipt, request, number):
+                if (attempt := self.attempts.get(receipt)) is not None:
+                    attempt.handle_request(request, number)
+                else:
+                    self.send(Refusal(number, JobStopped('the handler of this job has ended')))
+            case End(receipt, outcome, result):
+                if (attempt := self.attempts.pop(receipt, None)) is not None:
+                    attempt.end(outcome, result)
+                self._on_free()
 
-    def _handle_tell(self, receipt: str, name: str, arguments: tuple[object, ...]) -> None:
-        if (attempt := self.attempts.get(receipt)) is not None:
-            getattr(attempt, name)(*arguments)
-        elif name == 'add_cost':
-            warn_once(LATE_CHARGE)
 
-    def _handle_call(self, receipt: str, name: str, arguments: tuple[object, ...], number: int) -> None:
-        if (attempt := self.attempts.get(receipt)) is not None:
-            attempt.handle_call(name, arguments, number)
-        else:
-            self.send(('answer', number, None, JobStopped('the handler of this job has ended')))
+class _Pickled:
+    """Reaches a child as bytes. They are made while it is spawned, because only then can a handler carry a pipe."""
 
-    def _handle_end(self, receipt: str, *end: Any) -> None:
-        if (attempt := self.attempts.pop(receipt, None)) is not None:
-            attempt.end(*end)
-        self._on_free()
+    def __init__(self, value: object) -> None:
+        self._value = value
+
+    def __reduce__(self) -> tuple[type[bytes], tuple[bytes]]:
+        return bytes, (bytes(ForkingPickler.dumps(self._value)),)

@@ -3,26 +3,26 @@
 from __future__ import annotations
 
 import contextlib
-import inspect
 import marshal
 import math
 import os
-import pickle
 import signal
 import socket
+import sys
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ._attempt import STOP_SECONDS, Attempt
-from ._child import Handlers
 from ._errors import GomqError, UnavailableError
 from ._handle import deadline_in
-from ._job import Handler
 from ._leases import Leases
+from ._messages import Start
 from ._outcomes import HANDED_OVER, Outcome
 from ._process import Process
+from ._program import Program
+from ._suspects import Suspects
 from ._transport import PATIENCE_SECONDS, Transport, is_crowded, log
 from ._values import encode, request_body
 
@@ -49,18 +49,29 @@ class Worker:
         transport: Transport,
         name: str,
         settings: Mapping[str, object],
-        handler: Handler | Mapping[str, Handler],
+        program: Program,
+        *,
+        setup: Callable[[], object] | None,
         processes: int,
         concurrency: int,
+        timeout: float | None,
+        max_jobs: int | None,
     ) -> None:
-        for option, count in (('processes', processes), ('concurrency', concurrency)):
+        counts = {'processes': processes, 'concurrency': concurrency, 'max_jobs': 1 if max_jobs is None else max_jobs}
+        for option, count in counts.items():
             if not isinstance(count, int) or count < 1:
                 raise ValueError(f'{option} is {count!r}; give a whole number from 1 on')
+        if timeout is not None and not (isinstance(timeout, int | float) and 0 < timeout < math.inf):
+            raise ValueError(f'timeout is {timeout!r}; give seconds above 0, or None')
+        program.check_can_pass(setup)
         self._transport, self._name, self._settings = transport, name, settings
-        self._handlers = _checked(handler)
+        self._program, self._setup = program, setup
         self._count, self._concurrency = processes, concurrency
-        self._leases = Leases(transport)
-        # Guards the list of children, and is notified when one has a free slot.
+        self._defaults = {} if timeout is None else {'attemptTimeoutMs': max(1, round(timeout * 1000))}
+        self._max_jobs = max_jobs or sys.maxsize
+        self._leases = Leases(transport, processes * concurrency, self._notify)
+        self._suspects = Suspects()
+        # Guards the children and the suspects, and is notified when there may be room for a job.
         self._changed = threading.Condition()
         self._children: list[Process] = []
         self._has_loaded = False
@@ -71,6 +82,9 @@ class Worker:
     def run(self, close_timeout: float | None, until: threading.Event | None) -> None:
         if close_timeout is not None and not close_timeout >= 0:
             raise ValueError(f'close_timeout is {close_timeout!r}; give seconds, or None')
+        log.info(
+            'the worker of %s starts, with processes=%d and concurrency=%d', self._name, self._count, self._concurrency
+        )
         with self._closing_on_signals():
             try:
                 taker, *_ = map(self._start_thread, (self._take_all, self._leases.extend_all, self._leases.settle_all))
@@ -147,7 +161,7 @@ class Worker:
 
     def _start_children(self) -> None:
         if len(self._children) < self._count and time.monotonic() >= self._start_at:
-            child = Process(self._name, self._handlers, self._concurrency, self._notify)
+            child = Process(self._name, self._concurrency, self._setup, self._program, self._notify)
             with self._changed:
                 self._children.append(child)
                 self._changed.notify_all()
@@ -163,21 +177,45 @@ class Worker:
                     child.kill()
             if child.has_ended:
                 self._handle_ended(child)
+            elif child.job_count >= self._max_jobs and not child.attempts:
+                self._remove(child)
         time.sleep(_CHECK_SECONDS)
 
-    def _handle_ended(self, child: Process) -> None:
+    def _remove(self, child: Process) -> str:
+        """Returns how the child has ended."""
         with self._changed:
             self._children.remove(child)
-        how = child.close(_EXIT_SECONDS)
-        crashed: Outcome = {'outcome': 'retry', 'reason': f"the handler's process {how}"}
-        for receipt in list(child.attempts):
-            child.attempts.pop(receipt).end_with_process(_KILLED if child.was_killed else crashed)
-        if child.was_killed or self._is_closing():
-            return
-        if child.is_ready:
-            log.error('a process of the worker of %s %s, and is replaced', self._name, how)
-            return
-        advice = "Define it in a file other than __main__.py, and call work below if __name__ == '__main__':"
+        return child.close(_EXIT_SECONDS)
+
+    def _handle_ended(self, child: Process) -> None:
+        how = self._remove(child)
+        if child.was_killed:
+            for attempt in child.attempts.values():
+                attempt.end_with_process(_KILLED)
+        elif child.is_ready:
+            self._handle_crash(list(child.attempts.values()), how)
+        elif not self._is_closing():
+            self._handle_failed_start(how)
+
+    def _handle_crash(self, attempts: list[Attempt], how: str) -> None:
+        """Any of several jobs may be the cause, so only the crash of a lone job uses an attempt."""
+        ids = [attempt.id for attempt in attempts if attempt.has_begun]
+        if ids or not self._is_closing():
+            jobs = f'the jobs {", ".join(ids)}' if len(ids) > 1 else f'job {ids[0]}' if ids else 'no job'
+            log.error('a process of the worker of %s %s while it ran %s', self._name, how, jobs)
+        reason = f"the handler's process {how}"
+        with self._changed:
+            for attempt in attempts:
+                is_spared = len(ids) > 1 and not attempt.runs_once
+                if is_spared and attempt.has_begun and not attempt.is_decided:
+                    self._suspects.add(attempt.id)
+                attempt.end_with_process({**(HANDED_OVER if is_spared else {'outcome': 'retry'}), 'reason': reason})
+
+    def _handle_failed_start(self, how: str) -> None:
+        advice = (
+            "Define the handler in a file other than __main__.py, and call work below if __name__ == '__main__':. "
+            'If its imports need preparation, pass setup, such as django.setup'
+        )
         message = f'a process {how} before it had loaded the handler; see its error above. {advice}'
         if not self._has_loaded:
             self._error = GomqError(message, 'INVALID_ARGUMENT')
@@ -188,7 +226,7 @@ class Worker:
     # Taking
 
     def _take_all(self) -> None:
-        kinds = None if None in self._handlers else list(self._handlers)
+        kinds = None if None in self._program.handlers else list(self._program.handlers)
         poll = {'queue': self._name, 'kinds': kinds, 'host': socket.gethostname(), 'pid': os.getpid()}
         poll.update(waitMs=_POLL_SECONDS * 1000, graceMs=_GRACE_MS)
         try:
@@ -235,42 +273,36 @@ class Worker:
                     if free := self._free_slots():
                         return min(free, _TAKE_MAX)
                 else:
-                    self._changed.wait()
+                    # Nothing notifies when the wait for the suspects is over.
+                    self._changed.wait(_POLL_SECONDS)
             return 0
 
     def _free_slots(self) -> int:
-        return sum(self._concurrency - len(child.attempts) for child in self._children if child.takes_jobs)
+        return max(0, min(self._leases.room, sum(self._slots_by_child().values())))
+
+    def _slots_by_child(self) -> dict[Process, int]:
+        """Has only the children with free slots."""
+        concurrency = 1 if self._suspects.are_awaited() else self._concurrency
+        slots = {
+            child: min(concurrency - len(child.attempts), self._max_jobs - child.job_count)
+            for child in self._children
+            if child.takes_jobs
+        }
+        return {child: count for child, count in slots.items() if count > 0}
 
     def _start(self, item: dict[str, Any]) -> None:
         with self._changed:
-            free = [each for each in self._children if each.takes_jobs and len(each.attempts) < self._concurrency]
+            free = self._slots_by_child()
             child = None if self._is_closing() else min(free, key=lambda each: len(each.attempts), default=None)
             send = child.send if child else lambda _: None
-            attempt = Attempt(item, self._transport, send, self._leases.settle, self._is_closing)
+            attempt = Attempt({**self._defaults, **item}, self._transport, send, self._leases.settle, self._is_closing)
             self._leases.hold(attempt)
             if item['encoding'] == 'bad':
                 attempt.end({'outcome': 'dead', 'reason': 'its payload cannot be decoded', 'code': 'BAD_RECORD'})
             elif child is None:
                 attempt.end_with_process(HANDED_OVER)
             else:
+                attempt.runs_alone = self._suspects.take(attempt.id)
                 child.attempts[attempt.receipt] = attempt
-                # Unlike pickle, marshal can nest as deeply as the broker.
-                child.send(('job', marshal.dumps(item)))
-
-
-def _checked(handler: Handler | Mapping[str, Handler]) -> Handlers:
-    handlers: dict[str | None, Handler] = {}
-    handlers.update(handler.items() if isinstance(handler, Mapping) else [(None, handler)])
-    if not handlers:
-        raise ValueError('the dict of handlers is empty; give a handler for each kind of job')
-    for each in handlers.values():
-        if not callable(each):
-            raise TypeError(f'the handler {each!r} is not a function')
-        if inspect.isgeneratorfunction(each) or inspect.isasyncgenfunction(each):
-            raise TypeError(f'the handler {each!r} is a generator; call job.write for each chunk')
-        try:
-            pickle.dumps(each)
-        except Exception as error:
-            advice = 'define it with def at the top level of a module'
-            raise TypeError(f'the handler {each!r} cannot be passed to a child process; {advice}') from error
-    return handlers
+                child.job_count += 1
+                child.send(Start(marshal.dumps(item)))

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import runScript from './script-handler.mjs'
 
-const { httpUrls, queue, concurrency, closeTimeoutMs } = JSON.parse(process.env.WORKER)
+const { httpUrls, queue, concurrency, timeoutMs, closeTimeoutMs } = JSON.parse(process.env.WORKER)
 const HANDED_OVER = { outcome: 'returned', handOver: true }
 const running = new Set()
 let isClosing = false
@@ -21,7 +21,7 @@ async function request(method, path, fields) {
   }
 }
 
-async function run({ id, receipt, runsOnce, attemptTimeoutMs, ...item }) {
+async function run({ id, receipt, runsOnce, attemptTimeoutMs = timeoutMs, ...item }) {
   const controller = new AbortController()
   let [sequence, decided, isSuspended, reports] = [0, undefined, false, Promise.resolve()]
   let cost

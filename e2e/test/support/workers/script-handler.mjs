@@ -13,6 +13,7 @@ export default async function runScript(job) {
     else if (does === 'log') job.log(argument)
     else if (does === 'progress') job.progress(argument)
     else if (does === 'charge') job.charge(argument)
+    else if (does === 'crash') process.kill(process.pid, 'SIGKILL')
     else if (does === 'sleep') {
       say(`process ${process.pid}`)
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, argument)

@@ -52,6 +52,8 @@ def take_step(job, at, does, argument=None):
         return job.suspend(children=map(queue.prepare, argument), checkpoint=at + 1), True
     elif does == 'poll':
         return job.suspend(children=[queue.prepare([], priority=9)], checkpoint=at), True
+    elif does == 'crash':
+        os.kill(os.getpid(), signal.SIGKILL)
     elif does == 'sleep':
         say(f'process {os.getpid()}')
         time.sleep(argument / 1000)
@@ -102,5 +104,6 @@ if __name__ == '__main__':
         run_script_async if 'async' in sys.argv else run_script,
         processes=OPTIONS.get('processes', 1),
         concurrency=OPTIONS['concurrency'],
+        timeout=OPTIONS['timeoutMs'] / 1000 if 'timeoutMs' in OPTIONS else None,
         close_timeout=OPTIONS['closeTimeoutMs'] / 1000,
     )

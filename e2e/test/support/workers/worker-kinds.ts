@@ -8,6 +8,8 @@ export type Step =
   | readonly ['say' | 'log' | 'giveUp', text: string]
   | readonly ['write' | 'progress' | 'return', value: unknown]
   | readonly ['save' | 'postponeOnce' | 'collect']
+  /** Kills the process of its handler. */
+  | readonly ['crash']
   /** Throws in the attempts before this one. */
   | readonly ['failBefore', attempt: number]
   /** Pauses its tenant or queue for a moment, until the job was postponed twice. */
@@ -32,6 +34,8 @@ export interface ScriptWorkerOptions {
   readonly concurrency?: number
   /** Only for Python. */
   readonly processes?: number
+  /** The worker's own time limit for an attempt. */
+  readonly timeoutMs?: number
   /** How long running jobs may go on after SIGTERM; by default longer than any test. */
   readonly closeTimeoutMs?: number
 }

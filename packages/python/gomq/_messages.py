@@ -1,0 +1,130 @@
+"""What a parent and its child send through their pipe. Bytes are JSON, unless a class says otherwise."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from ._outcomes import Outcome
+
+# What a handler tells, without waiting
+
+
+class Begun:
+    """The job has reached the child."""
+
+
+class Signalled:
+    """A signal has reached the child before the handler failed."""
+
+
+@dataclass
+class Chunk:
+    value: bytes
+
+
+@dataclass
+class Line:
+    text: str
+
+
+@dataclass
+class Progress:
+    value: bytes
+
+
+@dataclass
+class Charge:
+    cost: float
+
+
+@dataclass
+class Decision:
+    outcome: Outcome
+
+
+Report = Begun | Signalled | Chunk | Line | Progress | Charge | Decision
+
+# What a handler waits for
+
+
+class Flush:
+    """Is answered when all earlier chunks are stored."""
+
+
+@dataclass
+class SaveCheckpoint:
+    value: bytes
+
+
+@dataclass
+class Suspend:
+    fields: Mapping[str, object]
+    children: bytes
+    checkpoint: bytes | None
+
+
+@dataclass
+class ReadChildren:
+    index: int
+
+
+Request = Flush | SaveCheckpoint | Suspend | ReadChildren
+
+# From the child
+
+
+class Ready:
+    """The child has loaded the handlers."""
+
+
+@dataclass
+class Tell:
+    receipt: str
+    report: Report
+
+
+@dataclass
+class Ask:
+    receipt: str
+    request: Request
+    number: int
+
+
+@dataclass
+class End:
+    receipt: str
+    outcome: Outcome
+    result: bytes | None
+
+
+ToParent = Ready | Tell | Ask | End
+
+# From the parent. Unlike pickle, marshal can nest as deeply as the broker.
+
+
+@dataclass
+class Start:
+    marshalled_item: bytes
+
+
+@dataclass
+class Stop:
+    receipt: str
+    reason: str
+    interrupts: bool
+
+
+@dataclass
+class Answer:
+    number: int
+    marshalled_value: bytes
+
+
+@dataclass
+class Refusal:
+    number: int
+    error: BaseException
+
+
+ToChild = Start | Stop | Answer | Refusal

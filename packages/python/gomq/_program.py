@@ -1,0 +1,87 @@
+"""The user's code that a worker runs: its handlers and hooks."""
+
+from __future__ import annotations
+
+import contextlib
+import inspect
+import pickle
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ._job import AsyncJob, Job
+
+# Returns a context manager. For an async handler, that may be an async one.
+Around = Callable[[Any], contextlib.AbstractContextManager[Any] | contextlib.AbstractAsyncContextManager[Any]]
+
+
+class Program:
+    """Calls the handler of a job, inside `around`.
+
+    Attributes:
+        handlers: By kind; under None, the handler of all jobs.
+    """
+
+    def __init__(self, handler: object, around: Around | None) -> None:
+        self.handlers: dict[str | None, Any] = dict(handler) if isinstance(handler, Mapping) else {None: handler}
+        self._around: Callable[[Any], Any] = around or contextlib.nullcontext
+        if not self.handlers:
+            raise ValueError('the dict of handlers is empty; give a handler for each kind of job')
+        for each in self.handlers.values():
+            if not callable(each):
+                raise TypeError(f'the handler {each!r} is not a function')
+            if _is_generator(each):
+                raise TypeError(f'the handler {each!r} is a generator; call job.write for each chunk')
+        if not callable(self._around) or _is_generator(around) or is_async(around):
+            raise TypeError(f'around is {around!r}; give a function with @contextlib.contextmanager')
+
+    def check_can_pass(self, setup: Callable[[], object] | None) -> None:
+        """Raises TypeError unless a child process can get this program and `setup`, and can call that."""
+        if setup is not None and (not callable(setup) or _is_generator(setup) or is_async(setup)):
+            raise TypeError(f'setup is {setup!r}; give a plain function, and do not call it')
+        handlers = [('the handler', each) for each in self.handlers.values()]
+        for what, function in [*handlers, ('around', self._around), ('setup', setup)]:
+            try:
+                pickle.dumps(function)
+            except Exception as error:
+                advice = 'define it with def at the top level of a module'
+                raise TypeError(f'{what} {function!r} cannot be passed to a child process; {advice}') from error
+
+    def handler_of(self, kind: str | None) -> Any:
+        return self.handlers[None if None in self.handlers else kind]
+
+    def call(self, job: Job) -> object:
+        """Returns None if `around` has swallowed an exception."""
+        with self._around(job):
+            return _checked(self.handler_of(job.kind)(job))
+        return None
+
+    async def call_async(self, job: AsyncJob) -> object:
+        """Like `call`."""
+        async with contextlib.AsyncExitStack() as stack:
+            if isinstance(manager := self._around(job), contextlib.AbstractAsyncContextManager):
+                await stack.enter_async_context(manager)
+            else:
+                stack.enter_context(manager)
+            result = await self.handler_of(job.kind)(job)
+            await job._await_rest()
+            return _checked(result)
+        return None
+
+
+def is_async(function: object) -> bool:
+    """Whether a call returns a coroutine, also that of an object with `__call__`."""
+    return inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)
+
+
+def _is_generator(function: object) -> bool:
+    return inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function)
+
+
+def _checked(result: object) -> object:
+    """A job must not be done if its code has never run."""
+    if inspect.iscoroutine(result):
+        result.close()
+        raise TypeError('the handler has returned a coroutine; make it and its decorators async def, and await that')
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise TypeError('the handler has returned a generator; call job.write for each chunk')
+    return result
