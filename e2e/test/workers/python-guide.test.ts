@@ -12,7 +12,7 @@ skipWithoutPython()
 
 test("the guide's workers serve its producers, which print what their comments say", async () => {
   const programs = blocksOf(readPage('docs/guides/python.md')).filter(({ language }) => language === 'python')
-  expect(programs).toHaveLength(7)
+  expect(programs).toHaveLength(8)
   for (const { text } of programs) {
     const python = startPythonFile(text.replace('http://127.0.0.1:8000', broker.httpUrl))
     if (text.includes('.work(')) continue

@@ -13,6 +13,7 @@ const RUFF = [
   'tests',
   TESTS,
   '../../bench/python',
+  '../../examples/python/django_shop',
   '../../examples/python/fastapi_app',
 ]
 

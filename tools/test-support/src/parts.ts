@@ -108,6 +108,7 @@ const INTEGRATIONS: Part = {
   ),
   programs: [
     'chromium',
+    'django',
     'etcd',
     'fastapi',
     'minio',

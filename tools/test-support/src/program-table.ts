@@ -32,6 +32,7 @@ export type ProgramName =
   | 'mypy'
   | 'paho'
   | 'celery'
+  | 'django'
   | 'prometheus'
   | 'promtool'
   | 'nginx'
@@ -80,6 +81,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     probe: ['-c', 'import boto3, celery, pycurl'],
     debian: 'python3-celery python3-boto3 python3-pycurl',
   },
+  django: { files: ['python3'], probe: ['-c', 'import django, psycopg2'], debian: 'python3-django python3-psycopg2' },
   prometheus: { debian: 'prometheus' },
   promtool: { debian: 'prometheus' },
   nginx: { debian: 'nginx', conda: 'nginx' },
