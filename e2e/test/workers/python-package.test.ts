@@ -434,6 +434,22 @@ test('a program whose children cannot load the handler ends, and costs no job an
   expect(await job.status()).toMatchObject({ state: 'queued', attempt: 0 })
 })
 
+test('a module that calls work when it is imported starts no chain of workers', async () => {
+  const { queue, start } = await scene()
+  // The depth ends such a chain, if there is one.
+  const module = `import os, gomq
+def run(job): pass
+depth = os.environ['DEPTH'] = os.environ.get('DEPTH', '') + '+'
+print(depth)
+if depth != '+++': gomq.connect('${broker.httpUrl}').queue('${queue.name}').work(run)
+else: os._exit(1)`
+  const python = start(`if __name__ == '__main__':
+    with open('unguarded.py', 'w') as file: file.write(${JSON.stringify(module)})
+    import unguarded`)
+  expect([await python.exitCode, python.stdout]).toEqual([1, '+\n++\n'])
+  expect(python.stderr).toContain('call work below')
+})
+
 test('a worker gives the queue its settings, and is listed once', async () => {
   const { mq, queue, start } = await scene()
   const worker = start(`def run(job): pass

@@ -51,6 +51,9 @@ _SIGNALS = (signal.SIGINT, signal.SIGTERM)
 # Not empty once a signal has reached this process.
 _signalled: list[bool] = []
 
+# Set while this process runs `setup` and imports the handlers.
+loading = threading.Event()
+
 
 def serve(
     pipe: Connection, parent_pid: int, name: str, concurrency: int, setup: Callable[[], object] | None, pickled: bytes
@@ -70,9 +73,11 @@ def serve(
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
         if os.getppid() != parent_pid:
             return
+    loading.set()
     if setup is not None:
         setup()
     program = pickle.loads(pickled)
+    loading.clear()
     # A library may have set its own handlers meanwhile.
     _note_signals()
     _Child(pipe, name, program, concurrency).run()

@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ._attempt import STOP_SECONDS, Attempt
+from ._child import loading
 from ._errors import GomqError, UnavailableError
 from ._handle import deadline_in
 from ._leases import Leases
@@ -80,6 +81,8 @@ class Worker:
         self._error: BaseException | None = None
 
     def run(self, close_timeout: float | None, until: threading.Event | None) -> None:
+        if loading.is_set():
+            raise RuntimeError('work was called while a child loaded the handler, so each child would start another')
         if close_timeout is not None and not close_timeout >= 0:
             raise ValueError(f'close_timeout is {close_timeout!r}; give seconds, or None')
         log.info(
