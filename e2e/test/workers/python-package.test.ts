@@ -138,7 +138,39 @@ test('a child is replaced after max_jobs, and no job notices', async () => {
   const worker = work('concurrency=2, max_jobs=3')
   const pids = await Promise.all(jobs.map((job) => job.result()))
   expect([...new Set(pids)].map((pid) => pids.filter((each) => each === pid).length)).toEqual([3, 3, 1])
-  expect([isRunning(pids[0] as number), worker.stderr]).toEqual([false, ''])
+  await expect.poll(() => isRunning(pids[0] as number)).toBe(false)
+  expect(worker.stderr).toBe('')
+})
+
+test('a long job in a child that has had max_jobs holds up no other', async () => {
+  const { queue, work } = await scene()
+  const [long, ...short] = await queue.addAll(['job.stop.wait()', ...'12345'].map((value) => ({ value })))
+  work('concurrency=2, max_jobs=2')
+  expect(await Promise.all(short.map((job) => job.result()))).toEqual([1, 2, 3, 4, 5])
+  expect(await long!.status()).toMatchObject({ state: 'inWork', attempt: 1 })
+})
+
+test('a child takes several jobs again when those of a crash have gone elsewhere', async () => {
+  const { queue, work } = await scene()
+  await queue.set({ maxAttempts: 2 })
+  const crashed = await queue.addAll(
+    Array(2).fill({ value: "[met.wait(), os.write(1, b'met %d ' % os.getpid())] and 0 or time.sleep(999)" }),
+  )
+  const worker = work('concurrency=2', 'import threading; met = threading.Barrier(2)')
+  await expect.poll(() => worker.stdout).toMatch(/met \d+ /)
+  await queue.pause()
+  process.kill(Number(/met (\d+)/.exec(worker.stdout)![1]), 'SIGKILL')
+  await expect.poll(() => queue.counts()).toMatchObject({ inWork: 0 })
+  for (const job of crashed) await job.cancel()
+  await queue.resume()
+  expect((await Promise.all([1, 2].map(() => resultOf(queue, 'met.wait()')))).sort()).toEqual([0, 1])
+})
+
+test('jobs in threads do not share the settings of decimal', async () => {
+  const { queue, work } = await scene()
+  work('concurrency=2', 'import decimal, threading; met = threading.Barrier(2); decimal.getcontext().prec = 9')
+  const precisionOf = (change: string) => resultOf(queue, `[${change}, met.wait(), decimal.getcontext().prec][2]`)
+  expect(await Promise.all(["setattr(decimal.getcontext(), 'prec', 3)", '0'].map(precisionOf))).toEqual([3, 9])
 })
 
 test('a worker whose outcomes are not stored holds at most twice its concurrency', async () => {

@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import contextvars
 import ctypes
+import decimal
 import itertools
 import marshal
 import os
@@ -163,10 +164,16 @@ class _Child:
         self.tell(item['receipt'], Begun())
         if is_async(self._program.handler_of(item.get('kind'))):
             job = self._jobs[item['receipt']] = AsyncJob(self, self._name, item)
-            self._loop.call_soon_threadsafe(self._start_task, job, context=self._context.copy())
+            self._loop.call_soon_threadsafe(self._start_task, job, context=self._job_context())
         else:
             plain = self._jobs[item['receipt']] = Job(self, self._name, item)
             self._for_threads.put(plain)
+
+    def _job_context(self) -> contextvars.Context:
+        context = self._context.copy()
+        # The settings of `decimal` are changed in place, so a copy of the context would still share them.
+        context.run(lambda: decimal.setcontext(decimal.getcontext().copy()))
+        return context
 
     def _handle_stop(self, receipt: str, reason: str, interrupts: bool) -> None:
         if (job := self._jobs.get(receipt)) is not None:
@@ -177,7 +184,7 @@ class _Child:
 
     def _run_functions(self) -> None:
         while (job := self._for_threads.get()) is not None:
-            self._context.copy().run(self._run_function, job)
+            self._job_context().run(self._run_function, job)
         self._for_threads.put(None)
 
     def _run_function(self, job: Job) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -37,7 +38,7 @@ def children_of(items: Iterable[Mapping[str, Any] | None]) -> Iterator[JobStatus
             continue
         message = f'job {status.id} is done, but has no result: {status.error}'
         log.warning('%s', message)
-        child = _WithoutResult(**vars(status))
+        child = _WithoutResult(*(getattr(status, field.name) for field in dataclasses.fields(status)))
         yield child
         if status.code == 'DISK_FULL' and vars(child).get('_read') == {'result'}:
             raise GomqError(message, status.code)

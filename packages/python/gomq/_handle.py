@@ -5,11 +5,11 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any, Literal
 
 from ._errors import GomqError, JobCancelledError, JobDeadError, WaitTimeoutError
-from ._transport import PATIENCE_SECONDS, Transport, is_crowded
+from ._transport import PATIENCE_SECONDS, Line, Transport, is_crowded
 from ._values import request_body, snapshot, value_in
 
 _POLL_SECONDS = 20.0
@@ -30,9 +30,18 @@ class JobStatus:
     error: str | None
     """The last error, why the job was cancelled, or why a job that is done has no result."""
     code: str | None
-    value: Any = field(default=None, compare=False, repr=False)
-    """The payload. None if it is no longer stored. The children in `Job.results` have no `value` or `tenant`."""
-    tenant: str | None = field(default=None, compare=False)
+
+    # These are no fields, because programs unpack, compare and log the fields.
+
+    @property
+    def value(self) -> Any:
+        """The payload. None if it is no longer stored. The children in `Job.results` have no `value` or `tenant`."""
+        return vars(self).get('_value')
+
+    @property
+    def tenant(self) -> str | None:
+        """None if the job has no tenant."""
+        return vars(self).get('_tenant')
 
 
 @dataclass(frozen=True)
@@ -49,13 +58,15 @@ class Wait:
 
     def __init__(self, timeout: float | None) -> None:
         self.deadline = deadline_in(timeout)
+        self.line = Line()
 
     def is_over(self) -> bool:
         return time.monotonic() >= self.deadline
 
     def close(self) -> None:
-        """No request follows the one that is under way."""
+        """Cuts off the request that is under way, and no other follows."""
         self.deadline = -math.inf
+        self.line.cut()
 
 
 class JobHandle:
@@ -150,6 +161,7 @@ class JobHandle:
             patience=seconds + PATIENCE_SECONDS,
             deadline=wait.deadline,
             gives_up=wait.is_over,
+            line=wait.line,
             may_pass=is_crowded,
         )
 
@@ -166,7 +178,9 @@ def deadline_in(seconds: float | None) -> float:
 def status_of(job: Mapping[str, Any]) -> JobStatus:
     """Reads a job in an answer."""
     fields = {name: job[name] for name in ('id', 'state', 'attempt', 'progress', 'result', 'error', 'code')}
-    return JobStatus(**fields, value=value_in(job), tenant=job.get('tenant'))
+    status = JobStatus(**fields)
+    vars(status).update(_value=value_in(job), _tenant=job.get('tenant'))
+    return status
 
 
 def _check_success(job: JobStatus) -> None:

@@ -48,6 +48,9 @@ class Leases:
         """How many more jobs the worker may take. Each slot has one that runs, and one whose outcome is on its way."""
         return 2 * self._slots - len(self._held)
 
+    def has(self, id: str) -> bool:
+        return any(attempt.id == id for attempt in list(self._held.values()))
+
     def close(self) -> None:
         self._closed.set()
         self._unsettled.put(None)

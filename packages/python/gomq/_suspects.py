@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-# Another worker may get a suspect, so the wait for it must end.
+# A suspect may stay queued, as behind a pause, so the wait for it must end.
 _WAIT_SECONDS = 600
 
 
@@ -13,13 +13,25 @@ class Suspects:
 
     def __init__(self) -> None:
         self._awaited_until: dict[str, float] = {}
+        self._seen_running: set[str] = set()
+
+    @property
+    def ids(self) -> list[str]:
+        return list(self._awaited_until)
 
     def add(self, id: str) -> None:
         self._awaited_until[id] = time.monotonic() + _WAIT_SECONDS
 
     def take(self, id: str) -> bool:
-        """Gives a job its turn. Returns whether it is a suspect."""
+        """Ends the wait for a job. Returns whether it is a suspect."""
+        self._seen_running.discard(id)
         return self._awaited_until.pop(id, None) is not None
+
+    def note_running(self, id: str) -> bool:
+        """Notes that the broker shows a suspect as running. Returns whether it did so before."""
+        was_seen = id in self._seen_running
+        self._seen_running.add(id)
+        return was_seen
 
     def are_awaited(self) -> bool:
         now = time.monotonic()

@@ -9,11 +9,13 @@ import json
 import logging
 import math
 import os
+import socket
 import ssl
+import threading
 import time
 import uuid
 import weakref
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import SplitResult, urlencode, urlsplit
 
@@ -46,6 +48,35 @@ def warn_once(warning: str | None) -> None:
         log.warning('%s', warning)
 
 
+class Line:
+    """The socket of a request under way, which another thread may cut off. Otherwise a long poll would keep it."""
+
+    def __init__(self) -> None:
+        self.is_cut = False
+        self._socket: socket.socket | None = None
+        self._lock = threading.Lock()
+
+    def cut(self) -> None:
+        with self._lock, contextlib.suppress(OSError):
+            self.is_cut = True
+            if self._socket is not None:
+                # The method of a TLS socket would change its state under the thread that reads.
+                socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
+
+    @contextlib.contextmanager
+    def using(self, used: socket.socket) -> Iterator[None]:
+        """Raises ConnectionError if the line is cut already."""
+        with self._lock:
+            if self.is_cut:
+                raise ConnectionError('the caller has left')
+            self._socket = used
+        try:
+            yield
+        finally:
+            with self._lock:
+                self._socket = None
+
+
 class Transport:
     """Sends a request until a broker accepts or refuses it. It may be shared by threads, and used after a fork."""
 
@@ -73,6 +104,7 @@ class Transport:
         deadline: float = math.inf,
         gives_up: Callable[[], bool] = lambda: False,
         may_pass: Callable[[GomqError], bool] = lambda _: False,
+        line: Line | None = None,
     ) -> Any:
         """Returns the answer. Raises the refusal, or UnavailableError after the `deadline` or once `gives_up()`.
 
@@ -88,17 +120,19 @@ class Transport:
             headers['Content-Type'] = 'application/json'
         else:
             path += '?' + urlencode({name: value for name, value in content.items() if value is not None})
+        line = line or Line()
         while True:
             index = self._current
             seconds = min(patience, max(deadline - time.monotonic(), 0) + 1)
             try:
-                status, text = self._exchange(index, method, path, body, headers, seconds)
+                status, text = self._exchange(index, method, path, body, headers, seconds, line)
                 answer = _answer_in(status, text, self._addresses[index])
             except ssl.SSLCertVerificationError as error:
                 advice = _STRICT_ADVICE if error.verify_code in _STRICT_CODES else _TRUST_ADVICE
                 raise GomqError(f'{self._addresses[index].netloc}: {error}; {advice}', 'AUTH_FAILED') from error
             except (OSError, http.client.HTTPException) as error:
-                self._handle_failure(index, error)
+                if not line.is_cut:
+                    self._handle_failure(index, error)
                 if gives_up() or time.monotonic() >= deadline:
                     message = f'no broker answers; {self._addresses[index].netloc}: {error}'
                     raise UnavailableError(message, 'UNAVAILABLE') from error
@@ -121,22 +155,30 @@ class Transport:
             self._current = (index + 1) % len(self._addresses)
 
     def _exchange(
-        self, index: int, method: str, path: str, body: bytes | None, headers: Mapping[str, str], seconds: float
+        self,
+        index: int,
+        method: str,
+        path: str,
+        body: bytes | None,
+        headers: Mapping[str, str],
+        seconds: float,
+        line: Line,
     ) -> tuple[int, bytes]:
         address = self._addresses[index]
         idle = self._idle.setdefault((os.getpid(), index), [])
         connection = _open_one_of(idle) or self._connect(address, min(seconds, PATIENCE_SECONDS))
         try:
             connection.sock.settimeout(seconds)
-            # A broker answers early and hangs up if the body is too large.
-            with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
-                connection.request(method, f'{address.path.rstrip("/")}/v1/{path}', body, headers)
-            response = connection.getresponse()
-            text = response.read()
+            with line.using(connection.sock):
+                # A broker answers early and hangs up if the body is too large.
+                with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
+                    connection.request(method, f'{address.path.rstrip("/")}/v1/{path}', body, headers)
+                response = connection.getresponse()
+                text = response.read()
         except BaseException:
             connection.close()
             raise
-        if response.will_close or len(idle) >= _IDLE_CONNECTIONS_MAX:
+        if response.will_close or line.is_cut or len(idle) >= _IDLE_CONNECTIONS_MAX:
             connection.close()
         else:
             idle.append(connection)

@@ -90,7 +90,8 @@ class Worker:
         )
         with self._closing_on_signals():
             try:
-                taker, *_ = map(self._start_thread, (self._take_all, self._leases.extend_all, self._leases.settle_all))
+                loops = (self._take_all, self._leases.extend_all, self._leases.settle_all, self._watch_suspects)
+                taker, *_ = map(self._start_thread, loops)
                 while not self._is_closing() and not (until and until.is_set()):
                     self._start_children()
                     self._check()
@@ -163,7 +164,10 @@ class Worker:
     # Children
 
     def _start_children(self) -> None:
-        if len(self._children) < self._count and time.monotonic() >= self._start_at:
+        """A child that has had `max_jobs` is replaced before its last jobs end, if slots would be idle meanwhile."""
+        fresh = [child for child in self._children if child.job_count < self._max_jobs]
+        is_needed = len(self._children) < self._count or (len(fresh) < self._count and self._idle_slots() > 0)
+        if is_needed and time.monotonic() >= self._start_at:
             child = Process(self._name, self._concurrency, self._setup, self._program, self._notify)
             with self._changed:
                 self._children.append(child)
@@ -213,6 +217,27 @@ class Worker:
                 if is_spared and attempt.has_begun and not attempt.is_decided:
                     self._suspects.add(attempt.id)
                 attempt.end_with_process({**(HANDED_OVER if is_spared else {'outcome': 'retry'}), 'reason': reason})
+
+    def _watch_suspects(self) -> None:
+        """Ends the wait for a suspect that another worker has taken, or that was cancelled."""
+        while not self._is_closing():
+            time.sleep(_POLL_SECONDS)
+            for id in self._suspects.ids:
+                if not self._leases.has(id) and not self._is_waiting(id):
+                    with self._changed:
+                        self._suspects.take(id)
+                        self._changed.notify_all()
+
+    def _is_waiting(self, id: str) -> bool:
+        try:
+            job = self._transport.request('GET', 'jobs', {'id': id}, gives_up=self._is_closing)
+        except GomqError as error:
+            return error.code != 'NO_SUCH_JOB'
+        return job['state'] not in ('done', 'dead', 'cancelled') and not self._runs_elsewhere(job)
+
+    def _runs_elsewhere(self, job: Mapping[str, Any]) -> bool:
+        """The answer to this worker's own `take` may be on its way, so a job must be seen running twice."""
+        return job['state'] == 'inWork' and self._suspects.note_running(job['id'])
 
     def _handle_failed_start(self, how: str) -> None:
         advice = (
@@ -281,7 +306,10 @@ class Worker:
             return 0
 
     def _free_slots(self) -> int:
-        return max(0, min(self._leases.room, sum(self._slots_by_child().values())))
+        return max(0, min(self._leases.room, self._idle_slots(), sum(self._slots_by_child().values())))
+
+    def _idle_slots(self) -> int:
+        return self._count * self._concurrency - sum(len(child.attempts) for child in self._children)
 
     def _slots_by_child(self) -> dict[Process, int]:
         """Has only the children with free slots."""

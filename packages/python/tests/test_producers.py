@@ -1,6 +1,7 @@
 """These tests need a broker without users, whose HTTP address is in GOMQ_URL."""
 
 import asyncio
+import dataclasses
 import inspect
 import json
 import os
@@ -37,6 +38,7 @@ class ProducerTest(unittest.TestCase):
             status = queue.add(value, tenant='ann').status()
             self.assertEqual((status.value, status.tenant), (value, 'ann'))
             self.assertIn(status, {status})
+            self.assertEqual(len(dataclasses.astuple(status)), 7)
 
     def test_a_prepared_job_keeps_the_value_that_it_was_given(self):
         queue, value = new_queue(), [1]
@@ -114,6 +116,18 @@ class AsyncProducerTest(unittest.IsolatedAsyncioTestCase):
             await anext(other.output())
         await queue.schedule('nightly', {'cron': '@daily'})
         self.assertTrue(await queue.remove_schedule('nightly'))
+
+    async def test_a_cancelled_wait_hangs_up(self):
+        with socket.create_server(('127.0.0.1', 0)) as server, self.assertNoLogs('gomq'):
+            job = gomq.connect_async(f'127.0.0.1:{server.getsockname()[1]}').queue('scans').job('a')
+            wait = asyncio.ensure_future(job.result())
+            connection, _ = await asyncio.to_thread(server.accept)
+            with connection:
+                self.assertIn(b'waitMs=20000', await asyncio.to_thread(connection.recv, 9999))
+                wait.cancel()
+                # Shorter than the poll, after which the thread would hang up anyway.
+                connection.settimeout(15)
+                self.assertEqual(await asyncio.to_thread(connection.recv, 9999), b'')
 
     async def test_a_cancelled_wait_ends_its_thread_although_no_broker_answers(self):
         with socket.socket() as closed:
