@@ -142,6 +142,14 @@ test('a child is replaced after max_jobs, and no job notices', async () => {
   expect(worker.stderr).toBe('')
 })
 
+test('a child that has had max_jobs may finish its exit handlers, while the next one works', async () => {
+  const { queue, work } = await scene()
+  const worker = work('max_jobs=1', 'import atexit')
+  await resultOf(queue, "atexit.register(lambda: time.sleep(1.5) or print('flushed')) and 1")
+  expect(await resultOf(queue, '2')).toBe(2)
+  await expect.poll(() => worker.stdout).toContain('flushed')
+})
+
 test('a long job in a child that has had max_jobs holds up no other', async () => {
   const { queue, work } = await scene()
   const [long, ...short] = await queue.addAll(['job.stop.wait()', ...'12345'].map((value) => ({ value })))
@@ -173,10 +181,10 @@ test('jobs in threads do not share the settings of decimal', async () => {
   expect(await Promise.all(["setattr(decimal.getcontext(), 'prec', 3)", '0'].map(precisionOf))).toEqual([3, 9])
 })
 
-test('a worker whose outcomes are not stored holds at most twice its concurrency', async () => {
+test('a worker whose large results are not stored holds at most twice its concurrency', async () => {
   const [{ queue, work }, proxy] = [await scene(), await startProxy()]
   proxy.refuses = '/v1/groups/settle'
-  await queue.addAll(Array(50).fill({ value: '1' }))
+  await queue.addAll(Array(50).fill({ value: "'x' * 2 ** 20" }))
   work('concurrency=3', '', proxy.address)
   await expect.poll(() => proxy.requests.filter(({ url }) => url === proxy.refuses).length).toBeGreaterThan(5)
   await expect.poll(() => queue.counts()).toMatchObject({ inWork: 6 })

@@ -20,6 +20,9 @@ _CHECK_SECONDS = 0.05
 _GATHER_SECONDS = 0.01
 _ITEMS_MAX = 100
 _BATCH_BYTES_MAX = 64 * 1024
+# A broker with a full disk holds back jobs only when it has seen their results.
+_UNSETTLED_BYTES_MAX = 1024 * 1024
+_LARGE_RESULT_BYTES = 1024
 
 
 @dataclass(frozen=True)
@@ -37,6 +40,8 @@ class Leases:
         self._transport, self._slots, self._on_free = transport, slots, on_free
         self._held: dict[str, Attempt] = {}
         self._unsettled: queue.SimpleQueue[_Settlement | None] = queue.SimpleQueue()
+        # By receipt, for the large results that are not stored yet.
+        self._result_bytes: dict[str, int] = {}
         self._closed = threading.Event()
         self._slowness = 1
 
@@ -45,8 +50,9 @@ class Leases:
 
     @property
     def room(self) -> int:
-        """How many more jobs the worker may take. Each slot has one that runs, and one whose outcome is on its way."""
-        return 2 * self._slots - len(self._held)
+        """How many more jobs the worker may take. While large results wait, that is one more for each slot."""
+        is_limited = sum(list(self._result_bytes.values())) >= _UNSETTLED_BYTES_MAX
+        return 2 * self._slots - len(self._held) if is_limited else self._slots
 
     def has(self, id: str) -> bool:
         return any(attempt.id == id for attempt in list(self._held.values()))
@@ -66,6 +72,8 @@ class Leases:
             del self._held[attempt.receipt]
             self._on_free()
         else:
+            if result is not None and len(result) >= _LARGE_RESULT_BYTES:
+                self._result_bytes[attempt.receipt] = len(result)
             self._unsettled.put(_Settlement(attempt, outcome, result))
 
     def extend_all(self) -> None:
@@ -88,8 +96,7 @@ class Leases:
                 size += len(settlement.result or b'')
             self._settle(batch)
             self._on_free()
-            # A longer wait for more outcomes would leave no room for the next jobs.
-            if 1 < len(batch) + self._unsettled.qsize() < min(_ITEMS_MAX, self._slots) and size < _BATCH_BYTES_MAX:
+            if 1 < len(batch) + self._unsettled.qsize() < _ITEMS_MAX and size < _BATCH_BYTES_MAX:
                 time.sleep(_GATHER_SECONDS)
 
     def _extend(self, attempts: list[Attempt]) -> None:
@@ -131,6 +138,7 @@ class Leases:
         for settlement, answer in zip(batch, answers, strict=True):
             if answer['ok'] or not self._handle_refusal(settlement, answer['code'], answer['detail']):
                 del self._held[settlement.attempt.receipt]
+                self._result_bytes.pop(settlement.attempt.receipt, None)
 
     def _handle_refusal(self, settlement: _Settlement, code: str, detail: str) -> bool:
         """Returns whether another outcome takes the place of this one."""

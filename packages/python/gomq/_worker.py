@@ -35,6 +35,7 @@ _CHECK_SECONDS = 0.05
 _GRACE_MS = round(2 * STOP_SECONDS * 1000)
 # Time that a handler has to end after `close_timeout`, and a child to exit.
 _EXIT_SECONDS = 1.0
+_RETIRE_SECONDS = 10.0
 _RESTART_SECONDS = 5.0
 # Short jobs that began together end within this time, and one request then fills all their slots.
 _GATHER_SECONDS = 0.001
@@ -75,6 +76,7 @@ class Worker:
         # Guards the children and the suspects, and is notified when there may be room for a job.
         self._changed = threading.Condition()
         self._children: list[Process] = []
+        self._retiring: list[threading.Thread] = []
         self._has_loaded = False
         self._start_at = 0.0
         self._close_requests = 0
@@ -105,6 +107,8 @@ class Worker:
                     child.send(None)
                 for child in self._children:
                     child.close(_EXIT_SECONDS if child.is_ready else 0)
+                for thread in self._retiring:
+                    thread.join()
         if self._error is not None:
             raise self._error
 
@@ -185,8 +189,16 @@ class Worker:
             if child.has_ended:
                 self._handle_ended(child)
             elif child.job_count >= self._max_jobs and not child.attempts:
-                self._remove(child)
+                self._retire(child)
         time.sleep(_CHECK_SECONDS)
+
+    def _retire(self, child: Process) -> None:
+        """Lets an idle child run its exit handlers, such as those that send the last reports of errors."""
+        with self._changed:
+            self._children.remove(child)
+        self._retiring = [thread for thread in self._retiring if thread.is_alive()]
+        self._retiring.append(threading.Thread(target=child.close, args=[_RETIRE_SECONDS], name='gomq retire'))
+        self._retiring[-1].start()
 
     def _remove(self, child: Process) -> str:
         """Returns how the child has ended."""
