@@ -138,7 +138,7 @@ export class GroupsAdmin {
 
   /** Forgets what a tenant has used of its rate, or with null what the group has used of its own. */
   async resetUsed(name: string, tenant: string | null, options?: CallOptions): Promise<{ readonly cleared: number }> {
-    return await this.#calls.call('resetUsed', { name, tenant }, signalOnly(options))
+    return await this.#calls.call('resetUsed', { name }, { ...signalOnly(options), tenant })
   }
 
   /** Delivers the messages of dead letters again, as if they were new. */
