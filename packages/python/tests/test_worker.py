@@ -50,7 +50,8 @@ class StackTest(unittest.TestCase):
 
     def test_a_long_stack_keeps_the_handler_between_the_frames_of_libraries(self):
         library = {}
-        source = 'def deep(n, then): return deep(n - 1, then) if n else then()'
+        # Two functions, because Python shortens the traceback of one that calls itself.
+        source = 'def deep(n, then): return step(n, then) if n else then()\ndef step(n, then): return deep(n - 1, then)'
         exec(compile(source, '/site-packages/library.py', 'exec'), library)
 
         def deliver():
