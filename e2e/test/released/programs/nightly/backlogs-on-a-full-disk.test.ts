@@ -43,8 +43,13 @@ program('0.11.0', 'a backlog frees its full disk although some jobs write more t
   drain(start, { bytes: 20_000, share: 0.9, handle: (n, _, job) => n % 10 === 0 && job.write(text(300_000)) }),
 )
 
-program('0.11.0', 'a backlog with one attempt frees its full disk although half of its jobs enqueue', (start) =>
-  drain(start, { bytes: 20_000, settings: { maxAttempts: 1 }, share: 0.5, handle: (n, mq) => n % 2 && review(n, mq) }),
+program('0.11.0', 'a backlog with one attempt frees its full disk although an eighth of its jobs enqueue', (start) =>
+  drain(start, {
+    bytes: 20_000,
+    settings: { maxAttempts: 1 },
+    share: 0.85,
+    handle: (n, mq) => n % 8 === 0 && review(n, mq),
+  }),
 )
 
 program('0.11.0', 'a backlog frees its full disk although its first 200 jobs all write', (start) =>
