@@ -100,6 +100,8 @@ export interface MessagesOfGroup {
 
   /** @internal The messages of each key that has several, and the one among them that has the key. */
   keyLines(): Iterable<[holder: number, ranges: readonly number[]]>
+  /** @internal See `MessageLocks.firstBehindKey`. */
+  firstBehindKey(isWanted: (holder: number) => boolean): number
   /** @internal Called when jobs may no longer be held back. @param offset  of one for which a started job waits now */
   reviewHeldBack(offset?: number): void
   /** @internal Called when other jobs wait for disk space than before. Recalls those that members have fetched. */

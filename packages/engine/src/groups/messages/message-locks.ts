@@ -209,10 +209,14 @@ export class MessageLocks {
     }
   }
 
-  /** The oldest known message that waits for another with its key; infinite if there is none. */
-  firstBehindKey(): number {
+  /**
+   * The oldest known message that waits for another with its key; infinite if there is none.
+   * @param isWanted  gets the message that has the key; by default each counts
+   */
+  firstBehindKey(isWanted?: (holder: number) => boolean): number {
     let oldest = Number.POSITIVE_INFINITY
     for (const [holder, ranges] of this.keyLines()) {
+      if (isWanted?.(holder) === false) continue
       const [first, second] = offsetsOf(ranges)
       oldest = Math.min(oldest, (first === holder ? second : first) ?? oldest)
     }

@@ -193,6 +193,10 @@ export class JobMessages implements MessagesOfGroup {
     return this.#coordinator?.messages.locks.keyLines() ?? []
   }
 
+  firstBehindKey(isWanted: (holder: number) => boolean): number {
+    return this.#coordinator?.messages.locks.firstBehindKey(isWanted) ?? Number.POSITIVE_INFINITY
+  }
+
   reviewHeldBack(offset?: number): void {
     const coordinator = this.#coordinator
     if (coordinator === undefined) return

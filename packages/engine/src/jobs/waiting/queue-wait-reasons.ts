@@ -8,7 +8,6 @@ import {
   type JobWaitReason,
   type QueueWait,
 } from '@gomq/protocol/internal'
-import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { JOB_ATTRIBUTES_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'
@@ -111,13 +110,10 @@ export class QueueWaitReasons {
   /** The oldest job that waits behind the key of one that runs or has failed, if it is in this list. */
   #oldestBehindAttempts(name: string, list: Pick<SortedJobs, 'find'>): number[] {
     const { jobs } = this.#context
-    let oldest = Number.POSITIVE_INFINITY
-    for (const [holder, line] of this.#groups.of(name).keyLines()) {
+    const oldest = this.#groups.of(name).firstBehindKey((holder) => {
       const state = jobs.ofMessage(name, holder)?.state
-      if (state !== 'inWork' && state !== 'retrying') continue
-      const [first, second] = offsetsOf(line)
-      oldest = Math.min(oldest, (first === holder ? second : first) ?? oldest)
-    }
+      return state === 'inWork' || state === 'retrying'
+    })
     if (!Number.isFinite(oldest)) return []
     const key = jobs.stored.keyAt(oldest)
     return list.find(key - 1, 1, 1, (each) => each === key).found
