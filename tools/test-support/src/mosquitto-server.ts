@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
@@ -7,21 +7,43 @@ import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import { freePort } from './free-port.js'
 
+/** A Mosquitto that keeps its port and its folder over restarts. It ends with the test. */
+export interface Mosquitto {
+  readonly port: number
+  start(): Promise<void>
+  /** Sends SIGTERM, so that `persistence true` saves the sessions, and waits for the end. */
+  stop(): Promise<void>
+}
+
 /** Starts Mosquitto with this configuration, until the test ends. Returns its port. */
 export async function startMosquitto(configuration: string): Promise<number> {
+  const mosquitto = await prepareMosquitto(configuration)
+  await mosquitto.start()
+  return mosquitto.port
+}
+
+/** A Mosquitto with this configuration that is not started yet. */
+export async function prepareMosquitto(configuration: string): Promise<Mosquitto> {
   const port = await freePort()
   const directory = await mkdtemp(join(tmpdir(), 'mosquitto-'))
   const file = join(directory, 'mosquitto.conf')
   await writeFile(file, `user root\nlistener ${port} 127.0.0.1\nallow_anonymous true\n${configuration}`)
-  const child = spawn('mosquitto', ['-c', file], { stdio: 'ignore' })
-  const closed = once(child, 'close')
-  onTestFinished(async () => {
-    child.kill()
+  let child: ChildProcess | undefined
+  let closed: Promise<unknown> | undefined
+  const start = async () => {
+    child = spawn('mosquitto', ['-c', file], { cwd: directory, stdio: 'ignore' })
+    closed = once(child, 'close')
+    await vi.waitUntil(() => isListening(port), { interval: 10, timeout: 30_000 })
+  }
+  const stop = async () => {
+    child?.kill()
     await closed
+  }
+  onTestFinished(async () => {
+    await stop()
     await rm(directory, { recursive: true })
   })
-  await vi.waitUntil(() => isListening(port), { interval: 10, timeout: 30_000 })
-  return port
+  return { port, start, stop }
 }
 
 function isListening(port: number): Promise<boolean> {
