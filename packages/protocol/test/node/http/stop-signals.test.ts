@@ -56,6 +56,8 @@ test.for([
 test.for(['ends', 'is cancelled', 'is aborted', 'is stopped'])('a response that %s holds nothing', async (how) => {
   endOnStopSignal(handler)()
   await signal()
+  // Other tests of this process may have set timers meanwhile. From here on, nothing waits for the event loop.
+  vi.clearAllTimers()
   const [aborting, seen] = [new AbortController(), [] as AbortSignal[]]
   const request = new Request('http://127.0.0.1/', { signal: aborting.signal })
   async function* events(left: AbortSignal) {
@@ -70,6 +72,6 @@ test.for(['ends', 'is cancelled', 'is aborted', 'is stopped'])('a response that 
   if (how === 'ends') await reader.read()
   else if (how === 'is cancelled') await reader.cancel()
   else if (how === 'is aborted') aborting.abort()
-  else await Promise.all([signal(), expect(reader.closed).rejects.toMatchObject({ name: 'AbortError' })])
+  else await Promise.all([process.emit('SIGINT'), expect(reader.closed).rejects.toMatchObject({ name: 'AbortError' })])
   expect([vi.getTimerCount(), seen[0]!.aborted]).toEqual([0, true])
 })
