@@ -92,6 +92,9 @@ importers:
       fastify:
         specifier: ^5.12.10
         version: 5.12.10
+      jose:
+        specifier: ^6.3.1
+        version: 6.3.1
       moment-timezone:
         specifier: ^0.6.6
         version: 0.6.6

@@ -87,7 +87,7 @@ export function connectRequestOf(
   clientId: string,
   parts: MqttParts,
   nowMs: number,
-): ConnectPacket {
+): ConnectPacket & MqttLogin {
   const { clean, keepalive, will, protocolVersion, properties } = packet
   const { authMethod } = properties
   if (authMethod !== undefined)
@@ -99,7 +99,7 @@ export function connectRequestOf(
     throw new GomqError('INVALID_ARGUMENT', 'the client id is empty; choose one, or connect with a clean session')
   if (will !== undefined) validateTopicName(will.topic)
   if (will?.properties?.responseTopic !== undefined) validateTopicName(will.properties.responseTopic)
-  return connectPacketWith({
+  const request = connectPacketWith({
     clientId: clientId === '' ? null : clientId,
     ...credentialsOf(packet),
     keepAliveSec: keepalive,
@@ -109,6 +109,21 @@ export function connectRequestOf(
     will: will === undefined ? null : batchOfWill(will, randomIdentity(parts.random), nowMs, parts.crc32),
     willDelaySec: will?.properties?.willDelaySec ?? 0,
   })
+  return Object.assign(request, loginOf(packet))
+}
+
+/** The login as it came. A signed token needs no user name, and the broker takes one from no other protocol. */
+interface MqttLogin {
+  readonly mqttLogin?: { readonly username: string | undefined; readonly password: string }
+}
+
+function loginOf({ username, password }: MqttConnect): MqttLogin {
+  if (username === undefined && password === undefined) return {}
+  try {
+    return { mqttLogin: { username, password: password === undefined ? '' : decodeUtf8(password) } }
+  } catch {
+    return {}
+  }
 }
 
 function credentialsOf({ username, password }: MqttConnect): Pick<ConnectPacket, 'authMethod' | 'authData'> {

@@ -1,4 +1,5 @@
 import { type ClientEvent, isDrop, type TroubledClient } from '@gomq/api/internal'
+import { accountOf } from '@gomq/engine/internal'
 import { CLIENT_HISTORY_ENTRIES_MAX, CLIENT_HISTORY_TEXT_LENGTH_MAX } from '../limits.js'
 import { ChangingIds, type ConnectionSpan, type IdUse } from './changing-ids.js'
 import { FairMap } from './fair-map.js'
@@ -50,7 +51,8 @@ export class ClientHistory {
     span?: ConnectionSpan,
   ): void {
     const { user, remote, reason } = given
-    const part = !isAuthenticated ? 'unauthenticated' : reason === 'closed' ? 'closed' : 'troubled'
+    const isNormal = reason === 'closed' || reason === 'expired'
+    const part = !isAuthenticated ? 'unauthenticated' : isNormal ? 'closed' : 'troubled'
     const entries = this.#parts[part]
     const clientId = shortened(given.clientId)
     const origin = { owner: user ?? hostOf(remote), host: hostOf(remote) }
@@ -60,7 +62,7 @@ export class ClientHistory {
     const { count = 0, firstAt = nowMs } = known?.event ?? {}
     const event = { ...given, clientId, message: shortened(given.message), count: count + 1, firstAt, lastAt: nowMs }
     const rank = ++this.#sequence + (part === 'closed' ? Number.MIN_SAFE_INTEGER : 0)
-    const traits = { ...origin, clientId, isClosed: reason === 'closed' }
+    const traits = { ...origin, clientId, isClosed: isNormal }
     const idUse =
       clientId === ''
         ? undefined
@@ -70,7 +72,8 @@ export class ClientHistory {
     const isOfAnother = clientId === '' && span !== undefined && span.openedMs < (known?.endedMs ?? 0)
     const timesMs = [...(isOfAnother ? earlierMs.slice(0, -1) : earlierMs), nowMs].slice(-DROPS_MIN)
     // Ever new ids must not push out the user's clients that have come again.
-    const owner = idUse?.only === undefined ? origin.owner : `${origin.owner}\0new`
+    const account = user === undefined ? origin.owner : accountOf(user)
+    const owner = idUse?.only === undefined ? account : `${account}\0new`
     entries.set(key, { rank, isAuthenticated, event, timesMs, endedMs: span?.endedMs, idUse, owner })
   }
 

@@ -1,4 +1,5 @@
 import type { ClientEvent } from '@gomq/api/internal'
+import { signedUserOf } from '@gomq/engine/internal'
 import { type DisconnectPacket, type ErrorCode, type ErrorPacket, type GomqError, PacketType } from '@gomq/protocol'
 import { OPERATOR_DISCONNECT } from '@gomq/protocol/internal'
 import { ClientHistory } from './client-history.js'
@@ -93,12 +94,21 @@ export class HistoryRecorder {
     this.#clients.delete(peer)
   }
 
-  /** The connection has ended. One that ends before CONNACK without an error, as a health check does, is left out. */
-  handleOver(peer: Peer, code: ErrorCode | null, message: string): void {
+  /**
+   * The connection has ended. One that ends before CONNACK without an error, as a health check does, is left out.
+   * @param reason  missing: it follows from the code
+   */
+  handleOver(peer: Peer, code: ErrorCode | null, message: string, reason?: ClientEvent['reason']): void {
     const kind = peer.isEstablished ? 'disconnected' : 'connection-refused'
-    if (code !== null) this.#add(peer, kind, REASONS[code] ?? 'error', code, message)
+    if (code !== null) this.#add(peer, kind, reason ?? this.#reasonOf(peer, code), code, message)
     else if (peer.isEstablished) this.#add(peer, kind, 'lost', null, 'the connection ended without DISCONNECT')
     this.#clients.delete(peer)
+  }
+
+  #reasonOf(peer: Peer, code: ErrorCode): ClientEvent['reason'] {
+    // The engine knows no tokens. It refuses the login of their user only if the role is gone.
+    if (code === 'AUTH_FAILED' && signedUserOf(this.#clients.get(peer)?.user)) return 'token-role'
+    return REASONS[code] ?? 'error'
   }
 
   #add(

@@ -32,6 +32,11 @@ const REASONS: Readonly<Record<ClientEvent['reason'], string>> = {
   permission: 'no permission',
   error: 'error',
   operator: 'by an operator',
+  expired: 'token expired',
+  'token-key': 'token with a wrong key',
+  'token-audience': 'token for another audience',
+  'token-role': 'token without its role',
+  token: 'invalid token',
 }
 
 /** Rows of the history or of topics on one page. More would push the next list out of sight. */

@@ -153,6 +153,11 @@ const EVENT_REASONS = [
   'permission',
   'error',
   'operator',
+  'expired',
+  'token-key',
+  'token-audience',
+  'token-role',
+  'token',
 ] as const
 
 /** The disconnects or refusals of one client for one reason. Address, protocol and message are those of the last. */

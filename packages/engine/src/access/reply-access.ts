@@ -1,6 +1,8 @@
 import { GomqError, isReplyTopic } from '@gomq/protocol'
+import { type SignedUser, signedUserOf } from '../state/users/signed-user.js'
 import type { Users } from '../state/users/users.js'
 import { isForeignAddress } from '../users/foreign-address.js'
+import { isOwnTopic } from '../users/signed-permissions.js'
 import type { Principal } from './principal.js'
 
 /**
@@ -10,11 +12,21 @@ import type { Principal } from './principal.js'
  * @param replyTo  the header `reply-to`
  */
 export function refusalToAsk(principal: Principal, replyTo: string, users: Users): GomqError | undefined {
-  if (isReplyTopic(replyTo) || isForeignAddress(replyTo, users) || principal.maySee(replyTo)) return undefined
+  const signed = signedUserOf(principal.user)
+  const isOwn = signed
+    ? principal.maySee(replyTo) && isOfSubject(signed, replyTo, users)
+    : isReplyTopic(replyTo) || principal.maySee(replyTo)
+  if (isOwn || isForeignAddress(replyTo, users)) return undefined
   const refusal = principal.refusalOf('publish', replyTo)
   if (refusal === undefined) return undefined
   return new GomqError(
     refusal.code,
     `the message asks for an answer on a topic for which its sender has no rights: ${refusal.message}`,
   )
+}
+
+/** Strangers get tokens, so it is not enough that they may read the topic, or have guessed its name. */
+function isOfSubject(signed: SignedUser, topic: string, users: Users): boolean {
+  const role = users.role(signed.role)
+  return role !== undefined && isOwnTopic(role, signed, topic)
 }

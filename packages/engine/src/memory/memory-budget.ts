@@ -4,6 +4,7 @@ import type { EngineStats } from '../listing/engine-stats.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { SharedMemory } from '../state/shared-memory.js'
 import { type SharedUsage, sumOf, type TableUsage, UsageByUser } from '../state/usage-by-user.js'
+import { UsageByAccount } from '../state/users/signed-user.js'
 import { TableCapacity, type TableCapacityPort } from './table-capacity.js'
 import { defaultCountMax, LIMIT_KEYS, TABLES, type TableName } from './tables.js'
 
@@ -15,8 +16,8 @@ export class MemoryBudget {
   /** The table of jobs with the ended ones. These take what is free, and are forgotten when another entry needs it. */
   readonly keptJobs: TableCapacity
   /** The open connections and subscriptions, and the callers that wait for jobs. The log does not have them. */
-  readonly connections: UsageByUser = new UsageByUser()
-  readonly subscriptions: UsageByUser = new UsageByUser()
+  readonly connections: UsageByUser = new UsageByAccount()
+  readonly subscriptions: UsageByUser = new UsageByAccount()
   readonly waits: UsageByUser = new UsageByUser()
   /** For the unfinished messages and backlogs of groups. A group that has filled its part reads no further. */
   readonly groupWork: SharedMemory
@@ -43,13 +44,19 @@ export class MemoryBudget {
     const room = (name: TableName, held: TableUsage | SharedUsage, own = port, countMax = limits[LIMIT_KEYS[name]]) =>
       new TableCapacity(TABLES[name], countMax ?? defaultCountMax(TABLES[name], budgetBytes), held, own)
     const { sessions, durables } = state
-    const withDurables = {
+    const withDurables: SharedUsage = {
       get count() {
         return sessions.count
       },
       get extraBytes() {
         return sessions.extraBytes + durables.bytes
       },
+      // The extra bytes are shared out evenly.
+      of(holder) {
+        const { count } = sessions.holders.of(holder)
+        return { count, extraBytes: count && (this.extraBytes * count) / this.count }
+      },
+      users: () => sessions.holders.users(),
     }
     const withIndex = (held: SharedUsage): SharedUsage => ({
       get count() {

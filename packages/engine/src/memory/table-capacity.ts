@@ -1,7 +1,8 @@
 import { GomqError } from '@gomq/protocol'
 import { tableFull } from '../connections/fenced-request.js'
 import { TABLE_FLOOR_SHARE, TABLE_RESERVE_SHARE } from '../limits.js'
-import { type SharedUsage, sumOf, type TableUsage, UsageByUser } from '../state/usage-by-user.js'
+import { type SharedUsage, sumOf, type TableUsage } from '../state/usage-by-user.js'
+import { UsageByAccount } from '../state/users/signed-user.js'
 import { reserveDepthOf, TableReserve } from './table-reserve.js'
 import { countWithin, defaultCountMax, type Table } from './tables.js'
 
@@ -33,7 +34,7 @@ export class TableCapacity {
   readonly #used: TableUsage | SharedUsage
   readonly #ownBytes: number
   readonly #port: TableCapacityPort
-  readonly #pending = new UsageByUser()
+  readonly #pending = new UsageByAccount()
   #requests: Coming[] = []
   /** Undefined: the table does not know its users. */
   readonly #reserve: TableReserve | undefined

@@ -28,6 +28,7 @@ import { isOfQueue, nounsOf, publishedTopicOf } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { refusalToAsk } from '../access/reply-access.js'
 import type { Connection } from '../connections/connection.js'
+import { tableFull } from '../connections/fenced-request.js'
 import type { EngineContext } from '../engine-context.js'
 import {
   PRODUCER_KEPT_MS,
@@ -37,6 +38,7 @@ import {
   QOS0_WAITING_BYTES_MAX,
   QOS0_WAITING_MAX,
   REFUSAL_INTERVAL_MS,
+  TABLE_RESERVE_SHARE,
 } from '../limits.js'
 import { checkUnitBytes } from '../log/commit-queue.js'
 import { isClearing } from '../state/committed-state.js'
@@ -51,7 +53,8 @@ import {
   WILL_PRODUCER_EPOCH,
 } from '../state/producers/producers.js'
 import { extraBytesOfRetained } from '../state/retained/retained-messages.js'
-import { sessionKeyOf } from '../state/sessions/session-key.js'
+import { partsOfSessionKey, sessionKeyOf } from '../state/sessions/session-key.js'
+import { signedUserOf } from '../state/users/signed-user.js'
 import { USERS_FEATURE_LEVEL } from '../state/users/user-records.js'
 import { isBridgeState } from './bridge-state.js'
 import type { PublisherRecorder } from './publisher-recorder.js'
@@ -144,7 +147,8 @@ export class PublishHandler {
     const user = publisherOf(connection, packet)
     const { batch, requestId, isRetainOptional, refusedTopic } = packet
     const topic = checkBatch(batch, options.limits, options.crc32)
-    const isUnretained = isRetainOptional === true && this.#clearRetainBeyondLimit(batch, topic)
+    const isUnretained =
+      isRetainOptional === true && this.#clearRetainBeyondLimit(batch, topic, connection.identity.user)
     const attributes = attributesOf(batch)
     if (compressionOf(batch) !== Compression.NONE && !connection.readsDeflate)
       throw new GomqError('UNSUPPORTED_FEATURE', NOT_GRANTED)
@@ -222,7 +226,7 @@ export class PublishHandler {
     const batch = will.slice()
     const topic = topicOf(batch)
     // The client has gone and cannot get an error, so the will loses its retain flag instead.
-    if (this.#clearRetainBeyondLimit(batch, topic)) this.#unretained++
+    if (this.#clearRetainBeyondLimit(batch, topic, partsOfSessionKey(sessionKey).user)) this.#unretained++
     if ((attributesOf(batch) & (Attribute.QOS_MASK | Attribute.RETAIN)) === 0 && !this.#context.storesQos0(topic)) {
       stampUnlogged(batch, nowMs, options.crc32)
       liveTopics.handlePublished(batch, topic, sessionKey, nowMs)
@@ -505,13 +509,13 @@ export class PublishHandler {
       connection &&
       ((isOwn ? undefined : authorizer.mayPublish(connection.identity, topic)) ?? this.#refusalToAsk(connection, batch))
     if (refusal !== undefined || !(attributesOf(batch) & Attribute.RETAIN)) return refusal
-    return this.#refusalToRetain(batch, topic, retained)
+    return this.#refusalToRetain(batch, topic, connection?.identity.user ?? null, retained)
   }
 
   /** Clears the retain flag if the limit of retained topics has no room for the batch. @returns whether it did */
-  #clearRetainBeyondLimit(batch: Uint8Array, name: string): boolean {
+  #clearRetainBeyondLimit(batch: Uint8Array, name: string, user: string | null): boolean {
     if (!(attributesOf(batch) & Attribute.RETAIN)) return false
-    if (this.fitsRetainedLimit(batch, publishedTopicOf(batch, name))) return false
+    if (this.#refusalToRetain(batch, publishedTopicOf(batch, name), user) === undefined) return false
     clearRetain(batch, this.#context.options.crc32)
     return true
   }
@@ -540,7 +544,7 @@ export class PublishHandler {
   #refusalToAsk({ identity, isOwn }: Connection, batch: Uint8Array): GomqError | undefined {
     const { authorizer, options, state } = this.#context
     if (isOwn || (identity.user === null && state.users.count === 0)) return undefined
-    for (const topic of replyTopicsIn(batch, options.inflate)) {
+    for (const topic of replyTopicsIn(batch, options.inflate, signedUserOf(identity.user) !== undefined)) {
       const refusal = refusalToAsk(new Principal(authorizer, identity), topic, state.users)
       if (refusal !== undefined) return refusal
     }
@@ -553,18 +557,30 @@ export class PublishHandler {
    *   the earlier of these batches. This call adds `topic` if `batch` is its first retained message
    */
   fitsRetainedLimit(batch: Uint8Array, topic: string, together?: Set<string>): boolean {
-    return this.#refusalToRetain(batch, topic, together) === undefined
+    return this.#refusalToRetain(batch, topic, null, together) === undefined
   }
 
-  #refusalToRetain(batch: Uint8Array, topic: string, together?: Set<string>): GomqError | undefined {
+  #refusalToRetain(
+    batch: Uint8Array,
+    topic: string,
+    user: string | null,
+    together?: Set<string>,
+  ): GomqError | undefined {
     const { delivery, budget, queue, state } = this.#context
     const { comingRetained } = queue
     if (state.retained.offsetOf(topic) !== undefined || comingRetained.has(topic) || isClearing(batch)) return undefined
     if (together?.has(topic)) return undefined
     // The topics that have not committed count as long as this one.
     const count = 1 + comingRetained.size + (together?.size ?? 0)
+    const extraBytes = count * extraBytesOfRetained(topic)
+    const room = budget.rooms.retained
+    // A retained message has no user, so this table has no reserve. Signed tokens leave as much of it to the others.
     const refusalNow = () =>
-      budget.rooms.retained.refusalOf(null, { count: 1, extraBytes: count * extraBytesOfRetained(topic) }, count - 1)
+      signedUserOf(user) && room.fillOf(room.totalWith({ count, extraBytes })) > 1 - TABLE_RESERVE_SHARE
+        ? tableFull(
+            'the topics with a retained message are near their limit, and the rest is for stored users; clear some',
+          )
+        : room.refusalOf(null, { count: 1, extraBytes }, count - 1)
     if (refusalNow() !== undefined) state.forgetExpired(delivery.nowMs)
     const refusal = refusalNow()
     if (refusal === undefined) together?.add(topic)

@@ -14,8 +14,9 @@ export function isReplyTopic(topic: string): boolean {
  * Returns the `reply-to` topics of a batch's messages, except those of the form `reply/<name>`. The service that
  * replies publishes to these topics with its own rights. A sender could misuse that, so the sender must have rights to
  * these topics, too. Records that cannot be decoded are ignored.
+ * @param isAll  whether those of the form `reply/<name>` are returned too
  */
-export function replyTopicsIn(batch: Uint8Array, inflate: Inflate | undefined): ReadonlySet<string> {
+export function replyTopicsIn(batch: Uint8Array, inflate: Inflate | undefined, isAll = false): ReadonlySet<string> {
   const topics = new Set<string>()
   const records = recordsIn(batch, inflate)
   const table = tableStartOf(batch)
@@ -23,7 +24,7 @@ export function replyTopicsIn(batch: Uint8Array, inflate: Inflate | undefined): 
   for (let i = 0; i < recordCountOf(batch); i++) {
     const end = readU32(batch, table + 4 * i)
     const topic = records && recordHeaders(records, start, end)?.[REPLY_TO_HEADER]
-    if (typeof topic === 'string' && !isReplyTopic(topic)) topics.add(topic)
+    if (typeof topic === 'string' && (isAll || !isReplyTopic(topic))) topics.add(topic)
     start = end
   }
   return topics

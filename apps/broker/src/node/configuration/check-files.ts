@@ -8,6 +8,7 @@ import { etcdCertificatesOf } from '../cluster-ports.js'
 import { certificatesOf } from '../tls/server-certificates.js'
 import { passwordIn } from '../users/password-file.js'
 import { unknownRoles } from '../users/sign-on/unknown-roles.js'
+import { readKeyFile } from '../users/signed-tokens/key-file.js'
 import { administratorsIn, readUsersFile, type UsersFile } from '../users/users-file.js'
 import type { Configuration } from './configuration.js'
 
@@ -17,10 +18,11 @@ import type { Configuration } from './configuration.js'
  * @throws GomqError CONFIG_INVALID
  */
 export async function checkFiles(configuration: Configuration, log: BrokerLog): Promise<void> {
-  const { adminPasswordFile, usersFile, archive } = configuration
+  const { adminPasswordFile, usersFile, jwtKeys, archive } = configuration
   await certificatesOf(configuration, log)
   await etcdCertificatesOf(configuration, log)
   if (archive !== undefined) await archiveAt(archive, configuration)
+  if (jwtKeys !== undefined) await readKeyFile(jwtKeys)
   if (adminPasswordFile !== undefined) await passwordIn(adminPasswordFile)
   const { roles, users } = usersFile === undefined ? { roles: [], users: [] } : await readUsersFile(usersFile)
   const unknown = unknownRoles(configuration, (role) => roles.some(({ name }) => name === role))

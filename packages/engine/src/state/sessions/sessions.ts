@@ -1,6 +1,8 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { StateRows } from '../state-rows.js'
-import { bytesOfTexts } from '../usage-by-user.js'
+import { bytesOfTexts, UsageByUser } from '../usage-by-user.js'
+import { accountOf, signedUserOf } from '../users/signed-user.js'
+import { partsOfSessionKey } from './session-key.js'
 
 /** Control record that removes the session and the durable subscriptions of a client. */
 export interface ForgetSession {
@@ -80,6 +82,8 @@ export class Sessions implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 23, formerKinds: [3, 13], entries: () => this.entries(), restore: (rows) => this.restore(rows) },
   ]
+  /** The number of sessions for each {@link holderOfSession}. @internal */
+  readonly holders: UsageByUser = new UsageByUser()
   readonly #byClient = new Map<string, Session>()
   #extraBytes = 0
 
@@ -115,6 +119,7 @@ export class Sessions implements Feature {
     if (record.kind === 'forgetSession') {
       this.#extraBytes -= extraBytesOfSession(session)
       this.#byClient.delete(record.clientId)
+      this.holders.add(holderOfSession(record.clientId), -1)
     } else if (record.kind === 'willSettled') this.#put({ ...session, will: null, changedAt: offset })
     else {
       const will = record.isWillOwed ? session.will : null
@@ -144,7 +149,14 @@ export class Sessions implements Feature {
     if ((known?.changedAt ?? -1) >= session.changedAt) return
     this.#extraBytes += extraBytesOfSession(session) - extraBytesOfSession(known)
     this.#byClient.set(session.clientId, session)
+    if (known === undefined) this.holders.add(holderOfSession(session.clientId), 1)
   }
+}
+
+/** For whom a session counts in its table: for the role of a signed token, or else for all stored users together. */
+export function holderOfSession(sessionKey: string): string | null {
+  const { user } = partsOfSessionKey(sessionKey)
+  return signedUserOf(user) ? accountOf(user) : null
 }
 
 /** The memory for the client id and the will of a session; 0 for none. */

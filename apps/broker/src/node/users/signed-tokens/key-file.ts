@@ -1,0 +1,107 @@
+import { createPublicKey, createSecretKey, type JsonWebKey, type KeyObject } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { refuse } from '@gomq/api/internal'
+import { checkRole } from '@gomq/engine/internal'
+import { decodeFileText, GomqError, parseJsonFile } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
+import { isObject } from '../users-file.js'
+
+/** The key type and curve that each algorithm needs (RFC 7518, 3.1; RFC 8037, 3.1). */
+const ALGORITHMS: ReadonlyMap<unknown, { readonly kty: string; readonly crv?: string }> = new Map([
+  ['HS256', { kty: 'oct' }],
+  ['ES256', { kty: 'EC', crv: 'P-256' }],
+  ['RS256', { kty: 'RSA' }],
+  ['EdDSA', { kty: 'OKP', crv: 'Ed25519' }],
+])
+
+/** RFC 7518, 3.2 and 3.3. */
+const SECRET_BYTES_MIN = 32
+const MODULUS_BITS_MIN = 2048
+
+const MAKE_SECRET = `make one with: node -p "crypto.randomBytes(${SECRET_BYTES_MIN}).toString('base64url')"`
+
+/** A key that verifies tokens. It fixes their algorithm (RFC 8725, 3.1) and their role. */
+export interface TokenKey {
+  readonly kid: string | undefined
+  readonly alg: string
+  readonly role: string
+  readonly key: KeyObject
+}
+
+/**
+ * Reads the file of `--jwt-keys`: a JWK Set (RFC 7517) in which each key also has a `role`.
+ * @throws GomqError CONFIG_INVALID  names the key and the cure, and quotes no secret
+ */
+export async function readKeyFile(file: string): Promise<TokenKey[]> {
+  try {
+    const text = decodeFileText(await readFile(file))
+    if (text.includes('-----BEGIN')) refuse('is in PEM; convert the public key to a JWK, and write { "keys": [ ... ] }')
+    const content = parseJsonFile(text)
+    const entries = isObject(content) ? content['keys'] : undefined
+    if (!Array.isArray(entries) || !entries.every(isObject))
+      return refuse('has no list of keys; write { "keys": [{ "kty": ..., "alg": ..., "role": ... }] }')
+    const keys: TokenKey[] = []
+    for (const [i, entry] of entries.entries()) {
+      try {
+        keys.push(distinct(keyOf(entry), keys))
+      } catch (cause) {
+        const { kid } = entry
+        const which = typeof kid === 'string' ? `the key ${JSON.stringify(kid)}` : `key ${i + 1}`
+        refuse(`cannot be used: ${which}: ${errorMessage(cause)}`)
+      }
+    }
+    return keys
+  } catch (cause) {
+    const message = errorMessage(cause)
+    const reason =
+      cause instanceof GomqError ? message : `cannot be read (${message}); name one that the broker may read`
+    // Without its cause, because the error of `JSON.parse` quotes the file.
+    throw new GomqError('CONFIG_INVALID', `--jwt-keys ${file} ${reason}`)
+  }
+}
+
+function keyOf(jwk: Readonly<Record<string, unknown>>): TokenKey {
+  const { kid, alg, role, kty, crv, use } = jwk
+  if (kid !== undefined && typeof kid !== 'string') return refuse('its "kid" is not text; put it in quotes')
+  if (typeof role !== 'string')
+    return refuse('it has no "role"; name the role that its tokens get, as in "role": "page"')
+  checkRole({ name: role, publish: [], subscribe: [], administer: [] })
+  const needs = ALGORITHMS.get(alg)
+  if (needs === undefined) return refuse(`its "alg" must be one of ${[...ALGORITHMS.keys()].join(', ')}`)
+  if (kty !== needs.kty || crv !== needs.crv)
+    refuse(`the algorithm ${alg} needs a key with ${JSON.stringify(needs).slice(1, -1)}; correct "alg", or the key`)
+  if (use !== undefined && use !== 'sig') refuse('its "use" is not "sig"; take a key that is for signatures')
+  if ('d' in jwk) refuse('it is a private key, which only the signer may have; give the public key')
+  return { kid, alg: alg as string, role, key: kty === 'oct' ? secretOf(jwk['k']) : publicKeyOf(jwk) }
+}
+
+function secretOf(text: unknown): KeyObject {
+  // Plain base64 means the same bytes.
+  if (typeof text !== 'string' || !/^[\w+/-]+={0,2}$/.test(text))
+    return refuse(`its "k" must hold the secret in base64url; ${MAKE_SECRET}`)
+  const bytes = Buffer.from(text, 'base64url')
+  if (bytes.byteLength < SECRET_BYTES_MIN)
+    refuse(`its secret has ${bytes.byteLength} bytes, and under ${SECRET_BYTES_MIN} can be guessed; ${MAKE_SECRET}`)
+  return createSecretKey(bytes)
+}
+
+function publicKeyOf(jwk: JsonWebKey): KeyObject {
+  let key: KeyObject
+  try {
+    key = createPublicKey({ key: jwk, format: 'jwk' })
+  } catch {
+    return refuse('it is not a whole public key; export it again as a JWK')
+  }
+  const { modulusLength = MODULUS_BITS_MIN } = key.asymmetricKeyDetails!
+  if (modulusLength < MODULUS_BITS_MIN)
+    refuse(`it has ${modulusLength} bits; make one with ${MODULUS_BITS_MIN} or more`)
+  return key
+}
+
+function distinct(added: TokenKey, earlier: readonly TokenKey[]): TokenKey {
+  if (earlier.some(({ kid }) => kid === added.kid))
+    refuse(`an earlier key has ${added.kid === undefined ? 'no "kid" either' : 'the same "kid"'}; give each its own`)
+  if (earlier.some(({ key, role }) => role !== added.role && key.equals(added.key)))
+    refuse('another role has the same key, so that its signer could choose either role; make a key for each role')
+  return added
+}

@@ -1,0 +1,70 @@
+import { generateKeyPairSync, randomBytes } from 'node:crypto'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { inspect } from 'node:util'
+import { expect, test } from 'vitest'
+import { silentLog } from '../../../../src/broker-log.js'
+import { checkFiles } from '../../../../src/node/configuration/check-files.js'
+import { readKeyFile } from '../../../../src/node/users/signed-tokens/key-file.js'
+import { configurationOf, temporaryDirectory } from '../../../harness/broker-process.js'
+
+const SECRET = Buffer.concat([Buffer.of(0xfb, 0xff, 0xfe), randomBytes(29)])
+const KEY = { kty: 'oct', alg: 'HS256', k: SECRET.toString('base64url'), role: 'page' }
+const PAIR = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+const PUBLIC = { ...PAIR.publicKey.export({ format: 'jwk' }), alg: 'ES256', role: 'page' }
+const SHORT_RSA = generateKeyPairSync('rsa', { modulusLength: 1024 }).publicKey.export({ format: 'jwk' })
+
+async function fileWith(content: unknown): Promise<string> {
+  const file = join(await temporaryDirectory(), 'keys.json')
+  const isRaw = typeof content === 'string' || Buffer.isBuffer(content)
+  await writeFile(file, isRaw ? content : JSON.stringify(Array.isArray(content) ? { keys: content } : content))
+  return file
+}
+
+test('the file can be read as any editor saves it, and a secret may be in plain base64', async () => {
+  const text = JSON.stringify({ keys: [{ ...KEY, k: SECRET.toString('base64') }] }, null, 2).replaceAll('\n', '\r\n')
+  for (const bytes of [Buffer.from(`\ufeff${text}`), Buffer.from(`\ufeff${text}`, 'utf16le')]) {
+    const [only] = await readKeyFile(await fileWith(bytes))
+    expect(only!.key.export()).toEqual(SECRET)
+  }
+})
+
+test('one role may have the same key under two ids, and a file may have no key', async () => {
+  expect(await readKeyFile(await fileWith([KEY, { ...KEY, kid: 'a', use: 'sig' }]))).toHaveLength(2)
+  expect(await readKeyFile(await fileWith([]))).toEqual([])
+})
+
+test.for<[unknown, RegExp]>([
+  [`{ "keys": [{ "k": ${KEY.k} }] }`, /is not valid JSON in line 1/],
+  [PAIR.publicKey.export({ format: 'pem', type: 'spki' }), /is in PEM; convert/],
+  [KEY, /has no list of keys; write/],
+  [[KEY.k], /has no list of keys; write/],
+  [[KEY, { ...KEY, kid: 7 }], /key 2: its "kid" is not text/],
+  [[{ ...KEY, kid: 'web', role: undefined }], /the key "web": it has no "role"; name/],
+  [[{ ...KEY, role: 'a:b' }], /key 1: "a:b" cannot be the name of a role/],
+  [[{ ...KEY, role: 'monitor' }], /key 1: the role monitor is built in/],
+  [[{ ...KEY, alg: 'none' }], /key 1: its "alg" must be one of HS256, ES256, RS256, EdDSA/],
+  [[{ ...KEY, alg: 'RS256' }], /RS256 needs a key with "kty":"RSA"/],
+  [[{ ...PUBLIC, alg: 'HS256' }], /HS256 needs a key with "kty":"oct"/],
+  [[{ ...PUBLIC, crv: 'P-384' }], /ES256 needs a key with "kty":"EC","crv":"P-256"/],
+  [[{ ...PUBLIC, use: 'enc' }], /its "use" is not "sig"/],
+  [[{ ...PUBLIC, y: undefined }], /not a whole public key/],
+  [[{ ...PUBLIC, ...PAIR.privateKey.export({ format: 'jwk' }) }], /is a private key/],
+  [[{ ...SHORT_RSA, alg: 'RS256', role: 'page' }], /has 1024 bits; make one with 2048/],
+  [[{ ...KEY, k: `${KEY.k} and more words` }], /its "k" must hold the secret in base64url; make one with: node/],
+  [[{ ...KEY, k: `${KEY.k}!` }], /its "k" must hold the secret/],
+  [[{ ...KEY, k: SECRET.subarray(1).toString('base64url') }], /its secret has 31 bytes/],
+  [[KEY, PUBLIC], /key 2: an earlier key has no "kid" either/],
+  [[KEY, PUBLIC].map((key) => ({ ...key, kid: 'a' })), /an earlier key has the same "kid"/],
+  [[KEY, { ...KEY, kid: 'b', role: 'staff' }], /the key "b": another role has the same key/],
+])('a wrong file is refused with its cure and without a secret, also by --check: %#', async ([content, message]) => {
+  const file = await fileWith(content)
+  const error = await checkFiles(configurationOf('data', ['--jwt-keys', file]), silentLog).catch((thrown) => thrown)
+  expect(error).toMatchObject({ code: 'CONFIG_INVALID', message: expect.stringMatching(message) })
+  expect(error.message).toContain(`--jwt-keys ${file} `)
+  expect(inspect(error)).not.toContain(KEY.k.slice(0, 8))
+})
+
+test('a missing file is named', async () => {
+  await expect(readKeyFile(join(await temporaryDirectory(), 'none.json'))).rejects.toThrow(/none.json cannot be read/)
+})

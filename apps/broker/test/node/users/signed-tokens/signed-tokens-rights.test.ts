@@ -1,0 +1,111 @@
+import { expect, test } from 'vitest'
+import type { MqttTestClient } from '../../../harness/mqtt-client.js'
+import { startWithTokens } from '../../../harness/signed-tokens.js'
+
+const KEPT = { clientId: 'same', clean: false, properties: { sessionExpiryInterval: 600 } }
+
+const passes = (request: Promise<unknown>) =>
+  request.then(
+    () => true,
+    () => false,
+  )
+const maySubscribe = ({ client }: MqttTestClient, filter: string) => passes(client.subscribeAsync(filter, { qos: 1 }))
+const mayPublish = ({ client }: MqttTestClient, topic: string, options = {}) =>
+  passes(client.publishAsync(topic, 'x', { qos: 1, ...options }))
+
+async function allowed(names: readonly string[], may: (name: string) => Promise<boolean>): Promise<string[]> {
+  const found: string[] = []
+  for (const name of names) if (await may(name)) found.push(name)
+  return found
+}
+
+test("a token gets its role's plain topics, and nothing that its subject or client id could take from others", async () => {
+  const filters = ['own/%u/#', 'tabs/%u/%c', '%u/#', 'x%u/#', 'devices/%c/#', 'both/%u%c', 'late/%c/%u', '$SYS/#']
+  const role = { subscribe: filters, publish: filters, administer: ['#'], deny: ['own/%u/secret'] }
+  const { addApp, app, page } = await startWithTokens({ role })
+  await addApp()
+  const ann = await page('ann', { clientId: 'bob' })
+  const topics = [
+    ...['own/ann/1', 'tabs/ann/bob', 'own/bob/1', 'own/ann/secret', 'own/page:ann/1', 'tabs/ann/other', 'ann/1'],
+    ...['xann/1', 'devices/bob/1', 'both/annbob', 'late/bob/ann', 'reply/inbox:page:ann:1', '$SYS/broker/uptime'],
+    ...['$SYS/broker/connection/bob/state', '$events/own/ann/1'],
+  ]
+  const others = ['$share/g/own/ann/1', '$queue/own/ann/1']
+  expect(await allowed([...topics, ...others], (topic) => maySubscribe(ann, topic))).toEqual(topics.slice(0, 2))
+  expect(
+    await allowed([...topics, '$delayed/1/own/bob/1', '$queue/own/ann/1'], (topic) => mayPublish(ann, topic)),
+  ).toEqual(topics.slice(0, 2))
+  for (const topic of ['own/bob/1', '$SYS/broker/connection/bob/state'])
+    await expect(page('ann', { clientId: 'bob', will: { topic, payload: Buffer.of(1) } })).rejects.toMatchObject({
+      code: 0x87,
+    })
+
+  const [wide, server] = [await page('ann'), await app()]
+  await wide.client.subscribeAsync('#', { qos: 1 })
+  for (const topic of ['own/bob/1', 'own/ann/secret', 'ann/1', 'own/ann/last'])
+    await server.client.publishAsync(topic, topic, { qos: 1 })
+  expect(await wide.texts(1)).toEqual(['own/ann/last'])
+})
+
+test('a change of the role applies to connected tokens', async () => {
+  const { addApp, page, setRole } = await startWithTokens()
+  await addApp()
+  const ann = await page('ann')
+  expect(await mayPublish(ann, 'chat')).toBe(false)
+  await setRole({ publish: ['chat'] })
+  expect([await mayPublish(ann, 'chat'), await mayPublish(ann, 'presence/ann')]).toEqual([true, false])
+})
+
+test('a token can direct a reply only to a topic of its own', async () => {
+  const subscribe = ['reply/%u', 'tabs/%u/%c/#', 'presence/+', '%u/+']
+  const { addApp, page } = await startWithTokens({ role: { subscribe, publish: ['ask', 'presence/%u'] } })
+  await addApp()
+  const ann = await page('ann', { clientId: 'tab' })
+  const own = ['reply/ann', 'tabs/ann/tab/1', 'presence/ann']
+  const tried = [...own, 'reply/bob', 'reply/inbox:app:1', 'presence/bob', 'tabs/ann/other/1', 'ann/1']
+  expect(await allowed(tried, (responseTopic) => mayPublish(ann, 'ask', { properties: { responseTopic } }))).toEqual(
+    own,
+  )
+})
+
+test('the same client id takes over no session of another token, a stored user or an anonymous client', async () => {
+  const { addApp, app, connect, page } = await startWithTokens({ role: { subscribe: ['news'] } })
+  await addApp(true)
+  const logins = [() => page('bob', KEPT), () => app(KEPT), () => connect(KEPT)]
+  for (const login of logins) {
+    const { client } = await login()
+    await client.subscribeAsync('news', { qos: 1 })
+    await client.endAsync()
+  }
+  await (await page('ann', KEPT)).client.endAsync()
+  await (await page('app', { clientId: 'same' })).client.endAsync()
+  await (await app()).client.publishAsync('news', 'kept', { qos: 1 })
+  for (const login of logins) expect(await (await login()).texts(1)).toEqual(['kept'])
+})
+
+test('No Local hides only the own messages from tokens with the same client id', async () => {
+  const { addApp, page } = await startWithTokens({ role: { subscribe: ['chat'], publish: ['chat'] } })
+  await addApp()
+  const [ann, bob] = [await page('ann', { clientId: 'web' }), await page('bob', { clientId: 'web' })]
+  await ann.client.subscribeAsync('chat', { qos: 1, nl: true })
+  await ann.client.publishAsync('chat', 'of ann', { qos: 1 })
+  await bob.client.publishAsync('chat', 'of bob', { qos: 1 })
+  expect(await ann.texts(1)).toEqual(['of bob'])
+})
+
+type Connect = (options?: object) => Promise<MqttTestClient>
+
+test.for<[string, number, (connect: Connect, i: number) => Promise<boolean>]>([
+  ['--connections-max', 64, (connect) => passes(connect())],
+  ['--subscriptions-max', 64, async (connect) => maySubscribe(await connect(), 'all/1')],
+  ['--sessions-max', 64, (connect) => passes(connect(KEPT))],
+  ['--delayed-max', 64, async (connect) => mayPublish(await connect(), '$delayed/600/all/1')],
+  ['--retained-topics-max', 60, async (connect, i) => mayPublish(await connect(), `all/${i}`, { retain: true })],
+])('the tokens of a role count as one user, and leave a stored user room at %s', async ([flag, expected, add]) => {
+  const role = { subscribe: ['all/#'], publish: ['all/#'] }
+  const { addApp, app, page } = await startWithTokens({ role, args: [flag, '64'] })
+  await addApp()
+  let count = 0
+  while (await add((options) => page(`user${count}`, options), count)) count++
+  expect([count, await add(app, count)]).toEqual([expected, true])
+})

@@ -1,0 +1,35 @@
+import { UsageByUser } from '../usage-by-user.js'
+
+/**
+ * The user of a signed token. It is not stored, and its name is `role:subject`, as in `page:ann`. The names of stored
+ * users and of roles have no colon.
+ */
+export interface SignedUser {
+  /** The role of the key that has signed the token. */
+  readonly role: string
+  /** The claim `sub`, which fills `%u`. */
+  readonly subject: string
+}
+
+/** The parts of the name; undefined for a stored user, and for no user. */
+export function signedUserOf(name: string | null | undefined): SignedUser | undefined {
+  const colon = name?.indexOf(':') ?? -1
+  return colon < 0 ? undefined : { role: name!.slice(0, colon), subject: name!.slice(colon + 1) }
+}
+
+/** The name under which a user's entries count in shared tables. All tokens of a role have one: `page:`. */
+export function accountOf<Name extends string | null>(user: Name): Name | string {
+  const colon = user?.indexOf(':') ?? -1
+  return colon < 0 ? user : user!.slice(0, colon + 1)
+}
+
+/** Counts how much of a table each {@link accountOf account} holds. */
+export class UsageByAccount extends UsageByUser {
+  override of(user: string | null): ReturnType<UsageByUser['of']> {
+    return super.of(accountOf(user))
+  }
+
+  override add(user: string | null, count: number, extraBytes = 0): void {
+    super.add(accountOf(user), count, extraBytes)
+  }
+}

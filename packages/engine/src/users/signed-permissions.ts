@@ -1,0 +1,34 @@
+import { commonFilter } from '@gomq/protocol'
+import type { SignedUser } from '../state/users/signed-user.js'
+import type { Permissions, Role } from '../state/users/user.js'
+
+/** Ends the message of a refusal. */
+export function signedRemedyOf({ role }: SignedUser): string {
+  return `a token gets the plain topics of its role, except by filters that begin with %u or have %c without a %u in an earlier level; see gomqctl roles set ${role}`
+}
+
+/** What a token gets of its role. */
+export function signedPermissionsOf({ publish, subscribe, deny = [] }: Role): Permissions {
+  return { publish: publish.filter(isGranted), subscribe: subscribe.filter(isGranted), administer: [], deny }
+}
+
+/** Whether the role lets this subject in particular read the topic, as `replies/%u/#` does and `replies/#` does not. */
+export function isOwnTopic({ subscribe }: Role, { subject }: SignedUser, topic: string): boolean {
+  return subscribe.some(
+    (filter) =>
+      filter.includes('%u') &&
+      isGranted(filter) &&
+      commonFilter(filter.replace(/[^/]*%c[^/]*/g, '+').replaceAll('%u', subject), topic) !== undefined,
+  )
+}
+
+/**
+ * Anybody may be able to sign up under the name `orders`, so a subject must not choose the first level. A client
+ * chooses its id freely, so the id may only choose among the subject's own topics.
+ */
+function isGranted(filter: string): boolean {
+  const levels = filter.split('/')
+  const ofClient = levels.findIndex((level) => level.includes('%c'))
+  const ofSubject = levels.findIndex((level) => level.includes('%u'))
+  return ofSubject !== 0 && (ofClient < 0 || (ofSubject > 0 && ofSubject < ofClient))
+}
