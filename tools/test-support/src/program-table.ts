@@ -31,6 +31,7 @@ export type ProgramName =
   | 'ruff'
   | 'mypy'
   | 'paho'
+  | 'pyjwt'
   | 'celery'
   | 'django'
   | 'prometheus'
@@ -76,6 +77,11 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   ruff: { conda: 'ruff=0.16' },
   mypy: { conda: 'mypy=1.20' },
   paho: { files: ['python3'], probe: ['-c', 'import paho.mqtt.client'], debian: 'python3-paho-mqtt' },
+  pyjwt: {
+    files: ['python3'],
+    probe: ['-c', 'import jwt, paho.mqtt.client'],
+    debian: 'python3-jwt python3-paho-mqtt',
+  },
   celery: {
     files: ['python3'],
     probe: ['-c', 'import boto3, celery, pycurl'],

@@ -21,6 +21,8 @@ const INSTALLED = {
   gomqctl: 'apps/gomqctl',
   bullmq: 'bench/node_modules/bullmq',
   ioredis: 'bench/node_modules/ioredis',
+  express: 'e2e/node_modules/express',
+  jose: 'apps/broker/node_modules/jose',
   mqtt: 'e2e/node_modules/mqtt',
   '@opentelemetry/api': 'e2e/node_modules/@opentelemetry/api',
   '@opentelemetry/sdk-trace-node': 'e2e/node_modules/@opentelemetry/sdk-trace-node',

@@ -1,0 +1,189 @@
+import { execSync } from 'node:child_process'
+import { join } from 'node:path'
+import { connect, type GomqClient } from '@gomq/client'
+import { freePort } from '@gomq/test-support'
+import { missing, pathOf } from '@gomq/test-support/node'
+import type { Browser } from 'playwright-core'
+import { expect, onTestFinished, test } from 'vitest'
+import { browserMissing, launchBrowser } from '../support/clients/browser.js'
+import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
+import { blocksOf, commandsOf } from '../support/installing/doc-blocks.js'
+import { readPage } from '../support/installing/doc-pages.js'
+import { ExampleProcess } from '../support/installing/example-process.js'
+import { LinkedProject } from '../support/installing/linked-project.js'
+import type { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
+import { until } from '../support/until.js'
+
+const MISSING = browserMissing ?? missing('pyjwt')
+const [SETUP, APPLICATION, PAGE, PYTHON] = blocksOf(readPage('docs/guides/topics/tokens.md'))
+/** In place of the guide's hour. */
+const TOKEN_SEC = 5
+const EXPIRIES = 3
+
+/** A program of the guide. It prints each message, and `closed` when a connection ends. */
+interface Reader {
+  readonly user: string
+  lines(): readonly string[]
+  /** Ends the program without a DISCONNECT. */
+  kill(): Promise<unknown>
+}
+
+skipWithoutEtcd()
+
+test("the guide's page and its Paho client get each QoS 1 message once and cause no false will, over expiries and a leader kill", async ({
+  skip,
+}) => {
+  skip(MISSING !== undefined, MISSING)
+  using project = new LinkedProject()
+  execSync(commandsOf(SETUP!).find(({ text }) => text.endsWith('> keys.json'))!.text, { cwd: project.directory })
+  const origin = await startApplication(project)
+  await using cluster = await ClusterProcesses.start({
+    args: [
+      ...['--mqtt', '127.0.0.1:0', '--lease-ms', '30000'],
+      ...['--jwt-keys', join(project.directory, 'keys.json'), '--websocket-origins', origin],
+    ],
+  })
+  const leader = await cluster.leader()
+  const door = cluster.others(leader)[0]!
+  await addUser(leader.httpUrl, { ...ROOT, administer: ['#'], publish: ['#'], subscribe: ['#'] })
+  await using mq = await connect(cluster.urls, { username: ROOT.name, password: ROOT.password })
+  const role = { name: 'page', subscribe: ['notices/%u/#'], publish: ['presence/%u'] }
+  const headers = { authorization: authorizationOf(ROOT), 'content-type': 'application/json' }
+  await fetch(`${leader.httpUrl}/v1/roles`, { method: 'PUT', headers, body: JSON.stringify(role) })
+  const wills: string[] = []
+  const presence = await mq.subscribe('presence/#', { from: 'earliest' })
+  void (async () => {
+    for await (const { topic, value } of presence) wills.push(`${topic} ${value}`)
+  })()
+
+  await using browser = await launchBrowser()
+  const readers = [await openPage(browser, origin, door), startPaho(project, door)]
+  await until('both have subscribed', async () => {
+    expect(readers.flatMap((reader) => reader.lines()).filter((line) => line !== 'closed')).toEqual([])
+    return (await list(door, 'subscriptions')).length === readers.length
+  })
+  const notices = readers.map((reader) => new Notices(reader, mq, door))
+  await Promise.all(
+    notices.map(async (each) => {
+      for (let expiry = 0; expiry < EXPIRIES; expiry++) {
+        await each.exchange()
+        await each.untilClosed()
+        await each.exchange()
+      }
+    }),
+  )
+  const history = await list<{ user: string; reason: string; count: number }>(door, 'clients/history')
+  for (const { user } of readers) {
+    const expiries = history.filter((entry) => entry.user === `page:${user}` && entry.reason === 'expired')
+    expect(expiries.reduce((sum, { count }) => sum + count, 0)).toBeGreaterThanOrEqual(EXPIRIES)
+  }
+  await leader.kill()
+  await Promise.all(notices.map((each) => each.exchange()))
+  expect(wills).toEqual([])
+
+  await Promise.all(readers.map((reader) => reader.kill()))
+  await expect.poll(() => list(door, 'sessions')).toMatchObject(readers.map(() => ({ hasWill: false })))
+  await mq.publish('presence/test', 'ended')
+  await until('all wills are read', async () => wills.includes('presence/test ended'))
+  expect(wills.toSorted()).toEqual(['presence/ann left', 'presence/bob left', 'presence/test ended'])
+})
+
+/** Sends notices to one reader, and checks what it prints. */
+class Notices {
+  readonly #reader: Reader
+  readonly #mq: GomqClient
+  readonly #door: BrokerProcess
+  #sent = 0
+  #checkedLines = 0
+
+  constructor(reader: Reader, mq: GomqClient, door: BrokerProcess) {
+    this.#reader = reader
+    this.#mq = mq
+    this.#door = door
+  }
+
+  /** Publishes some messages, and expects just these by the time that the broker has stored their acknowledgements. */
+  async exchange(): Promise<void> {
+    const { user } = this.#reader
+    const topic = `notices/${user}/parcels`
+    const values = Array.from({ length: 25 }, () => `${this.#sent++}`)
+    const { offset } = (await Promise.all(values.map((value) => this.#mq.publish(topic, value, { qos: 1 })))).at(-1)!
+    const expected = values.map((value) => `${topic} ${value}`)
+    await until(`${user} has acknowledged the notices`, async () => {
+      const all = await list<{ user: string; position: number; unacked: number }>(this.#door, 'subscriptions')
+      const isStored = all.some((one) => one.user === `page:${user}` && one.position > offset && one.unacked === 0)
+      return isStored && this.#newLines().includes(expected.at(-1)!)
+    })
+    const lines = this.#newLines()
+    this.#checkedLines += lines.length
+    const messages = lines.filter((line) => line !== 'closed')
+    // On a stalled machine a token can expire while messages are in flight. QoS 1 then repeats them.
+    const wasCut = lines.lastIndexOf('closed') > lines.indexOf(messages[0]!)
+    expect(wasCut ? [...new Set(messages)] : messages).toEqual(expected)
+  }
+
+  untilClosed(): Promise<void> {
+    return until(`the token of ${this.#reader.user} expires`, async () => this.#newLines().includes('closed'))
+  }
+
+  #newLines(): string[] {
+    return this.#reader.lines().slice(this.#checkedLines)
+  }
+}
+
+/** The items of a list of the HTTP API; none while the cluster has no leader. */
+async function list<Item>({ httpUrl }: BrokerProcess, path: string): Promise<Item[]> {
+  const answer = await fetch(`${httpUrl}/v1/${path}`, { headers: { authorization: authorizationOf(ROOT) } })
+  return ((await answer.json()) as { items?: Item[] }).items ?? []
+}
+
+/** Starts the guide's `/token` in an application that also serves MQTT.js. Returns its origin. */
+async function startApplication({ directory }: LinkedProject): Promise<string> {
+  const port = await freePort()
+  const program = `import express from 'express'
+    const app = express().use('/mqtt', express.static('node_modules/mqtt/dist'))
+    app.get('/', (_, response) => response.send(''))
+    const requireLogin = (request, _, next) => ((request.user = { id: 'ann' }), next())
+    ${APPLICATION!.text.replace("'1h'", `'${TOKEN_SEC}s'`)}
+    app.listen(${port}, '127.0.0.1', () => console.log('listening'))`
+  const server = new ExampleProcess([process.execPath, '--input-type=module', '-e', program], directory, {})
+  onTestFinished(() => server.signal('SIGKILL'))
+  await server.untilPrinted(['listening'], 60_000)
+  expect(server.stderr).toBe('')
+  return `http://127.0.0.1:${port}`
+}
+
+/** Opens the guide's page. `/token` fails in two ways when the page loads, and again at the first expiry. */
+async function openPage(browser: Browser, origin: string, door: BrokerProcess): Promise<Reader> {
+  const page = await browser.newPage()
+  const lines: string[] = []
+  page.on('console', (message) => message.type() === 'log' && lines.push(message.text()))
+  page.on('pageerror', (error) => lines.push(error.message))
+  let requests = 0
+  await page.route('**/token', (route) => {
+    const step = requests < 6 ? requests++ % 3 : 2
+    return step === 0 ? route.abort() : step === 1 ? route.fulfill({ status: 502, body: 'down' }) : route.continue()
+  })
+  const script = PAGE!.text
+    .replace("from 'mqtt'", "from '/mqtt/mqtt.esm.js'")
+    .replace('wss://mq.example', door.httpUrl.replace('http', 'ws'))
+    .replace('client.subscribe', "client.on('close', () => console.log('closed'))\n$&")
+  await page.goto(origin)
+  await page.setContent(`<script type="module">${script}</script>`)
+  return { user: 'ann', lines: () => lines, kill: () => page.close() }
+}
+
+function startPaho({ directory }: LinkedProject, door: BrokerProcess): Reader {
+  const text = PYTHON!.text
+    .replaceAll('ann', 'bob')
+    .replace('3600', String(TOKEN_SEC))
+    .replace('1883', new URL(door.mqttUrl).port)
+    .replace('on_disconnect = renew', 'on_disconnect = lambda *args: (print("closed"), renew(*args))')
+  // Printed to stderr, so that an exception shows among the lines.
+  const program = `import sys\nsys.stdout = sys.stderr\n${text}`
+  const python = new ExampleProcess([pathOf('pyjwt')!, '-u', '-W', 'ignore', '-c', program], directory, {})
+  onTestFinished(() => python.signal('SIGKILL'))
+  return { user: 'bob', lines: () => python.stderr.split('\n').slice(0, -1), kill: () => python.outcome(0) }
+}
