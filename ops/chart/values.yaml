@@ -24,6 +24,11 @@ existingSecret: ""
 # Such as [{ name: shop, existingSecret: shop-login, publish: ["orders/#"], subscribe: ["orders/#"] }].
 users: []
 
+# Signed tokens for MQTT clients: docs/guides/topics/tokens.md.
+jwt:
+  # A Secret with the key keys.json. The brokers take up a changed Secret without a restart. Empty: off.
+  existingSecret: ""
+
 # Single sign-on for the console: docs/operating/single-sign-on.md.
 oidc:
   # Empty: off.

@@ -57,6 +57,20 @@ test('the values of oidc reach the brokers, with the client secret from a Secret
   expect(rendered).toMatch(/GOMQ_OIDC_CLIENT_SECRET\s+valueFrom:\s+secretKeyRef:\s+key: client-secret\s+name: sso/)
 })
 
+test('the keys of signed tokens are a file of their Secret, which Kubernetes updates in running pods', async () => {
+  const podOf = async (values: object) =>
+    (find(await render(values), 'StatefulSet', 'mq-gomq').spec as IStatefulSetSpec).template.spec!
+  const { containers, volumes } = await podOf({ jwt: { existingSecret: '7' } })
+  expect(containers[0]!.env).toContainEqual({ name: 'GOMQ_JWT_KEYS', value: '/secrets/jwt-keys.json' })
+  // A mount with a subPath would keep the old file.
+  expect(containers[0]!.volumeMounts).toContainEqual({ name: 'secrets', mountPath: '/secrets', readOnly: true })
+  expect(volumes!.find(({ name }) => name === 'secrets')!.projected!.sources).toContainEqual({
+    secret: { name: '7', items: [{ key: 'keys.json', path: 'jwt-keys.json' }] },
+  })
+  // `helm upgrade --reuse-values` from an older chart has no value `jwt`.
+  for (const values of [{}, { jwt: null }]) expect(JSON.stringify(await podOf(values))).not.toMatch(/jwt/i)
+})
+
 test('groups with commas reach the brokers as a JSON list', async () => {
   const oidc = { issuer: 'https://login.example', clientId: '7', roles: ['cn=a,ou=b=monitor', 'c=d'] }
   expect(await helm(['template', 'ops/chart', '--values=-'], { oidc, existingSecret: 's' })).toContain(
@@ -66,6 +80,7 @@ test('groups with commas reach the brokers as a JSON list', async () => {
 
 test.each([
   [{ oidc: { issuer: 'https://login.example', clientId: 'gomq' } }, 'roles'],
+  [{ jwt: { keys: [] } }, 'keys'],
   [{ replicas: 2 }, 'replicas'],
   [{ replica: 3 }, 'replica'],
   [{ resources: { limits: { memory: null } } }, 'memory'],

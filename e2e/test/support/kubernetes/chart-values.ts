@@ -16,6 +16,7 @@ export const EVERY_OPTION: object = {
   extraVolumes: [{ name: 'trust', configMap: { name: 'trust' } }],
   extraVolumeMounts: [{ name: 'trust', mountPath: '/trust' }],
   users: [{ name: 'shop', existingSecret: '6', publish: ['orders/#'] }],
+  jwt: { existingSecret: '7' },
   serviceAccount: { annotations: { role: 'archiver' } },
   tls: { enabled: true },
   networkPolicy: { clients: [{ namespaceSelector: { matchLabels: { team: 'shop' } } }] },

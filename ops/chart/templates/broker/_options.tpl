@@ -46,6 +46,9 @@
 {{- with .Values.environment }}
 - { name: GOMQ_ENVIRONMENT, value: {{ quote . }} }
 {{- end }}
+{{- if (.Values.jwt).existingSecret }}
+- { name: GOMQ_JWT_KEYS, value: /secrets/jwt-keys.json }
+{{- end }}
 {{- if (.Values.oidc).issuer }}
 - { name: GOMQ_OIDC_ISSUER, value: {{ quote .Values.oidc.issuer }} }
 - { name: GOMQ_OIDC_CLIENT_ID, value: {{ quote .Values.oidc.clientId }} }
@@ -165,6 +168,11 @@ password-{{ sha256sum .name | trunc 16 }}
       - secret:
           name: {{ quote .existingSecret }}
           items: [{ key: password, path: {{ include "gomq.passwordFile" . }} }]
+      {{- end }}
+      {{- with (.Values.jwt).existingSecret }}
+      - secret:
+          name: {{ quote . }}
+          items: [{ key: keys.json, path: jwt-keys.json }]
       {{- end }}
       {{- if .Values.tls.enabled }}
       - secret: { name: {{ $name }}-tls }
