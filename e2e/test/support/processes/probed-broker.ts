@@ -1,5 +1,5 @@
 import { until } from '../until.js'
-import { BrokerProcess } from './broker-process.js'
+import { BrokerProcess, type BrokerProcessOptions } from './broker-process.js'
 
 /** The Node.js flags that the broker normally adds by restarting itself, where that is possible. */
 const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {
@@ -40,10 +40,10 @@ export class ProbedBroker {
     this.process = process
   }
 
-  static async start(): Promise<ProbedBroker> {
+  static async start(options: Pick<BrokerProcessOptions, 'args' | 'nodeArgs'> = {}): Promise<ProbedBroker> {
     const probe = `data:text/javascript,${encodeURIComponent(PROBE)}`
-    const nodeArgs = [...NODE_FLAGS, '--expose-gc', '--import', probe]
-    return new ProbedBroker(await BrokerProcess.start({ nodeArgs }))
+    const nodeArgs = [...NODE_FLAGS, '--expose-gc', '--import', probe, ...(options.nodeArgs ?? [])]
+    return new ProbedBroker(await BrokerProcess.start({ ...options, nodeArgs }))
   }
 
   /** Requests a full garbage collection. Returns the bytes that are still in use. */
