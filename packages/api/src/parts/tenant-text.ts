@@ -1,5 +1,6 @@
 import type { Rate, TenantInfo, TenantSettings } from '@gomq/protocol'
 import { durationText, parseDuration } from '../units.js'
+import { countText } from './count-text.js'
 
 /**
  * A rate as people write it: `30/1m`, `100/1h+20` with a burst of 20, `200000/1m@250` with a `costPerJob` of 250, or
@@ -13,7 +14,7 @@ export function rateText(rate: Rate | false | undefined): string {
 
 /** How much of a rate of cost is used: `1,200 of 5,000 used`. */
 export function usedText(used: number, { count }: Rate): string {
-  return `${Math.round(used).toLocaleString('en-US')} of ${count.toLocaleString('en-US')} used`
+  return `${countText(used)} of ${countText(count)} used`
 }
 
 /** The reverse of {@link rateText}; `30/min` works too. Undefined: the text is no rate. Ranges are not checked. */
