@@ -2,13 +2,16 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Comparison } from './compare.js'
 import { type CaseRuns, changeTable } from './report/change-table.js'
 import { clearProgress, showProgress } from './report/progress.js'
+import type { Results } from './report/results.js'
 import { BUILD_VARIABLE } from './systems/gomq-build.js'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const MAIN = fileURLToPath(new URL('./main.js', import.meta.url))
+
+/** The workloads with own tables that can be compared. Both builds read the log that the first run has filled. */
+export const BACKLOG_WORKLOADS: readonly string[] = ['cold-backlog', 'long-replay']
 
 /**
  * Measures the broker and the client of this checkout and of another commit in turns, both with this harness.
@@ -20,27 +23,49 @@ export function against(commit: string, args: readonly string[], runs: number, w
   const builds = { before: built(commit), now: ROOT }
   const cases = new Map<string, CaseRuns>()
   const file = join(workDirectory, 'run.json')
+  const hasData = args.some((arg) => /^--data-dir(=|$)/.test(arg))
+  const data = hasData ? [] : ['--data-dir', join(workDirectory, 'data')]
   for (let run = 0; run < runs; run++)
     // The order changes, so that a machine which gets slower or faster favours neither.
     for (const side of run % 2 === 0 ? (['before', 'now'] as const) : (['now', 'before'] as const)) {
       showProgress(`run ${run + 1} of ${runs}: ${side === 'now' ? 'this checkout' : commit}`)
       const env = { ...process.env, [BUILD_VARIABLE]: builds[side] }
-      execFileSync(process.execPath, [MAIN, ...args, '--runs', '1', '--json', file], { env, stdio: 'pipe' })
-      const { comparisons } = JSON.parse(readFileSync(file, 'utf8')) as { comparisons: readonly Comparison[] }
-      for (const { by, figures } of comparisons)
-        for (const { workload, system, messageBytes, ratePerSec, latency, serverRssMiB } of figures) {
-          const name = `${workload}, ${system}, ${messageBytes} B`
-          const unit = by === 'rate' ? 'a second' : 'us'
-          const value = by === 'rate' ? ratePerSec : latency?.p50Us
-          if (value === undefined) continue
-          if (!cases.has(name)) cases.set(name, { name, unit, before: [], now: [], peakMiB: { before: 0, now: 0 } })
-          const { [side]: values, peakMiB } = cases.get(name)!
-          values.push(value)
-          peakMiB[side] = Math.max(peakMiB[side], serverRssMiB)
-        }
+      const made = run > 0 || side === 'now' ? ['--made'] : []
+      const all = [MAIN, ...args, ...data, ...made, '--runs', '1', '--json', file]
+      execFileSync(process.execPath, all, { env, stdio: 'pipe' })
+      for (const { name, unit, value, rssMiB = 0 } of samplesOf(JSON.parse(readFileSync(file, 'utf8')) as Results)) {
+        if (typeof value !== 'number') continue
+        if (!cases.has(name)) cases.set(name, { name, unit, before: [], now: [], peakMiB: { before: 0, now: 0 } })
+        const { [side]: values, peakMiB } = cases.get(name)!
+        values.push(value)
+        peakMiB[side] = Math.max(peakMiB[side], rssMiB)
+      }
     }
   clearProgress()
   return changeTable(commit, [...cases.values()])
+}
+
+/** What one run has measured in one case. */
+interface Sample extends Pick<CaseRuns, 'name' | 'unit'> {
+  readonly value: unknown
+  readonly rssMiB?: number
+}
+
+function* samplesOf({ comparisons, tables }: Results): Generator<Sample> {
+  for (const { by, figures } of comparisons)
+    for (const { workload, system, messageBytes, ratePerSec, latency, serverRssMiB: rssMiB } of figures) {
+      const name = `${workload}, ${system}, ${messageBytes} B`
+      if (by === 'rate') yield { name, unit: 'a second', value: ratePerSec, rssMiB }
+      else yield { name, unit: 'us', value: latency?.p50Us, rssMiB }
+    }
+  for (const [workload, rows] of Object.entries(tables))
+    for (const [work, row] of new Map(rows.map((each) => [each['work'], each]))) {
+      const name = `${workload}, ${work}`
+      if (row['unit'] === 'ms') yield { name, unit: 'us', value: 1000 * Number(row['gomq']) }
+      else yield { name, unit: 'a second', value: row['gomq'] }
+      const cpuUs = row['broker CPU us']
+      yield { name: `${name}, broker CPU for 1,000`, unit: 'us', value: cpuUs && 1000 * Number(cpuUs) }
+    }
 }
 
 /** The directory with a build of the commit. It is kept for later runs. */

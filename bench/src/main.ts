@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { against } from './against.js'
+import { against, BACKLOG_WORKLOADS } from './against.js'
 import { type Comparison, compare, isMeant, profile } from './compare.js'
 import { describeMachine } from './machine.js'
 import { type Options, parseOptions, repeatable } from './options.js'
@@ -45,7 +45,7 @@ Workloads about what the broker keeps, which run only when they are named: ${Obj
   --entries n          entries of the state                         (default: 100000)
   --round-trip-ms n    added to each round trip in network; even    (default: 2)
   --sync-ms n          added to each sync in network                (default: 2)
-  --read-ms n          added to each read in cold-backlog           (default: 0)
+  --read-ms n          added to each read of a cold backlog         (default: 0)
   --data-dir path      keep the data there, for --made
   --made               --data-dir was filled by an earlier run
 `
@@ -78,8 +78,10 @@ process.stdout.write(
 )
 
 if (options.against !== undefined) {
-  const ofState = names.find((name) => name in STATE_WORKLOADS)
-  if (ofState !== undefined) failUsage(`--against cannot run '${ofState}', which has a table of its own`)
+  const ofState = names.filter((name) => name in STATE_WORKLOADS)
+  const refused = ofState.find((name) => !BACKLOG_WORKLOADS.includes(name))
+  if (refused !== undefined) failUsage(`--against cannot run '${refused}', which has a table of its own`)
+  if (ofState.length > 1) failUsage(`--against runs only one of ${BACKLOG_WORKLOADS.join(' and ')} at a time`)
   if (options.report || options.json !== undefined) failUsage('--against writes no --report and no --json')
   const args = process.argv.slice(2).filter((arg, i, all) => !/^--against(=|$)/.test(arg) && all[i - 1] !== '--against')
   const peers = options.peers === undefined ? ['--peers', 'none'] : []

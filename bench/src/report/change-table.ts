@@ -7,7 +7,7 @@ export const AGAINST_RUNS_MIN = 5
 /** The results of one case with two builds. */
 export interface CaseRuns {
   readonly name: string
-  /** A rate, or a median latency. */
+  /** A rate, or a time. */
   readonly unit: 'a second' | 'us'
   readonly before: number[]
   readonly now: number[]
@@ -28,7 +28,7 @@ export function changeTable(commit: string, cases: readonly CaseRuns[]): string 
     `${grouped(median(values))} (${grouped(Math.min(...values))} to ${grouped(Math.max(...values))})`
   const rows = cases.map((each) => {
     const ratio = (median(each.now) / median(each.before)).toFixed(2)
-    const memory = `${grouped(each.peakMiB.before)}, now ${grouped(each.peakMiB.now)}`
+    const memory = each.peakMiB.now === 0 ? '-' : `${grouped(each.peakMiB.before)}, now ${grouped(each.peakMiB.now)}`
     return [`${each.name} (${each.unit})`, cell(each.before), cell(each.now), ratio, verdictOf(each), memory]
   })
   const head = ['case', commit, 'this checkout', 'ratio', 'change', 'server MiB']

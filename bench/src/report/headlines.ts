@@ -1,7 +1,7 @@
 import { labelOf, measuredCases, rangeOf, roughly, syncs } from './cases.js'
 import type { Results } from './results.js'
 import { runsOf } from './runs.js'
-import { markdownTable } from './table.js'
+import { grouped, markdownTable } from './table.js'
 
 /** The markers before and after the table in the README. */
 const BEGIN = '<!-- begin: npm run bench -- --reprint -->'
@@ -9,6 +9,7 @@ const END = '<!-- end -->'
 
 /** What a row of the table shows. */
 interface Measured {
+  readonly workload: string
   /** The median rate of each system, by its name. Keys that name no system are ignored. */
   readonly rates: Readonly<Record<string, unknown>>
   /** GoMQ's lowest and highest run, if the workload keeps them. */
@@ -23,9 +24,10 @@ const HEADLINES: Readonly<Record<string, Reader>> = {
   'jobs: 10 producers and a worker in one process': ofCase('everyday ten'),
   'jobs: one producer and a worker in one process': ofCase('everyday warm'),
   'jobs: 10 producers over a simulated network': overNetwork('ten producers'),
-  'jobs: run a backlog after a restart': afterRestart('plain jobs'),
+  'jobs: run a backlog after a restart': afterRestart('plain jobs', 'cold-backlog'),
   'messages: publish many at a time': ofCase('publish'),
-  'messages: replay a backlog after a restart': afterRestart('replay of a topic'),
+  'messages: replay a backlog after a restart': (results) =>
+    afterRestart('replay of a topic', results.tables['long-replay'] ? 'long-replay' : 'cold-backlog')(results),
 }
 
 /**
@@ -41,13 +43,16 @@ export function withHeadlines(readme: string, results: Results): string {
   const rows = Object.entries(HEADLINES)
     .map(([title, read]) => rowOf(title, read(results), results))
     .filter((row) => row !== undefined)
-  const [main, ...others] = runsOf(results)
-  const { runs, machine } = main!.run
+  const shown = Object.values(HEADLINES).map((read) => read(results).workload)
+  const [main, ...others] = runsOf(results, shown)
+  const { runs, machine } = (main ?? runsOf(results)[0]!).run
+  const messages = results.tables['long-replay']?.[0]?.['messages']
+  const backlog = messages === undefined ? '' : ` The replay has ${grouped(Number(messages))} messages.`
   const subject =
     others.length === 0
       ? 'Each'
       : 'Unless its whole row was [measured separately](docs/benchmarks/index.md#method), each'
-  const method = `${subject} figure is the median of ${runs} short runs, on ${machine.cores} cores (${machine.cpu}, Node.js ${machine.node}), which broker and clients share. The best figure of a row is bold; \`-\` has no result.`
+  const method = `${subject} figure is the median of ${runs} short runs, on ${machine.cores} cores (${machine.cpu}, Node.js ${machine.node}), which broker and clients share.${backlog} The best figure of a row is bold; \`-\` has no result.`
   return `${before}${BEGIN}\n\n${markdownTable(rows)}\n\n${method}\n\n${END}${after}`
 }
 
@@ -76,23 +81,23 @@ function rowOf(title: string, { rates, range = '-' }: Measured, results: Results
 function ofCase(name: string): Reader {
   return (results) => {
     const found = measuredCases(results).find((each) => each.name === name)
-    if (found === undefined) return { rates: {} }
-    const { figures, metric, own } = found
+    if (found === undefined) return { workload: '', rates: {} }
+    const { comparison, figures, metric, own } = found
     const rates = Object.fromEntries(figures.map((figure) => [figure.system, metric.of(figure)]))
-    return { rates, range: rangeOf(metric, own) }
+    return { workload: comparison.workload, rates, range: rangeOf(metric, own) }
   }
 }
 
 /** The table `network` has a column for each system. */
 function overNetwork(work: string): Reader {
-  return ({ tables }) => ({ rates: tables['network']?.find((row) => row['work'] === work) ?? {} })
+  return ({ tables }) => ({ workload: 'network', rates: tables['network']?.find((row) => row['work'] === work) ?? {} })
 }
 
-/** The table `cold-backlog` has a row for each peer. */
-function afterRestart(work: string): Reader {
+/** The tables of backlogs have a row for each peer. */
+function afterRestart(work: string, workload: string): Reader {
   return ({ tables }) => {
-    const rows = tables['cold-backlog']?.filter((row) => row['work'] === work) ?? []
+    const rows = tables[workload]?.filter((row) => row['work'] === work) ?? []
     const peers = Object.fromEntries(rows.map(({ beside, theirs }) => [beside, theirs]))
-    return { rates: { ...peers, gomq: rows[0]?.['gomq'] } }
+    return { workload, rates: { ...peers, gomq: rows[0]?.['gomq'] } }
   }
 }

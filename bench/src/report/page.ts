@@ -53,8 +53,13 @@ export function renderPage(results: Results): Map<string, string> {
     ),
     ...sectionOf(
       'A backlog after a restart',
-      'Each job and message of 450 bytes was stored by itself, between those of other topics, and is read by a restarted broker. The others have an easier task: they hold only that backlog, and are not restarted. BullMQ runs plain jobs on a Redis that syncs. The last row is a time, so a lower ratio is better.',
+      'Each job and message of 450 bytes was stored by itself, between those of other topics, and is read by a restarted broker. The others have an easier task: they hold only that backlog, and are not restarted. BullMQ runs plain jobs on a Redis that syncs. A ratio is the median of the ratios of paired runs, so it can differ from the ratio of the two medians beside it. The last row is a time, so a lower ratio is better.',
       tables['cold-backlog'],
+    ),
+    ...sectionOf(
+      'A long replay',
+      'The same replay, of a backlog that takes every system at least a second. So the start of a new process counts less.',
+      tables['long-replay'],
     ),
     ...sectionOf(
       'Output of jobs',
@@ -108,18 +113,27 @@ function gapsOf(comparisons: readonly Comparison[]): string[] {
 
 /** The command, commit and machine of each run. */
 function methodOf(results: Results): string[] {
-  return runsOf(results).flatMap(({ run: { machine, args, runs, versions = {} }, workloads }, i, all) => {
-    const most = all.length === 1 ? 'All figures' : 'Compare figures only within a row. Most'
-    const subject = i === 0 ? most : `The figures of all systems in \`${workloads.join('`, `')}\``
-    const load = machine.loadBefore === undefined ? '' : ` The load average before the start was ${machine.loadBefore}.`
-    const otherVersions = results.systems
+  const all = runsOf(results)
+  const rows = all.map(({ run: { machine, args, runs }, workloads }, i) => ({
+    workloads: i > 0 ? `\`${workloads.join('`, `')}\`` : all.length > 1 ? 'all others' : 'all',
+    commit: machine.commit,
+    machine: `${machine.cores} x ${machine.cpu}, ${machine.memoryGiB} GiB`,
+    'Node.js': machine.node,
+    runs: `${runs}`,
+    'sync µs': grouped(machine.fdatasyncUs),
+    load: `${machine.loadBefore ?? '-'}`,
+    command: `\`npm run bench -- ${args}\``,
+  }))
+  const otherVersions = all.flatMap(({ run: { machine, versions = {} } }) =>
+    results.systems
       .filter(({ name, version }) => (versions[name] ?? version) !== version)
-      .map(({ name }) => ` The version of \`${name}\` was ${versions[name]}.`)
-    return [
-      `${subject} come from this command, at commit ${machine.commit}, on ${machine.cores} x ${machine.cpu} with ${machine.memoryGiB} GiB and Node.js ${machine.node}. Unless a section says otherwise, each is the median of ${runs} short runs. One small append with \`fdatasync\` took ${grouped(machine.fdatasyncUs)} µs.${load}${otherVersions.join('')}`,
-      `    npm run bench -- ${args}`,
-    ]
-  })
+      .map(({ name }) => `At commit ${machine.commit}, the version of \`${name}\` was ${versions[name]}.`),
+  )
+  return [
+    'Compare figures only within a row: all its systems were measured by one command. Unless a section says otherwise, a figure is the median of the short runs. _Sync_ is one small append with `fdatasync`, and _load_ is the load average before the start.',
+    markdownTable([...rows.slice(1), rows[0]!]),
+    ...otherVersions,
+  ]
 }
 
 /** A section with a table; nothing if the table was not measured. */

@@ -25,11 +25,18 @@ export function withReplaced(stored: Results, newer: Results): Results {
   }
 }
 
-/** The runs behind the results, each with its workloads. The run with the most comes first. */
-export function runsOf({ comparisons, tableRuns }: Results): { run: Run; workloads: string[] }[] {
+/**
+ * The runs behind the results, each with its workloads. The run with the most comes first.
+ * @param only  the workloads that count; all by default
+ */
+export function runsOf(
+  { comparisons, tableRuns }: Results,
+  only?: readonly string[],
+): { run: Run; workloads: string[] }[] {
   const measured = [...comparisons.map(({ workload, run }) => [workload, run] as const), ...Object.entries(tableRuns)]
   const runs = new Map<string, { run: Run; workloads: string[] }>()
   for (const [workload, run] of measured) {
+    if (only?.includes(workload) === false) continue
     const key = JSON.stringify(run)
     runs.set(key, { run, workloads: [...(runs.get(key)?.workloads ?? []), workload] })
   }

@@ -1,6 +1,6 @@
 import { archive } from './archive.js'
 import { backlogStart } from './backlog-start.js'
-import { coldBacklog } from './cold-backlog/cold-backlog.js'
+import { coldBacklog, longReplay } from './cold-backlog/cold-backlog.js'
 import { delayed } from './delayed.js'
 import { growth } from './growth/growth.js'
 import { httpWorkers } from './http-workers.js'
@@ -33,6 +33,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   network,
   'backlog-start': backlogStart,
   'cold-backlog': coldBacklog,
+  'long-replay': longReplay,
   'snapshot-pauses': snapshotPauses,
   pauses,
   growth,

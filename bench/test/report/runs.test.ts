@@ -30,8 +30,21 @@ test('the pages show a replaced table, and say where it was measured', () => {
   const files = reportFiles(withReplaced(stored, newer))
   expect(files.get('README.md')).toMatch(/\*\*40\*\*.* 10 slow +\| +- .*\n\n.*measured separately/)
   const page = files.get('docs/benchmarks/index.md')
-  expect(page).toMatch(/Most come .* c0ffee, on 2 x cpu .* v20/)
-  expect(page).toMatch(/`cold-backlog` come .* decade, on 2 x other .* v26.* µs\. The version of `slow` was 2\.\n/)
+  expect(page).toMatch(/all others +\| c0ffee \| 2 x cpu.* v20/)
+  expect(page).toMatch(/`cold-backlog` \| decade \| 2 x other.* v26/)
+  expect(page?.match(/^At commit.*$/gm)).toEqual(['At commit decade, the version of `slow` was 2.'])
+})
+
+test('the README shows the long replay, and names the machine of its own rows', () => {
+  const tables = {
+    'cold-backlog': replay(40, 'slow'),
+    'long-replay': [{ ...replay(70, 'slow')[0]!, messages: 250_000 }],
+  }
+  const publish = { ...comparisonOf('rate', [figureOf('gomq', 9)]), run: LATER }
+  const newer = { ...resultsOf([publish]), tables, tableRuns: { 'cold-backlog': LATER, 'long-replay': LATER } }
+  const files = reportFiles(withReplaced(stored, newer))
+  expect(files.get('README.md')).toMatch(/\*\*70\*\*.*\n\nEach figure .*\(other, .* has 250,000 messages/)
+  expect(files.get('docs/benchmarks/index.md')).toMatch(/replay of a topic +\| +40 [\s\S]*replay of a topic +\| +70 /)
 })
 
 test('a workload that could not run replaces nothing', () => {

@@ -1,5 +1,7 @@
-import { connect } from '@gomq/client'
+import { CLIENT_URL } from '../../systems/gomq-build.js'
 import { PATIENT } from '../fill.js'
+
+const { connect } = (await import(CLIENT_URL)) as typeof import('@gomq/client')
 
 /** The value of each job and order. */
 export const PAYLOAD: { readonly note: string } = { note: 'x'.repeat(450) }

@@ -2,29 +2,48 @@ import { execFileSync, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { connect } from '@gomq/client'
 import { withSlowDisk } from '../../servers/delays.js'
 import { usageOf } from '../../servers/process-usage.js'
 import { median, toThreeDigits } from '../../statistics.js'
+import { CLIENT_URL } from '../../systems/gomq-build.js'
 import { BrokerRun } from '../broker-run.js'
 import { filledDirectory, temporaryDirectory } from '../data-directory.js'
 import type { Row, StateContext } from '../state-context.js'
 import { fillBacklogs, PAYLOAD, replayRate, workRate } from './backlogs.js'
 import { JOB_PEERS, type Peer, REPLAY_PEERS } from './peers.js'
 
+const { connect } = (await import(CLIENT_URL)) as typeof import('@gomq/client')
+
 const [WARM_UP_ADDS, IDLE_ADDS, ADD_GAP_MS] = [1_000, 200, 2]
 
-const CASES = [
-  { work: 'replay of a topic', queue: undefined, peers: REPLAY_PEERS },
+interface Case {
+  readonly work: string
+  /** Undefined: a replay. */
+  readonly queue?: string
+  readonly peers: readonly Peer[]
+}
+
+const REPLAY: Case = { work: 'replay of a topic', peers: REPLAY_PEERS }
+const CASES: readonly Case[] = [
+  REPLAY,
   { work: 'plain jobs', queue: 'plain', peers: JOB_PEERS },
   { work: 'jobs of 40 keys', queue: 'keys', peers: JOB_PEERS },
   { work: 'jobs of 100 tenants', queue: 'tenants', peers: JOB_PEERS },
 ]
 
 /** Measures readers after a restart, on a log that was written one message at a time. */
-export async function coldBacklog(context: StateContext): Promise<Row[]> {
+export function coldBacklog(context: StateContext): Promise<Row[]> {
+  return measure(context, CASES, true)
+}
+
+/** Only the replay of {@link coldBacklog}, for backlogs whose jobs would take minutes. */
+export async function longReplay(context: StateContext): Promise<Row[]> {
+  return (await measure(context, [REPLAY], false)).map((row) => ({ ...row, messages: context.entries }))
+}
+
+async function measure(context: StateContext, cases: readonly Case[], timesAdds: boolean): Promise<Row[]> {
   const { workDirectory, entries, runs, readMs, onProgress } = context
-  const peers = [...REPLAY_PEERS, ...JOB_PEERS].filter(
+  const peers = [...new Set(cases.flatMap((each) => each.peers))].filter(
     ({ system }) => context.peers?.some((name) => system.name.startsWith(name)) ?? true,
   )
   const missing = peers.flatMap(({ system }) => system.missing(context.mayInstall) ?? [])
@@ -41,7 +60,7 @@ export async function coldBacklog(context: StateContext): Promise<Row[]> {
     // Otherwise the broker's syncs would wait for the copy.
     execFileSync('sync')
     const restart = () => withSlowDisk(workDirectory, 'read', readMs, () => BrokerRun.start(copy.path))
-    for (const { work, queue } of CASES) {
+    for (const { work, queue } of cases) {
       await using broker = await restart()
       const { address, pid } = broker
       const { cpuSec } = usageOf([pid])
@@ -49,6 +68,7 @@ export async function coldBacklog(context: StateContext): Promise<Row[]> {
       note(`CPU of ${work}`, (1e6 * (usageOf([pid]).cpuSec - cpuSec)) / entries)
     }
     for (const peer of peers) note(peer.system.name, await peerRate(peer, context))
+    if (!timesAdds) continue
     await using broker = await restart()
     const { idleMs, busyMs } = await addTimes(broker.address, entries)
     note('idle broker', idleMs)
@@ -60,11 +80,12 @@ export async function coldBacklog(context: StateContext): Promise<Row[]> {
     theirs: middle(other),
     ratio: toThreeDigits(median(figures[ours]!.map((figure, run) => figure / figures[other]![run]!))),
   })
-  const rates = CASES.flatMap(({ work, peers: own }) => {
+  const rates = cases.flatMap(({ work, peers: own }) => {
     const row = { work, unit: '1/s', gomq: middle(work), 'broker CPU us': middle(`CPU of ${work}`) }
     const measured = own.filter((peer) => peers.includes(peer))
     return measured.length === 0 ? [row] : measured.map(({ system }) => ({ ...row, ...beside(work, system.name) }))
   })
+  if (!timesAdds) return rates
   return [...rates, { work: 'add during a replay', unit: 'ms', gomq: middle('add'), ...beside('add', 'idle broker') }]
 }
 
