@@ -26,7 +26,7 @@ export class RefusedCalls {
       run()
     } catch (error) {
       const { call } = packet
-      if (connection.isPipelining && call != null && error instanceof GomqError && isFinal(packet, error)) {
+      if (connection.has('pipelining') && call != null && error instanceof GomqError && isFinal(packet, error)) {
         const open = this.#refused.get(connection) ?? []
         open.push({ call, error })
         while (open.length > REFUSALS_PER_CONNECTION_MAX || (open[0]?.call.number ?? call.floor) < call.floor)

@@ -1,10 +1,12 @@
 import {
+  BATCH_RECORDS_MAX,
   baseOffsetOf,
   DEFLATE_FEATURE,
   DeliveredRecords,
   decodeUtf8,
   type Packet,
   PacketType,
+  topicMatches,
   topicOf,
 } from '@gomq/protocol'
 import { JOINED_BATCHES_FEATURE } from '@gomq/protocol/internal'
@@ -12,11 +14,22 @@ import { crc32, inflate } from '@gomq/protocol/node'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Authorizer, allowAll } from '../../src/access/authorizer.js'
+import { SCANS } from '../../src/limits.js'
+import type { BatchShape } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
+import { punch } from '../support/punch.js'
 
 const EARLIEST = { kind: 'earliest' } as const
 const JOINING = [JOINED_BATCHES_FEATURE]
-const SHAPES = [{}, {}, {}, {}, { ttlMs: 5 }, { ttlMs: 9e6 }, { isCompressed: true }]
+const LONG = [...JOINING, 'long-deliveries']
+
+/** What can make a batch need a decision of its own. A log has only some kinds, so that a run may lack each of them. */
+const ODDITIES = ['large', 'expired', 'expiring', 'compressed', 'erased', 'compacted'] as const
+const SHAPES: Record<string, BatchShape> = {
+  expired: { ttlMs: 5 },
+  expiring: { ttlMs: 9e6 },
+  compressed: { isCompressed: true },
+}
 
 const denying: Authorizer = { ...allowAll, readableOf: (_, filters) => ({ filters, denied: ['a/3'] }) }
 
@@ -25,14 +38,14 @@ const scenario = fc.record({
     fc.record({
       topic: fc.constantFrom('a/1', 'a/2', 'a/3', 'b'),
       count: fc.integer({ min: 1, max: 3 }),
-      valueBytes: fc.constantFrom(1, 1, 20, 20, 5000),
-      shape: fc.constantFrom(...SHAPES),
-      isErased: fc.nat(8).map((n) => n === 4),
+      valueBytes: fc.constantFrom(1, 20, 1200),
+      oddity: fc.option(fc.constantFrom(...ODDITIES), { freq: 2 }),
     }),
     { minLength: 15, maxLength: 40 },
   ),
   floor: fc.constantFrom(0, 20, 50),
-  erases: fc.boolean(),
+  oddities: fc.subarray([...ODDITIES], { maxLength: 3 }),
+  filters: fc.constantFrom(['a/#'], ['a/1'], ['a/2', 'a/3'], ['+/+']),
   isCleaned: fc.boolean(),
   isDenied: fc.boolean(),
   isRestored: fc.boolean(),
@@ -65,13 +78,15 @@ function linesOf(packet: Packet): string[] {
   )
 }
 
-function fill(bench: EngineBench, { batches, floor, erases, isCleaned, isRestored }: Scenario): void {
-  for (const [at, { topic, count, valueBytes, shape, isErased }] of batches.entries()) {
-    const values = Array.from({ length: count }, (_, i) => `${at}.${i}`.padEnd(valueBytes))
+function fill(bench: EngineBench, { batches, floor, oddities, isCleaned, isRestored }: Scenario): void {
+  for (const [at, { topic, count, valueBytes, oddity }] of batches.entries()) {
+    const odd = oddities.find((each) => each === oddity) ?? ''
+    const values = Array.from({ length: count }, (_, i) => `${at}.${i}`.padEnd(odd === 'large' ? 5000 : valueBytes))
     if (at === 0 || (isRestored && at === 9)) bench.connect(2, null, { features: [DEFLATE_FEATURE] })
-    bench.publish(2, topic, values, { ...shape, packedMs: 1_000_000 - at })
+    bench.publish(2, topic, values, { ...SHAPES[odd], packedMs: 1_000_000 - at })
     const offset = baseOffsetOf(bench.dataBatches().at(-1)!)
-    if (erases && isErased) bench.command(({ erasing }, nowMs) => erasing.erase([{ offset, topic }], nowMs))
+    if (odd === 'compacted' && count > 1) punch(bench.log, offset, [0])
+    if (odd === 'erased') bench.command(({ erasing }, nowMs) => erasing.erase([{ offset, topic }], nowMs))
     if (isRestored && at === 8) bench.restore(bench.logEnd, bench.logEnd + 5)
   }
   bench.putPolicy('a/1', { maxAgeMs: 1 })
@@ -81,12 +96,13 @@ function fill(bench: EngineBench, { batches, floor, erases, isCleaned, isRestore
 }
 
 /** The packets that a durable subscription gets in each round. */
-function play(given: Scenario, features: string[]): Packet[][] {
+function play(given: Scenario, features: string[], isScanning = false): Packet[][] {
   const bench = new EngineBench({ authorizer: given.isDenied ? denying : allowAll })
+  bench.isScanning = isScanning
   const reconnect = () => {
     bench.crash()
     bench.connect(1, 'c', { features: [...given.features, ...features] })
-    bench.subscribe(1, 1, ['a/#'], { name: 'n', messages: 0, bytes: 0 })
+    bench.subscribe(1, 1, [...given.filters], { name: 'n', messages: 0, bytes: 0 })
   }
   reconnect()
   fill(bench, given)
@@ -95,7 +111,8 @@ function play(given: Scenario, features: string[]): Packet[][] {
   return [...given.rounds, rest, rest].map(({ messages, bytes, acks, crashes }) => {
     bench.packet(1, { type: PacketType.CREDIT, subscriptionId: 1, messages, bytes })
     // Like the log's index, which knows only the filters.
-    for (const each of bench.reads) each.read = { ...each.read, wants: (topic) => topic !== 'b' }
+    for (const each of bench.reads)
+      each.read = { ...each.read, wants: (topic) => given.filters.some((filter) => topicMatches(filter, topic)) }
     bench.commitAll()
     for (const at of acks)
       bench.request(1, { type: PacketType.ACK, requestId: bench.requestId(), subscriptionId: 1, ranges: [at, at + 2] })
@@ -105,15 +122,17 @@ function play(given: Scenario, features: string[]): Packet[][] {
   })
 }
 
-test('a client gets the same messages and MISSED packets for its credit, joined or not', () => {
+test('a client gets the same messages and MISSED packets for its credit, in runs or batch by batch', () => {
   let savedPackets = 0
   fc.assert(
     fc.property(scenario, (given) => {
-      const [plain, joined] = [play(given, []), play(given, JOINING)]
-      expect(joined.map((round) => round.flatMap(linesOf))).toEqual(plain.map((round) => round.flatMap(linesOf)))
-      savedPackets += plain.flat().length - joined.flat().length
+      const plain = play(given, [])
+      for (const joined of [play(given, JOINING), play(given, LONG, true)]) {
+        expect(joined.map((round) => round.flatMap(linesOf))).toEqual(plain.map((round) => round.flatMap(linesOf)))
+        savedPackets += plain.flat().length - joined.flat().length
+      }
     }),
-    { numRuns: 40 },
+    { numRuns: 60 },
   )
   expect(savedPackets).toBeGreaterThan(5)
 })
@@ -136,6 +155,33 @@ test.for([
   [400, [50, 1, 61, 61, 61, 61, 61, 44]],
 ] as const)('among %i small batches, a large one costs only its own packet', ([count, sizes]) => {
   expect(replay(backlog(count, JOINING)).map(({ ranges }) => ranges?.[1] ?? 1)).toEqual(sizes)
+})
+
+test('a client with long deliveries gets a whole read in one packet', () => {
+  expect(replay(backlog(400, LONG)).map(({ ranges }) => ranges?.[1] ?? 1)).toEqual([50, 1, 349])
+})
+
+test('a long delivery has no more records than its packet can name', () => {
+  const bench = new EngineBench()
+  const empty = Array.from({ length: 400 }, () => '')
+  for (let i = 0; i < 170; i++) bench.publishFrom('a/1', empty)
+  bench.connect(1, 'c', { features: LONG })
+  bench.subscribe(1, 1, ['a/#'], { from: EARLIEST, messages: 1e6, bytes: 1e8 })
+  const counts = bench.take(1).flatMap((packet) => (packet.type === PacketType.DELIVER ? packet.ranges![1]! : []))
+  expect(counts.reduce((sum, count) => sum + count)).toBe(170 * 400)
+  expect(Math.max(...counts)).toBeLessThanOrEqual(BATCH_RECORDS_MAX)
+})
+
+test.for([
+  [SCANS.firstLagMin, JOINING, true],
+  [SCANS.firstLagMin, [], false],
+  [SCANS.firstLagMin / 2, JOINING, false],
+] as const)('a replay of %i offsets with the features %j begins with a scan: %s', ([count, features, scans]) => {
+  const bench = new EngineBench()
+  for (let i = 0; i < count; i += 500) bench.publishFrom('a', Array(500).fill(''))
+  bench.connect(1, 'c', { features: [...features] })
+  bench.sendSubscribe(1, 1, ['a'], { from: EARLIEST })
+  expect(bench.reads[0]!.read.scan !== undefined).toBe(scans)
 })
 
 test('a batch below the floor of its topic is left out, although it is still in the log', () => {

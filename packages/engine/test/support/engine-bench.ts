@@ -3,6 +3,7 @@ import {
   baseOffsetOf,
   type ConnackPacket,
   type ConnectPacket,
+  concatBytes,
   continuesUnit,
   DEFLATE_FEATURE,
   DeliveredRecords,
@@ -23,7 +24,7 @@ import {
   type StartPosition,
   topicOf,
 } from '@gomq/protocol'
-import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { type BatchRun, isOfQueue, RESULTS_PREFIX, RunBuilder } from '@gomq/protocol/internal'
 import { crc32, inflate } from '@gomq/protocol/node'
 import { connectPacket, SeededRandom } from '@gomq/protocol/testing'
 import type { Authorizer } from '../../src/access/authorizer.js'
@@ -87,6 +88,8 @@ interface SubscribeOptions {
  * asks for them.
  */
 export class EngineBench {
+  /** Whether every read is answered like a scan. */
+  isScanning = false
   engine: Engine
   /** All appended batches, committed or not. */
   readonly log: Uint8Array[] = []
@@ -519,7 +522,8 @@ export class EngineBench {
       batches.push(batch)
       bytes += batch.byteLength
     }
-    this.engine.handleRead(next.token, { batches, nextOffset: nextOffset as Offset, isThinned }, this.nowMs)
+    const run = this.isScanning || next.read.scan !== undefined ? scannedRun(batches) : undefined
+    this.engine.handleRead(next.token, { batches, run, nextOffset: nextOffset as Offset, isThinned }, this.nowMs)
   }
 
   /** Packets sent to a connection since the last call. */
@@ -656,4 +660,11 @@ export class EngineBench {
     engine.start(this.nowMs)
     return engine
   }
+}
+
+/** The batches as a scan of the log returns them: in one buffer, and with their topics. */
+function scannedRun(batches: readonly Uint8Array[]): BatchRun {
+  const builder = new RunBuilder(batches.length)
+  for (const [index, batch] of batches.entries()) builder.set(index, batch, 0, batch.length)
+  return builder.finish(concatBytes(batches), [...new Set(batches.map(topicOf))])
 }

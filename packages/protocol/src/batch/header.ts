@@ -49,7 +49,8 @@ export const REQUIRED_FEATURES_AT = 48
 export const TOPIC_BYTES_AT = 50
 /** Position of {@link attributesOf}. */
 export const ATTRIBUTES_AT = 52
-const LAST_OFFSET_DELTA_AT = 56
+/** Position of the last offset delta, see {@link nextOffsetOf}. @internal */
+export const LAST_OFFSET_DELTA_AT = 56
 /** Position of {@link recordCountOf}. */
 export const RECORD_COUNT_AT = 60
 const BASE_TIMESTAMP_AT = 64

@@ -9,9 +9,6 @@ export const JOB_WAITS_FEATURE = 'job-waits'
 /** The feature of a broker that knows `exclusive` in a suspension. */
 export const EXCLUSIVE_JOBS_FEATURE = 'exclusive-jobs'
 
-/** The feature of a broker that knows `isExclusive` in the jobs of TRANSACT. */
-export const EXCLUSIVE_IMPORTS_FEATURE = 'exclusive-imports'
-
 /** The most jobs that one transaction suspends. */
 export const SUSPENSIONS_MAX = 1_000
 

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { partOfBatch } from '../../src/batch/batch-part.js'
+import { BatchRun } from '../../src/batch/batch-run.js'
 import { DeliveredRecords } from '../../src/batch/delivered-records.js'
 import { stampLeader } from '../../src/batch/header.js'
-import { joinBatches } from '../../src/batch/joined-batches.js'
+import { joinRun } from '../../src/batch/joined-batches.js'
 import { SHARED_BUFFER_BYTES_MAX } from '../../src/limits.js'
 import { crc32 } from '../../src/node/crc32.js'
 import { epoch, offset } from '../../src/numbers.js'
@@ -29,7 +30,7 @@ describe.for([
   ['a whole batch', { header: null, ranges: null, payload, topics }],
   ['some records of a batch', { header: null, ranges, payload }],
   ['a part', partOfBatch(payload, ranges)],
-  ['joined batches', joinBatches(small, 1000, crc32)],
+  ['joined batches', joinRun(BatchRun.of(small), crc32)],
 ] as const)('the pieces of %s', ([, packet]) => {
   test.for(['in order', 'in any order'])('have the same records in small buffers, %s', (order) => {
     const [records, whole] = [DeliveredRecords.ofPacket(packet, crc32), DeliveredRecords.ofPacket(packet, crc32)]

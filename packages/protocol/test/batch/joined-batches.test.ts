@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
 import { BatchBuilder } from '../../src/batch/batch-builder.js'
+import { BatchRun } from '../../src/batch/batch-run.js'
 import { DeliveredRecords } from '../../src/batch/delivered-records.js'
 import { Attribute, stampLeader } from '../../src/batch/header.js'
-import { joinBatches } from '../../src/batch/joined-batches.js'
+import { joinRun } from '../../src/batch/joined-batches.js'
 import { NO_PRODUCER } from '../../src/batch/no-producer.js'
 import { crc32 } from '../../src/node/crc32.js'
 import { epoch, offset } from '../../src/numbers.js'
@@ -17,7 +18,7 @@ function stored(baseOffset: number, topic: string, qos: number, ...values: strin
 }
 
 const [first, second] = [stored(7, 'a', 1, 'x', 'y'), stored(2 ** 40, 'b/é', 2, 'z')]
-const read = (...batches: Uint8Array[]) => DeliveredRecords.ofPacket(joinBatches(batches, 3, crc32), crc32)
+const read = (...batches: Uint8Array[]) => DeliveredRecords.ofPacket(joinRun(BatchRun.of(batches), crc32), crc32)
 
 test('each record keeps the offset, topic, QoS and time of its batch', () => {
   const records = read(first, second)
@@ -32,7 +33,7 @@ test('each record keeps the offset, topic, QoS and time of its batch', () => {
   )
   expect(shown).toEqual(['7 a 1 1000 x', '8 a 1 1000 y', `${2 ** 40} b/é 2 2000 z`])
   expect(records.bytes).toBe(3 * records.bytesAt(2))
-  expect(decodeUtf8(joinBatches([first], 2, crc32).header.subarray(0, 4))).toBe('GMQJ')
+  expect(decodeUtf8(joinRun(BatchRun.of([first]), crc32).header.subarray(0, 4))).toBe('GMQJ')
 })
 
 test('batches are copied unless they lie directly behind each other', () => {
@@ -43,14 +44,14 @@ test('batches are copied unless they lie directly behind each other', () => {
     all.subarray(-second.length),
   ]
   const payloads = [b, c, all.slice().subarray(first.length, -second.length)].map(
-    (next) => joinBatches([a, next], 3, crc32).payload,
+    (next) => joinRun(BatchRun.of([a, next]), crc32).payload,
   )
   expect(payloads.map(({ buffer }) => buffer === all.buffer)).toEqual([true, false, false])
   expect(payloads[0]).toEqual(payloads[1])
 })
 
 test('a flipped bit is found in every byte', () => {
-  const packet = joinBatches([first, second], 3, crc32)
+  const packet = joinRun(BatchRun.of([first, second]), crc32)
   for (const field of ['header', 'payload'] as const)
     for (const [at, byte] of packet[field].entries())
       expect(() => DeliveredRecords.ofPacket({ ...packet, [field]: packet[field].with(at, byte ^ 1) }, crc32)).toThrow(

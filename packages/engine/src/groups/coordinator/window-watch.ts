@@ -62,7 +62,7 @@ export class WindowWatch {
     const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
     if (Math.max(this.#openRanges, parkedRanges) < rangesMin || this.backlogsFill() >= 1) return false
     if (context.queue.featureLevel >= TENANTS_LEVEL) return true
-    if (![...this.#parts.memberSet.members].some(({ connection }) => connection.knowsJobs)) return false
+    if (![...this.#parts.memberSet.members].some(({ connection }) => connection.has('jobs'))) return false
     return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)
   }
 

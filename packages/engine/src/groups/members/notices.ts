@@ -74,7 +74,7 @@ export class Notices {
 /** The settings in JOINED. Clients of every release take their last attempt from its `maxAttempts`. */
 export function settingsForMembers(group: string, settings: GroupSettings, connection: Connection): GroupSettings {
   const told = { ...settings, maxAttempts: attemptsMaxOf(group, settings) }
-  if (connection.knowsCosts) return told
+  if (connection.has('costs')) return told
   const { rate, tenants } = settings
   return {
     ...told,

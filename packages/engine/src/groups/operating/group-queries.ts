@@ -135,7 +135,7 @@ export class GroupQueries {
     this.#context.calls.once(connection, packet, answerOf, (reply) => {
       const principal = new Principal(this.#context.authorizer, connection.identity)
       checkManagesGroup(principal, this.#groupOf(principal, name))
-      if (isCancelled && (connection.knowsJobs || this.#context.queue.featureLevel >= CANCELLATIONS_LEVEL)) {
+      if (isCancelled && (connection.has('jobs') || this.#context.queue.featureLevel >= CANCELLATIONS_LEVEL)) {
         const handleUnsupported = (error: GomqError) => {
           reply(error)
           return false
@@ -189,8 +189,8 @@ export class GroupQueries {
 }
 
 /** Clients before 0.11.0 cannot decode a rate that counts cost, and those before 0.5.0 none with a burst. */
-function tenantFor({ knowsCosts, knowsQueues }: Connection, tenant: TenantInfo): TenantInfo {
-  if (knowsCosts || tenant.rate === null) return tenant
+function tenantFor(connection: Connection, tenant: TenantInfo): TenantInfo {
+  if (connection.has('costs') || tenant.rate === null) return tenant
   const rate = rateOfStarts(tenant.rate)
-  return { ...tenant, rate: knowsQueues ? rate : { count: rate.count, perMs: rate.perMs } }
+  return { ...tenant, rate: connection.has('queues') ? rate : { count: rate.count, perMs: rate.perMs } }
 }

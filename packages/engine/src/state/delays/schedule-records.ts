@@ -1,9 +1,9 @@
 import { fromScheduleFields, type ScheduleSettings, toScheduleFields } from '@gomq/protocol'
-import { isBounded, JOB_ROWS_LEVEL } from '@gomq/protocol/internal'
+import { FEATURES, isBounded, JOB_ROWS_LEVEL } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 
 /** Feature level of a log that may contain schedules. */
-export const SCHEDULES_LEVEL = 3
+export const SCHEDULES_LEVEL: number = FEATURES.schedules.level
 
 /** The feature level that a schedule needs. Release 0.3.0 cannot compute the runs of an expression with seconds. */
 export function levelOfSchedule(settings: ScheduleSettings): number {

@@ -1,12 +1,12 @@
 import { decodeMsgpack, differingSetting, encodeMsgpack, type GroupSettings, toGroupFields } from '@gomq/protocol'
-import { storedGroupSettings } from '@gomq/protocol/internal'
+import { FEATURES, storedGroupSettings } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
 import { BacklogTable, backlogFields, fromBacklogFields, type StoredBacklog } from './backlog-table.js'
 import type { GroupRecord } from './group-records.js'
 
 /** Lowest feature level at which a log may contain backlogs, limits of tenants, and pauses. */
-export const TENANTS_LEVEL = 4
+export const TENANTS_LEVEL: number = FEATURES.tenants.level
 
 /** Number of backlogs in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const BACKLOGS_PER_ROW = 256

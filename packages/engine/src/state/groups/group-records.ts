@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { storedGroupSettings } from '@gomq/protocol/internal'
+import { FEATURES, storedGroupSettings } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 import {
   type FailedDelivery,
@@ -11,7 +11,7 @@ import { type GroupHistory, storedGroupFields, storedHistoryOf, storedPeriodsOf 
 import type { TopicPeriod } from './topic-periods.js'
 
 /** Lowest feature level at which a log may contain groups. */
-export const GROUPS_LEVEL = 2
+export const GROUPS_LEVEL: number = FEATURES.groups.level
 
 /** Control records of groups. */
 export type GroupRecord =

@@ -1,4 +1,4 @@
-import { type JobHolder, OffsetSet, OUTPUT_START } from '@gomq/protocol/internal'
+import { FEATURES, type JobHolder, OffsetSet, OUTPUT_START } from '@gomq/protocol/internal'
 import type { RecordFormat } from '../feature.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { ChunkList } from './chunk-list.js'
@@ -7,7 +7,7 @@ import { ChunkList } from './chunk-list.js'
 export const JOB_OUTPUT_TYPE = 88
 
 /** The lowest feature level at which a job may have output. */
-export const JOB_OUTPUT_LEVEL = 10
+export const JOB_OUTPUT_LEVEL: number = FEATURES['job-output'].level
 
 /** Memory for an output without its chunks. */
 export const OUTPUT_BYTES = 500

@@ -1,5 +1,6 @@
 import {
   CHECKPOINTS_LEVEL,
+  FEATURES,
   isOfQueue,
   JOB_ROWS_LEVEL,
   type JobColumns,
@@ -18,10 +19,10 @@ import { JOB_UPDATES_TYPE } from './job-updates.js'
 import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
 
 /** Feature level of a log that may hold jobs. */
-export const JOBS_LEVEL = 4
+export const JOBS_LEVEL: number = FEATURES.jobs.level
 
 /** The lowest feature level at which a running job may get children. */
-export const SUSPENSIONS_LEVEL = 10
+export const SUSPENSIONS_LEVEL: number = FEATURES['job-waits'].level
 
 /** The number of the record `jobsFailed`, and of its part of a snapshot. */
 export const JOB_FAILURES_TYPE = 215

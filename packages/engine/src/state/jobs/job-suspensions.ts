@@ -1,3 +1,4 @@
+import { FEATURES } from '@gomq/protocol/internal'
 import { OffsetNumbers } from '../offset-numbers.js'
 import type { Row, StateRows } from '../state-rows.js'
 
@@ -5,7 +6,7 @@ import type { Row, StateRows } from '../state-rows.js'
 export const JOB_SUSPENSIONS_KIND = 243
 
 /** The lowest feature level at which a suspended job may keep its key and name. */
-export const EXCLUSIVE_JOBS_LEVEL = 11
+export const EXCLUSIVE_JOBS_LEVEL: number = FEATURES['exclusive-jobs'].level
 
 /** Memory for the {@link Exclusion} of a job, with the leader's locks. */
 const EXCLUSION_BYTES = 500

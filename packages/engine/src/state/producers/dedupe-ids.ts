@@ -1,4 +1,4 @@
-import { isOfQueue } from '@gomq/protocol/internal'
+import { FEATURES, isOfQueue } from '@gomq/protocol/internal'
 import type { DelayRecord } from '../delays/delays.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { GroupRecord } from '../groups/group-records.js'
@@ -11,7 +11,7 @@ import { NO_ROW } from './row-index.js'
 export type { KnownId }
 
 /** Feature level of a log that may contain ids of messages. */
-export const DEDUPE_LEVEL = 3
+export const DEDUPE_LEVEL: number = FEATURES.dedupe.level
 
 /** The number of a {@link DedupeRecord} on disk. */
 export const DEDUPE_TYPE = 35
