@@ -5,8 +5,8 @@ const BYTES_MAX = 256
 /** Characters that control a terminal, break lines or change the direction of text. */
 const CONTROLS = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu
 
-/** A JSON Web Token, or its beginning: `eyJ` is `{"` in base64. */
-const TOKENS = /(?<![\w-])eyJ[\w-]{8,}\.[\w.-]*/g
+/** A JSON Web Token, or its beginning. Its header and its claims begin with `eyJ`, which is `{"` in base64. */
+const TOKENS = /(?<![\w-])eyJ[\w-]{8,}\.eyJ[\w.-]*/g
 
 /** Whether the text contains a signed token. */
 export function hasToken(text: string): boolean {

@@ -83,6 +83,16 @@ test('a SIGHUP during the start does not end the broker, and the users file is r
   await expect.poll(() => broker.stderr).toContain('users and roles are as --users-file says')
 })
 
+test('SIGHUP does not end a broker whose only file is that of --jwt-keys', async () => {
+  using files = new CertificateAuthority()
+  const file = join(files.directory, 'keys.json')
+  writeFileSync(file, '{ "keys": [] }')
+  await using broker = await BrokerProcess.start({ args: ['--jwt-keys', file] })
+  writeFileSync(file, '{')
+  process.kill(broker.pid, 'SIGHUP')
+  await expect.poll(() => broker.stderr).toContain('those from before stay in use')
+})
+
 function declareAdministrators(directory: string, ...names: string[]): string[] {
   const users = names.map((name) => ({ name, administer: ['#'], passwordFile: 'password' }))
   writeFileSync(join(directory, 'password'), 'correct horse')

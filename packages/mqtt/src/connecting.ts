@@ -118,7 +118,6 @@ interface MqttLogin {
 }
 
 function loginOf({ username, password }: MqttConnect): MqttLogin {
-  if (username === undefined && password === undefined) return {}
   try {
     return { mqttLogin: { username, password: password === undefined ? '' : decodeUtf8(password) } }
   } catch {

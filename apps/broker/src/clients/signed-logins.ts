@@ -36,10 +36,11 @@ export interface TokenVerifier {
  * Whether a client means to log in with a signed token. A damaged or misplaced token counts too, because its client
  * must be refused, and not become `anonymous`. The login of a stored user never counts.
  * @param name  the user name, or else the name in the client's certificate
+ * @param others  the password, and the client id if there is one
  */
-export function isSignedLogin(users: Users, name: string | undefined, password: string): boolean {
+export function isSignedLogin(users: Users, name: string | undefined, ...others: string[]): boolean {
   if (name !== undefined && users.get(name) !== undefined) return false
-  return name === TOKEN_USER_NAME || hasToken(password) || hasToken(name ?? '')
+  return name === TOKEN_USER_NAME || [name ?? '', ...others].some(hasToken)
 }
 
 /** The connections that have logged in with a signed token. Closes each when its token no longer holds. */

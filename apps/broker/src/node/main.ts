@@ -59,7 +59,9 @@ async function run(
   })
   // A SIGHUP that arrives during the start is handled when the start has finished. If there are no files to reload,
   // SIGHUP ends the process, as is usual when a terminal is closed.
-  const hasFiles = configuration.tlsCert !== undefined || configuration.usersFile !== undefined
+  const hasFiles = [configuration.tlsCert, configuration.usersFile, configuration.jwtKeys].some(
+    (file) => file !== undefined,
+  )
   if (hasFiles && !IS_WINDOWS) process.on('SIGHUP', async () => (await starting).renew())
   const started = await starting
   stopOnSignals(started, stderr)

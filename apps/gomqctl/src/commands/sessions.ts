@@ -54,9 +54,14 @@ Example:
 
 Stop the client first. If its will was not published yet, the broker publishes it now.
 `,
-    action: async ({ call, report }, clientId: string) =>
-      report(`the session and the durable subscriptions of ${clientId} are removed`, await call({ clientId })),
-  }).argument('<client-id>')
+    action: async ({ call, report }, clientId: string, { owner }: { owner?: string }) =>
+      report(
+        `the session and the durable subscriptions of ${clientId} are removed`,
+        await call({ clientId, user: owner }),
+      ),
+  })
+    .argument('<client-id>')
+    .option('--owner <user>', 'the user of the client, if several users have its id')
 }
 
 /** Adds `subscriptions`: the durable subscriptions of the sessions. */
@@ -101,9 +106,10 @@ gets this column, once a message is a minute old.
 Example:
   gomqctl subscriptions delete billing-1 billing          client id and name, as in the list
 `,
-    action: async ({ call, report }, clientId: string, name: string) =>
-      report(`the subscription ${name} of ${clientId} is removed`, await call({ clientId, name })),
+    action: async ({ call, report }, clientId: string, name: string, { owner }: { owner?: string }) =>
+      report(`the subscription ${name} of ${clientId} is removed`, await call({ clientId, name, user: owner })),
   })
     .argument('<client-id>')
     .argument('<name>')
+    .option('--owner <user>', 'the user of the client, if several users have its id')
 }

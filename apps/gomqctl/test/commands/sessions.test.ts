@@ -40,6 +40,13 @@ test('a name may have any characters', async () => {
   ])
 })
 
+test('--owner chooses among users with the same client id', async () => {
+  for (const line of ['sessions delete a', 'subscriptions delete a b'])
+    expect((await against(`${line} --owner page:ann`, [{}])).requests).toEqual([
+      [expect.stringContaining('user=page%3Aann')],
+    ])
+})
+
 test.each(['sessions delete', 'subscriptions delete bill'])('%s is refused', async (line) => {
   expect(await against(line, [])).toMatchObject({ requests: [], exitCode: 64 })
 })

@@ -1,8 +1,8 @@
 import { GomqError } from '@gomq/protocol'
 import { tableFull } from '../connections/fenced-request.js'
-import { TABLE_FLOOR_SHARE, TABLE_RESERVE_SHARE } from '../limits.js'
+import { SIGNED_USER_ENTRIES_MIN, SIGNED_USER_SHARE_MAX, TABLE_FLOOR_SHARE, TABLE_RESERVE_SHARE } from '../limits.js'
 import { type SharedUsage, sumOf, type TableUsage } from '../state/usage-by-user.js'
-import { UsageByAccount } from '../state/users/signed-user.js'
+import { signedUserOf, UsageByAccount } from '../state/users/signed-user.js'
 import { reserveDepthOf, TableReserve } from './table-reserve.js'
 import { countWithin, defaultCountMax, type Table } from './tables.js'
 
@@ -89,9 +89,18 @@ export class TableCapacity {
   refusalOf(user: string | null, added: TableUsage, unseen = 0): GomqError | undefined {
     const total = this.totalWith({ count: added.count + unseen, extraBytes: added.extraBytes })
     const depth = this.depthOf(total)
-    if (this.admits(user, added, depth)) return undefined
+    if (this.admits(user, added, depth)) return signedUserOf(user) && this.#refusalOfSigned(user!, added)
     const message = this.messageOf(user, total)
     return this.fillOf(added) > 1 ? new GomqError('LIMIT_EXCEEDED', message) : tableFull(message)
+  }
+
+  #refusalOfSigned(user: string, added: TableUsage): GomqError | undefined {
+    const held = 'of' in this.#used ? this.#used.ofSigned?.(user) : undefined
+    const own = held && sumOf(sumOf(held, this.#pending.ofSigned(user)), added)
+    if (!own || own.count <= SIGNED_USER_ENTRIES_MIN || this.fillOf(own) <= SIGNED_USER_SHARE_MAX) return undefined
+    return tableFull(
+      `the user ${JSON.stringify(user)} would have ${own.count} ${this.table.what}, which is more than its share; ${this.table.advice}`,
+    )
   }
 
   /** Whether the user holds so little that it may add these entries at this depth of the reserve. */

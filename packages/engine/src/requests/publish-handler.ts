@@ -505,6 +505,8 @@ export class PublishHandler {
     const isOwn = connection !== undefined && isBridgeState(name, connection.clientId)
     if (topic.startsWith('$') && !isOwn && !(isJob && isOfQueue(topic)))
       return new GomqError('NOT_AUTHORIZED', `topics that begin with '$' belong to the broker; publish to another`)
+    if (isDelayed(batch) && signedUserOf(connection?.identity.user))
+      return new GomqError('NOT_AUTHORIZED', 'a signed token cannot delay a message; publish it without $delayed')
     const refusal =
       connection &&
       ((isOwn ? undefined : authorizer.mayPublish(connection.identity, topic)) ?? this.#refusalToAsk(connection, batch))

@@ -9,6 +9,7 @@ import type { DurableSubscription } from '../state/sessions/durable-subscription
 import type { ExpiredRecord } from '../state/sessions/expired-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Session } from '../state/sessions/sessions.js'
+import { signedUserOf } from '../state/users/signed-user.js'
 
 /** Every release begins the names of the subscriptions of MQTT sessions with this. */
 const MQTT_NAME_START = 'mqtt:'
@@ -58,6 +59,8 @@ export class SessionExpiry {
     const durables = [...state.durables.ofClient(clientId)]
     if (!this.#isNative(clientId)) {
       queue.appendControl([forget], nowMs)
+      // Every closed page leaves a session, and nobody misses its messages.
+      if (signedUserOf(partsOfSessionKey(clientId).user)) return
       return this.#search(durables, (found) => this.#report(found))
     }
     this.#search(durables, (found) => {

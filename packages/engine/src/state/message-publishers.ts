@@ -2,7 +2,6 @@ import type { SnapshotPart } from './feature.js'
 import { OffsetNumbers } from './offset-numbers.js'
 import type { Row, StateRows } from './state-rows.js'
 import type { SharedUsage, TableUsage } from './usage-by-user.js'
-import { accountOf } from './users/signed-user.js'
 
 /** Number of offsets in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const OFFSETS_PER_ROW = 1024
@@ -64,7 +63,7 @@ export class MessagePublishers implements SharedUsage {
 
   /** The extra bytes are shared out evenly. */
   of(user: string | null): TableUsage {
-    const count = user === null ? this.count - this.#numbers.size : (this.#byUser.get(accountOf(user))?.count ?? 0)
+    const count = user === null ? this.count - this.#numbers.size : (this.#byUser.get(user)?.count ?? 0)
     return { count, extraBytes: count && (this.extraBytes * count) / this.count }
   }
 
@@ -73,7 +72,7 @@ export class MessagePublishers implements SharedUsage {
   }
 
   apply({ user, from, to }: Omit<PublisherRecord, 'kind'>): void {
-    if (this.count > 0) for (let offset = from; offset < to; offset++) this.#add(offset, accountOf(user))
+    if (this.count > 0) for (let offset = from; offset < to; offset++) this.#add(offset, user)
   }
 
   /** Must be called when the entry of a message leaves the table. */

@@ -22,7 +22,7 @@ export async function checkFiles(configuration: Configuration, log: BrokerLog): 
   await certificatesOf(configuration, log)
   await etcdCertificatesOf(configuration, log)
   if (archive !== undefined) await archiveAt(archive, configuration)
-  if (jwtKeys !== undefined) await readKeyFile(jwtKeys)
+  const keys = jwtKeys === undefined ? [] : await readKeyFile(jwtKeys)
   if (adminPasswordFile !== undefined) await passwordIn(adminPasswordFile)
   const { roles, users } = usersFile === undefined ? { roles: [], users: [] } : await readUsersFile(usersFile)
   const unknown = unknownRoles(configuration, (role) => roles.some(({ name }) => name === role))
@@ -31,6 +31,9 @@ export async function checkFiles(configuration: Configuration, log: BrokerLog): 
       { roles: unknown },
       'these roles of --oidc-roles are not in --users-file, so sign-ins fail unless they exist',
     )
+  const ofKeys = [...new Set(keys.map(({ role }) => role))].filter((role) => !roles.some(({ name }) => name === role))
+  if (usersFile !== undefined && ofKeys.length > 0)
+    log.warn({ roles: ofKeys }, 'these roles of --jwt-keys are not in --users-file, so tokens fail unless they exist')
   try {
     for (const role of roles) checkRole(role)
     for (const user of users) checkUser({ ...user, secret: null })

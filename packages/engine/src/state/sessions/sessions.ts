@@ -1,7 +1,7 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { StateRows } from '../state-rows.js'
-import { bytesOfTexts, UsageByUser } from '../usage-by-user.js'
-import { accountOf, signedUserOf } from '../users/signed-user.js'
+import { bytesOfTexts } from '../usage-by-user.js'
+import { signedUserOf, UsageByAccount } from '../users/signed-user.js'
 import { partsOfSessionKey } from './session-key.js'
 
 /** Control record that removes the session and the durable subscriptions of a client. */
@@ -83,7 +83,7 @@ export class Sessions implements Feature {
     { kind: 23, formerKinds: [3, 13], entries: () => this.entries(), restore: (rows) => this.restore(rows) },
   ]
   /** The number of sessions for each {@link holderOfSession}. @internal */
-  readonly holders: UsageByUser = new UsageByUser()
+  readonly holders: UsageByAccount = new UsageByAccount()
   readonly #byClient = new Map<string, Session>()
   #extraBytes = 0
 
@@ -153,10 +153,10 @@ export class Sessions implements Feature {
   }
 }
 
-/** For whom a session counts in its table: for the role of a signed token, or else for all stored users together. */
+/** For whom a session counts in its table: for the user of a signed token, or else for all stored users together. */
 export function holderOfSession(sessionKey: string): string | null {
   const { user } = partsOfSessionKey(sessionKey)
-  return signedUserOf(user) ? accountOf(user) : null
+  return signedUserOf(user) ? user : null
 }
 
 /** The memory for the client id and the will of a session; 0 for none. */

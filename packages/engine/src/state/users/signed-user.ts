@@ -1,4 +1,4 @@
-import { UsageByUser } from '../usage-by-user.js'
+import { type TableUsage, UsageByUser } from '../usage-by-user.js'
 
 /**
  * The user of a signed token. It is not stored, and its name is `role:subject`, as in `page:ann`. The names of stored
@@ -23,13 +23,21 @@ export function accountOf<Name extends string | null>(user: Name): Name | string
   return colon < 0 ? user : user!.slice(0, colon + 1)
 }
 
-/** Counts how much of a table each {@link accountOf account} holds. */
+/** Counts how much of a table each {@link accountOf account} holds, and each user of signed tokens by itself. */
 export class UsageByAccount extends UsageByUser {
-  override of(user: string | null): ReturnType<UsageByUser['of']> {
+  readonly #signed = new UsageByUser()
+
+  ofSigned(user: string): TableUsage {
+    return this.#signed.of(user)
+  }
+
+  override of(user: string | null): TableUsage {
     return super.of(accountOf(user))
   }
 
   override add(user: string | null, count: number, extraBytes = 0): void {
-    super.add(accountOf(user), count, extraBytes)
+    const account = accountOf(user)
+    super.add(account, count, extraBytes)
+    if (account !== user) this.#signed.add(user, count, extraBytes)
   }
 }

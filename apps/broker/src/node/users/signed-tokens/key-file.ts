@@ -6,17 +6,24 @@ import { decodeFileText, GomqError, parseJsonFile } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
 import { isObject } from '../users-file.js'
 
-/** The key type and curve that each algorithm needs (RFC 7518, 3.1; RFC 8037, 3.1). */
+/** The key type and curve that each algorithm needs (RFC 7518, 3.1; RFC 8037, 3.1; RFC 9864). */
 const ALGORITHMS: ReadonlyMap<unknown, { readonly kty: string; readonly crv?: string }> = new Map([
   ['HS256', { kty: 'oct' }],
   ['ES256', { kty: 'EC', crv: 'P-256' }],
   ['RS256', { kty: 'RSA' }],
   ['EdDSA', { kty: 'OKP', crv: 'Ed25519' }],
+  ['Ed25519', { kty: 'OKP', crv: 'Ed25519' }],
 ])
 
 /** RFC 7518, 3.2 and 3.3. */
 const SECRET_BYTES_MIN = 32
 const MODULUS_BITS_MIN = 2048
+
+/** Other unknown fields are ignored (RFC 7517, 4). These would be taken for checks or limits. */
+const MISLEADING_FIELDS = ['aud', 'iss', 'sub', 'exp', 'roles', 'publish', 'subscribe', 'deny']
+
+/** A set of keys, or a secret, in place of the name of a file. */
+const NO_FILE_NAME = /[{}]|^[\w+-]{32,}=*$/
 
 const MAKE_SECRET = `make one with: node -p "crypto.randomBytes(${SECRET_BYTES_MIN}).toString('base64url')"`
 
@@ -53,6 +60,8 @@ export async function readKeyFile(file: string): Promise<TokenKey[]> {
     return keys
   } catch (cause) {
     const message = errorMessage(cause)
+    if (!(cause instanceof GomqError) && NO_FILE_NAME.test(file))
+      throw new GomqError('CONFIG_INVALID', '--jwt-keys takes the name of a file; write the keys into one')
     const reason =
       cause instanceof GomqError ? message : `cannot be read (${message}); name one that the broker may read`
     // Without its cause, because the error of `JSON.parse` quotes the file.
@@ -61,7 +70,9 @@ export async function readKeyFile(file: string): Promise<TokenKey[]> {
 }
 
 function keyOf(jwk: Readonly<Record<string, unknown>>): TokenKey {
-  const { kid, alg, role, kty, crv, use } = jwk
+  const { kid, alg, role, kty, crv, use = 'sig', key_ops: operations = ['verify'] } = jwk
+  const misleading = MISLEADING_FIELDS.find((field) => field in jwk)
+  if (misleading) refuse(`"${misleading}" has no effect in a key; remove it, and limit tokens by their role`)
   if (kid !== undefined && typeof kid !== 'string') return refuse('its "kid" is not text; put it in quotes')
   if (typeof role !== 'string')
     return refuse('it has no "role"; name the role that its tokens get, as in "role": "page"')
@@ -70,8 +81,9 @@ function keyOf(jwk: Readonly<Record<string, unknown>>): TokenKey {
   if (needs === undefined) return refuse(`its "alg" must be one of ${[...ALGORITHMS.keys()].join(', ')}`)
   if (kty !== needs.kty || crv !== needs.crv)
     refuse(`the algorithm ${alg} needs a key with ${JSON.stringify(needs).slice(1, -1)}; correct "alg", or the key`)
-  if (use !== undefined && use !== 'sig') refuse('its "use" is not "sig"; take a key that is for signatures')
   if ('d' in jwk) refuse('it is a private key, which only the signer may have; give the public key')
+  if (use !== 'sig' || !Array.isArray(operations) || !operations.includes('verify'))
+    refuse('its "use" or "key_ops" forbids verifying; take a key that is for signatures')
   return { kid, alg: alg as string, role, key: kty === 'oct' ? secretOf(jwk['k']) : publicKeyOf(jwk) }
 }
 

@@ -15,6 +15,8 @@ const AUDIENCE = 'gomq'
 const LIFETIME_SEC_MAX: number = 24 * 60 * 60
 /** How far the signer's clock may be ahead. */
 const SKEW_SEC = 60
+/** Two names of one algorithm, which libraries mix (RFC 9864). */
+const EDWARDS = ['EdDSA', 'Ed25519']
 /** Interval between checks of the file. */
 const CHECK_INTERVAL_MS = 10_000
 
@@ -86,7 +88,7 @@ export class SignedTokens implements TokenVerifier {
       key = [...this.#keys].find((each) => each.kid === kid)
       if (key === undefined) return unknownKey(kid)
       const { payload } = await jwtVerify(token, key.key, {
-        algorithms: [key.alg],
+        algorithms: EDWARDS.includes(key.alg) ? EDWARDS : [key.alg],
         audience: AUDIENCE,
         requiredClaims: ['sub', 'exp'],
         clockTolerance: SKEW_SEC,

@@ -2,7 +2,7 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { silentLog } from '../../../../src/broker-log.js'
 import { checkFiles } from '../../../../src/node/configuration/check-files.js'
 import { readKeyFile } from '../../../../src/node/users/signed-tokens/key-file.js'
@@ -47,7 +47,9 @@ test.for<[unknown, RegExp]>([
   [[{ ...KEY, alg: 'RS256' }], /RS256 needs a key with "kty":"RSA"/],
   [[{ ...PUBLIC, alg: 'HS256' }], /HS256 needs a key with "kty":"oct"/],
   [[{ ...PUBLIC, crv: 'P-384' }], /ES256 needs a key with "kty":"EC","crv":"P-256"/],
-  [[{ ...PUBLIC, use: 'enc' }], /its "use" is not "sig"/],
+  [[{ ...PUBLIC, use: 'enc' }], /forbids verifying/],
+  [[{ ...KEY, key_ops: ['encrypt'] }], /forbids verifying/],
+  [[{ ...KEY, aud: 'shop' }], /"aud" has no effect in a key; remove it/],
   [[{ ...PUBLIC, y: undefined }], /not a whole public key/],
   [[{ ...PUBLIC, ...PAIR.privateKey.export({ format: 'jwk' }) }], /is a private key/],
   [[{ ...SHORT_RSA, alg: 'RS256', role: 'page' }], /has 1024 bits; make one with 2048/],
@@ -63,6 +65,19 @@ test.for<[unknown, RegExp]>([
   expect(error).toMatchObject({ code: 'CONFIG_INVALID', message: expect.stringMatching(message) })
   expect(error.message).toContain(`--jwt-keys ${file} `)
   expect(inspect(error)).not.toContain(KEY.k.slice(0, 8))
+})
+
+test('keys in place of the name of their file are not printed', async () => {
+  for (const given of [JSON.stringify({ keys: [KEY] }), KEY.k])
+    await expect(readKeyFile(given)).rejects.toThrow(/^--jwt-keys takes the name of a file; write the keys into one$/)
+})
+
+test('--check warns of a role that the file of users lacks', async () => {
+  const files = ['--jwt-keys', await fileWith([KEY, { ...PUBLIC, kid: 'a', role: 'pages' }])]
+  const warn = vi.fn()
+  for (const more of [[], ['--users-file', await fileWith({ roles: [{ name: 'page' }] })]])
+    await checkFiles(configurationOf('data', [...files, ...more]), { ...silentLog, warn })
+  expect(warn.mock.calls).toEqual([[{ roles: ['pages'] }, expect.stringContaining('--jwt-keys')]])
 })
 
 test('a missing file is named', async () => {

@@ -33,7 +33,7 @@ test("a token gets its role's plain topics, and nothing that its subject or clie
   const others = ['$share/g/own/ann/1', '$queue/own/ann/1']
   expect(await allowed([...topics, ...others], (topic) => maySubscribe(ann, topic))).toEqual(topics.slice(0, 2))
   expect(
-    await allowed([...topics, '$delayed/1/own/bob/1', '$queue/own/ann/1'], (topic) => mayPublish(ann, topic)),
+    await allowed([...topics, '$delayed/1/own/ann/1', '$queue/own/ann/1'], (topic) => mayPublish(ann, topic)),
   ).toEqual(topics.slice(0, 2))
   for (const topic of ['own/bob/1', '$SYS/broker/connection/bob/state'])
     await expect(page('ann', { clientId: 'bob', will: { topic, payload: Buffer.of(1) } })).rejects.toMatchObject({
@@ -93,13 +93,28 @@ test('No Local hides only the own messages from tokens with the same client id',
   expect(await ann.texts(1)).toEqual(['of bob'])
 })
 
+test('the session of a closed page expires without an alert', async () => {
+  const { addApp, app, page, read } = await startWithTokens({ role: { subscribe: ['news'] } })
+  await addApp()
+  const server = await app()
+  for (const login of [(options: object) => page('ann', options), app]) {
+    const { client } = await login({ ...KEPT, properties: { sessionExpiryInterval: 1 }, customHandleAcks: () => {} })
+    await client.subscribeAsync('news', { qos: 1 })
+    await server.client.publishAsync('news', 'unread', { qos: 1 })
+    await client.endAsync(true)
+  }
+  // The sessions expire, and are searched, in their order.
+  await expect.poll(() => read('/v1/sessions')).not.toContain('"same"')
+  await expect.poll(() => read('/metrics')).toMatch(/^gomq_expired_subscriptions_total\S* [1-9]/m)
+  expect(await read('/metrics')).toMatch(/^gomq_expired_subscriptions_total\S* 1$/m)
+})
+
 type Connect = (options?: object) => Promise<MqttTestClient>
 
 test.for<[string, number, (connect: Connect, i: number) => Promise<boolean>]>([
   ['--connections-max', 64, (connect) => passes(connect())],
   ['--subscriptions-max', 64, async (connect) => maySubscribe(await connect(), 'all/1')],
   ['--sessions-max', 64, (connect) => passes(connect(KEPT))],
-  ['--delayed-max', 64, async (connect) => mayPublish(await connect(), '$delayed/600/all/1')],
   ['--retained-topics-max', 60, async (connect, i) => mayPublish(await connect(), `all/${i}`, { retain: true })],
 ])('the tokens of a role count as one user, and leave a stored user room at %s', async ([flag, expected, add]) => {
   const role = { subscribe: ['all/#'], publish: ['all/#'] }
@@ -108,4 +123,16 @@ test.for<[string, number, (connect: Connect, i: number) => Promise<boolean>]>([
   let count = 0
   while (await add((options) => page(`user${count}`, options), count)) count++
   expect([count, await add(app, count)]).toEqual([expected, true])
+})
+
+test.for<[string, number, number, (connect: Connect, i: number) => Promise<boolean>]>([
+  ['--connections-max', 64, 16, (connect) => passes(connect())],
+  ['--subscriptions-max', 1280, 20, async (connect) => maySubscribe(await connect(), 'all/1')],
+  ['--sessions-max', 1280, 20, (connect, i) => passes(connect({ ...KEPT, clientId: `tab${i}` }))],
+])('one subject leaves the others of its role room at %s %i', async ([flag, limit, expected, add]) => {
+  const { addApp, page } = await startWithTokens({ role: { subscribe: ['all/#'] }, args: [flag, `${limit}`] })
+  await addApp()
+  let count = 0
+  while (await add((options) => page('ann', options), count)) count++
+  expect([count, await add((options) => page('bob', options), count)]).toEqual([expected, true])
 })

@@ -32,10 +32,14 @@ test('a token of each algorithm logs in as role:subject, with MQTT 3.1.1 too', a
   await addApp()
   for (const [alg, { privateKey }] of Object.entries(PAIRS))
     await connect({ username: 'any', password: await sign({ sub: alg }, { alg, kid: alg }, privateKey) })
+  await connect({
+    password: await sign({ sub: 'Ed' }, { alg: 'Ed25519', kid: 'EdDSA' }, PAIRS.EdDSA.privateKey),
+    username: 'jwt',
+  })
   const lenient = { aud: ['shop', 'gomq'], nbf: inSeconds(50), exp: inSeconds(86_400 + 50) }
   await connect({ username: 'jwt', password: `${await sign(lenient)}\n`, protocolVersion: 4 })
   const users = JSON.parse(await read('/v1/clients')).items.map(({ user }: { user: string }) => user)
-  expect(users.sort()).toEqual(['page:ES256', 'page:EdDSA', 'page:RS256', 'page:ann'])
+  expect(users.sort()).toEqual(['page:ES256', 'page:Ed', 'page:EdDSA', 'page:RS256', 'page:ann'])
 })
 
 test('a bad token never becomes anonymous, the history says why, and nothing shows the token', async () => {
@@ -83,11 +87,13 @@ test('a bad token never becomes anonymous, the history says why, and nothing sho
     { username: token },
     { username: token, password: token },
     { username: 'jwt', password: token, clientId: token },
+    { clientId: token },
     { username: 'app', password: token },
   ])
     await expect(connect(options)).rejects.toMatchObject({ code: 0x86 })
   expect(lines.join('') + JSON.stringify(await history())).not.toContain('eyJ')
-  await connect({ username: 'any', password: 'unknown' })
+  await connect({ username: 'any', password: 'unknown', clientId: 'eyJkZXZpY2UiOjd9.sensor-7' })
+  expect(lines.join('')).toContain('eyJkZXZpY2UiOjd9.sensor-7')
 })
 
 test('MQTT 5 may send the token without a user name', async () => {
