@@ -1,7 +1,9 @@
+import { isDrop } from '@gomq/api/internal'
 import { type ErrorCode, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { HistoryRecorder } from '../../src/clients/history-recorder.js'
 import type { Peer } from '../../src/clients/peer.js'
+import { CLIENT_HISTORY_ENTRIES_MAX } from '../../src/limits.js'
 
 /** A recorder whose clock moves by a second with each event. */
 function scene() {
@@ -19,6 +21,7 @@ function scene() {
     history,
     open,
     lose: (peer: Peer, code: ErrorCode | null = null) => recorder.handleOver(peer, code, ''),
+    expire: (peer: Peer) => recorder.handleOver(peer, 'AUTH_FAILED', '', 'expired'),
     close: (peer: Peer) => recorder.handleDisconnect(peer, { type: PacketType.DISCONNECT, code: null, message: '' }),
     refuse: (peer: Peer, code: ErrorCode = 'NOT_AUTHORIZED', requestId = 1) =>
       recorder.handleRefusal(peer, { type: PacketType.ERROR, requestId, code, message: '' }),
@@ -144,4 +147,19 @@ test('ever new ids do not push a device of the same user out of the history', ()
   for (let i = 0; i < 2; i++) lose(open('till'))
   for (let i = 0; i < 10_100; i++) lose(open(`new-${i}`))
   expect(rows()).toEqual(['new-10099 lost 9999', 'till lost 2'])
+})
+
+test('expired tokens are no drops, and rank behind trouble', () => {
+  const { open, lose, expire, troubled, rows } = scene()
+  lose(open('till'))
+  for (let i = 0; i < 3; i++) expire(open('tab', 'h', 'page:ann'))
+  expect([rows(), troubled().dropping]).toEqual([['till lost 1', 'tab expired 3'], []])
+  expect(isDrop({ kind: 'disconnected', reason: 'expired' })).toBe(false)
+})
+
+test('the users of tokens make room in a full history for each other, and not at the cost of a stored user', () => {
+  const { history, open, lose } = scene()
+  lose(open('till'))
+  for (let i = 0; i < CLIENT_HISTORY_ENTRIES_MAX.troubled; i++) lose(open('tab', 'h', `page:${i}`))
+  expect(history.ranked().at(-1)!.event.clientId).toBe('till')
 })

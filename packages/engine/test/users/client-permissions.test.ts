@@ -137,3 +137,16 @@ test('%c in a denied filter also applies to a client id that other permissions n
   const one = new ClientPermissions(permissions, { user: 'ann', clientId: 'hr' }, (level) => level === 'hr')
   expect([one.mayPublish('hr/secret'), one.mayPublish('hr/open')]).toEqual([false, true])
 })
+
+test('the user of a signed token gets no queue, group or events of a topic that it may use', () => {
+  const role = { publish: ['a'], subscribe: ['a'], administer: [] }
+  const answers = ['ann', 'page:ann'].map((user) => {
+    const rights = new ClientPermissions(role, { user, clientId: null })
+    const reads = ['$queue/a', '$share/g/a', '$events/a']
+    return [
+      rights.mayPublish('$queue/a'),
+      ...reads.flatMap((each) => [rights.maySubscribe(each), !!rights.readableOf(each, true)]),
+    ]
+  })
+  expect(answers.map((each) => new Set(each))).toEqual([new Set([true]), new Set([false])])
+})

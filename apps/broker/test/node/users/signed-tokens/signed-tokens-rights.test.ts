@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { MqttTestClient } from '../../../harness/mqtt-client.js'
-import { startWithTokens } from '../../../harness/signed-tokens.js'
+import { PAGE_ROLE, startWithTokens } from '../../../harness/signed-tokens.js'
 
 const KEPT = { clientId: 'same', clean: false, properties: { sessionExpiryInterval: 600 } }
 
@@ -54,6 +54,24 @@ test('a change of the role applies to connected tokens', async () => {
   expect(await mayPublish(ann, 'chat')).toBe(false)
   await setRole({ publish: ['chat'] })
   expect([await mayPublish(ann, 'chat'), await mayPublish(ann, 'presence/ann')]).toEqual([true, false])
+})
+
+test('a session outlasts the removal of its role', async () => {
+  const { addApp, app, page, setRole, change } = await startWithTokens()
+  await addApp()
+  await (await page('ann', KEPT)).client.subscribeAsync('notices/ann/#', { qos: 1 })
+  await change({ kind: 'removeRole', name: 'page' })
+  await setRole(PAGE_ROLE)
+  await (await app()).client.publishAsync('notices/ann/1', 'kept', { qos: 1 })
+  expect(await (await page('ann', KEPT)).texts(1)).toEqual(['kept'])
+})
+
+test('ended sessions do not count towards the share of their subject', async () => {
+  const { addApp, page } = await startWithTokens({ args: ['--sessions-max', '64'] })
+  await addApp()
+  const will = { topic: 'presence/ann', payload: Buffer.of(1) }
+  for (let i = 0; i < 20; i++) await (await page('ann', { will })).client.endAsync()
+  expect(await passes(page('ann', { will }))).toBe(true)
 })
 
 test('a token can direct a reply only to a topic of its own', async () => {

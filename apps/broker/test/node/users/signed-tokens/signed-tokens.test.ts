@@ -194,3 +194,12 @@ test('removing a key or the role closes its connections, and a broken file keeps
   expect(await endOfKept).toEqual([0x87, expect.stringContaining('role of the token was removed')])
   expect(new Set((await history()).map(({ reason }) => reason))).toEqual(new Set(['token-key', 'token-role']))
 })
+
+test('a key that gets another role closes its connections', async () => {
+  const { broker, addApp, page, writeKeys } = await startWithTokens()
+  await addApp()
+  const ended = endOf(await page('ann'))
+  await writeKeys([{ ...PAGE_KEY, role: 'guest' }])
+  await broker.renew()
+  expect(await ended).toEqual([0x87, expect.stringContaining('key of the token was removed')])
+})
