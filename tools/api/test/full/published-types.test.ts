@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
+import { entryPointsOf, packagesOfCheckout } from '../../src/entry-points.js'
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 
@@ -52,4 +53,20 @@ test('the published types hide internal members and check kinds, for import and 
   const refused = PROGRAM.split('\n').flatMap((line, i) => (line.endsWith('// refused') ? i + 1 : []))
   const places = files.flatMap((file) => refused.map((line) => `${file}(${line}`))
   expect(new Set(stdout.match(/^\S[^,]*/gm)), stdout).toEqual(new Set(places))
+})
+
+test('no published type needs one that is hidden as internal', () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'gomq-published-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  const files = [...entryPointsOf(packagesOfCheckout(root)).values()]
+  const types = { types: ['node'], typeRoots: [join(root, 'node_modules/@types')] }
+  const compilerOptions = { strict: true, noEmit: true, module: 'nodenext', lib: ['esnext'], ...types }
+  writeFileSync(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }))
+  const tsc = join(root, 'node_modules/typescript/bin/tsc')
+  const { stdout, stderr } = spawnSync(process.execPath, [tsc], { cwd, encoding: 'utf8' })
+  // The types of libraries may need other options, and only an installed package can import `gomq` by its name.
+  expect([
+    stderr,
+    ...(stdout.match(/^\S.*/gm) ?? []).filter((line) => !/node_modules\/|find module 'gomq'/.test(line)),
+  ]).toEqual([''])
 })
