@@ -78,6 +78,8 @@ export class Subscription {
   earlierWait: UnackedWait | undefined
   /** Whether its last read had small batches. @internal */
   readsSmallBatches = false
+  /** The bytes of its joined deliveries so far. @internal */
+  joinedBytes = 0
   /** See `EngineRead.scan`; undefined unless its last read had small batches close to each other. @internal */
   scan: string | undefined
   /** Whether the cursor has changed since its last record, committed or pending. */

@@ -157,18 +157,28 @@ test.for([
   expect(replay(backlog(count, JOINING)).map(({ ranges }) => ranges?.[1] ?? 1)).toEqual(sizes)
 })
 
-test('a client with long deliveries gets a whole read in one packet', () => {
-  expect(replay(backlog(400, LONG)).map(({ ranges }) => ranges?.[1] ?? 1)).toEqual([50, 1, 349])
+test('long deliveries begin short, and grow with what the subscription has got', () => {
+  const bench = backlog(4000, LONG)
+  // Reads are short soon after a publish.
+  bench.nowMs += 2000
+  bench.subscribe(1, 1, ['a/#'], { from: EARLIEST, messages: 1e6, bytes: 1e8 })
+  const sizes = bench.take(1).flatMap((packet) => (packet.type === PacketType.DELIVER ? packet.payload.length : []))
+  let before = 0
+  for (const size of sizes) {
+    expect(size).toBeLessThanOrEqual(Math.min(Math.max(60 * 1024, before / 4), 512 * 1024))
+    before += size
+  }
+  expect(Math.max(...sizes)).toBeGreaterThan(500 * 1024)
 })
 
 test('a long delivery has no more records than its packet can name', () => {
   const bench = new EngineBench()
   const empty = Array.from({ length: 400 }, () => '')
-  for (let i = 0; i < 170; i++) bench.publishFrom('a/1', empty)
+  for (let i = 0; i < 1200; i++) bench.publishFrom('a/1', empty)
   bench.connect(1, 'c', { features: LONG })
   bench.subscribe(1, 1, ['a/#'], { from: EARLIEST, messages: 1e6, bytes: 1e8 })
   const counts = bench.take(1).flatMap((packet) => (packet.type === PacketType.DELIVER ? packet.ranges![1]! : []))
-  expect(counts.reduce((sum, count) => sum + count)).toBe(170 * 400)
+  expect(counts.reduce((sum, count) => sum + count)).toBe(1200 * 400)
   expect(Math.max(...counts)).toBeLessThanOrEqual(BATCH_RECORDS_MAX)
 })
 
