@@ -9,8 +9,8 @@ import { TimeSlicer } from './time-slicer.js'
 /** A client that gives this user name logs in with a token, whatever its password looks like. */
 const TOKEN_USER_NAME = 'jwt'
 
-/** Estimate of the time that Node.js needs to close a socket, after the step that ends it. */
-const CLOSING_MS = 0.1
+/** Estimate of the work that follows a close in later turns. Without it, that work would pile up before other clients. */
+const CLOSING_MS = 0.9
 
 /** Why a signed token is refused, or no longer holds. The message never quotes the token. */
 export interface TokenFault {

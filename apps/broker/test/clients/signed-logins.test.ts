@@ -28,7 +28,7 @@ test('tokens that expire together are closed over many turns, each once, and an 
 
   isExpired = true
   for (let i = 0; i < 2; i++) logins.sweep()
-  expect([closed.length, logins.isWatching]).toEqual([5, false])
+  expect([closed.length, logins.isWatching]).toEqual([3, false])
   while (turns.length > 0) turns.shift()!()
   expect(closed).toEqual([...connections.keys()])
   expect(logins.handleOver(connections[0]!)).toBe('expired')

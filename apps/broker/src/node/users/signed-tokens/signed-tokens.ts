@@ -154,8 +154,13 @@ function faultOf(error: unknown, key: TokenKey | undefined): TokenFault {
 }
 
 function expired(exp: number): TokenFault {
-  const at = new Date(Math.max(0, exp) * 1000).toISOString()
-  return { reason: 'expired', message: `the token expired at ${at}; connect with a new one` }
+  return {
+    reason: 'expired',
+    // Made when the connection is closed, because one sweep may find thousands.
+    get message() {
+      return `the token expired at ${new Date(Math.max(0, exp) * 1000).toISOString()}; connect with a new one`
+    },
+  }
 }
 
 function invalid(message: string): TokenFault {
