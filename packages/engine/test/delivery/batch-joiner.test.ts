@@ -191,7 +191,8 @@ test.for([
   for (let i = 0; i < count; i += 500) bench.publishFrom('a', Array(500).fill(''))
   bench.connect(1, 'c', { features: [...features] })
   bench.sendSubscribe(1, 1, ['a'], { from: EARLIEST })
-  expect(bench.reads[0]!.read.scan !== undefined).toBe(scans)
+  const { scan, isScanGuessed = false } = bench.reads[0]!.read
+  expect([scan !== undefined, isScanGuessed]).toEqual([scans, scans])
 })
 
 test('a batch below the floor of its topic is left out, although it is still in the log', () => {

@@ -7,7 +7,8 @@ import { createCleaner } from '../../src/cleaning/cleaner.js'
 import type { Log } from '../../src/log.js'
 import type { ReadRequest } from '../../src/reading/log-reader.js'
 import { start } from '../support/cleanable-log.js'
-import { described } from '../support/log-contents.js'
+import { described, storeBatches } from '../support/log-contents.js'
+import { openSimLog, simDisk } from '../support/open-sim-log.js'
 
 const TOPICS = ['a', 'b', 'c']
 
@@ -85,4 +86,20 @@ test('runs have the batches that a reader gets one by one, and meet the same dam
     { numRuns: 80 },
   )
   expect(Math.min(seen.longRuns, seen.damage)).toBeGreaterThan(0)
+})
+
+test.for([
+  [100, ['t/7'], true, true],
+  [100, ['t/7', 'u', 'v'], true, false],
+  [300, ['t/7'], true, false],
+  [300, ['t/7'], false, true],
+] as const)('with %i topics and the filters %j, a scan that is guessed (%s) runs: %s', async (row) => {
+  const [topics, filters, isScanGuessed, scans] = row
+  const { log } = await openSimLog(simDisk(), { segmentBytes: 1024 * 1024, tailCacheBytes: 0 })
+  for (let i = 0; i < topics; i++) await storeBatches(log, 1, { topic: `t/${i}` })
+  log.setHighWatermark(log.syncedOffset)
+  const wants = (topic: string) => topic === 't/7'
+  const { outcome, runs } = await readAll(log, { bytesMax: 70_000, wants, filters, scan: 's', isScanGuessed })
+  expect([outcome.length, runs.length > 0]).toEqual([1, scans])
+  await log.close()
 })
