@@ -75,7 +75,7 @@ export const REPORTED_TABLES: Readonly<Record<string, readonly number[]>> = {
   recovery: [0],
   'cold-backlog': [20_000],
   // The fastest system needs more than a second for these.
-  'long-replay': [250_000],
+  'long-replay': [750_000],
   'job-output': [0],
   outbox: [10_000],
   sqs: [100_000],
