@@ -9,7 +9,9 @@ import { TimeSlicer } from './time-slicer.js'
 /** A client that gives this user name logs in with a token, whatever its password looks like. */
 const TOKEN_USER_NAME = 'jwt'
 
-/** Estimate of the work that follows a close in later turns. Without it, that work would pile up before other clients. */
+/**
+ * Estimate of the work that follows a close in later turns. Without it, that work would pile up before other clients.
+ */
 const CLOSING_MS = 0.9
 
 /** Why a signed token is refused, or no longer holds. The message never quotes the token. */

@@ -142,9 +142,9 @@ test('the user of a signed token gets no queue, group or events of a topic that 
   const role = { publish: ['a'], subscribe: ['a'], administer: [] }
   const answers = ['ann', 'page:ann'].map((user) => {
     const rights = new ClientPermissions(role, { user, clientId: null })
-    const reads = ['$queue/a', '$share/g/a', '$events/a']
+    const reads = ['$queues/a', '$share/g/a', '$events/a']
     return [
-      rights.mayPublish('$queue/a'),
+      rights.mayPublish('$queues/a'),
       ...reads.flatMap((each) => [rights.maySubscribe(each), !!rights.readableOf(each, true)]),
     ]
   })
