@@ -1,5 +1,5 @@
 import type { JobInfo } from '@gomq/client/admin'
-import { isOpen, KNOWN_FAULTS, ModelQueue, type Row, type Settings } from '@gomq/engine/testing/internal'
+import { isOpen, ModelQueue, type Row, type Settings } from '@gomq/engine/testing/internal'
 
 /** What the referee must know of a worker. */
 export interface Player {
@@ -115,10 +115,11 @@ export class Referee {
     const isOwn = (other: Row) =>
       worker.kinds.includes(other.kind!) && this.#workersOf(other).length === 1 && !this.#shared.has(other)
     // A job of another priority or tenant may have taken the turn of a key.
-    const breach = this.model
-      .placesTakenBy(row, (other) => isOwn(other) && this.model.mayStart(other) && other.key === undefined)
-      .find(({ rule }) => !(rule in KNOWN_FAULTS))
-    if (breach !== undefined) return `against the rule: ${breach.rule} (${breach.text})`
+    const [broken] = this.model.placesTakenBy(
+      row,
+      (other) => isOwn(other) && this.model.mayStart(other) && other.key === undefined,
+    )
+    if (broken !== undefined) return `against the rule: ${broken.rule} (${broken.breach})`
     const passed = this.model.aheadOf(row).find(isOwn)
     return passed && `(${row.kind}) before job ${passed.id} (${passed.kind})`
   }

@@ -25,7 +25,7 @@ import type {
 import { HANDED_OVER } from './calls.js'
 import { Quotas } from './quotas.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
-import type { Breach } from './rules.js'
+import type { Verdict } from './rules.js'
 import { checkPlace, countPass, noteFirstStart, noteOutcome, noteStep, takeTry } from './turns.js'
 
 /** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
@@ -50,7 +50,8 @@ export class ModelQueue implements QueueCalls {
   /** By paused tenant, when its pause ends; undefined stands for the whole queue. */
   readonly paused: Map<string | undefined, number> = new Map()
   /** What the broker has done wrong so far. The model has followed it. */
-  readonly breaches: Breach[] = []
+  /** Each time that a rule of places or turns has applied. */
+  readonly verdicts: Verdict[] = []
   /** By `dedupeId`: its job, and the end of `dedupeMs` or `maxWaitMs`. */
   readonly #ids = new Map<string | undefined, { readonly row: Row; readonly untilMs: number }>()
   readonly #quotas = new Quotas()
@@ -158,12 +159,16 @@ export class ModelQueue implements QueueCalls {
     const isUrgent = started.backBy !== 'pause' && this.hasExpired({ ...started, ttlMs: (started.ttlMs ?? NEVER) / 2 })
     for (const row of line)
       if (!isPassed(row)) row.passes = undefined
-      else if (!isUrgent) this.breaches.push(...countPass(row, started, line.length))
-    this.breaches.push(...this.placesTakenBy(started, isPassed))
+      else if (!isUrgent) this.verdicts.push(...countPass(row, started, line.length))
+    this.verdicts.push(...this.placesTakenBy(started, isPassed))
+    // It has kept its place only if a new job could have taken it.
+    if (line.some((row) => isPassed(row) && !row.hasRun)) this.verdicts.push(...checkPlace(started, started))
+    if (started.backBy === 'handOver' && this.hasExpired(started))
+      this.verdicts.push({ rule: 'a hand-over does not make a job expire' })
   }
 
   /** The breaches if this job starts before jobs that have kept their places. */
-  placesTakenBy(started: Row, couldStart: (row: Row) => boolean): Breach[] {
+  placesTakenBy(started: Row, couldStart: (row: Row) => boolean): Verdict[] {
     const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
     const isBack = (row: Row) => row.backBy && row !== started && !this.#hasJustResumed(row) && !this.#awaitsKey(row)
     const passed = line.filter((row) => isBack(row) && couldStart(row) && this.#isBefore(row, started))
@@ -647,7 +652,7 @@ export class ModelQueue implements QueueCalls {
     const { state = 'cancelled' } = this.#choice(row.id) ?? {}
     if (!isInLine(row) && !isJobEnd(state)) return
     if (row.backBy === 'handOver')
-      this.breaches.push({ rule: 'a hand-over does not make a job expire', text: `job ${row.id} is ${state}` })
+      this.verdicts.push({ rule: 'a hand-over does not make a job expire', breach: `job ${row.id} is ${state}` })
     if (row.attempt > 0 || (row.hasRun && state === 'dead'))
       this.#end(row, 'dead', { error: CAUSES.expired, isUnheard: true })
     else this.#cancel(row, 'expired')

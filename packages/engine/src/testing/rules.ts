@@ -1,4 +1,4 @@
-/** The rules after whose breach the model can follow the broker, and go on checking all others. */
+/** The rules of places and turns. They apply only in rare situations, so the model notes each of these. */
 export const RULES = [
   'each job gets its turn',
   'a job keeps its place for two releases',
@@ -15,14 +15,9 @@ export const RULES = [
 /** One of {@link RULES}. */
 export type Rule = (typeof RULES)[number]
 
-/** What a broker has done against a rule. */
-export interface Breach {
+/** A situation in which a rule applies. */
+export interface Verdict {
   readonly rule: Rule
-  readonly text: string
+  /** What the broker has done against the rule; undefined: it has kept it. */
+  readonly breach?: string | undefined
 }
-
-/**
- * The rules that the broker still breaks, each with the reason. An entry marks the rule's test with `test.fails`, and
- * lets all other programs pass over that breach. Delete the entry to enforce the rule everywhere.
- */
-export const KNOWN_FAULTS: Readonly<Partial<Record<Rule, string>>> = {}

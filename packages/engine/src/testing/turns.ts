@@ -1,6 +1,6 @@
 import type { Outcome } from './calls.js'
 import { isOpen, type Row } from './row.js'
-import type { Breach, Rule } from './rules.js'
+import type { Rule, Verdict } from './rules.js'
 
 /** How many failures, postponements and releases leave a job its place. */
 const RETURNS_IN_PLACE = 2
@@ -54,10 +54,11 @@ export function takeTry(line: readonly Row[]): boolean {
   return owing.length > 0 || pausers.some(({ mayBeBad }) => mayBeBad)
 }
 
-/** The breach, if any, when a job has its first start while an earlier one of its line could start. */
-export function checkPlace(earlier: Row, started: Row): Breach[] {
-  const rule = ruleOfPlace(earlier)
-  return rule ? [{ rule, text: `job ${started.id} starts before job ${earlier.id}` }] : []
+/** Judges a start by the place of a job that has come back, if a rule gives it one. Only that job may be `started`. */
+export function checkPlace(back: Row, started: Row): Verdict[] {
+  const rule = ruleOfPlace(back)
+  const breach = started === back ? undefined : `job ${started.id} starts before job ${back.id}`
+  return rule ? [{ rule, breach }] : []
 }
 
 function ruleOfPlace({
@@ -83,28 +84,29 @@ function ruleOfPlace({
 /**
  * Counts a start against another job of its line that could have had the slot.
  * @param lineLength  the number of open jobs with their priority and tenant
- * @returns the breach if that job has now waited for too many starts
+ * @returns a breach if that job has now waited for too many starts
  */
-export function countPass(passed: Row, started: Row, lineLength: number): Breach[] {
+export function countPass(passed: Row, started: Row, lineLength: number): Verdict[] {
   // Each other job of the line may cause a try before this one gets it, and the judgment of a try takes two pauses.
   const pausesLeft = (PAUSES_IN_PLACE + 3) * (lineLength - 1)
   const anew = { left: STARTS_PER_TURN * lineLength, pausesLeft }
   const passes = (passed.passes ??= { ...anew, stepsLeft: new Map() })
   const { id, backBy } = started
-  const text = `job ${id} starts, and job ${passed.id} has waited for too long`
+  const verdict = (rule: Rule, left: number) => [
+    { rule, breach: left < 0 ? `job ${id} starts, and job ${passed.id} has waited for too long` : undefined },
+  ]
   // The job only goes on with the turn that it had.
   if (backBy === 'handOver') return []
   if (backBy === 'suspension') {
     // It takes its steps in place. Then it takes a few for each other job that does so.
     const stepsLeft = (passes.stepsLeft.get(id) ?? STEPS_IN_PLACE + STARTS_PER_TURN * lineLength) - 1
     Object.assign(passes, anew).stepsLeft.set(id, stepsLeft)
-    return stepsLeft < 0 ? [{ rule: 'a job that keeps suspending lets the others run', text }] : []
+    return verdict('a job that keeps suspending lets the others run', stepsLeft)
   }
   // The first runs of a job show that the line moves, even if they do not end it.
   if (!started.hasSuspended && (started.returns ?? 0) <= RETURNS_IN_PLACE) passes.stepsLeft.clear()
-  if (backBy === 'pause')
-    return --passes.pausesLeft < 0 ? [{ rule: 'a job that keeps pausing lets the others run', text }] : []
+  if (backBy === 'pause') return verdict('a job that keeps pausing lets the others run', --passes.pausesLeft)
   // A job that has come back in another way has had one more try.
   if (started.hasRun) passes.pausesLeft += PAUSES_IN_PLACE + 3
-  return --passes.left < 0 ? [{ rule: 'each job gets its turn', text }] : []
+  return verdict('each job gets its turn', --passes.left)
 }

@@ -6,7 +6,7 @@ import { GROUP_AWAY_MS } from '../../src/limits.js'
 import type { Call, Filter, NewJob, Outcome, Update } from '../../src/testing/calls.js'
 import { ModelQueue } from '../../src/testing/model-queue.js'
 import { isOpen, isWaiting, type Row } from '../../src/testing/row.js'
-import { type Breach, KNOWN_FAULTS } from '../../src/testing/rules.js'
+import type { Rule } from '../../src/testing/rules.js'
 import { EngineQueue, type Limits } from './engine-queue.js'
 import { type JobPlan, NAMES, type Program, ROUND_MS, type Step } from './steps.js'
 
@@ -25,20 +25,20 @@ const LATE_MS = 350
 
 /**
  * Runs a program on the model and on the engine.
- * @param tolerated  the rules whose breaches are returned, and not thrown
+ * @returns a rule of places or turns for each time that it has applied
  * @throws  if the two differ, with all calls until then
  */
-export function compare(program: Program, tolerated: readonly string[] = Object.keys(KNOWN_FAULTS)): Breach[] {
-  return run(program, tolerated).checkRules()
+export function compare(program: Program): Rule[] {
+  return run(program).appliedRules
 }
 
 /** Like {@link compare}. @returns how the jobs have ended on both sides */
 export function endsOf(program: Program): string[] {
-  return run(program, []).ends
+  return run(program).ends
 }
 
-function run(program: Program, tolerated: readonly string[]): Comparison {
-  const comparison = new Comparison(program, tolerated)
+function run(program: Program): Comparison {
+  const comparison = new Comparison(program)
   try {
     for (const step of program.steps) comparison.take(step)
     comparison.finish()
@@ -56,17 +56,17 @@ function run(program: Program, tolerated: readonly string[]): Comparison {
 export class Comparison {
   /** What has happened, for people. */
   readonly calls: unknown[][] = []
+  /** See {@link compare}. */
+  readonly appliedRules: Rule[] = []
   readonly #model: ModelQueue
   readonly #engine: EngineQueue
   readonly #added: NewJob[] = []
-  readonly #tolerated: readonly string[]
   /** By job id, what its latest attempt has charged. */
   readonly #totals = new Map<number, number>()
   /** The jobs whose latest attempt began after the last setting or reset. Of others, a refund is only an estimate. */
   readonly #refundable = new Set<number>()
 
-  constructor({ settings, hasTinyLimits }: Program, tolerated: readonly string[]) {
-    this.#tolerated = tolerated
+  constructor({ settings, hasTinyLimits }: Program) {
     const limits = hasTinyLimits ? TINY_LIMITS : {}
     this.#engine = new EngineQueue(settings, limits)
     this.#model = new ModelQueue(
@@ -115,11 +115,12 @@ export class Comparison {
     this.#engine.stopIdleWorker()
   }
 
-  /** @returns the tolerated breaches so far. @throws  if there is another */
-  checkRules(): Breach[] {
-    const { breaches } = this.#model
-    for (const { rule, text } of breaches) assert(this.#tolerated.includes(rule), `${text}, against the rule: ${rule}`)
-    return breaches
+  /** @throws  if the broker has broken a rule of places or turns since the last call */
+  checkRules(): void {
+    for (const { rule, breach } of this.#model.verdicts.splice(0)) {
+      assert(breach === undefined, `${breach}, against the rule: ${rule}`)
+      this.appliedRules.push(rule)
+    }
   }
 
   /** Whether a job has expired, and ends whenever the engine next looks at it. */

@@ -346,8 +346,9 @@ export class EngineQueue implements QueueCalls {
   }
 
   progress(id: number, text: string): void {
-    const { connection, job } = this.#workers.get(id)!
-    this.#workers.set(id, { connection, job, progress: text })
+    const worker = this.#workers.get(id)!
+    const { connection, job } = worker
+    this.#workers.set(id, { ...worker, progress: text })
     this.bench.packet(connection, {
       type: PacketType.PROGRESS,
       subscriptionId: 1,

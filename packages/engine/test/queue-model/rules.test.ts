@@ -1,14 +1,10 @@
-import fc from 'fast-check'
 import { beforeAll, expect, test } from 'vitest'
-import { type Breach, KNOWN_FAULTS, RULES } from '../../src/testing/rules.js'
+import type { Outcome } from '../../src/testing/calls.js'
+import { RULES, type Rule } from '../../src/testing/rules.js'
 import { compare } from './comparison.js'
-import { longJobPrograms, programOf } from './steps.js'
-
-/** Each seed gives one random program. More than the least run only until each known fault is found. */
-const SEEDS = { first: 3, least: 6, most: 200 }
+import { programOf } from './steps.js'
 
 const pause = { is: 'returned', delayMs: 1_000, pauses: 'tenant' } as const
-/** Random steps have found these two, and find them too seldom. */
 const laterPause = programOf({ tenants: { inWorkMax: 0 } }, [
   { does: 'add', jobs: [{ tenant: 'a' }, { tenant: 'a' }] },
   { does: 'churn', rounds: 3, outcome: pause, newJob: undefined },
@@ -29,24 +25,29 @@ const retriedChild = programOf({}, [
   { does: 'update', job: 0, update: { delayMs: 1_000 } },
 ])
 
-const breaches: Breach[] = []
-const breachOf = (rule: string) => breaches.find((breach) => breach.rule === rule)
+/** Jobs come back in this way again and again, while new ones wait behind them. */
+const comingBack = (outcome: Outcome, rounds: number) =>
+  programOf({}, [
+    { does: 'add', jobs: [{}, {}, {}, {}] },
+    { does: 'churn', rounds, outcome, newJob: undefined },
+  ])
 
-// Any other error fails this hook, so `test.fails` cannot take it for a known fault.
+const lateHandOver = programOf({}, [
+  { does: 'add', jobs: [{ ttlMs: 21_000 }] },
+  { does: 'startWorker' },
+  { does: 'wait' },
+  { does: 'wait' },
+  { does: 'settle', job: 0, outcome: { is: 'handedOver' } },
+  { does: 'startWorker' },
+])
+
+let applied: Rule[]
 beforeAll(() => {
-  breaches.push(...compare(laterPause, RULES), ...compare(loop, RULES))
-  const isMissing = () => !Object.keys(KNOWN_FAULTS).every(breachOf)
-  for (let i = 0; i < (isMissing() ? SEEDS.most : SEEDS.least); i++) {
-    const [program] = fc.sample(longJobPrograms, { seed: SEEDS.first + i, numRuns: 1, unbiased: true })
-    breaches.push(...compare(program!, RULES))
-  }
+  const outcomes: Outcome[] = [{ is: 'returned', delayMs: null }, { is: 'handedOver' }, { ...pause, pauses: 'group' }]
+  applied = [laterPause, loop, lateHandOver, ...outcomes.map((outcome) => comingBack(outcome, 30))].flatMap(compare)
 })
 
-for (const rule of RULES) {
-  const check = () => expect(breachOf(rule)?.text).toBeUndefined()
-  // The broker still breaks these rules, for the reasons in the table.
-  if (rule in KNOWN_FAULTS) test.fails(`${rule} (known fault: ${KNOWN_FAULTS[rule]})`, check)
-  else test(rule, check)
-}
+// A breach fails every test of the model. This shows that the model can see one.
+test.for(RULES)('the model meets, and the broker keeps, the rule: %s', (rule) => expect(applied).toContain(rule))
 
-test('a retried child does not wait for the key of its parent', () => expect(compare(retriedChild)).toEqual([]))
+test('a retried child does not wait for the key of its parent', () => void compare(retriedChild))

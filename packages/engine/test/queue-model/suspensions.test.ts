@@ -54,7 +54,7 @@ class Run {
 
   /** @param exclusive  undefined: the handlers await */
   constructor({ tenants, hasTinyLimits, adds, gaps }: Program, exclusive?: boolean) {
-    const queue = new Comparison({ ...programOf({ tenants, maxAttempts: 9 }, []), hasTinyLimits }, [])
+    const queue = new Comparison({ ...programOf({ tenants, maxAttempts: 9 }, []), hasTinyLimits })
     this.#queue = queue
     this.#exclusive = exclusive
     for (let round = 0; round < adds.length || queue.rows.some(isOpen); round++) {
