@@ -49,11 +49,14 @@ export interface EngineOptions {
     readonly groupQueueRangesMax?: number | undefined
     /** Number of ranges of unfinished messages from which the keys of a group get backlogs; 75,000 by default. */
     readonly groupCrowdedRanges?: number | undefined
-    /** @internal Number of ranges of unfinished messages that fill the window of a group; 100,000 by default. */
+    /** @internal Number of ranges of unfinished messages that fill a group's window. Only tests set it. */
     readonly groupOpenRangesMax?: number | undefined
-    /** @internal Number of tenants of a group that have a backlog at one time; 100,000 by default. */
+    /** @internal Number of tenants of a group that have a backlog at one time. Only tests set it. */
     readonly groupTenantsMax?: number | undefined
-    /** Milliseconds after a start in which group members may reconnect and claim their messages; 2,000 by default. */
+    /**
+     * Milliseconds after a start in which group members may reconnect and claim their messages; 2,000 by default. Only
+     * tests set it.
+     */
     readonly groupReturnMs?: number | undefined
   }
   /** What an acknowledgement guarantees about a committed batch. */

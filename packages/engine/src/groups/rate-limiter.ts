@@ -1,7 +1,7 @@
 import type { Rate } from '@gomq/protocol'
 import { isQuota } from '@gomq/protocol/internal'
 import type { AwaitedRecord } from '../log/awaited-record.js'
-import type { SpentRate } from '../state/groups/spent-rates.js'
+import { runsOf, type SpentRate } from '../state/groups/spent-rates.js'
 
 /** Most entries for the handouts of one period. Handouts that are closer together share an entry. */
 const ENTRIES_MAX = 1000
@@ -79,13 +79,11 @@ export class RateLimiter {
    * @param spent    what earlier leaders have handed out, from their {@link takeSpent}
    */
   constructor(rate: Rate | undefined, startMs = 0, spent?: SpentRate) {
-    const [, , runs = [], costs] = spent ?? []
-    for (let i = 0; i < runs.length; i += 3) {
+    for (const { firstMs, lastMs, count, cost } of spent ? runsOf(spent) : []) {
       // The clock of an earlier leader may have been ahead.
-      const firstMs = Math.min(runs[i]!, startMs)
-      const atMs = Math.min(runs[i + 1]!, startMs)
-      this.#passed.push({ firstMs, atMs, count: runs[i + 2]!, cost: costs?.[i / 3] || undefined, record: undefined })
-      this.#used += runs[i + 2]!
+      const atMs = Math.min(lastMs, startMs)
+      this.#passed.push({ firstMs: Math.min(firstMs, startMs), atMs, count, cost, record: undefined })
+      this.#used += count
     }
     this.#countedMs = startMs
     this.#left = rate?.costPerJob ?? 1

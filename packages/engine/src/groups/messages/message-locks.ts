@@ -34,9 +34,31 @@ export interface MessageLocksPort
 }
 
 /**
- * What a message blocks. In work it takes three locks: the turn of its key, one of its tenant's limit, and its job's
- * `unique` name. It leaves them together, but stays in the line of its key until it is done or dead. A message that
- * finds a lock taken is _parked_ here, and goes back to the ready queue when its turn has come.
+ * Keeps apart the messages of a group that must not run together. A message that is in work, which means that a worker
+ * has it, holds three locks: its key, a slot of its tenant's limit, and its job's `unique` name. It frees them when its
+ * run ends. But it stays in the _line_ of its key, the unfinished messages with that key, until it is done or dead,
+ * or waits for children. A message that finds a lock taken is _parked_ here, and goes back to the ready queue when its
+ * turn has come.
+ *
+ * A job that suspends with `exclusive` keeps its key and its name although it is not in work. Only its _flow_ may use
+ * them meanwhile: the job and its descendants.
+ *
+ * Example: the job "order" has suspended with `exclusive`. It keeps the key "ann" and the name "checkout". Its children
+ * "pay" and "ship" came after the unrelated jobs 11 and 12. Messages are named by their offsets.
+ *
+ *     offset  job       key   name       what happens
+ *     10      order     ann   checkout   is suspended, and so in no line
+ *     11      stranger  ann              waits for "order", which keeps its key
+ *     12      namesake  bob   checkout   is the first of the key "bob", but waits for the name
+ *     13      pay       ann              passes 11, because it is of the flow
+ *     14      ship      bob              passes 12. Otherwise it would wait for 12, 12 for "order", and "order" for it
+ *     15      stranger  bob              waits behind 12
+ *
+ * Three methods tell an operator why a message waits:
+ *
+ *     keyHolderOf   which suspended job keeps my key?                 for 11: "order"; for 13 and 15: none
+ *     lenderOf      which message lets a flow pass, but not me?       for 15: 12; for 14: none
+ *     blockerOf     which earlier message is the first of my key?     for 15: 12; for 12: none
  */
 export class MessageLocks {
   readonly #port: MessageLocksPort
@@ -45,7 +67,7 @@ export class MessageLocks {
   readonly #ahead: KeyReadAhead
   /** Undefined: the group does not keep the order of keys. */
   #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys; readonly backlogs: KeyBacklogs } | undefined
-  /** For each pending record and for the next one, the functions that free the keys which wait for it. */
+  /** For each pending progress record and for the next one, the functions that free the keys which wait for it. */
   readonly #keyReleases: (() => void)[][] = [[]]
 
   constructor(port: MessageLocksPort) {
@@ -59,7 +81,7 @@ export class MessageLocks {
   }
 
   /**
-   * Puts those new messages into the backlogs of their keys that belong there.
+   * Puts new messages into the backlog of their key, if it has one, so that a stuck key does not fill the window.
    * @param positions  half-open ranges of record positions
    * @returns the others
    */
@@ -76,7 +98,8 @@ export class MessageLocks {
   }
 
   /**
-   * Like {@link admitByKey}, for what the rows of jobs demand. A job that is parked stays the first of its key.
+   * Like {@link admitByKey}, but parks the jobs that wait for their name or their children. A parked job stays the
+   * first of its key, unless it is a parent whose children may be behind it.
    * @param onRefused  gets a message that must not be handed out
    */
   admitByJob(base: number, positions: number[], onRefused: (offset: number) => void): number[] {
@@ -96,7 +119,7 @@ export class MessageLocks {
     return !this.isOrdered && this.#admission.admitsAll(baseOffsetOf(batch), nextOffsetOf(batch))
   }
 
-  /** Gives a message its locks that is in work, and was not handed out here. */
+  /** Takes the locks for a message that is already in work, as after a change of the leader. */
   enter(offset: number): void {
     this.#keys?.order.start(offset, offset + 1)
     this.#port.ready.tenantQueues?.inWork.start(offset, offset + 1)
@@ -132,34 +155,37 @@ export class MessageLocks {
     this.#keys?.unknown.unread.add(from, to)
   }
 
-  /** The order name of an unfinished message; undefined: it has no key, or that is not read yet. */
+  /** The key of an unfinished message, as an {@link orderNameOf order name}; undefined: it has none, or is unread. */
   keyOf(offset: number): string | undefined {
     return this.#keys?.order.keyOf(offset)
   }
 
-  /** See `MessagesOfGroup.reviewKey`. */
+  /** Called when a key has another exclusive job, or none. @param offsets  the messages that may now pass the others */
   reviewKey(key: string, offsets: readonly number[]): void {
     this.#keys?.order.review(key, offsets)
     this.#keys?.backlogs.pull(key, offsets)
   }
 
   /**
-   * The row of the suspended job that keeps a message from using its key; undefined: there is none.
-   * @param inLine  an unfinished message with the same key
+   * The id of the suspended job that keeps the key of a message; undefined: there is none, or the message is of its
+   * flow.
+   * @param inLine  an unfinished message with the same key, such as the message itself. Only those have a known key
    */
   keyHolderOf(offset: number, inLine: number): number | undefined {
     const key = this.keyOf(inLine)
     const holder = key === undefined ? undefined : this.#port.jobs.holderOfKey(key)
-    return holder?.allows(offset) ? undefined : holder?.key
+    return holder?.allows(offset) ? undefined : holder?.jobKey
   }
 
   /**
-   * The first message of a key, if it waits for the name of a suspended job, and `offset` is not of that job's flow.
-   * @param inLine  an unfinished message with the same key
+   * The first message in the line of a key _lends_ its turn while it waits for the name of a suspended job: the flow of
+   * that job may pass it, and all other messages wait behind it. Ask only if {@link keyHolderOf} gives no job.
+   * @param inLine  as in {@link keyHolderOf}
+   * @returns that first message, unless it lends nothing or the message at `offset` is of the flow
    */
   lenderOf(offset: number, inLine: number): number | undefined {
     const key = this.keyOf(inLine)
-    return key === undefined || this.#holderOf(key)?.allows(offset) !== false
+    return key === undefined || this.#flowWithKey(key)?.allows(offset) !== false
       ? undefined
       : this.#keys!.order.firstOf(key)
   }
@@ -169,7 +195,7 @@ export class MessageLocks {
     return this.#admission.otherJobOf(offset)
   }
 
-  /** See {@link RepeatedKeys.mustRepeat}. */
+  /** Whether a message must run again to keep the order of its key after a crash: see {@link RepeatedKeys}. */
   mustRepeat(offset: number): boolean {
     return this.#repeated.mustRepeat(offset, (at) => this.keyOf(at))
   }
@@ -179,15 +205,15 @@ export class MessageLocks {
     return this.#keys !== undefined
   }
 
-  /** Whether keys wait for the next record. */
+  /** Whether keys wait for the next progress record. */
   get holdsKeys(): boolean {
     return this.#keyReleases.at(-1)!.length > 0
   }
 
-  /** The earlier message with the same key for which a message waits; undefined: there is none, or it is not known. */
+  /** The first message in the line of a message's key, if that is an earlier one; undefined also if it is not known. */
   blockerOf(topic: string, key: MessageKey, offset: number): number | undefined {
     const name = this.#keys && orderNameOf(this.#port.settings(), topic, key)
-    const first = name === undefined ? undefined : this.#keys!.order.firstOf(this.#keyOf(name))
+    const first = name === undefined ? undefined : this.#keys!.order.firstOf(this.#withoutTenant(name))
     return first !== undefined && first < offset ? first : undefined
   }
 
@@ -204,7 +230,7 @@ export class MessageLocks {
     if (this.#keys === undefined) return
     yield* this.#keys.order.lines(of)
     for (const { kind, name, queue } of this.#port.ready.backlogs.table.values()) {
-      const holder = kind === 'key' ? this.#keys.order.firstOf(this.#keyOf(name)) : undefined
+      const holder = kind === 'key' ? this.#keys.order.firstOf(this.#withoutTenant(name)) : undefined
       if (holder !== undefined) yield [holder, queue.toArray()]
     }
   }
@@ -233,7 +259,7 @@ export class MessageLocks {
     return this.isUnread(offset) || this.keyOf(offset) !== undefined
   }
 
-  /** Whether it is known that the key and name of a free message are free, and that its tenant is below its limit. */
+  /** For a message that no worker holds: whether its key and name are known to be free, and its tenant has a slot. */
   hasSlotFor(offset: number): boolean {
     if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
     return this.otherJobOf(offset) !== 'name' && (this.#port.ready.tenantQueues?.hasSlotFor(offset) ?? true)
@@ -273,7 +299,7 @@ export class MessageLocks {
   }
 
   /**
-   * Holds the keys of messages that end until the next record has committed. If the next message of a key
+   * Holds the keys of messages that end until the next progress record has committed. If the next message of a key
    * began earlier, a crash could repeat this one after it.
    */
   holdKeysUntilStored(ranges: readonly number[]): void {
@@ -295,7 +321,7 @@ export class MessageLocks {
 
   /** Called when a read has changed the backlog of a key. */
   handleBacklogFilled(name: string): void {
-    this.#keys?.backlogs.handleFree(this.#keyOf(name))
+    this.#keys?.backlogs.handleFree(this.#withoutTenant(name))
   }
 
   /** See {@link KeyBacklogs.release}. */
@@ -305,6 +331,7 @@ export class MessageLocks {
 
   /**
    * Ends the order of keys, and begins a new one if the settings ask for it. All parameters are half-open ranges.
+   * @param held      the messages that workers hold
    * @param unlisted  those of the `held` messages that the log does not list as unfinished
    * @param finished  the messages that it still lists, although they have ended
    * @returns work that must end before anything is handed out. Each step takes one message
@@ -322,7 +349,7 @@ export class MessageLocks {
       const topic = needsTopic ? jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)) : ''
       return orderNameOf(settings, topic, key)
     }
-    const holderOf = (key: string) => this.#holderOf(key)
+    const holderOf = (key: string) => this.#flowWithKey(key)
     const order = new KeyOrder({
       holderOf,
       handleNewHolder: (key) => this.#lendKey(key, order.firstOf(key)!),
@@ -344,7 +371,7 @@ export class MessageLocks {
       isUnfinished: (offset) => group.open.has(offset) || attempts.has(offset),
       isCrowded,
       handleReleased,
-      keyOf: (name) => this.#keyOf(name),
+      keyOf: (name) => this.#withoutTenant(name),
     })
     const unknown = new UnknownKeys()
     for (const [from, to] of pairsOf(inWork)) order.start(from, to)
@@ -361,24 +388,24 @@ export class MessageLocks {
     else ready.addAgain(offset, offset + 1)
   }
 
-  /** For a message that its job's row has parked. It stays the first of its key. */
+  /** For a job that {@link admitByJob} has parked. It frees its locks, but stays the first of its key. */
   #keepTurn(offset: number): void {
     this.leave(offset, offset + 1)
     const key = this.keyOf(offset)
     if (key !== undefined) this.#lendKey(key, offset)
   }
 
-  /** If a message waits for the name of a suspended job, tells its key which messages that job's flow has. */
+  /** If the first message of a key waits for the name of a suspended job, lets the flow of that job pass it. */
   #lendKey(key: string, offset: number): void {
     const holder = this.#admission.nameHolderOf(offset)
     if (holder !== undefined) this.reviewKey(key, holder.allowed())
   }
 
   /**
-   * The suspended job whose flow alone may use a key. That is also the job for whose name the key's first message
-   * waits: otherwise that message would hold up children of the job, and so wait for ever.
+   * The suspended job whose flow alone may use a key now. It either keeps the key itself, or keeps the name for which
+   * the first message of the key waits. In the example it is "order", for both "ann" and "bob".
    */
-  #holderOf(key: string): KeyHolder | undefined {
+  #flowWithKey(key: string): KeyHolder | undefined {
     const first = this.#keys?.order.firstOf(key)
     return this.#port.jobs.holderOfKey(key) ?? (first === undefined ? undefined : this.#admission.nameHolderOf(first))
   }
@@ -397,8 +424,8 @@ export class MessageLocks {
     this.#admission.stop(from, to)
   }
 
-  /** The key for an {@link orderNameOf order name}. In a queue it holds over all tenants. */
-  #keyOf(name: string): string {
+  /** Takes the tenant out of an {@link orderNameOf order name}, because a queue's key holds over all tenants. */
+  #withoutTenant(name: string): string {
     return this.#port.jobs.rules.ownsMessages && this.#port.settings().tenants
       ? name.slice(name.indexOf('/') + 1)
       : name

@@ -14,39 +14,59 @@ interface PausingJobsPort {
   putBack(offset: number): void
 }
 
-/** The jobs of one priority and tenant, while one of them keeps pausing. */
-interface Line {
+/** How far the latest try of an {@link Inquiry} has come. */
+type Try =
+  /** The next start of a later job is the try. */
+  | { readonly is: 'wanted' }
+  /** No try is wanted or under way, as when no later job could take one. */
+  | { readonly is: 'dropped' }
+  /** This job has got it. If the job is no longer open, it has got through, even if it has died. */
+  | { readonly is: 'given'; readonly offset: number }
+  /** This job has got it, and has paused too. It may still get through in a later run. */
+  | { readonly is: 'paused'; readonly offset: number }
+
+/** The tries among the jobs of one priority and tenant. It lasts until all jobs that have caused one have finished. */
+interface Inquiry {
+  /** Stands for the priority and the tenant. */
   readonly id: string
-  /** The jobs that have caused a try. It is never empty. */
+  /** The jobs that have paused so often that they have caused a try. It is never empty. */
   readonly pausers: Set<number>
-  /** The pausing jobs up to this offset have had their turn, and let the next try pass. */
-  end: number
-  /** The job of the last try. */
-  tried: number | undefined
-  /** Whether that job has paused, which has ended its try. */
-  hasTriedPaused: boolean
-  /** The jobs that have paused although that job has finished. */
-  readonly suspects: Set<number>
+  /** Pausing jobs up to this offset have had their try, or have caused one. They let the next try pass. */
+  triedUpTo: number
+  try: Try
+  /** The jobs that have paused once since the job of the latest try has got through. */
+  readonly pausedOnceMore: Set<number>
   /** The jobs that this class has sent to the back. */
   readonly atBack: Set<number>
 }
 
 /**
- * Tells an outage, in which the order must stay, from bad jobs, which must not stop their queue. In both cases the
- * first job keeps pausing its queue or tenant. So now and then one later job gets a _try_, each time the next one:
+ * Keeps a job that always pauses from stopping its queue. A handler pauses its queue or tenant, for example at a 429,
+ * and its job then runs first again. That is right in an outage, in which the order must stay. But if only this job is
+ * bad, no other would ever run. The broker cannot see which is the case, so now and then it gives a later job a _try_.
  *
- *     outage      1 1 1 ... 2 1 1 1 ... 3 1 1   1 2 3 4      all pause, until the outage ends
- *     1 is bad    1 1 1 ... 2 1 1 3 4 1 1                    only 1 pauses
+ * Example: the jobs 1 to 4 wait in this order. Each digit below is one run of that job. A run ends with a pause, unless
+ * it is marked with `*`, which means that the job has finished.
  *
- * A job that still pauses twice after a try has finished goes to the back. It gets its place again when any other job
- * pauses. Only the count of pauses is stored, so a new leader begins with the first later job again.
+ *     an outage   1 1 1 ... 2 1 1 1 ... 3 1 1   1* 2* 3* 4*
+ *     1 is bad    1 1 1 ... 2* 1 1 3* 4* 1 1
+ *
+ * After its eleventh pause in a row, job 1 steps back, and job 2 gets the try.
+ *
+ * - In the outage job 2 pauses too, so job 1 gets its place again. Ten pauses later job 3 gets the next try, because
+ *   job 2 might be a second bad job. When the outage ends, the jobs finish in their order.
+ * - If only job 1 is bad, job 2 gets through. Job 1 then runs twice more. When it has paused both times, it goes to the
+ *   back of the queue, and jobs 3 and 4 run. It gets its place again when a job pauses that has had no try.
+ *
+ * Only the count of pauses is stored, so a new leader gives the first try to job 2 again. Jobs are named by the offsets
+ * of their messages.
  */
 export class PausingJobs {
   readonly #port: PausingJobsPort
-  readonly #lines = new Map<string, Line>()
-  readonly #byPauser = new Map<number, Line>()
-  /** The lines whose next start is a try. */
-  readonly #trying = new Set<Line>()
+  readonly #inquiries = new Map<string, Inquiry>()
+  readonly #byPauser = new Map<number, Inquiry>()
+  /** The inquiries whose try is `wanted`. Only {@link #setTry} changes this. */
+  readonly #wantingTry = new Set<Inquiry>()
 
   constructor(port: PausingJobsPort) {
     this.#port = port
@@ -54,130 +74,139 @@ export class PausingJobs {
 
   /** Whether messages must be handed out one by one, with {@link yieldsTurn} and {@link handleHandedOut}. */
   get awaitsTry(): boolean {
-    return this.#trying.size > 0
+    return this.#wantingTry.size > 0
   }
 
-  /** Must be called when a job that has paused is due. @returns whether it goes to the back */
+  /** Must be called when the pause of a job has ended. @returns whether the job goes to the back */
   handleDue(offset: number): boolean {
     const { jobs } = this.#port
-    const line = this.#lineOf(offset)
-    if (line?.tried !== undefined && !jobs.hasOpen(line.tried, line.tried + 1)) return this.#judge(line, offset)
-    if (line?.tried === offset) line.hasTriedPaused = true
+    const inquiry = this.#inquiryOf(offset)
+    if (inquiry?.try.is === 'given' || inquiry?.try.is === 'paused') {
+      const tried = inquiry.try.offset
+      if (!jobs.hasOpen(tried, tried + 1)) return this.#handlePauseAfterSuccess(inquiry, offset)
+      if (tried === offset) this.#setTry(inquiry, { is: 'paused', offset })
+    }
     const pauses = jobs.pausesInRowAt(offset)
-    if (pauses > PAUSES_IN_PLACE && pauses % PAUSES_IN_PLACE === 1) this.#beginTry(offset)
+    if (pauses > PAUSES_IN_PLACE && pauses % PAUSES_IN_PLACE === 1) this.#askForTry(offset)
     return false
   }
 
-  /** Ready -> at the back, for a pausing job that is next while its line awaits a try. @returns whether it was one */
+  /**
+   * Must be called for the job that would start next. If it must let a try pass, this moves it to the back until that
+   * try has begun.
+   * @returns whether it was moved
+   */
   yieldsTurn(offset: number): boolean {
     const { jobs, back, takeOut } = this.#port
-    const line = this.#tryingLineOf(offset)
-    if (line === undefined || offset > line.end || jobs.pausesInRowAt(offset) === 0 || !takeOut(offset)) return false
-    line.atBack.add(offset)
+    const inquiry = this.#wantingTryOf(offset)
+    if (inquiry === undefined || offset > inquiry.triedUpTo || jobs.pausesInRowAt(offset) === 0) return false
+    if (!takeOut(offset)) return false
+    inquiry.atBack.add(offset)
     back.add(offset, LAST_MS)
     return true
   }
 
-  /** @returns whether the job gets a try */
+  /** Must be called for a job that goes to a worker. @returns whether its run is a try */
   handleHandedOut(offset: number): boolean {
-    const line = this.#tryingLineOf(offset)
-    if (line !== undefined) this.#noteTry(line, offset, false)
-    return line !== undefined
+    const inquiry = this.#wantingTryOf(offset)
+    if (inquiry !== undefined) this.#noteTry(inquiry, { is: 'given', offset })
+    return inquiry !== undefined
   }
 
-  /** A job that its worker has only fetched, or has handed over, has not had its try. */
+  /** A job that its worker has only fetched, or has handed over, has not had its try. So the try is wanted again. */
   handleGivenBack(from: number, to: number): void {
-    if (this.#lines.size === 0) return
+    if (this.#inquiries.size === 0) return
     for (const offset of offsetsOf([from, to])) {
-      const line = this.#lineOf(offset)
-      if (line?.tried !== offset || line.hasTriedPaused) continue
-      line.tried = undefined
-      line.end = offset - 1
-      this.#trying.add(line)
+      const inquiry = this.#inquiryOf(offset)
+      if (inquiry?.try.is !== 'given' || inquiry.try.offset !== offset) continue
+      inquiry.triedUpTo = offset - 1
+      this.#setTry(inquiry, { is: 'wanted' })
     }
   }
 
-  /** Must be called for the jobs that leave the back. If they had yielded their turn, no later job could take it. */
+  /**
+   * Must be called for the jobs that leave the back because a worker has nothing else to do. If one of them was letting
+   * a try pass, no later job is left that could take it.
+   */
   handleLeftBack(offsets: readonly number[]): void {
     if (!this.awaitsTry) return
-    for (const line of new Set(offsets.map((offset) => this.#tryingLineOf(offset)))) {
-      if (line === undefined || !offsets.some((offset) => line.atBack.has(offset))) continue
-      const first = [...line.pausers].reduce((a, b) => Math.min(a, b))
-      // The tries begin again behind the first job, unless they have just done so.
-      if (line.end <= first) this.#trying.delete(line)
-      line.end = first
-      this.#restore(line)
+    for (const inquiry of new Set(offsets.map((offset) => this.#wantingTryOf(offset)))) {
+      if (inquiry === undefined || !offsets.some((offset) => inquiry.atBack.has(offset))) continue
+      const first = [...inquiry.pausers].reduce((a, b) => Math.min(a, b))
+      // Start the search again behind the first pauser. If it had already started there, give up.
+      if (inquiry.triedUpTo <= first) this.#setTry(inquiry, { is: 'dropped' })
+      inquiry.triedUpTo = first
+      this.#restorePlaces(inquiry)
     }
   }
 
   /** Forgets the jobs in [from, to), which are done or dead. */
   forget(from: number, to: number): void {
-    if (this.#lines.size === 0) return
+    if (this.#inquiries.size === 0) return
     for (const offset of offsetsOf([from, to])) {
-      const line = this.#byPauser.get(offset)
+      const inquiry = this.#byPauser.get(offset)
       this.#byPauser.delete(offset)
-      if (!line?.pausers.delete(offset) || line.pausers.size > 0) continue
-      this.#lines.delete(line.id)
-      this.#trying.delete(line)
-      this.#restore(line)
+      if (!inquiry?.pausers.delete(offset) || inquiry.pausers.size > 0) continue
+      this.#inquiries.delete(inquiry.id)
+      this.#setTry(inquiry, { is: 'dropped' })
+      this.#restorePlaces(inquiry)
     }
   }
 
-  /** For a job that has paused, although the job of the last try has finished. @returns whether it goes to the back */
-  #judge(line: Line, offset: number): boolean {
-    // This may be the start of an outage.
-    if (offset > line.end) this.#noteTry(line, offset, true)
-    // Its attempt may have begun in the outage that the try has outlasted.
-    else if (!line.suspects.has(offset)) line.suspects.add(offset)
-    else line.atBack.add(offset)
-    return line.atBack.has(offset)
+  /** A job has paused, although the job of the latest try has got through. @returns whether it goes to the back */
+  #handlePauseAfterSuccess(inquiry: Inquiry, offset: number): boolean {
+    // A job that has had no try pauses, so a new outage may have begun. Its run counts as a try that has paused.
+    if (offset > inquiry.triedUpTo) this.#noteTry(inquiry, { is: 'paused', offset })
+    // One pause proves nothing: that run may have begun during an outage which ended just before the try got through.
+    else if (!inquiry.pausedOnceMore.has(offset)) inquiry.pausedOnceMore.add(offset)
+    else inquiry.atBack.add(offset)
+    return inquiry.atBack.has(offset)
   }
 
-  #beginTry(offset: number): void {
+  /** @param offset  of the job that has paused too often */
+  #askForTry(offset: number): void {
     const id = this.#port.back.lineIdOf(offset)
     // The job may have had another priority, or its tenant no share of its own.
     if (this.#byPauser.get(offset)?.id !== id) this.forget(offset, offset + 1)
-    const line = this.#lines.get(id) ?? newLine(id)
-    line.pausers.add(offset)
-    line.end = Math.max(line.end, offset)
-    line.tried = undefined
-    this.#lines.set(id, line)
-    this.#byPauser.set(offset, line)
-    this.#trying.add(line)
+    const inquiry = this.#inquiries.get(id) ?? newInquiry(id)
+    inquiry.pausers.add(offset)
+    inquiry.triedUpTo = Math.max(inquiry.triedUpTo, offset)
+    this.#inquiries.set(id, inquiry)
+    this.#byPauser.set(offset, inquiry)
+    this.#setTry(inquiry, { is: 'wanted' })
   }
 
-  #noteTry(line: Line, offset: number, hasPaused: boolean): void {
-    line.tried = offset
-    line.hasTriedPaused = hasPaused
-    line.end = Math.max(line.end, offset)
-    line.suspects.clear()
-    this.#trying.delete(line)
-    this.#restore(line)
+  #noteTry(inquiry: Inquiry, begun: Extract<Try, { readonly offset: number }>): void {
+    this.#setTry(inquiry, begun)
+    inquiry.triedUpTo = Math.max(inquiry.triedUpTo, begun.offset)
+    inquiry.pausedOnceMore.clear()
+    this.#restorePlaces(inquiry)
   }
 
-  #restore({ atBack }: Line): void {
+  #setTry(inquiry: Inquiry, next: Try): void {
+    inquiry.try = next
+    if (next.is === 'wanted') this.#wantingTry.add(inquiry)
+    else this.#wantingTry.delete(inquiry)
+  }
+
+  /** Takes the jobs that this class has sent to the back to their own places again. */
+  #restorePlaces({ atBack }: Inquiry): void {
     for (const offset of atBack) if (this.#port.back.delete(offset)) this.#port.putBack(offset)
     atBack.clear()
   }
 
-  #lineOf(offset: number): Line | undefined {
-    return this.#lines.size === 0 ? undefined : this.#lines.get(this.#port.back.lineIdOf(offset))
+  /** The inquiry for the priority and tenant of a job, if there is one. */
+  #inquiryOf(offset: number): Inquiry | undefined {
+    return this.#inquiries.size === 0 ? undefined : this.#inquiries.get(this.#port.back.lineIdOf(offset))
   }
 
-  #tryingLineOf(offset: number): Line | undefined {
-    const line = this.#lineOf(offset)
-    return line && this.#trying.has(line) ? line : undefined
+  /** Like {@link #inquiryOf}, but only if it wants a try. */
+  #wantingTryOf(offset: number): Inquiry | undefined {
+    const inquiry = this.#inquiryOf(offset)
+    return inquiry?.try.is === 'wanted' ? inquiry : undefined
   }
 }
 
-function newLine(id: string): Line {
-  return {
-    id,
-    pausers: new Set(),
-    end: 0,
-    tried: undefined,
-    hasTriedPaused: false,
-    suspects: new Set(),
-    atBack: new Set(),
-  }
+function newInquiry(id: string): Inquiry {
+  return { id, pausers: new Set(), triedUpTo: 0, try: { is: 'dropped' }, pausedOnceMore: new Set(), atBack: new Set() }
 }

@@ -110,7 +110,7 @@ export class ExclusiveJobs {
   #holderOf({ holders, group }: Lock): KeyHolder {
     const key = holders.at(-1)!
     return {
-      key,
+      jobKey: key,
       allows: (offset) => this.#withAncestors(this.#port.keyAt(offset)).has(key),
       allowed: () => this.#messagesOfFlow(key, group),
     }

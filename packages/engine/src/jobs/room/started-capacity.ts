@@ -10,27 +10,33 @@ import type { SparedJobs } from '../maintenance/spared-jobs.js'
 import type { LoanBook } from './loan-book.js'
 import { MemoryLoan } from './memory-loan.js'
 
-/** The started jobs of a queue may take so many times the memory that is free. Alone they get 80% of it. */
+/** A shortage begins when a queue's started jobs take so many times the memory that is free: at 80% if it is alone. */
 const FREE_FACTOR = 4
 
-/** Share of the memory that the started jobs of all queues may take even if it is full, so that a backlog drains. */
+/**
+ * Share of the memory that started jobs may take without a shortage, even if it is full, so that a backlog drains. The
+ * queues with started jobs get equal parts of it.
+ */
 const STARTED_SHARE_MIN = 1 / 32
 
 /** Share of the memory that a queue may take during a shortage, beyond what its jobs free. */
 const ALLOWANCE_SHARE = 1 / 256
 
-/** When a queue has used up its allowance, the jobs of a kind and tenant wait if they have taken this share. */
+/** When a queue has used up its allowance, a kind and tenant is held back if its debt reaches this share. */
 const DEBT_SHARE_MAX = 1 / 1024
 
-/** From this fill of the memory, only the finisher of a queue may grow. */
+/** From this fill of the memory, 112.5%, only the finisher may write in a queue with a shortage. */
 const FINISHER_FILL = 1 + OUTPUT_RESERVE_SHARE / 2
 
 const REVIEW_MS = 1_000
 
-/** Milliseconds for which refusals hold back jobs. Later ones may need no memory, and be the only ones to free it. */
+/**
+ * Milliseconds for which refused writes hold back the jobs of their kind and tenant. The hold must end, because later
+ * jobs may need no memory, and be the only ones that can free some.
+ */
 const REFUSED_MS = 30_000
 
-/** If the started jobs of a queue have not changed for so long, running handlers may wait for held-back jobs. */
+/** If a queue's started jobs have not changed for so long, a running handler is assumed to wait for a held-back job. */
 const STALL_MS = 3_000
 
 /** Most jobs that one search of a review looks at. */
@@ -38,45 +44,62 @@ const SEARCHED_MAX = 10_000
 
 /** A queue whose started jobs take as much memory as they may. */
 interface Shortage {
+  /** The debts of its kinds and tenants, in bytes. */
   readonly loan: MemoryLoan
   /**
-   * The refused writes, less the jobs that were done since the first. Those jobs take no memory, but others like them
-   * would start in vain. Undefined: no write was refused.
+   * A second loan, which counts refused writes instead of bytes. Each job that is done repays one. A refused write
+   * takes no memory, so without this count, more jobs of its kind and tenant would start only to be refused too.
+   * Undefined: no write was refused.
    */
   refusals: MemoryLoan | undefined
+  /** When the last write was refused. */
   refusedMs: number
-  /** The key of the job that may use the last of the memory. */
+  /** The key of the finisher: the one job that may take memory beyond {@link FINISHER_FILL}. */
   finisher: number | undefined
-  /** The memory of its started jobs, and since when it is the same. */
+  /** The memory of its started jobs at the last review, and since when that has not changed. */
   bytes: number
   sinceMs: number
-  /** The search of the lines of its keys, which may take several reviews. */
+  /** The search for started jobs that wait behind an ordering key. It may take several reviews. */
   search: Iterator<void> | undefined
 }
 
 /**
- * Lets started jobs finish when memory is short (docs/decisions/0114). The numbers are shares of the memory for jobs.
+ * Lets started jobs finish when the memory for jobs is short (docs/decisions/0114). A job has _started_ if it runs, has
+ * output or a checkpoint, or has suspended. It frees that memory only when it ends, so if all jobs started, none could
+ * finish. In this file a `key` is the id of a job's row, and not the manual's key, which is called the ordering key.
  *
- *     from 0.8     a queue whose started jobs take much of it holds back the kinds and tenants that take still more memory
- *     from 1.125   only one job of such a queue may grow, until it ends: its _finisher_
- *     from 1.25    no job may
+ * Example: the queue "agents" is alone on its broker. Each of its jobs writes output, and then suspends for a child of
+ * the same kind and tenant. The percentages are of the memory for jobs.
  *
- * A job has the rights of the jobs that wait for it: its parents, the handler that added it, and those behind its key.
+ *     80%      The started jobs take four times what is free, so the queue has a _shortage_. From now on, what a kind
+ *              and tenant takes is its _debt_.
+ *     80.4%    The debts have used up the queue's allowance. Jobs of the kinds and tenants with much debt are _held
+ *              back_: no worker gets them. The child of the suspended agent "a" is such a job, but it starts anyway,
+ *              because it is _under way_: a started job waits for it.
+ *     112.5%   The started agents have written on. The next one that writes, "b", becomes the _finisher_. Only "b" and
+ *              its children may write and enqueue. The other handlers are refused, and their jobs run again later. When
+ *              "b" ends, it frees its memory, and the next agent that writes becomes the finisher.
+ *     125%     Every write is refused, even that of the finisher.
+ *
+ * So whatever a job may do, the jobs for which it waits may do too. A parent waits for its children, a handler for the
+ * jobs that it has added, and a job for the earlier one with its ordering key.
  */
 export class StartedCapacity implements Timed {
   readonly #context: EngineContext
   readonly #groups: GroupPort
-  readonly #spared: SparedJobs
+  /** Knows which running handlers have added a job. */
+  readonly #followUps: Pick<SparedJobs, 'handlersOf'>
+  /** Stores the debts in the log, so that a restart does not grant the allowance again. */
   readonly #book: LoanBook
   readonly #shortages = new Map<string, Shortage>()
-  /** By key: the jobs that a review has found to wait for this one. */
+  /** For the key of a job, the jobs that a review has found to wait for it. No row stores these waits. */
   readonly #waiters = new Map<number, Set<number>>()
   #reviewMs = 0
 
   constructor(context: EngineContext, groups: GroupPort, spared: SparedJobs, book: LoanBook) {
     this.#context = context
     this.#groups = groups
-    this.#spared = spared
+    this.#followUps = spared
     this.#book = book
   }
 
@@ -92,13 +115,13 @@ export class StartedCapacity implements Timed {
 
   /** False if the queue holds back no job. */
   holdsBack(group: string): boolean {
-    const shortage = this.#shortageOf(group)
+    const shortage = this.#trackShortage(group)
     return shortage !== undefined && (shortage.refusals !== undefined || this.#isOverdrawn(shortage))
   }
 
-  /** See {@link MemoryLoan.holdOf}. */
+  /** Undefined: jobs of this kind and tenant may start. Otherwise only those that are {@link isUnderWay} may. */
   holdOf(group: string, kind: string, tenant?: string): Hold | undefined {
-    const shortage = this.#shortageOf(group)
+    const shortage = this.#trackShortage(group)
     const forDebt = shortage && this.#isOverdrawn(shortage) ? shortage.loan.holdOf(kind, tenant) : undefined
     return forDebt ?? shortage?.refusals?.holdOf(kind, tenant)
   }
@@ -111,7 +134,10 @@ export class StartedCapacity implements Timed {
     this.#book.set(['memory', group, kind, tenant], loan.debtOf(kind, tenant))
   }
 
-  /** Called when any job is done. Its row repays a debt, but earns no credit: a producer may take that memory again. */
+  /**
+   * Called when any job is done. The memory of its row repays a debt. It earns no credit for later, because a producer
+   * may take that memory at once.
+   */
   handleDone(job: Job): void {
     const shortage = this.#shortages.size === 0 ? undefined : this.#shortages.get(job.kind.group)
     if (shortage === undefined) return
@@ -123,22 +149,23 @@ export class StartedCapacity implements Timed {
     if (debt > 0) this.handleResized(job.kind.group, traits, -Math.min(debt, budget.rooms.jobs.table.entryBytes))
   }
 
-  /** Whether the job has started, or a job that has started waits for it. */
+  /** Whether the job has started, or a started job waits for it. Such a job is never held back. */
   isUnderWay(key: number): boolean {
     const { jobs } = this.#context.state
-    return this.#isForAny(key, (each) => jobs.hasStarted(each) || this.#spared.handlersOf(each) !== undefined)
+    return this.#isSelfOrWaiter(key, (each) => jobs.hasStarted(each) || this.#followUps.handlersOf(each) !== undefined)
   }
 
   /**
-   * Whether a running job may write more. It may become a finisher.
+   * Decides whether a running job may write more. The call can make it the finisher, or count a refusal.
    * @param pendingBytes  the memory for all writes that have not committed
    */
   admitsOutput(job: Job, pendingBytes: number): boolean {
     const { budget, state } = this.#context
     const memoryFill = budget.rooms.jobs.memoryFill + this.#shareOf(pendingBytes)
-    const shortage = this.#shortageOf(job.kind.group)
+    const shortage = this.#trackShortage(job.kind.group)
     if (memoryFill < FINISHER_FILL) return true
-    if (memoryFill < 1 + OUTPUT_RESERVE_SHARE && (shortage === undefined || this.#finishes(job, shortage))) return true
+    if (memoryFill < 1 + OUTPUT_RESERVE_SHARE && (shortage === undefined || this.#claimLastMemory(job, shortage)))
+      return true
     if (shortage === undefined) return false
     const { kind = '', tenant = '' } = state.jobs.kinds.traitsOf(job.kind)
     shortage.refusals ??= new MemoryLoan(1)
@@ -147,17 +174,21 @@ export class StartedCapacity implements Timed {
     return false
   }
 
-  /** Whether one of these handlers may add jobs to a full table. Its job may become a finisher. */
+  /** Decides whether one of these handlers may add jobs to a full table. The call can make its job the finisher. */
   admitsFollowUps({ group, offsets }: RunningMessages, fill: number): boolean {
-    const shortage = this.#shortageOf(group)
+    const shortage = this.#trackShortage(group)
     if (shortage === undefined || fill >= 1 + OUTPUT_RESERVE_SHARE) return false
     return offsets.some((offset) => {
       const job = this.#context.jobs.ofMessage(group, offset)
-      return job !== undefined && this.#groups.of(group).holderOf(offset).isInWork && this.#finishes(job, shortage)
+      return (
+        job !== undefined && this.#groups.of(group).holderOf(offset).isInWork && this.#claimLastMemory(job, shortage)
+      )
     })
   }
 
-  /** Called when a started job has begun to wait for this one, which may be held back, as may its descendants. */
+  /**
+   * Called when a started job has begun to wait for this one. Releases it and its descendants, if they are held back.
+   */
   handleAwaited(key: number): void {
     if (this.#shortages.size === 0) return
     const keys = new Set([key])
@@ -177,12 +208,13 @@ export class StartedCapacity implements Timed {
     for (const [group, shortage] of this.#shortages) {
       // Another queue may have freed the memory.
       this.#groups.of(group).reviewHeldBack()
-      if (this.#shortageOf(group) === undefined) this.#endShortage(group, shortage)
-      else this.#review(group, shortage, nowMs)
+      if (this.#isShort(group)) this.#review(group, shortage, nowMs)
+      else this.#endShortage(group, shortage)
     }
     if (this.#shortages.size === 0) this.#waiters.clear()
   }
 
+  /** Runs once a second during a shortage. It ends holds for old refusals, and looks for waits that no row stores. */
   #review(group: string, shortage: Shortage, nowMs: number): void {
     if (this.#context.budget.rooms.jobs.memoryFill < FINISHER_FILL) shortage.refusals = undefined
     else if (shortage.refusals?.hasDebts && nowMs >= shortage.refusedMs + REFUSED_MS)
@@ -192,10 +224,11 @@ export class StartedCapacity implements Timed {
       if (shortage.search.next().done) shortage.search = undefined
     const bytes = this.#context.state.jobs.started.byQueue.get(group)!
     if (bytes === shortage.bytes && nowMs < shortage.sinceMs + STALL_MS) return
-    if (bytes === shortage.bytes) this.#findUnnamedChildren(group)
+    if (bytes === shortage.bytes) this.#assumeWaitsForFollowUps(group)
     Object.assign(shortage, { bytes, sinceMs: nowMs })
   }
 
+  /** Notes which jobs are under way but behind an ordering key, so that the first job of that key may start. */
   *#findBehindKeys(group: string): Generator<void> {
     const { jobs } = this.#context.state
     for (const [holder, line] of this.#groups.of(group).keyLines())
@@ -206,8 +239,11 @@ export class StartedCapacity implements Timed {
       }
   }
 
-  /** A handler that began while there was room does not name itself. So it may wait for any later job. */
-  #findUnnamedChildren(group: string): void {
+  /**
+   * A client tells which handler adds a job only while memory is short. So a handler that began earlier may have added
+   * any job since, and wait for its result. This assumes that the oldest running handler waits for all such jobs.
+   */
+  #assumeWaitsForFollowUps(group: string): void {
     const { stored, states, runs } = this.#context.jobs
     const begunMsOf = (key: number) => runs.of(key)?.begunMs ?? Number.POSITIVE_INFINITY
     let first: number | undefined
@@ -226,35 +262,43 @@ export class StartedCapacity implements Timed {
     if (!wasUnderWay) this.handleAwaited(key)
   }
 
-  #finishes({ key }: Job, shortage: Shortage): boolean {
+  /**
+   * Makes the job the finisher if the queue has none.
+   * @returns whether it is the finisher, or the finisher waits for it
+   */
+  #claimLastMemory({ key }: Job, shortage: Shortage): boolean {
     if (!isOpen(this.#context.jobs.get(shortage.finisher ?? -1))) shortage.finisher = key
-    return this.#isForAny(key, (each) => each === shortage.finisher)
+    return this.#isSelfOrWaiter(key, (each) => each === shortage.finisher)
   }
 
-  /** Whether the job is wanted, or an open job that waits for it, also through others. */
-  #isForAny(key: number, isWanted: (key: number) => boolean): boolean {
+  /** Whether `matches` is true for the job itself, or for an unfinished job that waits for it, also through others. */
+  #isSelfOrWaiter(key: number, matches: (key: number) => boolean): boolean {
     const { jobs } = this.#context
     const keys = new Set([key])
     for (const each of keys) {
       if (!isOpen(jobs.stored.get(each))) continue
-      if (isWanted(each)) return true
+      if (matches(each)) return true
       for (const parent of jobs.parents.parentsOf(each)) keys.add(parent)
       for (const waiter of this.#waiters.get(each) ?? []) keys.add(waiter)
-      for (const offset of this.#spared.handlersOf(each) ?? []) keys.add(jobs.stored.keyAt(offset))
+      for (const offset of this.#followUps.handlersOf(each) ?? []) keys.add(jobs.stored.keyAt(offset))
     }
     return false
   }
 
-  /** Undefined: the started jobs of the queue may take more memory. Otherwise the queue is reviewed from now on. */
-  #shortageOf(group: string): Shortage | undefined {
+  /** Begins a shortage if the queue {@link #isShort}. @returns its shortage; undefined if it is not short now */
+  #trackShortage(group: string): Shortage | undefined {
+    return this.#isShort(group) ? this.#beginShortage(group) : undefined
+  }
+
+  /** Whether the started jobs of the queue take as much memory as they may. */
+  #isShort(group: string): boolean {
     const { state, budget } = this.#context
     const { byQueue } = state.jobs.started
     const bytes = byQueue.size === 0 ? undefined : byQueue.get(group)
-    if (bytes === undefined) return undefined
+    if (bytes === undefined) return false
     const free = 1 - Math.max(budget.rooms.jobs.memoryFill, budget.fill)
     const shareMax = Math.max(FREE_FACTOR * free, STARTED_SHARE_MIN / byQueue.size)
-    if (this.#shareOf(bytes) < shareMax) return undefined
-    return this.#beginShortage(group)
+    return this.#shareOf(bytes) >= shareMax
   }
 
   /** Returns the shortage that has begun already, if there is one. */
@@ -277,10 +321,12 @@ export class StartedCapacity implements Timed {
     this.#shortages.delete(group)
   }
 
+  /** Whether the debts of the queue have used up its allowance. */
   #isOverdrawn({ loan }: Shortage): boolean {
     return this.#shareOf(loan.bytes) >= ALLOWANCE_SHARE
   }
 
+  /** The share of the memory for jobs that so many bytes are. */
   #shareOf(extraBytes: number): number {
     return this.#context.budget.rooms.jobs.memoryShareOf({ count: 0, extraBytes })
   }

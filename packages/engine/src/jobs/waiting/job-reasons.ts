@@ -89,7 +89,7 @@ export class JobReasons {
     const { jobs } = this.#context
     const runs = (each: Job) => each.key !== key && this.#messages.holderOf(each.offset).isInWork
     return jobs.idOf(
-      jobs.exclusive.holderOfName(job)?.key ?? jobs.withName(kind.group, name!, runs).find(runs)?.key ?? -1,
+      jobs.exclusive.holderOfName(job)?.jobKey ?? jobs.withName(kind.group, name!, runs).find(runs)?.key ?? -1,
     )
   }
 }

@@ -16,6 +16,17 @@ export type SpentRate = readonly [
   costs?: readonly number[],
 ]
 
+/** The runs of a stored rate, the oldest first. A cost is undefined if the run's rate counted none. @internal */
+export function* runsOf([, , runs, costs]: SpentRate): Generator<{
+  readonly firstMs: number
+  readonly lastMs: number
+  readonly count: number
+  readonly cost: number | undefined
+}> {
+  for (let i = 0; i < runs.length; i += 3)
+    yield { firstMs: runs[i]!, lastMs: runs[i + 1]!, count: runs[i + 2]!, cost: costs?.[i / 3] || undefined }
+}
+
 /** What the rates have counted of the attempt that began with a delivery. 0: it has got its prepayment back. */
 export type CountedTotal = readonly [offset: number, member: number, handout: number, total: number]
 
