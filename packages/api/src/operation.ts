@@ -32,6 +32,8 @@ export interface Operation<Input, Answer, Checked = Input> extends Endpoint {
   readonly problems?: readonly number[]
   /** Whether it can destroy jobs or payloads, and has no query. Then `dryRun` in the query is refused. */
   readonly refusesDryRun?: true
+  /** Where it carries the values of jobs. Then it also takes the field `exactIntegers`: see `fieldsOf`. */
+  readonly jobValuesIn?: 'request' | 'answer'
   /** Never set. */
   readonly types?: { readonly input: Input; readonly checked: Checked; readonly answer: Answer }
 }

@@ -1,6 +1,7 @@
 import type { JsonSchema } from '../../../packages/api/src/json-schema.js'
 import { isInQuery } from '../../../packages/api/src/operation.js'
 import { OPERATIONS, type OperationName } from '../../../packages/api/src/operation-table.js'
+import { fieldsOf } from '../../../packages/api/src/request-fields.js'
 import { PERMISSION_WORDS, type RequiredPermission } from '../../../packages/api/src/required-permission.js'
 import { markdownTable } from './printed-block.js'
 
@@ -52,7 +53,7 @@ export function permissionOf({
 }
 
 function inputOf(operation: AnyOperation, isList: boolean): string[] {
-  const rows = Object.entries(operation.input)
+  const rows = Object.entries(fieldsOf(operation))
     .filter(([name]) => !isList || !PAGING.includes(name))
     .flatMap(([name, { schema, isRequired }]) =>
       inputRowsOf(name, isInQuery(operation, name) ? 'query' : 'body', schema, Boolean(isRequired)),

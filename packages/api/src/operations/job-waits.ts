@@ -36,6 +36,7 @@ interface Suspended {
 export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<CheckedChild>> = {
   method: 'POST',
   path: '/v1/jobs/suspend',
+  jobValuesIn: 'request',
   right: 'subscribe',
   summary:
     'Ends the lease of a running job of a queue, and blocks the job until other jobs have finished. It is safe to send again.',
@@ -74,6 +75,7 @@ export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<Check
 export const completeJob: Operation<JobChoice & { readonly result?: unknown }, { readonly isChanged: true }> = {
   ...runJob,
   path: '/v1/jobs/complete',
+  jobValuesIn: 'request',
   summary:
     'Makes a waiting job of a queue done, without running it. The user must be allowed to work on the queue, or to administer it.',
   refusesDryRun: true,

@@ -19,6 +19,7 @@ export interface AddedJob {
 export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
   method: 'POST',
   path: '/v1/jobs',
+  jobValuesIn: 'request',
   right: 'publish',
   summary: 'Enqueues a job in a queue or a group: a message with an id, a state and a result.',
   input: NEW_JOB_FIELDS,
@@ -44,6 +45,7 @@ export interface NewJobs<Job = Omit<NewQueueJob, 'queue'>> {
 export const addJobs: Operation<NewJobs, { readonly jobs: readonly AddedJob[] }, NewJobs<CheckedJob>> = {
   method: 'POST',
   path: '/v1/jobs/add-all',
+  jobValuesIn: 'request',
   right: 'publish',
   summary: 'Enqueues many jobs atomically. The error for a malformed job begins with its index, as `jobs[0]`.',
   input: {
@@ -68,6 +70,7 @@ export const getJob: Operation<
 > = {
   method: 'GET',
   path: '/v1/jobs',
+  jobValuesIn: 'answer',
   right: 'user',
   summary:
     'The state, payload, progress and result of a job that the user has enqueued, or whose topic the user may read.',
@@ -111,6 +114,7 @@ export interface JobChildren {
 export const getJobChildren: Operation<JobChoice & { readonly from?: number | undefined }, JobChildren> = {
   method: 'GET',
   path: '/v1/jobs/children',
+  jobValuesIn: 'answer',
   right: 'user',
   summary: 'The jobs in the `after` of a job, with their results.',
   input: { ...CHOICE_FIELDS, from: digits(0, JOB_AFTER_MAX, 'The index of the first child; 0 by default.') },

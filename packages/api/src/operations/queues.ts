@@ -231,6 +231,7 @@ export const listJobs: Operation<
 > = {
   method: 'GET',
   path: '/v1/jobs/list',
+  jobValuesIn: 'answer',
   right: 'user',
   summary:
     'The jobs of all queues, of one queue or group, or the children of a job, that the user has enqueued or may read.',
@@ -327,6 +328,7 @@ export interface JobUpdateInput extends Partial<Pick<MessageContent, 'body' | 'e
 export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChanged: true }> = {
   ...jobChange('/v1/jobs/update', 'Changes the payload, due time or priority of a waiting or dead job of a queue.'),
   refusesDryRun: true,
+  jobValuesIn: 'request',
   input: {
     ...CHOICE_FIELDS,
     body: { ...CONTENT_FIELDS.body, isRequired: false },

@@ -281,6 +281,7 @@ export const takeMessages: Operation<
 > = {
   method: 'POST',
   path: '/v1/groups/take',
+  jobValuesIn: 'answer',
   right: 'subscribe',
   summary:
     'Leases messages of a group, or jobs of a queue. No other consumer gets them until they are settled or the lease expires.',
@@ -344,6 +345,7 @@ export const extendLeases: Operation<
 > = {
   method: 'POST',
   path: '/v1/groups/extend',
+  jobValuesIn: 'request',
   right: 'subscribe',
   summary: 'Extends the leases of messages that were taken, and tells which of them were cancelled.',
   input: {
@@ -364,6 +366,7 @@ export const settleMessages: Operation<
 > = {
   method: 'POST',
   path: '/v1/groups/settle',
+  jobValuesIn: 'request',
   refusesDryRun: true,
   right: 'subscribe',
   summary: 'Reports the outcome of messages that were taken. It is safe to send the request again.',

@@ -1,15 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import {
-  type FieldTable,
-  flag,
-  isInQuery,
-  OPERATIONS,
-  type OperationName,
-  oneOf,
-  readTimesOf,
-} from '@gomq/api/internal'
+import { type FieldTable, fieldsOf, isInQuery, OPERATIONS, type OperationName, readTimesOf } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
 import { exactJsonText, secondsWarning } from '@gomq/protocol/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
@@ -28,42 +20,16 @@ import type { WaitingRequests } from './waiting-requests.js'
 /** A body may be too large, or not JSON. */
 const BODY_PROBLEMS: readonly number[] = [413, 415]
 
-const EXACT =
-  'Whether integers beyond 2^53 stay exact: as 64-bit integers in the request, and as numbers in the answer.'
-
-/** The operations whose answers have the values of jobs. */
-const READING_VALUES: readonly OperationName[] = [
-  'takeMessages',
-  'getJob',
-  'getJobChildren',
-  'getJobChunks',
-  'listJobs',
-]
-
-/** Those whose requests have them. */
-const WRITING_VALUES: readonly OperationName[] = [
-  'addJob',
-  'addJobs',
-  'updateJob',
-  'completeJob',
-  'suspendJob',
-  'writeJobOutput',
-  'extendLeases',
-  'settleMessages',
-]
-
 type Handler = (input: Readonly<Record<string, unknown>>, caller: Caller) => unknown
 
 /** A route for each admin operation. */
 export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting: WaitingRequests): Route[] {
   return (Object.keys(OPERATIONS) as OperationName[]).map((name) => {
     const operation = OPERATIONS[name]
-    const { method, path, formerPath, right, summary, input, example = '{...}', answer, problems = [] } = operation
+    const { method, path, formerPath, right, summary, example = '{...}', answer, problems = [] } = operation
     const fieldsIn = (isQuery: boolean): FieldTable =>
       Object.fromEntries(
-        Object.entries({ ...input, ...exactFieldOf(name) }).filter(
-          ([field]) => isInQuery(operation, field) === isQuery,
-        ),
+        Object.entries(fieldsOf(operation)).filter(([field]) => isInQuery(operation, field) === isQuery),
       )
     const [query, body] = [fieldsIn(true), fieldsIn(false)]
     const [hasQuery, hasBody] = [Object.keys(query).length > 0, Object.keys(body).length > 0]
@@ -99,18 +65,12 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
         const caller = callerOf(request, reply, held, waiting, memory)
         if (warning !== undefined) caller.warn?.(warning)
         const answering = handler(given, caller)
-        return exactIntegers && READING_VALUES.includes(name)
+        return exactIntegers && operation.jobValuesIn === 'answer'
           ? answering.then((answer) => exactAnswer(reply, answer))
           : answering
       },
     }
   })
-}
-
-/** The field is for other languages. It is no input of the operation, because the admin client would round integers. */
-function exactFieldOf(name: OperationName): FieldTable {
-  if (!READING_VALUES.includes(name) && !WRITING_VALUES.includes(name)) return {}
-  return { exactIntegers: OPERATIONS[name].method === 'GET' ? flag(EXACT) : oneOf([true, false], EXACT, false) }
 }
 
 function exactAnswer(reply: FastifyReply, answer: unknown): string {
