@@ -79,13 +79,6 @@ export function momentText(timeMs: number, nowMs: number): string {
   return isToday ? time.toLocaleTimeString([], WITH_ZONE) : time.toLocaleString([], WITH_ZONE)
 }
 
-/** One sentence about the current message rates. It has no numbers if the rates are not known to this user. */
-export function flowText(inPerSec: number | null | undefined, outPerSec: number | null | undefined): string {
-  if (inPerSec == null || outPerSec == null) return 'Applications can publish and consume.'
-  if (inPerSec + outPerSec === 0) return 'Applications can publish and consume. There is no traffic at the moment.'
-  return `${messagesText(inPerSec)} a second ${inPerSec === 1 ? 'comes' : 'come'} in, ${countText(outPerSec)} ${outPerSec === 1 ? 'goes' : 'go'} out.`
-}
-
 /** `audit`, `audit and billing`, `audit, billing and 3 others`. */
 export function namesText(names: readonly string[]): string {
   if (names.length > 3) return `${names.slice(0, 2).join(', ')} and ${countText(names.length - 2)} others`

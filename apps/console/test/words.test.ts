@@ -6,7 +6,6 @@ import {
   bytesText,
   commonCauseText,
   cursorBefore,
-  flowText,
   groupUrl,
   namesText,
   pageUrl,
@@ -16,11 +15,6 @@ import {
   spanText,
   valueText,
 } from '../src/words.js'
-
-test('the overview shows the traffic', () => {
-  expect(flowText(1240, 1)).toBe('1,240 messages a second come in, 1 goes out.')
-  expect(flowText(0, 0)).toBe('Applications can publish and consume. There is no traffic at the moment.')
-})
 
 test('one sentence describes the state of a message, with the worst group first', () => {
   const groups = [

@@ -124,3 +124,15 @@ test('a fleet without jobs sees its readers, retained values, charts and trouble
     .toEqual([expect.stringMatching(/^stateretainedlit1 message.*ago1 reader$/)])
   await expectAccessible(page)
 })
+
+test('the page of clients lists a connected device once, and sorts numbers by their value', async () => {
+  await using fleet = await BrokerProcess.start({ args: ['--mqtt', '127.0.0.1:0'] })
+  const device = (id: number) =>
+    connectMqtt(fleet.mqttUrl, { clientId: `till-${id}`, clean: false, reconnectPeriod: 0 })
+  for (const id of [10, 2, 1]) await device(id)
+  await (await device(3)).endAsync()
+  const page = await openConsole(browser, `${fleet.httpUrl}/#/clients`)
+  const idsOf = async (table: string) => (await rowsOf(page, table)).map((row) => /till-\d+/.exec(row)![0])
+  await expect.poll(() => idsOf('Connected clients')).toEqual(['till-1', 'till-2', 'till-10'])
+  await expect.poll(() => idsOf('Sessions of absent clients')).toEqual(['till-3'])
+})

@@ -113,6 +113,11 @@ const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [
   { head: 'Kept', cell: keptText },
 ]
 
+/** Puts `till-2` before `till-10`. */
+function byClientId(one: { readonly clientId: string }, other: { readonly clientId: string }): number {
+  return one.clientId.localeCompare(other.clientId, 'en', { numeric: true })
+}
+
 function keptText({ closedAt, expirySec }: SessionInfo): string {
   if (expirySec === 0xffff_ffff) return 'until it is deleted'
   if (closedAt !== null) return `until ${momentText(closedAt + 1000 * expirySec, brokerNowMs())}`
@@ -149,6 +154,7 @@ export function Connections(filter: ClientFilter): JSX.Element {
       input={filter}
       keyOf={({ remote }) => remote}
       empty="No client is connected."
+      order={byClientId}
       columns={CLIENT_COLUMNS}
     />
   )
@@ -171,8 +177,9 @@ export function PublishedTopics({ clientId }: { readonly clientId: string }): JS
   )
 }
 
-/** Durable subscriptions and sessions. */
+/** Durable subscriptions and sessions. Among all clients, a connected one is not listed again for its session. */
 export function KeptState(filter: ClientFilter): JSX.Element {
+  const isOfOne = filter.clientId !== undefined
   return (
     <>
       <Section
@@ -181,14 +188,17 @@ export function KeptState(filter: ClientFilter): JSX.Element {
         input={filter}
         keyOf={({ clientId, user, name }) => `${clientId} ${user} ${name}`}
         empty="There are no durable subscriptions."
+        order={byClientId}
         columns={SUBSCRIPTION_COLUMNS}
       />
       <Section
-        title="Sessions"
+        title={isOfOne ? 'Sessions' : 'Sessions of absent clients'}
         list="listSessions"
         input={filter}
         keyOf={({ clientId, user }) => `${clientId} ${user}`}
-        empty="There are no persistent sessions."
+        only={({ connected }) => isOfOne || !connected}
+        empty="No absent client has a session."
+        order={byClientId}
         columns={SESSION_COLUMNS}
       />
     </>
@@ -204,18 +214,22 @@ function Section<Name extends ListName>(props: {
   /** By default the position of the entry. */
   readonly keyOf?: (entry: EntryOf<Name>) => string
   readonly empty?: string
+  /** Leaves out other entries. */
+  readonly only?: (entry: EntryOf<Name>) => boolean
+  /** Sorts the entries of each page. By default they keep the broker's order. */
+  readonly order?: (one: EntryOf<Name>, other: EntryOf<Name>) => number
 }): JSX.Element {
-  const { title, list, input, columns, keyOf, empty } = props
+  const { title, list, input, columns, keyOf, empty, only = () => true, order } = props
   const isOfOne = input.clientId !== undefined
   return (
-    <Paged list={list} input={input}>
+    <Paged list={list} input={input} only={only}>
       {(entries) =>
         (entries.length > 0 || !isOfOne) && (
           <>
             <h2>{title}</h2>
             <Table
               label={title}
-              entries={entries}
+              entries={order ? entries.toSorted(order) : entries}
               keyOf={keyOf ?? ((entry) => entries.indexOf(entry))}
               empty={input.contains ? 'Nothing matches.' : empty}
               columns={isOfOne ? columns.filter(({ head }) => head !== CLIENT.head) : columns}

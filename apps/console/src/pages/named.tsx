@@ -3,7 +3,7 @@ import { countText } from '../words.js'
 
 export type Link = readonly [text: string, url: string]
 
-/** A line of the overview that names the first of `count` clients or groups with one trouble. Nothing without any. */
+/** A box at the top of the overview that names the first of `count` clients or groups with one trouble. Nothing without any. */
 export function Named(props: {
   readonly label: string
   readonly links: readonly Link[]

@@ -15,7 +15,7 @@ import { withHeldQueues } from '../queues/health.js'
 import { useQueueRows } from '../queues/queue-rows.js'
 import { QueueTable } from '../queues/queue-table.js'
 import { signedInUser } from '../session.js'
-import { countText, flowText, lastsText, pageUrl } from '../words.js'
+import { countText, lastsText, pageUrl } from '../words.js'
 import { AlertCards } from './alert-cards.js'
 import { ArchiveLine } from './archive-line.js'
 import { Named } from './named.js'
@@ -52,25 +52,20 @@ export function OverviewPage(): JSX.Element {
         class="held"
         style={{ height: frozenPx === undefined || queues.length === 0 ? 'auto' : `${frozenPx}px` }}
       >
-        {health.answer !== undefined && !health.isOld && publishes === undefined && (
-          <p class="sub">
-            {flowText(recent?.series.publishedPerSec.at(-1), recent?.series.deliveredPerSec.at(-1))}{' '}
-            <a href={pageUrl('topics')}>See the topics</a>
-            {diskLastsSec !== undefined && (
-              <>
-                {' · '}
-                {lastsText(diskLastsSec)} <a href={pageUrl('disk')}>What fills it</a>
-              </>
-            )}
-          </p>
-        )}
-        <ClientsLine summary={clients} />
-        <Named
-          label={`${missing.length === 1 ? 'Misses' : 'Miss'} QoS 0 messages`}
-          links={missing.slice(0, LISTED_MAX).map(({ name }) => [name, pageUrl('groups', name)])}
-          count={missing.length}
-        />
-        <ArchiveLine />
+        <div class="glance">
+          <ClientsLine summary={clients} />
+          <Named
+            label={`${missing.length === 1 ? 'Misses' : 'Miss'} QoS 0 messages`}
+            links={missing.slice(0, LISTED_MAX).map(({ name }) => [name, pageUrl('groups', name)])}
+            count={missing.length}
+          />
+          {!health.isOld && publishes === undefined && diskLastsSec !== undefined && (
+            <p class="sub">
+              <a href={pageUrl('disk')}>{lastsText(diskLastsSec)}</a>
+            </p>
+          )}
+          <ArchiveLine />
+        </div>
         <AlertCards troubles={needs?.troubles ?? []} />
       </div>
       <RefusedMessages />
