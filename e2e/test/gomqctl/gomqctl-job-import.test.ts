@@ -175,7 +175,10 @@ test('an import right after the deletion of its queue brings back every job, and
 
   await mq.queue('parents').add(0, { after: [jobs[0]!] })
   await gomqctl(broker, ['queues', 'delete', 'q'])
-  expect(await importAll()).toMatchObject({ code: 65, stderr: expect.stringContaining('jobs that will not run: 1') })
+  expect(await importAll()).toMatchObject({
+    code: 65,
+    stderr: expect.stringContaining('jobs that will not run: 1; their ids are in use'),
+  })
 })
 
 test('an imported flow still spares its duplicates when it is cancelled', async () => {

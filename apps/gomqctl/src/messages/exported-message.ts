@@ -1,6 +1,15 @@
 import type { OutgoingMessage } from '@gomq/client'
-import { Attribute, appendTimeMsOf, attributesOf, DELAYED_PREFIX, decodeUtf8, qosOf, ttlMsOf } from '@gomq/protocol'
-import { groupOfQueue, JOB_ID_PATTERN, jobTopicOf, publishedTopicOf } from '@gomq/protocol/internal'
+import {
+  Attribute,
+  appendTimeMsOf,
+  attributesOf,
+  DELAYED_PREFIX,
+  decodeUtf8,
+  parseJsonText,
+  qosOf,
+  ttlMsOf,
+} from '@gomq/protocol'
+import { errorMessage, groupOfQueue, JOB_ID_PATTERN, jobTopicOf, publishedTopicOf } from '@gomq/protocol/internal'
 import { usageError } from '../output/exit.js'
 import type { ExportedJob, FoundJob } from './exported-job.js'
 import type { StoredRecord } from './stored-records.js'
@@ -125,8 +134,14 @@ function imported(value: ExportedBytes): string | Uint8Array {
 }
 
 function parsed(line: string): ExportedMessage {
+  let message: ExportedMessage
   try {
-    const message = JSON.parse(line) as ExportedMessage
+    message = parseJsonText(line) as ExportedMessage
+  } catch (error) {
+    const why = errorMessage(error).replace('line 1, ', '')
+    throw usageError(`it is not a message from 'gomqctl log export': it ${why}`)
+  }
+  try {
     const { topic, timestamp, key = '', headers = {}, value } = message
     if (
       typeof topic === 'string' &&

@@ -19,6 +19,8 @@ export class JobImporter {
   /** The `unique` names so far, each with its queue. A running and a waiting job may have had the same. */
   readonly #names = new Set<string>()
   #cancelledCount = 0
+  /** Jobs whose ids the broker has, but not in their queue. */
+  #idTakenCount = 0
   #nameTakenCount = 0
   #endedCount = 0
   #knownCount = 0
@@ -105,6 +107,10 @@ export class JobImporter {
       this.#reporter.warn(
         `jobs that will not run: ${this.#cancelledCount}; the broker has them as cancelled; remove them there, and import again`,
       )
+    if (this.#idTakenCount > 0)
+      this.#reporter.warn(
+        `jobs that will not run: ${this.#idTakenCount}; their ids are in use in another or a deleted queue; remove those jobs, and import again`,
+      )
     if (this.#nameTakenCount > 0)
       this.#reporter.warn(`jobs left out: ${this.#nameTakenCount}; other unfinished jobs have their unique names`)
     if (this.#notExclusive !== undefined)
@@ -129,7 +135,8 @@ export class JobImporter {
     const status = await job.status().catch((error) => GomqError.from(error))
     const isGone = status instanceof GomqError && status.code === 'NO_SUCH_JOB'
     const cancelled = status instanceof GomqError || status.state !== 'cancelled' ? undefined : status
-    if (isGone || cancelled) this.#cancelledCount++
+    if (isGone) this.#idTakenCount++
+    if (cancelled) this.#cancelledCount++
     if (isGone || cancelled?.error?.includes(CANCEL_REASONS.groupDeleted)) this.isComplete = false
   }
 }
