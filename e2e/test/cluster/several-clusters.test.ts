@@ -32,7 +32,7 @@ test("the page's two Helm releases share an etcd under different names", async (
     expect(code, stderr).toBe(0)
     const variable = (name: string) => new RegExp(`name: GOMQ_${name}\\s+value: (.*)`).exec(stdout)?.[1]
     expect(stdout.match(/^kind: StatefulSet$/gm)).toHaveLength(1)
-    expect(stdout).toMatch(new RegExp(`kind: Service\\nmetadata:\\n  name: ${args[1]}-gomq\\n`))
+    expect(stdout).toMatch(new RegExp(`kind: Service\\nmetadata:\\n  name: ${args[1]}-gomq-clients\\n`))
     releases.push(['CLUSTER', 'ENVIRONMENT', 'ETCD'].map(variable))
   }
   const etcd = 'http://etcd-0.etcd:2379,http://etcd-1.etcd:2379,http://etcd-2.etcd:2379'

@@ -34,7 +34,12 @@ const FRAMEWORKS: Record<string, (job: Served, options?: ServeOutputOptions) => 
       c.header('x-app', 'set')
     })
     app.get('/', (c) => job.serveOutput(c.req.raw, options))
-    return getRequestListener(app.fetch, { overrideGlobalObjects: false })
+    // By default Hono replaces these globals, which would stay for the other tests of this process.
+    for (const name of ['Request', 'Response']) {
+      const original = Object.getOwnPropertyDescriptor(globalThis, name)!
+      onTestFinished(() => void Object.defineProperty(globalThis, name, original))
+    }
+    return getRequestListener(app.fetch)
   },
 }
 
