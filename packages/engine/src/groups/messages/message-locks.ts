@@ -59,11 +59,31 @@ export interface MessageLocksPort
  *     keyHolderOf   which suspended job keeps my key?                 for 11: "order"; for 13 and 15: none
  *     lenderOf      which message lets a flow pass, but not me?       for 15: 12; for 14: none
  *     blockerOf     which earlier message is the first of my key?     for 15: 12; for 12: none
+ *
+ * A new message passes three gates on its way to a worker:
+ *
+ *     divert        A group keeps only so many unfinished messages in memory: its _window_. When that is crowded, the
+ *                   later messages of a stuck key go into the key's _backlog_. They are not parked, and in no line.
+ *                   They are read from the log again, one at a time, whenever the key is free.
+ *     admitByKey    The message joins the line of its key, and is parked unless it is the first.
+ *     admitByJob    The job is parked if its name is taken, or if it waits for a child.
+ *
+ * Other terms of this file:
+ *
+ *     position          The index of a message in its batch. Its offset is the batch's base offset plus its position.
+ *     ranges            A flat list [from, to, from, to, ...] of positions or offsets. Each `to` is excluded.
+ *     order name        The text that stands for a key. Messages with the same one keep their order.
+ *     progress record   An entry in the log that says which messages of the group have finished. The group _takes_ one
+ *                       when it collects its changes for a write, and it has _committed_ when that write is stored.
+ *     unread            Keys are known only in memory. So a new leader reads the unfinished messages again, to rebuild
+ *                       the lines. Until then they are unread, and nothing is handed out.
  */
 export class MessageLocks {
   readonly #port: MessageLocksPort
+  /** Keeps the `unique` names, and parks the jobs that wait for a name or a child. */
   readonly #admission: Admission
   readonly #repeated: RepeatedKeys
+  /** Reads parked messages from the log shortly before their turn. */
   readonly #ahead: KeyReadAhead
   /** Undefined: the group does not keep the order of keys. */
   #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys; readonly backlogs: KeyBacklogs } | undefined
@@ -82,15 +102,14 @@ export class MessageLocks {
 
   /**
    * Puts new messages into the backlog of their key, if it has one, so that a stuck key does not fill the window.
-   * @param positions  half-open ranges of record positions
-   * @returns the others
+   * @returns the positions of the other messages
    */
   divert({ batch, topic }: TopicBatch, positions: number[]): number[] {
     if (this.#keys === undefined || !this.#mayKeepOrder(batch, positions)) return positions
     return this.#keys.backlogs.divert(this.#port.topics().levelOf(topic), batch, positions)
   }
 
-  /** Gives messages the turns of their keys, or parks them. @returns the record positions of those that pass */
+  /** Gives messages the turns of their keys, or parks them. @returns the positions of those that pass */
   admitByKey(batch: Uint8Array, positions: number[]): number[] {
     if (this.#keys === undefined || !this.#mayKeepOrder(batch, positions)) return positions
     this.#ahead.handleBatch(batch)
@@ -98,8 +117,10 @@ export class MessageLocks {
   }
 
   /**
-   * Like {@link admitByKey}, but parks the jobs that wait for their name or their children. A parked job stays the
-   * first of its key, unless it is a parent whose children may be behind it.
+   * Like {@link admitByKey}, but parks the jobs that wait for their name or their children. A `parked` job stays the
+   * first of its key. A `yielding` one is parked too, but leaves the line, because it is a parent whose children may be
+   * behind it.
+   * @param base  the base offset of the batch
    * @param onRefused  gets a message that must not be handed out
    */
   admitByJob(base: number, positions: number[], onRefused: (offset: number) => void): number[] {
@@ -155,7 +176,7 @@ export class MessageLocks {
     this.#keys?.unknown.unread.add(from, to)
   }
 
-  /** The key of an unfinished message, as an {@link orderNameOf order name}; undefined: it has none, or is unread. */
+  /** The key of an unfinished message, as an order name; undefined: it has none, or is unread. */
   keyOf(offset: number): string | undefined {
     return this.#keys?.order.keyOf(offset)
   }
@@ -167,9 +188,10 @@ export class MessageLocks {
   }
 
   /**
-   * The id of the suspended job that keeps the key of a message; undefined: there is none, or the message is of its
-   * flow.
-   * @param inLine  an unfinished message with the same key, such as the message itself. Only those have a known key
+   * The id of the suspended job that keeps the key of the message at `offset`; undefined: there is none, or the message
+   * is of its flow.
+   * @param inLine  serves only to look up the key, which is known only for messages in a line. Pass `offset` again, or
+   *                for a message that is in no line yet, another one with its key
    */
   keyHolderOf(offset: number, inLine: number): number | undefined {
     const key = this.keyOf(inLine)
@@ -181,16 +203,17 @@ export class MessageLocks {
    * The first message in the line of a key _lends_ its turn while it waits for the name of a suspended job: the flow of
    * that job may pass it, and all other messages wait behind it. Ask only if {@link keyHolderOf} gives no job.
    * @param inLine  as in {@link keyHolderOf}
-   * @returns that first message, unless it lends nothing or the message at `offset` is of the flow
+   * @returns that first message, if the message at `offset` must wait behind it for this reason
    */
   lenderOf(offset: number, inLine: number): number | undefined {
     const key = this.keyOf(inLine)
-    return key === undefined || this.#flowWithKey(key)?.allows(offset) !== false
-      ? undefined
-      : this.#keys!.order.firstOf(key)
+    if (key === undefined) return undefined
+    const flow = this.#flowWithKey(key)
+    const isShutOut = flow !== undefined && !flow.allows(offset)
+    return isShutOut ? this.#keys!.order.firstOf(key) : undefined
   }
 
-  /** See {@link Admission.otherJobOf}. */
+  /** Whether a job waits for another one that has its `unique` name, or for a child that runs again, or for neither. */
   otherJobOf(offset: number): 'name' | 'child' | undefined {
     return this.#admission.otherJobOf(offset)
   }
@@ -205,15 +228,15 @@ export class MessageLocks {
     return this.#keys !== undefined
   }
 
-  /** Whether keys wait for the next progress record. */
+  /** Whether keys wait for the next progress record: see {@link holdKeysUntilStored}. */
   get holdsKeys(): boolean {
     return this.#keyReleases.at(-1)!.length > 0
   }
 
   /** The first message in the line of a message's key, if that is an earlier one; undefined also if it is not known. */
   blockerOf(topic: string, key: MessageKey, offset: number): number | undefined {
-    const name = this.#keys && orderNameOf(this.#port.settings(), topic, key)
-    const first = name === undefined ? undefined : this.#keys!.order.firstOf(this.#withoutTenant(name))
+    const orderName = this.#keys && orderNameOf(this.#port.settings(), topic, key)
+    const first = orderName === undefined ? undefined : this.#keys!.order.firstOf(this.#withoutTenant(orderName))
     return first !== undefined && first < offset ? first : undefined
   }
 
@@ -225,26 +248,29 @@ export class MessageLocks {
       if (kind === 'key') yield [name, count, from]
   }
 
-  /** {@link KeyOrder.lines}, and the same for the known messages in the backlogs of keys. */
+  /**
+   * For each line of several messages, its first one and the ranges of all. Then the same for each backlog.
+   * @param of  only the lines of these messages
+   */
   *keyLines(of?: readonly number[]): ReturnType<KeyOrder['lines']> {
     if (this.#keys === undefined) return
     yield* this.#keys.order.lines(of)
     for (const { kind, name, queue } of this.#port.ready.backlogs.table.values()) {
-      const holder = kind === 'key' ? this.#keys.order.firstOf(this.#withoutTenant(name)) : undefined
-      if (holder !== undefined) yield [holder, queue.toArray()]
+      const firstInLine = kind === 'key' ? this.#keys.order.firstOf(this.#withoutTenant(name)) : undefined
+      if (firstInLine !== undefined) yield [firstInLine, queue.toArray()]
     }
   }
 
   /**
    * The oldest known message that waits for another with its key; infinite if there is none.
-   * @param isWanted  gets the message that has the key; by default each counts
+   * @param isWanted  tells by its first message whether a line counts; by default each does
    */
-  firstBehindKey(isWanted?: (holder: number) => boolean): number {
+  firstBehindKey(isWanted?: (firstInLine: number) => boolean): number {
     let oldest = Number.POSITIVE_INFINITY
-    for (const [holder, ranges] of this.keyLines()) {
-      if (isWanted?.(holder) === false) continue
+    for (const [firstInLine, ranges] of this.keyLines()) {
+      if (isWanted?.(firstInLine) === false) continue
       const [first, second] = offsetsOf(ranges)
-      oldest = Math.min(oldest, (first === holder ? second : first) ?? oldest)
+      oldest = Math.min(oldest, (first === firstInLine ? second : first) ?? oldest)
     }
     return oldest
   }
@@ -259,23 +285,25 @@ export class MessageLocks {
     return this.isUnread(offset) || this.keyOf(offset) !== undefined
   }
 
-  /** For a message that no worker holds: whether its key and name are known to be free, and its tenant has a slot. */
+  /** Whether all three locks are known to be free for a message that no worker holds. */
   hasSlotFor(offset: number): boolean {
     if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
     return this.otherJobOf(offset) !== 'name' && (this.#port.ready.tenantQueues?.hasSlotFor(offset) ?? true)
   }
 
   /**
-   * Reads the keys of the messages that were unfinished when the order of keys began, and the tenants of those in work.
-   * @returns whether all are known
+   * Reads the next portion of the unread messages, and puts them into their lines. After the keys, it reads the tenants
+   * of the messages in work. Call it until it returns true, which means that all are known.
    */
   readKeys(): boolean {
     if (this.#keys?.unknown.unread.min === undefined) return this.#port.ready.tenantQueues?.inWork.read() ?? true
     const { order, unknown } = this.#keys
+    // Tells the read which messages in the log are this group's.
     const own = {
       wants: (topic: string) => this.#port.hasUnfinished(topic),
       isKnown: (offset: number) => this.#port.attempts.has(offset),
     }
+    // A message that turns out not to be the first of its key leaves the ready queue.
     const park = (offset: number) => this.#port.ready.removeAgain(offset, offset + 1).length > 0
     this.#port.reads.readAgain(unknown.unread, KEYS_READ_BYTES_MAX, own, (found) => {
       for (const { batch, positions } of found) {
@@ -294,13 +322,14 @@ export class MessageLocks {
     const order = this.#keys?.order
     const release = order?.hold(offsetsOf(ranges))
     return () => {
+      // If `setOrder` has replaced the order meanwhile, the keys are free already.
       if (order === this.#keys?.order) release?.()
     }
   }
 
   /**
-   * Holds the keys of messages that end until the next progress record has committed. If the next message of a key
-   * began earlier, a crash could repeat this one after it.
+   * Holds the keys of messages that have just ended until the next progress record has committed. Otherwise message 2
+   * of a key could start while the end of message 1 is not stored, and after a crash 1 would run again, later than 2.
    */
   holdKeysUntilStored(ranges: readonly number[]): void {
     if (this.#keys?.order.isEmpty === false) this.#keyReleases.at(-1)!.push(this.holdKeys(ranges))
@@ -324,15 +353,17 @@ export class MessageLocks {
     this.#keys?.backlogs.handleFree(this.#withoutTenant(name))
   }
 
-  /** See {@link KeyBacklogs.release}. */
+  /** Takes the next message of each free key out of its backlog. @returns whether any key was free */
   releaseBacklogs(): boolean {
     return this.#keys?.backlogs.release() ?? false
   }
 
   /**
-   * Ends the order of keys, and begins a new one if the settings ask for it. All parameters are half-open ranges.
+   * Drops all lines, and begins new ones if the settings ask for an order. Called when this broker becomes the leader,
+   * and when its settings change. The new lines get the messages that the last committed progress record lists as
+   * unfinished. That record may be out of date, so `unlisted` and `finished` correct it. All parameters are ranges.
    * @param held      the messages that workers hold
-   * @param unlisted  those of the `held` messages that the log does not list as unfinished
+   * @param unlisted  those of the `held` messages that the record does not list
    * @param finished  the messages that it still lists, although they have ended
    * @returns work that must end before anything is handed out. Each step takes one message
    */
@@ -343,17 +374,23 @@ export class MessageLocks {
     const steps = this.#keys === undefined ? [] : [this.#unparkAll(this.#keys.order)]
     this.#keys = undefined
     if (settings.orderBy === 'none') return steps
+    // The order name of a message, with its tenant. Backlogs use this one.
     const nameAt = (batch: Uint8Array, index: number) => {
       const key = keyAt(batch, index)
-      const needsTopic = key === null ? settings.orderBy === 'keyOrTopic' : typeof settings.tenants?.by === 'object'
+      const isTenantFromTopic = typeof settings.tenants?.by === 'object'
+      const needsTopic = key === null ? settings.orderBy === 'keyOrTopic' : isTenantFromTopic
       const topic = needsTopic ? jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)) : ''
       return orderNameOf(settings, topic, key)
     }
+    // Lines use this one. A queue's key holds over all tenants, so there it has no tenant.
+    const lineNameAt: typeof nameAt = this.#isQueue
+      ? (batch, index) => orderNameOf({}, '', keyAt(batch, index))
+      : nameAt
     const holderOf = (key: string) => this.#flowWithKey(key)
     const order = new KeyOrder({
       holderOf,
       handleNewHolder: (key) => this.#lendKey(key, order.firstOf(key)!),
-      nameAt: jobs.rules.ownsMessages ? (batch, index) => orderNameOf({}, '', keyAt(batch, index)) : nameAt,
+      nameAt: lineNameAt,
       handleAdmitted: (name, offset) => this.#repeated.handleHandedOut(name, offset),
       handleUnparked: (offset, line) => {
         this.#handleUnparked(offset)
@@ -378,10 +415,14 @@ export class MessageLocks {
     for (const [from, to] of pairsOf(unlisted)) unknown.unread.add(from, to)
     for (const [from, to] of pairsOf(finished)) unknown.finish(from, to)
     this.#keys = { order, backlogs, unknown }
+    // A dying message has used up its attempts, and only waits for its dead letter to be stored. It joins no line.
     return [...steps, unknown.load(group, (offset) => attempts.waitOf(offset)?.reason === 'dying')]
   }
 
-  /** New messages may pass this one while it is read again, unless its job has suspended, and so keeps its place. */
+  /**
+   * Returns a message to the ready queue, which must read it from the log again. With `addAgain`, new messages may pass
+   * it meanwhile. A job that has suspended keeps its place, and with `addGivenBack` none does.
+   */
   #handleUnparked(offset: number): void {
     const { ready, jobs } = this.#port
     if (jobs.hasSuspended(offset)) ready.addGivenBack(offset, offset + 1)
@@ -424,10 +465,13 @@ export class MessageLocks {
     this.#admission.stop(from, to)
   }
 
-  /** Takes the tenant out of an {@link orderNameOf order name}, because a queue's key holds over all tenants. */
-  #withoutTenant(name: string): string {
-    return this.#port.jobs.rules.ownsMessages && this.#port.settings().tenants
-      ? name.slice(name.indexOf('/') + 1)
-      : name
+  /** Turns the order name of a backlog into that of its line, because a queue's key holds over all tenants. */
+  #withoutTenant(orderName: string): string {
+    return this.#isQueue && this.#port.settings().tenants ? orderName.slice(orderName.indexOf('/') + 1) : orderName
+  }
+
+  /** False: it is a group that reads topics. */
+  get #isQueue(): boolean {
+    return this.#port.jobs.rules.ownsMessages
   }
 }

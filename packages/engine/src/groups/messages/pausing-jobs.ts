@@ -20,7 +20,7 @@ type Try =
   | { readonly is: 'wanted' }
   /** No try is wanted or under way, as when no later job could take one. */
   | { readonly is: 'dropped' }
-  /** This job has got it. If the job is no longer open, it has got through, even if it has died. */
+  /** This job has got it. It has _got through_ when it is done or dead: either way, no outage has made it pause. */
   | { readonly is: 'given'; readonly offset: number }
   /** This job has got it, and has paused too. It may still get through in a later run. */
   | { readonly is: 'paused'; readonly offset: number }
@@ -35,7 +35,7 @@ interface Inquiry {
   triedUpTo: number
   try: Try
   /** The jobs that have paused once since the job of the latest try has got through. */
-  readonly pausedOnceMore: Set<number>
+  readonly pausedSinceSuccess: Set<number>
   /** The jobs that this class has sent to the back. */
   readonly atBack: Set<number>
 }
@@ -51,7 +51,7 @@ interface Inquiry {
  *     an outage   1 1 1 ... 2 1 1 1 ... 3 1 1   1* 2* 3* 4*
  *     1 is bad    1 1 1 ... 2* 1 1 3* 4* 1 1
  *
- * After its eleventh pause in a row, job 1 steps back, and job 2 gets the try.
+ * After its 11th pause in a row, job 1 steps back, and job 2 gets the try. The 21st and 31st pause cause tries too.
  *
  * - In the outage job 2 pauses too, so job 1 gets its place again. Ten pauses later job 3 gets the next try, because
  *   job 2 might be a second bad job. When the outage ends, the jobs finish in their order.
@@ -102,6 +102,7 @@ export class PausingJobs {
     if (inquiry === undefined || offset > inquiry.triedUpTo || jobs.pausesInRowAt(offset) === 0) return false
     if (!takeOut(offset)) return false
     inquiry.atBack.add(offset)
+    // With the latest possible due time it waits behind all others, also behind those that are added later.
     back.add(offset, LAST_MS)
     return true
   }
@@ -119,6 +120,7 @@ export class PausingJobs {
     for (const offset of offsetsOf([from, to])) {
       const inquiry = this.#inquiryOf(offset)
       if (inquiry?.try.is !== 'given' || inquiry.try.offset !== offset) continue
+      // The job counts as untried again, so it may get the same try once more.
       inquiry.triedUpTo = offset - 1
       this.#setTry(inquiry, { is: 'wanted' })
     }
@@ -126,14 +128,15 @@ export class PausingJobs {
 
   /**
    * Must be called for the jobs that leave the back because a worker has nothing else to do. If one of them was letting
-   * a try pass, no later job is left that could take it.
+   * a try pass, no later job is left that could take it. Then the tries begin a new round: in the example, job 2 gets
+   * the try that follows the one of job 4.
    */
   handleLeftBack(offsets: readonly number[]): void {
     if (!this.awaitsTry) return
     for (const inquiry of new Set(offsets.map((offset) => this.#wantingTryOf(offset)))) {
       if (inquiry === undefined || !offsets.some((offset) => inquiry.atBack.has(offset))) continue
       const first = [...inquiry.pausers].reduce((a, b) => Math.min(a, b))
-      // Start the search again behind the first pauser. If it had already started there, give up.
+      // If even a new round has found no job behind the first pauser, there is none, and the try is dropped.
       if (inquiry.triedUpTo <= first) this.#setTry(inquiry, { is: 'dropped' })
       inquiry.triedUpTo = first
       this.#restorePlaces(inquiry)
@@ -158,7 +161,7 @@ export class PausingJobs {
     // A job that has had no try pauses, so a new outage may have begun. Its run counts as a try that has paused.
     if (offset > inquiry.triedUpTo) this.#noteTry(inquiry, { is: 'paused', offset })
     // One pause proves nothing: that run may have begun during an outage which ended just before the try got through.
-    else if (!inquiry.pausedOnceMore.has(offset)) inquiry.pausedOnceMore.add(offset)
+    else if (!inquiry.pausedSinceSuccess.has(offset)) inquiry.pausedSinceSuccess.add(offset)
     else inquiry.atBack.add(offset)
     return inquiry.atBack.has(offset)
   }
@@ -166,7 +169,7 @@ export class PausingJobs {
   /** @param offset  of the job that has paused too often */
   #askForTry(offset: number): void {
     const id = this.#port.back.lineIdOf(offset)
-    // The job may have had another priority, or its tenant no share of its own.
+    // The job belongs to another inquiry if its priority or the queue's fair shares have changed. It leaves that one.
     if (this.#byPauser.get(offset)?.id !== id) this.forget(offset, offset + 1)
     const inquiry = this.#inquiries.get(id) ?? newInquiry(id)
     inquiry.pausers.add(offset)
@@ -179,7 +182,7 @@ export class PausingJobs {
   #noteTry(inquiry: Inquiry, begun: Extract<Try, { readonly offset: number }>): void {
     this.#setTry(inquiry, begun)
     inquiry.triedUpTo = Math.max(inquiry.triedUpTo, begun.offset)
-    inquiry.pausedOnceMore.clear()
+    inquiry.pausedSinceSuccess.clear()
     this.#restorePlaces(inquiry)
   }
 
@@ -208,5 +211,12 @@ export class PausingJobs {
 }
 
 function newInquiry(id: string): Inquiry {
-  return { id, pausers: new Set(), triedUpTo: 0, try: { is: 'dropped' }, pausedOnceMore: new Set(), atBack: new Set() }
+  return {
+    id,
+    pausers: new Set(),
+    triedUpTo: 0,
+    try: { is: 'dropped' },
+    pausedSinceSuccess: new Set(),
+    atBack: new Set(),
+  }
 }

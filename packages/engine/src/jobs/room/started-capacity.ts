@@ -10,7 +10,9 @@ import type { SparedJobs } from '../maintenance/spared-jobs.js'
 import type { LoanBook } from './loan-book.js'
 import { MemoryLoan } from './memory-loan.js'
 
-/** A shortage begins when a queue's started jobs take so many times the memory that is free: at 80% if it is alone. */
+// Each share and fill in this file is a part of the memory for jobs: 1 is its limit.
+
+/** A shortage begins when a queue's started jobs take so many times the memory that is free. */
 const FREE_FACTOR = 4
 
 /**
@@ -42,23 +44,27 @@ const STALL_MS = 3_000
 /** Most jobs that one search of a review looks at. */
 const SEARCHED_MAX = 10_000
 
+/** An id that no job has. */
+const NO_JOB = -1
+
 /** A queue whose started jobs take as much memory as they may. */
 interface Shortage {
-  /** The debts of its kinds and tenants, in bytes. */
+  /** The debts of its kinds and tenants, in bytes. A _loan_ adds up debts, and tells whose are too high. */
   readonly loan: MemoryLoan
   /**
-   * A second loan, which counts refused writes instead of bytes. Each job that is done repays one. A refused write
-   * takes no memory, so without this count, more jobs of its kind and tenant would start only to be refused too.
-   * Undefined: no write was refused.
+   * A second loan, which counts refused writes instead of bytes, and in which a debt of 1 is too high. Each job that is
+   * done repays one. A refused write takes no memory, so without this count, more jobs of its kind and tenant would
+   * start only to be refused too. Undefined: no write was refused since the fill has reached {@link FINISHER_FILL}.
    */
   refusals: MemoryLoan | undefined
   /** When the last write was refused. */
   refusedMs: number
-  /** The key of the finisher: the one job that may take memory beyond {@link FINISHER_FILL}. */
+  /** The id of the finisher: the one job that may take memory beyond {@link FINISHER_FILL}. */
   finisher: number | undefined
-  /** The memory of its started jobs at the last review, and since when that has not changed. */
-  bytes: number
-  sinceMs: number
+  /** The memory of its started jobs at the last review. */
+  reviewedBytes: number
+  /** Since when that has not changed. */
+  stillSinceMs: number
   /** The search for started jobs that wait behind an ordering key. It may take several reviews. */
   search: Iterator<void> | undefined
 }
@@ -66,10 +72,12 @@ interface Shortage {
 /**
  * Lets started jobs finish when the memory for jobs is short (docs/decisions/0114). A job has _started_ if it runs, has
  * output or a checkpoint, or has suspended. It frees that memory only when it ends, so if all jobs started, none could
- * finish. In this file a `key` is the id of a job's row, and not the manual's key, which is called the ordering key.
+ * finish. Therefore their output may exceed the limit by a reserve of 25%, and new jobs start only while it is safe.
  *
- * Example: the queue "agents" is alone on its broker. Each of its jobs writes output, and then suspends for a child of
- * the same kind and tenant. The percentages are of the memory for jobs.
+ * A job is named by its `id`, a number that the table of jobs calls its `key`. The manual's key is the _ordering key_.
+ *
+ * Example: each job of the queue "agents" writes output, and then suspends for a child of the same kind and tenant. The
+ * percentages tell how much of the memory for jobs is in use. In this example nothing else takes any.
  *
  *     80%      The started jobs take four times what is free, so the queue has a _shortage_. From now on, what a kind
  *              and tenant takes is its _debt_.
@@ -81,8 +89,9 @@ interface Shortage {
  *              "b" ends, it frees its memory, and the next agent that writes becomes the finisher.
  *     125%     Every write is refused, even that of the finisher.
  *
- * So whatever a job may do, the jobs for which it waits may do too. A parent waits for its children, a handler for the
- * jobs that it has added, and a job for the earlier one with its ordering key.
+ * A job cannot finish before those for which it waits. So these share its rights: they start if it has started, and
+ * they write if it is the finisher. There are three such waits: a parent for its children, a handler for the jobs that
+ * it has added (its _follow-ups_), and a job for the earlier one with its ordering key.
  */
 export class StartedCapacity implements Timed {
   readonly #context: EngineContext
@@ -92,7 +101,7 @@ export class StartedCapacity implements Timed {
   /** Stores the debts in the log, so that a restart does not grant the allowance again. */
   readonly #book: LoanBook
   readonly #shortages = new Map<string, Shortage>()
-  /** For the key of a job, the jobs that a review has found to wait for it. No row stores these waits. */
+  /** For a job, those that a review has found to wait for it. The table of jobs does not know of these waits. */
   readonly #waiters = new Map<number, Set<number>>()
   #reviewMs = 0
 
@@ -113,13 +122,16 @@ export class StartedCapacity implements Timed {
       this.#beginShortage(group).loan.add(kind, tenant, bytes)
   }
 
-  /** False if the queue holds back no job. */
+  /** A quick check before {@link holdOf}: false if the queue holds back no job, true if it may. */
   holdsBack(group: string): boolean {
     const shortage = this.#trackShortage(group)
     return shortage !== undefined && (shortage.refusals !== undefined || this.#isOverdrawn(shortage))
   }
 
-  /** Undefined: jobs of this kind and tenant may start. Otherwise only those that are {@link isUnderWay} may. */
+  /**
+   * Why jobs of this kind and tenant are held back, unless they are {@link isUnderWay under way}.
+   * @returns undefined if they may start
+   */
   holdOf(group: string, kind: string, tenant?: string): Hold | undefined {
     const shortage = this.#trackShortage(group)
     const forDebt = shortage && this.#isOverdrawn(shortage) ? shortage.loan.holdOf(kind, tenant) : undefined
@@ -135,8 +147,8 @@ export class StartedCapacity implements Timed {
   }
 
   /**
-   * Called when any job is done. The memory of its row repays a debt. It earns no credit for later, because a producer
-   * may take that memory at once.
+   * Called when any job is done. The memory of its entry in the table of jobs repays a debt. Without a debt it earns no
+   * credit for later, because a producer may take that memory at once.
    */
   handleDone(job: Job): void {
     const shortage = this.#shortages.size === 0 ? undefined : this.#shortages.get(job.kind.group)
@@ -150,9 +162,9 @@ export class StartedCapacity implements Timed {
   }
 
   /** Whether the job has started, or a started job waits for it. Such a job is never held back. */
-  isUnderWay(key: number): boolean {
+  isUnderWay(id: number): boolean {
     const { jobs } = this.#context.state
-    return this.#isSelfOrWaiter(key, (each) => jobs.hasStarted(each) || this.#followUps.handlersOf(each) !== undefined)
+    return this.#isSelfOrWaiter(id, (each) => jobs.hasStarted(each) || this.#followUps.handlersOf(each) !== undefined)
   }
 
   /**
@@ -174,7 +186,11 @@ export class StartedCapacity implements Timed {
     return false
   }
 
-  /** Decides whether one of these handlers may add jobs to a full table. The call can make its job the finisher. */
+  /**
+   * Asked only when the usual limits have refused the jobs that one of these handlers adds. The finisher may still add
+   * them, and the call can make the handler's job the finisher.
+   * @param fill  the share of the memory that is in use if they are added
+   */
   admitsFollowUps({ group, offsets }: RunningMessages, fill: number): boolean {
     const shortage = this.#trackShortage(group)
     if (shortage === undefined || fill >= 1 + OUTPUT_RESERVE_SHARE) return false
@@ -189,13 +205,13 @@ export class StartedCapacity implements Timed {
   /**
    * Called when a started job has begun to wait for this one. Releases it and its descendants, if they are held back.
    */
-  handleAwaited(key: number): void {
+  handleAwaited(id: number): void {
     if (this.#shortages.size === 0) return
-    const keys = new Set([key])
-    for (const each of keys) {
+    const ids = new Set([id])
+    for (const each of ids) {
       const job = this.#context.jobs.committed(each)
       if (job === undefined || !isOpen(job)) continue
-      for (const child of job.wait?.after ?? []) keys.add(child)
+      for (const child of job.wait?.after ?? []) ids.add(child)
       if (job.stage === 'queued' && this.#shortages.has(job.kind.group))
         this.#groups.of(job.kind.group).reviewHeldBack(job.offset)
     }
@@ -204,7 +220,7 @@ export class StartedCapacity implements Timed {
   handleTick(nowMs: number): void {
     if (this.#shortages.size === 0 || nowMs < this.#reviewMs) return
     this.#reviewMs = nowMs + REVIEW_MS
-    for (const key of this.#waiters.keys()) if (!isOpen(this.#context.jobs.get(key))) this.#waiters.delete(key)
+    for (const id of this.#waiters.keys()) if (!isOpen(this.#context.jobs.get(id))) this.#waiters.delete(id)
     for (const [group, shortage] of this.#shortages) {
       // Another queue may have freed the memory.
       this.#groups.of(group).reviewHeldBack()
@@ -214,73 +230,78 @@ export class StartedCapacity implements Timed {
     if (this.#shortages.size === 0) this.#waiters.clear()
   }
 
-  /** Runs once a second during a shortage. It ends holds for old refusals, and looks for waits that no row stores. */
+  /** Runs once a second during a shortage. It ends holds for old refusals, and looks for {@link #waiters}. */
   #review(group: string, shortage: Shortage, nowMs: number): void {
     if (this.#context.budget.rooms.jobs.memoryFill < FINISHER_FILL) shortage.refusals = undefined
+    // An empty loan holds back nobody, but later jobs that are done earn credit in it.
     else if (shortage.refusals?.hasDebts && nowMs >= shortage.refusedMs + REFUSED_MS)
       shortage.refusals = new MemoryLoan(1)
     shortage.search ??= this.#findBehindKeys(group)
     for (let left = SEARCHED_MAX; left > 0 && shortage.search !== undefined; left--)
       if (shortage.search.next().done) shortage.search = undefined
     const bytes = this.#context.state.jobs.started.byQueue.get(group)!
-    if (bytes === shortage.bytes && nowMs < shortage.sinceMs + STALL_MS) return
-    if (bytes === shortage.bytes) this.#assumeWaitsForFollowUps(group)
-    Object.assign(shortage, { bytes, sinceMs: nowMs })
+    const isUnchanged = bytes === shortage.reviewedBytes
+    const hasStalled = isUnchanged && nowMs >= shortage.stillSinceMs + STALL_MS
+    if (hasStalled) this.#assumeWaitsForFollowUps(group)
+    if (hasStalled || !isUnchanged) Object.assign(shortage, { reviewedBytes: bytes, stillSinceMs: nowMs })
   }
 
   /** Notes which jobs are under way but behind an ordering key, so that the first job of that key may start. */
   *#findBehindKeys(group: string): Generator<void> {
     const { jobs } = this.#context.state
-    for (const [holder, line] of this.#groups.of(group).keyLines())
+    for (const [first, line] of this.#groups.of(group).keyLines())
       for (const offset of offsetsOf(line)) {
-        const key = jobs.keyAt(offset)
-        if (offset !== holder && this.isUnderWay(key)) this.#noteWaiter(jobs.keyAt(holder), key)
+        const id = jobs.keyAt(offset)
+        if (offset !== first && this.isUnderWay(id)) this.#noteWaiter(jobs.keyAt(first), id)
         yield
       }
   }
 
   /**
-   * A client tells which handler adds a job only while memory is short. So a handler that began earlier may have added
-   * any job since, and wait for its result. This assumes that the oldest running handler waits for all such jobs.
+   * Ends a deadlock in which a running handler awaits the result of its follow-up, and that job is held back. Usually
+   * the client names the handler that adds a job, but not if that handler began while there was room. Then any job that
+   * was added since it began may be its follow-up. So this takes the oldest running handler, of any queue because
+   * follow-ups cross queues, and notes that it waits for all jobs of this queue that are younger than its run.
    */
   #assumeWaitsForFollowUps(group: string): void {
     const { stored, states, runs } = this.#context.jobs
-    const begunMsOf = (key: number) => runs.of(key)?.begunMs ?? Number.POSITIVE_INFINITY
-    let first: number | undefined
+    const begunMsOf = (id: number) => runs.of(id)?.begunMs ?? Number.POSITIVE_INFINITY
+    let oldest: number | undefined
     for (const name of stored.groupNames)
-      for (const key of states.oldest(name, 'inWork', SEARCHED_MAX))
-        if (begunMsOf(key) < begunMsOf(first ?? -1) && this.isUnderWay(key)) first = key
-    if (first === undefined) return
-    const isLater = (key: number) => stored.get(key)!.atMs >= begunMsOf(first)
-    const later = states.listOf(group, 'queued')?.find(Number.MAX_SAFE_INTEGER, -1, SEARCHED_MAX, isLater).found
-    for (const key of later ?? []) this.#noteWaiter(key, first)
+      for (const id of states.oldest(name, 'inWork', SEARCHED_MAX))
+        if (begunMsOf(id) < begunMsOf(oldest ?? NO_JOB) && this.isUnderWay(id)) oldest = id
+    if (oldest === undefined) return
+    const isYounger = (id: number) => stored.get(id)!.atMs >= begunMsOf(oldest)
+    // Searches backwards from the newest job.
+    const younger = states.listOf(group, 'queued')?.find(Number.MAX_SAFE_INTEGER, -1, SEARCHED_MAX, isYounger).found
+    for (const id of younger ?? []) this.#noteWaiter(id, oldest)
   }
 
-  #noteWaiter(key: number, waiter: number): void {
-    const wasUnderWay = this.isUnderWay(key)
-    this.#waiters.set(key, (this.#waiters.get(key) ?? new Set<number>()).add(waiter))
-    if (!wasUnderWay) this.handleAwaited(key)
+  #noteWaiter(id: number, waiter: number): void {
+    const wasUnderWay = this.isUnderWay(id)
+    this.#waiters.set(id, (this.#waiters.get(id) ?? new Set<number>()).add(waiter))
+    if (!wasUnderWay) this.handleAwaited(id)
   }
 
   /**
    * Makes the job the finisher if the queue has none.
    * @returns whether it is the finisher, or the finisher waits for it
    */
-  #claimLastMemory({ key }: Job, shortage: Shortage): boolean {
-    if (!isOpen(this.#context.jobs.get(shortage.finisher ?? -1))) shortage.finisher = key
-    return this.#isSelfOrWaiter(key, (each) => each === shortage.finisher)
+  #claimLastMemory({ key: id }: Job, shortage: Shortage): boolean {
+    if (!isOpen(this.#context.jobs.get(shortage.finisher ?? NO_JOB))) shortage.finisher = id
+    return this.#isSelfOrWaiter(id, (each) => each === shortage.finisher)
   }
 
   /** Whether `matches` is true for the job itself, or for an unfinished job that waits for it, also through others. */
-  #isSelfOrWaiter(key: number, matches: (key: number) => boolean): boolean {
+  #isSelfOrWaiter(id: number, matches: (id: number) => boolean): boolean {
     const { jobs } = this.#context
-    const keys = new Set([key])
-    for (const each of keys) {
+    const ids = new Set([id])
+    for (const each of ids) {
       if (!isOpen(jobs.stored.get(each))) continue
       if (matches(each)) return true
-      for (const parent of jobs.parents.parentsOf(each)) keys.add(parent)
-      for (const waiter of this.#waiters.get(each) ?? []) keys.add(waiter)
-      for (const offset of this.#followUps.handlersOf(each) ?? []) keys.add(jobs.stored.keyAt(offset))
+      for (const parent of jobs.parents.parentsOf(each)) ids.add(parent)
+      for (const waiter of this.#waiters.get(each) ?? []) ids.add(waiter)
+      for (const offset of this.#followUps.handlersOf(each) ?? []) ids.add(jobs.stored.keyAt(offset))
     }
     return false
   }
@@ -296,6 +317,7 @@ export class StartedCapacity implements Timed {
     const { byQueue } = state.jobs.started
     const bytes = byQueue.size === 0 ? undefined : byQueue.get(group)
     if (bytes === undefined) return false
+    // The memory for jobs is part of the budget of all tables. The fuller of the two decides.
     const free = 1 - Math.max(budget.rooms.jobs.memoryFill, budget.fill)
     const shareMax = Math.max(FREE_FACTOR * free, STARTED_SHARE_MIN / byQueue.size)
     return this.#shareOf(bytes) >= shareMax
@@ -304,12 +326,12 @@ export class StartedCapacity implements Timed {
   /** Returns the shortage that has begun already, if there is one. */
   #beginShortage(group: string): Shortage {
     const shortage = this.#shortages.get(group) ?? {
-      loan: new MemoryLoan(Math.ceil(DEBT_SHARE_MAX / this.#shareOf(1))),
+      loan: new MemoryLoan(this.#bytesOf(DEBT_SHARE_MAX)),
       refusals: undefined,
       refusedMs: 0,
       finisher: undefined,
-      bytes: this.#context.state.jobs.started.byQueue.get(group) ?? 0,
-      sinceMs: this.#context.delivery.nowMs,
+      reviewedBytes: this.#context.state.jobs.started.byQueue.get(group) ?? 0,
+      stillSinceMs: this.#context.delivery.nowMs,
       search: undefined,
     }
     this.#shortages.set(group, shortage)
@@ -329,5 +351,9 @@ export class StartedCapacity implements Timed {
   /** The share of the memory for jobs that so many bytes are. */
   #shareOf(extraBytes: number): number {
     return this.#context.budget.rooms.jobs.memoryShareOf({ count: 0, extraBytes })
+  }
+
+  #bytesOf(share: number): number {
+    return Math.ceil(share / this.#shareOf(1))
   }
 }
