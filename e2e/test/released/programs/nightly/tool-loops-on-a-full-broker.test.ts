@@ -3,6 +3,8 @@ import { backlog, program } from '../../../support/released/program.js'
 import { until } from '../../../support/until.js'
 
 const [AGENTS, ROUNDS] = [300, 16]
+/** The shortest wait of a job whose handler was refused for lack of memory. */
+const REFUSED_WAIT_MS = 2000
 
 program('0.11.0', 'agents that together need more memory than is left do not all get stuck', async (start) => {
   const { mq } = await start({ args: ['--memory-bytes', '192MiB'] })
@@ -16,7 +18,8 @@ program('0.11.0', 'agents that together need more memory than is left do not all
   }
 
   mq.queue('tools').work(() => 'found', { concurrency: 20 })
-  let runs = 0
+  const startMs = performance.now()
+  let [runs, refusals] = [0, 0]
   const worker = turns.work(
     async (job) => {
       runs++
@@ -28,8 +31,11 @@ program('0.11.0', 'agents that together need more memory than is left do not all
     },
     { concurrency: 20 },
   )
-  worker.on('failed', () => {})
+  worker.on('failed', () => refusals++)
 
   await until('an agent is done', async () => (await turns.counts()).done > 0, 600_000)
-  expect(runs, 'no more than all agents need').toBeLessThanOrEqual(AGENTS * (ROUNDS + 1))
+  expect(runs - refusals, 'no more than all agents need').toBeLessThanOrEqual(AGENTS * (ROUNDS + 1))
+  // The others are refused until that agent is done. Also on the release, how long this takes differs from run to run.
+  const waits = Math.ceil((performance.now() - startMs) / REFUSED_WAIT_MS)
+  expect(refusals, 'a refused agent waits before it runs again').toBeLessThanOrEqual(AGENTS * waits)
 })
