@@ -36,9 +36,10 @@ export interface MessageLocksPort
 /**
  * Keeps apart the messages of a group that must not run together. A message that is in work, which means that a worker
  * has it, holds three locks: its key, a slot of its tenant's limit, and its job's `unique` name. It frees them when its
- * run ends. But it stays in the _line_ of its key, the unfinished messages with that key, until it is done or dead,
- * or waits for children. A message that finds a lock taken is _parked_ here, and goes back to the ready queue when its
- * turn has come.
+ * run ends, the key sometimes later ({@link holdKeysUntilStored}). But it stays in the _line_ of its key, the
+ * unfinished messages with that key, until it is done or dead, or waits for children. A message that finds its key or
+ * name taken is _parked_ here, and goes back to the ready queue when its turn has come. One whose tenant has no slot
+ * does not get this far: it waits in the ready queue's `tenantQueues`.
  *
  * A job that suspends with `exclusive` keeps its key and its name although it is not in work. Only its _flow_ may use
  * them meanwhile: the job and its descendants.
@@ -72,7 +73,8 @@ export interface MessageLocksPort
  *
  *     position          The index of a message in its batch. Its offset is the batch's base offset plus its position.
  *     ranges            A flat list [from, to, from, to, ...] of positions or offsets. Each `to` is excluded.
- *     order name        The text that stands for a key. Messages with the same one keep their order.
+ *     order name        The text that stands for a key. Messages with the same one keep their order. With tenants, it
+ *                       also has the tenant, except in the lines of a queue, whose keys hold over all tenants.
  *     progress record   An entry in the log that says which messages of the group have finished. The group _takes_ one
  *                       when it collects its changes for a write, and it has _committed_ when that write is stored.
  *     unread            Keys are known only in memory. So a new leader reads the unfinished messages again, to rebuild
@@ -362,7 +364,7 @@ export class MessageLocks {
    * Drops all lines, and begins new ones if the settings ask for an order. Called when this broker becomes the leader,
    * and when its settings change. The new lines get the messages that the last committed progress record lists as
    * unfinished. That record may be out of date, so `unlisted` and `finished` correct it. All parameters are ranges.
-   * @param held      the messages that workers hold
+   * @param held      the messages that workers hold. An earlier order knows itself which messages are in work
    * @param unlisted  those of the `held` messages that the record does not list
    * @param finished  the messages that it still lists, although they have ended
    * @returns work that must end before anything is handed out. Each step takes one message
@@ -420,8 +422,8 @@ export class MessageLocks {
   }
 
   /**
-   * Returns a message to the ready queue, which must read it from the log again. With `addAgain`, new messages may pass
-   * it meanwhile. A job that has suspended keeps its place, and with `addGivenBack` none does.
+   * Returns a message to the ready queue, which must read it from the log again. New messages may pass it meanwhile,
+   * unless its job has suspended before: such a job keeps its place.
    */
   #handleUnparked(offset: number): void {
     const { ready, jobs } = this.#port

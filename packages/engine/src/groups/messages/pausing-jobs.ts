@@ -16,7 +16,7 @@ interface PausingJobsPort {
 
 /** How far the latest try of an {@link Inquiry} has come. */
 type Try =
-  /** The next start of a later job is the try. */
+  /** The next job that starts gets it. The pausing jobs let it pass: see {@link PausingJobs.yieldsTurn}. */
   | { readonly is: 'wanted' }
   /** No try is wanted or under way, as when no later job could take one. */
   | { readonly is: 'dropped' }
@@ -160,7 +160,7 @@ export class PausingJobs {
   #handlePauseAfterSuccess(inquiry: Inquiry, offset: number): boolean {
     // A job that has had no try pauses, so a new outage may have begun. Its run counts as a try that has paused.
     if (offset > inquiry.triedUpTo) this.#noteTry(inquiry, { is: 'paused', offset })
-    // One pause proves nothing: that run may have begun during an outage which ended just before the try got through.
+    // One pause proves nothing: with several slots, that run may have begun in an outage that ended before the try.
     else if (!inquiry.pausedSinceSuccess.has(offset)) inquiry.pausedSinceSuccess.add(offset)
     else inquiry.atBack.add(offset)
     return inquiry.atBack.has(offset)

@@ -24,7 +24,10 @@ const STARTED_SHARE_MIN = 1 / 32
 /** Share of the memory that a queue may take during a shortage, beyond what its jobs free. */
 const ALLOWANCE_SHARE = 1 / 256
 
-/** When a queue has used up its allowance, a kind and tenant is held back if its debt reaches this share. */
+/**
+ * When a queue has used up its allowance, a kind and tenant is held back if its debt reaches this share. Many smaller
+ * debts add up, and then hold back the whole kind or queue: see {@link MemoryLoan}.
+ */
 const DEBT_SHARE_MAX = 1 / 1024
 
 /** From this fill of the memory, 112.5%, only the finisher may write in a queue with a shortage. */
@@ -54,7 +57,8 @@ interface Shortage {
   /**
    * A second loan, which counts refused writes instead of bytes, and in which a debt of 1 is too high. Each job that is
    * done repays one. A refused write takes no memory, so without this count, more jobs of its kind and tenant would
-   * start only to be refused too. Undefined: no write was refused since the fill has reached {@link FINISHER_FILL}.
+   * start only to be refused too. Unlike in `loan`, done jobs earn credit here, so that a few refusals do not stop a
+   * backlog whose other jobs finish. Undefined: no write was refused since the fill reached 112.5%.
    */
   refusals: MemoryLoan | undefined
   /** When the last write was refused. */
@@ -70,7 +74,7 @@ interface Shortage {
 }
 
 /**
- * Lets started jobs finish when the memory for jobs is short (docs/decisions/0114). A job has _started_ if it runs, has
+ * Lets started jobs finish when the memory for jobs is short (docs/decisions/0114). Here a job has _started_ if it has
  * output or a checkpoint, or has suspended. It frees that memory only when it ends, so if all jobs started, none could
  * finish. Therefore their output may exceed the limit by a reserve of 25%, and new jobs start only while it is safe.
  *
@@ -147,8 +151,8 @@ export class StartedCapacity implements Timed {
   }
 
   /**
-   * Called when any job is done. The memory of its entry in the table of jobs repays a debt. Without a debt it earns no
-   * credit for later, because a producer may take that memory at once.
+   * Called when any job is done. The memory of its entry in the table of jobs repays a debt. It earns no credit in
+   * bytes for later, because a producer may take that memory at once.
    */
   handleDone(job: Job): void {
     const shortage = this.#shortages.size === 0 ? undefined : this.#shortages.get(job.kind.group)
@@ -161,7 +165,7 @@ export class StartedCapacity implements Timed {
     if (debt > 0) this.handleResized(job.kind.group, traits, -Math.min(debt, budget.rooms.jobs.table.entryBytes))
   }
 
-  /** Whether the job has started, or a started job waits for it. Such a job is never held back. */
+  /** Whether the job has started, or a started job or a running handler waits for it. Then it is never held back. */
   isUnderWay(id: number): boolean {
     const { jobs } = this.#context.state
     return this.#isSelfOrWaiter(id, (each) => jobs.hasStarted(each) || this.#followUps.handlersOf(each) !== undefined)
@@ -187,8 +191,8 @@ export class StartedCapacity implements Timed {
   }
 
   /**
-   * Asked only when the usual limits have refused the jobs that one of these handlers adds. The finisher may still add
-   * them, and the call can make the handler's job the finisher.
+   * Asked only when the table of jobs and its reserves have no room for the jobs that one of these handlers adds. The
+   * finisher may still add them. So an `add` can also choose the finisher, even below 112.5%.
    * @param fill  the share of the memory that is in use if they are added
    */
   admitsFollowUps({ group, offsets }: RunningMessages, fill: number): boolean {
@@ -233,7 +237,7 @@ export class StartedCapacity implements Timed {
   /** Runs once a second during a shortage. It ends holds for old refusals, and looks for {@link #waiters}. */
   #review(group: string, shortage: Shortage, nowMs: number): void {
     if (this.#context.budget.rooms.jobs.memoryFill < FINISHER_FILL) shortage.refusals = undefined
-    // An empty loan holds back nobody, but later jobs that are done earn credit in it.
+    // An empty loan holds back nobody, and still counts the jobs that are done from now on.
     else if (shortage.refusals?.hasDebts && nowMs >= shortage.refusedMs + REFUSED_MS)
       shortage.refusals = new MemoryLoan(1)
     shortage.search ??= this.#findBehindKeys(group)
@@ -258,10 +262,11 @@ export class StartedCapacity implements Timed {
   }
 
   /**
-   * Ends a deadlock in which a running handler awaits the result of its follow-up, and that job is held back. Usually
-   * the client names the handler that adds a job, but not if that handler began while there was room. Then any job that
-   * was added since it began may be its follow-up. So this takes the oldest running handler, of any queue because
-   * follow-ups cross queues, and notes that it waits for all jobs of this queue that are younger than its run.
+   * Ends a deadlock in which a running handler awaits the result of its follow-up, and that job is held back. A client
+   * can name the handler that adds a job, but that slows its process down. So it does this only for handlers that began
+   * after the broker has said that it is nearly full. For an earlier handler, any job that was added since it began may
+   * be its follow-up. So this takes the oldest running handler that is under way, of any queue because follow-ups cross
+   * queues, and notes that it waits for all jobs of this queue that are younger than its run.
    */
   #assumeWaitsForFollowUps(group: string): void {
     const { stored, states, runs } = this.#context.jobs
