@@ -113,11 +113,6 @@ const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [
   { head: 'Kept', cell: keptText },
 ]
 
-/** Puts `till-2` before `till-10`. */
-function byClientId(one: { readonly clientId: string }, other: { readonly clientId: string }): number {
-  return one.clientId.localeCompare(other.clientId, 'en', { numeric: true })
-}
-
 function keptText({ closedAt, expirySec }: SessionInfo): string {
   if (expirySec === 0xffff_ffff) return 'until it is deleted'
   if (closedAt !== null) return `until ${momentText(closedAt + 1000 * expirySec, brokerNowMs())}`
@@ -151,10 +146,9 @@ export function Connections(filter: ClientFilter): JSX.Element {
     <Section
       title="Connected clients"
       list="listClients"
-      input={filter}
+      input={{ ...filter, natural: true }}
       keyOf={({ remote }) => remote}
       empty="No client is connected."
-      order={byClientId}
       columns={CLIENT_COLUMNS}
     />
   )
@@ -185,20 +179,17 @@ export function KeptState(filter: ClientFilter): JSX.Element {
       <Section
         title="Durable subscriptions"
         list="listSubscriptions"
-        input={filter}
+        input={{ ...filter, natural: true }}
         keyOf={({ clientId, user, name }) => `${clientId} ${user} ${name}`}
         empty="There are no durable subscriptions."
-        order={byClientId}
         columns={SUBSCRIPTION_COLUMNS}
       />
       <Section
         title={isOfOne ? 'Sessions' : 'Sessions of absent clients'}
         list="listSessions"
-        input={filter}
+        input={{ ...filter, natural: true, absent: !isOfOne }}
         keyOf={({ clientId, user }) => `${clientId} ${user}`}
-        only={({ connected }) => isOfOne || !connected}
         empty="No absent client has a session."
-        order={byClientId}
         columns={SESSION_COLUMNS}
       />
     </>
@@ -214,22 +205,18 @@ function Section<Name extends ListName>(props: {
   /** By default the position of the entry. */
   readonly keyOf?: (entry: EntryOf<Name>) => string
   readonly empty?: string
-  /** Leaves out other entries. */
-  readonly only?: (entry: EntryOf<Name>) => boolean
-  /** Sorts the entries of each page. By default they keep the broker's order. */
-  readonly order?: (one: EntryOf<Name>, other: EntryOf<Name>) => number
 }): JSX.Element {
-  const { title, list, input, columns, keyOf, empty, only = () => true, order } = props
+  const { title, list, input, columns, keyOf, empty } = props
   const isOfOne = input.clientId !== undefined
   return (
-    <Paged list={list} input={input} only={only}>
+    <Paged list={list} input={input}>
       {(entries) =>
         (entries.length > 0 || !isOfOne) && (
           <>
             <h2>{title}</h2>
             <Table
               label={title}
-              entries={order ? entries.toSorted(order) : entries}
+              entries={entries}
               keyOf={keyOf ?? ((entry) => entries.indexOf(entry))}
               empty={input.contains ? 'Nothing matches.' : empty}
               columns={isOfOne ? columns.filter(({ head }) => head !== CLIENT.head) : columns}

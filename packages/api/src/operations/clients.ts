@@ -19,6 +19,11 @@ const PAGE_OF_CLIENTS = {
   contains: text(NAME_LENGTH_MAX, 'Only entries with this text in their client id, user or address, ignoring case.'),
 }
 
+/** The input of the lists that are sorted by client id. */
+type ByClientId = ClientFilter & { readonly natural?: boolean | undefined }
+
+const PAGE_BY_CLIENT_ID = { ...PAGE_OF_CLIENTS, natural: flag('Puts `till-2` before `till-10`.') }
+
 const PROTOCOL = string('`native`, `mqtt`, or `websocket` for MQTT over WebSocket.')
 
 /** The message that the broker publishes when a client's connection is lost. */
@@ -67,12 +72,12 @@ export interface ClientInfo extends ClientOwner {
   readonly will?: ClientWill | null
 }
 
-export const listClients: Listing<ClientFilter, ClientInfo> = {
+export const listClients: Listing<ByClientId, ClientInfo> = {
   method: 'GET',
   path: '/v1/clients',
   right: 'user',
   summary: 'Native and MQTT clients that are connected, by client id: your own, or all for monitors.',
-  input: PAGE_OF_CLIENTS,
+  input: PAGE_BY_CLIENT_ID,
   answer: {
     description: 'A page of clients.',
     shape: page(
@@ -273,12 +278,12 @@ export interface SessionInfo extends ClientOwner {
   readonly hasWill: boolean
 }
 
-export const listSessions: Listing<ClientFilter, SessionInfo> = {
+export const listSessions: Listing<ByClientId & { readonly absent?: boolean | undefined }, SessionInfo> = {
   method: 'GET',
   path: '/v1/sessions',
   right: 'user',
   summary: 'Sessions that the broker keeps, by client id.',
-  input: PAGE_OF_CLIENTS,
+  input: { ...PAGE_BY_CLIENT_ID, absent: flag('Only those whose client is not connected.') },
   answer: {
     description: 'A page of sessions.',
     shape: page(
@@ -350,12 +355,12 @@ export interface SubscriptionInfo extends ClientOwner {
   readonly isStuck?: boolean
 }
 
-export const listSubscriptions: Listing<ClientFilter, SubscriptionInfo> = {
+export const listSubscriptions: Listing<ByClientId, SubscriptionInfo> = {
   method: 'GET',
   path: '/v1/subscriptions',
   right: 'user',
   summary: 'Durable subscriptions, by client id and name.',
-  input: PAGE_OF_CLIENTS,
+  input: PAGE_BY_CLIENT_ID,
   answer: {
     description: 'A page of subscriptions.',
     shape: page(

@@ -65,9 +65,9 @@ export function sortedAbove<Entry>(
 }
 
 /**
- * The `count` smallest of `names` above `after` (undefined: of all names), sorted by UTF-16 code units, without
- * duplicates. Visits every name, in several turns of the event loop, and keeps at most twice `count` in memory. Names
- * added or removed meanwhile may be in the result or not.
+ * The `count` smallest of `names` above `after` (undefined: of all names), sorted by `compare`, without duplicates.
+ * Visits every name, in several turns of the event loop, and keeps at most twice `count` in memory. Names added or
+ * removed meanwhile may be in the result or not.
  *
  * @param names  yields undefined for each skipped name, so that the loop can also pause while names are skipped
  */
@@ -75,6 +75,7 @@ export async function smallestAbove(
   names: Iterable<string | undefined>,
   after: string | undefined,
   count: number,
+  compare: NameOrder = byCodeUnit,
 ): Promise<string[]> {
   const kept = new Set<string>()
   let bound: string | undefined
@@ -82,12 +83,13 @@ export async function smallestAbove(
   const work = new LongWork()
   for (const name of names) {
     if (++checked % NAMES_PER_STEP === 0 && work.isPauseDue) await work.pause()
-    if (name === undefined || (after !== undefined && name <= after) || (bound !== undefined && name >= bound)) continue
+    if (name === undefined || (after !== undefined && compare(name, after) <= 0)) continue
+    if (bound !== undefined && compare(name, bound) >= 0) continue
     kept.add(name)
     if (kept.size < 2 * count) continue
-    bound = cut(kept, count).at(-1)
+    bound = cut(kept, count, compare).at(-1)
   }
-  return cut(kept, count)
+  return cut(kept, count, compare)
 }
 
 /** Yields the wanted names, and undefined for each other, as {@link smallestAbove} takes them. */
@@ -99,8 +101,8 @@ export function* onlyIf(
 }
 
 /** Leaves only the smallest names in the set, and returns them in order. */
-function cut(names: Set<string>, count: number): string[] {
-  const sorted = [...names].sort(byCodeUnit)
+function cut(names: Set<string>, count: number, compare: NameOrder): string[] {
+  const sorted = [...names].sort(compare)
   for (const name of sorted.slice(count)) names.delete(name)
   return sorted.slice(0, count)
 }
@@ -108,4 +110,26 @@ function cut(names: Set<string>, count: number): string[] {
 /** Compares by UTF-16 code units. */
 export function byCodeUnit(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
+}
+
+type NameOrder = (a: string, b: string) => number
+
+/** The order for which a request asks. */
+export function orderOf({ natural }: { readonly natural?: boolean | undefined }): NameOrder {
+  return natural ? byNaturalOrder : byCodeUnit
+}
+
+/** Like {@link byCodeUnit}, but a number with fewer digits comes first. `Intl.Collator` would load locale data. */
+function byNaturalOrder(a: string, b: string): number {
+  let at = 0
+  while (at < a.length && a[at] === b[at]) at++
+  const [digitsOfA, digitsOfB] = [digitsFrom(a, at), digitsFrom(b, at)]
+  const areNumbers = (digitsOfA > 0 && digitsOfB > 0) || digitsFrom(a, at - 1) > 0
+  return (areNumbers && digitsOfA - digitsOfB) || byCodeUnit(a, b)
+}
+
+function digitsFrom(text: string, from: number): number {
+  let end = from
+  while (text.charCodeAt(end) >= 0x30 && text.charCodeAt(end) <= 0x39) end++
+  return end - from
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
-import { byCodeUnit, pageOf, smallestAbove } from '../../../src/node/operations/listing-page.js'
+import { byCodeUnit, orderOf, pageOf, smallestAbove } from '../../../src/node/operations/listing-page.js'
 
 /**
  * Short names from few characters, so that names repeat. The last two characters sort differently by code point and by
@@ -56,4 +56,16 @@ test('a page ends at its limit of entries or bytes, and says so', () => {
   const long = 'x'.repeat(5 * 1024 * 1024)
   expect(page([long, long, long], 3)).toEqual({ items: [long, long], next: long })
   expect(held.at(-1)).toBe(2 * (long.length + 2))
+})
+
+test('the natural order is that of names whose numbers begin with their length, also after a position', async () => {
+  const numbered = fc.string({ maxLength: 5, unit: fc.constantFrom('/', '0', '1', '9', ':', 'a') })
+  const padded = (name: string) => name.replace(/\d+/g, (digits) => `${digits.length}${digits}`)
+  await fc.assert(
+    fc.asyncProperty(fc.array(numbered, { minLength: 30, maxLength: 200 }), numbered, async (names, after) => {
+      const sorted = [...new Set(names)].sort((a, b) => byCodeUnit(padded(a), padded(b)))
+      const expected = sorted.filter((name) => padded(name) > padded(after)).slice(0, 10)
+      expect(await smallestAbove(names, after, 10, orderOf({ natural: true }))).toEqual(expected)
+    }),
+  )
 })

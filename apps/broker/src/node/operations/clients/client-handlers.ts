@@ -4,7 +4,7 @@ import { countOf, maySeeGroup, routingOf } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LagCounter, placeOf } from '../lag-counter.js'
-import { answerPage, byCodeUnit, onlyIf, smallestAbove } from '../listing-page.js'
+import { answerPage, byCodeUnit, onlyIf, orderOf, smallestAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
 import { clientMatcher } from './client-filter.js'
 import { chooseSession } from './session-choice.js'
@@ -19,9 +19,11 @@ export function clientHandlers(
   broker: Broker,
 ): Pick<Handlers, 'listSessions' | 'deleteSession' | 'listSubscriptions' | 'deleteSubscription'> {
   return {
-    listSessions: ({ after, limit, ...filter }, { requester, hold }) =>
+    listSessions: ({ after, limit, absent, ...filter }, { requester, hold }) =>
       answerPage(limit, hold, keyOf, async (countMax) => {
-        const keys = await smallestAbove(ownKeys(broker.listing.sessionIds(), requester, filter), after, countMax)
+        const own = ownKeys(broker.listing.sessionIds(), requester, filter)
+        const wanted = absent ? onlyIf(own, (key) => !broker.listing.session(key)?.isConnected) : own
+        const keys = await smallestAbove(wanted, after, countMax, orderOf(filter))
         return keys.map((key) => sessionJson(broker, key))
       }),
 
@@ -88,7 +90,7 @@ function cursorOfSubscription(entry: SubscriptionInfo): string {
 async function subscriptionsFor(
   broker: Broker,
   requester: Requester,
-  filter: ClientFilter,
+  filter: ClientFilter & { readonly natural?: boolean | undefined },
   after: string | undefined,
   countMax: number,
 ) {
@@ -103,6 +105,7 @@ async function subscriptionsFor(
     ownKeys(listing.subscriberIds(), requester, filter),
     cursor.clientId,
     countMax,
+    orderOf(filter),
   )) {
     found.push(...(await subscriptionsOf(clientId)))
     if (found.length >= countMax) break

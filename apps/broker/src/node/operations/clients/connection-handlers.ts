@@ -4,7 +4,7 @@ import { openSubscriptionsOf } from '@gomq/engine/internal'
 import { type Broker, clientHistoryOf } from '../../../broker.js'
 import { internalCommand } from '../../internal-command.js'
 import type { Handlers } from '../handler.js'
-import { pageOf, smallestAbove } from '../listing-page.js'
+import { orderOf, pageOf, smallestAbove } from '../listing-page.js'
 import { clientMatcher } from './client-filter.js'
 import { ConnectedClients } from './connected-clients.js'
 import { ambiguousClientId, chooseSession } from './session-choice.js'
@@ -73,9 +73,10 @@ async function sortedPage<Entry, Json>(
   entries: Iterable<Entry>,
   placeOf: (entry: Entry) => string,
   jsonOf: (entry: Entry) => Promise<Json>,
-  { after, limit }: { readonly after?: string | undefined; readonly limit: number },
+  input: { readonly after?: string | undefined; readonly limit: number; readonly natural?: boolean | undefined },
   hold: (bytes: number) => void,
 ): Promise<Page<Json>> {
+  const { after, limit } = input
   const byPlace = new Map<string, Entry>()
   function* places() {
     for (const entry of entries) {
@@ -85,7 +86,7 @@ async function sortedPage<Entry, Json>(
     }
   }
   const found: (readonly [place: string, json: Json])[] = []
-  for (const place of await smallestAbove(places(), after, limit + 1))
+  for (const place of await smallestAbove(places(), after, limit + 1, orderOf(input)))
     found.push([place, await jsonOf(byPlace.get(place)!)])
   const page = pageOf(found, limit, ([place]) => place, hold)
   return { ...page, items: page.items.map(([, json]) => json) }

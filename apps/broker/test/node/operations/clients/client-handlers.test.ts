@@ -45,6 +45,20 @@ describe('lists', () => {
     other.close()
   })
 
+  test('`natural` sorts numbers by their value over all pages, and `absent` leaves out connected clients', async () => {
+    const broker = await startBroker()
+    const tills: TcpClient[] = []
+    for (const id of [10, 2, 1]) tills.push(await TcpClient.connect(broker.tcp.port, `till-${id}`))
+    for (const till of tills) await till.subscribe({ name: 'n' })
+    const idsOf = async (path: string) => (await allItems(broker, path, 1)).map(({ clientId }) => clientId)
+    for (const list of ['clients', 'sessions', 'subscriptions']) {
+      expect(await idsOf(`/v1/${list}`), list).toEqual(['till-1', 'till-10', 'till-2'])
+      expect(await idsOf(`/v1/${list}?natural=true`), list).toEqual(['till-1', 'till-2', 'till-10'])
+    }
+    tills[1]!.close()
+    await expect.poll(() => idsOf('/v1/sessions?absent=true')).toEqual(['till-2'])
+  })
+
   test('GET /v1/subscriptions shows the progress of each subscription', async () => {
     const broker = await startBroker()
     const client = await TcpClient.connect(broker.tcp.port, 'c')
