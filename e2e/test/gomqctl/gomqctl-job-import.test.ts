@@ -177,6 +177,17 @@ test('an import right after the deletion of its queue brings back every job, and
   await gomqctl(broker, ['queues', 'delete', 'q'])
   expect(await importAll()).toMatchObject({
     code: 65,
+    stderr: expect.stringContaining('jobs that will not run: 1; the broker has them as cancelled'),
+  })
+})
+
+test('an import into another queue says that the ids of its jobs are in use', async () => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  await mq.queue('first').add(1)
+  const input = (await exportOf(broker)).replaceAll('first', 'second')
+  expect(await gomqctl(broker, ['log', 'import', '--all-jobs'], { input })).toMatchObject({
+    code: 65,
     stderr: expect.stringContaining('jobs that will not run: 1; their ids are in use'),
   })
 })
