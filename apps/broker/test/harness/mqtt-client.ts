@@ -1,4 +1,4 @@
-import mqtt, { type IClientOptions, type IPublishPacket, type MqttClient } from 'mqtt'
+import mqtt, { type IClientOptions, type IDisconnectPacket, type IPublishPacket, type MqttClient } from 'mqtt'
 import { onTestFinished } from 'vitest'
 import type { BrokerProcess } from '../../src/node/broker-process.js'
 
@@ -15,10 +15,13 @@ export interface ReceivedMessage {
 export class MqttTestClient {
   readonly client: MqttClient
   readonly messages: ReceivedMessage[] = []
+  /** Resolves when the broker sends DISCONNECT. */
+  readonly disconnected: Promise<IDisconnectPacket>
   #wake: (() => void) | undefined
 
   private constructor(client: MqttClient) {
     this.client = client
+    this.disconnected = new Promise((resolve) => client.once('disconnect', resolve))
     client.on('message', (topic: string, payload: Uint8Array, { qos, retain, dup }: IPublishPacket) => {
       this.messages.push({ topic, text: Buffer.from(payload).toString(), qos, retain, dup })
       this.#wake?.()

@@ -51,14 +51,14 @@ export class MemoryBudget {
       get extraBytes() {
         return sessions.extraBytes + durables.bytes
       },
-      of: (holder) => withEvenBytes(sessions.holders.of(holder)),
-      ofSigned: (user) => withEvenBytes(sessions.holders.ofSigned(user)),
+      // The extra bytes are shared out evenly.
+      of(holder) {
+        const { count } = sessions.holders.of(holder)
+        return { count, extraBytes: count && (this.extraBytes * count) / this.count }
+      },
+      ofSigned: (user) => sumOf(sessions.holders.ofSigned(user), durables.holders.of(user)),
       users: () => sessions.holders.users(),
     }
-    const withEvenBytes = ({ count }: TableUsage): TableUsage => ({
-      count,
-      extraBytes: count && (withDurables.extraBytes * count) / withDurables.count,
-    })
     const withIndex = (held: SharedUsage): SharedUsage => ({
       get count() {
         return held.count

@@ -28,6 +28,7 @@ import type { DurableSubscription } from '../state/sessions/durable-subscription
 import { bytesOfDurable } from '../state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { bytesOfFilters } from '../state/usage-by-user.js'
+import { signedUserOf } from '../state/users/signed-user.js'
 import type { AckHandler } from './ack-handler.js'
 import { countDropped, type Dropped } from './dropped-messages.js'
 
@@ -225,9 +226,9 @@ export class SubscribeHandler {
     const readable = this.#readableOf(connection, filters, isPartial)
     const added = { count: 1, extraBytes: bytesOfFilters(filters) }
     const noRoom = budget.rooms.subscriptions.refusalOf(connection.identity.user, added)
+    const isKept = () => name !== null && state.durables.get(connection.clientId, name) !== undefined
     if (readable instanceof GomqError) {
-      const isKept = name !== null && state.durables.get(connection.clientId, name) !== undefined
-      if ((isKept || isPartial) && connection.refused.size < filtersMax && noRoom === undefined) {
+      if ((isKept() || isPartial) && connection.refused.size < filtersMax && noRoom === undefined) {
         const key = name ?? filters.join('\0')
         const before = connection.refused.get(key)
         if (before !== undefined) this.#count(connection, before.asked, -1)
@@ -246,7 +247,13 @@ export class SubscribeHandler {
         'LIMIT_EXCEEDED',
         `the client would have more than ${filtersMax} topic filters, the limit; raise --subscriptions-per-client-max or subscribe with wildcards`,
       )
-    if (noRoom !== undefined) throw noRoom
+    if (noRoom !== undefined) {
+      // MQTT cannot say that a session has resumed only in part, and a page resumes with each new token. So it must
+      // connect again. A stored user stays connected, as in earlier releases.
+      if (signedUserOf(connection.identity.user) && isKept())
+        this.#context.disconnect(connection, noRoom.code, noRoom.message, this.#context.delivery.nowMs)
+      throw noRoom
+    }
     if (name === null) return readable
     // A durable subscription is stored and holds back retention, so it needs a permission even for an inbox.
     for (const filter of filters)

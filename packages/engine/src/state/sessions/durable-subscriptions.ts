@@ -1,8 +1,8 @@
 import { pairsOf, setRange } from '../../collections/flat-ranges.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { StateRows } from '../state-rows.js'
-import { bytesOfTexts } from '../usage-by-user.js'
-import type { ForgetSession } from './sessions.js'
+import { bytesOfTexts, UsageByUser } from '../usage-by-user.js'
+import { type ForgetSession, holderOfSession } from './sessions.js'
 
 /** Control records of durable subscriptions. */
 export type DurableRecord =
@@ -117,11 +117,12 @@ export class DurableSubscriptions implements Feature {
   /** Most clients have only one subscription, which is stored without a map. */
   readonly #byClient = new Map<string, DurableSubscription | Map<string, DurableSubscription>>()
   #count = 0
-  #bytes = 0
+  /** The memory for each {@link holderOfSession}. @internal */
+  readonly holders: UsageByUser = new UsageByUser()
 
   /** The memory for all subscriptions. */
   get bytes(): number {
-    return this.#bytes
+    return this.holders.extraBytes
   }
 
   get count(): number {
@@ -212,7 +213,7 @@ export class DurableSubscriptions implements Feature {
     if (record.kind === 'cursorChange' && record.formerPosition !== subscription.position) return
     const { length } = subscription.unacked
     const unacked = record.kind === 'cursor' ? record.unacked : changeInPlace(subscription.unacked, record)
-    this.#bytes += 8 * (unacked.length - length)
+    this.#resize(subscription.clientId, 8 * (unacked.length - length))
     subscription.position = record.position
     subscription.unacked = unacked
     subscription.changedAt = offset
@@ -225,10 +226,14 @@ export class DurableSubscriptions implements Feature {
   }
 
   /** Removes a subscription because of the record at `offset`, unless it has changed since. */
+  #resize(clientId: string, bytes: number): void {
+    if (bytes !== 0) this.holders.add(holderOfSession(clientId), 0, bytes)
+  }
+
   #forget(subscription: DurableSubscription, offset: number): void {
     const { clientId, name, changedAt } = subscription
     if (changedAt >= offset) return
-    this.#bytes -= bytesOfDurable(subscription)
+    this.#resize(clientId, -bytesOfDurable(subscription))
     this.#count--
     const ofClient = this.#byClient.get(clientId)
     if (ofClient instanceof Map) ofClient.delete(name)
@@ -241,7 +246,7 @@ export class DurableSubscriptions implements Feature {
     const known = this.get(clientId, name)
     if (known !== undefined && known.changedAt >= changedAt) return
     if (known === undefined) this.#count++
-    this.#bytes += bytesOfDurable(subscription) - bytesOfDurable(known)
+    this.#resize(clientId, bytesOfDurable(subscription) - bytesOfDurable(known))
     const ofClient = this.#byClient.get(clientId)
     if (ofClient instanceof Map) ofClient.set(name, subscription)
     else if (ofClient === undefined || ofClient === known) this.#byClient.set(clientId, subscription)

@@ -82,13 +82,12 @@ export class Sessions implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 23, formerKinds: [3, 13], entries: () => this.entries(), restore: (rows) => this.restore(rows) },
   ]
-  /** The number of sessions for each {@link holderOfSession}. @internal */
+  /** The sessions of each {@link holderOfSession}. @internal */
   readonly holders: UsageByAccount = new UsageByAccount()
   readonly #byClient = new Map<string, Session>()
-  #extraBytes = 0
 
   get extraBytes(): number {
-    return this.#extraBytes
+    return this.holders.extraBytes
   }
 
   get count(): number {
@@ -117,9 +116,8 @@ export class Sessions implements Feature {
     const session = this.#byClient.get(record.clientId)
     if (session === undefined || session.changedAt >= offset) return
     if (record.kind === 'forgetSession') {
-      this.#extraBytes -= extraBytesOfSession(session)
       this.#byClient.delete(record.clientId)
-      this.holders.add(holderOfSession(record.clientId), -1)
+      this.holders.add(holderOfSession(record.clientId), -1, -extraBytesOfSession(session))
     } else if (record.kind === 'willSettled') this.#put({ ...session, will: null, changedAt: offset })
     else {
       const will = record.isWillOwed ? session.will : null
@@ -147,9 +145,9 @@ export class Sessions implements Feature {
   #put(session: Session): void {
     const known = this.#byClient.get(session.clientId)
     if ((known?.changedAt ?? -1) >= session.changedAt) return
-    this.#extraBytes += extraBytesOfSession(session) - extraBytesOfSession(known)
+    const growth = extraBytesOfSession(session) - extraBytesOfSession(known)
     this.#byClient.set(session.clientId, session)
-    if (known === undefined) this.holders.add(holderOfSession(session.clientId), 1)
+    this.holders.add(holderOfSession(session.clientId), Number(known === undefined), growth)
   }
 }
 

@@ -154,3 +154,44 @@ test.for<[string, number, number, (connect: Connect, i: number) => Promise<boole
   while (await add((options) => page('ann', options), count)) count++
   expect([count, await add((options) => page('bob', options), count)]).toEqual([expected, true])
 })
+
+test.for(['will', 'filter'])(
+  "a subject's share of the sessions counts only its own memory: a large %s",
+  async (part) => {
+    const role = { subscribe: ['all/#'], publish: ['all/#'] }
+    const { addApp, page } = await startWithTokens({
+      role,
+      args: ['--sessions-max', '1280', '--memory-bytes', '192MiB'],
+    })
+    await addApp()
+    const countFor = async (user: string, text: string) => {
+      const will = { topic: 'all/left', payload: Buffer.from(part === 'will' ? text : 'x') }
+      for (let count = 0; ; count++) {
+        const tab = await page(user, { ...KEPT, clientId: `tab${count}`, will }).catch(() => undefined)
+        if (tab === undefined || !(await maySubscribe(tab, `all/${part === 'filter' ? text : 'x'}`))) return count
+      }
+    }
+    expect([await countFor('ann', 'x'.repeat(60_000)), await countFor('bob', 'x')]).toEqual([16, 20])
+  },
+)
+
+test('a session whose subscriptions no longer fit is told so, and resumes whole when there is room', async () => {
+  const { addApp, app, page } = await startWithTokens({ args: ['--subscriptions-max', '1280'] })
+  await addApp()
+  const topicsOf = (count: number) => Array.from({ length: count }, (_, i) => `notices/ann/${i}`)
+  const first = await page('ann', KEPT)
+  await first.client.subscribeAsync(topicsOf(8), { qos: 1 })
+  await first.client.endAsync()
+  const second = await page('ann')
+  await second.client.subscribeAsync(topicsOf(16))
+
+  const refused = await page('ann', KEPT)
+  expect(await refused.disconnected).toMatchObject({
+    reasonCode: 0x97,
+    properties: { reasonString: expect.stringContaining('more than its share') },
+  })
+  const server = await app()
+  for (const topic of topicsOf(8)) await server.client.publishAsync(topic, topic, { qos: 1 })
+  await second.client.unsubscribeAsync(topicsOf(16))
+  expect(await (await page('ann', KEPT)).texts(8)).toEqual(topicsOf(8))
+})
