@@ -169,9 +169,12 @@ test.for(['will', 'filter'])(
       for (let count = 0; ; count++) {
         const tab = await page(user, { ...KEPT, clientId: `tab${count}`, will }).catch(() => undefined)
         if (tab === undefined || !(await maySubscribe(tab, `all/${part === 'filter' ? text : 'x'}`))) return count
+        if (part === 'filter') await tab.client.endAsync()
       }
     }
-    expect([await countFor('ann', 'x'.repeat(60_000)), await countFor('bob', 'x')]).toEqual([16, 20])
+    expect([await countFor('ann', 'x'.repeat(part === 'will' ? 60_000 : 10_000)), await countFor('bob', 'x')]).toEqual([
+      16, 20,
+    ])
   },
 )
 
@@ -183,7 +186,8 @@ test('a session whose subscriptions no longer fit is told so, and resumes whole 
   await first.client.subscribeAsync(topicsOf(8), { qos: 1 })
   await first.client.endAsync()
   const second = await page('ann')
-  await second.client.subscribeAsync(topicsOf(16))
+  await second.client.subscribeAsync(topicsOf(20))
+  expect(await maySubscribe(second, 'notices/ann/new'), 'only a new subscription is refused').toBe(false)
 
   const refused = await page('ann', KEPT)
   expect(await refused.disconnected).toMatchObject({
@@ -192,6 +196,18 @@ test('a session whose subscriptions no longer fit is told so, and resumes whole 
   })
   const server = await app()
   for (const topic of topicsOf(8)) await server.client.publishAsync(topic, topic, { qos: 1 })
-  await second.client.unsubscribeAsync(topicsOf(16))
+  await second.client.unsubscribeAsync(topicsOf(20))
   expect(await (await page('ann', KEPT)).texts(8)).toEqual(topicsOf(8))
+})
+
+test('a stored user stays connected although the subscriptions of its session no longer fit', async () => {
+  const { addApp, app } = await startWithTokens({ args: ['--subscriptions-max', '8'] })
+  await addApp()
+  const first = await app(KEPT)
+  await first.client.subscribeAsync('kept', { qos: 1 })
+  await first.client.endAsync()
+  const other = await app()
+  for (let i = 0; await maySubscribe(other, `other/${i}`); ) i++
+  const resumed = await app(KEPT)
+  expect([await maySubscribe(resumed, 'new'), await mayPublish(resumed, 'news')]).toEqual([false, true])
 })
