@@ -21,7 +21,10 @@ export async function takeCensus(world: World, client: JobClient, history: JobHi
     const all = await client.askPages('list', {})
     if (all instanceof GomqError) continue
     const findings = await compareAnswers(client, history, all)
-    if (textOf(await client.askPages('list', {})) !== textOf(all)) continue
+    const again = await client.askPages('list', {})
+    // A job whose worker has returned and postponed it may be in its former state again, but with another start.
+    const isSame = (each: DescribedJob, i: number) => each.begunMs === all[i]!.begunMs
+    if (again instanceof GomqError || textOf(again) !== textOf(all) || !again.every(isSame)) continue
     for (const text of findings) world.report(AGREE, text)
     for (const each of all) checkListed(world, history, each, askedMs)
     const byId = new Map(all.map(({ job }) => [job.id, job]))
