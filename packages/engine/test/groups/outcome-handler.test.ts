@@ -134,6 +134,29 @@ test.each([
   },
 )
 
+test.each([
+  ['retry', 'returned', true, 'a2'],
+  ['returned', 'retry', false, 'a1'],
+] as const)(
+  'if a crash has lost two reports of one attempt, a failure is confirmed only if it counts: %s before %s',
+  (first, second, isConfirmed, next) => {
+    const { bench, held } = usage()
+    bench.settle(1, held.slice(1))
+    bench.crash()
+    const givenUp = held.slice(0, 1)
+    for (const member of [1, 2]) bench.join(2 + member, 'g', { ...worker(member), messages: 0, claims: [], givenUp })
+    const report = (connectionId: number, outcome: 'retry' | 'returned') => {
+      bench.settle(connectionId, givenUp, outcome)
+      return bench.takeSettled(connectionId).at(-1)!.late === null
+    }
+    const confirmed = { [first]: report(3, first), [second]: report(4, second) }
+    expect(confirmed['retry']).toBe(isConfirmed)
+    bench.join(5, 'g', worker(3))
+    bench.pass(10_000)
+    expect(attempts(bench.takeHanded(5))).toEqual([next])
+  },
+)
+
 test('a postponement is refused if the consumer has lost the message, and confirmed again if its answer was lost', () => {
   const { bench, held } = usage()
   const postpone = (connectionId: number, message: Handed) => {

@@ -193,7 +193,7 @@ export class Claims {
         return 'answered'
     }
     const doneBy = what === 'done' ? member : undefined
-    const state = isStale ? this.#claimFree(offset, attempt, doneBy, true) : this.#claim(offset, attempt, doneBy, nowMs)
+    const state = isStale ? this.#claimFree(offset, attempt, doneBy, true) : this.#claim(what, offset, attempt, doneBy)
     if (state === 'held') return state
     // The member is told of the cancellation instead, and its report is refused.
     if (member.reportsStarts && messages.isCancelled(offset)) return 'answered'
@@ -206,13 +206,16 @@ export class Claims {
    * Like `#claimFree`. But if another member has claimed the message only to report that it gave up,
    * takes the message from that member.
    */
-  #claim(offset: number, attempt: number, doneBy: Member | undefined, nowMs: number): 'held' | 'done' | 'lost' {
+  #claim(what: Claimed, offset: number, attempt: number, doneBy: Member | undefined): 'held' | 'done' | 'lost' {
+    const { nowMs } = this.#port.context.delivery
     const messages = this.#port.messages()
     const state = this.#claimFree(offset, attempt, doneBy)
     if (state !== 'lost') return state
     for (const other of [...this.#port.memberSet.members, ...this.#port.disconnected.members])
       for (const [handout, otherAttempt, from, to] of other.givenUp) {
         if (offset < from || offset >= to) continue
+        // Only one report of an attempt is stored. The first stays, or its failure could be confirmed and not count.
+        if (what === 'given up' && otherAttempt === attempt) continue
         const free = this.#port.memberSet.release(other, handout, [offset, offset + 1])
         if (free.length === 0) continue
         other.handleAnswered(handout, offset)
