@@ -119,7 +119,7 @@ export function orderOf({ natural }: { readonly natural?: boolean | undefined })
   return natural ? byNaturalOrder : byCodeUnit
 }
 
-/** Like {@link byCodeUnit}, but a number with fewer digits comes first. `Intl.Collator` would load locale data. */
+/** Like {@link byCodeUnit}, but a number with fewer digits comes first. A collator would load locale data. */
 function byNaturalOrder(a: string, b: string): number {
   let at = 0
   while (at < a.length && a[at] === b[at]) at++
