@@ -202,6 +202,22 @@ test('a batch below the floor of its topic is left out, although it is still in 
   expect(replay(bench).map(({ ranges }) => ranges?.[1])).toEqual([2, 2])
 })
 
+test('joined deliveries use up the credit of bytes', () => {
+  const [joined, single] = [JOINING, []].map((features) => {
+    const bench = backlog(400, features)
+    bench.subscribe(1, 1, ['a/#'], { from: EARLIEST, bytes: 150_000 })
+    return bench.takeTexts(1).length
+  })
+  expect(joined).toBe(single)
+  expect(joined).toBeLessThan(200)
+})
+
+test('a reader with a denied topic still gets the other batches joined', () => {
+  const bench = new EngineBench({ log: backlog(10, []).log, authorizer: denying })
+  bench.connect(1, 'c', { features: JOINING })
+  expect(replay(bench).map(({ ranges }) => ranges?.[1])).toEqual([9])
+})
+
 test('a client without the feature gets each batch by itself', () => {
   const packets = replay(backlog(3, []))
   expect(packets.map(({ header, ranges, payload }) => header ?? ranges ?? topicOf(payload))).toEqual([

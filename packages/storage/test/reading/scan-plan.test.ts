@@ -4,10 +4,11 @@ import { crc32 } from '@gomq/protocol/node'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createCleaner } from '../../src/cleaning/cleaner.js'
+import { RUN_TOPICS_MAX } from '../../src/limits.js'
 import type { Log } from '../../src/log.js'
 import type { ReadRequest } from '../../src/reading/log-reader.js'
 import { start } from '../support/cleanable-log.js'
-import { described, storeBatches } from '../support/log-contents.js'
+import { commitAll, described, storeBatches } from '../support/log-contents.js'
 import { openSimLog, simDisk } from '../support/open-sim-log.js'
 
 const TOPICS = ['a', 'b', 'c']
@@ -66,7 +67,8 @@ test('runs have the batches that a reader gets one by one, and meet the same dam
         const { path, bytes } = filled[damage[0] % filled.length]!
         disk.flipBit(path, damage[1] % bytes, 0)
       }
-      const wants = (topic: string) => wanted.includes(topic)
+      // Control batches have no topic, and are left out even if `wants` would take them.
+      const wants = (topic: string) => topic === '' || wanted.includes(topic)
       const { outcome, runs } = await readAll(log, { bytesMax, wants, scan: 'wanted' })
       expect(outcome).toEqual((await readAll(log, { bytesMax: 1, wants })).outcome)
       for (const run of runs) {
@@ -88,6 +90,35 @@ test('runs have the batches that a reader gets one by one, and meet the same dam
   expect(Math.min(seen.longRuns, seen.damage)).toBeGreaterThan(0)
 })
 
+/** A log that is read from its one segment. It has a batch of `t/0`, one of `t/1`, and so on. */
+async function logWithTopics(count: number): Promise<Log> {
+  const { log } = await openSimLog(simDisk(), { segmentBytes: 1024 * 1024, tailCacheBytes: 0 })
+  for (let i = 0; i < count; i++) await storeBatches(log, 1, { topic: `t/${i}` })
+  await commitAll(log)
+  return log
+}
+
+test('a scan asks about topics that the segment gets later', async () => {
+  const log = await logWithTopics(2)
+  const request = { bytesMax: 70_000, wants: (topic: string) => topic !== 'denied', scan: 's' }
+  expect((await readAll(log, request)).runs).toHaveLength(1)
+  for (const topic of ['denied', 'new']) await storeBatches(log, 1, { topic })
+  await commitAll(log)
+  const { runs } = await readAll(log, request)
+  expect(runs.flatMap((run) => run.batches().map(topicOf))).toEqual(['t/0', 't/1', 'new'])
+  await log.close()
+})
+
+test.for([
+  [RUN_TOPICS_MAX, RUN_TOPICS_MAX],
+  [RUN_TOPICS_MAX + 1, undefined],
+] as const)('a run with %i topics names all of them, or leaves them unknown', async ([topics, named]) => {
+  const log = await logWithTopics(topics)
+  const { runs } = await readAll(log, { bytesMax: 70_000, wants: () => true, scan: 's' })
+  expect(runs.map(({ traits }) => traits.topics?.length)).toEqual([named])
+  await log.close()
+})
+
 test.for([
   [100, ['t/7'], true, true],
   [100, ['t/7', 'u', 'v'], true, false],
@@ -95,9 +126,7 @@ test.for([
   [300, ['t/7'], false, true],
 ] as const)('with %i topics and the filters %j, a scan that is guessed (%s) runs: %s', async (row) => {
   const [topics, filters, isScanGuessed, scans] = row
-  const { log } = await openSimLog(simDisk(), { segmentBytes: 1024 * 1024, tailCacheBytes: 0 })
-  for (let i = 0; i < topics; i++) await storeBatches(log, 1, { topic: `t/${i}` })
-  log.setHighWatermark(log.syncedOffset)
+  const log = await logWithTopics(topics)
   const wants = (topic: string) => topic === 't/7'
   const { outcome, runs } = await readAll(log, { bytesMax: 70_000, wants, filters, scan: 's', isScanGuessed })
   expect([outcome.length, runs.length > 0]).toEqual([1, scans])
