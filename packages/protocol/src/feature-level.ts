@@ -3,6 +3,9 @@ import { FEATURES } from './features.js'
 /** Feature level of a log that the first release can read. */
 export const FEATURE_LEVEL_MIN = 1
 
+/** The lowest feature level that this version writes. A leader raises a log of a lower level to it when it starts. */
+export const FEATURE_LEVEL_WRITTEN_MIN = 11
+
 /**
  * For each feature level from 1 on: the first release that can read such logs. A release raises the level by one if it
  * adds any kinds of control records, batch attributes or packets between brokers (docs/decisions/0031).

@@ -110,6 +110,7 @@ export {
   ATOMIC_UNIT_LEVEL,
   FEATURE_LEVEL_MAX,
   FEATURE_LEVEL_MIN,
+  FEATURE_LEVEL_WRITTEN_MIN,
   type ReadableLevel,
   releaseOfLevel,
 } from './feature-level.js'

@@ -126,12 +126,12 @@ export class CommitQueue {
   }
 
   /**
-   * Appends the record that raises the feature level. Later records may need the new level, since every reader sees
-   * this record first.
+   * Raises the feature level. The caller must append the returned record before any record that needs the new level.
+   * These need not wait for its commit, since every reader sees it first.
    */
-  raiseFeatureLevel(level: number, nowMs: number): void {
+  raiseFeatureLevel(level: number): ControlRecord {
     this.#raisedLevel = level
-    this.appendControl([{ kind: 'featureLevel', level, release: releaseOfLevel(level) }], nowMs)
+    return { kind: 'featureLevel', level, release: releaseOfLevel(level) }
   }
 
   /** Appends control records as one batch. The log's feature level must allow them. */

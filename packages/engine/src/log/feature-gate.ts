@@ -2,7 +2,10 @@ import { FEATURE_LEVEL_MAX, GomqError, type ReadableLevel } from '@gomq/protocol
 import { NEEDS_FEATURE_LEVEL } from '@gomq/protocol/internal'
 import type { EngineContext } from '../engine-context.js'
 
-type GateContext = Pick<EngineContext, 'queue' | 'options'>
+interface GateContext {
+  readonly queue: Pick<EngineContext['queue'], 'featureLevel' | 'raiseFeatureLevel' | 'appendControl'>
+  readonly options: Pick<EngineContext['options'], 'readableLevel'>
+}
 
 /** A broker without a cluster can read everything that it writes itself. */
 const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version reads no higher level' }
@@ -15,7 +18,8 @@ const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version rea
 export function needFeatureLevel(context: GateContext, level: number, what: string, nowMs: number): void {
   const refusal = levelRefusal(context, level, what)
   if (refusal !== undefined) throw refusal
-  if (context.queue.featureLevel < level) context.queue.raiseFeatureLevel(level, nowMs)
+  const { queue } = context
+  if (queue.featureLevel < level) queue.appendControl([queue.raiseFeatureLevel(level)], nowMs)
 }
 
 /** The error that {@link needFeatureLevel} would throw; undefined: the log has the level, or can get it. */

@@ -46,7 +46,7 @@ export class Uptime implements Timed {
    * at which the outage began. If only some of them are stored, the next leader still sees the outage.
    * @param onCommitted  called when all have committed
    */
-  start(first: ControlRecord, nowMs: number, onCommitted: () => void): void {
+  start(first: readonly ControlRecord[], nowMs: number, onCommitted: () => void): void {
     const { queue, options, state } = this.#context
     const fromMs = options.lastAppendTimeMs
     this.#startedMs = nowMs
@@ -55,8 +55,8 @@ export class Uptime implements Timed {
     const timers =
       downMs === 0 ? [] : [this.#sessions, this.#groups].flatMap((each) => [...each.recordsAfterOutage(fromMs, nowMs)])
     const records = [...timers, ...holderRecordsAfterOutage(state, fromMs, downMs)]
-    if (records.length > 0) this.#append([first, ...records], fromMs)
-    queue.appendControl([records.length > 0 ? HEARTBEAT : first], nowMs, onCommitted)
+    if (records.length > 0) this.#append([...first, ...records], fromMs)
+    queue.appendControl(records.length > 0 ? [HEARTBEAT] : first, nowMs, onCommitted)
   }
 
   handleTick(nowMs: number): void {

@@ -144,7 +144,7 @@ describe('the commit queue', () => {
       /needs feature level 2, and the log has 1/,
     )
     expect(log).toEqual([])
-    queue.raiseFeatureLevel(2, 1)
+    queue.appendControl([queue.raiseFeatureLevel(2)], 1)
     expect([queue.featureLevel, log.length]).toEqual([2, 1])
   })
 })
@@ -155,7 +155,7 @@ describe('an atomic unit', () => {
 
   test('is appended as batches of which all but the last are marked as continued, and commits once', () => {
     const { queue, log, append } = setup()
-    queue.raiseFeatureLevel(2, 1)
+    queue.appendControl([queue.raiseFeatureLevel(2)], 1)
     const ran: string[] = []
     expect(queue.appendAtomic(batches(), [forget], 1, () => ran.push('all'))).toEqual([11, 13, 15])
     expect(queue.appendAtomic(batches(), [], 1, () => ran.push('data'))).toEqual([18, 20, 22])
@@ -185,7 +185,7 @@ describe('an atomic unit', () => {
 
   test('that is too large is refused without any change', () => {
     const { queue, log } = setup()
-    queue.raiseFeatureLevel(2, 1)
+    queue.appendControl([queue.raiseFeatureLevel(2)], 1)
     const half = () => ({ topic: 'a', batch: batchOf('a', ['x'.repeat(ATOMIC_UNIT_BYTES_MAX / 2 - 100)]) })
     const unit = [half(), half()]
     const before = unit.map(({ batch }) => batch.slice())
@@ -199,7 +199,7 @@ describe('an atomic unit', () => {
 
   test('of one message and its control records may be as large as a message', () => {
     const { queue } = setup()
-    queue.raiseFeatureLevel(2, 1)
+    queue.appendControl([queue.raiseFeatureLevel(2)], 1)
     const large = { topic: 'a', batch: batchOf('a', ['x'.repeat(ATOMIC_UNIT_BYTES_MAX)]) }
     expect(queue.appendAtomic([large], [forget], 1)).toEqual([11])
   })
@@ -220,7 +220,7 @@ describe('pending control records', () => {
 
   test.each([true, false])('are found in order until they commit or are truncated; asked before: %s', (asks) => {
     const { queue } = setup()
-    queue.raiseFeatureLevel(2, 1000)
+    queue.appendControl([queue.raiseFeatureLevel(2)], 1000)
     for (const records of [[group('a')], [user('a'), group('b')], [group('a')], [user('b')]]) {
       queue.appendControl(records, 1000)
       if (asks) expect(queue.records.has('featureLevel')).toBe(true)
@@ -235,7 +235,7 @@ describe('pending control records', () => {
 
   test.each([20, 200])('are decoded once, also with a question after each of %i batches', (count) => {
     const { queue } = setup()
-    queue.raiseFeatureLevel(2, 1000)
+    queue.appendControl([queue.raiseFeatureLevel(2)], 1000)
     const decoded = new Set<object>()
     for (let i = 0; i < count; i++) {
       queue.appendControl([group(`g${i}`)], 1000)

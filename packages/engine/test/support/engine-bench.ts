@@ -8,7 +8,9 @@ import {
   DEFLATE_FEATURE,
   DeliveredRecords,
   type ErrorCode,
+  encodeMsgpack,
   epoch,
+  FEATURE_LEVEL_WRITTEN_MIN,
   GomqError,
   isControl,
   isDelayed,
@@ -21,6 +23,7 @@ import {
   RETENTION_DEFAULTS,
   type ReadableLevel,
   type RetentionPolicy,
+  releaseOfLevel,
   type StartPosition,
   topicOf,
 } from '@gomq/protocol'
@@ -35,7 +38,7 @@ import type { BatchesAtRisk } from '../../src/groups/batches-at-risk.js'
 import { type TableLimits, tableLimitsOf } from '../../src/memory/tables.js'
 import type { EngineRead } from '../../src/outbox.js'
 import type { WantedFloor } from '../../src/retention/retention.js'
-import { CommittedState } from '../../src/state/committed-state.js'
+import { CommittedState, FEATURE_LEVEL_KIND } from '../../src/state/committed-state.js'
 import { type ControlRecord, decodeControlBatch } from '../../src/state/control-record.js'
 import type { SkippedOffsets } from '../../src/state/skipped-offsets.js'
 import type { UserChange } from '../../src/users/user-commands.js'
@@ -55,6 +58,13 @@ export function connected(): EngineBench {
   bench.connect(1, 'c')
   return bench
 }
+
+/** The snapshot entry that gives a state the level to which a leader would raise its log. */
+export const RAISED_ENTRY: Uint8Array = encodeMsgpack([
+  FEATURE_LEVEL_KIND,
+  FEATURE_LEVEL_WRITTEN_MIN,
+  releaseOfLevel(FEATURE_LEVEL_WRITTEN_MIN),
+])
 
 /** A committed state that is read from the entries of a snapshot. */
 export function restoredFrom(entries: Iterable<Uint8Array>): CommittedState {
@@ -158,6 +168,8 @@ export class EngineBench {
       backlogLimits?: BacklogLimits
       messageBytesMax?: number
       budgetBytes?: number
+      /** False: the log has only the feature level of its own records. By default it needs no raise. */
+      isRaised?: boolean
       /** Further options of the engine. */
       options?: Partial<EngineOptions>
     } = {},
@@ -172,6 +184,7 @@ export class EngineBench {
     this.#groupReturnMs = init.groupReturnMs ?? 0
     this.#messageBytesMax = init.messageBytesMax ?? 100_000
     this.limits = { ...tableLimitsOf(init), budgetBytes: init.budgetBytes }
+    if (init.isRaised ?? true) this.#snapshot = { offset: 0, entries: [RAISED_ENTRY] }
     this.log.push(...(init.log ?? []))
     this.highWatermark = this.logEnd
     this.engine = this.#boot()
