@@ -11,7 +11,9 @@ const RANGES_MAX = 16
  */
 export function skippedAfterMove(skipped: readonly number[], from: number, to: number): readonly number[] {
   const ranges: number[] = []
-  for (const [start, end] of pairsOf(skipped)) if (start < to) ranges.push(start, Math.min(end, to))
+  // After a snapshot a seek may be applied again, and then `skipped` already has its range.
+  const kept = Math.min(from, to)
+  for (const [start, end] of pairsOf(skipped)) if (start < kept) ranges.push(start, Math.min(end, kept))
   if (from < to) ranges.push(from, to)
   return ranges.slice(-2 * RANGES_MAX)
 }

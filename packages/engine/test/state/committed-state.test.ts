@@ -4,9 +4,11 @@ import {
   decodeMsgpack,
   encodeMsgpack,
   epoch,
+  FEATURE_LEVEL_MAX,
   nextOffsetOf,
   type Offset,
   RETENTION_DEFAULTS,
+  releaseOfLevel,
   stampLeader,
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
@@ -14,6 +16,7 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { CommittedState } from '../../src/state/committed-state.js'
 import { type ControlRecord, encodeControlBatch } from '../../src/state/control-record.js'
+import { FIXED_DUE_MS } from '../../src/state/groups/waits.js'
 import { StateRows } from '../../src/state/state-rows.js'
 import { golden } from '../golden/golden-files.js'
 import { batchOf } from '../support/client-batch.js'
@@ -23,6 +26,20 @@ const SEEDS = process.env['GOMQ_LONG'] ? 10_000 : 300
 const CLIENTS = ['c', 'd', 'e']
 const FILTERS = ['a/#', 'a/b']
 const NOTHING = { publish: [], subscribe: [], administer: [] }
+const LEVEL: ControlRecord = {
+  kind: 'featureLevel',
+  level: FEATURE_LEVEL_MAX,
+  release: releaseOfLevel(FEATURE_LEVEL_MAX),
+}
+
+/** A log with one batch for each record, from offset 0 on. */
+function logOf(records: readonly ControlRecord[]): Uint8Array[] {
+  return records.map((record, offset) => {
+    const batch = encodeControlBatch([record], 1, crc32)
+    stampLeader(batch, offset as Offset, epoch(1), 1000)
+    return batch
+  })
+}
 
 /** A state after one control batch at offset 100. */
 function stateWith(records: readonly ControlRecord[]): CommittedState {
@@ -50,6 +67,7 @@ function groupRecords(random: SeededRandom, end: number): ControlRecord[] {
     if (kind !== 'none')
       lists[kind].push(offset, ...{ opened: [offset + 1], done: [offset + 1], retries: [1, end], dead: [end] }[kind])
   }
+  const reasons = Array.from({ length: lists.retries.length / 3 }, () => random.below(3))
   const positions = Array.from({ length: GROUPS[name] }, () => end - random.below(3))
   const priorities = Array.from({ length: GROUPS[name] }, (_, i) => i)
   const filters = priorities.map((priority) => `f/${priority}`)
@@ -57,8 +75,9 @@ function groupRecords(random: SeededRandom, end: number): ControlRecord[] {
   return [
     { kind: 'group', name, settings, isPaused: random.chance(0.5) },
     { kind: 'groupProgress', name, positions, ...lists },
-    { kind: 'groupProgress', name, positions, ...lists },
+    { kind: 'groupProgress', name, positions, ...lists, reasons, cancelled: lists.done },
     { kind: 'seekGroup', name, position: random.below(6) },
+    { kind: 'seekGroup', name, position: Math.max(0, end - 2) },
     { kind: 'forgetGroup', name },
   ]
 }
@@ -182,6 +201,7 @@ function randomLog(random: SeededRandom): Uint8Array[] {
     for (const record of chosen) if (record.kind === 'forgetProducers') sequences.delete(record.producerIds[0]!)
     append(encodeControlBatch(chosen, 1, crc32))
   }
+  append(encodeControlBatch([LEVEL], 1, crc32))
   for (let i = 0; i < 60; i++) (random.chance(0.5) ? publish : control)()
   return log
 }
@@ -221,20 +241,41 @@ describe('the committed state', () => {
     }
   })
 
+  test('does not take a message for cancelled that was redriven after a seek, while the snapshot was written', () => {
+    const nothing = {
+      kind: 'groupProgress',
+      name: 'g',
+      positions: [9],
+      opened: [],
+      done: [],
+      retries: [],
+      dead: [],
+    } as const
+    const log = logOf([
+      LEVEL,
+      { kind: 'group', name: 'g', settings: completeGroupSettings('g', { filters: ['a'] }), isPaused: false },
+      { ...nothing, opened: [4, 5], dead: [5, 8] },
+      { kind: 'seekGroup', name: 'g', position: 9 },
+      { ...nothing, retries: [5, 0, FIXED_DUE_MS.redriven] },
+      { ...nothing, done: [5, 6] },
+    ])
+    const state = new CommittedState()
+    for (const batch of log.slice(0, -1)) state.replay(batch)
+    const restored = restoredFrom(state.entries(Number.POSITIVE_INFINITY))
+    for (const batch of log.slice(3)) restored.replay(batch)
+    expect(restored.groups.get('g')!.cancelled.toArray()).toEqual([4, 5])
+  })
+
   test('contains no token that expired while the snapshot was written', () => {
     const user = (secret: string): ControlRecord => ({
       kind: 'user',
       user: { ...NOTHING, name: 'ann', secret, roles: [] },
     })
-    const log = [
+    const log = logOf([
       user('old'),
-      { kind: 'token', token: { user: 'ann', name: 'ci', secret: 'stolen', expiresAtMs: null } } as const,
+      { kind: 'token', token: { user: 'ann', name: 'ci', secret: 'stolen', expiresAtMs: null } },
       user('new'),
-    ].map((record, offset) => {
-      const batch = encodeControlBatch([record], 1, crc32)
-      stampLeader(batch, offset as Offset, epoch(1), 1000)
-      return batch
-    })
+    ])
     const state = new CommittedState()
     for (const batch of log) state.replay(batch)
     const restored = restoredFrom(state.entries(Number.POSITIVE_INFINITY))

@@ -78,7 +78,7 @@ export interface Group {
   /** Dead messages, each with the offset of its dead letter. Pinned, because they may be handed out again. */
   readonly dead: OffsetNumbers
   readonly failed: FailedAttempts
-  /** Messages that an operator has cancelled or discarded, or that a seek has dropped. A seek back reopens them. */
+  /** Messages that an operator has cancelled or discarded, or that a seek has dropped, until they are reopened. */
   readonly cancelled: CancelledRanges
 }
 
@@ -374,10 +374,15 @@ function progress(group: Group, record: GroupProgress): void {
   const { positions, opened, done, retries, reasons, dead, failed = [], cancelled = [] } = record
   group.positions = [...positions]
   const { open, waiting } = group
-  for (let i = 0; i < opened.length; i += 2) open.add(opened[i]!, opened[i + 1]!)
+  // A seek that is applied again after a snapshot also drops messages that were reopened later. Their records undo that.
+  for (let i = 0; i < opened.length; i += 2) {
+    group.cancelled.remove(opened[i]!, opened[i + 1]!)
+    open.add(opened[i]!, opened[i + 1]!)
+  }
   for (let i = 0; i < done.length; i += 2) settle(group, done[i]!, done[i + 1]!)
   for (let i = 0; i < retries.length; i += 3) {
     const offset = retries[i]!
+    group.cancelled.remove(offset, offset + 1)
     settle(group, offset, offset + 1)
     waiting.set(offset, packedWait(retries[i + 1]!, retries[i + 2]!))
     if (reasons !== undefined) group.reasons.add(offset, reasons[i / 3]!)
