@@ -14,7 +14,6 @@ import {
 } from '@gomq/protocol'
 import type { Checkpoint } from './checkpoint.js'
 import type { TombstoneHistory } from './cleaning/tombstone-history.js'
-import { type CountedRecords, countRecords } from './deprecated.js'
 import type { EpochEnd } from './epoch-starts.js'
 import type { DirectoryLock, Fence } from './file-system.js'
 import type { EpochStart } from './format/epoch-start.js'
@@ -220,19 +219,12 @@ export class Log {
     return this.#state.segments.some(({ index }) => index?.holdsFrom(topic, offset) === true)
   }
 
-  /** @deprecated  pass a {@link CountRequest} */
-  countFrom(from: Offset, wants: (topic: string) => boolean, stepsMax: number): CountedRecords | undefined
   /**
    * Counts the committed records of some topics, and finds when the oldest of them was appended. The count is only a
    * lower bound if it reaches `countMax` or `stepsMax`, if an index is not loaded, or if cleaning may have removed
    * records from a batch. Yields regularly, so that the caller can let other work run.
    */
-  countFrom(request: CountRequest): Generator<void, CountedOffsets>
-  countFrom(...request: [CountRequest] | [Offset, (topic: string) => boolean, number]): unknown {
-    return request.length === 1 ? this.#count(...request) : countRecords(this.#state, ...request)
-  }
-
-  *#count(request: CountRequest): Generator<void, CountedOffsets> {
+  *countFrom(request: CountRequest): Generator<void, CountedOffsets> {
     const to = Math.min(request.to ?? this.highWatermark, this.highWatermark) as Offset
     let [count, steps, isExact] = [0, 0, true]
     let oldestMs: number | undefined
