@@ -35,9 +35,9 @@ test('a cluster whose etcd was wiped continues from the copy that --recover-at n
   const [first, ...others] = cluster.brokers
   await first!.restart().catch(() => undefined)
   expect(await first!.ended).toBe(78)
-  const said = /etcd was (?:wiped|restored).*the log ends at (\d+) with epoch \d+/.exec(first!.stderr)
+  const said = /etcd was (?:wiped|restored).*the log ends at (\d+) with epoch (\d+)/.exec(first!.stderr)
   expect(said, first!.stderr).not.toBeNull()
-  await recover(first!, { env: { GOMQ_RECOVER_AT: `${said![1]}@0` } })
+  await recover(first!, { env: { GOMQ_RECOVER_AT: `${said![1]}@${said![2]}` } })
   for (const broker of others) rmSync(broker.dataDirectory, { recursive: true })
   await Promise.all(others.map((broker) => broker.restart()))
   await cluster.settled()

@@ -12,7 +12,7 @@ function newCredentials(): TlsCredentials {
 }
 
 function sharedWith(credentials: TlsCredentials) {
-  return { cluster: 'c', secrets: ['s'], tls: { mode: 'only' as const, credentials: () => credentials } }
+  return { cluster: 'c', secret: 's', tls: { mode: 'only' as const, credentials: () => credentials } }
 }
 
 async function listening(credentials: TlsCredentials, handshakeTimeoutMs: number) {

@@ -59,8 +59,6 @@ export interface ClusterRecovery {
  *
  *       51200@5        the log ends in epoch 5, and the coordinator was wiped
  *       51200@7000005  the same log, and the coordinator has epoch 7
- *
- * Brokers before 0.10.0 printed only the coordinator's epoch, as in `51200@7`. That is accepted too.
  */
 export interface RecoveryWord {
   readonly end: Offset
@@ -182,9 +180,8 @@ function reasonAgainst(
   const logEpoch = log.epochStarts.at(-1)?.epoch ?? 0
   const coordinatorEpoch = inSync?.epoch ?? 0
   const epoch = coordinatorEpoch * COORDINATOR_EPOCH_WEIGHT + logEpoch
-  const isCurrent = word.epoch === epoch || word.epoch === coordinatorEpoch
   // If this copy is the only member of the set, an earlier recovery did not finish, and nothing was acknowledged since.
-  if (word.end === log.logEndOffset && (isAlone(view, self) || isCurrent)) return undefined
+  if (word.end === log.logEndOffset && (isAlone(view, self) || word.epoch === epoch)) return undefined
   return `this log ends at ${log.logEndOffset} with epoch ${logEpoch}, and everything below ${Math.max(log.highWatermark, record?.highWatermark ?? 0)} was known to be committed; to continue with it, give --recover-at ${log.logEndOffset}@${epoch}`
 }
 

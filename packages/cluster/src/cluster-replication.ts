@@ -24,7 +24,7 @@ import { isOutOfSpace, isRefused, type LogChange, LogChanges } from './log-chang
 import type { Outage, ReplicaMessage } from './messages.js'
 import { type OutageFacts, outageOf } from './outage.js'
 import { probe } from './probe.js'
-import { readableLevelOf } from './readable-level.js'
+import { readableLevelOf, tooOldError } from './readable-level.js'
 import type { ReplicaLog, ReplicaRecord, ReplicaRecordStore, SnapshotStore } from './replica-log.js'
 import type { ClusterStatus, ReplicaRole, Replication, ReplicationHandler } from './replication.js'
 import { SnapshotSending } from './snapshot-transfer.js'
@@ -257,6 +257,10 @@ export class ClusterReplication implements Replication {
       }),
       newUuid: () => this.#newUuid(),
       pump: () => this.#pump(),
+      onFirstView: (view) => {
+        const error = tooOldError(view, id)
+        if (error !== undefined) this.#fail(error)
+      },
     })
     this.#rounds.start()
     this.#tick = clock.schedule(TICK_MS, () => this.#handleTick())

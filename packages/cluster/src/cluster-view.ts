@@ -30,8 +30,8 @@ export interface RegisteredBroker extends Replica {
   /** Version of the software. */
   readonly version: string
   /**
-   * The highest feature level to which the broker lets the log be raised; leaders of all releases obey this field.
-   * Undefined for the first release, which does not publish it and reads level 1.
+   * The highest feature level to which the broker lets the log be raised. Undefined for release 0.1.0, which reads
+   * level 1.
    */
   readonly featureLevelMax?: number | undefined
   /** The highest feature level that the broker can read; undefined: `featureLevelMax`, because it is not held. */
@@ -84,7 +84,7 @@ export interface CopyMark extends Replica {
    * it.
    */
   readonly address?: string | undefined
-  /** As the process has registered it. After a downgrade below 0.10.0, the broker's next mark drops it. */
+  /** As the process has registered it. Releases before 0.10.0 set marks without it. */
   readonly featureLevelMax?: number | undefined
   /** Revision of its last change. */
   readonly modRevision: number
@@ -110,7 +110,7 @@ export interface ClusterView {
   readonly inSync: InSyncKey | undefined
   readonly leader: LeaderKey | undefined
   readonly brokers: readonly RegisteredBroker[]
-  /** Brokers of the first release set no marks. The mark of a replaced disk stays until the new copy is in sync. */
+  /** The mark of a replaced disk stays until the new copy is in sync. */
   readonly copies: readonly CopyMark[]
   /** In the order of their announcements; left out if there are none. Only the wait before a stop reads it. */
   readonly stopping?: readonly StoppingBroker[]

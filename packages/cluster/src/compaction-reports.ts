@@ -1,14 +1,10 @@
 import type { Offset } from '@gomq/protocol'
-import type { ClusterView } from './cluster-view.js'
 import type { Leadership } from './core/leadership.js'
 import type { LinkId } from './core/ready.js'
 import type { Replica } from './core/replica.js'
 import { includesReplica } from './core/same-replica.js'
 import type { ReplicaMessage } from './messages.js'
 import type { ReplicaLog } from './replica-log.js'
-
-/** Brokers that cannot read this feature level report nothing about compaction, and no broker waits for them. */
-const REPORT_LEVEL = 8
 
 /**
  * Tells the log how far all in-sync copies are compacted. Any of them may lead and serve a deleted value, so the time
@@ -28,11 +24,8 @@ export class CompactionReports {
     this.#sent.delete(link)
   }
 
-  handleTick({ leadership, view }: Replica): void {
-    const { compaction } = this.#log
-    if (compaction === undefined) return
-    if (leadership !== undefined) compaction.handleClusterCompacted(this.#share(leadership))
-    else compaction.handleClusterCompacted(hasOldLeader(view) ? compaction.compactedTo : undefined)
+  handleTick({ leadership }: Replica): void {
+    this.#log.compaction?.handleClusterCompacted(leadership && this.#share(leadership))
   }
 
   /** Sends members what has changed, and returns the minimum. Undefined while an in-sync member is silent. */
@@ -50,9 +43,4 @@ export class CompactionReports {
     }
     return all.compactedTo
   }
-}
-
-function hasOldLeader(view: ClusterView | undefined): boolean {
-  const leader = view?.brokers.find(({ id }) => id === view.leader?.id)
-  return leader !== undefined && (leader.featureLevelReadable ?? leader.featureLevelMax ?? 0) < REPORT_LEVEL
 }

@@ -20,6 +20,8 @@ export interface RoundsOptions {
   newUuid(): string
   /** Executes the replica's actions; called after each input. */
   pump(): void
+  /** Called with the first view, before the replica gets it. */
+  onFirstView(view: ClusterView): void
 }
 
 /** Shortest pause between two rounds, even if a round fails at once. */
@@ -35,6 +37,7 @@ export class CoordinatorPoller {
   #timer: ScheduledCall | undefined
   #endWatch: (() => void) | undefined
   #isOver = false
+  #hasView = false
   #isReading = false
   #mustReadAgain = false
   /** The greatest revision in any answer so far. */
@@ -216,6 +219,8 @@ export class CoordinatorPoller {
     try {
       const view = await this.#options.coordinator.read()
       this.#failedSinceMs = undefined
+      if (!this.#hasView) this.#options.onFirstView(view)
+      this.#hasView = true
       this.#see(view, floor)
       return view
     } catch {

@@ -7,9 +7,6 @@ import { FETCH_SILENCE_MS } from './limits.js'
 import type { ReplicaMessage } from './messages.js'
 import type { Link, Transport } from './transport.js'
 
-/** Brokers that cannot read this feature level do not know the message `fetch`. */
-const FETCH_LEVEL = 8
-
 type Fetch = Extract<ReplicaMessage, { kind: 'fetch' }>
 type Copy = Omit<Extract<ReplicaMessage, { kind: 'fetched' }>, 'kind'>
 
@@ -43,7 +40,6 @@ export function copySources(
   const clusterUuid = view.cluster.uuid
   return view.brokers
     .filter((broker) => broker.id !== self.id && includesReplica(view.inSync?.members ?? [], broker))
-    .filter((broker) => (broker.featureLevelReadable ?? broker.featureLevelMax ?? 0) >= FETCH_LEVEL)
     .map(
       ({ addresses, storeId }) =>
         (from, bytesMax) =>

@@ -1,8 +1,6 @@
 export type * from './clock.js'
 export type {
   ClusterRecovery,
-  /** @deprecated The old name of {@link ClusterRecovery}. */
-  ClusterRecovery as Recovery,
   RecoveryWord,
 } from './cluster-recovery.js'
 export * from './cluster-replication.js'

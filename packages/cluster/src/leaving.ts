@@ -8,8 +8,8 @@ import { LEAVE_POLL_MS } from './limits.js'
 /**
  * Waits until the leader has removed a stopped copy from the in-sync set (R7), or cannot (R6); `timeoutMs` at most.
  *
- * The process must live that long, because its address may go silent with it. Leaders up to 0.4.0 learn of the stop
- * only from the closed port, and so does each leader if the copy could not revoke its lease.
+ * The process must live that long, because its address may go silent with it. If the copy could not revoke its
+ * lease, the leader learns of the stop only from the closed port.
  */
 export function leftInSyncSet(self: Replica, coordinator: Coordinator, clock: Clock, timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {

@@ -92,7 +92,6 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         id: fields.text('id'),
         storeId: fields.text('store id'),
         epoch: fields.number('epoch') as Epoch,
-        ...(!fields.isDone && fields.number('support of disk reports') === 1 && { comparesDisks: true }),
       }
     case TYPE.welcome:
       return {
@@ -105,7 +104,6 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         appliedOffset: fields.offset('applied offset'),
         epochStarts: fields.epochStarts(),
         ...(!fields.isDone && fields.number('age') === 1 && { isBehind: true }),
-        ...(!fields.isDone && fields.number('support of promises') === 1 && { canPromise: true }),
       }
     case TYPE.refuse:
       return { kind: 'refuse', epoch: fields.number('epoch') as Epoch, reason: fields.text('reason') }
@@ -182,10 +180,13 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
   }
 }
 
+/** A broker of 0.12.0 reports its disk only if `hello` ends with this, and asks for a promise only if `welcome` does. */
+const SUPPORTED = 1
+
 function fieldsOf(message: ReplicaMessage): unknown[] {
   switch (message.kind) {
     case 'hello':
-      return [message.clusterUuid, message.id, message.storeId, message.epoch, ...(message.comparesDisks ? [1] : [])]
+      return [message.clusterUuid, message.id, message.storeId, message.epoch, SUPPORTED]
     case 'welcome':
       return [
         message.id,
@@ -195,7 +196,8 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
         message.highWatermark,
         message.appliedOffset,
         flat(message.epochStarts),
-        ...(message.canPromise ? [message.isBehind ? 1 : 0, 1] : message.isBehind ? [1] : []),
+        message.isBehind ? 1 : 0,
+        SUPPORTED,
       ]
     case 'refuse':
       return [message.epoch, message.reason]

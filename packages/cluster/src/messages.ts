@@ -20,8 +20,6 @@ export type ReplicaMessage =
       readonly id: string
       readonly storeId: string
       readonly epoch: Epoch
-      /** Whether the leader knows the message `disk`. Releases before 0.9.0 leave this out. */
-      readonly comparesDisks?: boolean
     }
   /** From the follower: the state of its log. */
   | {
@@ -37,13 +35,8 @@ export type ReplicaMessage =
        * records at or above this offset, the follower needs a snapshot.
        */
       readonly appliedOffset: Offset
-      /**
-       * Whether the follower knows that it lacks records it had confirmed (R25). Brokers of the first release leave
-       * this out.
-       */
+      /** Whether the follower knows that it lacks records it had confirmed (R25). */
       readonly isBehind?: boolean
-      /** Whether the follower knows `askPromise`. Releases before 0.9.0 leave this out. */
-      readonly canPromise?: boolean
     }
   /**
    * From the follower: it follows a higher epoch, belongs to another cluster, or has committed records that the leader
@@ -65,7 +58,7 @@ export type ReplicaMessage =
   | { readonly kind: 'chunk'; readonly bytes: Uint8Array }
   /**
    * From the leader: the next batches for the follower's log. Without batches it is a heartbeat. `outage` says why
-   * nothing commits; brokers of earlier releases do not send it, and ignore it.
+   * nothing commits.
    */
   | {
       readonly kind: 'append'
@@ -80,7 +73,7 @@ export type ReplicaMessage =
   /**
    * From the follower: its log below `offset` is on disk and matches the leader's (R4). Also answers a heartbeat.
    * `scrubbedTo` names the last request for a scrub that the follower has carried out. `disk` is left out while its
-   * disk is quick and sound. Earlier releases ignore both, and `compaction`.
+   * disk is quick and sound.
    */
   | {
       readonly kind: 'synced'

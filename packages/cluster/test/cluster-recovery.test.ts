@@ -5,10 +5,13 @@ import { type Disk, SKIPPED_OFFSETS } from './support/node.js'
 import { cluster, world } from './support/small-cluster.js'
 
 /** Options that recover the log at this offset, and record whether the recovery was necessary. */
-function recoveryAt(end: number, epoch: number = 0) {
+function recoveryAt(end: number, epoch: number = 1) {
   const said: boolean[] = []
   return { word: { end: end as Offset, epoch }, onDone: (wasNeeded: boolean) => void said.push(wasNeeded), said }
 }
+
+/** The epoch in the position of a log that ends in epoch 1, while the coordinator has `epoch`. */
+const beside = (epoch: number) => epoch * 1_000_000 + 1
 
 /**
  * A cluster that has lost its leader and a follower with their disks. The third broker had left the in-sync set before,
@@ -31,7 +34,7 @@ async function lostInSync() {
 describe('a cluster that has lost all brokers that were in sync', () => {
   it('continues from the copy that an operator names, and commits nothing before another broker has a full copy', async () => {
     const { clock, start, left, disk, end, inSync, coordinator } = await lostInSync()
-    const recovery = recoveryAt(end, coordinator.store.view().inSync!.epoch)
+    const recovery = recoveryAt(end, beside(coordinator.store.view().inSync!.epoch))
     const { node } = start(left.node.id, disk, recovery)
     await clock.run(4000)
     expect(recovery.said).toEqual([true])
@@ -50,7 +53,7 @@ describe('a cluster that has lost all brokers that were in sync', () => {
   it('continues above every offset that the lost copies may have used, in a new epoch', async () => {
     const { clock, start, left, disk, end, coordinator } = await lostInSync()
     const { epoch } = coordinator.store.view().inSync!
-    const { node } = start(left.node.id, disk, recoveryAt(end, epoch))
+    const { node } = start(left.node.id, disk, recoveryAt(end, beside(epoch)))
     const fresh = start('d').node
     await clock.run(8000)
     expect(node.isServing).toBe(true)
@@ -65,17 +68,17 @@ describe('a cluster that has lost all brokers that were in sync', () => {
   it('recovers once, also after a crash between the changes of the coordinator and of the log', async () => {
     const { clock, start, left, disk, end, coordinator } = await lostInSync()
     const { epoch } = coordinator.store.view().inSync!
-    const first = start(left.node.id, disk, recoveryAt(end, epoch))
+    const first = start(left.node.id, disk, recoveryAt(end, beside(epoch)))
     for (let ms = 0; ms < 4000 && first.node.records.saved?.epoch !== epoch + 1; ms++) await clock.run(1)
     const crashed = first.crash()
     expect(coordinator.store.view().inSync?.epoch).toBe(epoch + 1)
-    const again = recoveryAt(end, epoch)
+    const again = recoveryAt(end, beside(epoch))
     const second = start(left.node.id, crashed, again)
     await clock.run(8000)
     expect([again.said, second.node.replication.role]).toEqual([[true], 'leader'])
     const { logEndOffset } = second.node.log
     expect(logEndOffset).toBe(end + SKIPPED_OFFSETS + 1)
-    const third = recoveryAt(end, epoch)
+    const third = recoveryAt(end, beside(epoch))
     const { node } = start(left.node.id, second.crash(), third)
     await clock.run(8000)
     expect([third.said, node.log.logEndOffset]).toEqual([[false], logEndOffset + 1])
@@ -93,13 +96,13 @@ describe('a cluster that has lost all brokers that were in sync', () => {
     const { clock, start, left, disk, end, coordinator, failures } = await lostInSync()
     const { epoch } = coordinator.store.view().inSync!
     // Another copy is recovered instead. It leads, and is then lost as well.
-    const other = start('d', { ...disk, log: { ...disk.log, storeId: 'store-d' } }, recoveryAt(end, epoch))
+    const other = start('d', { ...disk, log: { ...disk.log, storeId: 'store-d' } }, recoveryAt(end, beside(epoch)))
     await clock.run(4000)
     expect(other.node.replication.role).toBe('leader')
     other.crash()
     await clock.run(8000)
     const before = coordinator.store.view().inSync
-    start(left.node.id, disk, recoveryAt(end, epoch))
+    start(left.node.id, disk, recoveryAt(end, beside(epoch)))
     await clock.run(1000)
     expect(failures).toEqual([expect.stringContaining(`give --recover-at ${end}@${before!.epoch}000001;`)])
     expect(before!.epoch).toBeGreaterThan(epoch)

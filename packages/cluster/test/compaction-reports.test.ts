@@ -1,6 +1,4 @@
 import { expect, test, vi } from 'vitest'
-import { CompactionReports } from '../src/compaction-reports.js'
-import type { Replica } from '../src/core/replica.js'
 import { BUSY_MS_MAX } from '../src/limits.js'
 import { cluster } from './support/small-cluster.js'
 
@@ -39,15 +37,8 @@ test.each(['leader', 'member'])('a %s that is gone keeps no tombstones', async (
   expect((await known())[2]).toBe(role === 'leader' ? 20 : 30)
 })
 
-test('a member of an earlier release keeps no tombstones', async () => {
+test('a member that reports no compaction keeps no tombstones', async () => {
   expect(await (await compacted(30, 20)).known()).toEqual([20, 20])
-})
-
-test('a leader of an earlier release keeps no tombstones', async () => {
-  const { others, logs } = await compacted(30, 20)
-  const view = { leader: { id: 'old' }, brokers: [{ id: 'old', featureLevelMax: 7 }] }
-  new CompactionReports(others[0]!.node.log, () => undefined).handleTick({ view } as unknown as Replica)
-  expect(logs[1]!.clusterTo).toBe(20)
 })
 
 /** A member returns with all records. Another broker has removed tombstones below 30, and it is compacted up to 20. */

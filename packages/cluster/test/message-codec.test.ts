@@ -25,7 +25,6 @@ const MESSAGES: readonly ReplicaMessage[] = [
     appliedOffset: offset(4),
     epochStarts,
   },
-  { kind: 'hello', clusterUuid: 'u', id: 'b1', storeId: 's', epoch: 7 as Epoch, comparesDisks: true },
   { kind: 'disk', isBusy: false, isSlow: false, space: 'none', syncMs: undefined, logBytesMax: 2 ** 40 },
   { kind: 'disk', isBusy: false, isSlow: false, space: 'ample', syncMs: 1, needsRefill: true },
   { kind: 'disk', isBusy: true, isSlow: false, space: 'low', syncMs: undefined },

@@ -37,18 +37,40 @@ test('a spare broker counts, because it may have to replace another at any time'
   expect(leader.node.replication.readableLevel).toMatchObject({ level: 1, reason: /^d / })
 })
 
-test('a broker of the first release states no level, and can read level 1', async () => {
-  const { clock, coordinator, start } = world()
+test.each([
+  { version: '0.1.0' },
+  { version: '0.10.0', featureLevelMax: 10 },
+  { version: '0.10.0', featureLevelMax: 3, featureLevelReadable: 10 },
+])('a broker does not start beside %j, and those that run already go on', async (levels) => {
+  const { clock, coordinator, start, failures } = world()
   const [a] = ['a', 'b'].map((id) => start(id))
   await clock.run(4000)
-  const client = coordinator.client(clock)
   const addresses = { tcp: 'c', http: '', replication: 'c' }
-  void client.register({ id: 'c', storeId: 's', addresses, version: '0.1.0', isEmpty: true }, 5000)
+  void coordinator.client(clock).register({ id: 'c', storeId: 's', addresses, ...levels, isEmpty: true }, 60_000)
   await clock.run(1500)
-  expect(a!.node.replication.readableLevel).toEqual({
-    level: 1,
-    reason: 'c (@gomq/broker 0.1.0) reads up to 1, or is held there by --feature-level-max',
-  })
+  expect([a!.node.replication.readableLevel.level, failures]).toEqual([levels.featureLevelMax ?? 1, []])
+  start('d')
+  await clock.run(1500)
+  expect(failures).toEqual([expect.stringContaining(`cannot run beside c (@gomq/broker ${levels.version}); upgrade`)])
+  expect(
+    coordinator.store
+      .view()
+      .brokers.map(({ id }) => id)
+      .sort(),
+  ).toEqual(['a', 'b', 'c'])
+})
+
+test('a broker starts beside one that is only held at a low level, and beside its own registration of an old release', async () => {
+  const { clock, coordinator, start, failures } = world()
+  const addresses = { tcp: 'a', http: '', replication: 'a' }
+  const old = { id: 'a', storeId: 'store-a', addresses, version: '0.10.0', featureLevelMax: 10, isEmpty: true }
+  start('b', undefined, undefined, 1)
+  await clock.run(1500)
+  void coordinator.client(clock).register(old, 5000)
+  await clock.run(1000)
+  start('a')
+  await clock.run(1500)
+  expect(failures).toEqual([])
 })
 
 test('an absent broker that has last run a release before 0.10.0 counts as one of the first release', async () => {
@@ -87,7 +109,7 @@ test('after etcd was wiped, the broker that recovers the cluster is its founder'
   const { clock, coordinator, brokers, leader, end, start } = await cluster()
   const disks = brokers.map((broker) => broker.crash())
   coordinator.wipe()
-  const recovery = { word: { end, epoch: 0 }, onDone: () => {} }
+  const recovery = { word: { end, epoch: 1 }, onDone: () => {} }
   const { node } = start(leader.node.id, disks[brokers.indexOf(leader)], recovery)
   start('d')
   await clock.run(8000)

@@ -29,9 +29,9 @@ export interface DiskMeasures {
   readonly space: (typeof DISK_SPACES)[number]
   /** How long its recent syncs took, in ms; undefined before the first ones. */
   readonly syncMs: number | undefined
-  /** The largest log that would fit in place of its own, while `space` is `none`; since 0.10.0. */
+  /** The largest log that would fit in place of its own, while `space` is `none`. */
   readonly logBytesMax?: number | undefined
-  /** Whether its replay waits at a damaged batch that the other brokers have cleaned away; since 0.10.0. */
+  /** Whether its replay waits at a damaged batch that the other brokers have cleaned away. */
   readonly needsRefill?: boolean
 }
 
@@ -49,9 +49,9 @@ export interface MajorityDisks {
 
 /** Another broker that answers the leader. */
 export interface Successor {
-  /** Undefined if it has nothing to report, or is of a release that reports nothing. */
+  /** Undefined if it has nothing to report. */
   readonly disk: DiskCondition | undefined
-  /** Undefined for releases before 0.9.0. */
+  /** Undefined until its first report. */
   readonly report: DiskReport | undefined
   readonly mayLead: boolean
 }

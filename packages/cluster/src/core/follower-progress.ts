@@ -41,13 +41,12 @@ export class FollowerProgress {
   refusal: string | undefined
   /** What the follower has last said of its disk. */
   disk: DiskCondition | undefined
-  /** The follower's last `disk` message. Releases before 0.9.0 send none. */
+  /** The follower's last `disk` message. */
   report: (DiskReport & { readonly isBusy: boolean }) | undefined
-  /** What the follower has said of its compaction over this link. Releases before 0.8.0 say nothing. */
+  /** What the follower has said of its compaction over this link. */
   compaction: Compaction | undefined
   /** Until when the leader may rely on the follower's promise over this link, in monotonic ms (R29). */
   promisedUntilMs: number = Number.NEGATIVE_INFINITY
-  #canPromise = false
   /** Why no publish can commit; sent to the follower with each `append`. */
   #outage: Outage | undefined
   #needsSnapshot = false
@@ -194,7 +193,6 @@ export class FollowerProgress {
    */
   handleWelcome(welcome: Welcome, isInSync: boolean, inSyncTombstonesTo = 0): string | undefined {
     this.#isBehind = welcome.isBehind === true
-    this.#canPromise = welcome.canPromise === true
     const counts = isInSync && !this.#isBehind
     const alignment = alignmentOf(this.#log, welcome, counts)
     // `hasLess` is also true if the leader's log start has moved past a copy that is catching up. That copy has lost
@@ -365,9 +363,9 @@ export class FollowerProgress {
     if (this.#state === 'streaming' && this.#cleanedEnd === undefined) this.#append([])
   }
 
-  /** Asks the follower not to stand for election, if its release knows that request (R29). */
+  /** Asks the follower not to stand for election (R29). */
   askPromise(askedMs: number): void {
-    if (this.isLinked && this.#canPromise) this.send({ kind: 'askPromise', askedMs })
+    if (this.isLinked) this.send({ kind: 'askPromise', askedMs })
   }
 
   /** Sends a message over the link, if it is open. */

@@ -208,7 +208,6 @@ export class Follower {
       highWatermark: log.highWatermark,
       epochStarts: log.epochStarts,
       appliedOffset: this.#context.appliedOffset(),
-      canPromise: true,
       ...(records.current.isBehind === true && { isBehind: true }),
     })
   }

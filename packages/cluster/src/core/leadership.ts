@@ -207,7 +207,7 @@ export class Leadership {
   handleLinkOpened(link: LinkId, nowMs: number): void {
     const { id, storeId } = this.#context.self
     const { epoch } = this
-    const hello = { kind: 'hello', clusterUuid: this.#clusterUuid, id, storeId, epoch, comparesDisks: true } as const
+    const hello = { kind: 'hello', clusterUuid: this.#clusterUuid, id, storeId, epoch } as const
     this.#followerOf(link)?.handleOpened(hello, nowMs)
   }
 

@@ -6,7 +6,7 @@ import { type DiskMeasures, type DiskReport, isFull, isMuchSlower, type Majority
  * a change of the leader.
  */
 export class OwnDisk {
-  /** The leader's last word; undefined under a leader before 0.9.0. */
+  /** The leader's last word; undefined until it has answered a report. */
   majority: MajorityDisks | undefined
   #report: DiskReport | undefined
   /** Rises while the disk is much slower, and falls half as fast otherwise. The verdict changes only at its bounds. */

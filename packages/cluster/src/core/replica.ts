@@ -74,8 +74,6 @@ export class Replica {
   #isWithoutLease = false
   #leaseId: string | undefined
   #isForming = false
-  /** Whether the leader compares the disks. */
-  #reportsDisk = false
   #removing: number | undefined
   #isOver = false
   readonly #links: Set<LinkId> = new Set()
@@ -202,7 +200,7 @@ export class Replica {
     if ((own.fault !== undefined || disk.isWorse) && this.#view?.leader !== undefined)
       this.#candidacy.rest(nowMs + this.#options.restMs)
     if (own.fault !== undefined) this.#follower.handleFault()
-    if (this.#reportsDisk && disk.report !== undefined) this.#follower.reportDisk(disk.report)
+    if (disk.report !== undefined) this.#follower.reportDisk(disk.report)
     this.#leadership?.handleCondition(own, nowMs)
   }
 
@@ -440,12 +438,11 @@ export class Replica {
     }
     if (this.#leadership !== undefined) this.#stepDown(nowMs)
     this.#probe.clear()
-    this.#reportsDisk = hello.comparesDisks === true
     this.disk.majority = undefined
     this.#lastLeader.handleHello(hello, nowMs)
     this.#follower.follow(link, hello.epoch)
     // Otherwise each new leader would send records until the next tick.
-    if (this.#reportsDisk && isExhausted(this.disk.report)) this.#follower.reportDisk(this.disk.report!)
+    if (isExhausted(this.disk.report)) this.#follower.reportDisk(this.disk.report!)
   }
 
   /**

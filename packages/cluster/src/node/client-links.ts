@@ -1,6 +1,5 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { type SecretOptions, withSecrets } from './deprecated.js'
 import { type ClientPurpose, type SharedSecret, shakeHands } from './handshake.js'
 import { KEEP_ALIVE_MS, placeOf, STRANGERS_MAX } from './link-socket.js'
 import { LinkSecurity, type LinkTls } from './link-tls.js'
@@ -18,7 +17,7 @@ const OPENING_MAX: number = STRANGERS_MAX * (3 / 4)
 const SHARE_MIN = 4
 
 /** Options of {@link ClientLinks}, the same as for a transport. */
-export interface ClientLinksOptions extends SecretOptions {
+export interface ClientLinksOptions extends SharedSecret {
   readonly tls?: LinkTls | undefined
   /**
    * Returns the number of brokers that may forward clients. They share the room for handshakes at the leader. Without
@@ -29,7 +28,7 @@ export interface ClientLinksOptions extends SecretOptions {
 
 /** Opens connections to the leader. Each carries the bytes of one client that this broker forwards. */
 export class ClientLinks {
-  readonly #options: ClientLinksOptions & SharedSecret
+  readonly #options: ClientLinksOptions
   readonly #security: LinkSecurity | undefined
   readonly #waiting: (() => void)[] = []
   #opening = 0
@@ -37,7 +36,7 @@ export class ClientLinks {
   #share = SHARE_MIN
 
   constructor(options: ClientLinksOptions) {
-    this.#options = withSecrets(options)
+    this.#options = options
     this.#security = options.tls && new LinkSecurity(options.tls, TIMEOUT_MS)
   }
 

@@ -17,7 +17,7 @@ const OTHER_SECRET = 'the other broker has another --cluster-secret or another -
  */
 export type LinkPurpose = 'replication' | ClientPurpose
 
-/** `client` is an MQTT client. Brokers before 0.6.0 refuse a native one. */
+/** `client` is an MQTT client. */
 export type ClientPurpose = 'client' | 'native'
 
 /** The opener's first bytes, which state the purpose. */
@@ -31,12 +31,7 @@ const MAGICS: Readonly<Record<LinkPurpose, Buffer>> = {
 export interface SharedSecret {
   /** Name of the cluster. A broker of another cluster is refused even if it has the same secret. */
   readonly cluster: string
-  /**
-   * Possible spellings of the secret. The end that accepts a connection accepts each of them. The end that opens it
-   * uses the first one; if that spelling is refused, it moves to the end of the list, so that the next attempt uses
-   * another. Brokers of older releases know only one spelling.
-   */
-  readonly secrets: string[]
+  readonly secret: string
 }
 
 /**
@@ -79,21 +74,11 @@ export async function shakeHands(
     const theirs = hello.subarray(MAGIC_BYTES + 1)
     const nonces = side === 'opener' ? [mine, theirs] : [theirs, mine]
     const label = (end: string) => (agreed === 'replication' ? end : `${agreed}-${end}`)
-    const proofBy = (secret: string, end: string) => proof(label(end), shared.cluster, secret, nonces)
-    if (side === 'acceptor') {
-      const given = await take(PROOF_BYTES)
-      const secret = shared.secrets.find((each) => timingSafeEqual(given, proofBy(each, 'opener')))
-      if (secret === undefined) throw new Error(OTHER_SECRET)
-      socket.write(proofBy(secret, 'acceptor'))
-    } else {
-      const secret = shared.secrets[0]!
-      socket.write(proofBy(secret, 'opener'))
-      const answer = await take(PROOF_BYTES).catch((error: unknown) => {
-        if (shared.secrets[0] === secret) shared.secrets.push(shared.secrets.shift()!)
-        throw error
-      })
-      if (!timingSafeEqual(answer, proofBy(secret, 'acceptor'))) throw new Error(OTHER_SECRET)
-    }
+    const proofBy = (end: string) => proof(label(end), shared.cluster, shared.secret, nonces)
+    if (side === 'opener') socket.write(proofBy('opener'))
+    const expected = proofBy(side === 'opener' ? 'acceptor' : 'opener')
+    if (!timingSafeEqual(await take(PROOF_BYTES), expected)) throw new Error(OTHER_SECRET)
+    if (side === 'acceptor') socket.write(proofBy('acceptor'))
     return agreed
   } catch (error) {
     socket.destroy()

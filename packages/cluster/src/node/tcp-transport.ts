@@ -3,7 +3,6 @@ import { GomqError } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
 import { CertificateError } from '@gomq/protocol/node'
 import type { Link, LinkFailure, LinkHandler, Transport } from '../transport.js'
-import { type SecretOptions, withSecrets } from './deprecated.js'
 import { type ClientPurpose, type SharedSecret, shakeHands } from './handshake.js'
 import { KEEP_ALIVE_MS, placeOf, STRANGERS_MAX } from './link-socket.js'
 import { LinkSecurity, type LinkTls } from './link-tls.js'
@@ -13,7 +12,7 @@ import { TcpLink } from './tcp-link.js'
 const HANDSHAKE_TIMEOUT_MS = 3_000
 
 /** Options of {@link TcpTransport}. */
-export interface TcpTransportOptions extends SecretOptions {
+export interface TcpTransportOptions extends SharedSecret {
   readonly listen: { readonly host: string; readonly port: number }
   /** Timeout for opening a connection, and for its handshake; 3 s by default. */
   readonly handshakeTimeoutMs?: number
@@ -25,7 +24,7 @@ export interface TcpTransportOptions extends SecretOptions {
 
 /** Links between brokers over TCP, with a port of its own. */
 export class TcpTransport implements Transport {
-  readonly #options: TcpTransportOptions & SharedSecret
+  readonly #options: TcpTransportOptions
   readonly #security: LinkSecurity | undefined
   readonly #sockets = new Set<Socket>()
   #strangers = 0
@@ -34,7 +33,7 @@ export class TcpTransport implements Transport {
   readonly #takers = new Map<ClientPurpose, (socket: Socket) => void>()
 
   constructor(options: TcpTransportOptions) {
-    this.#options = withSecrets(options)
+    this.#options = options
     this.#security = options.tls && new LinkSecurity(options.tls, this.#timeoutMs)
   }
 

@@ -1,8 +1,7 @@
-import type { MessageChange } from '@gomq/cluster/testing'
 import { expect, it } from 'vitest'
 import { ElectionPromise } from '../../src/core/election-promise.js'
 import { RecordKeeper } from '../../src/core/record-keeper.js'
-import { cluster, world } from '../support/small-cluster.js'
+import { cluster } from '../support/small-cluster.js'
 
 type Broker = Awaited<ReturnType<typeof cluster>>['leader']
 
@@ -110,21 +109,6 @@ it('[R29] a promise to a killed leader delays no election', async () => {
   leader.crash()
   setEtcd(others, 'back')
   expect(await replace(others)).toBeLessThan(3500)
-})
-
-it('[R29] a follower of an older release is not asked, and the leader stops', async () => {
-  const { clock, start } = world()
-  const kinds = new Set<string>()
-  const older: MessageChange = (message) => {
-    kinds.add(message.kind)
-    return message.kind === 'welcome' ? { ...message, canPromise: false } : message
-  }
-  const brokers = ['a', 'b', 'c'].map((id) => start(id, undefined, undefined, undefined, older))
-  await clock.run(4000)
-  setEtcd(brokers, 'away')
-  await clock.run(5000)
-  expect(brokers.map(({ node }) => node.replication.role).sort()).toEqual(['member', 'member', 'suspended'])
-  expect(kinds).not.toContain('askPromise')
 })
 
 it('[R29] a leader that was cut off for a while without etcd does not resign when etcd returns', async () => {

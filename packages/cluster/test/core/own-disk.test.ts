@@ -104,18 +104,6 @@ test('R28: followers that save an epoch slowly cause one election, and the leade
   expect(troubles).not.toContain('network')
 })
 
-test('R28: a leader of an earlier release gets no report, which it could not read', async () => {
-  const { clock, others, start } = await withDisks(SOUND, SOUND, SOUND)
-  const kinds = new Set<string>()
-  const { node } = start(others[0]!.node.id, others[0]!.crash(), undefined, undefined, (message) => {
-    kinds.add(message.kind)
-    return message.kind === 'hello' ? { ...message, comparesDisks: false } : message
-  })
-  node.health.condition = { waitMs: 0, stalledMs: 0, measures: SLOW }
-  await clock.run(10_000)
-  expect([kinds.has('append'), kinds.has('majorityDisks')]).toEqual([true, false])
-})
-
 test('R28: a full leader goes on serving while no successor can be elected', async () => {
   const { clock, brokers, set, leader } = await withDisks(SOUND, SOUND, SOUND)
   for (const { client } of brokers) client.faults.isUnreachable = true

@@ -20,7 +20,7 @@ test.each([
   await once(server, 'listening')
   const links = new ClientLinks({
     cluster: 'c',
-    secrets: ['s'],
+    secret: 's',
     ...(count !== undefined && { followers: () => count }),
   })
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`

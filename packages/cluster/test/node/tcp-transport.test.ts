@@ -41,7 +41,7 @@ class End {
 function transport(options: Partial<TcpTransportOptions> = {}) {
   const made = new TcpTransport({
     listen: { host: '127.0.0.1', port: 0 },
-    secrets: ['s'],
+    secret: 's',
     cluster: 'c',
     handshakeTimeoutMs: 60_000,
     ...options,
@@ -156,33 +156,13 @@ describe('links between brokers', () => {
   })
 
   test.each([
-    ['secret', { secrets: ['another'] }],
+    ['secret', { secret: 'another' }],
     ['cluster', { cluster: 'another' }],
   ])('a broker with another %s gets no link, and is named', async (_, options) => {
     const server = await listening()
     expect(await reach(transport(options), server.address)).toBe('failed')
     expect(server.ends).toEqual([])
     expect(server.refused.join()).toMatch(/--cluster-secret/)
-  })
-
-  test('take the former option `secret`, and are refused without any', async () => {
-    const server = await listening()
-    const options = { listen: { host: '127.0.0.1', port: 0 }, cluster: 'c', handshakeTimeoutMs: 60_000 }
-    const old = new TcpTransport({ ...options, secret: 's' })
-    open.push(old)
-    expect(await reach(old, server.address)).toBeInstanceOf(End)
-    expect(() => new TcpTransport(options)).toThrow('pass the option `secrets`')
-  })
-
-  test('work between brokers with two secrets and brokers with either of these, in both directions', async () => {
-    const both = () => ({ secrets: ['s', 's\n'] })
-    for (const secrets of [['s'], ['s\n']]) {
-      const [old, renewed] = [await listening({ secrets }), await listening(both())]
-      expect(await reach(transport({ secrets }), renewed.address)).toBeInstanceOf(End)
-      const opener = transport(both())
-      if (secrets[0] === 's\n') expect(await reach(opener, old.address)).toBe('failed')
-      expect(await reach(opener, old.address)).toBeInstanceOf(End)
-    }
   })
 
   test('are not opened for strangers: random bytes, a forged append, silence, a flood', async () => {
