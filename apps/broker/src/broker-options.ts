@@ -63,8 +63,8 @@ export interface BrokerOptions extends TableLimits {
   readonly brokerId: string
   readonly brokerVersion: string
   /**
-   * The highest feature level that the broker can read; by default this version's. Tests set a lower level to act as an
-   * older version.
+   * The highest feature level that the broker can read; by default this version's. Tests set a higher level to act as a
+   * later version.
    */
   readonly featureLevelMax?: number
   /** The level of the log is not raised above this one. The broker still reads a log that has a higher level. */

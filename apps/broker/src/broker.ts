@@ -5,7 +5,7 @@ import type { ClusterStatus, Outage, Replication } from '@gomq/cluster'
 import { type Commands, type Listing, type RetentionRules, retentionRulesOf, type Users } from '@gomq/engine'
 import { countSkipped, type StoredErasure } from '@gomq/engine/internal'
 import { GomqError, type Offset } from '@gomq/protocol'
-import type { CountedRecords, Log, ReadRequest, ReadResult } from '@gomq/storage'
+import type { Log, ReadRequest, ReadResult } from '@gomq/storage'
 import type { Archiver } from '@gomq/storage/archive/internal'
 import type { BrokerOptions } from './broker-options.js'
 import type { BrokerState } from './broker-state.js'
@@ -26,7 +26,6 @@ import { RefusalCounts } from './measuring/refusal-counts.js'
 import { type Stats, statsOf } from './measuring/stats.js'
 import { nativeProtocol } from './protocols/native/native-protocol.js'
 import type { Protocol } from './protocols/protocol.js'
-import { ReleasedCommands } from './released-commands.js'
 import type { LeaderRole } from './role/leader-role.js'
 import type { Leader, Roles } from './role/roles.js'
 import { atMost, monotonicMsOf } from './scheduler.js'
@@ -46,7 +45,7 @@ type Phase = 'starting' | 'running' | 'stopping' | 'stopped' | 'failed'
  *     const handler = broker.accept(wire)           // for each client
  *     await broker.shutdown()
  */
-export class Broker extends ReleasedCommands {
+export class Broker {
   readonly #options: BrokerOptions
   /** Counts while the broker has no engine. */
   readonly #refusals = new RefusalCounts()
@@ -57,7 +56,6 @@ export class Broker extends ReleasedCommands {
   #opening: { resolve(): void; reject(error: Error): void } | undefined
 
   private constructor(options: BrokerOptions) {
-    super()
     this.#options = options
     this.#hosted = new HostedLog(options, {
       onServing: () => this.#opening?.resolve(),
@@ -98,11 +96,6 @@ export class Broker extends ReleasedCommands {
   /** The cluster as this broker knows it. Without a cluster it consists of this broker only. */
   get cluster(): ClusterStatus {
     return this.#replication.status
-  }
-
-  /** The highest feature level that all brokers are known to allow. */
-  get readableLevel(): number {
-    return this.#replication.readableLevel.level
   }
 
   /**
@@ -220,11 +213,6 @@ export class Broker extends ReleasedCommands {
     return localPublisher
   }
 
-  /** @deprecated  the former name of {@link localPublisher} */
-  get door(): LocalPublisher {
-    return this.localPublisher
-  }
-
   /**
    * Lists of topics, sessions and clients, to show to operators.
    * @throws GomqError NOT_LEADER, NO_LEADER  the broker does not lead
@@ -303,11 +291,6 @@ export class Broker extends ReleasedCommands {
     return this.#leaderRole().driver.openLocalSubscriber(name, subscription, reader, user)
   }
 
-  /** @deprecated  the former name of {@link openLocalSubscriber} */
-  openReadingDoor(name: string, subscription: LocalSubscription, reader: SubscriptionReader): LocalSubscriber {
-    return this.openLocalSubscriber(name, subscription, reader)
-  }
-
   nowMs(): number {
     return this.#options.scheduler.nowMs()
   }
@@ -348,7 +331,7 @@ export class Broker extends ReleasedCommands {
    * @throws GomqError  the error of the command; SHUTTING_DOWN, NOT_LEADER or NO_LEADER if the broker does not serve,
    *   or stops serving meanwhile. If it stops meanwhile, the command may have been carried out
    */
-  override async command<T>(run: (commands: Commands, nowMs: number) => T): Promise<T> {
+  async command<T>(run: (commands: Commands, nowMs: number) => T): Promise<T> {
     return await this.#serving().command(run)
   }
 
@@ -377,12 +360,9 @@ export class Broker extends ReleasedCommands {
     return this.#log.knowsTopicFrom(topic, offset)
   }
 
-  /** @deprecated  pass a `CountRequest` */
-  countFrom(from: Offset, wants: (topic: string) => boolean, stepsMax: number): CountedRecords | undefined
   /** Counts committed records; see `Log.countFrom`. */
-  countFrom(...request: Parameters<Log['countFrom']>): ReturnType<Log['countFrom']>
-  countFrom(...request: unknown[]): unknown {
-    return this.#log.countFrom(...(request as Parameters<Log['countFrom']>))
+  countFrom(...request: Parameters<Log['countFrom']>): ReturnType<Log['countFrom']> {
+    return this.#log.countFrom(...request)
   }
 
   /** Lower bound of the append times from `offset` on; see `Log.timeBefore`. */

@@ -104,7 +104,7 @@ export class HostedLog {
 
   /** The highest feature level to which this broker lets the log be raised. */
   get #featureLevelAllowed(): number {
-    return Math.min(this.featureLevelMax, this.#options.featureLevelHeld ?? FEATURE_LEVEL_MAX)
+    return Math.min(this.featureLevelMax, this.#options.featureLevelHeld ?? this.featureLevelMax)
   }
 
   get #waitingFiles(): number {

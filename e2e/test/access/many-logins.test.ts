@@ -2,7 +2,7 @@ import { connect as connectTcp, type Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient } from '@gomq/client'
 import { decodePacket, encodeFrame, encodePlainCredentials, FrameSplitter, PacketType } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { isLong, LONG_MS } from '../support/campaign.js'
 import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
@@ -46,7 +46,7 @@ async function addUsers(
 async function comeIn(address: string, { name, password }: Login): Promise<Socket> {
   const [host, port] = address.split(':')
   const authData = encodePlainCredentials({ username: name, password })
-  const hello = encodeFrame(connectPacket({ clientId: name, authMethod: 'PLAIN', authData }))
+  const hello = encodeFrame(nativeConnectPacket({ clientId: name, authMethod: 'PLAIN', authData }))
   for (;;) {
     const socket = connectTcp({ host: host!, port: Number(port), noDelay: true })
     const splitter = new FrameSplitter(FRAME_BYTES_MAX)

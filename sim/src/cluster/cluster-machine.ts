@@ -1,6 +1,6 @@
 import { Broker } from '@gomq/broker'
 import type { RecoveryWord } from '@gomq/cluster'
-import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, GomqError, InvariantError } from '@gomq/protocol'
+import { FEATURE_LEVEL_MAX, GomqError, InvariantError } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { replicaRecordStore } from '@gomq/storage'
 import { SimDisk } from '@gomq/storage/testing'
@@ -10,6 +10,7 @@ import type { World } from '../world.js'
 import { BrokerLife } from './broker-life.js'
 import type { ClusterPorts } from './cluster-ports.js'
 import type { LogMarks } from './committed-epochs.js'
+import { LATER_LEVEL_MAX } from './feature-levels.js'
 import type { Copy } from './witness.js'
 
 /** Time allowed for a graceful stop. It is longer than a handover and leaving the cluster may take. */
@@ -52,7 +53,7 @@ export class ClusterMachine {
     this.#ports = ports
     this.id = id
     this.pace = { syncMsMax: 5, ignoresSyncs: world.plant === 'unsynced-acks' }
-    this.featureLevelMax = world.isUpgraded ? FEATURE_LEVEL_MIN : FEATURE_LEVEL_MAX
+    this.featureLevelMax = world.isUpgraded ? FEATURE_LEVEL_MAX : LATER_LEVEL_MAX
     this.#left = this.#nothing()
     this.#newDisk()
     this.start()

@@ -88,9 +88,7 @@ export function plantedTransport(transport: Transport, planted: Planted): Transp
       return { ...message, logEndOffset: end, epochStarts }
     })
   if (plant === 'no-promises')
-    return changedTransport(transport, (message) =>
-      message.kind === 'welcome' ? { ...message, canPromise: false } : message,
-    )
+    return changedTransport(transport, (message) => (message.kind === 'promise' ? { ...message, forMs: 0 } : message))
   return transport
 }
 

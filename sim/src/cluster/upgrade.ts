@@ -1,8 +1,9 @@
 import type { Broker } from '@gomq/broker'
-import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, GomqError } from '@gomq/protocol'
+import { FEATURE_LEVEL_MAX, GomqError } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import type { World } from '../world.js'
 import type { ClusterMachine } from './cluster-machine.js'
+import { LATER_LEVEL_MAX } from './feature-levels.js'
 
 /** The cluster that is upgraded. */
 export interface Upgraded {
@@ -31,12 +32,12 @@ export class Upgrade {
 
   /** Whether the feature level has risen and every broker knows it. */
   get isDone(): boolean {
-    return this.#isDone && this.#cluster.machines.every(({ broker }) => broker?.featureLevel === FEATURE_LEVEL_MAX)
+    return this.#isDone && this.#cluster.machines.every(({ broker }) => broker?.featureLevel === LATER_LEVEL_MAX)
   }
 
   /** Installs the newer version on the remaining machines; their processes are restarted soon. */
   finish(): void {
-    for (const machine of this.#cluster.machines) machine.featureLevelMax = FEATURE_LEVEL_MAX
+    for (const machine of this.#cluster.machines) machine.featureLevelMax = LATER_LEVEL_MAX
   }
 
   #actLater(): void {
@@ -46,23 +47,23 @@ export class Upgrade {
   #act(): void {
     const { machines, serving } = this.#cluster
     const machine = this.#random.pick(machines)
-    const isOld = machine.broker?.featureLevelMax === FEATURE_LEVEL_MIN
-    if (this.#world.isFaulty) machine.featureLevelMax = FEATURE_LEVEL_MAX
-    if (isOld && machine.featureLevelMax === FEATURE_LEVEL_MAX && this.#random.chance(0.5)) machine.stop()
+    const isOld = machine.broker?.featureLevelMax === FEATURE_LEVEL_MAX
+    if (this.#world.isFaulty) machine.featureLevelMax = LATER_LEVEL_MAX
+    if (isOld && machine.featureLevelMax === LATER_LEVEL_MAX && this.#random.chance(0.5)) machine.stop()
     if (serving !== undefined) this.#ask(serving)
     this.#actLater()
   }
 
   #ask(broker: Broker): void {
     broker
-      .command((commands, nowMs) => commands.needFeatureLevel(FEATURE_LEVEL_MAX, 'the simulator', nowMs))
+      .command((commands, nowMs) => commands.needFeatureLevel(LATER_LEVEL_MAX, 'the simulator', nowMs))
       .then(
         () => {
-          this.#world.trace.add('upgrade', `the feature level is ${FEATURE_LEVEL_MAX}`)
+          this.#world.trace.add('upgrade', `the feature level is ${LATER_LEVEL_MAX}`)
           this.#isDone = true
           for (const { id, broker: each } of this.#cluster.machines)
-            if (each?.featureLevelMax === FEATURE_LEVEL_MIN)
-              this.#world.report('the feature level waits for all', `${id} reads up to ${FEATURE_LEVEL_MIN}`)
+            if (each?.featureLevelMax === FEATURE_LEVEL_MAX)
+              this.#world.report('the feature level waits for all', `${id} reads up to ${FEATURE_LEVEL_MAX}`)
         },
         (error: unknown) => {
           // Another broker may lead now, or the broker may have ended. The next attempt asks again.

@@ -2,6 +2,7 @@ import type { Broker } from '@gomq/broker'
 import { delayedTopicOf, GomqError } from '@gomq/protocol'
 import { Caller } from '../clients/caller.js'
 import { messageBatch } from '../clients/message-batch.js'
+import { publishAlone } from '../clients/publish-alone.js'
 import type { Delivered, Outcome, Report } from '../history.js'
 import { reminderValue } from './reminder-value.js'
 
@@ -115,7 +116,7 @@ export class Reminders extends Caller {
     const heldMs = clock.nowMs() - calledMs
     const storing =
       dedupeId === undefined
-        ? broker.publishTogether([batch]).then(([offset]) => ({ offset: offset!, isDuplicate: false }))
+        ? publishAlone(broker, batch).then(([offset]) => ({ offset: offset!, isDuplicate: false }))
         : broker.command(({ deduplicating }, nowMs) => {
             const call = { batch, dedupeId, dedupeMs: DEDUPE_MS, isReplacing: false, callId, heldMs }
             return deduplicating.publish(call, undefined, nowMs)
@@ -163,7 +164,7 @@ export class Reminders extends Caller {
       ({ outcome, isDuplicate, calledMs }) => outcome === 'ok' && !isDuplicate && calledMs < releasedMs,
     )
     if (released === undefined) return this.#publish(broker)
-    this.#watch(broker, broker.publishTogether([this.#batchOf(released.value, 1)]), () => this.callLater())
+    this.#watch(broker, publishAlone(broker, this.#batchOf(released.value, 1)), () => this.callLater())
   }
 
   #settle(broker: Broker, offsets: readonly number[], isCancelled: boolean): Promise<number> {

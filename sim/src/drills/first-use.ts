@@ -1,7 +1,8 @@
 import type { Broker } from '@gomq/broker'
-import { FEATURE_LEVEL_MAX, GomqError } from '@gomq/protocol'
+import { GomqError } from '@gomq/protocol'
 import type { Cluster } from '../cluster/cluster.js'
 import type { ClusterMachine } from '../cluster/cluster-machine.js'
+import { LATER_LEVEL_MAX } from '../cluster/feature-levels.js'
 import { KeyedTopic } from '../cluster/keyed-topic.js'
 import { cutCoordinator, isolate } from '../cluster/outages.js'
 import type { World } from '../world.js'
@@ -20,7 +21,7 @@ export const FIRST_USE: Drill = {
     strike(world) {
       const { serving } = cluster
       // The highest level is left for the end of the run.
-      if (serving?.featureLevel === undefined || serving.featureLevel + 1 >= FEATURE_LEVEL_MAX) return false
+      if (serving?.featureLevel === undefined || serving.featureLevel + 1 >= LATER_LEVEL_MAX) return false
       // The other faults may fail the call.
       useLevel(serving, serving.featureLevel + 1).catch((error: unknown) => {
         if (!(error instanceof GomqError)) world.report('the broker goes on', String(error))
@@ -34,9 +35,9 @@ export const FIRST_USE: Drill = {
     for (const machine of minorityOf(world, cluster)) sendAway(world, cluster, machine)
     // The leases of the absent brokers survive only the shortest of these waits.
     await topic.publishFor(3_000 + world.random.below(AWAY_MS / 2))
-    world.trace.add('world', `uses feature level ${FEATURE_LEVEL_MAX} in a log of ${cluster.serving?.featureLevel}`)
+    world.trace.add('world', `uses feature level ${LATER_LEVEL_MAX} in a log of ${cluster.serving?.featureLevel}`)
     await topic.call((broker) =>
-      useLevel(broker, FEATURE_LEVEL_MAX).catch((error: unknown) => {
+      useLevel(broker, LATER_LEVEL_MAX).catch((error: unknown) => {
         if (!(error instanceof GomqError) || error.code !== 'UNSUPPORTED_FEATURE') throw error
         world.report('a majority offers every feature', error.message)
       }),

@@ -2,6 +2,7 @@ import type { Broker } from '@gomq/broker'
 import { GomqError, RETENTION_DEFAULTS } from '@gomq/protocol'
 import { Caller } from '../clients/caller.js'
 import { messageBatch } from '../clients/message-batch.js'
+import { publishAlone } from '../clients/publish-alone.js'
 import { HURRIED_TOPICS, hurriedValue } from './group-plan.js'
 
 const FILTER = 'x/#'
@@ -26,17 +27,17 @@ export class HurriedWork extends Caller {
   async #act(broker: Broker): Promise<void> {
     const { random } = this
     const choice = random.below(20)
-    if (choice > 2) await broker.publishTogether([this.#batch()])
+    if (choice > 2) await publishAlone(broker, this.#batch())
     else if (choice > 0) {
       const acked = { isAckedRemoved: true, ...(random.chance(0.3) && { keepAckedMs: 1 + random.below(1000) }) }
       const policy = random.chance(0.5) ? { maxCount: 1 + random.below(20) } : acked
       const call = { filter: FILTER, policy: { ...RETENTION_DEFAULTS, filter: FILTER, ...policy } }
       this.world.history.policies.push({ ...call, outcome: 'info' })
-      await broker.putPolicy(call.policy)
+      await broker.command(({ policies }, nowMs) => policies.put(call.policy, nowMs))
     } else {
       const filters = random.chance(0.5) ? HURRIED_TOPICS : [random.pick(HURRIED_TOPICS)]
       const change = { filters, retry: { delaysMs: [random.below(500)] }, ratePerSec: random.pick([0, 0, 50]) }
-      await broker.changeGroups((groups, nowMs) => groups.put('hurried', change, undefined, nowMs))
+      await broker.command(({ groups }, nowMs) => groups.put('hurried', change, undefined, nowMs))
     }
   }
 

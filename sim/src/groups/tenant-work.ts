@@ -3,6 +3,7 @@ import { type Offset, RETENTION_DEFAULTS, type TenantChange } from '@gomq/protoc
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { Caller } from '../clients/caller.js'
 import { messageBatch } from '../clients/message-batch.js'
+import { publishAlone } from '../clients/publish-alone.js'
 import type { Served } from '../served.js'
 import type { World } from '../world.js'
 import type { GroupHistory } from './group-history.js'
@@ -55,7 +56,7 @@ export class TenantWork extends Caller {
     const topic = tenantFilter(plan.name, random.chance(0.2) ? 'urgent' : 'usual').replace('+', pick())
     const keys = Array.from({ length: 1 + random.below(random.chance(0.1) ? 20 : 4) }, pick)
     const values = keys.map((key) => tenantValue(plan.name, this.#published++, key))
-    const published = broker.publishTogether([messageBatch(this.world, topic, values, { keys })])
+    const published = publishAlone(broker, messageBatch(this.world, topic, values, { keys }))
     this.#then(broker, `publish ${keys.join(' ')} to ${topic}`, published, ([first]) => {
       for (const [i, value] of values.entries()) {
         const offset = (first! + i) as Offset
@@ -68,7 +69,12 @@ export class TenantWork extends Caller {
     const filter = tenantFilter(this.#group.plan.name)
     const policy = { ...RETENTION_DEFAULTS, filter, isAckedRemoved: true }
     this.world.history.policies.push({ filter, policy, outcome: 'info' })
-    this.#then(broker, 'put the policy', broker.putPolicy(policy), () => (this.#hasPolicy = true))
+    this.#then(
+      broker,
+      'put the policy',
+      broker.command(({ policies }, nowMs) => policies.put(policy, nowMs)),
+      () => (this.#hasPolicy = true),
+    )
   }
 
   #pause(broker: Broker, tenant: string): void {
@@ -102,7 +108,7 @@ export class TenantWork extends Caller {
   }
 
   #put(broker: Broker, change: GroupHistory['plan']['settings'] | { readonly filters: readonly string[] }): void {
-    const put = broker.changeGroups((groups, nowMs) => groups.put(this.#group.plan.name, change, 0 as Offset, nowMs))
+    const put = broker.command(({ groups }, nowMs) => groups.put(this.#group.plan.name, change, 0 as Offset, nowMs))
     this.#then(broker, `put ${JSON.stringify(change)}`, put)
   }
 

@@ -10,7 +10,7 @@ import type { ServerCertificates } from './tls/server-certificates.js'
 /** The means by which a process reaches etcd and the brokers of its cluster. */
 export interface ClusterPorts {
   /** What both ends of a link must agree on. */
-  readonly shared: { readonly cluster: string; readonly secrets: string[]; readonly tls: LinkTls | undefined }
+  readonly shared: { readonly cluster: string; readonly secret: string; readonly tls: LinkTls | undefined }
   /** It does not listen yet. */
   readonly transport: TcpTransport
   readonly clock: Clock
@@ -37,7 +37,7 @@ export async function clusterPorts(
     certificates === undefined || replicationTls === 'off'
       ? undefined
       : { mode: replicationTls, credentials: () => certificates.towardsBrokers }
-  const shared = { cluster, secrets: clusterSecret.length === 0 ? [''] : [...clusterSecret], tls }
+  const shared = { cluster, secret: clusterSecret, tls }
   return {
     shared,
     etcdCertificates,

@@ -139,7 +139,7 @@ export async function joinCluster(
       // A forwarded client needs no TLS of its own: if the brokers use TLS, the link between them is encrypted.
       const takerOf = (spoken: Protocol) => {
         const intake = new ClientIntake({ protocol: spoken, isPlain: true, connections, accept })
-        return takeForwardedClients({ intake, isProved: clusterSecret.length > 0, log })
+        return takeForwardedClients({ intake, isProved: clusterSecret !== '', log })
       }
       transport.takeClients(takerOf(protocol))
       transport.takeClients(takerOf(nativeProtocol(joinBytes)), 'native')

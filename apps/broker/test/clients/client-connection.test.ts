@@ -1,5 +1,5 @@
 import { concatBytes, encodeFrame, type Packet, PacketType } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { JOB_COMMANDS_PER_TURN } from '../../src/limits.js'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
@@ -13,7 +13,7 @@ describe('a connection', () => {
     const broker = await openBroker({ scheduler })
     const silent = new MemoryClient(broker)
     const slow = new MemoryClient(broker)
-    const frame = encodeFrame(connectPacket())
+    const frame = encodeFrame(nativeConnectPacket())
     for (let second = 0; second < 9; second++) {
       slow.sendBytes(frame.subarray(second, second + 1))
       scheduler.advance(1_000)

@@ -1,13 +1,13 @@
 import { encodeFrame, GomqError } from '@gomq/protocol'
 import { crc32, inflate } from '@gomq/protocol/node'
-import { connectPacket, SeededRandom } from '@gomq/protocol/testing'
+import { nativeConnectPacket, SeededRandom } from '@gomq/protocol/testing'
 import { expect, test, vi } from 'vitest'
 import { mqttProtocol } from '../../src/protocols/mqtt/mqtt-protocol.js'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
 import { openBroker } from '../harness/memory-broker.js'
 
 const CONNECTS = {
-  native: encodeFrame(connectPacket()),
+  native: encodeFrame(nativeConnectPacket()),
   mqtt: Buffer.from('100d00044d51545404020005000161', 'hex'),
 }
 

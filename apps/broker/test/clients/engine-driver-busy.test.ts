@@ -1,5 +1,5 @@
 import { type Packet, PacketType } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { NodeScheduler } from '../../src/node/clock/node-scheduler.js'
 import { memoryDisk, openBroker } from '../harness/memory-broker.js'
@@ -29,7 +29,7 @@ test('a client that disconnects in an orderly way and connects again at once lea
   const goodbye: Packet = { type: PacketType.DISCONNECT, code: null, message: '' }
   first.send(...textsOf(20).map((text) => publishPacket(0, batchOf('n', [text], { qos: 0 }))), goodbye)
   const second = new MemoryClient(broker)
-  second.send(connectPacket({ clientId: 'c' }))
+  second.send(nativeConnectPacket({ clientId: 'c' }))
   await second.queue.take(PacketType.CONNACK)
   await second.publish(1, batchOf('n', ['end']))
   const messages = await watcher.queue.messages(21)

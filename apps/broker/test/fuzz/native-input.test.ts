@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { encodeFrame, encodeMsgpack, PacketType } from '@gomq/protocol'
-import { connectPacket, SeededRandom } from '@gomq/protocol/testing'
+import { nativeConnectPacket, SeededRandom } from '@gomq/protocol/testing'
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { BrokerProcess } from '../../src/node/broker-process.js'
@@ -78,7 +78,7 @@ describe('hostile input over TCP closes at most its own connection:', () => {
     const random = new SeededRandom(7)
     const below = (max: number): number => Math.floor(random.next() * max)
     const good = [
-      encodeFrame(connectPacket()),
+      encodeFrame(nativeConnectPacket()),
       encodeFrame(publishPacket(5, batchOf('a', ['x', 'y']))),
       encodeFrame(subscribePacket()),
       encodeFrame({ type: PacketType.ACK, requestId: 3, subscriptionId: 1, ranges: [0, 5, 7, 9] }),
@@ -134,9 +134,13 @@ describe('hostile input over TCP closes at most its own connection:', () => {
   test('an unsupported version, a packet before CONNECT, a second CONNECT', async () => {
     const broker = await startBroker()
     const bystander = await Bystander.start(broker)
-    await expectRefused(broker, encodeFrame(connectPacket({ versionMin: 200, versionMax: 210 })), 'UNSUPPORTED_VERSION')
+    await expectRefused(
+      broker,
+      encodeFrame(nativeConnectPacket({ versionMin: 200, versionMax: 210 })),
+      'UNSUPPORTED_VERSION',
+    )
     await expectRefused(broker, encodeFrame({ type: PacketType.PINGREQ, requestId: 1 }), 'PROTOCOL_ERROR')
-    await expectRefused(broker, encodeFrame(connectPacket()), 'PROTOCOL_ERROR', true)
+    await expectRefused(broker, encodeFrame(nativeConnectPacket()), 'PROTOCOL_ERROR', true)
     await bystander.expectAlive()
   })
 
@@ -144,7 +148,7 @@ describe('hostile input over TCP closes at most its own connection:', () => {
     const broker = await startBroker()
     const bystander = await Bystander.start(broker)
     const client = await TcpClient.open(broker.tcp.port)
-    for (const byte of encodeFrame(connectPacket())) client.sendBytes(Uint8Array.of(byte))
+    for (const byte of encodeFrame(nativeConnectPacket())) client.sendBytes(Uint8Array.of(byte))
     await client.queue.take(PacketType.CONNACK)
     for (const byte of encodeFrame(publishPacket(77, batchOf('slow', ['drip'])))) {
       client.sendBytes(Uint8Array.of(byte))

@@ -1,5 +1,5 @@
 import { type ConnectPacket, PacketType } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import type { Broker } from '../../src/broker.js'
 import type { Wire, WireHandler } from '../../src/clients/wire.js'
 import { NativeClient } from './native-client.js'
@@ -29,7 +29,7 @@ export class MemoryClient extends NativeClient implements Wire {
     fields: Partial<ConnectPacket> = {},
   ): Promise<MemoryClient> {
     const client = new MemoryClient(broker)
-    client.send(connectPacket({ clientId, ...fields }))
+    client.send(nativeConnectPacket({ clientId, ...fields }))
     await client.queue.take(PacketType.CONNACK)
     return client
   }

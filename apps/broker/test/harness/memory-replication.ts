@@ -1,5 +1,5 @@
 import type { ClusterStatus, ReplicaRole, Replication, ReplicationHandler } from '@gomq/cluster'
-import { epoch, type Offset, type ReadableLevel } from '@gomq/protocol'
+import { epoch, FEATURE_LEVEL_MAX, type Offset, type ReadableLevel } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import type { SimDisk } from '@gomq/storage/testing'
 import { expect } from 'vitest'
@@ -17,7 +17,7 @@ export class MemoryReplication implements Replication {
   isLeaseValid = true
   /** Whether the leader commits its batches as soon as it has synced them. */
   commitsAtOnce = true
-  readableLevel: ReadableLevel = { level: 1, reason: 'b2 (@gomq/broker 0.1.0) reads up to 1' }
+  readableLevel: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version reads no higher level' }
   readonly said: string[] = []
   readonly id: string
   readonly #parts: ReplicationParts
@@ -172,8 +172,11 @@ export async function lead({ broker, replication }: Member, epoch: number): Prom
 }
 
 /** Two brokers of a cluster: `a` leads and serves clients, and `b` follows. `options` apply to `b`. */
-export async function openPair(options: Partial<BrokerOptions> = {}): Promise<{ a: Member; b: Member }> {
-  const a = await openMember('a')
+export async function openPair(
+  options: Partial<BrokerOptions> = {},
+  ofLeader: Partial<BrokerOptions> = {},
+): Promise<{ a: Member; b: Member }> {
+  const a = await openMember('a', ofLeader)
   const b = await openMember('b', options)
   b.replication.follow(a.replication)
   await lead(a, 1)

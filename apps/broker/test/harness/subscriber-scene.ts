@@ -1,5 +1,5 @@
 import { PacketType, type SubscribePacket } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import type { IClientOptions } from 'mqtt'
 import { expect } from 'vitest'
 import { TestScheduler } from '../../src/node/testing/test-scheduler.js'
@@ -43,7 +43,7 @@ export async function subscriberScene(users: Record<string, object> = {}) {
     subscribe: async (clientId: string, fields: Partial<SubscribePacket>, user = 'root') => {
       const client = await TcpClient.open(broker.tcp.port)
       const authData = Buffer.from(`\0${user}\0${PASSWORD}`)
-      client.send(connectPacket({ clientId, keepAliveSec: 0, authMethod: 'PLAIN', authData }))
+      client.send(nativeConnectPacket({ clientId, keepAliveSec: 0, authMethod: 'PLAIN', authData }))
       await client.queue.take(PacketType.CONNACK)
       await client.subscribe(fields)
       return client

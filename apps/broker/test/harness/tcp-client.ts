@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net'
 import { PacketType } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { NativeClient } from './native-client.js'
 
 /** A native client over TCP that can send any bytes. */
@@ -27,7 +27,7 @@ export class TcpClient extends NativeClient {
   /** Opens a connection and completes CONNECT. */
   static async connect(port: number, clientId: string | null = null, features: string[] = []): Promise<TcpClient> {
     const client = await TcpClient.open(port)
-    client.send(connectPacket({ clientId, features }))
+    client.send(nativeConnectPacket({ clientId, features }))
     await client.queue.take(PacketType.CONNACK)
     return client
   }

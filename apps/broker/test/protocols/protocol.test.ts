@@ -29,7 +29,7 @@ test('clients of two protocols can exchange messages', async () => {
   const { lines, say } = lineClient(broker)
   say('hello\nsub orders/#\npub orders/eu fi')
   say('rst\n')
-  await expect.poll(() => lines.toSorted()).toEqual(['orders/eu first', 'stored 1', 'subscribed', 'welcome'])
+  await expect.poll(() => lines.toSorted()).toEqual(['orders/eu first', 'stored 2', 'subscribed', 'welcome'])
   native.send(subscribePacket({ filters: ['orders/#'] }))
   expect((await native.queue.messages(1))[0]).toMatchObject({ topic: 'orders/eu', value: 'first' })
   // The translator grants credit for one message after each delivery. That request must reach the engine, although the

@@ -1,5 +1,5 @@
 import { type Offset, PacketType, partingOffset } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import type { SimDisk } from '@gomq/storage/testing'
 import { expect, test } from 'vitest'
 import type { Broker } from '../../src/broker.js'
@@ -83,7 +83,7 @@ test('a crash at any moment leaves a log that can be opened, and continues at th
 /** The log runs that CONNACK reports to a client. */
 async function runsOf(broker: Broker) {
   const client = new MemoryClient(broker)
-  client.send(connectPacket({ clientId: 'c' }))
+  client.send(nativeConnectPacket({ clientId: 'c' }))
   return (await client.queue.take(PacketType.CONNACK)).logRuns!
 }
 

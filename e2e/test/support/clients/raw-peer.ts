@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect as connectTcp, type Socket } from 'node:net'
 import { type ConnackPacket, decodePacket, encodeFrame, FrameSplitter, type Packet, PacketType } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 
 const FRAME_BYTES_MAX = 64 * 1024 * 1024
 const PACKETS_WITHIN_MS = 60_000
@@ -31,7 +31,7 @@ export class RawPeer {
     const socket = connectTcp({ host: host!, port: Number(port), noDelay: true })
     await once(socket, 'connect')
     const peer = new RawPeer(socket)
-    peer.send(connectPacket({ features, clientId, agent: 'raw', sessionExpirySec: 3600 }))
+    peer.send(nativeConnectPacket({ features, clientId, agent: 'raw', sessionExpirySec: 3600 }))
     await peer.until(() => peer.of<ConnackPacket>(PacketType.CONNACK).length === 1)
     return peer
   }

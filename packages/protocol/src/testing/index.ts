@@ -1,3 +1,3 @@
-export { connectPacket } from './connect-packet.js'
+export { connectPacket, nativeConnectPacket } from './connect-packet.js'
 export { hostileText } from './hostile-text.js'
 export { SeededRandom } from './seeded-random.js'

@@ -164,7 +164,7 @@ describe('docker-compose.yml, a cluster', () => {
       expect(advertiseTcpInside).toEqual({ host: name, port: tcpInside!.port })
       expect(advertiseHttp).toEqual({ host: name, port: http!.port })
       expect(advertiseReplication).toEqual({ host: name, port: replication.port })
-      expect(clusterSecret).toEqual(['a secret'])
+      expect(clusterSecret).toBe('a secret')
     }
   })
 

@@ -9,7 +9,7 @@ import { startBroker } from '../../../../apps/broker/test/harness/broker-process
 import { CertificateAuthority, pem } from '../../../../e2e/test/support/clients/certificates.js'
 import { EtcdProcess, skipWithoutEtcd } from '../../../../e2e/test/support/processes/etcd-process.js'
 import { encodeFrame } from '../../../../packages/protocol/src/index.js'
-import { connectPacket } from '../../../../packages/protocol/src/testing/index.js'
+import { nativeConnectPacket } from '../../../../packages/protocol/src/testing/index.js'
 import { ADMIN_PREAMBLE } from '../../../../packages/protocol/src/wire/admin-preamble.js'
 import { freePort } from '../../../test-support/src/free-port.js'
 
@@ -35,7 +35,7 @@ function doorsTo(leader: string) {
     `sec-websocket-key: ${Buffer.alloc(16).toString('base64')}`,
   )
   const binaryFrame = Buffer.of(0x82, 0x80 | MQTT_CONNECT.length, 0, 0, 0, 0, ...MQTT_CONNECT)
-  const native = encodeFrame(connectPacket({ clientId: null, unreachable: leader }))
+  const native = encodeFrame(nativeConnectPacket({ clientId: null, unreachable: leader }))
   return [
     ['native', 'tcp', native, GOMQ_VERSION],
     ['HTTP on the native port', 'tcp', Buffer.concat([ADMIN_PREAMBLE, request('/v1/topics')]), HTTP_OK],

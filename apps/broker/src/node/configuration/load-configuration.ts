@@ -200,7 +200,7 @@ function checkCluster(configuration: Configuration): void {
       throw invalid(
         `--${flag} takes a free port, and the brokers of a cluster must know each other's: name the port, or add --advertise-${flag}`,
       )
-  if (clusterSecret.length === 0 && !isLoopback(replication.host))
+  if (clusterSecret === '' && !isLoopback(replication.host))
     throw invalid(
       `--replication ${formatEndpoint(replication)} can be reached from other machines: add --cluster-secret, the same for all brokers of the cluster`,
     )

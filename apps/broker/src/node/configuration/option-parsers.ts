@@ -4,10 +4,14 @@ import { durationText, parseDuration, parseSize, sizeText } from '@gomq/api/inte
 import {
   decodeFileText,
   decodePasswordFile,
+  FEATURE_LEVEL_MAX,
+  FEATURE_LEVEL_MIN,
+  FEATURE_LEVEL_WRITTEN_MIN,
   GomqError,
   meansOff,
   meansOn,
   type Offset,
+  releaseOfLevel,
   validateTopicFilter,
   withoutLineEnd,
 } from '@gomq/protocol'
@@ -90,6 +94,15 @@ export function integer(min: number, max: number): Schema<number> {
     }
     return number
   }
+}
+
+/** A feature level that this version can write. To ignore a lower one would end the operator's way back in silence. */
+export const featureLevel: Schema<number> = (value) => {
+  const level = integer(FEATURE_LEVEL_MIN, FEATURE_LEVEL_MAX)(value)
+  if (level >= FEATURE_LEVEL_WRITTEN_MIN) return level
+  return refuse(
+    `is too low: this version raises the log to level ${FEATURE_LEVEL_WRITTEN_MIN}, which releases before ${releaseOfLevel(FEATURE_LEVEL_WRITTEN_MIN)} cannot read; make a backup if you may go back to one, and remove the option`,
+  )
 }
 
 /** The value of `--recover-at`: a position as `offset@epoch`; see `RecoveryWord`. */
@@ -204,23 +217,20 @@ export const identifier: Schema<string> = (value) => {
 }
 
 /**
- * A secret that brokers share, or `@` and the file that holds it. The result is empty if there is none. The first entry
- * is the secret without the surrounding line ends and white space that editors may add. The second entry, if it
- * differs, is the secret as releases up to 0.2.0 read it: the file without its last line break.
+ * A secret that brokers share, or `@` and the file that holds it. The result is empty if there is none. It has
+ * none of the surrounding line ends and white space that editors may add.
  */
-export const secret: Schema<readonly string[]> = (value, given = value) => {
+export const secret: Schema<string> = (value, given = value) => {
   const text = String(given)
-  const isFile = text.startsWith('@')
-  const bytes = isFile ? inFile(text, (content) => content) : Buffer.from(text)
-  const asReleased = isFile ? bytes.toString().replace(/\r?\n$/, '') : text
-  return [...new Set([meantSecret(bytes) ?? asReleased, asReleased])].filter((text) => text !== '')
+  const bytes = text.startsWith('@') ? inFile(text, (content) => content) : Buffer.from(text)
+  return meantSecret(bytes) || bytes.toString().replace(/\r?\n$/, '')
 }
 
 /** A {@link secret} that must withstand guessing offline; undefined if there is none. */
 export const longSecret: Schema<string | undefined> = (value, given) => {
-  const [text] = secret(value, given)
-  return text === undefined || text.length >= 16
-    ? text
+  const text = secret(value, given)
+  return text === '' || text.length >= 16
+    ? text || undefined
     : refuse('has fewer than 16 characters; make one with openssl rand -hex 32')
 }
 

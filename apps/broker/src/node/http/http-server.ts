@@ -63,7 +63,7 @@ export interface HttpServerOptions extends AdminParts {
   /** With certificates this broker forwards requests over TLS; undefined: without TLS. */
   readonly certificates?: ServerCertificates | undefined
   /** Signs and verifies what forwarded requests say about their clients. */
-  readonly clusterSecret?: readonly string[] | undefined
+  readonly clusterSecret?: string | undefined
   /** Connections over which only health checks are answered. */
   readonly uncertified?: UncertifiedClients
   /** Connections that came through the native port. */
@@ -124,7 +124,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
       })
     : undefined
   const guard = browserGuard(httpHosts)
-  const clients = new RequestClients(options.clusterSecret ?? [])
+  const clients = new RequestClients(options.clusterSecret ?? '')
   server.addHook('onRequest', (request, reply, next) => {
     pace.begin(request.raw)
     reply.raw.once('close', () => {

@@ -90,7 +90,7 @@ export class RepeatedRequests {
     const named = `${requesterOf(request).user ?? ''}\0${CHANGE_KEY.parse(header, 'Idempotency-Key')}`
     const content = JSON.stringify([request.method, request.url, request.body], bigintAsText)
     const hash = createHmac('sha256', named).update(content).digest('base64')
-    // Releases before 0.4.0 ignored the header of a change, so a script may send one key with different changes.
+    // A script may send one key with different changes, so the content of a change is part of its key.
     const key = isChange ? hash : createHash('sha256').update(named).digest('base64')
     const requester = requesterOf(request)
     const run = async () => {

@@ -57,7 +57,7 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
             `this route takes no dryRun in a body, and has changed nothing; ${'dryRun' in query ? 'add dryRun=true to the query' : 'leave it out'}`,
           )
         const { exactIntegers, ...given }: Record<string, unknown> = {
-          // Released brokers ignore the query of a route without parameters.
+          // A route without parameters ignores its query.
           ...(hasQuery && parseQuery(request, query)),
           ...(hasBody && parseBody(body, request.body, example)),
         }

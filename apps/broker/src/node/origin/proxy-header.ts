@@ -17,7 +17,7 @@ const COMMAND = { LOCAL: 0x20, PROXY: 0x21 } as const
 const FAMILY = { IPV4: 0x11, IPV6: 0x21 } as const
 /** Fields after the addresses: data about TLS, and inside it the name in the client's certificate. */
 const FIELD = { TLS: 0x20, CERTIFICATE_NAME: 0x22 } as const
-/** An empty field from the range for applications, which older brokers ignore: the client uses WebSocket. */
+/** An empty field from the range for applications: the client uses WebSocket. */
 const WEBSOCKET_FIELD = 0xe7
 /** Flags: the client uses TLS, and has sent a certificate on this connection. */
 const TLS_WITH_CERTIFICATE = 0x03

@@ -32,8 +32,6 @@ export class DeclaredUsers {
   #declaration: UsersFile
   /** The epoch in which the file was last applied. */
   #saidIn: number | undefined
-  /** The feature level that was too low for the last attempt. It rises when a missing broker joins. */
-  #tooLowLevel = Number.POSITIVE_INFINITY
   #isSaying = false
   readonly #timer: NodeJS.Timeout
 
@@ -94,19 +92,14 @@ export class DeclaredUsers {
   /** Logs why the file could not be applied. Retriable errors are not logged, because the broker tries again. */
   #tell(error: Error, effect = 'changes before the error stay, and the rest were not made'): void {
     if (error instanceof GomqError && error.retriable) return
-    const isEarly = error instanceof GomqError && error.code === 'UNSUPPORTED_FEATURE'
-    const outcome = isEarly ? 'the broker tries again when all brokers allow it' : effect
-    this.#options.log.warn({ reason: error.message }, `the users in --users-file cannot be applied; ${outcome}`)
+    this.#options.log.warn({ reason: error.message }, `the users in --users-file cannot be applied; ${effect}`)
   }
 
   async #say(): Promise<void> {
     const { broker, log } = this.#options
     const { epoch } = broker.cluster
-    if (this.#isSaying || broker.state !== 'serving') return
-    const level = broker.readableLevel
-    if (this.#saidIn === epoch && level <= this.#tooLowLevel) return
+    if (this.#isSaying || broker.state !== 'serving' || this.#saidIn === epoch) return
     this.#saidIn = undefined
-    this.#tooLowLevel = Number.POSITIVE_INFINITY
     this.#isSaying = true
     const declaration = this.#declaration
     try {
@@ -131,8 +124,6 @@ export class DeclaredUsers {
       if (count > 0) log.info({ changes: count, otherUsers }, outcome)
       if (left.length > 0) log.warn({}, leftUsersText(left))
     } catch (error) {
-      if (error instanceof GomqError && error.code === 'UNSUPPORTED_FEATURE')
-        this.#tooLowLevel = Math.min(level, broker.readableLevel)
       // No other retry in this epoch: it would fail in the same way, and hashing passwords is slow.
       if (!(error instanceof GomqError && error.retriable)) this.#saidIn = epoch
       throw error

@@ -11,6 +11,7 @@ import {
   PacketType,
   REASON_LENGTH_MAX,
 } from '@gomq/protocol'
+import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import type { Translator } from '../protocol.js'
 import { FrameWriter } from './frame-writer.js'
 
@@ -47,6 +48,7 @@ export class NativeTranslator implements Translator {
       const frame = this.#splitter.next()
       if (frame === undefined) return undefined
       const packet = decode(frame)
+      if (packet.type === PacketType.CONNECT) checkRelease(packet.features)
       if (frame.byteLength <= this.#frameBytesMax || packet.type === PacketType.TRANSACT) return packet
       throw new GomqError(
         'FRAME_TOO_LARGE',
@@ -94,6 +96,15 @@ export class NativeTranslator implements Translator {
 }
 
 const HTTP_REFUSAL = 'HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\nconnection: close\r\n\r\n'
+
+/** @throws GomqError UNSUPPORTED_VERSION  the client lacks a feature that the engine takes for granted */
+function checkRelease(features: readonly string[]): void {
+  if (!STANDARD_FEATURES.every((name) => features.includes(name)))
+    throw new GomqError(
+      'UNSUPPORTED_VERSION',
+      'this client is older than 0.12.0, and the broker does not serve it; upgrade the client (gomq, @gomq/client or gomqctl)',
+    )
+}
 
 /** Any error here counts as a malformed frame, because decoding depends only on the bytes. */
 function decode(frame: Uint8Array): Packet {

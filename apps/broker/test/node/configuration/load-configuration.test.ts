@@ -212,20 +212,25 @@ describe('configuration', () => {
     expect(refusal({ file: 'log.level = "info"' })).toContain('options do not belong in a table')
   })
 
-  test('reads the same cluster secret however its file was saved, and also as older releases read it', async () => {
+  test('reads the same cluster secret however its file was saved', async () => {
     const directory = await temporaryDirectory()
     const file = join(directory, 'secret')
     const secretIn = (content: string | Buffer) => {
       writeFileSync(file, content)
       return load({ args: ['--cluster-secret', `@${file}`] }).clusterSecret
     }
-    for (const clean of ['s3 cret', 's3 cret\n', 's3 cret\r\n']) expect(secretIn(clean)).toEqual(['s3 cret'])
-    expect(secretIn('s3 cret\n\n')).toEqual(['s3 cret', 's3 cret\n'])
-    expect(secretIn('\ufeffs3 cret')).toEqual(['s3 cret', '\ufeffs3 cret'])
-    expect(secretIn(Buffer.from('\ufeffs3 cret\r\n', 'utf16le'))[0]).toBe('s3 cret')
-    expect(secretIn('two\r\nlines\r\n')).toEqual(['two\nlines', 'two\r\nlines'])
-    expect(secretIn(Buffer.of(0xff, 0, 1, 2))).toHaveLength(1)
-    expect(load({ environment: { GOMQ_CLUSTER_SECRET: 's3\r' } }).clusterSecret).toEqual(['s3', 's3\r'])
+    for (const clean of ['s3 cret', 's3 cret\n', 's3 cret\r\n']) expect(secretIn(clean)).toBe('s3 cret')
+    expect(secretIn('s3 cret\n\n')).toBe('s3 cret')
+    expect(secretIn('\ufeffs3 cret')).toBe('s3 cret')
+    expect(secretIn(Buffer.from('\ufeffs3 cret\r\n', 'utf16le'))).toBe('s3 cret')
+    expect(secretIn('two\r\nlines\r\n')).toBe('two\nlines')
+    expect(secretIn(Buffer.of(0xff, 0, 1, 2, 10))).toBe('\ufffd\x00\x01\x02')
+    expect(load({ environment: { GOMQ_CLUSTER_SECRET: 's3\r' } }).clusterSecret).toBe('s3')
+  })
+
+  test('refuses to hold the log at a feature level that this version does not write', () => {
+    expect(load({ args: ['--feature-level-max', '11'] }).featureLevelMax).toBe(11)
+    expect(refusal({ args: ['--feature-level-max', '10'] })).toMatch(/is too low: .* before 0\.11\.0 cannot read/)
   })
 
   test('names each wrong value and where it came from, all at once', () => {
@@ -302,7 +307,7 @@ describe('configuration', () => {
     expect(load({ args: [...etcd, '--tcp', '127.0.0.1:0', '--advertise-tcp', '127.0.0.1:9000'] }).tcp.port).toBe(0)
     expect(refusal({ args: [...etcd, '--replication', '0.0.0.0:9100'] })).toContain('--cluster-secret')
     const { clusterSecret } = load({ args: [...etcd, '--replication', '0.0.0.0:9100', '--cluster-secret', 's3'] })
-    expect(clusterSecret).toEqual(['s3'])
+    expect(clusterSecret).toBe('s3')
     expect(refusal({ args: [...etcd, '--node-id', 'a b'] })).toContain('--node-id')
     expect(refusal({ args: ['--etcd', '127.0.0.1:2379'] })).toContain('not a list of URLs')
     expect(refusal({ args: ['--cluster', 'a/b'] })).toContain('not a name')

@@ -2,8 +2,9 @@ import { once } from 'node:events'
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClientLinks, TcpTransport } from '@gomq/cluster/node'
-import { connectPacketWith, type Epoch, encodeFrame } from '@gomq/protocol'
+import { type Epoch, encodeFrame } from '@gomq/protocol'
 import { crc32, inflate, systemRandom } from '@gomq/protocol/node'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Broker } from '../../../src/broker.js'
@@ -26,7 +27,7 @@ async function startPair({ isProved = true, secret = 's', turn = async () => {},
   const protocol = mqttProtocol({ crc32, inflate, random: systemRandom, nowMs: Date.now })
   const { broker } = await startBroker(['--insecure'])
   const wires: Wire[] = []
-  const transport = new TcpTransport({ listen: { host: '127.0.0.1', port: 0 }, cluster: 'c', secrets: ['s'] })
+  const transport = new TcpTransport({ listen: { host: '127.0.0.1', port: 0 }, cluster: 'c', secret: 's' })
   onTestFinished(() => transport.close())
   await transport.listen(() => ({ handleMessage() {}, handleDrained() {}, handleClosed() {} }))
   const accept = (wire: Wire) => {
@@ -51,7 +52,7 @@ async function startPair({ isProved = true, secret = 's', turn = async () => {},
   }
   lead(1)
   const refused: Wire[] = []
-  const links = new ClientLinks({ cluster: 'c', secrets: [secret] })
+  const links = new ClientLinks({ cluster: 'c', secret })
   const connections = new OpenConnections({ ...limits, connectionsPerAddressMax: 100 })
   const open: ClientLinks['open'] = (addressNow) => turn().then(() => links.open(addressNow))
   const forwarder = new ClientForwarder({
@@ -251,7 +252,7 @@ test.each([
     })
     const wire = { pause() {}, resume() {}, isInside: from === 'inside', isPlain: from === 'the plain port' }
     const handler = forwarder.accept(wire as unknown as Wire, nativeProtocol(), from === 'another member')
-    const frame = encodeFrame({ ...connectPacketWith({ agent: 'test' }), unreachable })
+    const frame = encodeFrame({ ...nativeConnectPacket({ agent: 'test' }), unreachable })
     for (const chunk of [frame.slice(0, 9), frame.slice(9)]) handler.handleBytes(chunk)
     await expect.poll(() => accept).toHaveBeenCalled()
     expect(opened).toEqual(expected)

@@ -1,4 +1,5 @@
-import { connectPacketWith, encodeFrame } from '@gomq/protocol'
+import { encodeFrame } from '@gomq/protocol'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { expect, test, vi } from 'vitest'
 import type { Wire } from '../../../src/clients/wire.js'
 import { WaitingClient } from '../../../src/node/forwarding/waiting-client.js'
@@ -10,8 +11,9 @@ test.each([
 ])('a first request with a text of %i single bytes is read: %s; no byte is lost', async (length, isRead) => {
   const client = new WaitingClient({ pause() {}, resume() {} } as unknown as Wire)
   const request = client.firstRequest(nativeProtocol().open(), 60_000)
-  const frame = encodeFrame({ ...connectPacketWith({ agent: 'test' }), unreachable: 'a'.repeat(length) })
-  for (const byte of frame) client.handleBytes(Uint8Array.of(byte))
+  const frame = encodeFrame({ ...nativeConnectPacket({ agent: 'test' }), unreachable: 'a'.repeat(length) })
+  client.handleBytes(frame.subarray(0, -length))
+  for (const byte of frame.subarray(-length)) client.handleBytes(Uint8Array.of(byte))
   expect((await request) !== undefined).toBe(isRead)
   const bytes: number[] = []
   client.become({ handleBytes: (chunk) => void bytes.push(...chunk), handleProgress() {}, handleClosed() {} })

@@ -1,5 +1,5 @@
 import { PacketType } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import type { FastifyInstance } from 'fastify'
 import { pino } from 'pino'
@@ -98,7 +98,7 @@ describe('GET /v1/openapi.json', () => {
     // The next client takes over this id, which leaves an entry in the history.
     await TcpClient.connect(broker.tcp.port, 'c')
     const client = await TcpClient.open(broker.tcp.port)
-    client.send(connectPacket({ clientId: 'c', will: batchOf('w', ['x']) }))
+    client.send(nativeConnectPacket({ clientId: 'c', will: batchOf('w', ['x']) }))
     await client.queue.take(PacketType.CONNACK)
     await client.publish(1, batchOf('A/near', ['x']))
     await client.subscribe({ name: 'n' })

@@ -9,7 +9,7 @@ import {
   type SchedreqPacket,
 } from '@gomq/protocol'
 import type { JobreqPacket, QueuereqPacket } from '@gomq/protocol/internal'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { isAudited } from '../../../src/audited-change.js'
@@ -294,7 +294,7 @@ async function scene() {
       authMethod: 'PLAIN',
       authData: encodePlainCredentials({ username: user, password: passwords.get(user)! }),
     }
-    client.send(connectPacket({ clientId: null, ...login }))
+    client.send(nativeConnectPacket({ clientId: null, ...login }))
     await client.queue.take(PacketType.CONNACK)
     return async (packet: object): Promise<Record<string, unknown>> => {
       client.send({ ...packet, requestId: 1 } as Packet)

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
 import { encodePlainCredentials, PacketType, PLAIN_METHOD } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { producerOfKey } from '../../../src/node/http/messages/idempotency-key.js'
 import { startBroker } from '../../harness/broker-process.js'
@@ -84,7 +84,7 @@ test('users see their own roles, and cannot replace their password by a certific
 test('clients without a user continue while users are added, are listed, and cannot change users', async () => {
   const broker = await startBroker()
   const client = await TcpClient.open(broker.tcp.port)
-  client.send(connectPacket({ clientId: 'old' }))
+  client.send(nativeConnectPacket({ clientId: 'old' }))
   await client.queue.take(PacketType.CONNACK)
   const root = { name: 'root', password: 'correct horse', administer: ['#'], keepAnonymous: true }
   expect(await call(broker, 'POST', '/v1/users', root)).toMatchObject({ status: 200 })
@@ -177,7 +177,7 @@ test('an idempotency key that another user guesses still belongs to its owner, b
   const bob = await TcpClient.open(broker.tcp.port)
   onTestFinished(() => bob.close())
   const authData = encodePlainCredentials({ username: 'bob', password: 'correct horse' })
-  bob.send(connectPacket({ clientId: null, authMethod: PLAIN_METHOD, authData }))
+  bob.send(nativeConnectPacket({ clientId: null, authMethod: PLAIN_METHOD, authData }))
   await bob.queue.take(PacketType.CONNACK)
   for (const [requestId, key] of ['order-1', 'order-2'].entries())
     for (const producerEpoch of [0, 1]) {
@@ -208,7 +208,7 @@ test('a token with the role monitor can see the state of everything but no messa
   const root = await TcpClient.open(broker.tcp.port)
   onTestFinished(() => root.close())
   const authData = encodePlainCredentials({ username: 'root', password: 'correct horse' })
-  root.send(connectPacket({ clientId: 'c1', authMethod: PLAIN_METHOD, authData }))
+  root.send(nativeConnectPacket({ clientId: 'c1', authMethod: PLAIN_METHOD, authData }))
   await root.queue.take(PacketType.CONNACK)
   await root.subscribe({ name: 'n' })
   expect((await get(broker, '/v1/subscriptions', scraper)).json).toMatchObject({

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { PacketType } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { SignedHeaders } from '../../../src/node/http/access/signed-headers.js'
 import { encodeProxyHeader } from '../../../src/node/origin/proxy-header.js'
@@ -42,7 +42,7 @@ test('a broker without users serves only its own machine, also behind a load bal
   const native = async (address: string) => {
     const client = await TcpClient.open(broker.tcp.port)
     client.sendBytes(encodeProxyHeader({ address, port: 7 }))
-    client.send(connectPacket({ clientId: null }))
+    client.send(nativeConnectPacket({ clientId: null }))
     return client.queue
   }
   await (await native('127.0.0.1')).take(PacketType.CONNACK)
@@ -97,7 +97,7 @@ test('a broker that forwards a request needs no header, although its address is 
   const broker = await startBroker([...BALANCED, '--cluster-secret', secret])
   const asked = { method: 'GET', url: '/v1/topics', headers: {} }
   const answerFor = async (address: string) => {
-    const signed = new SignedHeaders([secret]).write(asked, 'gomq-client', JSON.stringify({ address, port: 7 }))
+    const signed = new SignedHeaders(secret).write(asked, 'gomq-client', JSON.stringify({ address, port: 7 }))
     const socket = await through(
       broker.http!.port,
       undefined,

@@ -10,7 +10,7 @@ import { SignedHeaders } from './signed-headers.js'
 const FROM_HEADER = 'gomq-from'
 /** The client's header Host, for a cluster without a secret. It too counts only on a loopback connection. */
 const HOST_HEADER = 'gomq-host'
-/** Signed: the client as JSON. Brokers before 0.7.0 do not send it. */
+/** Signed: the client as JSON. */
 const CLIENT_HEADER = 'gomq-client'
 /** Signed: the name in the client's certificate. */
 const CERTIFICATE_HEADER = 'gomq-certificate'
@@ -34,9 +34,9 @@ const FORWARDED = new WeakMap<IncomingMessage, RequestClient>()
 export class RequestClients {
   readonly #signed: SignedHeaders
 
-  /** @param secrets  see {@link SignedHeaders} */
-  constructor(secrets: readonly string[]) {
-    this.#signed = new SignedHeaders(secrets)
+  /** @param secret  see {@link SignedHeaders} */
+  constructor(secret: string) {
+    this.#signed = new SignedHeaders(secret)
   }
 
   /**

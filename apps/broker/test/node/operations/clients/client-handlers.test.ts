@@ -1,5 +1,5 @@
 import { PacketType } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { allItems, get, publish } from '../../../harness/http-client.js'
@@ -27,7 +27,7 @@ describe('lists', () => {
     const broker = await startBroker()
     const will = batchOf('w', ['secret'])
     const client = await TcpClient.open(broker.tcp.port)
-    client.send(connectPacket({ clientId: 'c1', will, willDelaySec: 600, sessionExpirySec: 1000 }))
+    client.send(nativeConnectPacket({ clientId: 'c1', will, willDelaySec: 600, sessionExpirySec: 1000 }))
     await client.queue.take(PacketType.CONNACK)
     const other = await TcpClient.connect(broker.tcp.port, 'c0')
     await other.subscribe({ name: 'n' })

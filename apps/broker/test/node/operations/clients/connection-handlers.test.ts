@@ -1,5 +1,5 @@
 import { encodePlainCredentials, PacketType, PLAIN_METHOD } from '@gomq/protocol'
-import { connectPacket } from '@gomq/protocol/testing'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { allItems, basic, call, itemsOf } from '../../../harness/http-client.js'
@@ -16,7 +16,7 @@ test('each end of a connection is listed once, with its reason; health checks an
     (await TcpClient.connect(port, id)).send({ type: PacketType.DISCONNECT, code: null, message: '' })
   for (let i = 0; i < 3; i++) await TcpClient.connect(port, 'twin')
   const silent = await TcpClient.open(port)
-  silent.send(connectPacket({ clientId: 'silent', keepAliveSec: 1 }))
+  silent.send(nativeConnectPacket({ clientId: 'silent', keepAliveSec: 1 }))
   const lines = async () =>
     (await allItems(broker, '/v1/clients/history', 1))
       .map(({ clientId, reason, count }) => `${clientId} ${reason} ${count}`)
@@ -71,7 +71,7 @@ test('users see only their own clients, and no failed logins', async () => {
   const login = async (username: string, given: string) => {
     const client = await TcpClient.open(broker.tcp.port)
     client.send(
-      connectPacket({
+      nativeConnectPacket({
         clientId: 'c',
         authMethod: PLAIN_METHOD,
         authData: encodePlainCredentials({ username, password: given }),

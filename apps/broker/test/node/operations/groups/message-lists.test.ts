@@ -35,21 +35,3 @@ test('messages in work and messages that wait for a retry can be listed, retried
   expect(await listed('waiting')).toEqual([])
   expect(await put(broker, '/v1/groups/cancel', { name: 'h' })).toMatchObject({ status: 404 })
 })
-
-test('while the feature level is held, a cancellation takes the retries, and says why it leaves out a new message', async () => {
-  const broker = await startBroker(['--feature-level-max', '3'])
-  const consumer = await GroupConsumer.join(broker.tcp.port, 'g', {
-    filters: ['jobs'],
-    retry: { delaysMs: [3_600_000] },
-  })
-  const retried = await publishEach(broker, 'jobs', '1')
-  await consumer.settle(await consumer.take(1), 'retry', 'the bank does not answer')
-  await expect.poll(() => itemsOf(broker, '/v1/groups/waiting?name=g')).toHaveLength(1)
-  await put(broker, '/v1/groups', { name: 'g', isPaused: true })
-  const offsets = [...retried, ...(await publishEach(broker, 'jobs', '2'))]
-  expect((await put(broker, '/v1/groups/cancel', { name: 'g', offsets })).json).toEqual({
-    name: 'g',
-    cancelled: 1,
-    unsupported: expect.stringMatching(/that is new.*needs feature level 4.*held at 3/),
-  })
-})

@@ -1,7 +1,8 @@
 import { createSecretKey, generateKeyPairSync, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { connect as connectTcp } from 'node:net'
-import { connectPacketWith, encodePlainCredentials, PacketType, PLAIN_METHOD } from '@gomq/protocol'
+import { encodePlainCredentials, PacketType, PLAIN_METHOD } from '@gomq/protocol'
+import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { UnsecuredJWT } from 'jose'
 import { generate } from 'mqtt-packet'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -127,7 +128,7 @@ test('the other protocols refuse a token, even while anonymous clients are allow
   const native = await TcpClient.open(broker.tcp.port)
   onTestFinished(() => native.close())
   const authData = encodePlainCredentials({ username: 'any', password: token })
-  native.send(connectPacketWith({ agent: 'MQTT 5.0', authMethod: PLAIN_METHOD, authData }))
+  native.send(nativeConnectPacket({ agent: 'MQTT 5.0', authMethod: PLAIN_METHOD, authData }))
   expect(await native.queue.take(PacketType.DISCONNECT)).toMatchObject({
     code: 'AUTH_FAILED',
     message: expect.stringContaining('only over MQTT'),
