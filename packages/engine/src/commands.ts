@@ -59,8 +59,6 @@ export interface Commands {
   /** Jobs. Each method checks the permissions of its caller, but `add` not the permission to publish. */
   readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt' | 'running'> & {
     readonly add: TransactionHandler['addJobs']
-    /** @deprecated  use `running` */
-    runningPriority(...given: Parameters<JobRequests['running']>): number | undefined
   }
   /** @unstable Counts and lists of jobs. Each method checks the permissions of its caller. */
   readonly jobQueries?: Pick<

@@ -40,14 +40,6 @@ export interface EngineContext {
   /** Runs requests that change something once, however often they are sent. */
   readonly calls: IdempotentCalls
   /**
-   * Raises the log's feature level to at least `level`. Call it before appending a record that not every version can
-   * read.
-   * @param what  the feature that needs the level, for the error message: "a delayed message"
-   * @throws GomqError UNSUPPORTED_FEATURE  a broker with a copy of the log cannot read the level, or its level is
-   *   unknown
-   */
-  needFeatureLevel(level: number, what: string, nowMs: number): void
-  /**
    * Whether retention has removed the batch of the topic, or will remove it when all pending records have committed.
    */
   isRemoved(topic: string, batch: Uint8Array): boolean

@@ -77,8 +77,8 @@ export interface EngineOptions {
   /** The state that results from the whole log. The engine continues with it. Empty by default. */
   readonly state?: CommittedState
   /**
-   * The highest feature level that every broker with a copy of the log can read. Only called if the log's level must
-   * rise. Without this function, the highest level of this version is used.
+   * The highest feature level that every broker with a copy of the log can read. Only called if a feature needs a
+   * level above the log's. Without this function, the highest level of this version is used.
    */
   readableLevel?(): ReadableLevel
   /**

@@ -1,6 +1,5 @@
 export * from './access/authorizer.js'
 export type { Commands } from './commands.js'
-export { retainedOffsetsOf } from './deprecated.js'
 export * from './engine.js'
 export * from './engine-options.js'
 export type { GroupCounts } from './groups/coordinator/group-counts.js'

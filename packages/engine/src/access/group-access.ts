@@ -120,7 +120,7 @@ export function isTeamOf(principal: Principal, filters: readonly string[]): bool
   return !principal.isAdministrator && filters.every((filter) => principal.mayRead(filter))
 }
 
-/** A group without an owner is open to all readers, as in earlier releases. A queue never is. */
+/** A group without an owner is open to all readers. A queue never is. */
 function isOpenTo(principal: Principal, group: GuardedGroup): boolean {
   return (group.settings.owner === undefined && !isOfQueue(group.name)) || isOwner(principal, group)
 }

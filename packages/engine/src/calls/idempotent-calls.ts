@@ -17,7 +17,7 @@ import type { Reply } from './reply.js'
 /** A packet that answers a request. */
 type Answer = Extract<Packet, { readonly requestId: number }>
 
-/** A request that changes something. Clients of earlier releases send no `call`. */
+/** A request that changes something. Without a `call` it runs each time that it is sent. */
 interface Request {
   readonly requestId: number
   readonly call?: Call | null | undefined

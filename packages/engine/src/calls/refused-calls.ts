@@ -26,7 +26,7 @@ export class RefusedCalls {
       run()
     } catch (error) {
       const { call } = packet
-      if (connection.has('pipelining') && call != null && error instanceof GomqError && isFinal(packet, error)) {
+      if (call != null && error instanceof GomqError && isFinal(packet, error)) {
         const open = this.#refused.get(connection) ?? []
         open.push({ call, error })
         while (open.length > REFUSALS_PER_CONNECTION_MAX || (open[0]?.call.number ?? call.floor) < call.floor)
@@ -53,7 +53,7 @@ export class RefusedCalls {
   }
 }
 
-/** After other refusals a client sends the same call again, and holds later ones back itself. */
-function isFinal({ isFollowUp }: TransactPacket, { code, message }: GomqError): boolean {
-  return code !== 'UNSUPPORTED_FEATURE' && !(isFollowUp && isNoRoomForJobs(message))
+/** A client sends a follow-up that found no room again as the same call, and holds later ones back itself. */
+function isFinal({ isFollowUp }: TransactPacket, { message }: GomqError): boolean {
+  return !(isFollowUp && isNoRoomForJobs(message))
 }

@@ -13,7 +13,7 @@ export function tableFull(message: string): GomqError {
 
 /**
  * Runs a request that may have the token of a FENCEREQ. Its sender must know whether to wait or to give a message up,
- * so it gets TABLE_FULL where released clients expect LIMIT_EXCEEDED.
+ * so it gets TABLE_FULL where other clients get LIMIT_EXCEEDED.
  *
  * @throws GomqError PRODUCER_FENCED  the connection does not hold the token
  */

@@ -78,7 +78,7 @@ export class DedupePublisher {
     })
   }
 
-  /** Handles PUBID, which clients before 0.4.0 send for each message. @throws GomqError  as {@link publish} */
+  /** Handles PUBID, which has a single message with its id. @throws GomqError  as {@link publish} */
   handle(connection: Connection, packet: PubidPacket, nowMs: number): void {
     const { queue, delivery } = this.#context
     const { requestId, isReplacing, callId, heldMs } = packet

@@ -25,10 +25,10 @@ import {
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
+import { encodeControlBatch } from '../state/control-record.js'
 import type { Job, JobAttributes } from '../state/jobs/job.js'
 import { publisherRecords } from '../state/message-publishers.js'
-import { DEDUPE_LEVEL, type DedupeRecord, type IdRunRecord, type KnownId } from '../state/producers/dedupe-ids.js'
-import { encodeIdBatch } from './id-batch.js'
+import type { DedupeRecord, IdRunRecord, KnownId } from '../state/producers/dedupe-ids.js'
 import type { IdLimit } from './id-limit.js'
 
 /** A checked batch that is about to be stored, with the ids of its messages if they have any. */
@@ -98,9 +98,9 @@ export class IdFilter {
   }
 
   /**
-   * Checks the ids of the batches of one request, and raises the feature level for them.
+   * Checks the ids of the batches of one request.
    * @param isBulk  whether all messages are jobs of queues, whose own limits bound the ids
-   * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED
    */
   check(batches: readonly IdentifiedBatch[], user: string | null, nowMs: number, isBulk = false): void {
     let count = 0
@@ -121,7 +121,6 @@ export class IdFilter {
     // Known ids need no room. They are looked up only if that matters.
     if (!this.#limit.isFarFrom(this.#pendingNew.size + count)) count = this.#countUnknown(batches)
     if (count > 0) this.#limit.check(user, this.#pendingNew.size, count, nowMs)
-    this.#context.needFeatureLevel(DEDUPE_LEVEL, 'a message with a dedupeId', nowMs)
   }
 
   /**
@@ -165,8 +164,7 @@ export class IdFilter {
     const holders = isHeld ? publisherRecords(user, queue.logEndOffset, unit.nextOffset) : []
     // The table has the ids of the runs already.
     for (const holder of holders) state.dedupeIds.holders.apply(holder)
-    if (runs.length > 0)
-      batches.push({ batch: encodeIdBatch(runs, queue.featureLevel, nowMs, options.crc32), topic: '' })
+    if (runs.length > 0) batches.push({ batch: encodeControlBatch(runs, nowMs, options.crc32), topic: '' })
     return {
       batches,
       baseOffsets,

@@ -34,8 +34,7 @@ export class DeletedTopics {
 
   /**
    * From now on, no delayed message for `topic` below `before` is published. The caller must append the returned
-   * records, and call {@link remove} when they have committed. They go last in their batch, because earlier releases
-   * skip them.
+   * records, and call {@link remove} when they have committed.
    */
   delete(topic: string, before: number): DeletedDelaysRecord[] {
     if (!this.#mayWaitBelow(before)) return []

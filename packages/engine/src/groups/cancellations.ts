@@ -44,7 +44,7 @@ export class Cancellations {
   /** Tells a member which of these messages have a committed cancellation. @param ranges  half-open */
   tell(member: Member, ranges: readonly number[]): void {
     const committed = this.#context.state.cancelled.of(this.#name)
-    // Members that report no starts are of a release that cannot be told.
+    // Members that report no starts, such as MQTT clients, cannot be told.
     if (committed === undefined || !member.reportsStarts) return
     const cancelled = rangeSetOf([...pairsOf(ranges)].flatMap(([from, to]) => committed.within(from, to)))
     this.#notices.sendRanges(member, 'cancelled', cancelled.toArray())

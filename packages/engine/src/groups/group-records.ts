@@ -7,21 +7,10 @@ import {
   PacketType,
   recordCountOf,
 } from '@gomq/protocol'
-import {
-  COSTS_LEVEL,
-  countsCost,
-  DEVICES_LEVEL,
-  GROUP_SETTINGS,
-  hasBurst,
-  hasQuota,
-  nounsOf,
-  QUEUE_CALLS_LEVEL,
-  QUEUES_LEVEL,
-} from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
-import { changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
+import { changeBacklogs } from '../state/groups/group-backlogs.js'
 import type { KnownGroup } from '../state/groups/group-history.js'
 import type { GroupProgress } from '../state/groups/group-records.js'
 import { extraBytesOfGroup } from '../state/groups/groups.js'
@@ -212,14 +201,11 @@ export class GroupRecords {
   /**
    * Appends records that create, change or delete a group. Requests for the group wait meanwhile.
    * @param onCommitted  called when the records have committed
-   * @throws GomqError UNSUPPORTED_FEATURE, LIMIT_EXCEEDED  nothing was changed
+   * @throws GomqError LIMIT_EXCEEDED  nothing was changed
    */
   change(name: string, records: readonly ControlRecord[], nowMs: number, onCommitted?: Reply<undefined>): void {
     const settings = records.findLast((record) => record.kind === 'group')?.settings
-    if (settings !== undefined) {
-      this.#needLevelOf(name, settings, nowMs)
-      this.#checkCapacity(name, settings)
-    }
+    if (settings !== undefined) this.#checkCapacity(name, settings)
     const waiting = this.#hold(name, nowMs)
     const ofJobs = this.#context.jobPort.changing(name, records)
     const changes = [...records, ...(ofJobs?.records ?? [])]
@@ -249,9 +235,8 @@ export class GroupRecords {
     onCommitted?: Reply<undefined>,
   ): void {
     const { isPaused, history } = group
-    const { queue, jobPort } = this.#context
-    const mayHaveEvents = jobPort.of(name).rules.ownsMessages && queue.featureLevel >= QUEUE_CALLS_LEVEL
-    const getsEvents = mayHaveEvents && given.events == null && jobPort.awaitsEvents(name)
+    const { jobPort } = this.#context
+    const getsEvents = jobPort.of(name).rules.ownsMessages && given.events == null && jobPort.awaitsEvents(name)
     const settings = getsEvents ? { ...group.settings, events: true } : group.settings
     const records: ControlRecord[] = [
       { kind: 'group', name, settings, isPaused },
@@ -269,8 +254,7 @@ export class GroupRecords {
     const { tenantLimits } = this.#context.state
     const untilMs = pauses?.untilMsOf(tenant) ?? tenantLimits.pausesOf(name).get(tenant) ?? 0
     pauses?.handleEnded(tenant)
-    const isStored = untilMs > nowMs && this.#context.queue.featureLevel >= TENANTS_LEVEL
-    return isStored ? [{ kind: 'pauses', name, atMs: nowMs, pauses: [[tenant, 0]] }] : []
+    return untilMs > nowMs ? [{ kind: 'pauses', name, atMs: nowMs, pauses: [[tenant, 0]] }] : []
   }
 
   /** The group with all pending changes, so that a change does not undo the previous one. */
@@ -293,7 +277,7 @@ export class GroupRecords {
 
   /**
    * Changes the settings of an existing group. If its topics or priorities change, each topic continues where it was.
-   * @throws GomqError UNSUPPORTED_FEATURE  nothing was changed
+   * @throws GomqError  as {@link change}
    */
   changeSettings(
     name: string,
@@ -337,19 +321,6 @@ export class GroupRecords {
     if (extraBytes <= 0) return
     const refusal = budget.rooms.groups.book(null, { count: Number(known === undefined), extraBytes })
     if (refusal !== undefined) throw refusal
-  }
-
-  #needLevelOf(group: string, settings: GroupSettings, nowMs: number): void {
-    if (this.#context.jobPort.of(group).rules.ownsMessages)
-      this.#context.needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
-    if (countsCost(settings)) this.#context.needFeatureLevel(COSTS_LEVEL, 'a rate with a costPerJob', nowMs)
-    if (hasQuota(settings))
-      this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a rate with a perMs above an hour', nowMs)
-    if (settings.orderBy === 'keyOrTopic') this.#context.needFeatureLevel(DEVICES_LEVEL, "orderBy 'keyOrTopic'", nowMs)
-    if (hasBurst(settings)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
-    for (const [name, { level, default: byDefault }] of Object.entries(GROUP_SETTINGS))
-      if (level !== undefined && settings[name as keyof GroupSettings] !== byDefault)
-        this.#context.needFeatureLevel(level, `the ${nounsOf(group).group} setting ${name}`, nowMs)
   }
 
   /** The records that end the jobs which a deletion or a seek drops. The seek that creates a group drops none. */

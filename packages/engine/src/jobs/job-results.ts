@@ -128,7 +128,7 @@ export function lineIn({ value }: DecodedRecord): LoggedLine {
   return { attempt, atMs, text }
 }
 
-/** One delivery. Versions before 0.6.0 ignore the last two fields. */
+/** One delivery. Records of releases before 0.6.0 lack the last two fields. */
 type StoredFailure = readonly [...StoredDeliveries, begunMs?: number, process?: string | null]
 
 /** The failed attempt in a record of {@link JobResults.addFailure}. */

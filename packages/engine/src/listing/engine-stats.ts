@@ -31,5 +31,5 @@ export type EngineStatName =
   | 'unretainedMessages'
   | 'refusedForRoom'
 
-/** Some of these numbers. The released type of `stats` allows any name, so each getter uses `satisfies`. */
+/** Some of these numbers. The type of `stats` allows any name, so each getter uses `satisfies`. */
 export type EngineStats = { readonly [Name in EngineStatName]?: number }

@@ -30,7 +30,7 @@ import { unfinishedWithin } from '../state/groups/groups.js'
 import { resultOffsetOf } from '../state/jobs/job.js'
 import type { QueueCharts } from '../state/jobs/queue-charts.js'
 import type { PolicyFloor } from '../state/retention/policy-floor.js'
-import { type Reader, RetentionReasons, readersOf } from '../state/retention/retention-reasons.js'
+import { RetentionReasons } from '../state/retention/retention-reasons.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { isFor, Routing } from './routing.js'
 import { type Removal, UnfinishedTally } from './unfinished-tally.js'
@@ -421,11 +421,6 @@ export class Listing {
   /** Tells why stored batches are kept. Each walk over the log needs its own. */
   keepers(): RetentionReasons {
     return new RetentionReasons(this.#context.state)
-  }
-
-  /** All groups and durable subscriptions. @deprecated  use `groupNames` and `subscriberIds` */
-  readers(): Iterable<Reader> {
-    return readersOf(this.#context.state)
   }
 
   /** Names of all groups; at most 10,000. */

@@ -1,6 +1,5 @@
 import {
   ATOMIC_UNIT_BYTES_MAX,
-  ATOMIC_UNIT_LEVEL,
   Attribute,
   attributesOf,
   baseOffsetOf,
@@ -156,8 +155,8 @@ export class CommitQueue {
 
   /**
    * Appends batches and then control records as one atomic unit: either all of them commit, or none. The log's feature
-   * level must be at least {@link ATOMIC_UNIT_LEVEL}, and at least the level of each record. If there are delayed
-   * batches, this method puts a `delays` record with their due times before `records`, which may change these times.
+   * level must allow each record. If there are delayed batches, this method puts a `delays` record with their due
+   * times before `records`, which may change these times.
    *
    * @param batches      checked data batches, or control batches that are already applied; they are changed in place
    * @param records      may be empty if there are batches
@@ -177,8 +176,6 @@ export class CommitQueue {
     const control = all.length === 0 ? undefined : this.#encode(all, nowMs)
     const count = batches.length + (control === undefined ? 0 : 1)
     invariant(count > 0, 'an atomic unit of nothing')
-    if (count > 1 && this.featureLevel < ATOMIC_UNIT_LEVEL)
-      invariant(false, `an atomic unit needs feature level ${ATOMIC_UNIT_LEVEL}, and the log has ${this.featureLevel}`)
     // Control records and events do not count towards the size limit. The caller has already changed its state for
     // them, so they must not be refused now.
     const data = batches

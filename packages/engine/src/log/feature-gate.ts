@@ -11,36 +11,19 @@ interface GateContext {
 const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version reads no higher level' }
 
 /**
- * Raises the log's feature level to `level` if it is lower, with a record that older versions cannot skip. The level is
- * raised only when a feature needs it. So an operator who has only upgraded can still go back to the older version
- * (docs/decisions/0031).
+ * Raises the log's feature level to `level` if it is lower, with a record that older versions cannot skip. Call it
+ * before appending a record above `FEATURE_LEVEL_WRITTEN_MIN`. The level rises only when a feature needs it, so an
+ * operator who has only upgraded can still go back to the previous release (docs/decisions/0031).
+ * @param what  the feature that needs the level, for the error message
+ * @throws GomqError UNSUPPORTED_FEATURE  a broker with a copy of the log cannot read the level, or its level is unknown
  */
-export function needFeatureLevel(context: GateContext, level: number, what: string, nowMs: number): void {
-  const refusal = levelRefusal(context, level, what)
-  if (refusal !== undefined) throw refusal
-  const { queue } = context
-  if (queue.featureLevel < level) queue.appendControl([queue.raiseFeatureLevel(level)], nowMs)
-}
-
-/** The error that {@link needFeatureLevel} would throw; undefined: the log has the level, or can get it. */
-export function levelRefusal({ queue, options }: GateContext, level: number, what: string): GomqError | undefined {
-  if (queue.featureLevel >= level) return undefined
+export function needFeatureLevel({ queue, options }: GateContext, level: number, what: string, nowMs: number): void {
+  if (queue.featureLevel >= level) return
   const readable = options.readableLevel?.() ?? OWN
-  if (readable.level >= level) return undefined
-  return new GomqError(
-    'UNSUPPORTED_FEATURE',
-    `${what} ${NEEDS_FEATURE_LEVEL} ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
-  )
-}
-
-/** Like {@link needFeatureLevel}, for what the broker can do without. @returns whether the log has the level now */
-export function tryFeatureLevel(context: EngineContext, level: number, what: string, nowMs: number): boolean {
-  if (!allowsFeatureLevel(context, level)) return false
-  context.needFeatureLevel(level, what, nowMs)
-  return true
-}
-
-/** Whether the log has the level, or could get it now. */
-export function allowsFeatureLevel({ queue, options }: GateContext, level: number): boolean {
-  return queue.featureLevel >= level || (options.readableLevel?.().level ?? level) >= level
+  if (readable.level < level)
+    throw new GomqError(
+      'UNSUPPORTED_FEATURE',
+      `${what} ${NEEDS_FEATURE_LEVEL} ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
+    )
+  queue.appendControl([queue.raiseFeatureLevel(level)], nowMs)
 }

@@ -21,11 +21,10 @@ export class AckHandler {
   readonly #context: EngineContext
   /** Subscriptions whose cursor has moved, or whose clients wait for an answer. */
   readonly #dirty = new Set<Subscription>()
-  readonly #records: CursorRecords
+  readonly #records = new CursorRecords()
 
   constructor(context: EngineContext) {
     this.#context = context
-    this.#records = new CursorRecords(context)
   }
 
   /**
@@ -95,7 +94,7 @@ export class AckHandler {
     this.#take(subscription, ranges)
     subscription.isCursorDirty = true
     this.#context.delivery.pump(subscription)
-    return this.#recordOf(subscription, true)!
+    return this.#recordOf(subscription)!
   }
 
   /** Stores the position of the subscription with the next {@link flush}. */
@@ -174,7 +173,7 @@ export class AckHandler {
     let hasMoved = false
     const answers: AckAnswer[] = []
     for (const subscription of this.#dirty) {
-      const record = this.#recordOf(subscription, subscription.qos === 2)
+      const record = this.#recordOf(subscription)
       if (record !== undefined) {
         hasMoved = true
         const more = rangeCountOf(record)
@@ -234,12 +233,12 @@ export class AckHandler {
       if (position <= persistedPosition) answers.push({ connectionId: subscription.connection.id, requestId })
   }
 
-  #recordOf(subscription: Subscription, isExactlyOnce: boolean): CursorRecord | undefined {
+  #recordOf(subscription: Subscription): CursorRecord | undefined {
     const position = subscription.cursorPosition(this.#context.delivery.highWatermark)
     if (!subscription.isCursorDirty && position - subscription.persistedPosition <= CURSOR_PERSIST_OFFSETS)
       return undefined
     subscription.persistedPosition = position
     subscription.isCursorDirty = false
-    return this.#records.next(subscription, position, isExactlyOnce)
+    return this.#records.next(subscription, position)
   }
 }

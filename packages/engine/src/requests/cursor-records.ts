@@ -1,12 +1,7 @@
 import { differenceOf } from '../collections/flat-ranges.js'
 import type { Subscription } from '../delivery/subscription.js'
-import type { EngineContext } from '../engine-context.js'
 import { CURSOR_CHANGE_RANGES_MAX, WHOLE_CURSOR_RANGES_MAX } from '../limits.js'
-import { allowsFeatureLevel } from '../log/feature-gate.js'
 import type { CursorRecord } from '../state/sessions/durable-subscriptions.js'
-
-/** The brokers that read this feature level know `cursorChange`. The log itself need not have it. */
-const CURSOR_CHANGES_LEVEL = 10
 
 /** A long cursor as its last record has left it. */
 interface StoredCursor {
@@ -19,27 +14,19 @@ interface StoredCursor {
 /**
  * Chooses how a cursor is stored. In a backlog between other topics each prefetched message is a range, so a long
  * cursor is stored as changes. It is stored whole again when these add up to its length. That keeps the average cost of
- * an acknowledgement constant, and limits what a release that skips changes delivers again (docs/decisions/0099).
+ * an acknowledgement constant (docs/decisions/0099).
  */
 export class CursorRecords {
-  readonly #context: EngineContext
   readonly #stored = new WeakMap<Subscription, StoredCursor>()
 
-  constructor(context: EngineContext) {
-    this.#context = context
-  }
-
-  /**
-   * The record for the current cursor. The caller must append it.
-   * @param isExactlyOnce  whether no release that can open the log may miss the acknowledgements
-   */
-  next(subscription: Subscription, position: number, isExactlyOnce: boolean): CursorRecord {
+  /** The record for the current cursor. The caller must append it. */
+  next(subscription: Subscription, position: number): CursorRecord {
     const { clientId } = subscription.connection
     const name = subscription.name!
     const unacked = subscription.unacked.toArray()
     const whole: CursorRecord = { kind: 'cursor', clientId, name, position, unacked }
     const { count } = subscription.unacked
-    if (count <= WHOLE_CURSOR_RANGES_MAX || !this.#allowsChanges(isExactlyOnce)) {
+    if (count <= WHOLE_CURSOR_RANGES_MAX) {
       this.#stored.delete(subscription)
       return whole
     }
@@ -62,11 +49,6 @@ export class CursorRecords {
     const stored = this.#stored.get(subscription)
     this.#stored.delete(subscription)
     return stored !== undefined && stored.changeCount > 0
-  }
-
-  #allowsChanges(isExactlyOnce: boolean): boolean {
-    if (isExactlyOnce) return this.#context.queue.featureLevel >= CURSOR_CHANGES_LEVEL
-    return allowsFeatureLevel(this.#context, CURSOR_CHANGES_LEVEL)
   }
 }
 

@@ -1,5 +1,4 @@
 import {
-  ATOMIC_UNIT_LEVEL,
   Attribute,
   attributesOf,
   baseOffsetOf,
@@ -43,7 +42,6 @@ import {
 import { checkUnitBytes } from '../log/commit-queue.js'
 import { isClearing } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
-import { DELAYS_LEVEL } from '../state/delays/delays.js'
 import { publisherRecords } from '../state/message-publishers.js'
 import {
   hasReservedEpoch,
@@ -55,7 +53,6 @@ import {
 import { extraBytesOfRetained } from '../state/retained/retained-messages.js'
 import { partsOfSessionKey, sessionKeyOf } from '../state/sessions/session-key.js'
 import { signedUserOf } from '../state/users/signed-user.js'
-import { USERS_FEATURE_LEVEL } from '../state/users/user-records.js'
 import { isBridgeState } from './bridge-state.js'
 import type { PublisherRecorder } from './publisher-recorder.js'
 import { boundRefusedMessages } from './refused-messages.js'
@@ -270,7 +267,7 @@ export class PublishHandler {
     for (const batch of batches)
       invariant(producerIdOf(batch) === 0, 'a batch of an atomic unit has a producer, whose window does not know it')
     checkUnitBytes(batches)
-    return queue.appendAtomic(this.checkTogether(undefined, batches, nowMs), [], nowMs)
+    return queue.appendAtomic(this.checkTogether(undefined, batches), [], nowMs)
   }
 
   /**
@@ -281,15 +278,11 @@ export class PublishHandler {
   checkTogether(
     connection: Connection | undefined,
     batches: readonly Uint8Array[],
-    nowMs: number,
     isJob: (index: number) => boolean = () => false,
     user: string | null = connection?.identity.user ?? null,
   ): { readonly batch: Uint8Array; readonly topic: string }[] {
     const unit: CheckedUnit = { user, retained: new Set(), delayedCount: 0 }
-    const checked = batches.map((batch, i) => ({ batch, topic: this.check(connection, batch, unit, isJob(i)) }))
-
-    this.#context.needFeatureLevel(ATOMIC_UNIT_LEVEL, 'storing messages atomically', nowMs)
-    return checked
+    return batches.map((batch, i) => ({ batch, topic: this.check(connection, batch, unit, isJob(i)) }))
   }
 
   /**
@@ -409,8 +402,7 @@ export class PublishHandler {
     if (connection.ownedProducerId === producerId || producerId === 0) return
     connection.ownedProducerId = producerId
     const { state, queue } = this.#context
-    if (user === null || state.producerOwners.of(producerId) === user || queue.featureLevel < USERS_FEATURE_LEVEL)
-      return
+    if (user === null || state.producerOwners.of(producerId) === user) return
     queue.appendControl([{ kind: 'producerOwner', producerId, user }], nowMs)
   }
 
@@ -527,19 +519,13 @@ export class PublishHandler {
    * @param countBefore  number of delayed messages in the earlier batches of its unit
    */
   #refusalToDelay(batch: Uint8Array, user: string | null, countBefore: number, nowMs: number): GomqError | undefined {
-    const { budget, needFeatureLevel } = this.#context
     const delayMs = dueMsOf(batch, nowMs) - nowMs
     if (delayMs > DELAY_MS_MAX)
       return new GomqError(
         'INVALID_ARGUMENT',
         `the ${nounsOf(topicOf(batch)).message} is to be delivered in ${Math.round(delayMs / 86_400_000)} days; at most ten years are possible`,
       )
-    try {
-      needFeatureLevel(DELAYS_LEVEL, 'a delayed message', nowMs)
-    } catch (error) {
-      return GomqError.from(error)
-    }
-    return budget.rooms.delays.book(user, { count: countBefore + recordCountOf(batch), extraBytes: 0 })
+    return this.#context.budget.rooms.delays.book(user, { count: countBefore + recordCountOf(batch), extraBytes: 0 })
   }
 
   /** The error if a message of the batch asks for replies on a topic to which the client has no right. */

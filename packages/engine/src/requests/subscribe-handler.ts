@@ -249,7 +249,7 @@ export class SubscribeHandler {
       )
     if (noRoom !== undefined) {
       // MQTT cannot say that a session has resumed only in part, and a page resumes with each new token. So it must
-      // connect again. A stored user stays connected, as in earlier releases.
+      // connect again. A stored user stays connected.
       if (signedUserOf(connection.identity.user) && isKept())
         this.#context.disconnect(connection, noRoom.code, noRoom.message, this.#context.delivery.nowMs)
       throw noRoom

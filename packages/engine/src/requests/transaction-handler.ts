@@ -11,7 +11,6 @@ import {
 import {
   isBulk,
   isNoRoomForJobs,
-  JOB_ROWS_LEVEL,
   jobTraitsOf,
   nounsOf,
   type Suspension,
@@ -197,14 +196,8 @@ export class TransactionHandler {
           'INVALID_ARGUMENT',
           `the transaction has ${batches.length} batches and ${what} for ${list.length}`,
         )
-    // The rows of an outbox may be from an earlier release, so a relay does not raise the level.
-    if (fence != null && this.#context.queue.featureLevel < JOB_ROWS_LEVEL && jobs?.some((each) => each?.columns))
-      throw new GomqError(
-        'UNSUPPORTED_FEATURE',
-        `a relay sends long topics until the log has feature level ${JOB_ROWS_LEVEL}`,
-      )
     const given = this.#publishHandler
-      .checkTogether(connection, batches, nowMs, (i) => jobs?.[i] != null, principal.user ?? null)
+      .checkTogether(connection, batches, (i) => jobs?.[i] != null, principal.user ?? null)
       .map(({ batch, topic }, i) => ({
         batch,
         topic,
@@ -371,8 +364,8 @@ export class TransactionHandler {
   }
 
   /**
-   * Answers a repeated TRANSACT without a remembered answer, as from a client or after a leader before 0.4.0. The first
-   * one was stored if the messages that it acknowledges are done, and no other consumer has settled them.
+   * Answers a repeated TRANSACT whose answer is not remembered. The first one was stored if the messages that it
+   * acknowledges are done, and no other consumer has settled them.
    * @returns false if the first TRANSACT was not stored
    * @throws GomqError OUTCOME_UNKNOWN  only an earlier leader knew whether it was stored
    */

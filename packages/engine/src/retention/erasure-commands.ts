@@ -6,7 +6,6 @@ import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
 import type { StoredErasure } from '../state/retention/erasure-tasks.js'
-import { ERASURES_LEVEL } from '../state/retention/erasures.js'
 
 /** A committed message that is to be erased. */
 export interface ErasedMessage {
@@ -32,11 +31,9 @@ export class ErasureCommands {
    * no copies of them. Until then it may still append a dead letter, a due message or an error. So the caller looks for
    * such copies afterwards, and ends with a call without messages: a scrub removes the errors below the last call.
    * @param task  how far the erasure is with this step
-   * @throws GomqError UNSUPPORTED_FEATURE
    */
   erase(messages: readonly ErasedMessage[], nowMs: number, onCommitted?: Reply<undefined>, task?: StoredErasure): void {
-    const { state, queue, needFeatureLevel } = this.#context
-    needFeatureLevel(ERASURES_LEVEL, 'erasing messages', nowMs)
+    const { state, queue } = this.#context
     const touched = new Set(messages.map(({ topic }) => topic))
     this.#context.liveTopics.forget((topic) => touched.has(topic))
     const offsets = messages.map(({ offset }) => offset).sort((a, b) => a - b)
@@ -79,12 +76,8 @@ export class ErasureCommands {
     })
   }
 
-  /**
-   * Asks every broker to scrub its files now.
-   * @throws GomqError UNSUPPORTED_FEATURE
-   */
+  /** Asks every broker to scrub its files now. */
   scrub(nowMs: number): void {
-    this.#context.needFeatureLevel(ERASURES_LEVEL, 'a scrub on request', nowMs)
     this.#context.queue.appendControl([{ kind: 'scrub' }], nowMs)
   }
 

@@ -12,7 +12,7 @@ import {
   type RetentionPolicy,
   validatePolicy,
 } from '@gomq/protocol'
-import { DEVICES_LEVEL, NO_PRODUCER } from '@gomq/protocol/internal'
+import { NO_PRODUCER } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
@@ -40,7 +40,7 @@ import {
   type PolicyFloor,
   raise,
 } from '../state/retention/policy-floor.js'
-import { KEEP_ACKED_LEVEL, type PolicyRecord } from '../state/retention/policy-records.js'
+import type { PolicyRecord } from '../state/retention/policy-records.js'
 import { type AckedCursor, ackedFloor, type LowestCursors, lowestCursors } from './acked-floors.js'
 
 /** A floor computed by a survey of the log. */
@@ -163,7 +163,6 @@ export class Retention {
     for (const [filter, floor] of this.#acked(cursors, wanted, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
     const tick: ControlRecord[] = risen.size === 0 ? [] : [tickOf(risen)]
     const spent = this.#spentPolicies(wanted.filter(({ filter }) => !risen.has(filter)))
-    // Records that earlier versions skip come last, so that the others have the same offsets in every version.
     return [...tick, ...spent, ...(missed ?? [])]
   }
 
@@ -203,15 +202,11 @@ export class Retention {
    * @param onCommitted  called when the policy is in effect
    * @throws GomqError INVALID_FILTER, INVALID_ARGUMENT  from `validatePolicy`
    * @throws GomqError LIMIT_EXCEEDED                    there are too many policies
-   * @throws GomqError UNSUPPORTED_FEATURE               a broker of the cluster is too old for the policy
    */
   put(policy: RetentionPolicy, nowMs: number, onCommitted?: Reply<undefined>): void {
     validatePolicy(policy)
     const filters = this.#filtersToBe()
     if (filters.get(policy.filter) !== 'set') checkPolicyLimit(filters)
-    if (policy.isCompactedByTopic) this.#context.needFeatureLevel(DEVICES_LEVEL, 'compaction by topic', nowMs)
-    if (policy.keepAckedMs !== undefined)
-      this.#context.needFeatureLevel(KEEP_ACKED_LEVEL, 'a policy that keeps acknowledged messages', nowMs)
     const losing = filters.has(policy.filter)
       ? []
       : [...filters.keys()].filter((other) => overrides(policy.filter, other))

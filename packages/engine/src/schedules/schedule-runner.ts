@@ -7,16 +7,7 @@ import {
   topicOf,
   validateScheduleName,
 } from '@gomq/protocol'
-import {
-  hasNextRun,
-  isBounded,
-  isOfQueue,
-  JOB_ROWS_LEVEL,
-  laneOf,
-  levelOfTraits,
-  QUEUES_LEVEL,
-  validateJobTopic,
-} from '@gomq/protocol/internal'
+import { hasNextRun, isOfQueue, laneOf, validateJobTopic } from '@gomq/protocol/internal'
 import { mappedReply, type Reply, recordsOf } from '../calls/reply.js'
 import { Deadlines } from '../collections/deadlines.js'
 import type { Connection } from '../connections/connection.js'
@@ -26,12 +17,7 @@ import type { JobEnqueuer } from '../jobs/adding/job-enqueuer.js'
 import { newJobId } from '../jobs/adding/job-id.js'
 import { RUN_RETRY_MS, SCHEDULES_PER_TURN } from '../limits.js'
 import type { PublishHandler } from '../requests/publish-handler.js'
-import {
-  levelOfSchedule,
-  SCHEDULES_LEVEL,
-  type ScheduleProgress,
-  type ScheduleRecord,
-} from '../state/delays/schedule-records.js'
+import type { ScheduleProgress, ScheduleRecord } from '../state/delays/schedule-records.js'
 import type { Schedule } from '../state/delays/schedules.js'
 import { extraBytesOfSchedule } from '../state/delays/schedules.js'
 import { CatchUp } from './catch-up.js'
@@ -140,7 +126,7 @@ export class ScheduleRunner {
     nowMs: number,
     onCommitted?: Reply<AnsweredSchedule>,
   ): void {
-    const { options, reserve, needFeatureLevel } = this.#context
+    const { options, reserve } = this.#context
     validateScheduleName(name)
     const known = this.#find(name)
     const settings = this.#settingsOf(part, known?.settings)
@@ -166,12 +152,6 @@ export class ScheduleRunner {
     if (isOutdated || (isSame && (user === known.user || reserve.noRoom !== undefined)))
       return this.#whenSettled(name, onCommitted)
     reserve.bookSchedule(message.byteLength)
-    const needed = levelOfTraits(topic)
-    if (needed) needFeatureLevel(needed.level, needed.trait, nowMs)
-    if (isOfQueue(topic)) needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
-    if (isBounded(settings)) needFeatureLevel(JOB_ROWS_LEVEL, 'a schedule with startAt, endAt or maxRuns', nowMs)
-    const level = levelOfSchedule(settings)
-    needFeatureLevel(level, level === SCHEDULES_LEVEL ? 'a schedule' : 'a cron expression with seconds', nowMs)
     const { lastMs, nextMs, publishedMs, offset } = known ?? NEW_PROGRESS
     const isSameTimes = known !== undefined && hasTimesOf(known.settings, settings)
     // Processes that start together each give their own "now". The second must not take away the first run.

@@ -10,7 +10,6 @@ import type { Connection } from '../connections/connection.js'
 import type { DedupePublisher } from '../dedupe/dedupe-publisher.js'
 import type { EngineContext } from '../engine-context.js'
 import type { PublishHandler } from '../requests/publish-handler.js'
-import { PACKET_IDS_LEVEL } from '../state/sessions/packet-ids.js'
 import { lastLossEnd } from '../state/skipped-offsets.js'
 import type { SessionLifecycle } from './session-lifecycle.js'
 
@@ -70,7 +69,6 @@ export class SessionStore {
 
   #publishOnce(connection: Connection, packet: PublishOncePacket, nowMs: number): void {
     const { requestId, batch, packetIds, dedupe } = packet
-    this.#needLevel(nowMs)
     const { clientId } = connection
     const changes = { received: packetIds, released: [], sending: [], delivered: [], done: [] }
     const records = [{ kind: 'packetIds', clientId, ...changes }] as const
@@ -82,15 +80,9 @@ export class SessionStore {
   }
 
   #keepPacketIds(connection: Connection, { requestId, changes }: KeepPacketIdsPacket, nowMs: number): void {
-    this.#needLevel(nowMs)
     const { queue, send } = this.#context
     queue.appendControl([{ kind: 'packetIds', clientId: connection.clientId, ...changes }], nowMs, () =>
       send(connection.id, { type: PacketType.ACKED, requestId }),
     )
-  }
-
-  /** @throws GomqError UNSUPPORTED_FEATURE */
-  #needLevel(nowMs: number): void {
-    this.#context.needFeatureLevel(PACKET_IDS_LEVEL, 'QoS 2 in an MQTT session that outlives its connection', nowMs)
   }
 }

@@ -15,6 +15,7 @@ import {
   type TenantChange,
   type TenantInfo,
 } from '@gomq/protocol'
+import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { crc32, inflate } from '@gomq/protocol/node'
 import type { BatchShape } from './client-batch.js'
 import { EngineBench } from './engine-bench.js'
@@ -68,8 +69,8 @@ export interface JoinOptions {
 
 /** An {@link EngineBench} whose clients are members of groups. */
 export class GroupBench extends EngineBench {
-  /** What the clients announce that connect from now on. Without `jobs` they are of release 0.3.0. */
-  features: string[] = ['deflate', 'jobs']
+  /** What the clients announce that connect from now on. MQTT clients announce nothing. */
+  features: string[] = ['deflate', ...STANDARD_FEATURES]
 
   /** Opens a connection and joins `group`, by default with the topics `jobs/#`. Everything commits. */
   join(connectionId: number, group: string, options: JoinOptions = {}): void {

@@ -73,8 +73,6 @@ export class ClientSubscription {
   postponed: DeliverPacket[] | undefined
   /** That other subscription. @internal */
   postponedFor: ClientSubscription | undefined
-  /** @deprecated Always undefined, because a subscription is changed in place. */
-  successor: ClientSubscription | undefined
   /** Whether an earlier connection of the session created it. */
   isResumed = false
   /** Whether it is the client's membership in a group. */

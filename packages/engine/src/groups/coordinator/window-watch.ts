@@ -1,6 +1,4 @@
 import { PacketType } from '@gomq/protocol'
-import { tryFeatureLevel } from '../../log/feature-gate.js'
-import { TENANTS_LEVEL } from '../../state/groups/group-backlogs.js'
 import type { Member } from '../members/member.js'
 import { CROWDED_RANGES, Window } from '../window.js'
 import type { GroupParts } from './group-parts.js'
@@ -54,16 +52,12 @@ export class WindowWatch {
   }
 
   /**
-   * Whether keys get backlogs, so that parked messages do not fill the window. May raise the feature level.
+   * Whether keys get backlogs, so that parked messages do not fill the window.
    * @param parkedRanges  the ranges into which the parked messages can fall apart
    */
   isCrowded(parkedRanges: number): boolean {
-    const { context } = this.#parts
-    const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
-    if (Math.max(this.#openRanges, parkedRanges) < rangesMin || this.backlogsFill() >= 1) return false
-    if (context.queue.featureLevel >= TENANTS_LEVEL) return true
-    if (![...this.#parts.memberSet.members].some(({ connection }) => connection.has('jobs'))) return false
-    return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)
+    const rangesMin = this.#parts.context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
+    return Math.max(this.#openRanges, parkedRanges) >= rangesMin && this.backlogsFill() < 1
   }
 
   /**

@@ -3,7 +3,6 @@ import { isOfQueue, type JobResult, nounsOf, uncountedChargeWarning } from '@gom
 import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
-import { HTTP_WORKERS_LEVEL } from '../../state/groups/stored-http-leases.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { HttpSuspension } from '../job-port.js'
@@ -65,7 +64,7 @@ export class HttpWorkerCommands {
    * Takes messages of a group. The caller limits the number of requests that wait, because each holds a connection.
    * @returns a function to call, in a step of the engine, if the answer has not reached the worker or will not. The
    *   messages are then free, and their attempts do not count
-   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED, UNSUPPORTED_FEATURE
+   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
    */
   take(
     name: string,
@@ -73,12 +72,11 @@ export class HttpWorkerCommands {
     nowMs: number,
     then: (answer: Taken | GomqError) => void,
   ): (nowMs: number) => void {
-    const { state, delivery, needFeatureLevel } = this.#context
+    const { state, delivery } = this.#context
     const { principal } = request
     const group = state.groups.get(name)
     if (group === undefined || !maySeeGroup(principal, group.settings.filters)) throw missingGroup(name)
     checkWorksIn(principal, group)
-    needFeatureLevel(HTTP_WORKERS_LEVEL, 'taking messages over HTTP', nowMs)
     delivery.nowMs = nowMs
     let [taken, withdraw]: [Taken?, (() => void)?] = []
     const giveBack = () => {

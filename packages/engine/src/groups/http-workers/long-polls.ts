@@ -31,8 +31,6 @@ export interface TakeRequest extends Worker {
   readonly leaseMs: number | undefined
   /** Time that the worker needs to stop a handler. A job's time limit ends its lease so much later. */
   readonly graceMs?: number | undefined
-  /** @deprecated Has no effect: jobs go to the back at every worker. */
-  readonly sendsToBack?: boolean | undefined
 }
 
 /** The answer to a {@link TakeRequest}. Its leases have committed. */

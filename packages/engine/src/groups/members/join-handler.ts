@@ -15,7 +15,6 @@ import {
   topicOf,
   validateGroupName,
 } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
 import { checkKeepsSettings, checkWorksIn } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import { clientNameOf } from '../../connections/client-name.js'
@@ -24,13 +23,11 @@ import { answerErrors } from '../../connections/late-errors.js'
 import type { EngineContext } from '../../engine-context.js'
 import { SPARSE_READ_BYTES_MAX, STORED_READS_MAX } from '../../limits.js'
 import { historyOf } from '../../state/groups/group-history.js'
-import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import { GroupTopics, topicsOf } from '../../state/groups/group-topics.js'
 import type { Group } from '../../state/groups/groups.js'
 import { withMergedLimits } from '../../state/groups/merged-limits.js'
 import { withAuthor, withoutAuthor } from '../../state/groups/setting-authors.js'
 import { changeUnderPins, isPinned, pinnedSettingsOf } from '../../state/groups/setting-pins.js'
-import { TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { joinedSettings, returnedSettings } from './joined-settings.js'
 import type { Member } from './member.js'
@@ -100,7 +97,7 @@ export class JoinHandler {
 
   #create(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress): void {
     const { group: name, requestId, isSubscriber } = packet
-    const { delivery, needFeatureLevel } = this.#context
+    const { delivery } = this.#context
     // A queue has no jobs before it exists.
     const from = this.#context.jobPort.of(name).rules.ownsMessages
       ? ({ kind: 'offset', offset: delivery.highWatermark } as const)
@@ -118,7 +115,6 @@ export class JoinHandler {
       )
       return
     }
-    needFeatureLevel(GROUPS_LEVEL, isOfQueue(name) ? 'a queue' : 'a consumer group', nowMs)
     const position = startOffset(from, delivery)
     // An MQTT subscription always begins with new messages: its client needs no hint about stored ones.
     if (from.kind === 'new' && !isSubscriber) {
@@ -167,7 +163,7 @@ export class JoinHandler {
       type: PacketType.JOINED,
       requestId,
       subscriptionId,
-      settings: settingsForMembers(name, settings, connection),
+      settings: settingsForMembers(name, settings),
       isKept: member.key !== undefined,
       expectsBegin: member.reportsStarts || null,
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
@@ -241,13 +237,11 @@ export class JoinHandler {
 
   /** The settings that the group gets when this client joins. */
   #settingsAfter({ settings, filters }: SessionJoinPacket, group: Group): GroupSettings {
-    const { options, queue, delivery } = this.#context
+    const { delivery } = this.#context
     const coordinator = this.#consumerGroups.coordinatorOf(group.name)
     const said = settings.filters == null ? { ...settings, ...returnedSettings(group, filters ?? []) } : settings
-    const level = Math.max(queue.featureLevel, options.readableLevel?.().level ?? TOPIC_FLOORS_LEVEL)
-    // Workers over HTTP cannot name topics, so they take all, also between their requests. And while a broker that
-    // knows no floors may take the lead, a topic that is dropped might not continue where it was.
-    const keepsAll = coordinator?.holders.hasHttpWorkers(delivery.nowMs) || level < TOPIC_FLOORS_LEVEL
+    // Workers over HTTP cannot name topics, so they take all, also between their requests.
+    const keepsAll = coordinator?.holders.hasHttpWorkers(delivery.nowMs)
     const others = keepsAll ? [{ filters: undefined }] : [...(coordinator?.members ?? [])]
     // Only an operator sets the owner and the labels.
     return joinedSettings(group.name, group, { ...said, owner: null, labels: null }, others)

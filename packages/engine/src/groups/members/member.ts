@@ -179,7 +179,7 @@ export class Member {
 
   /** Whether the member understands `HandoutPacket.turns`. */
   get takesRounds(): boolean {
-    return this.#consumer === 'worker' && this.connection.has('job-rows')
+    return this.#consumer === 'worker' && this.connection.isNative
   }
 
   /** Whether the limit of a suspect applies. A loop may wait for more messages before it settles any. */

@@ -1,6 +1,5 @@
 import { ACK_RANGES_MAX, type GroupSettings, type JoinedPacket, PacketType } from '@gomq/protocol'
-import { attemptsMaxOf, rateOfStarts } from '@gomq/protocol/internal'
-import type { Connection } from '../../connections/connection.js'
+import { attemptsMaxOf } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { Member } from './member.js'
 
@@ -56,7 +55,7 @@ export class Notices {
       type: PacketType.JOINED,
       requestId: 0,
       subscriptionId: member.id,
-      settings: settingsForMembers(this.#group, this.#settings(), member.connection),
+      settings: settingsForMembers(this.#group, this.#settings()),
       isKept: member.key !== undefined,
       lost: null,
       mayFetchAhead: this.mayFetchAhead,
@@ -71,16 +70,9 @@ export class Notices {
   }
 }
 
-/** The settings in JOINED. Clients of every release take their last attempt from its `maxAttempts`. */
-export function settingsForMembers(group: string, settings: GroupSettings, connection: Connection): GroupSettings {
-  const told = { ...settings, maxAttempts: attemptsMaxOf(group, settings) }
-  if (connection.has('costs')) return told
-  const { rate, tenants } = settings
-  return {
-    ...told,
-    ...(rate && { rate: rateOfStarts(rate) }),
-    ...(tenants?.rate && { tenants: { ...tenants, rate: rateOfStarts(tenants.rate) } }),
-  }
+/** The settings in JOINED. Clients take their last attempt from its `maxAttempts`. */
+export function settingsForMembers(group: string, settings: GroupSettings): GroupSettings {
+  return { ...settings, maxAttempts: attemptsMaxOf(group, settings) }
 }
 
 type RangeList = 'lost' | 'cancelled' | 'revoked'

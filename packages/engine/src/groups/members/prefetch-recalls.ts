@@ -58,7 +58,7 @@ export class PrefetchRecalls {
       const ranges = isAffected ? filterRanges(member.held, isAffected) : member.held
       if (ranges.length === 0) continue
       if (member.isRequest) port.emptyRequest(member)
-      else unsure.push(this.#ask(member, ranges, nowMs))
+      else unsure.push(this.#ask(member, ranges))
     }
     const isOpen = () => {
       while (unsure.at(-1)?.() === false) unsure.pop()
@@ -81,10 +81,9 @@ export class PrefetchRecalls {
   }
 
   /** @returns whether the member may still start one of the messages */
-  #ask(member: Member, ranges: number[], nowMs: number): () => boolean {
+  #ask(member: Member, ranges: number[]): () => boolean {
     const { members, notices } = this.#port
-    // A client of an older release soon starts or returns by itself what it has fetched.
-    if (!member.answersRecalls) return () => !member.unbegunSince(nowMs + 1).next().done
+    if (!member.answersRecalls) return () => false
     const { recalls } = member
     const number = ++recalls.asked
     if (members.has(member))

@@ -6,16 +6,7 @@ import {
   type Offset,
   validateGroupName,
 } from '@gomq/protocol'
-import {
-  isOfQueue,
-  nounsOf,
-  PINNED_SETTINGS_LEVEL,
-  type PinChange,
-  QUEUE_CALLS_LEVEL,
-  queueOf,
-  shown,
-  upgradeOfLabels,
-} from '@gomq/protocol/internal'
+import { nounsOf, type PinChange, queueOf, shown, upgradeOfLabels } from '@gomq/protocol/internal'
 import { checkCopiesJobs, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
@@ -24,7 +15,6 @@ import type { EngineContext } from '../../engine-context.js'
 import type { LogReads } from '../../log/log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { historyOf, withTeamSettings } from '../../state/groups/group-history.js'
-import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
 import { withImpliedLimit, withMergedLimits } from '../../state/groups/merged-limits.js'
 import { withAuthor } from '../../state/groups/setting-authors.js'
@@ -81,7 +71,7 @@ export class GroupCommands {
   /**
    * Creates or changes a group.
    * @param position  where a new group begins; the end of the log by default
-   * @throws GomqError INVALID_ARGUMENT, INVALID_FILTER, INVALID_TOPIC, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   * @throws GomqError INVALID_ARGUMENT, INVALID_FILTER, INVALID_TOPIC, LIMIT_EXCEEDED
    */
   put(
     name: string,
@@ -91,7 +81,7 @@ export class GroupCommands {
     onCommitted?: Reply<undefined>,
   ): void {
     validateGroupName(name)
-    const { delivery, needFeatureLevel } = this.#context
+    const { delivery } = this.#context
     const { records } = this.#consumerGroups
     const known = records.latest(name)
     const isPaused = change.isPaused ?? known?.isPaused ?? false
@@ -108,8 +98,6 @@ export class GroupCommands {
     const history = (change.isByTeam && withTeamSettings(noted ?? known?.history, change)) || noted
     const { isProvisional } = change
     const group = { settings, isPaused, history: isProvisional ? { ...history!, isProvisional } : history }
-    if (change.pin) needFeatureLevel(PINNED_SETTINGS_LEVEL, 'the change would work without a pin, but a pin', nowMs)
-    needFeatureLevel(GROUPS_LEVEL, isOfQueue(name) ? 'a queue' : 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
     const reply = this.#consumerGroups.afterRecall(name, onCommitted)
     if (known !== undefined) return records.changeSettings(name, group, { isOperator: true, more }, nowMs, reply)
@@ -170,11 +158,6 @@ export class GroupCommands {
     }
   }
 
-  /** @deprecated  each new leader gives the queues their order of keys back */
-  restoreKeyOrders(nowMs: number): void {
-    this.upgradeQueues(nowMs)
-  }
-
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */
   pause(name: string, isPaused: boolean, nowMs: number, onCommitted?: Reply<undefined>): void {
     const { settings } = this.#consumerGroups.records.latest(name) ?? this.#of(name)
@@ -209,7 +192,7 @@ export class GroupCommands {
   /**
    * Drops everything that the group has not finished, also its delayed and blocked jobs. Dead messages stay.
    * @param isReset  for a queue: also forgets its `dedupeId`s, and frees the keys of jobs that HTTP workers have
-   * @throws GomqError NO_SUCH_GROUP, INVALID_ARGUMENT, UNSUPPORTED_FEATURE
+   * @throws GomqError NO_SUCH_GROUP, INVALID_ARGUMENT
    */
   purge(name: string, nowMs: number, onCommitted?: Reply<undefined>, isReset = false): void {
     this.#of(name)
@@ -218,7 +201,6 @@ export class GroupCommands {
         'INVALID_ARGUMENT',
         'only a queue can be reset, because a group shares its topics; leave out reset',
       )
-    if (isReset) this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a purge with reset', nowMs)
     const { delivery, jobPort } = this.#context
     const position = delivery.highWatermark
     const records: ControlRecord[] = [

@@ -8,7 +8,7 @@ import {
   type RetryreqPacket,
   type TenantInfo,
 } from '@gomq/protocol'
-import { rateOfStarts, type TenantreqPacket } from '@gomq/protocol/internal'
+import type { TenantreqPacket } from '@gomq/protocol/internal'
 import {
   checkManagesGroup,
   checkReadsGroup,
@@ -23,7 +23,6 @@ import type { Connection } from '../../connections/connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { Listing } from '../../listing/listing.js'
 import type { LogReads } from '../../log/log-reads.js'
-import { CANCELLATIONS_LEVEL } from '../../state/groups/cancelled-messages.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { GroupCommands } from './group-commands.js'
 
@@ -60,7 +59,7 @@ export class GroupQueries {
     const { authorizer, send } = this.#context
     const answer = (messages: ListedMessage[]) =>
       send(connection.id, { type: PacketType.LISTRESP, requestId: packet.requestId, messages })
-    // Released clients expect texts for a message in work.
+    // Clients expect texts for a message in work.
     const withTexts = (each: ListedMessage) => ({ ...each, clientId: each.clientId ?? '', remote: each.remote ?? '' })
     this.listMessages(new Principal(authorizer, connection.identity), packet, connection.remote, (messages) =>
       answer(packet.state === 'in work' ? messages.map(withTexts) : messages),
@@ -135,15 +134,9 @@ export class GroupQueries {
     this.#context.calls.once(connection, packet, answerOf, (reply) => {
       const principal = new Principal(this.#context.authorizer, connection.identity)
       checkManagesGroup(principal, this.#groupOf(principal, name))
-      if (isCancelled && (connection.has('jobs') || this.#context.queue.featureLevel >= CANCELLATIONS_LEVEL)) {
-        const handleUnsupported = (error: GomqError) => {
-          reply(error)
-          return false
-        }
-        return this.#commands.cancelUnbegun(name, offsets, Object.assign(reply, { handleUnsupported }))
-      }
+      if (isCancelled) return this.#commands.cancelUnbegun(name, offsets, reply)
       const waiting = this.#listing.waitingAmong(name, [...new Set(offsets)] as Offset[])
-      this.#commands[isCancelled ? 'cancel' : 'retryNow'](name, waiting, nowMs, reply)
+      this.#commands.retryNow(name, waiting, nowMs, reply)
     })
   }
 
@@ -156,7 +149,7 @@ export class GroupQueries {
     if (packet.isReset) return this.#resetUsed(connection, principal, packet)
     if (change === null)
       return this.listTenants(principal, { group: name, tenant: tenant ?? undefined, countMax }, (tenants) =>
-        send(connection.id, { type, requestId, tenants: tenants.map((each) => tenantFor(connection, each)) }),
+        send(connection.id, { type, requestId, tenants }),
       )
     const warning = this.#commands.tenants.warningOf(name, tenant ?? '', change)
     calls.once(
@@ -186,11 +179,4 @@ export class GroupQueries {
   #groupOf(principal: Principal, name: string): Group {
     return visibleGroup(principal, name, this.#context.state.groups.get(name))
   }
-}
-
-/** Clients before 0.11.0 cannot decode a rate that counts cost, and those before 0.5.0 none with a burst. */
-function tenantFor(connection: Connection, tenant: TenantInfo): TenantInfo {
-  if (connection.has('costs') || tenant.rate === null) return tenant
-  const rate = rateOfStarts(tenant.rate)
-  return { ...tenant, rate: connection.has('queues') ? rate : { count: rate.count, perMs: rate.perMs } }
 }

@@ -22,7 +22,7 @@ export interface MemberView {
   readonly inWork: number
   /** When it last got or settled a message, in ms. Missing: not yet. */
   readonly activeAt?: number
-  /** How many messages it can run at a time. Missing: it is no worker, or its client is older than 0.8.0. */
+  /** How many messages it can run at a time. Missing: it is no worker, or has not said so. */
   readonly slots?: number
   /** With `slots`: how many of its messages it has started. */
   readonly slotsInUse?: number

@@ -1,15 +1,9 @@
 import { appendTimeMsOf, baseOffsetOf, GomqError, type TenantChange, type TenantInfo, topicOf } from '@gomq/protocol'
 import {
-  COSTS_LEVEL,
-  countsCost,
-  hasBurst,
-  hasQuota,
   isOfQueue,
   lostCostWarning,
   namedGroup,
   nounsOf,
-  QUEUE_CALLS_LEVEL,
-  QUEUES_LEVEL,
   shortTenant,
   tenantOf,
   validateTenantChange,
@@ -116,9 +110,6 @@ export class TenantCommands {
         'LIMIT_EXCEEDED',
         `${TENANT_OWN_LIMITS_MAX} tenants of the ${nounsOf(name).group} are paused or have limits of their own, the limit; give some the ${nounsOf(name).group}'s limits again`,
       )
-    if (countsCost(change)) this.#context.needFeatureLevel(COSTS_LEVEL, 'a rate with a costPerJob', nowMs)
-    if (hasQuota(change)) this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a rate with a perMs above an hour', nowMs)
-    if (hasBurst(change)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
     const records: TenantRecord[] = [{ kind: 'tenantLimits', name, tenant, inWorkMax, rate, isPaused }]
     if (change.isPaused === false) records.push(...this.#groups.records.endOfPause(name, tenant, nowMs))
     this.#context.queue.appendControl([...records, ...recordsOf(onCommitted, 1)], nowMs, () => {

@@ -76,7 +76,7 @@ export function* tenantViews(
     const limits = own.get(name)
     const { inWorkMax, rate, isPaused } = limitsOf(settings, limits)
     const pausedUntilMs = coordinator.pauses.untilMsOf(name)
-    // Released clients refuse an unknown reason, so a wait for the memory of a rate is listed as `rate`.
+    // Clients refuse an unknown reason, so a wait for the memory of a rate is listed as `rate`.
     const hold = (free && tenants.holdOf(tenant!)?.reason) ?? 'consumer'
     yield {
       name,

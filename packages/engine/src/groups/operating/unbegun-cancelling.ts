@@ -1,24 +1,11 @@
-import { baseOffsetOf, type GomqError, isExpired, isHole, nextOffsetOf, topicOf } from '@gomq/protocol'
+import { baseOffsetOf, isExpired, isHole, nextOffsetOf, topicOf } from '@gomq/protocol'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
-import { levelRefusal, tryFeatureLevel } from '../../log/feature-gate.js'
 import type { LogReads } from '../../log/log-reads.js'
-import { CANCELLATIONS_LEVEL } from '../../state/groups/cancelled-messages.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { MessageKey } from '../messages/message-key.js'
-
-const FEATURE = 'cancelling a message that is new or waits in a client'
-
-/** Gets the number of cancelled messages. */
-export interface CancelReply extends Reply<number> {
-  /**
-   * Called before any change if some of the messages need a feature level that the log cannot get.
-   * @returns whether the other messages are still cancelled. If not, the reply itself is not called
-   */
-  readonly handleUnsupported?: (error: GomqError) => boolean
-}
 
 /** What the log says about a stored batch. */
 interface Stored {
@@ -40,7 +27,7 @@ export class UnbegunCancelling {
   }
 
   /** @param reply  gets the number of cancelled messages when that has committed. Other offsets are ignored */
-  cancel(name: string, given: readonly number[], reply: CancelReply): void {
+  cancel(name: string, given: readonly number[], reply: Reply<number>): void {
     const { state, delivery } = this.#context
     const offsets = [...new Set(given)].filter((offset) => offset < delivery.highWatermark)
     // Only the log knows whether an offset that the group has not reached is one of its messages.
@@ -59,7 +46,7 @@ export class UnbegunCancelling {
     coordinator: GroupCoordinator,
     offsets: readonly number[],
     read: ReadonlyMap<number, Stored>,
-    reply: CancelReply,
+    reply: Reply<number>,
   ): void {
     const { state, delivery, queue } = this.#context
     const { name, messages, holders } = coordinator
@@ -72,11 +59,8 @@ export class UnbegunCancelling {
       if (!stored?.keys.has(offset)) return false
       return offset >= firstNew(messages.jobs.topicAt(offset, stored.topic), stored.keys.get(offset))
     }
-    const refusal = levelRefusal(this.#context, CANCELLATIONS_LEVEL, FEATURE)
-    if (refusal !== undefined && offsets.some(needsMark) && reply.handleUnsupported?.(refusal) === false) return
-    const mayMark = () => tryFeatureLevel(this.#context, CANCELLATIONS_LEVEL, FEATURE, delivery.nowMs)
     const isMarked = (offset: number) =>
-      !messages.isCancelled(offset) && (needsMark(offset) || holders.of(offset).isInherited) && mayMark()
+      !messages.isCancelled(offset) && (needsMark(offset) || holders.of(offset).isInherited)
     const left = offsets.filter((offset) => {
       const { isInherited, isBegun } = holders.of(offset)
       return !(isInherited && isBegun)

@@ -27,12 +27,12 @@ export class Pauses {
     return this.#pending.get(tenant) ?? this.#context.state.tenantLimits.pausesOf(this.#group).get(tenant) ?? 0
   }
 
-  /** Of two pauses the later end counts. @param isStored  false: the log cannot hold pauses yet */
-  add(tenant: string | null, untilMs: number, isStored: boolean): void {
+  /** Of two pauses the later end counts. */
+  add(tenant: string | null, untilMs: number): void {
     if (untilMs <= this.untilMsOf(tenant)) return
     this.#pending.set(tenant, untilMs)
     this.#lastEndMs = Math.max(this.#lastEndMs, untilMs)
-    if (isStored) this.#unrecorded.add(tenant)
+    this.#unrecorded.add(tenant)
   }
 
   /** Must be called when an operator ends a pause. The caller appends the record that says so. */

@@ -10,7 +10,6 @@ import {
   ttlMsOf,
 } from '@gomq/protocol'
 import {
-  ALL_TRAITS_LEVEL,
   type BatchJobs,
   BLOCKED_DUE_MS,
   batchOfRanges,
@@ -18,14 +17,10 @@ import {
   columnOf,
   isJobEnd,
   isOfQueue,
-  JOB_ROWS_LEVEL,
   laneOf,
-  levelOfTraits,
   nounsOf,
   plainName,
   publishedTopicOf,
-  QUEUE_CALLS_LEVEL,
-  QUEUES_LEVEL,
   refuse,
   shown,
   TRANSACTION_JOBS_MAX,
@@ -39,9 +34,8 @@ import type { GroupPort } from '../../groups/group-port.js'
 import { storedRecord } from '../../log/stored-record.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { Job } from '../../state/jobs/job.js'
-import { JOBS_LEVEL, type JobsAddedRecord } from '../../state/jobs/job-records.js'
+import type { JobsAddedRecord } from '../../state/jobs/job-records.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
-import { EXCLUSIVE_JOBS_LEVEL } from '../../state/jobs/job-suspensions.js'
 import { allows } from '../../state/jobs/job-transition.js'
 import { bytesOfAttributes, extraBytesOfJob } from '../../state/jobs/job-usage.js'
 import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
@@ -109,12 +103,12 @@ export class JobEnqueuer {
   }
 
   /**
-   * Checks the jobs of one request, raises the feature level for them, and makes their queues.
+   * Checks the jobs of one request, and makes their queues.
    * @param heldMs   how long ago the client first sent the request
    * @param hasAcks  whether the request acknowledges messages. That may free a name before {@link filter} is called
    * @param isAcked  if given, it tells exactly which jobs the request acknowledges
    * @returns the jobs for {@link filter}; undefined if there are none, or if the acknowledgements may change them
-   * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED
    */
   check(
     principal: Principal,
@@ -155,21 +149,9 @@ export class JobEnqueuer {
     const byGroup = usageOf(given, stored === jobs.size ? undefined : jobs)
     if (stored > 0)
       this.#capacity.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
-    if (this.#context.queue.featureLevel < ALL_TRAITS_LEVEL)
-      for (const needed of given.flatMap(topicsIn).map(levelOfTraits))
-        if (needed) this.#context.needFeatureLevel(needed.level, needed.trait, nowMs)
-    if (given.some((each) => each.jobs?.onChildFailure))
-      this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'onChildFailure', nowMs)
-    if (given.some((each) => each.jobs?.columns))
-      this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
-    if (given.some((each) => each.jobs?.isExclusive))
-      this.#context.needFeatureLevel(EXCLUSIVE_JOBS_LEVEL, 'an exclusive job', nowMs)
     for (const { jobs: each } of given)
       if (each !== null && jobRulesOf(each.group).ownsMessages)
         this.#groups.of(each.group).makeQueue(each.settings ?? {}, principal, nowMs)
-    if (given.some(({ jobs: each }) => each?.isUniqueWhileWaiting))
-      this.#context.needFeatureLevel(QUEUES_LEVEL, "uniqueWhile: 'waiting'", nowMs)
-    this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
     return hasAcks && !isAcked ? undefined : jobs
   }
 
@@ -185,7 +167,7 @@ export class JobEnqueuer {
   /**
    * Makes a batch of one message, which the broker itself publishes to a queue, a job. The caller must append the batch
    * at once, and then the record.
-   * @throws GomqError LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   * @throws GomqError LIMIT_EXCEEDED
    */
   addOwn(batch: Uint8Array, id: string, nowMs: number): { readonly record: ControlRecord; handleCommitted(): void } {
     const group = laneOf(topicOf(batch))

@@ -1,5 +1,4 @@
 import { GomqError } from '@gomq/protocol'
-import { QUEUE_CALLS_LEVEL } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import { ENDED_FLOW_CHILDREN_MAX } from '../../limits.js'
@@ -11,10 +10,10 @@ import { checkChangesJob } from '../operating/job-access.js'
 /**
  * The record that ends the descendants of a job, if there are any to end. The caller must have flushed the pending
  * changes, and must append it at once, in one atomic unit with the job's own end.
- * @returns or the refusal NOT_AUTHORIZED, LIMIT_EXCEEDED or UNSUPPORTED_FEATURE
+ * @returns or the refusal NOT_AUTHORIZED or LIMIT_EXCEEDED
  */
 export function flowEnding(
-  { jobs, delivery, needFeatureLevel }: EngineContext,
+  { jobs }: EngineContext,
   principal: Principal,
   action: 'cancel' | 'remove',
   root: Job,
@@ -25,7 +24,6 @@ export function flowEnding(
     const chosen = descendantsOf(jobs, root).filter((job) => isRemoval || isOpen(job))
     if (chosen.length === 0) return []
     for (const kind of new Set(chosen.map((job) => job.kind))) checkChangesJob(principal, kind, `${action} a flow with`)
-    needFeatureLevel(QUEUE_CALLS_LEVEL, `${action} with children`, delivery.nowMs)
     for (const { key } of chosen) jobs.parents.soonEnding.add(key)
     return [{ kind: 'flowEnded', keys: chosen.map(({ key }) => key), isRemoval, by }]
   } catch (error) {

@@ -5,9 +5,7 @@ import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { PreparedSuspension } from '../../groups/job-port.js'
 import type { ControlRecord } from '../../state/control-record.js'
-import { SUSPENSIONS_LEVEL } from '../../state/jobs/job-records.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
-import { EXCLUSIVE_JOBS_LEVEL } from '../../state/jobs/job-suspensions.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { extraBytesOfJob } from '../../state/jobs/job-usage.js'
 import type { NewJob } from '../adding/job-duplicates.js'
@@ -74,20 +72,16 @@ export class JobSuspender {
   }
 
   /**
-   * Checks the suspensions of one request, and raises the feature level for them.
+   * Checks the suspensions of one request.
    * @param added  the jobs that the request adds
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, JOB_CANCELLED, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED,
-   *   DISK_FULL, UNSUPPORTED_FEATURE
+   *   DISK_FULL
    */
   prepare(principal: Principal, all: readonly SuspendedMessage[], added: CheckedJobs = new Map()): PreparedSuspension {
-    const { delivery, needFeatureLevel } = this.#context
     const byKey = new Map(all.map((each) => [this.#checkedJobOf(each).key, each]))
     for (const { after } of all) this.#parts.enqueuer.checkChildren(principal, after, added)
     this.#checkCycles(byKey, added)
     const keptLocks = new Map([...byKey].map(([key, terms]) => [key, this.#locksToKeep(key, terms)]))
-    if ([...keptLocks.values()].some(Boolean))
-      needFeatureLevel(EXCLUSIVE_JOBS_LEVEL, 'an exclusive suspension', delivery.nowMs)
-    needFeatureLevel(SUSPENSIONS_LEVEL, 'suspending a job', delivery.nowMs)
     // If the request adds jobs, their check has just shown that the table has room.
     if (added.size === 0) for (const [key, { after }] of byKey) this.#reserveMemory(key, after.length)
     const losesLocksUnasked = [...byKey].find(

@@ -18,8 +18,8 @@ export class ComingStarts {
   }
 
   /**
-   * Searches for a due job that starts within this time, without an operator. Programs of 0.6.0 rely on two additions:
-   * any wait for a rate limit counts, and under a rate limit a retry counts before it is due.
+   * Searches for a due job that starts within this time, without an operator. Any wait for a rate limit counts, and
+   * under a rate limit a retry counts before it is due.
    */
   find(group: string, withinMs: number, then: (isFound: boolean) => void): void {
     const { state, delivery } = this.#context

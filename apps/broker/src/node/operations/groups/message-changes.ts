@@ -88,18 +88,11 @@ export function messageChangeHandlers(
       if (offsets === undefined || dryRun)
         return answer(input, { cancelled: (await change('cancel', input, caller)).changed })
       checkManages(broker, name, caller.requester)
-      // Scripts of release 0.3.0 send the same request and mean only retries, so it must not fail.
-      let unsupported: string | undefined
-      const handleUnsupported = ({ message }: Error) => {
-        unsupported = message
-        return true
-      }
       const outcome = await storedChange(
         broker,
         caller.memory,
-        (cancelled: number) => ({ answer: answer(input, { cancelled, ...(unsupported && { unsupported }) }) }),
-        ({ groups }, _, reply) =>
-          groups.cancelUnbegun(name, offsets, Object.assign(givenBy(caller, reply), { handleUnsupported })),
+        (cancelled: number) => ({ answer: answer(input, { cancelled }) }),
+        ({ groups }, _, reply) => groups.cancelUnbegun(name, offsets, givenBy(caller, reply)),
       )
       return outcome.answer
     },
