@@ -28,7 +28,6 @@ const EVERYWHERE = [
   'lowered-message-limit',
   'mqtt5',
   'reconnects',
-  'released-client',
   'released-data',
   'restored-log',
   'retention',
@@ -47,7 +46,7 @@ const withoutExtraCertificates = {
 }
 
 /** The folders with the longest test files, which would run alone at the end. */
-const LONG = /\/(e2e\/test\/(cluster|released|smoke)|tools\/api|sim\/test|engine\/test\/nightly)\//
+const LONG = /\/(e2e\/test\/(cluster|released|smoke)|sim\/test|engine\/test\/nightly)\//
 
 /** Sorts as Vitest does, but the {@link LONG} files come first. */
 class LongFirst extends BaseSequencer {
@@ -127,7 +126,6 @@ const quickOptions = {
 
 export default defineConfig(({ mode }) => {
   const tier = TIERS.find((each) => each === mode)
-  process.env['TEST_TIER'] = tier ?? ''
   const isQuick = tier === 'quick'
   const part = runningPart()
   const testsOf = (...homes: string[]) =>

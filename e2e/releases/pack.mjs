@@ -1,10 +1,10 @@
-// Packs the programs of a release, its declared types, and the tests that its users could have written:
+// Packs the programs of a release and its package for Python:
 // node e2e/releases/pack.mjs <built checkout of the release> <name of the release>
 import { spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { licences } from '../../tools/licences.mjs'
 
@@ -48,27 +48,4 @@ const pack = (name, folder, paths) => {
 }
 pack('program.tgz', directory, ['.'])
 pack('python.tgz', join(checkout, 'packages/python'), ['--exclude=__pycache__', 'gomq'])
-const folders = ['packages', 'apps'].flatMap((parent) =>
-  readdirSync(join(checkout, parent)).map((name) => `${parent}/${name}`),
-)
-// The examples of its pages, and its end-to-end tests.
-const pages = folders.map((folder) => `${folder}/README.md`)
-const withoutPictures = ['--exclude=docs/*.png', '--exclude=docs/*.svg']
-pack('usage.tgz', checkout, [...withoutPictures, 'README.md', 'docs', 'e2e/test', 'package.json', ...pages])
-// The packages as they are installed, with only the declarations that their entry points import.
-for (const folder of ['.', ...folders].filter((each) => existsSync(join(checkout, each, 'package.json')))) {
-  const { name, type, exports = {} } = manifestOf(folder)
-  const installed = join(directory, 'node_modules', name)
-  const copy = (file) => {
-    if (existsSync(join(installed, file))) return
-    cpSync(join(checkout, folder, file), join(installed, file))
-    const text = readFileSync(join(installed, file), 'utf8')
-    for (const [, path, kind] of text.matchAll(/(?:from |import\(?) ?['"](\.[^'"]*)\.([cm]?)js['"]/g))
-      copy(join(dirname(file), `${path}.d.${kind}ts`))
-  }
-  mkdirSync(installed, { recursive: true })
-  writeFileSync(join(installed, 'package.json'), JSON.stringify({ name, type, exports }))
-  for (const [file] of JSON.stringify(exports).matchAll(/[^"]+\.d\.[cm]?ts/g)) copy(file)
-}
-pack('types.tgz', directory, ['node_modules'])
 rmSync(directory, { recursive: true })

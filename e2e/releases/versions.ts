@@ -1,20 +1,21 @@
 import { readdirSync } from 'node:fs'
 
-/** Sorts versions, the oldest first. */
-export const byAge = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
+const byAge = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
 
-/** Every release with which this version must stay compatible, oldest first. */
+/** Every release whose data this version must open, oldest first. */
 export const RELEASED: readonly string[] = readdirSync(new URL('.', import.meta.url))
   .filter((name) => /^\d/.test(name))
   .sort(byAge)
 
-const tier = process.env['TEST_TIER']
-const BETWEEN = RELEASED.slice(1, -2)
+/** The release from which a cluster must upgrade. Only its folder has programs. */
+export const PREVIOUS: string = RELEASED.at(-1)!
 
-/**
- * The releases whose programs and types this run tests. The full tier takes the first and the last two, so that it does
- * not grow with each release. The nightly tier takes those between, and a run outside the tiers takes all.
- */
-export const TESTED: readonly string[] = RELEASED.filter(
-  (version) => !tier || BETWEEN.includes(version) === (tier === 'nightly'),
-)
+/** Whether `version` is the release `first` or a later one. */
+export function isSince(version: string, first: string): boolean {
+  return byAge(version, first) >= 0
+}
+
+/** The release `first` and all later ones. */
+export function releasesSince(first: string): string[] {
+  return RELEASED.filter((version) => isSince(version, first))
+}

@@ -7,13 +7,10 @@ import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { freePort } from '@gomq/test-support'
 import { expect, onTestFinished, test } from 'vitest'
-import { RELEASED } from '../../releases/versions.js'
 import { allOf } from '../support/clients/all-of.js'
 import { CertificateAuthority, pem } from '../support/clients/certificates.js'
 import { ROOT } from '../support/clients/users.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
 import { embeddedBroker, portOf } from '../support/processes/embedded-broker.js'
-import { levelOf, Release } from '../support/released/release.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const AS_ROOT = { username: ROOT.name, password: ROOT.password }
@@ -130,17 +127,6 @@ test('the preamble may arrive in pieces, and then any host name is served; HTTP 
   bare.write(request)
   expect(await text(bare)).toContain('HTTP has a port of its own')
 })
-
-test.each(RELEASED.filter((version) => levelOf(version) < 4))(
-  'a broker of %s is recognised, and administered at its HTTP address',
-  async (version) => {
-    using release = new Release(version)
-    await using broker = await BrokerProcess.start({ main: release.broker })
-    await using mq = await connect(broker.url)
-    await expect(admin(mq).cluster.get()).rejects.toMatchObject(refusal('UNSUPPORTED_FEATURE', 'its HTTP address'))
-    expect(await admin(broker.httpUrl).policies.set('a/#', { maxCount: 5 })).toMatchObject({ maxCount: 5 })
-  },
-)
 
 test('an address without a broker fails at once, and the next address is tried', async () => {
   const { url, httpUrl } = await embeddedBroker()

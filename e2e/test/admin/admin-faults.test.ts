@@ -10,7 +10,6 @@ import { SmallDisk } from '../support/faults/small-disk.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
-import { Release } from '../support/released/release.js'
 
 const beginsWith = (start: string) => (chunk: Buffer) => chunk.toString().startsWith(start)
 const hostOf = (url: string) => url.replace(/^\w+:\/\//, '')
@@ -87,17 +86,6 @@ test('a change whose answer the broker does not keep is not sent again', async (
   void proxy.loseReplyTo(beginsWith('POST'))
   await expect(api.tokens.add('ci')).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
   expect(await allOf(api.tokens.list())).toHaveLength(1)
-})
-
-test('a broker of 0.3.0 gets no change twice', async () => {
-  using release = new Release('0.3.0')
-  await using broker = await BrokerProcess.start({ main: release.broker })
-  await using proxy = await FaultProxy.start(hostOf(broker.httpUrl))
-  const api = admin(`http://${proxy.address}`)
-  await api.schedules.set('report', SCHEDULE)
-  void proxy.loseReplyTo(beginsWith('POST'))
-  await expect(api.schedules.run('report')).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN', retriable: false })
-  expect(await allOf(api.messages.read('reports'))).toHaveLength(1)
 })
 
 test('a change that is still unanswered at its timeout has an unknown outcome', async () => {

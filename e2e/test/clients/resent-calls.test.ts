@@ -1,8 +1,7 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { FaultProxy } from '../support/faults/fault-proxy.js'
-import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
-import { Release } from '../support/released/release.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
 const HOUR_MS = 3_600_000
@@ -57,30 +56,3 @@ test.each(['kill', 'stop'] as const)(
     expect([(await stored(direct, 'runs')).size, (await stored(direct, 'results')).size]).toEqual([1, 1])
   },
 )
-
-test('ids keep working while the broker goes back to release 0.3.0 and forward again', async () => {
-  using release = new Release('0.3.0')
-  await using broker = await BrokerProcess.start()
-  await using mq = await connect(broker.url, { publishTimeoutMs: 60_000 })
-  const publish = (round: number) =>
-    mq.publishAll(
-      Array.from({ length: 100 * round }, (_, i) =>
-        i % 100 === 50
-          ? { topic: 'rows', value: `plain ${round} ${i}` }
-          : { topic: 'rows', value: `${i}`, dedupeId: `${i}` },
-      ),
-    )
-  await publish(1)
-  await publish(2)
-  await broker.stop()
-  await broker.restart({ main: release.broker })
-  await publish(3)
-  const commit = mq.transaction().publish('rows', 'x', { dedupeId: 'x' }).commit()
-  await expect(commit).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
-  await broker.restart({ main: BROKER_MAIN })
-  await publish(4)
-  const texts = [...(await stored(mq, 'rows')).keys()]
-  const numbers = Array.from({ length: 400 }, (_, i) => `${i}`).filter((_, i) => i % 100 !== 50)
-  expect(texts.filter((text) => !text.startsWith('plain'))).toEqual(numbers)
-  expect(texts).toHaveLength(numbers.length + 10)
-})

@@ -135,6 +135,15 @@ test('the lists of messages print the id of a job, and commands take it in place
   expect(await lastCells('groups dead reports')).toEqual([dead.id])
   expect(await lastCells('delayed list reports')).toEqual([delayed.id])
   expect(await lastCells('list reports')).toEqual([dead.id, queued.id])
+  for (const [line, { id }] of [
+    ['list reports', queued],
+    ['search 2 -t reports', queued],
+    ['delayed list reports', delayed],
+    ['groups dead reports', dead],
+  ] as const) {
+    expect((await run(`${line} --json`)).out, line).toMatch(id)
+    expect((await gomqctl(broker, line.split(' '), { isTerminal: true })).stdout, line).toMatch(id)
+  }
   expect((await run(`sub reports --from ${queued.id} -n 1`)).out).toBe('2\n')
   expect((await run(`search --offset ${queued.id} --job-ids`)).out).toMatch(queued.id)
   expect((await run(`why reports ${dead.id}`)).out).toMatch('group reports: dead letter')

@@ -1,14 +1,12 @@
 import { expect, test } from 'vitest'
 import { isLong, LONG_MS, rounds, seed } from '../support/campaign.js'
 import { playRound, ROUNDS_FOR_ALL_STEPS } from '../support/group-model/round.js'
-import { Release } from '../support/released/release.js'
 
 // Real workers and a real broker suffer faults (steps.ts) and write one history. A plain model reads the history
 // (model.ts) and checks the rules of a group (rules.ts).
 //
 //   GOMQ_LONG=1                  30 minutes
 //   GOMQ_SEED=7 GOMQ_ROUNDS=1    the round with this seed
-//   TEST_RELEASE=0.3.0           broker and client of a stored release; this one breaks the rules
 
 const ROUNDS = rounds(Number.POSITIVE_INFINITY, ROUNDS_FOR_ALL_STEPS)
 const CAMPAIGN_MS = 30 * 60_000
@@ -18,15 +16,13 @@ const AT_ONCE = 4
 const REPORTS_MAX = 30
 
 test('a group keeps its rules over deployments, redrives, lost answers and crashes', { timeout: LONG_MS }, async () => {
-  const version = process.env['TEST_RELEASE']
-  using release = version === undefined ? undefined : new Release(version)
   const endMs = Date.now() + CAMPAIGN_MS
   const titles: string[] = []
   let played = 0
 
   const playRounds = async () => {
     while (played < ROUNDS && Date.now() < endMs && titles.length < REPORTS_MAX) {
-      for (const report of await playRound(seed + played++, release)) {
+      for (const report of await playRound(seed + played++)) {
         console.error(report)
         titles.push(report.split('\n')[0]!)
       }

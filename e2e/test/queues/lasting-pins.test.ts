@@ -2,12 +2,10 @@ import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { missing } from '@gomq/test-support/node'
 import { expect, test } from 'vitest'
-import { RELEASED } from '../../releases/versions.js'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { addUser, ROOT } from '../support/clients/users.js'
-import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses, nextLeader } from '../support/processes/cluster-processes.js'
-import { levelOf, Release } from '../support/released/release.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const QUEUE = '$queues/q'
@@ -16,15 +14,15 @@ const pin = (broker: BrokerProcess) => admin(broker.httpUrl).groups.set(QUEUE, {
 const unpin = (broker: BrokerProcess) => admin(broker.httpUrl).groups.set(QUEUE, { unpin: ['inWorkMax'] })
 
 /** Runs a job in a worker that declares a limit of 20. Returns the limit in force. */
-async function deploy(broker: BrokerProcess, connectTo = connect): Promise<number> {
-  await using mq = await connectTo(broker.url)
+async function deploy(broker: BrokerProcess): Promise<number> {
+  await using mq = await connect(broker.url)
   const queue = mq.queue('q', { inWorkMax: 20 })
   await queue.work(() => 'done').ready
   expect(await (await queue.add(1)).result()).toBe('done')
   return (await admin(broker.httpUrl).groups.get(QUEUE)).inWorkMax
 }
 
-test('a pin outlives a crash, a snapshot, workers of all releases with queues, and a restore', async () => {
+test('a pin outlives a crash, a snapshot, a worker that declares another limit, and a restore', async () => {
   const folder = temporaryDirectory()
   const [archive, dataDirectory] = [`${folder}/archive`, `${folder}/data`]
   await using broker = await BrokerProcess.start({ args: ['--archive', archive, '--archive-interval-ms', '20'] })
@@ -34,10 +32,7 @@ test('a pin outlives a crash, a snapshot, workers of all releases with queues, a
   // A clean stop writes a snapshot.
   await broker.stop()
   await broker.restart()
-  for (const version of RELEASED.filter((each) => levelOf(each) >= 5)) {
-    using release = new Release(version)
-    expect(await deploy(broker, (await release.client()).connect), version).toBe(2)
-  }
+  expect(await deploy(broker)).toBe(2)
   const nowMs = Date.now()
   await expect
     .poll(async () => JSON.parse((await gomqctl(broker, ['archive', '--json'])).stdout).archivedAt ?? 0)
@@ -46,24 +41,6 @@ test('a pin outlives a crash, a snapshot, workers of all releases with queues, a
   await using restored = await BrokerProcess.start({ dataDirectory })
   expect(await deploy(restored)).toBe(2)
   expect((await unpin(restored)).inWorkMax).toBe(20)
-})
-
-test('release 0.7.0 refuses a pin, hands over what its workers have declared, and can return', async () => {
-  using release = new Release('0.7.0')
-  await using broker = await BrokerProcess.start()
-  await deploy(broker)
-  await broker.stop()
-  await broker.restart({ main: release.broker })
-  {
-    await using mq = await connect(broker.url)
-    await expect(mq.queue('q').set({ inWorkMax: 2, pin: true })).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
-    await mq.queue('q', { inWorkMax: 30 }).work(() => {}).ready
-  }
-  await broker.stop()
-  await broker.restart({ main: BROKER_MAIN })
-  await admin(broker.httpUrl).groups.set(QUEUE, { inWorkMax: 5 })
-  await pin(broker)
-  expect((await unpin(broker)).inWorkMax).toBe(30)
 })
 
 test('a pin that was set through a follower outlives a failover', async ({ skip }) => {

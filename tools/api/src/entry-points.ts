@@ -12,12 +12,6 @@ export function packagesOfCheckout(root: string): string[] {
   return [root, ...folders.filter((folder) => existsSync(join(folder, 'package.json')))]
 }
 
-/** The folders of the packages in an unpacked `types.tgz`. */
-export function packagesOfRelease(directory: string): string[] {
-  const modules = join(directory, 'node_modules')
-  return foldersIn(modules).flatMap((folder) => (existsSync(join(folder, 'package.json')) ? folder : foldersIn(folder)))
-}
-
 /**
  * The declaration file of every public entry point of some packages.
  * @returns by names such as `@gomq/client/otel`, and `require('@gomq/client/otel')` where that has types of its own

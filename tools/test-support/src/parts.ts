@@ -85,9 +85,10 @@ const SEEDS: Part = {
 /** Scripted faults, drills and planted bugs. */
 const SIMULATOR: Part = { ...SEEDS, name: 'simulator', files: /^sim\// }
 
+/** The stored data of every release, the upgrade from the previous one, and whole programs of users. */
 const RELEASED: Part = {
   name: 'released',
-  files: anyOf(e2e('released')),
+  files: anyOf(e2e('released', 'scenarios')),
   programs: ['etcd', 'postgres', 'python3'],
   ignores: PAGES_AND_SIMULATOR,
 }

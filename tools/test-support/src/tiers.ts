@@ -8,14 +8,11 @@ export type Tier = (typeof TIERS)[number]
 
 /** The first folder that has a test file decides its tier. */
 const FOLDERS: readonly (readonly [RegExp, Tier])[] = [
-  [/\/test\/(released\/programs\/)?nightly\//, 'nightly'],
+  [/\/test\/nightly\//, 'nightly'],
   [/\/test\/(full|fuzz|contract\/full)\//, 'full'],
   [/^e2e\/test\/(contract|smoke)\//, 'quick'],
   [/^(e2e|packages\/postgres)\//, 'full'],
 ]
-
-/** Files of the full tier that the nightly tier runs too, for other releases: see `e2e/releases/versions.ts`. */
-const BY_RELEASE = /^e2e\/test\/released\/[^/]+$|^tools\/api\/test\/full\/(declared-types|wrapper-programs)/
 
 /** @param path  of a test file, from the root of the repository */
 export function tierOf(path: string): Tier {
@@ -27,7 +24,6 @@ export function tierOf(path: string): Tier {
  * the slow files, and any other mode has all files.
  */
 export function runsInMode(path: string, mode: string): boolean {
-  if (mode === 'nightly' && BY_RELEASE.test(path)) return true
   if (mode === 'package') return tierOfFolder(path) === 'quick'
   return tierOf(path) === mode || !TIERS.some((tier) => tier === mode)
 }

@@ -13,13 +13,10 @@ test.for([
   ['packages/postgres/test/outbox.test.ts', 'full'],
   ['e2e/test/released/stored/released-data.test.ts', 'full'],
   ['e2e/test/nightly/installing/bundles.test.ts', 'nightly'],
-  ['e2e/test/released/programs/refused-tenant.test.ts', 'full'],
-  ['e2e/test/released/programs/nightly/slow-qos0-readers.test.ts', 'nightly'],
 ])('%s is in the tier %s', ([path, tier]) => expect(tierOf(path!)).toBe(tier))
 
 test.for<[string, string[]]>([
   ['packages/storage/test/writing/full-disk.test.ts', ['quick', 'package', 'test']],
-  ['e2e/test/released/released-client.test.ts', ['full', 'nightly', 'test']],
   ['e2e/test/released/stored/released-data.test.ts', ['full', 'test']],
   [SLOW_FILES[0]!, ['full', 'package', 'test']],
   ['packages/storage/test/fuzz/opfuzz.test.ts', ['full', 'test']],

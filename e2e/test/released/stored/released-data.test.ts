@@ -1,10 +1,10 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { describe, expect, test } from 'vitest'
-import { RELEASED } from '../../../releases/versions.js'
+import { isSince, RELEASED } from '../../../releases/versions.js'
 import { gomqctl } from '../../support/clients/gomqctl.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { expectUses, type LeftUses, leaveUses } from '../../support/released/new-uses.js'
@@ -15,11 +15,10 @@ import {
   leaveEverything,
   soonAfter,
 } from '../../support/released/one-of-everything.js'
-import { hasArchive, pack, Release, unpack, WRITTEN } from '../../support/released/release.js'
+import { FACTS, isMissing, pack, Release, unpack } from '../../support/released/release.js'
 import { expectTimedUses, type LeftTimedUses, leaveTimedUses } from '../../support/released/timed-uses.js'
 
 const ENDS = ['stopped', 'killed'] as const
-const FACTS = 'everything.json'
 /** The archive of a data directory with features that the first release did not have. */
 const USES = 'uses'
 /** The archive of a data directory with the features of level 3. */
@@ -32,14 +31,11 @@ async function writeDirectories(version: string): Promise<void> {
   using release = new Release(version)
   const { connect } = await release.client()
   const write = async (archive: string, args: readonly string[], leave: (broker: BrokerProcess) => Promise<object>) => {
-    if (hasArchive(version, archive)) return
+    if (!isMissing(version, archive)) return
     await using broker = await BrokerProcess.start({ main: release.broker, args })
     const left = await leave(broker)
     await broker.kill()
-    for (const name of readdirSync(broker.dataDirectory))
-      if (name.startsWith('LOCK')) rmSync(join(broker.dataDirectory, name))
-    writeFileSync(join(broker.dataDirectory, FACTS), JSON.stringify(left))
-    pack(version, archive, broker.dataDirectory)
+    pack(version, archive, broker.dataDirectory, left)
   }
   for (const end of ENDS)
     await write(end, EVERYTHING_ARGS, (broker) => leaveEverything(broker, connect, () => endOf(broker, end)))
@@ -50,7 +46,8 @@ async function writeDirectories(version: string): Promise<void> {
 const withMqtt = async (): Promise<string[]> => [...EVERYTHING_ARGS, '--mqtt', `127.0.0.1:${await freePort()}`]
 
 describe.each(RELEASED)('release %s', (version) => {
-  if (WRITTEN === version) test('writes its data directories', () => writeDirectories(version))
+  if ([...ENDS, USES, TIMED].some((archive) => isMissing(version, archive)))
+    test('writes its data directories', () => writeDirectories(version))
 
   // Each broker publishes the will some seconds after its start. The tests wait for that at the same time.
   test.concurrent.each(ENDS)('left a data directory (%s) that this version opens without loss', async (end) => {
@@ -69,7 +66,7 @@ describe.each(RELEASED)('release %s', (version) => {
     }
   })
 
-  if (hasArchive(version, USES))
+  if (isSince(version, '0.2.0'))
     test.concurrent('left groups, MQTT sessions and users that this version continues', async ({ onTestFinished }) => {
       const dataDirectory = mkdtempSync(join(tmpdir(), 'gomq-released-'))
       onTestFinished(() => rmSync(dataDirectory, { recursive: true, force: true }))
@@ -83,7 +80,7 @@ describe.each(RELEASED)('release %s', (version) => {
       await expectUses(broker, left)
     })
 
-  if (hasArchive(version, TIMED))
+  if (isSince(version, '0.3.0'))
     test.concurrent('left delayed messages, schedules, ids, leases and deny rules that this version obeys', async ({
       onTestFinished,
     }) => {

@@ -15,7 +15,7 @@ import {
   expectEverything,
   soonAfter,
 } from '../../support/released/one-of-everything.js'
-import { unpack } from '../../support/released/release.js'
+import { FACTS, unpack } from '../../support/released/release.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const PADDING = '.'.repeat(200)
@@ -39,7 +39,7 @@ test.each(isLong ? RELEASED : RELEASED.slice(0, 1))(
     ]
     mkdirSync(data)
     unpack(version, 'killed', data)
-    const left = JSON.parse(readFileSync(join(data, 'everything.json'), 'utf8')) as Everything
+    const left = JSON.parse(readFileSync(join(data, FACTS), 'utf8')) as Everything
     const start = async (dataDirectory: string) =>
       BrokerProcess.start({
         dataDirectory,

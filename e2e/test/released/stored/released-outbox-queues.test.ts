@@ -1,12 +1,9 @@
 import { once } from 'node:events'
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
 import { expect, test } from 'vitest'
-import { RELEASED } from '../../../releases/versions.js'
+import { isSince, releasesSince } from '../../../releases/versions.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
-import { statusOf } from '../../support/processes/cluster-processes.js'
 import { type Database, startDatabase } from '../../support/processes/database.js'
 import { soonAfter } from '../../support/released/one-of-everything.js'
 import {
@@ -19,10 +16,9 @@ import {
   VARIANTS,
   workOffWaitingJobs,
 } from '../../support/released/queue-jobs.js'
-import { hasArchive, levelOf, pack, Release, unpack, WRITTEN } from '../../support/released/release.js'
-import { temporaryDirectory } from '../../support/temporary-directory.js'
+import { isMissing, pack, Release, unpacked } from '../../support/released/release.js'
 
-const [ARCHIVE, FACTS] = ['queues-outbox', 'everything.json']
+const ARCHIVE = 'queues-outbox'
 /** Too large for the broker that gets it first. */
 const LARGE = '.'.repeat(5000)
 const VALUES = Object.keys(VARIANTS)
@@ -53,11 +49,9 @@ async function write(version: string, { pool, commit, drained }: Database): Prom
   const relay = outbox.relay(pool, mq, { onRefused: () => {} })
   await drained(outbox)
   await relay.close()
-  if (levelOf(version) >= 8) {
-    const addForeign = () => mq.queue('foreign').add('foreign', { unique: 'one' })
-    await addForeign()
-    await add('borrowing', 'parent', { after: [(await add('borrowing', 'own')).id, await addForeign()] })
-  }
+  const addForeign = () => mq.queue('foreign').add('foreign', { unique: 'one' })
+  await addForeign()
+  await add('borrowing', 'parent', { after: [(await add('borrowing', 'own')).id, await addForeign()] })
   await mq.close()
   await broker.stop()
   for (const [i, value] of VALUES.entries()) {
@@ -68,11 +62,9 @@ async function write(version: string, { pool, commit, drained }: Database): Prom
     await add('parent', value, { ...VARIANTS[value], after: [ids['sent']![i]!, child.id, id] })
     await commit((tx) => outbox.cancel(tx, { queue: 'cancelled', id }))
   }
-  if (levelOf(version) >= 6) await add('limited', 'slow', { attemptTimeoutMs: 20, maxAttempts: 1 })
-  if (levelOf(version) >= 7) {
-    const after = [ids['limited']![0]!]
-    for (const onChildFailure of ['wait', 'fail'] as const) await add('strict', 'parent', { after, onChildFailure })
-  }
+  await add('limited', 'slow', { attemptTimeoutMs: 20, maxAttempts: 1 })
+  const after = [ids['limited']![0]!]
+  for (const onChildFailure of ['wait', 'fail'] as const) await add('strict', 'parent', { after, onChildFailure })
   await leaveWaitingJobs('waiting', add)
   const rows: Record<string, string> = {}
   for (const { name } of (await pool.query("select tablename as name from pg_tables where schemaname = 'gomq'")).rows)
@@ -80,10 +72,7 @@ async function write(version: string, { pool, commit, drained }: Database): Prom
       await pool.query(`select coalesce(json_agg(t), '[]')::text as r from gomq.${name} t`)
     ).rows[0].r
   await pool.query('drop schema gomq cascade')
-  const folder = broker.dataDirectory
-  for (const name of readdirSync(folder)) if (name.startsWith('LOCK')) rmSync(join(folder, name))
-  writeFileSync(join(folder, FACTS), JSON.stringify({ writtenAtMs: Date.now(), sql: outbox.sql, rows, ids }))
-  pack(version, ARCHIVE, folder)
+  pack(version, ARCHIVE, broker.dataDirectory, { writtenAtMs: Date.now(), sql: outbox.sql, rows, ids })
 }
 
 /** Fills the tables as if their rows had just been written. */
@@ -100,15 +89,13 @@ async function load({ pool }: Database, { sql, rows, writtenAtMs }: LeftOutbox):
   await pool.query("select setval(pg_get_serial_sequence('gomq.gomq_outbox', 'seq'), max(seq)) from gomq.gomq_outbox")
 }
 
-test.for(RELEASED.filter((version) => levelOf(version) >= 5))(
+test.for(releasesSince('0.5.0'))(
   'the sent, unsent and refused jobs of queues in an outbox of release %s run once, with their traits',
   async (version, context) => {
     const database = await startDatabase(context)
     const { pool, drained } = database
-    if (WRITTEN === version && !hasArchive(version, ARCHIVE)) await write(version, database)
-    const dataDirectory = temporaryDirectory()
-    unpack(version, ARCHIVE, dataDirectory)
-    const left = JSON.parse(readFileSync(join(dataDirectory, FACTS), 'utf8')) as LeftOutbox
+    if (isMissing(version, ARCHIVE)) await write(version, database)
+    const { folder: dataDirectory, left } = unpacked<LeftOutbox>(version, ARCHIVE)
     await load(database, left)
     await using broker = await BrokerProcess.start({ dataDirectory, nodeArgs: soonAfter(left) })
     await using mq = await connect(broker.url)
@@ -124,8 +111,6 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 5))(
     await drained(outbox)
     await relay.close()
     expect(await states()).toEqual(['queued', 'queued', 'queued', 'delayed', 'blocked', 'cancelled'])
-    // Only a pin needs level 8, and an outbox cannot set one.
-    expect((await statusOf(broker))?.featureLevel).toBe(Math.min(levelOf(version), 7))
 
     await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
     for (const queue of queues) mq.queue(queue).work(echo)
@@ -141,15 +126,15 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 5))(
       VALUES.map(() => 'JOB_CANCELLED'),
     ])
     expect(await mq.queue('sent').counts(), 'two were duplicates').toMatchObject({ done: 4, queued: 0 })
-    if (levelOf(version) < 6) return
+    if (!isSince(version, '0.6.0')) return
     mq.queue('limited').work(({ signal }) => once(signal, 'abort'))
     await expect(jobsIn('limited')[0]!.result()).rejects.toThrow('20 ms')
-    if (levelOf(version) < 7) return
+    if (!isSince(version, '0.7.0')) return
     mq.queue('strict').work(echo)
     const [waiting, failing] = jobsIn('strict')
     await expect(failing!.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
     expect(await waiting!.status()).toMatchObject({ state: 'blocked' })
-    if (levelOf(version) < 8) return
+    if (!isSince(version, '0.8.0')) return
     const [own, parent] = left.ids['borrowing']!.map((id) => mq.queue('borrowing').job(id))
     await parent!.cancel({ children: true })
     await expect.poll(() => own!.status()).toMatchObject({ state: 'cancelled' })

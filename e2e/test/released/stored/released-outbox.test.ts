@@ -1,20 +1,17 @@
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
 import { missing } from '@gomq/test-support/node'
 import { PostgresServer } from '@gomq/test-support/postgres'
 import pg from 'pg'
 import { expect, onTestFinished, test } from 'vitest'
-import { RELEASED } from '../../../releases/versions.js'
+import { releasesSince } from '../../../releases/versions.js'
 import { readAll } from '../../support/clients/read-all.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { inTransaction, quietPool, startDatabase } from '../../support/processes/database.js'
 import { soonAfter } from '../../support/released/one-of-everything.js'
-import { hasArchive, levelOf, pack, Release, unpack, WRITTEN } from '../../support/released/release.js'
+import { isMissing, pack, Release, unpacked } from '../../support/released/release.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
-const FACTS = 'everything.json'
 const HOUR_MS = 3_600_000
 const TABLES = ['gomq.gomq_outbox', 'gomq.gomq_handled']
 const HANDLED = { headers: {}, offset: 7, timestamp: 1_700_000_000_000 } as never
@@ -48,32 +45,35 @@ async function write(version: string, pool: pg.Pool): Promise<void> {
   for (const table of TABLES) rows[table] = (await pool.query(`select json_agg(t) as r from ${table} t`)).rows[0].r
   await pool.query('drop schema gomq cascade')
   const jobs = { child: child.id, parent: parent.id, cancelled: cancelled.id }
-  const folder = temporaryDirectory()
-  writeFileSync(join(folder, FACTS), JSON.stringify({ writtenAtMs: Date.now(), sql: outbox.sql, rows, jobs }))
-  pack(version, 'outbox', folder)
+  pack(version, 'outbox', temporaryDirectory(), { writtenAtMs: Date.now(), sql: outbox.sql, rows, jobs })
 }
 
-test.for(RELEASED.filter((version) => levelOf(version) >= 4))(
+/** Creates the tables of a release, with its rows as if they had just been written. */
+async function load(version: string, pool: pg.Pool): Promise<LeftOutbox> {
+  const { left } = unpacked<LeftOutbox>(version, 'outbox')
+  await pool.query(left.sql)
+  for (const table of TABLES)
+    await pool.query(
+      `insert into ${table} overriding system value select * from json_populate_recordset(null::${table}, $1)`,
+      [JSON.stringify(left.rows[table])],
+    )
+  await pool.query("select setval(pg_get_serial_sequence('gomq.gomq_outbox', 'seq'), max(seq)) from gomq.gomq_outbox")
+  // A delay counts from the time of its row, by the clock of the database.
+  await pool.query('update gomq.gomq_outbox set created_at = created_at + (now() - $1::timestamptz)', [
+    new Date(left.writtenAtMs),
+  ])
+  return left
+}
+
+test.for(releasesSince('0.4.0'))(
   'the relay of this version sends the rows that the outbox of release %s has left',
   async (version, { skip }) => {
     if (missing('postgres') !== undefined) skip(missing('postgres'))
     const server = await PostgresServer.start()
     const pool = new pg.Pool({ connectionString: server.url }).on('error', () => {})
     onTestFinished(() => pool.end().then(() => server.close()))
-    if (WRITTEN === version && !hasArchive(version, 'outbox')) await write(version, pool)
-    const folder = temporaryDirectory()
-    unpack(version, 'outbox', folder)
-    const left = JSON.parse(readFileSync(join(folder, FACTS), 'utf8')) as LeftOutbox
-    await pool.query(left.sql)
-    for (const table of TABLES)
-      await pool.query(
-        `insert into ${table} overriding system value select * from json_populate_recordset(null::${table}, $1)`,
-        [JSON.stringify(left.rows[table])],
-      )
-    // A delay counts from the time of its row, by the clock of the database.
-    await pool.query('update gomq.gomq_outbox set created_at = created_at + (now() - $1::timestamptz)', [
-      new Date(left.writtenAtMs),
-    ])
+    if (isMissing(version, 'outbox')) await write(version, pool)
+    const left = await load(version, pool)
 
     await using broker = await BrokerProcess.start({ nodeArgs: soonAfter(left) })
     await using mq = await connect(broker.url)
@@ -101,21 +101,19 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 4))(
   },
 )
 
-test('the tables of release 0.4.0 are upgraded while its relay runs, and work until then', async (context) => {
+test('the tables of release 0.4.0 are upgraded while a relay runs, and work until then', async (context) => {
   const { server, pool, drained } = await startDatabase(context)
-  using release = new Release('0.4.0')
   await using broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)
-  const [old, outbox] = [(await release.postgres()).createOutbox(), createOutbox()]
-  await old.migrate(pool)
+  const outbox = createOutbox()
+  await load('0.4.0', pool)
   await pool.query(`create user shop; grant usage on schema gomq to shop;
     grant select, insert, update, delete on gomq.gomq_outbox, gomq.gomq_handled to shop`)
   const limited = quietPool(server.url.replace('postgres@', 'shop@'))
   context.onTestFinished(() => limited.end())
   let count = 0
   const order = async () => {
-    for (const each of [old, outbox])
-      await inTransaction(limited, (tx) => each.publish(tx, 'orders', `${count++}`, { dedupeId: `${count}` }))
+    await inTransaction(limited, (tx) => outbox.publish(tx, 'later', `${count++}`, { dedupeId: `${count}` }))
     await drained(outbox)
   }
   const errors: Error[] = []
@@ -124,8 +122,8 @@ test('the tables of release 0.4.0 are upgraded while its relay runs, and work un
   await expect(outbox.job(limited, mq, { queue: 'q', unique: 'n' }).status()).rejects.toThrow('run outbox.migrate')
   const relay = outbox.relay(limited, mq, options)
   await order()
-  const oldRelay = old.relay(limited, mq, options)
-  // Each try gives up if a relay holds the table.
+  expect(await readAll(broker.url, 'orders'), 'the rows of the release').toHaveLength(2)
+  // Each try gives up if the relay holds the table.
   await expect
     .poll(() =>
       outbox
@@ -138,11 +136,10 @@ test('the tables of release 0.4.0 are upgraded while its relay runs, and work un
     )
     .toBe(true)
   for (let i = 0; i < 10; i++) await order()
-  await oldRelay.close()
   const kept = async () => (await pool.query('select from gomq.gomq_sent')).rowCount!
   const before = await kept()
   await order()
   await relay.close()
-  expect([errors, await kept()]).toEqual([[], before + 2])
-  expect(await readAll(broker.url, 'orders')).toEqual(Array.from({ length: count }, (_, i) => `${i}`))
+  expect([errors, await kept()]).toEqual([[], before + 1])
+  expect(await readAll(broker.url, 'later')).toEqual(Array.from({ length: count }, (_, i) => `${i}`))
 })

@@ -7,7 +7,6 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { readMessages } from '../clients/read-all.js'
 import { FaultProxy } from '../faults/fault-proxy.js'
 import { BrokerProcess } from '../processes/broker-process.js'
-import type { Release } from '../released/release.js'
 import { until } from '../until.js'
 import { FIRST_TOPICS, someJob, someSettings, TENANTS } from './choices.js'
 import { History, type Job, nowMs } from './history.js'
@@ -29,13 +28,12 @@ const PATIENCE = {
 /**
  * Plays one round with a broker of its own, and judges it. The seed decides settings, jobs and steps, but not how the
  * processes interleave.
- * @param release  provides the broker and the workers' client, in place of this repository
  * @returns a report for each broken rule
  */
-export async function playRound(seed: number, release?: Release): Promise<string[]> {
+export async function playRound(seed: number): Promise<string[]> {
   const directory = mkdtempSync(join(tmpdir(), 'gomq-model-'))
   using history = new History(join(directory, 'history.jsonl'))
-  const reports = await play(seed, directory, history, release).then(
+  const reports = await play(seed, directory, history).then(
     (violations) => describe(violations, history),
     (error: Error) => [[`did not end: ${error.stack}`, ...history.describe([])].join('\n')],
   )
@@ -43,20 +41,19 @@ export async function playRound(seed: number, release?: Release): Promise<string
   return reports.map((report) => `seed ${seed} ${report}\nthe whole history: ${history.path}`)
 }
 
-async function play(seed: number, directory: string, history: History, release?: Release): Promise<Violation[]> {
+async function play(seed: number, directory: string, history: History): Promise<Violation[]> {
   const random = new SeededRandom(seed)
-  const hasTenants = seed % 3 === 1 && release === undefined
+  const hasTenants = seed % 3 === 1
   const settings = {
     ...someSettings(random),
     ...(seed % 3 === 2 ? { maxAttempts: 1 } : {}),
     ...(hasTenants && { tenants: TENANTS }),
   }
   const hasPriorities = seed % 5 !== 0
-  await using broker = await BrokerProcess.start(release && { main: release.broker, args: ['--mqtt', 'off'] })
+  await using broker = await BrokerProcess.start()
   await using producerProxy = await FaultProxy.start(broker.tcp)
   await using producer = await connect(`gomq://${producerProxy.address}`, PATIENCE)
   await using prober = await connect(broker.url, PATIENCE)
-  const clientUrl = release?.clientUrl ?? '@gomq/client'
   await using stage = new Stage({
     broker,
     producer,
@@ -64,7 +61,6 @@ async function play(seed: number, directory: string, history: History, release?:
     prober,
     history,
     directory,
-    clientUrl,
     hasPriorities,
     settings,
   })

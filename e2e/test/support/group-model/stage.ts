@@ -22,7 +22,6 @@ export interface StageParts {
   readonly prober: GomqClient
   readonly history: History
   readonly directory: string
-  readonly clientUrl: string
   readonly hasPriorities: boolean
   readonly settings: Settings
 }
@@ -198,7 +197,7 @@ export class Stage {
   }
 
   async #spawn(version: Version): Promise<WorkerProcess> {
-    const { broker, directory, clientUrl, hasPriorities } = this.#parts
+    const { broker, directory, hasPriorities } = this.#parts
     const proxy = await FaultProxy.start(broker.tcp)
     const { settings, history } = this
     const { topics, concurrency, isSplit } = version
@@ -208,7 +207,7 @@ export class Stage {
       return { topics, options: { group: GROUP, from: 'earliest' as const, concurrency, ...settings, ...priorities } }
     })
     history.note({ type: 'changing', by: name, settings, topics })
-    const plan = { name, clientUrl, directory, historyPath: history.path, workers }
+    const plan = { name, directory, historyPath: history.path, workers }
     const started = new WorkerProcess(plan, proxy, history)
     this.#processes.push(started)
     if (this.#isOver) await started.kill()

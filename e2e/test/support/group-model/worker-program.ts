@@ -5,7 +5,6 @@ import type { Act, Fact, Job } from './history.js'
 export interface Plan {
   readonly name: string
   readonly url: string
-  readonly clientUrl: string
   readonly historyPath: string
   /** Has a file for each job, with one byte for each run, and a file for each held job that may go on. */
   readonly directory: string
@@ -30,7 +29,7 @@ export const WORKER_PROGRAM: string = `
 import * as fs from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 const plan = JSON.parse(process.argv[1])
-const gomq = await import(plan.clientUrl)
+const gomq = await import('@gomq/client')
 ${[main, work, perform, oddValue, watchStalls, note, clockMs].join('\n')}
 await main()
 `

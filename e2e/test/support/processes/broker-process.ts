@@ -16,10 +16,7 @@ const READY_WITHIN_MS = 60_000
  */
 const TAKES_MESSAGES = process.platform === 'win32'
 const MESSAGE_TO_SIGNAL = `data:text/javascript,process.on('message', (signal) => process.emit(signal, signal))`
-/**
- * Variables of the tests, which a broker does not get. It would warn about them, and after that warning release 0.2.0
- * cannot load etcd3 through a link.
- */
+/** Variables of the tests, which a broker does not get. It would warn about them. */
 const OF_TESTS = {
   GOMQ_LONG: undefined,
   GOMQ_SEED: undefined,
@@ -162,10 +159,9 @@ export class BrokerProcess {
     if (this.#tcp === '') this.#tcp = `127.0.0.1:${await freePort()}`
     if (this.#http === '') this.#http = `127.0.0.1:${await freePort()}`
     const { args = [], nodeArgs = [], main = BROKER_MAIN, under = [], env = {} } = this.#options
-    // By default a broker takes the standard port of MQTT, which another program may use. The first release has no
-    // option for MQTT.
-    const mqtt = main === BROKER_MAIN ? ['--mqtt', 'off'] : []
-    const flags = ['--data-dir', this.dataDirectory, '--tcp', this.#tcp, '--http', this.#http, ...mqtt, ...args]
+    // By default a broker takes the standard port of MQTT, which another program may use.
+    const listeners = ['--tcp', this.#tcp, '--http', this.#http, '--mqtt', 'off']
+    const flags = ['--data-dir', this.dataDirectory, ...listeners, ...args]
     const messages = TAKES_MESSAGES ? ['--import', MESSAGE_TO_SIGNAL] : []
     const [program, ...rest] = [...under, nodeProgram(), ...messages, ...nodeArgs, main, ...flags]
     const child = spawn(program!, rest, {

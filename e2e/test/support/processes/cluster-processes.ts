@@ -44,8 +44,7 @@ export interface ClusterAnswer {
     readonly role: string
     readonly isInSync: boolean
     readonly version: string
-    /** Missing in answers of the first release. */
-    readonly featureLevelMax?: number
+    readonly featureLevelMax: number
     readonly logEndOffset: number | null
   }[]
 }

@@ -1,5 +1,4 @@
 import { type GomqClient, type QueueJob, connect as today } from '@gomq/client'
-import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import { sqsClient } from '../clients/sqs.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
@@ -67,7 +66,6 @@ async function leaveJobs(mq: GomqClient, half: string): Promise<void> {
 /** Checks that a broker says the same about the queues of {@link leaveCheckpoints}, and resumes their jobs. */
 export async function expectCheckpoints(broker: BrokerProcess, left: LeftQueues): Promise<void> {
   await using mq = await today(broker.url)
-  expect(await admin(mq).cluster.get()).toMatchObject({ featureLevel: 9 })
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   for (const half of HALVES) {
     const otherCount = { QueueName: `${half}-equal`, Attributes: redriveTo('dead', 4) }

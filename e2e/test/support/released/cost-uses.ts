@@ -54,7 +54,6 @@ export async function leaveCosts(
 /** Checks that the rates of {@link leaveCosts} start only what they have left, and go on two days later. */
 export async function expectCosts(broker: BrokerProcess, left: LeftCosts): Promise<void> {
   await using mq = await today(broker.url)
-  expect(await admin(mq).cluster.get()).toMatchObject({ featureLevel: 11 })
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   for (const half of HALVES) expect(left.rates).toMatchObject(await ratesOf(broker, mq, half))
   const queues = HALVES.flatMap((half) =>

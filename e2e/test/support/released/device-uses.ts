@@ -75,7 +75,6 @@ async function leaveCopy(broker: BrokerProcess, mq: GomqClient, half: string): P
 /** Checks that a broker has the messages of {@link leaveDevices}, and treats new ones by the same settings. */
 export async function expectDevices(broker: BrokerProcess, left: LeftDevices): Promise<void> {
   await using mq = await today(broker.url)
-  expect(await admin(mq).cluster.get()).toMatchObject({ featureLevel: 9 })
   for (const half of HALVES) {
     const copies: object[] = []
     const client = mqtt.connect(broker.mqttUrl, sessionOf(half))

@@ -1,5 +1,4 @@
 import { type GomqClient, type QueueJobOptions, connect as today } from '@gomq/client'
-import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import { HOUR_MS } from './queue-jobs.js'
@@ -62,7 +61,6 @@ export async function leaveExclusiveJobs(
 /** Checks that a broker says the same about the jobs of {@link leaveExclusiveJobs}, and runs them in their order. */
 export async function expectExclusiveJobs(broker: BrokerProcess, left: LeftQueues): Promise<void> {
   await using mq = await today(broker.url)
-  expect(await admin(mq).cluster.get()).toMatchObject({ featureLevel: 11 })
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   for (const half of HALVES)
     for (const { name, isKept } of queuesOf(half)) {

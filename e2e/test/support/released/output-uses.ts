@@ -1,5 +1,4 @@
 import { type GomqClient, type JobOutputItem, type QueueJob, connect as today } from '@gomq/client'
-import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import { soonAfter } from './one-of-everything.js'
@@ -76,7 +75,6 @@ export async function leaveOutputs(
 /** Checks the output of the jobs of {@link leaveOutputs}, finishes them, and resumes their readers. */
 export async function expectOutputs(broker: BrokerProcess, left: LeftOutputs): Promise<void> {
   await using mq = await today(broker.url)
-  expect(await admin(mq).cluster.get()).toMatchObject({ featureLevel: 10 })
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   for (const half of HALVES) {
     for (const name of Object.keys(ENDS)) {

@@ -94,5 +94,4 @@ export async function expectPins(broker: BrokerProcess, left: LeftPins): Promise
     await failing.find('parent').update({ delayMs: 1 })
     expect(await failing.find('parent').result()).toBe('parent')
   }
-  expect(await admin(mq).cluster.get()).toMatchObject({ featureLevel: 8 })
 }

@@ -1,23 +1,34 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { tmpdir } from 'node:os'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { createRequire, syncBuiltinESMExports } from 'node:module'
+import os, { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { FEATURE_LEVEL_MAX, releaseOfLevel } from '@gomq/protocol'
-import { byAge } from '../../../releases/versions.js'
+import { temporaryDirectory } from '../temporary-directory.js'
 
 const RELEASES = new URL('../../../releases/', import.meta.url)
 const BROKER = new URL('../../../../apps/broker/package.json', import.meta.url)
 
-/** The release whose missing archives the tests write: `GOMQ_WRITE_RELEASE=0.4.0`. */
-export const WRITTEN: string | undefined = process.env['GOMQ_WRITE_RELEASE']
+/** The file in an archive that says what was stored. */
+export const FACTS = 'everything.json'
 
-/** The highest feature level that the broker of a release reads. */
-export function levelOf(version: string): number {
-  let level = FEATURE_LEVEL_MAX
-  while (byAge(releaseOfLevel(level), version) > 0) level--
-  return level
+/** The release whose missing archives the tests write: `GOMQ_WRITE_RELEASE=0.12.0`. */
+const WRITTEN = process.env['GOMQ_WRITE_RELEASE']
+
+// A broker stores the host names of workers.
+if (WRITTEN !== undefined) {
+  os.hostname = () => 'example'
+  syncBuiltinESMExports()
 }
 
 /** The programs of a release, unpacked into a temporary folder. */
@@ -27,7 +38,7 @@ export class Release {
 
   constructor(version: string) {
     this.version = version
-    unpack(version, 'program', this.#directory)
+    for (const archive of ['program', 'python']) unpack(version, archive, this.#directory)
     // The one dependency that cannot be part of a bundle.
     const modules = join(this.#directory, 'node_modules')
     mkdirSync(modules)
@@ -50,9 +61,14 @@ export class Release {
     return pathToFileURL(this.#program('client')).href
   }
 
-  /** The URL of the module with its `startBroker`; from 0.8.0 on. */
+  /** The URL of the module with its `startBroker`. */
   get embeddedUrl(): string {
     return pathToFileURL(this.#program('embedded')).href
+  }
+
+  /** The folder with its package for Python, for `PYTHONPATH`. */
+  get pythonPath(): string {
+    return this.#directory
   }
 
   /** Imports its client, as a program written for that release does. */
@@ -60,7 +76,7 @@ export class Release {
     return import(/* @vite-ignore */ this.clientUrl)
   }
 
-  /** Imports its outbox for PostgreSQL; from 0.4.0 on. */
+  /** Imports its outbox for PostgreSQL. */
   postgres(): Promise<typeof import('@gomq/postgres')> {
     return import(/* @vite-ignore */ pathToFileURL(this.#program('postgres')).href)
   }
@@ -74,22 +90,40 @@ export class Release {
   }
 }
 
-/** Whether a release has an archive of this name. */
-export function hasArchive(version: string, archive: string): boolean {
-  return existsSync(new URL(`${version}/${archive}.tgz`, RELEASES))
+/** Whether this run must write the archive: the release lacks it, and `GOMQ_WRITE_RELEASE` names the release. */
+export function isMissing(version: string, archive: string): boolean {
+  return WRITTEN === version && !existsSync(fileOf(version, archive))
 }
 
 /** Unpacks an archive of a release into an existing folder. */
 export function unpack(version: string, archive: string, directory: string): void {
-  const file = fileURLToPath(new URL(`${version}/${archive}.tgz`, RELEASES))
+  const file = fileOf(version, archive)
   const { status, stderr } = spawnSync('tar', ['-xzf', file, '-C', directory], { encoding: 'utf8' })
   if (status !== 0) throw new Error(`${file} could not be unpacked: ${stderr}`)
 }
 
-/** Packs a folder as an archive of a release. */
-export function pack(version: string, archive: string, directory: string): void {
-  const file = fileURLToPath(new URL(`${version}/${archive}.tgz`, RELEASES))
+/** Unpacks an archive into a folder that ends with the test, and takes out its {@link FACTS}. */
+export function unpacked<Left = { readonly writtenAtMs: number }>(
+  version: string,
+  archive: string,
+): { folder: string; left: Left } {
+  const folder = temporaryDirectory()
+  unpack(version, archive, folder)
+  const left = JSON.parse(readFileSync(join(folder, FACTS), 'utf8')) as Left
+  rmSync(join(folder, FACTS))
+  return { folder, left }
+}
+
+/** Packs a folder with its {@link FACTS} as an archive of a release. Locks are left out, as they name the machine. */
+export function pack(version: string, archive: string, directory: string, left: object): void {
+  for (const name of readdirSync(directory)) if (name.startsWith('LOCK')) rmSync(join(directory, name))
+  writeFileSync(join(directory, FACTS), JSON.stringify(left))
+  const file = fileOf(version, archive)
   const always = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner']
   const { status, stderr } = spawnSync('tar', ['-czf', file, ...always, '-C', directory, '.'], { encoding: 'utf8' })
   if (status !== 0) throw new Error(`${file} could not be packed: ${stderr}`)
+}
+
+function fileOf(version: string, archive: string): string {
+  return fileURLToPath(new URL(`${version}/${archive}.tgz`, RELEASES))
 }

@@ -1,5 +1,4 @@
 import { type GomqClient, connect as today } from '@gomq/client'
-import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import { HOUR_MS } from './queue-jobs.js'
@@ -86,5 +85,4 @@ export async function expectSuspensions(broker: BrokerProcess, left: LeftQueues)
     const subscription = await mq.subscribe(`${half}-backlog`, { name: half })
     for (let i = ACKED; i < BACKLOG; i++) expect((await subscription.next()).value!.value).toBe(i)
   }
-  expect(await admin(mq).cluster.get()).toMatchObject({ featureLevel: 10 })
 }
