@@ -17,8 +17,7 @@ test('the pages for users have the usual words', () => {
     ...filesOf('docs/guides', /\.md$/),
     ...['README.md', 'docs/tutorial.md', 'docs/benchmarks/index.md', 'examples/README.md'],
     ...filesOf('docs/operating', /\.md$/),
-    // The protocol has packets such as HANDOUT, and its page is printed from their comments.
-    ...filesOf('docs/reference', /(?<!protocol)\.md$/),
+    ...filesOf('docs/reference', /\.md$/),
     ...['ops/alerts.yml', 'ops/dashboard.json'],
   ]
   expect(foundIn(pages, privateWordsOfPage)).toEqual([])

@@ -10,7 +10,7 @@ import { printCommandRights, printPacketRights, printRouteRights } from '../src/
 test.each([
   ['docs/reference/client.md', 'exports', () => printClient('client.md')],
   ['docs/reference/admin-client.md', 'exports', () => printClient('admin-client.md')],
-  ['docs/reference/protocol.md', 'packets', printPackets],
+  ['docs/internals/protocol.md', 'packets', printPackets],
   ['docs/reference/http.md', 'operations', printOperations],
   ['docs/reference/errors.md', 'errors', printErrors],
   ['docs/reference/metrics.md', 'metrics', printMetrics],
