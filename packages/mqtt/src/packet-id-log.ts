@@ -6,7 +6,6 @@ interface Lists extends PacketIdChanges {
   readonly sending: number[]
   readonly delivered: number[]
   readonly done: number[]
-  identifiers?: number[]
   filterTags?: number[]
 }
 
@@ -38,10 +37,9 @@ export class PacketIdLog {
   }
 
   /** Records the packet id of a message before it is sent to the client. `then` is called when the change is stored. */
-  send(packetId: number, offset: Offset, then: () => void, identifier = 0, filterTag = 0): void {
+  send(packetId: number, offset: Offset, then: () => void, filterTag = 0): void {
     this.#add((changes) => {
       changes.sending.push(packetId, offset)
-      if (identifier > 0) (changes.identifiers ??= []).push(packetId, identifier)
       if (filterTag > 0) (changes.filterTags ??= []).push(packetId, filterTag)
     }, then)
     if (this.isKept) this.#thenSend = this.#then

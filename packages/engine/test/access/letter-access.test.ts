@@ -1,5 +1,6 @@
 import type { GroupSettingsPart } from '@gomq/protocol'
 import { expect, test } from 'vitest'
+import { NATIVE } from '../support/engine-bench.js'
 import { texts } from '../support/group-bench.js'
 import { ROOT, teamBench } from '../support/team-bench.js'
 
@@ -29,7 +30,7 @@ test('joined batches have no letter of a denied message', () => {
   const { bench, fail } = lettersBench()
   fail()
   fail()
-  bench.connectAs('analytics', 7, 'joining', { features: ['joined-batches'] })
+  bench.connectAs('analytics', 7, 'joining', { features: NATIVE })
   bench.subscribe(7, 1, ['dead/#'], { from: { kind: 'earliest' } })
   expect(bench.takeTexts(7)).toEqual(['shop/a', 'shop/c', 'shop/a', 'shop/c'])
 })

@@ -134,12 +134,12 @@ test('a call that is sent again after its answer was forgotten does not run agai
   expect(restoredFrom(b.engine.snapshotEntries()).answers.forgottenMsOf('11 ')).toBe(b.nowMs - ANSWERS_KEPT_MS - 1)
 })
 
-test('a snapshot has the answers inside entries of the feature level, which older versions read', () => {
+test('a snapshot has the answers inside entries of the feature level', () => {
   const b = new CallsBench()
   b.ask(1, put(HOUR_MS))
   const entries = [...b.engine.snapshotEntries()]
   expect(restoredFrom(entries).answers.get('9 ', 0)).toEqual(b.state.answers.get('9 ', 0) ?? 'an answer')
-  expect((decodeMsgpack(entries.at(-1)!) as unknown[]).slice(0, 3)).toEqual([16, 3, '0.3.0'])
+  expect((decodeMsgpack(entries.at(-1)!) as unknown[]).slice(0, 3)).toEqual([16, 11, '0.11.0'])
 })
 
 test('the answers of one caller are limited, and so is the memory of all', () => {

@@ -7,9 +7,9 @@ import { JobBench, type NewJob, textOf } from '../support/job-bench.js'
 /** The first is refused until the second is stored. */
 const JOBS: NewJob[] = [{ number: 0, after: [1] }, { number: 1 }]
 
-function pipeline(features = ['jobs', 'pipelining']) {
+function pipeline() {
   const bench = new JobBench()
-  const connect = (id: number) => bench.connect(id, null, { features })
+  const connect = (id: number) => bench.connect(id, null, { features: bench.features })
   const send = (id: number, number: number, floor = 0) =>
     bench.sendAdd([JOBS[number]!], id, { call: { caller: 9, number, floor, heldMs: 0 } })
   connect(1)
@@ -45,13 +45,6 @@ test('a refusal does not replace the answer of a resend that was stored', () => 
     type: PacketType.TRANSACTED,
     requestId: expect.any(Number),
   })
-})
-
-test('a client without the feature may repeat a refused call', () => {
-  const { bench, send } = pipeline(['jobs'])
-  send(1, 0)
-  send(1, 1)
-  expect(bench.answerTo(send(1, 0), 1)?.type).toBe(PacketType.TRANSACTED)
 })
 
 test('each of several refusals in a row keeps its place', () => {

@@ -83,7 +83,6 @@ test('duplicates are taken out of a batch, whether their id is committed, pendin
     baseOffset: stored['d1'],
     duplicates: [0, 2, stored['a1'], 3, 1, stored['c1'], 5, 1, stored['d1']],
   })
-  expect(b.state.featureLevel).toBe(3)
 })
 
 test('batches that are sent again get their first answers, before the commit, after it, and after a crash', () => {
@@ -116,22 +115,18 @@ test('a refused batch leaves no id, and later batches of its producer do not pas
   expect(Object.keys(b.stored())).toEqual(['p', 'a1', 'q', 'b1'])
 })
 
-test.each([3, 4])(
-  'ids whose records have not committed are in no snapshot of level %i, and a truncation removes them',
-  (level) => {
-    const b = new IdsBench()
-    b.command((commands, nowMs) => commands.needFeatureLevel(level, 'a test', nowMs))
-    b.answers(b.next(['a1', 'a2', 'é1', 'd1']))
-    b.packet(1, b.next(['b1', 'c1']))
-    const restored = restoredFrom(b.engine.snapshotEntries())
-    b.engine.handleTruncated(b.highWatermark as Offset, b.nowMs)
-    const truncated = b.state
-    b.crash()
-    const idsIn = ({ dedupeIds }: CommittedState) => ['a', 'é', 'd', 'b', 'c'].map((id) => dedupeIds.get('orders', id))
-    expect(idsIn(b.state)).toMatchObject([{ callId: 100 }, { callId: 102 }, { callId: 103 }, undefined, undefined])
-    for (const state of [restored, truncated]) expect(idsIn(state)).toEqual(idsIn(b.state))
-  },
-)
+test('ids whose records have not committed are in no snapshot, and a truncation removes them', () => {
+  const b = new IdsBench()
+  b.answers(b.next(['a1', 'a2', 'é1', 'd1']))
+  b.packet(1, b.next(['b1', 'c1']))
+  const restored = restoredFrom(b.engine.snapshotEntries())
+  b.engine.handleTruncated(b.highWatermark as Offset, b.nowMs)
+  const truncated = b.state
+  b.crash()
+  const idsIn = ({ dedupeIds }: CommittedState) => ['a', 'é', 'd', 'b', 'c'].map((id) => dedupeIds.get('orders', id))
+  expect(idsIn(b.state)).toMatchObject([{ callId: 100 }, { callId: 102 }, { callId: 103 }, undefined, undefined])
+  for (const state of [restored, truncated]) expect(idsIn(state)).toEqual(idsIn(b.state))
+})
 
 test('messages of one batch replace each other, each within the longest wait of its own burst', () => {
   const b = new IdsBench()

@@ -201,13 +201,6 @@ describe('a delayed message', () => {
     expect(bench.takeRefusal(1)).toBe('INVALID_ARGUMENT')
   })
 
-  test('is refused while a broker of the cluster cannot read it, and is not published at once instead', () => {
-    const bench = started({ readableLevel: () => ({ level: 2, reason: 'b2 has 0.2.0' }) })
-    bench.publish(1, 'jobs', ['x'], { delay: 1000 })
-    expect(bench.takeRefusal(1)).toBe('UNSUPPORTED_FEATURE')
-    expect(bench.takeTexts(2)).toEqual([])
-  })
-
   test('that is sent again after its answer was lost is stored once, even after its due time', () => {
     const bench = started()
     const shape = { id: 7, sequence: 0 }
@@ -325,7 +318,7 @@ describe('delayed messages survive', () => {
     expect(left.size).toBe(4)
   })
 
-  test('of a deleted topic never come if the log cannot be read for their removal, and need no new feature level', () => {
+  test('of a deleted topic never come if the log cannot be read for their removal', () => {
     const bench = started()
     const offset = delay(bench, 'x', 1000)
     bench.engine.commands.policies.deleteTopic('jobs', bench.nowMs)
@@ -333,8 +326,6 @@ describe('delayed messages survive', () => {
     bench.commit(bench.log.length)
     const error = new GomqError('STORAGE_FAILED', 'no')
     bench.engine.handleRead(bench.reads.shift()!.token, { error }, bench.nowMs)
-    expect(bench.state.featureLevel).toBe(3)
-    // Release 0.3.0 reads this row as a list of no messages.
     expect([...bench.engine.snapshotEntries()].map(elementsOf)).toContainEqual([38, 1, 'jobs', 0, 4, offset + 2])
     expect(settle(bench, [offset], false)).toBe(0)
     bench.pass(1000)

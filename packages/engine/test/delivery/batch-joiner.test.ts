@@ -9,19 +9,16 @@ import {
   topicMatches,
   topicOf,
 } from '@gomq/protocol'
-import { JOINED_BATCHES_FEATURE } from '@gomq/protocol/internal'
 import { crc32, inflate } from '@gomq/protocol/node'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Authorizer, allowAll } from '../../src/access/authorizer.js'
 import { SCANS } from '../../src/limits.js'
 import type { BatchShape } from '../support/client-batch.js'
-import { EngineBench } from '../support/engine-bench.js'
+import { EngineBench, NATIVE } from '../support/engine-bench.js'
 import { punch } from '../support/punch.js'
 
 const EARLIEST = { kind: 'earliest' } as const
-const JOINING = [JOINED_BATCHES_FEATURE]
-const LONG = [...JOINING, 'long-deliveries']
 
 /** What can make a batch need a decision of its own. A log has only some kinds, so that a run may lack each of them. */
 const ODDITIES = ['large', 'expired', 'expiring', 'compressed', 'erased', 'compacted'] as const
@@ -127,7 +124,7 @@ test('a client gets the same messages and MISSED packets for its credit, in runs
   fc.assert(
     fc.property(scenario, (given) => {
       const plain = play(given, [])
-      for (const joined of [play(given, JOINING), play(given, LONG, true)]) {
+      for (const joined of [play(given, NATIVE), play(given, NATIVE, true)]) {
         expect(joined.map((round) => round.flatMap(linesOf))).toEqual(plain.map((round) => round.flatMap(linesOf)))
         savedPackets += plain.flat().length - joined.flat().length
       }
@@ -152,13 +149,13 @@ function replay(bench: EngineBench) {
 
 test.for([
   [100, [50, 1, 49]],
-  [400, [50, 1, 61, 61, 61, 61, 61, 44]],
+  [400, [50, 1, 61, 61, 61, 61, 73, 32]],
 ] as const)('among %i small batches, a large one costs only its own packet', ([count, sizes]) => {
-  expect(replay(backlog(count, JOINING)).map(({ ranges }) => ranges?.[1] ?? 1)).toEqual(sizes)
+  expect(replay(backlog(count, NATIVE)).map(({ ranges }) => ranges?.[1] ?? 1)).toEqual(sizes)
 })
 
 test('long deliveries begin short, and grow with what the subscription has got', () => {
-  const bench = backlog(4000, LONG)
+  const bench = backlog(4000, NATIVE)
   // Reads are short soon after a publish.
   bench.nowMs += 2000
   bench.subscribe(1, 1, ['a/#'], { from: EARLIEST, messages: 1e6, bytes: 1e8 })
@@ -175,7 +172,7 @@ test('a long delivery has no more records than its packet can name', () => {
   const bench = new EngineBench()
   const empty = Array.from({ length: 400 }, () => '')
   for (let i = 0; i < 1200; i++) bench.publishFrom('a/1', empty)
-  bench.connect(1, 'c', { features: LONG })
+  bench.connect(1, 'c', { features: NATIVE })
   bench.subscribe(1, 1, ['a/#'], { from: EARLIEST, messages: 1e6, bytes: 1e8 })
   const counts = bench.take(1).flatMap((packet) => (packet.type === PacketType.DELIVER ? packet.ranges![1]! : []))
   expect(counts.reduce((sum, count) => sum + count)).toBe(1200 * 400)
@@ -183,9 +180,9 @@ test('a long delivery has no more records than its packet can name', () => {
 })
 
 test.for([
-  [SCANS.firstLagMin, JOINING, true],
+  [SCANS.firstLagMin, NATIVE, true],
   [SCANS.firstLagMin, [], false],
-  [SCANS.firstLagMin / 2, JOINING, false],
+  [SCANS.firstLagMin / 2, NATIVE, false],
 ] as const)('a replay of %i offsets with the features %j begins with a scan: %s', ([count, features, scans]) => {
   const bench = new EngineBench()
   for (let i = 0; i < count; i += 500) bench.publishFrom('a', Array(500).fill(''))
@@ -196,14 +193,14 @@ test.for([
 })
 
 test('a batch below the floor of its topic is left out, although it is still in the log', () => {
-  const bench = backlog(5, JOINING)
+  const bench = backlog(5, NATIVE)
   bench.putPolicy('a/2', { maxAgeMs: 1 })
   bench.raise(['a/2', bench.logEnd])
   expect(replay(bench).map(({ ranges }) => ranges?.[1])).toEqual([2, 2])
 })
 
 test('joined deliveries use up the credit of bytes', () => {
-  const [joined, single] = [JOINING, []].map((features) => {
+  const [joined, single] = [NATIVE, []].map((features) => {
     const bench = backlog(400, features)
     bench.subscribe(1, 1, ['a/#'], { from: EARLIEST, bytes: 150_000 })
     return bench.takeTexts(1).length
@@ -214,7 +211,7 @@ test('joined deliveries use up the credit of bytes', () => {
 
 test('a reader with a denied topic still gets the other batches joined', () => {
   const bench = new EngineBench({ log: backlog(10, []).log, authorizer: denying })
-  bench.connect(1, 'c', { features: JOINING })
+  bench.connect(1, 'c', { features: NATIVE })
   expect(replay(bench).map(({ ranges }) => ranges?.[1])).toEqual([9])
 })
 

@@ -1,11 +1,10 @@
 import { PacketType } from '@gomq/protocol'
-import { JOINED_BATCHES_FEATURE } from '@gomq/protocol/internal'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { seedsOf } from '@gomq/test-support/seeds'
 import { expect, test } from 'vitest'
 import { HELD_BYTES_MAX, HELD_SHARE } from '../../src/limits.js'
 import { batchOf } from '../support/client-batch.js'
-import { EngineBench } from '../support/engine-bench.js'
+import { EngineBench, NATIVE } from '../support/engine-bench.js'
 
 const SENSOR = 1
 const READER = 2
@@ -14,7 +13,7 @@ const MIB = 1024 * 1024
 function withClients(budgetBytes?: number): EngineBench {
   const bench = new EngineBench(budgetBytes === undefined ? {} : { budgetBytes })
   bench.connect(SENSOR, 'sensor')
-  bench.connect(READER, 'reader', { features: [JOINED_BATCHES_FEATURE] })
+  bench.connect(READER, 'reader', { features: NATIVE })
   return bench
 }
 

@@ -1,11 +1,5 @@
 import { PacketType } from '@gomq/protocol'
-import {
-  groupOfQueue,
-  JOB_ROWS_FEATURE,
-  jobTopicOf,
-  NO_ROOM_FOR_JOBS,
-  type RunningMessages,
-} from '@gomq/protocol/internal'
+import { groupOfQueue, jobTopicOf, NO_ROOM_FOR_JOBS, type RunningMessages } from '@gomq/protocol/internal'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { CALLER, idOf, type JobBench } from '../support/job-bench.js'
@@ -382,7 +376,6 @@ test.for([
 
 test.for([256, 257])('workers are warned if the broker is over four fifths full: %i jobs', (count) => {
   const bench = new RoomBench()
-  bench.features = [...bench.features, JOB_ROWS_FEATURE]
   bench.takes(1, count)
   bench.work(1, { settings: {}, messages: 1 }, groupOf(1))
   const handout = bench.take(1).find((packet) => packet.type === PacketType.HANDOUT)!

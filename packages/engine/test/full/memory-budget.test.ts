@@ -6,7 +6,7 @@ import { LIMITS_VERSION } from '../../src/limits.js'
 import { CommittedState } from '../../src/state/committed-state.js'
 import { KEY_PRODUCER_EPOCH } from '../../src/state/producers/producers.js'
 import { batchOf } from '../support/client-batch.js'
-import { restoredFrom } from '../support/engine-bench.js'
+import { NATIVE, restoredFrom } from '../support/engine-bench.js'
 import { idOf, JobBench, type NewJob } from '../support/job-bench.js'
 
 const MIB = 1024 * 1024
@@ -53,7 +53,7 @@ class SharedBench extends JobBench {
   }
 
   #connectTeams(): void {
-    for (const [team, id] of Object.entries(TEAMS)) this.connectAs(team, id, team, { features: ['jobs'] })
+    for (const [team, id] of Object.entries(TEAMS)) this.connectAs(team, id, team, { features: NATIVE })
   }
 }
 

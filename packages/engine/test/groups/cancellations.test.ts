@@ -2,7 +2,7 @@ import { type Offset, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { GROUP_CANCELLED_RANGES_MAX, GROUP_ERRORS_MAX } from '../../src/limits.js'
 import { restoredFrom } from '../support/engine-bench.js'
-import { texts } from '../support/group-bench.js'
+import { GroupBench, texts } from '../support/group-bench.js'
 import { JobBench } from '../support/job-bench.js'
 
 describe('a cancelled job is not handed out', () => {
@@ -118,3 +118,13 @@ test.each(['its group was deleted', 'its dead letter was discarded', 'another at
     expect(bench.takeSettled(3)).toMatchObject([{ late: [held[0]!.offset, held[0]!.offset + 1] }])
   },
 )
+
+test('a client cancels a retry and a new message with one request', () => {
+  const bench = new GroupBench()
+  bench.join(1, 'g', { messages: 1 })
+  for (const text of ['retried', 'held', 'new']) bench.publishFrom('jobs/a', [text])
+  bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 60_000 })
+  const offsets = bench.stored('jobs/a').flatMap(({ offset }, i) => (i === 1 ? [] : [offset]))
+  bench.request(1, { type: PacketType.RETRYREQ, requestId: 99, group: 'g', isCancelled: true, offsets })
+  expect(bench.take(1)).toContainEqual(expect.objectContaining({ requestId: 99, count: 2 }))
+})

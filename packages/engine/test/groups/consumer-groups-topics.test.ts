@@ -163,26 +163,6 @@ test('a policy that removes what is acknowledged keeps the messages of a topic t
   expect(finish(bench, 4)).toEqual(['b1', 'b2'])
 })
 
-test('while a broker of the cluster cannot read floors, a program drops no topic', () => {
-  const bench = stopped(new GroupBench({ readableLevel: () => ({ level: 3, reason: 'b2 is older' }) }))
-  start(bench, 3, 'a')
-  expect(finish(bench, 3)).toEqual(['a1', 'a2'])
-  start(bench, 4, 'b')
-  expect(finish(bench, 4)).toEqual(['b1', 'b2'])
-  expect(bench.engine.stats['featureLevel']).toBeLessThan(4)
-})
-
-test('a topic returns also while a broker is away or old, and the end of the catch-up is recorded at once', () => {
-  let level = 4
-  const bench = stopped(new GroupBench({ readableLevel: () => ({ level, reason: 'b2 is away' }) }))
-  start(bench, 3, 'a')
-  expect(finish(bench, 3)).toEqual(['a1', 'a2'])
-  level = 1
-  start(bench, 4, 'b')
-  expect(texts(bench.takeHanded(4))).toEqual(['b1', 'b2'])
-  expect(bench.state.groups.get('g')!.positions[0]).toBeGreaterThan(bench.stored('a').at(-1)!.offset)
-})
-
 test('all workers of the program that creates a group from the earliest message begin there', () => {
   const bench = new GroupBench()
   for (const value of ['b1', 'a1']) bench.publishFrom(value[0]!, [value])
@@ -240,7 +220,6 @@ test('however the topics and priorities change, no message of a topic that the g
     put([['#', 0]])
     bench.commitAll()
     work(1000, false)
-    expect(bench.state.featureLevel, 'release 0.2.0 reads the log').toBe(2)
     expect(done).toEqual([...new Set(done)])
     expect(done).toEqual(expect.arrayContaining(owed))
   })

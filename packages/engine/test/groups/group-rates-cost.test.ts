@@ -1,4 +1,4 @@
-import { PacketType, type Rate } from '@gomq/protocol'
+import type { Rate } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import type { GroupChange } from '../../src/groups/operating/group-commands.js'
@@ -14,7 +14,6 @@ const under = (rate: Rate): GroupChange => ({ tenants: { by: { topicLevel: 2 }, 
 class Bench extends TakingBench {
   constructor(settings: GroupChange, init: ConstructorParameters<typeof TakingBench>[1] = {}) {
     super(settings, { groupReturnMs: 5, nowMs: 1_800_000_000_000, ...init })
-    this.features = ['jobs', 'queues', 'tenants', 'costs']
     this.silentMs = 0
     this.connect(9, 'producer')
   }
@@ -548,28 +547,4 @@ describe('over HTTP', () => {
     bench.add('a')
     expect(bench.takeNow()).toEqual([])
   })
-})
-
-test('an older client is told how many jobs the rates allow at most', () => {
-  const bench = new Bench({ ...under(DAILY), rate: { count: 995, perMs: MINUTE_MS, costPerJob: 10 } })
-  bench.features = ['jobs', 'queues', 'tenants']
-  bench.join(1, 'g', { settings: {} })
-  const request = { requestId: bench.requestId(), group: 'g', tenant: 'a', countMax: 1, change: null }
-  bench.packet(1, { type: PacketType.TENANTREQ, ...request })
-  bench.commitAll()
-  const rates = bench.take(1).flatMap((packet) => {
-    if (packet.type === PacketType.TENANTRESP) return [packet.tenants[0]!.rate]
-    return packet.type === PacketType.JOINED ? [packet.settings.rate, Object(packet.settings.tenants).rate] : []
-  })
-  const ofTenant = { count: 100, perMs: DAY_MS, burst: 100 }
-  expect(rates).toEqual([{ count: 99, perMs: MINUTE_MS }, ofTenant, ofTenant])
-})
-
-test('a rate of cost waits until all brokers know it', () => {
-  const bench = new Bench(under({ count: 5, perMs: DAY_MS }), {
-    readableLevel: () => ({ level: 10, reason: 'b2 is old' }),
-  })
-  expect(() => bench.putGroup('g', { rate: DAILY })).toThrow('needs feature level 11')
-  expect(() => bench.putGroup('g', under(DAILY))).toThrow('needs feature level 11')
-  expect(() => bench.setTenant('a', { rate: DAILY })).toThrow('needs feature level 11')
 })

@@ -169,13 +169,6 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     bench.settle(1, handed, 'returned', { isUnbegun: true })
     expect(bench.run()).toBe(0)
   })
-
-  test('waits until all brokers know quotas', () => {
-    const bench = new QueueBench({ readableLevel: () => ({ level: 6, reason: 'b2 is old' }) })
-    const put = (rate: Rate) => bench.command(({ groups }, nowMs) => groups.put(QUEUE, under(rate), undefined, nowMs))
-    put({ count: 1, perMs: HOUR_MS })
-    expect(() => put({ count: 1, perMs: HOUR_MS + 1 })).toThrow('needs feature level 7')
-  })
 })
 
 test("a tenant's quota takes bounded memory, which the next leader counts too, until its period is over", () => {

@@ -290,7 +290,6 @@ describe('after a restart of the broker', () => {
 describe.each(['group', 'tenant'] as const)('a message that pauses its %s goes first afterwards', (pauses) => {
   test.each(['at a tick', 'between ticks', 'after a restart', 'during a restart'])('if the pause ends %s', (when) => {
     const bench = new GroupBench()
-    bench.features = ['jobs', 'tenants']
     const join = { ...worker(1, pauses === 'tenant' ? { tenants: { by: 'key' } } : {}), messages: 0 }
     bench.join(1, 'g', join)
     bench.publishFrom('jobs/a', ['a', 'b'])

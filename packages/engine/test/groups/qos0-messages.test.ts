@@ -78,10 +78,3 @@ test('on a full disk subscribers still get the messages, and the group counts th
   expect(bench.takeTexts(1)).toEqual(['live'])
   expect(missedOf(bench)).toBe(1)
 })
-
-test('the options for devices wait until all brokers know them', () => {
-  const bench = set(new GroupBench({ readableLevel: () => ({ level: 8, reason: 'b2 is old' }) }), { storeQos0: false })
-  expect(() => set(bench, { storeQos0: true })).toThrow('feature level 9')
-  expect(() => set(bench, { orderBy: 'keyOrTopic' })).toThrow('feature level 9')
-  expect(() => bench.putPolicy('a', { isCompacted: true, isCompactedByTopic: true })).toThrow('b2 is old')
-})

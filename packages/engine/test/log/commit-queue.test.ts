@@ -177,12 +177,6 @@ describe('an atomic unit', () => {
     expect(log.map(continuesUnit)).toEqual([false, false])
   })
 
-  test('of several batches needs feature level 2, because an earlier version would keep half of it', () => {
-    const { queue, log } = setup()
-    expect(() => queue.appendAtomic(batches(), [], 1)).toThrow(/needs feature level 2, and the log has 1/)
-    expect(log).toEqual([])
-  })
-
   test('that is too large is refused without any change', () => {
     const { queue, log } = setup()
     queue.appendControl([queue.raiseFeatureLevel(2)], 1)

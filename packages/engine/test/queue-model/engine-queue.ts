@@ -47,13 +47,13 @@ import type {
 } from '../../src/testing/calls.js'
 import { HANDED_OVER } from '../../src/testing/calls.js'
 import { batchOf } from '../support/client-batch.js'
+import { NATIVE } from '../support/engine-bench.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
 import { CALLER, idOf, numberOf } from '../support/job-bench.js'
 import { OPERATOR, QUEUE } from '../support/queue-bench.js'
 import { storedEvents } from '../support/stored-events.js'
 import { itemsOf } from '../support/taking-bench.js'
 
-const FEATURES = ['jobs', 'queues', 'calls', 'tenants', 'costs']
 const SQS_WORKER = { principal: OPERATOR, remote: 'sqs' }
 const PAGE_JOBS = 3
 /** Far below the default, so that a crash takes next to no time. */
@@ -99,8 +99,7 @@ export class EngineQueue implements QueueCalls {
   constructor(settings: Settings, limits: Limits) {
     const times = { groupReturnMs: RETURN_MS, nowMs: START_MS }
     this.bench = new GroupBench({ ...limits, ...times })
-    this.bench.features = FEATURES
-    this.bench.connect(CALLER, 'caller', { features: FEATURES })
+    this.bench.connect(CALLER, 'caller', { features: NATIVE })
     this.#askQueue('create', { settings: groupSettingsOf(settings) })
   }
 
@@ -204,7 +203,7 @@ export class EngineQueue implements QueueCalls {
     // The broker knows a worker that has left only by its client id.
     const hasLeft = holder.member !== this.#idle && this.#jobsOf(holder.member).length === 0
     const from = hasLeft ? this.#nextConnection++ : CALLER
-    if (hasLeft) this.bench.connect(from, `c${holder.member}`, { features: FEATURES })
+    if (hasLeft) this.bench.connect(from, `c${holder.member}`, { features: NATIVE })
     this.#askQueue('update', { id: idOf(id), update, holder }, from)
   }
 
@@ -291,7 +290,6 @@ export class EngineQueue implements QueueCalls {
   startWorker(kinds?: string[]): void {
     if (this.#idle !== undefined) return
     this.#idle = this.#nextConnection++
-    this.bench.features = this.#idle % 3 > 0 ? [...FEATURES, 'job-rows'] : FEATURES
     const join = { settings: {}, member: this.#idle, consumer: 'worker', messages: 1 } as const
     this.bench.join(this.#idle, QUEUE, { ...join, ...(kinds && { kinds }) })
   }
@@ -627,7 +625,7 @@ export class EngineQueue implements QueueCalls {
     this.#idle = undefined
     bench.crash()
     bench.closed.clear()
-    bench.connect(CALLER, 'caller', { features: FEATURES })
+    bench.connect(CALLER, 'caller', { features: NATIVE })
     if (absentMs > 0) this.passTo(bench.nowMs + absentMs - START_MS)
     const busy = Array.from(this.#workers.values(), ({ connection }) => connection)
     for (const member of [...(bench.state.rosters.of(QUEUE)?.members.keys() ?? [])]) {

@@ -5,11 +5,11 @@ import { DurableSubscriptions } from '../../src/state/sessions/durable-subscript
 import { EngineBench } from '../support/engine-bench.js'
 
 /** A durable subscriber that has received `count` messages, each between those of another topic. */
-function backlog(count: number, { qos = 1, readable = { level: 10, reason: '' } } = {}) {
-  const bench = new EngineBench({ readableLevel: () => readable })
+function backlog(count: number) {
+  const bench = new EngineBench()
   const subscribe = () => {
     bench.connect(1, 'c')
-    bench.subscribe(1, 1, ['a'], { name: 's', qos, messages: 10_000 })
+    bench.subscribe(1, 1, ['a'], { name: 's', messages: 10_000 })
   }
   const receive = (more: number) => {
     for (let i = 0; i < more; i++) for (const topic of ['a', 'b']) bench.publishFrom(topic, ['m'])
@@ -42,14 +42,13 @@ test.each([
   ['oldest first', (offsets: number[]) => offsets],
   ['newest first', (offsets: number[]) => offsets.toReversed()],
   ['scattered', scattered],
-])('acknowledgements write few bytes in a short and in a long backlog, and raise no level: %s', (_, order) => {
+])('acknowledgements write few bytes in a short and in a long backlog: %s', (_, order) => {
   for (const count of [200, 1000]) {
     const { bench, ack, offsets } = backlog(count)
     const { length } = bench.log
     ack(order(offsets).slice(0, count / 2))
     const bytes = bench.log.slice(length).reduce((sum, batch) => sum + batch.byteLength, 0)
     expect(bytes / (count / 2)).toBeLessThan(200)
-    expect(bench.state.featureLevel).toBe(1)
   }
 })
 
@@ -81,28 +80,13 @@ test('acknowledgements are kept after the options have changed in place', () => 
   expect(unackedIn(bench.state.durables)).toEqual(offsets.slice(5))
 })
 
-test('an older release misses fewer acknowledgements than are open, and none once the subscriber has left', () => {
+test('a cursor is stored whole before its changes outnumber its open messages, and when the subscriber leaves', () => {
   const { bench, ack, offsets } = backlog(300)
   ack(offsets.slice(0, 200))
   expect(unackedIn(afterSkipping(bench)).length).toBeGreaterThan(100)
   expect(unackedIn(afterSkipping(bench)).length).toBeLessThan(200)
   bench.leave(1)
   expect(unackedIn(afterSkipping(bench))).toEqual(offsets.slice(200))
-})
-
-test('an older release misses no acknowledgement once a broker allows only its level', () => {
-  const readable = { level: 10, reason: '' }
-  const { bench, ack, offsets } = backlog(100, { readable })
-  ack(offsets.slice(0, 4))
-  readable.level = 9
-  ack(offsets.slice(4, 8))
-  expect(unackedIn(afterSkipping(bench))).toEqual(offsets.slice(8))
-})
-
-test('an older release misses no acknowledgement of QoS 2', () => {
-  const { bench, ack, offsets } = backlog(100, { qos: 2 })
-  ack(offsets.slice(0, 4))
-  expect(unackedIn(afterSkipping(bench))).toEqual(offsets.slice(4))
 })
 
 test('a broker that has skipped a change before its upgrade passes no unacknowledged message', () => {

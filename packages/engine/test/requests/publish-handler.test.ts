@@ -404,12 +404,12 @@ describe('messages that are published together', () => {
     expect(bench.takeTexts(1)).toEqual(['1', '2', '3'])
   })
 
-  test('are refused as a whole if one is refused, if there is no space, or if a broker does not know atomic units', () => {
+  test('are refused as a whole if one is refused, or if there is no space', () => {
     const bench = withPublisher()
     const before = bench.log.length
-    const refusalOf = (batches: Uint8Array[], of = bench) => {
+    const refusalOf = (batches: Uint8Array[]) => {
       try {
-        return void of.engine.commands.publishing.publishTogether(batches, of.nowMs)
+        return void bench.engine.commands.publishing.publishTogether(batches, bench.nowMs)
       } catch (error) {
         return (error as GomqError).code
       }
@@ -418,8 +418,6 @@ describe('messages that are published together', () => {
     bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
     expect(refusalOf(unit())).toBe('DISK_FULL')
     expect(bench.log).toHaveLength(before)
-    const older = new EngineBench({ readableLevel: () => ({ level: 1, reason: 'b2 reads up to 1' }) })
-    expect([refusalOf(unit(), older), older.log.length]).toEqual(['UNSUPPORTED_FEATURE', 1])
   })
 })
 

@@ -25,8 +25,6 @@ test('a message names its publisher after that has disconnected, also after a cr
   bench.crash()
   expect(publishers(bench, messages)).toEqual(['shop-1', 'sensor-1'])
 
-  bench.engine.commands.needFeatureLevel(3, 'a test', bench.nowMs)
-  bench.commitAll()
   const other = new EngineBench()
   for (const entry of bench.engine.snapshotEntries()) other.engine.restoreEntry(entry)
   expect(publishers(other, messages)).toEqual(['shop-1', 'sensor-1'])

@@ -206,7 +206,6 @@ test('a policy with keepAckedMs removes only jobs that are both finished and old
     return bench.engine.listing.floorOf('jobs/a')
   }
   expect([floorOf(bench), floorWith(b!.offset), floorWith(bench.logEnd)]).toEqual([0, b!.offset, c!.offset])
-  expect(bench.engine.stats['featureLevel']).toBe(4)
 })
 
 describe('a group without members', () => {

@@ -339,17 +339,6 @@ test('runs wait while the disk is full, and then one run makes up for all', () =
   expect(b.runMinutes()).toEqual([10])
 })
 
-test('only an expression with seconds needs feature level 4', () => {
-  let level = 3
-  const b = new ScheduleBench({ readableLevel: () => ({ level, reason: 'b2 is of release 0.3.0' }) })
-  b.keep('s', { cron: '* * * * *' })
-  expect(b.refusalOf(() => b.put('s', { cron: '*/5 * * * * *' }))).toBe('UNSUPPORTED_FEATURE')
-  level = 4
-  b.keep('s', { cron: '*/5 * * * * *' })
-  const kinds = b.controlRecords().map((record) => (record.kind === 'featureLevel' ? record.level : record.kind))
-  expect(kinds.slice(-4)).toEqual([3, 'schedule', 4, 'schedule'])
-})
-
 test('a schedule stores the translated expression, and its time zone is new only if it would change', () => {
   const kept: boolean[] = []
   const readCron = (_: string, timeZone: string | null, isZoneKept: boolean) => {
@@ -469,13 +458,4 @@ describe('a schedule with bounds', () => {
     b.pass(HOUR_MS)
     expect(b.runMinutes()).toEqual(minutes)
   })
-})
-
-test('only a schedule with bounds needs feature level 6', () => {
-  const b = new ScheduleBench()
-  const levels = () => b.controlRecords().flatMap((record) => (record.kind === 'featureLevel' ? record.level : []))
-  b.keep('s', { everyMs: MINUTE_MS })
-  expect(levels()).not.toContain(6)
-  b.keep('s', { everyMs: MINUTE_MS, maxRuns: 1 })
-  expect(levels()).toContain(6)
 })

@@ -21,10 +21,10 @@ function keep(bench: EngineBench, changes: Partial<PacketIdChanges>): void {
   bench.engine.handlePacket(1, packet, bench.nowMs)
 }
 
-test('a resumed session is stored without content, and the first release can read the log', () => {
+test('a resumed session is stored without content', () => {
   const bench = connected()
   expect(resume(bench)).toMatchObject({ type: SessionPacketType.RESUMED, subscriptions: [], received: [], sent: [] })
-  expect([bench.engine.stats['sessions'], bench.engine.stats['featureLevel']]).toEqual([1, 1])
+  expect(bench.engine.stats['sessions']).toBe(1)
 })
 
 test('a message and its packet id are stored together, and the answer is sent when both are safe', () => {

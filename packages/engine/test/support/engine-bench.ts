@@ -27,7 +27,7 @@ import {
   type StartPosition,
   topicOf,
 } from '@gomq/protocol'
-import { type BatchRun, isOfQueue, RESULTS_PREFIX, RunBuilder } from '@gomq/protocol/internal'
+import { type BatchRun, isOfQueue, RESULTS_PREFIX, RunBuilder, STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { crc32, inflate } from '@gomq/protocol/node'
 import { connectPacket, SeededRandom } from '@gomq/protocol/testing'
 import type { Authorizer } from '../../src/access/authorizer.js'
@@ -51,6 +51,9 @@ const EXPIRY_MARGIN_MS = 60_000
 
 /** Connection that {@link EngineBench.publishFrom} uses. */
 const PUBLISHER = 900
+
+/** What a native client names in CONNECT. MQTT clients name nothing, as a bench does by default. */
+export const NATIVE: string[] = [...STANDARD_FEATURES]
 
 /** A bench with the client `c` on connection 1. */
 export function connected(): EngineBench {

@@ -15,10 +15,9 @@ import {
   type TenantChange,
   type TenantInfo,
 } from '@gomq/protocol'
-import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { crc32, inflate } from '@gomq/protocol/node'
 import type { BatchShape } from './client-batch.js'
-import { EngineBench } from './engine-bench.js'
+import { EngineBench, NATIVE } from './engine-bench.js'
 
 /** A message that the engine delivered to a member of a group. */
 export interface Handed {
@@ -70,7 +69,7 @@ export interface JoinOptions {
 /** An {@link EngineBench} whose clients are members of groups. */
 export class GroupBench extends EngineBench {
   /** What the clients announce that connect from now on. MQTT clients announce nothing. */
-  features: string[] = ['deflate', ...STANDARD_FEATURES]
+  features: string[] = ['deflate', ...NATIVE]
 
   /** Opens a connection and joins `group`, by default with the topics `jobs/#`. Everything commits. */
   join(connectionId: number, group: string, options: JoinOptions = {}): void {

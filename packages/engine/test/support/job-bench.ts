@@ -1,6 +1,7 @@
 import { decodeUtf8, type Packet, PacketType, type TransactPacket } from '@gomq/protocol'
 import type { BatchJobs, JobreqPacket, ListedJob } from '@gomq/protocol/internal'
 import { type BatchShape, batchOf } from './client-batch.js'
+import { NATIVE } from './engine-bench.js'
 import { GroupBench, type Handed, type JoinOptions } from './group-bench.js'
 
 /** The connection of the program that adds jobs and asks about them. */
@@ -27,13 +28,13 @@ export const numberOf = ({ text }: Handed): number => Number(text.split(' ')[1])
 export class JobBench extends GroupBench {
   constructor(init: ConstructorParameters<typeof GroupBench>[0] = {}) {
     super(init)
-    this.connect(CALLER, 'caller', { features: ['jobs'] })
+    this.connect(CALLER, 'caller', { features: NATIVE })
   }
 
   override crash({ commits = true }: { commits?: boolean } = {}): void {
     super.crash({ commits })
     this.closed.clear()
-    if (commits) this.connect(CALLER, 'caller', { features: ['jobs'] })
+    if (commits) this.connect(CALLER, 'caller', { features: NATIVE })
   }
 
   /** Joins as a worker of today's client. */

@@ -1,4 +1,5 @@
 import type { User } from '../../src/state/users/user.js'
+import { NATIVE } from './engine-bench.js'
 import { JobBench } from './job-bench.js'
 
 /** The permissions of a user who may do everything with the topics below a name. */
@@ -21,7 +22,7 @@ export function teamBench(
   for (const [i, [name, rights]] of Object.entries(all).entries()) {
     const user = { name, secret: name, roles: [], publish: [], subscribe: [], administer: [], ...rights }
     bench.changeUsers({ kind: 'addUser', user })
-    bench.connectAs(name, i || ROOT, name, { features: ['jobs', 'queues'] })
+    bench.connectAs(name, i || ROOT, name, { features: NATIVE })
     bench.take(i || ROOT)
   }
   return bench

@@ -48,12 +48,11 @@ function refusalOf(bench: EngineBench, change: UserChange): ErrorCode | undefine
 }
 
 describe('users', () => {
-  test('exist after a crash, and raise the feature level of the log once', () => {
+  test('exist after a crash', () => {
     const bench = benchWith(add('ann', { subscribe: ['a'] }))
     bench.crash()
     bench.connectAs('ann', 1, 'c')
     expect(bench.takeConnack(1)).toMatchObject({ clientId: 'c' })
-    expect(bench.controlRecords().filter(({ kind }) => kind === 'featureLevel')).toHaveLength(1)
   })
 
   test('close the broker to clients without a user, also to connected ones', () => {
@@ -138,7 +137,6 @@ describe('users', () => {
     const restored = restoredFrom(bench.engine.snapshotEntries())
     const all = (users: Users) => [...users.values(), ...users.roles()].toSorted((a, b) => (a.name < b.name ? -1 : 1))
     expect(all(restored.users)).toEqual(all(bench.engine.users))
-    expect(bench.controlRecords()).toContainEqual({ kind: 'featureLevel', level: 3, release: '0.3.0' })
   })
 
   test('can get the allowed part of a subscription, and more when their rights grow', () => {

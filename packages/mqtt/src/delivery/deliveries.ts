@@ -494,7 +494,7 @@ export class Deliveries {
   }
 
   #start({ message, key, copies }: Waiting): void {
-    const { subscription, offset, tag } = copies[0]!
+    const { offset, tag } = copies[0]!
     const remembered = this.#remembered.get(key)
     const messageId = remembered ?? this.#freePacketId()
     const inflight: Inflight = { key, qos: message.qos, copies, isReceived: false, isCompleted: false, repeaters: 0 }
@@ -515,8 +515,7 @@ export class Deliveries {
     }
     const isLogged = this.#loggedIds.delete(messageId)
     if (qos < 2 || isLogged) return this.#sendInOrder(numbered)
-    // After a downgrade, release 0.9.0 recognises the copy by its lane.
-    this.#log.send(messageId, offset, () => this.#send(numbered), this.#subscriptions.laneOf(subscription), tag)
+    this.#log.send(messageId, offset, () => this.#send(numbered), tag)
   }
 
   /** Sends a message. If an earlier QoS 2 message waits for its packet id to be stored, this message waits, too. */

@@ -250,11 +250,6 @@ describe('a lease', () => {
     const sizes = bench.controlRecords().map((record) => (record.kind === 'groupProgress' ? record.retries.length : 0))
     expect(Math.max(...sizes) / 3).toBeLessThan(200)
   })
-
-  test('is refused while a broker of the cluster is too old for it', () => {
-    const bench = new TakingBench({}, { readableLevel: () => ({ level: 3, reason: 'b2 is older' }) })
-    expect(() => bench.sendTake()).toThrow(expect.objectContaining({ code: 'UNSUPPORTED_FEATURE' }))
-  })
 })
 
 describe('a receipt', () => {

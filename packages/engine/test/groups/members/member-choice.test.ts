@@ -133,7 +133,6 @@ test('each worker gets the jobs of a tenant in their order, whatever happens dur
   const step = fc.tuple(fc.constantFrom('credit', 'finish', 'read'), fc.nat(1), fc.integer({ min: 1, max: 4 }))
   const property = fc.property(fc.array(job, { minLength: 30 }), fc.array(step, { minLength: 30 }), (jobs, steps) => {
     const bench = new QueueBench()
-    bench.features = ['jobs', 'job-rows']
     for (const [i, kinds] of kindsOf.entries()) bench.work(i + 1, { settings, kinds, messages: 0 }, QUEUE)
     bench.addMixed(0, jobs)
     const queued = new Map(jobs.entries())

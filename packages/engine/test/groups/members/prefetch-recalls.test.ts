@@ -20,7 +20,7 @@ describe.each([
   ['a new costPerJob', false],
 ] as const)('the answer to %s (tenants: %s)', (what, hasTenants) => {
   /** A worker has fetched a message of each of the tenants `a` and `b`. Another worker has one of `a`. */
-  function fetched(answersRecalls: boolean) {
+  function fetched() {
     const bench = new JobBench()
     const rate = { count: 1_000, perMs: 1_000, burst: 1_000 }
     const settings = {
@@ -28,7 +28,7 @@ describe.each([
       ...(what === 'a new costPerJob' && { rate }),
       ...(hasTenants && { tenants: { by: 'key' as const } }),
     }
-    bench.work(WORKER, { settings, answersRecalls, messages: 2 })
+    bench.work(WORKER, { settings, answersRecalls: true, messages: 2 })
     bench.publishFrom('jobs/a', ['a', 'b'], { keys: ['a', 'b'] })
     bench.work(OTHER, { settings, messages: 1 })
     bench.publishFrom('jobs/a', ['a'], { keys: ['a'] })
@@ -54,7 +54,7 @@ describe.each([
   }
 
   test('waits until the worker confirms the recall, even of messages whose start is stored', () => {
-    const { bench, handed, change, answers } = fetched(true)
+    const { bench, handed, change, answers } = fetched()
     bench.sendBegin(WORKER, handed, 'stored')
     change()
     const { offset } = handed[0]!
@@ -64,30 +64,13 @@ describe.each([
     expect(answers()).toBe(1)
   })
 
-  test.each(['given back', 'begun', 'left'] as const)('waits until a worker of an older release has %s', (how) => {
-    const { bench, handed, change, answers } = fetched(false)
-    change()
-    expect(answers()).toBe(0)
-    if (how === 'given back') bench.settle(WORKER, handed, 'returned')
-    else if (how === 'begun') bench.sendBegin(WORKER, handed)
-    else bench.leave(WORKER)
-    expect(answers()).toBe(1)
-  })
-
   test.each(['hangs', 'is cut off'])('waits for the end of the permit of a worker that %s', (how) => {
-    const { bench, change, answers } = fetched(true)
+    const { bench, change, answers } = fetched()
     if (how === 'is cut off') bench.engine.handleClosed(WORKER, bench.nowMs)
     change()
     bench.pass(START_PERMIT_MS - 1)
     expect(answers()).toBe(0)
     bench.pass(1)
-    expect(answers()).toBe(1)
-  })
-
-  test('does not wait for the running jobs of an older worker', () => {
-    const { bench, handed, change, answers } = fetched(false)
-    bench.sendBegin(WORKER, handed)
-    change()
     expect(answers()).toBe(1)
   })
 })

@@ -49,14 +49,13 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
     expect(queueWith(settings, {}, {}, {}).run(15, report)).toBe('111222333123123')
   })
 
-  test('a release counts without a reported start if the client marks the jobs that it has only fetched', () => {
-    const { bench, run } = queueWith(settings, {}, {})
-    bench.features = [...bench.features, 'queue-calls']
+  test('a release counts without a reported start', () => {
+    const { run } = queueWith(settings, {}, {})
     expect(run(4, ['returned'], undefined, false)).toBe('1112')
   })
 
   test('a job that workers only fetch keeps its place', () => {
-    expect(queueWith(settings, {}, {}).run(5, ['returned'], undefined, false)).toBe('11111')
+    expect(queueWith(settings, {}, {}).run(5, ['returned', { isUnbegun: true }], undefined, false)).toBe('11111')
   })
 
   test.for([FAIL, POSTPONE])('a new leader keeps a job between older and newer ones: %s', (report) => {
@@ -186,7 +185,6 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
 
   test.for([true, false])('only a job that was handed over outlives its ttlMs; start reported: %s', (begins) => {
     const { bench, run } = queueWith(settings, {})
-    bench.features = [...bench.features, 'queue-calls']
     run(1, DONE)
     bench.add(queueJob(2, { ttlMs: 2_000 }), queueJob(3, { ttlMs: 2_000 }))
     expect(run(1, HAND_OVER, undefined, begins)).toBe('2')

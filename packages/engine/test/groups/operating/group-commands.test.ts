@@ -289,10 +289,8 @@ test('a queue cannot lose its order of keys, and gets it back if an earlier rele
   expect(bench.takeHanded(1)).toHaveLength(1)
 })
 
-test('`restoreKeyOrders` gives a queue its order of keys back without a new leader', () => {
+test('a group that is no queue cannot be reset', () => {
   const bench = new QueueBench()
-  bench.add(queueJob(1))
-  Object.assign(bench.state.groups.get(QUEUE)!.settings, { orderBy: 'none' })
-  bench.command(({ groups }, nowMs) => groups.restoreKeyOrders(nowMs))
-  expect(bench.state.groups.get(QUEUE)!.settings.orderBy).toBe('key')
+  bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['a'] }, undefined, nowMs))
+  expect(() => bench.command(({ groups }, nowMs) => groups.purge('g', nowMs, undefined, true))).toThrow('only a queue')
 })

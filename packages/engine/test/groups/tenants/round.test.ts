@@ -1,5 +1,4 @@
 import { PacketType } from '@gomq/protocol'
-import { JOB_ROWS_FEATURE } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { allowAll } from '../../../src/access/authorizer.js'
 import { ROUND_MESSAGES_MAX } from '../../../src/limits.js'
@@ -12,7 +11,6 @@ const settings = { filters: ['jobs/#'], tenants: { by: 'key' } } as const
 class RoundBench extends JobBench {
   constructor(options: JoinOptions = {}, authorizer = allowAll) {
     super({ authorizer })
-    this.features = [...this.features, JOB_ROWS_FEATURE]
     this.work(1, { settings, messages: 0, ...options })
   }
 

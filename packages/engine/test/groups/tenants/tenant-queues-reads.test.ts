@@ -1,6 +1,7 @@
 import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { GROUPS_BUFFER_BYTES_MAX } from '../../../src/limits.js'
+import { NATIVE } from '../../support/engine-bench.js'
 import { JobBench } from '../../support/job-bench.js'
 
 const [TENANTS, BATCH_MESSAGES, MESSAGE_BYTES] = [100, 10, 600]
@@ -73,10 +74,10 @@ function roundFor(features: string[], count: number): { readonly packets: number
   return { packets, topics: bench.takeHanded(1).map(({ topic }) => topic) }
 }
 
-test('a worker that knows turns gets the same order as an older one, with a packet for each batch', () => {
+test('a native worker gets the same order as any other member, with a packet for each batch', () => {
   const topics = Array(5).fill(['jobs/a', 'jobs/b', 'jobs/c']).flat()
-  expect(roundFor(['jobs'], 5)).toEqual({ packets: 15, topics })
-  expect(roundFor(['jobs', 'job-rows'], 5)).toEqual({ packets: 3, topics })
+  expect(roundFor([], 5)).toEqual({ packets: 15, topics })
+  expect(roundFor(NATIVE, 5)).toEqual({ packets: 3, topics })
 })
 
 test('many tenants each have one turn in a cycle, in the order of the log, and none passes a new tenant', () => {

@@ -5,18 +5,14 @@ import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 const settings = { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }
 
-test.each([
-  ['in one handout', ['jobs', 'job-rows'], 1],
-  ['in a handout for each run, if it is older', ['jobs'], 3],
-])('a worker gets jobs that differ %s', (_, features, handouts) => {
+test('a worker gets jobs that differ in one handout', () => {
   const bench = new QueueBench()
-  bench.features = features
   bench.work(1, { settings: {} }, QUEUE)
   const traits = [{ kind: 'a' }, { kind: 'a' }, {}, { kind: 'a' }]
   bench.addMixed(0, traits)
   const handed = bench.takeHanded(1)
   expect(handed.map(({ topic }) => topic)).toEqual(traits.map((each) => jobTopicOf(QUEUE, each)))
-  expect(new Set(handed.map(({ handout }) => handout)).size).toBe(handouts)
+  expect(new Set(handed.map(({ handout }) => handout)).size).toBe(1)
   bench.settle(1, handed)
   expect(bench.state.jobs.openCount).toBe(0)
 })
@@ -27,10 +23,9 @@ test.each<Partial<JobColumns>>([
   { topics: columnOf(['$queues/q/$0', '$queues/q/$0///0']) },
   { keepMs: columnOf([0, 1]) },
   { delays: columnOf([1, 9e11]) },
-])('the column %j is refused, and the feature level stays', (columns) => {
+])('the column %j is refused', (columns) => {
   const bench = new QueueBench()
   expect(textOf(bench.addMixed(0, [{}, {}], columns))).toBe('INVALID_ARGUMENT')
-  expect(bench.state.featureLevel).toBeLessThan(6)
 })
 
 test('rows share their kind, however many kinds there are', () => {

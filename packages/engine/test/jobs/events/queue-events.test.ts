@@ -21,14 +21,13 @@ function queueWith(events = true): QueueBench {
   return bench
 }
 
-test('a queue without events stores none, gets no policy, and needs no newer feature level', () => {
+test('a queue without events stores none, and gets no policy', () => {
   const bench = queueWith(false)
   bench.add(queueJob(1))
   bench.cancel(1)
   expect(eventsOf(bench)).toEqual([])
   bench.command(({ groups }, nowMs) => groups.remove(QUEUE, nowMs))
-  expect([bench.state.policies.version, bench.state.featureLevel < 7]).toEqual([0, true])
-  expect(queueWith().state.featureLevel).toBe(7)
+  expect(bench.state.policies.version).toBe(0)
 })
 
 test("events get a default policy, which never replaces an operator's", () => {

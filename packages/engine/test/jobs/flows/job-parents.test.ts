@@ -84,13 +84,12 @@ test.each([1, 5_000])('a parent that is retried alone dies of its dead child aga
   expect(workOff(bench)).toEqual([1, 2])
 })
 
-test('a parent dies and is retried at the feature level of 0.7.0', () => {
+test('a parent dies and is retried', () => {
   const bench = withDeadJob()
   bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
   expect(statesOf(bench, 2)).toEqual(['dead'])
   retryByFilter(bench, 2)
   expect([...bench.state.groups.get(QUEUE)!.dead.keys()]).toHaveLength(1)
-  expect(bench.state.featureLevel).toBe(7)
 })
 
 test('a failed parent is published where its queue does not read, and keeps that copy when it is retried', () => {

@@ -116,16 +116,6 @@ test.for([[[]], [[2]]])('a job that has suspended for %j outlives its ttlMs, and
   expect(runAll(queue)).toEqual([1])
 })
 
-test('a log gets feature level 11 only when a job keeps a key or a name', () => {
-  const queue = queueWith({ id: 1, key: 'a' })
-  queue.add([{ id: 2 }, { id: 3, unique: 'n' }])
-  const levels = [false, true, true].map((exclusive, i) => {
-    suspendNext(queue, [4 + i], LATER, exclusive)
-    return queue.bench.state.featureLevel
-  })
-  expect(levels).toEqual([10, 10, 11])
-})
-
 test.for([true, false])('a child with the kept key leaves the backlog of that key; crash: %s', (crashes) => {
   const queue = queueWith({ id: 1, key: 'a' }, { backlogLimits: { groupQueueRangesMax: 1, groupCrowdedRanges: 1 } })
   for (const id of [2, 3, 4, 5]) queue.add([{ id, key: 'a' }])

@@ -149,7 +149,7 @@ test('a lower count takes one portion in a turn, however many ticks and commits 
   const bench = queue({}, { groupMessagesPerTurn: 2 })
   run(bench, 'done', ...Array.from({ length: 30 }, (_, i) => job(i + 1)))
   bench.pass(FORGET_MS)
-  bench.engine.groups.put(QUEUE, { keep: { done: { count: 0 } } }, undefined, bench.nowMs)
+  bench.engine.commands.groups.put(QUEUE, { keep: { done: { count: 0 } } }, undefined, bench.nowMs)
   for (let ticks = 0; ticks < 20; ticks++) {
     bench.engine.handleTick(bench.nowMs)
     bench.commit(bench.log.length)

@@ -263,10 +263,3 @@ test('a save that reaches a new leader before the claim of its worker waits for 
   bench.pass(100)
   expect(answers).toEqual(UPDATED)
 })
-
-test('a save is refused until all brokers could take the next one', () => {
-  const bench = new QueueBench({ readableLevel: () => ({ level: 6, reason: 'b2 is old' }) })
-  bench.work(1, { settings: {} }, QUEUE)
-  bench.add(queueJob(1))
-  expect(save(bench, 'new', 1, bench.takeHanded(1)[0]!.handout)).toEqual(refused('UNSUPPORTED_FEATURE'))
-})
