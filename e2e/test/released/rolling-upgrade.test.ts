@@ -3,10 +3,10 @@ import { expect, test } from 'vitest'
 import { PREVIOUS } from '../../releases/versions.js'
 import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { BROKER_MAIN, type BrokerProcess } from '../support/processes/broker-process.js'
-import { ClusterProcesses, inSyncCount, nextLeader, statusOf } from '../support/processes/cluster-processes.js'
+import { ClusterProcesses, inSyncCount, nextLeader, PATIENT, statusOf } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 import { Release } from '../support/released/release.js'
-import { PATIENT, UpgradeLoad } from '../support/released/upgrade-load.js'
+import { PATIENT_CLIENT, UpgradeLoad } from '../support/released/upgrade-load.js'
 import { skipWithoutPython } from '../support/workers/worker-process.js'
 
 skipWithoutEtcd()
@@ -31,7 +31,7 @@ interface Upgrade {
 /** Each way upgrades all three brokers. It has the further flags of the release's brokers, and its steps. */
 const WAYS: Readonly<Record<string, readonly [readonly string[], (upgrade: Upgrade) => Promise<void>]>> = {
   'the followers come first': [[], followersFirst],
-  'its brokers hold the log below level 11': [HELD, besideHeldBrokers],
+  'its brokers hold the log below level 11': [[...HELD, ...PATIENT], besideHeldBrokers],
   'a broker is absent, and returns': [[], withAbsentBroker],
 }
 
@@ -52,7 +52,7 @@ test.for(Object.entries(WAYS))(
       brokers: [leader, ...(cluster.others(leader) as [BrokerProcess, BrokerProcess])],
       async upgrade(broker) {
         await broker.stop()
-        await broker.restart({ main: BROKER_MAIN, args: broker.args.filter((each) => !args.includes(each)) })
+        await broker.restart({ main: BROKER_MAIN, args: broker.args.filter((each) => !HELD.includes(each)) })
       },
       async settled(count = 3) {
         await cluster.settled(120_000, count)
@@ -62,7 +62,7 @@ test.for(Object.entries(WAYS))(
     await expect.poll(level).toBe(11)
 
     await load.stop()
-    await using mq = await connect(cluster.urls, PATIENT)
+    await using mq = await connect(cluster.urls, PATIENT_CLIENT)
     await load.audit(mq)
   },
 )
@@ -70,7 +70,7 @@ test.for(Object.entries(WAYS))(
 /** The way of the manual, for a log that has level 11. */
 async function followersFirst({ cluster, release, brokers, level, upgrade, settled }: Upgrade): Promise<void> {
   const [leader, ...followers] = brokers
-  await using mq = await (await release.client()).connect(cluster.urls, PATIENT)
+  await using mq = await (await release.client()).connect(cluster.urls, PATIENT_CLIENT)
   await mq.queue('costly').set({ rate: { count: 1000, perMs: 1000, costPerJob: 10 } })
   await expect.poll(level).toBe(11)
   for (const follower of followers) {

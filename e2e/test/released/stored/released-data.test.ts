@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { freePort } from '@gomq/test-support'
 import { describe, expect, test } from 'vitest'
 import { isSince, RELEASED } from '../../../releases/versions.js'
@@ -60,6 +61,7 @@ describe.each(RELEASED)('release %s', (version) => {
       })
       await using broker = await BrokerProcess.start({ dataDirectory, nodeArgs: soonAfter(left) })
       await expectEverything(broker, connect, left)
+      expect(await admin(broker.httpUrl).cluster.get()).toMatchObject({ featureLevel: 11 })
       expect(broker.stderr).not.toMatch(/"level":[456]0/)
     } finally {
       rmSync(dataDirectory, { recursive: true, force: true })

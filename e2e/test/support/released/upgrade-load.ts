@@ -8,14 +8,18 @@ import { startPythonFile } from '../workers/worker-process.js'
 import type { Release } from './release.js'
 
 /** Options with which no call of a client gives up during an upgrade. */
-export const PATIENT = { connectTimeoutMs: 120_000, publishTimeoutMs: 120_000, requestTimeoutMs: 120_000 } as const
+export const PATIENT_CLIENT = {
+  connectTimeoutMs: 120_000,
+  publishTimeoutMs: 120_000,
+  requestTimeoutMs: 120_000,
+} as const
 
 /** The programs of a release. Each has a queue of this name, whose jobs return their value. */
 const PROGRAMS = ['client', 'gomqctl', 'python'] as const
 type Program = (typeof PROGRAMS)[number]
 
 /** A job may lose a worker at each failover, and stays until the audit. */
-const SETTINGS = { maxAttempts: 100, maxInterruptions: 100, retry: { delaysMs: [0] }, keep: { done: { count: 1e6 } } }
+const SETTINGS = { maxAttempts: 100, maxInterruptions: 20, retry: { delaysMs: [0] }, keep: { done: { count: 1e6 } } }
 
 /** The exit codes of gomqctl for no broker, and for "try again". */
 const UNAVAILABLE = [69, 75]
@@ -55,7 +59,7 @@ export class UpgradeLoad {
   #failure: unknown
 
   static async start(release: Release, cluster: ClusterProcesses): Promise<UpgradeLoad> {
-    const mq = await (await release.client()).connect(cluster.urls, PATIENT)
+    const mq = await (await release.client()).connect(cluster.urls, PATIENT_CLIENT)
     onTestFinished(() => mq.close({ timeoutMs: 1 }).catch(() => {}))
     for (const name of PROGRAMS) await mq.queue(name).set(SETTINGS)
     return new UpgradeLoad(release, cluster, mq)
@@ -95,7 +99,7 @@ export class UpgradeLoad {
         if (published !== undefined) this.#messages['by-gomqctl'].push(value)
       }),
     ]
-    onTestFinished(async () => {
+    onTestFinished(() => {
       this.#isOn = false
       this.#gomqctlWorker[Symbol.dispose]()
     })
@@ -118,7 +122,7 @@ export class UpgradeLoad {
     this.#gomqctlWorker.signal('SIGTERM')
     this.#pythonWorker.kill('SIGTERM')
     await this.#worker.close()
-    expect(await this.#gomqctlWorker.finished).toMatchObject({ code: 0 })
+    expect(await this.#gomqctlWorker.finished, 'it ran until SIGTERM').toMatchObject({ code: 143 })
     expect(await this.#pythonWorker.exitCode, this.#pythonWorker.stderr).toBe(0)
     for (const name of PROGRAMS)
       await expect.poll(async () => (await this.#mq.queue(name).counts()).queued).toBeGreaterThan(1)
