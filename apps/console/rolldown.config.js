@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { OPERATIONS } from '@gomq/api/internal'
-import { FEATURES } from '@gomq/protocol/internal'
 import { defineConfig } from 'rolldown'
 import { licences } from '../../tools/licences.mjs'
 
@@ -68,13 +67,6 @@ function endpointsOnly() {
   }
 }
 
-/** Leaves only the feature levels of the table of features, so that the page does not load the client's refusals. */
-function levelsOnly() {
-  const levels = Object.entries(FEATURES).flatMap(([name, { level }]) => (level ? [[name, { level }]] : []))
-  const code = `export const FEATURES = ${JSON.stringify(Object.fromEntries(levels))}, STANDARD_FEATURES = []`
-  return { name: 'levels-only', load: { filter: { id: /protocol[\\/]src[\\/]features\.ts$/ }, handler: () => code } }
-}
-
 export default defineConfig({
   input: 'dist/modules/main.js',
   platform: 'browser',
@@ -84,6 +76,6 @@ export default defineConfig({
   resolve: { conditionNames: ['@gomq/source', 'browser', 'import', 'default'] },
   // The protocol needs it only for frames, and the page has none.
   external: ['#msgpackr'],
-  plugins: [endpointsOnly(), levelsOnly(), licences(), files()],
+  plugins: [endpointsOnly(), licences(), files()],
   output: { dir: 'dist', format: 'esm', entryFileNames: 'console.js', chunkFileNames: '[name].js', minify: true },
 })

@@ -338,15 +338,6 @@ test('the jobs behind an exclusive one keep their order, whatever else waits for
   expect(lines.map((line) => JSON.parse(line).value).join(' ')).toBe('approval first second third fourth report')
 })
 
-test('a broker below feature level 11 imports an exclusive job as a plain one, with a warning', async () => {
-  const { input } = await exportOfTurns({ key: 'ann' })
-  await using target = await BrokerProcess.start({ args: ['--feature-level-max', '10'] })
-  await using mq = await connect(target.url)
-  const { code, stderr } = await gomqctl(target, ['log', 'import'], { input })
-  expect([code, stderr]).toEqual([0, expect.stringContaining('jobs that are no longer exclusive: 1; later jobs')])
-  expect(await mq.queue('turns').counts()).toMatchObject({ blocked: 1, queued: 2, delayed: 1 })
-})
-
 test('the export of a stopped broker has the last checkpoint of each job', async () => {
   await using broker = await BrokerProcess.start()
   const mq = await connect(broker.url)

@@ -18,7 +18,7 @@ export interface Endpoint {
  *   value, such as `'7d'` to milliseconds
  */
 export interface Operation<Input, Answer, Checked = Input> extends Endpoint {
-  /** Another path, which released programs use. */
+  /** Another path of the same operation. */
   readonly formerPath?: string
   /** The right that a caller needs if there are users. */
   readonly right: RequiredPermission

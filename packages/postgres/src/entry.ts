@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto'
 import type { JobOptions, Message, PublishOptions } from '@gomq/client'
-import { type jobRequest, memberOf, type PublishEncoder } from '@gomq/client/internal'
+import { type jobRequest, type PublishEncoder, recordOriginKey } from '@gomq/client/internal'
 import {
   DEDUPE_ID_LENGTH_MAX,
   GomqError,
@@ -232,7 +232,7 @@ export function identitiesOf(message: Pick<Message, 'headers' | 'offset' | 'time
   const { headers, offset, timestamp } = message
   const id = outboxIdOf(headers, timestamp)
   if (id !== undefined) return [id]
-  const origin = memberOf(Object(message).source ?? message, 'recordOrigin')
+  const origin: unknown = Object(Object(message).source ?? message)[recordOriginKey]
   const lasting = typeof origin === 'number' ? `${origin}@${timestamp}` : origin && `run ${JSON.stringify(origin)}`
   return [...new Set([`${offset}@${timestamp}`, ...(lasting ? [String(lasting)] : [])])]
 }

@@ -13,15 +13,16 @@ import type {
 } from '@gomq/client'
 import {
   checkJob,
+  groupKey,
   HookedPublish,
   jobRequest,
   lastSuspensionOf,
-  memberOf,
   NAME_RULE,
   PublishEncoder,
   type QueueTarget,
   queueJobRequest,
   queueTarget,
+  targetKey,
   warnOfOthers,
 } from '@gomq/client/internal'
 import { dedupeFrom, GomqError, NO_OFFSET, validateGroupName, validateTopicName } from '@gomq/protocol'
@@ -251,7 +252,7 @@ export class Outbox {
       throw new GomqError('INVALID_ARGUMENT', 'once takes a stored message: pass the message itself, not its value')
     const source = Object(message).source ?? message
     const { topic } = source
-    const group: unknown = options.group ?? (isOfQueue(String(topic)) ? laneOf(topic) : memberOf(source, 'group'))
+    const group: unknown = options.group ?? (isOfQueue(String(topic)) ? laneOf(topic) : Object(source)[groupKey])
     if (typeof group !== 'string')
       throw new GomqError('INVALID_ARGUMENT', 'the message does not tell its group; pass { group } as third argument')
     warnOfOthers(options, ['group', 'step'])
@@ -414,7 +415,7 @@ function jobAt(which: unknown): JobCancellation | undefined {
 
 /** The queue that the second argument of `add` names; undefined for a group. @throws GomqError INVALID_ARGUMENT */
 function targetOf(to: object | string): QueueTarget | undefined {
-  const own = memberOf<QueueTarget>(to, 'target')
+  const own: QueueTarget | undefined = Object(to)[targetKey]
   if (own !== undefined) return own
   if ('queue' in Object(to)) {
     const { queue, ...options } = to as OutboxQueue

@@ -345,8 +345,7 @@ class Attempt:
         def is_passing(error: GomqError) -> bool:
             # The limits of a job's output have the same code as those of requests.
             is_busy = is_crowded(error) and 'output' not in error.message
-            # A feature level is missing only until all brokers are upgraded.
-            return is_busy or error.code == 'UNSUPPORTED_FEATURE' or may_pass(error)
+            return is_busy or may_pass(error)
 
         try:
             return self._transport.request(

@@ -15,9 +15,7 @@ export function printClient(file: string): string {
   const entries = Object.entries(CLIENT_PAGES).flatMap(([page, entryPoints]) =>
     Object.entries(entryPoints).map(([path, titles]) => ({ page, path, titles })),
   )
-  const modules = exportsOf(entries.map(({ path }) => path)).map((all) =>
-    all.filter((each) => !isDeprecated(each)).map(wordedForQueues),
-  )
+  const modules = exportsOf(entries.map(({ path }) => path)).map((all) => all.map(wordedForQueues))
   const sections = entries.flatMap(({ page, titles }, i) => (page === file ? sectionsOf(titles, modules[i]!) : []))
   // This page's exports come last, so that they win if two pages have the same name.
   const page = new Page([
@@ -36,7 +34,6 @@ export function printClient(file: string): string {
     .join('\n\n')
 }
 
-const isDeprecated = ({ comment }: Declaration) => comment.includes('@deprecated')
 const anchorOf = (heading: string) => `#${heading.toLowerCase().replace(/\W/g, '')}`
 const codeBlock = (code: string) => `\`\`\`ts\n${code}\n\`\`\``
 const namesOf = (members: readonly Declaration[]) => [...new Set(members.map(({ name }) => `\`${name}\``))].join(', ')
@@ -53,7 +50,7 @@ class Page {
   blocksOf(exported: Exported): string[] {
     const { name, code, comment } = exported
     const addressOf: AddressOf = (link) => this.#addressOf(link, exported)
-    const members = exported.members.filter((each) => !isDeprecated(each) && each.name !== '[Symbol.asyncDispose]')
+    const members = exported.members.filter((each) => each.name !== '[Symbol.asyncDispose]')
     const own = members.filter((each) => this.#describerOf(each, name) === name)
     const fields = own.filter((each) => !each.isCallable && each.code !== '')
     const methods = own.filter((each) => each.isCallable)

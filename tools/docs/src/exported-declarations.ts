@@ -23,13 +23,6 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
 /** Most values that stand in place of their type's name. More would not fit a cell of a table. */
 const VALUES_MAX = 6
 
-/** What the types allow that are `any`, so that released programs compile. */
-const LOOSE_TYPES = new Map([
-  ['AnyKey', 'string | Uint8Array | null'],
-  ['BooleanOrAlways', "boolean | 'always'"],
-  ['GroupOrder', "'none' | 'key' | 'keyOrTopic'"],
-])
-
 /** One declaration as its author wrote it. An overloaded function has several. */
 export interface Declaration {
   readonly name: string
@@ -143,19 +136,15 @@ function typeOf(node: Node): string {
 }
 
 function headOf({ name, typeParameters }: MethodDeclaration | TypeAliasDeclaration): string {
-  // What extends `never` only keeps the wrappers of released programs compiling.
+  // What extends `never` only serves the choice among overloads.
   const shown = typeParameters?.map(codeOf).filter((each) => !each.includes(' extends never')) ?? []
   return name.getText() + (shown.length > 0 ? `<${shown.join(', ')}>` : '')
 }
 
-/** A type in one line, without comments, without `readonly` on fields, and without what only released programs need. */
+/** A type in one line, without comments, and without `readonly` on fields. */
 function codeOf(node: Node | undefined): string {
   return (node?.getText() ?? '')
     .replace(/\/\*\*.*?\*\//gs, '')
-    .replace(/^\((.*)\) \| None$| \| WithOwnFields<\w+>/, '$1')
-    .replace(/^\((\w+)\) & /, '$1 & ')
-    .replace(/ \| None$/, '')
-    .replace(/\w+/g, (word) => LOOSE_TYPES.get(word) ?? word)
     .replace(/readonly (?=[\w']+\??:|\[|'~)/g, '')
     .replace(/(?<=[^{(|\s,])\n\s*(?=['\w])/g, '; ')
     .replace(/\s+/g, ' ')

@@ -22,11 +22,16 @@ const WORDS = {
 export function wordedForQueues(exported: Exported): Exported {
   if (!TYPES.includes(exported.name)) return exported
   const adopt = (member: Declaration): Declaration =>
-    member.owner === exported.name || (member.owner === 'Message' && !USED_OF_MESSAGE.includes(member.name))
+    member.owner === exported.name || isOnlyLinked(member)
       ? member
       : { ...member, owner: exported.name, comment: reworded(member.comment) }
   const members = exported.members.map(adopt).sort((a, b) => a.name.localeCompare(b.name, 'en'))
   return { ...exported, members }
+}
+
+/** A job has `id` in place of `jobId`. */
+function isOnlyLinked({ owner, name }: Declaration): boolean {
+  return owner === 'Message' ? !USED_OF_MESSAGE.includes(name) : name === 'jobId'
 }
 
 /** A plural before a backtick, as in `messages`, is the name of a field, and stays. */

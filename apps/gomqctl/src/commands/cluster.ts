@@ -140,8 +140,7 @@ async function warnOfAlerts(
     return !isLimited && !isEtcdUnknown && !troubles.some(({ subject }) => subject === 'cluster')
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
-    // Brokers before 0.5.0 have no such route.
-    if (error.code !== 'INVALID_ARGUMENT') reporter.warn(`the alerts are not known: ${printable(error.message)}`)
+    reporter.warn(`the alerts are not known: ${printable(error.message)}`)
     return false
   }
 }

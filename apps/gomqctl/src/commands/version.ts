@@ -39,6 +39,9 @@ async function brokerVersion(options: GlobalOptions): Promise<string | undefined
     return await withBroker(withoutSession(options), reporter, async (mq) => mq.broker?.version)
   } catch (error) {
     if (error instanceof GomqError && error.code === 'UNAVAILABLE') return undefined
+    // The admin API tells the version also of a broker that is too old for the client.
+    if (error instanceof GomqError && error.code === 'UNSUPPORTED_VERSION')
+      return (await ask(options, 'getVersion', {})).gomq
     throw error
   }
 }

@@ -7,9 +7,7 @@ import type { Command, Option } from 'commander'
  */
 export function withOrigin(error: unknown, program: Command): unknown {
   if (!(error instanceof GomqError)) return error
-  const [advised] = /--(?:connect|http)\b/.exec(error.message) ?? []
-  // An old broker that is asked at its native port advises `--http`.
-  const flag = advised !== undefined && error.code === 'UNSUPPORTED_FEATURE' ? '--connect' : advised
+  const [flag] = /--(?:connect|http)\b/.exec(error.message) ?? []
   const option = program.options.find(({ long }) => long === flag)
   // With `--connect` as a flag, admin commands use that address, even if the error advises `--http`.
   const isOverridden = flag === '--http' && program.getOptionValueSource('connect') === 'cli'

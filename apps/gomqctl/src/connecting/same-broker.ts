@@ -9,8 +9,8 @@ import { type AddressKind, sharesHost } from './broker-address.js'
 const ANSWER_TIMEOUT_MS = 5000
 
 /**
- * If only `--http` names the broker, checks that the weaker `--connect` leads to the same broker or cluster. An old
- * broker does not tell, and no broker tells a user without the role `monitor`; then the host must be the same.
+ * If only `--http` names the broker, checks that the weaker `--connect` leads to the same broker or cluster. A broker
+ * does not tell a user without the role `monitor`; then the host must be the same.
  * @throws GomqError INVALID_ARGUMENT
  */
 export async function checkSameBroker(globals: GlobalOptions, reporter: Reporter): Promise<void> {

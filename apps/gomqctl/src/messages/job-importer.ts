@@ -14,7 +14,7 @@ export class JobImporter {
   readonly #mq: GomqClient
   readonly #reporter: Reporter
   readonly #isAskedFor: (queue: string) => boolean
-  readonly #log: TargetLog | undefined
+  readonly #log: TargetLog
   readonly #leftOut = { finished: 0, unknown: 0 }
   /** The `unique` names so far, each with its queue. A running and a waiting job may have had the same. */
   readonly #names = new Set<string>()
@@ -24,10 +24,8 @@ export class JobImporter {
   #nameTakenCount = 0
   #endedCount = 0
   #knownCount = 0
-  #notExclusive: { readonly count: number; readonly why: string } | undefined
 
-  /** @param log  undefined: the broker is too old to tell, and has no queues */
-  constructor(mq: GomqClient, reporter: Reporter, log: TargetLog | undefined, isAskedFor: (queue: string) => boolean) {
+  constructor(mq: GomqClient, reporter: Reporter, log: TargetLog, isAskedFor: (queue: string) => boolean) {
     this.#isAskedFor = isAskedFor
     this.#log = log
     this.#mq = mq
@@ -40,7 +38,7 @@ export class JobImporter {
       this.#endedCount++
       return false
     }
-    if (this.#log === undefined || job.origin.notInto?.length === 0 || this.#isAskedFor(job.queue)) return true
+    if (job.origin.notInto?.length === 0 || this.#isAskedFor(job.queue)) return true
     const fate = await this.#log.fateOf(job)
     if (fate === 'safe' || (fate === 'unknown' && (await this.#isKept(job)))) return true
     this.#leftOut[fate]++
@@ -59,10 +57,9 @@ export class JobImporter {
     if (own.unique !== undefined) this.#names.add(name)
     const borrowed = new Set(duplicates)
     const after = own.after && childrenWithIds(own.after, (i) => borrowed.has(own.after![i]!))
-    const add = (exclusive?: boolean) =>
-      this.#mq.queue(queue).add(value, withJobId({ ...options, ...own, after }, id, sharesName, undefined, exclusive))
+    const added = withJobId({ ...options, ...own, after }, id, sharesName, undefined, isExclusive)
     try {
-      const job = await (isExclusive ? this.#addExclusive(add) : add())
+      const job = await this.#mq.queue(queue).add(value, added)
       if (!job.isDuplicate) return true
       if (job.id !== id) this.#nameTakenCount++
       else await this.#countKnown(job)
@@ -77,20 +74,7 @@ export class JobImporter {
     }
   }
 
-  /** A broker before 0.12.0, or one that is kept below feature level 11, takes the job only as a plain one. */
-  async #addExclusive(add: (exclusive: boolean) => Promise<Job>): Promise<Job> {
-    try {
-      return await add(true)
-    } catch (error) {
-      const { code, message } = GomqError.from(error)
-      if (code !== 'UNSUPPORTED_FEATURE') throw error
-      const job = await add(false)
-      if (!job.isDuplicate) this.#notExclusive = { count: (this.#notExclusive?.count ?? 0) + 1, why: message }
-      return job
-    }
-  }
-
-  /** Tells of the jobs that were not added, or not as they were. */
+  /** Tells of the jobs that were not added. */
   report(): void {
     const { finished, unknown } = this.#leftOut
     if (finished > 0)
@@ -113,10 +97,6 @@ export class JobImporter {
       )
     if (this.#nameTakenCount > 0)
       this.#reporter.warn(`jobs left out: ${this.#nameTakenCount}; other unfinished jobs have their unique names`)
-    if (this.#notExclusive !== undefined)
-      this.#reporter.warn(
-        `jobs that are no longer exclusive: ${this.#notExclusive.count}; later jobs with their keys or names can run first; ${this.#notExclusive.why}`,
-      )
   }
 
   /** The broker refuses to show the job of another user only if it has that job. */
@@ -128,7 +108,7 @@ export class JobImporter {
     )
   }
 
-  /** A job of a deleted queue keeps its id while a parent needs it, or if the broker is older than 0.7.0. */
+  /** A job of a deleted queue keeps its id while a parent needs it. */
   async #countKnown(job: Job): Promise<void> {
     this.#knownCount++
     // A user may lack the permission to ask.

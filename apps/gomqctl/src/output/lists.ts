@@ -9,7 +9,7 @@ import { distanceText, roundDurationText } from './units.js'
 
 /**
  * The columns of a list: the title, the cell for an entry, and for an optional column whether an entry needs it. A pipe
- * gets a new column only on request, because scripts count its fields. An older broker may leave out any field.
+ * gets a new column only on request, because scripts count its fields.
  */
 export type Columns<Entry> = readonly (readonly [
   head: string,

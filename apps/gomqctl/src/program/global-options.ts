@@ -23,7 +23,7 @@ export function globalOptions(): readonly Option[] {
     new Option('-c, --connect <host:port>', 'broker address, or a comma-separated list to try in turn')
       .argParser(parseAddresses)
       .default(parseAddresses(DEFAULT_ADDRESS), DEFAULT_ADDRESS),
-    new Option('--http <host:port>', "the broker's HTTP address; needed only to administer older brokers")
+    new Option('--http <host:port>', "the broker's HTTP address, to administer it there and not at its native port")
       .argParser(parseHttpAddress)
       .default(parseHttpAddress(DEFAULT_HTTP_ADDRESS), DEFAULT_HTTP_ADDRESS),
     new Option(

@@ -22,7 +22,7 @@ const CLUSTER = {
   ],
 }
 
-const OLD_BROKER = { code: 'INVALID_ARGUMENT', detail: 'there is no such resource' }
+const NO_ALERTS = { troubles: [], count: 0 }
 
 test('the brokers are shown with their positions; unknown values are dashes, and empty in a pipe', async () => {
   const lines = (await against('cluster', [CLUSTER], true)).stdout.split('\n')
@@ -44,19 +44,13 @@ test('a broker that holds the feature level says so on a terminal, beside the le
   expect((await against('cluster', answers)).stdout).toMatch(/\t4 of 4\n$/)
 })
 
-test('a single broker of the first release has no feature level, and no addresses on a terminal', async () => {
-  const answer = { ...CLUSTER, featureLevel: undefined, brokers: [{ id: 'b1', role: 'leader', version: '0.1.0' }] }
-  expect((await against('cluster', [answer])).stdout).toBe('b1\tleader\t3\t\t12\t\tno\t\t\t\t\t0.1.0\t\n')
-  expect((await against('cluster', [answer], true)).stdout).not.toContain('TCP')
-})
-
 test('the command succeeds if the cluster has a leader, even with trouble, which goes to stderr', async () => {
-  expect(await against('cluster --json', [CLUSTER, { troubles: [], count: 0 }])).toMatchObject({
+  expect(await against('cluster --json', [CLUSTER, NO_ALERTS])).toMatchObject({
     exitCode: 0,
     stdout: `${JSON.stringify(CLUSTER)}\n`,
     stderr: '',
   })
-  expect(await against('cluster', [{ ...CLUSTER, trouble: 'nothing commits' }, OLD_BROKER])).toMatchObject({
+  expect(await against('cluster', [{ ...CLUSTER, trouble: 'nothing commits' }, NO_ALERTS])).toMatchObject({
     exitCode: 0,
     stderr: 'gomqctl: nothing commits\n',
   })

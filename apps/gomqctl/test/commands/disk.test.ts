@@ -12,7 +12,3 @@ test('only a terminal gets the sums by prefix', async () => {
   expect((await against('disk', answers)).stdout).toMatch(/^10\tcams\/1\t/)
   expect(JSON.parse((await against('disk --json', answers)).stdout)).toEqual(USAGE)
 })
-
-test('a terminal gets the single topics of an older broker', async () => {
-  expect((await against('disk', [USAGE], true)).stdout).toMatch(/10 +cams\/1/)
-})

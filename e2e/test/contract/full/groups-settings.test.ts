@@ -190,7 +190,7 @@ test('consumers and metrics show that too many messages of a group are not done'
       const next = await Promise.race([loop.next(), told])
       for (const message of next?.value ?? []) {
         if (taken++ % 2 === 0) kept.push(message)
-        else message.acknowledge()
+        else void message.ack()
       }
     }
   }

@@ -180,12 +180,6 @@ test('a reader resumes, aborts and hears of a cancellation, after which a write 
   await expect(own.write('c')).rejects.toMatchObject({ code: 'JOB_CANCELLED' })
 })
 
-test('a job whose output needs a feature level is postponed', async () => {
-  const queue = (await queueWorld({ options: { 'feature-level-max': '9' } })).mq.queue('q')
-  queue.work((job) => job.write('a')).on('failed', () => {})
-  await reaches(await queue.add(1), { state: 'delayed', attempt: 0 })
-})
-
 test('a program can still assign write and output', async () => {
   const queue = (await queueWorld()).mq.queue('q')
   queue.work((job) => Object.assign(job, { write: 1, output: 2 }).write)

@@ -139,18 +139,6 @@ test('an SQS program leaves pins alone, and still starts', async () => {
   })
 })
 
-test('only a pin needs feature level 8', async () => {
-  const { queue, deploy, get } = await world({ options: { 'feature-level-max': '7' } })
-  await deploy({ inWorkMax: 20 })
-  await queue.set({ inWorkMax: 3 })
-  await queue.unpin()
-  await expect(queue.set({ inWorkMax: 2, pin: true })).rejects.toMatchObject({
-    code: 'UNSUPPORTED_FEATURE',
-    message: expect.stringContaining('would work without a pin'),
-  })
-  expect((await get()).inWorkMax).toBe(3)
-})
-
 test('a wrong request to pin or unpin is refused', async () => {
   const { queue, groups } = await world()
   await expect(queue.set({ pin: true })).rejects.toThrow('nothing to pin')

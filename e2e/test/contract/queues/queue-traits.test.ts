@@ -171,25 +171,3 @@ test('`timeout` is refused with the name of the limit, and so is a limit that is
   for (const options of [{ timeout: 5 }, { attemptTimeoutMs: 0 }, { attemptTimeoutMs: 25 * HOUR_MS }])
     await expect(async () => queue.add(1, options)).rejects.toThrow('attemptTimeoutMs')
 })
-
-test('a broker that holds feature level 5 stores jobs that differ under their long topics', async () => {
-  const { mq } = await queueWorld({ options: { 'feature-level-max': '5' } })
-  const transaction = mq.transaction()
-  const jobs = [...'abb'].map((id, i) => transaction.add(mq.queue('q'), i, { kind: `k${i}`, dedupeId: id }))
-  expect((await transaction.commit()).duplicateIds).toEqual(['b'])
-  mq.queue('q').work(({ kind }) => kind)
-  expect(await Promise.all(jobs.map((job) => job.result()))).toEqual(['k0', 'k1', 'k1'])
-})
-
-test('no job passes earlier ones that must be sent again under their long topics', async () => {
-  const { mq } = await queueWorld({ options: { 'feature-level-max': '5' } })
-  const queue = mq.queue<string>('q')
-  await Promise.all([
-    queue.addAll([...'ab'].map((value) => ({ value, kind: value, key: 'k' }))),
-    queue.addAll([{ value: 'c', key: 'k' }]),
-  ])
-  let order = ''
-  queue.work(({ value }) => (order += value))
-  await queue.whenEmpty()
-  expect(order).toBe('abc')
-})

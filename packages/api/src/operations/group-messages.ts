@@ -274,10 +274,7 @@ export const retryNow: Operation<MessageSelection, MessageCount<'retried'>> = me
 )
 
 /** The answer to a cancellation. */
-export interface CancelResult extends MessageCount<'cancelled'> {
-  /** Why messages that are new or wait in a client are not cancelled; missing if none was left out. */
-  readonly unsupported?: string
-}
+export type CancelResult = MessageCount<'cancelled'>
 
 export const cancelRetries: Operation<MessageSelection, CancelResult> = messageChange<CancelResult>(
   '/v1/groups/cancel',
@@ -285,11 +282,6 @@ export const cancelRetries: Operation<MessageSelection, CancelResult> = messageC
   {
     name: string(),
     cancelled: count('Messages that are cancelled, or would be.'),
-    unsupported: optional(
-      string(
-        'Messages that are new or wait in a client are not cancelled, because the feature level cannot rise. This text says why.',
-      ),
-    ),
     dryRun: DRY_RUN,
   },
 )

@@ -17,14 +17,12 @@ import { runJob } from './queues.js'
 interface NewSuspension<Child = Omit<NewQueueJob, 'followUpOf'>> {
   readonly receipt: string
   readonly after?: readonly string[] | undefined
-  /** It needs a broker of 0.11.0. */
   readonly children?: readonly Child[] | undefined
   readonly duplicates?: readonly string[] | undefined
   readonly onChildFailure?: (typeof CHILD_FAILURE_RULES)[number] | undefined
   readonly checkpoint?: unknown
   readonly sequence?: number | undefined
   readonly exclusive?: boolean | undefined
-  /** It needs a broker of 0.11.0. */
   readonly cost?: number | undefined
 }
 

@@ -51,7 +51,7 @@ export interface TakeInput {
   /** The group. Give this or `queue`. */
   readonly name?: string | undefined
   readonly queue?: string | undefined
-  /** For a queue: only jobs of these kinds; all jobs by default. It needs a broker of 0.7.0. */
+  /** For a queue: only jobs of these kinds; all jobs by default. */
   readonly kinds?: readonly string[] | undefined
   /** The most messages, 1 to 100; 1 by default. */
   readonly max?: number | undefined
@@ -59,7 +59,7 @@ export interface TakeInput {
   readonly waitMs?: number | undefined
   /** How long the worker has each message; the group's `ackTimeoutMs` by default. */
   readonly leaseMs?: number | undefined
-  /** Time to stop a handler after its job's time limit, up to 60,000 ms; 0 by default. It needs a broker of 0.11.0. */
+  /** Time to stop a handler after its job's time limit, up to 60,000 ms; 0 by default. */
   readonly graceMs?: number | undefined
   /** The worker's machine or container, for operators; its address by default. */
   readonly host?: string | undefined
@@ -73,7 +73,7 @@ export interface TakenItem extends MessageJson {
   readonly receipt: string
   /** 1 for the first attempt. */
   readonly attempt: number
-  /** The `attempt` whose failure is final. Missing with a broker before 0.11.0. */
+  /** The `attempt` whose failure is final. */
   readonly maxAttempts?: number
   /** Present if the message runs at most once, so that a hand-over would make it dead. */
   readonly runsOnce?: true
@@ -105,7 +105,7 @@ export interface ExtendInput {
   readonly progress?: unknown
   /** Lines for the log of a job. */
   readonly log?: readonly string[] | undefined
-  /** With one receipt: what its attempt has cost so far, in all. It needs a broker of 0.11.0. */
+  /** With one receipt: what its attempt has cost so far, in all. */
   readonly cost?: number | undefined
 }
 
@@ -119,11 +119,11 @@ export interface SettleItem {
   readonly wholeTenant?: boolean | undefined
   /** The same for the whole group. */
   readonly wholeGroup?: boolean | undefined
-  /** For `returned` without `delayMs`: whether a closing worker has stopped the job. It needs a broker of 0.11.0. */
+  /** For `returned` without `delayMs`: whether a closing worker has stopped the job. */
   readonly handOver?: boolean | undefined
   /** For `retry` and `dead`: why the attempt has failed. */
   readonly reason?: string | undefined
-  /** With `reason` or `resultError`: the code of the error. It needs a broker of 0.11.0. */
+  /** With `reason` or `resultError`: the code of the error. */
   readonly code?: string | undefined
   /** With `reason`: the stack trace of the error. */
   readonly stack?: string | undefined
@@ -131,17 +131,17 @@ export interface SettleItem {
   readonly causes?: string | undefined
   /** For `retry`: whether the attempt has failed because a full broker refused a job. */
   readonly lacksRoom?: boolean | undefined
-  /** For `done`: whether it counts although later attempts have begun. It needs a broker of 0.7.0. */
+  /** For `done`: whether it counts although later attempts have begun. */
   readonly late?: boolean | undefined
   /** For `done`: the result of a job, as any JSON value. */
   readonly result?: unknown
-  /** For `done`, in place of `result`: why it cannot be stored. It needs a broker of 0.11.0. */
+  /** For `done`, in place of `result`: why it cannot be stored. */
   readonly resultError?: string | undefined
   /** For `done`: the `sequence` from the answer to the last write of output. */
   readonly sequence?: number | undefined
   /** Lines for the log of a job. */
   readonly log?: readonly string[] | undefined
-  /** What the attempt has cost, in all. It needs a broker of 0.11.0. */
+  /** What the attempt has cost, in all. */
   readonly cost?: number | undefined
 }
 

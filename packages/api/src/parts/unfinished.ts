@@ -11,7 +11,7 @@ export interface Unfinished {
   readonly running: number
 }
 
-/** The unfinished work that a policy or the deletion of a topic would take. Brokers before 0.5.0 do not say. */
+/** The unfinished work that a policy or the deletion of a topic would take. */
 export interface LostWork {
   /** The largest first. */
   readonly unfinished?: readonly Unfinished[]

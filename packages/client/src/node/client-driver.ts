@@ -1,4 +1,4 @@
-import { DELAY_FEATURE, frameBytesMaxFor, GomqError, MESSAGE_BYTES_LIMIT, PacketType } from '@gomq/protocol'
+import { GomqError, MESSAGE_BYTES_LIMIT, PacketType } from '@gomq/protocol'
 import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
 import {
   clearInterval,
@@ -77,14 +77,7 @@ export class ClientDriver {
         disconnect: (error, leader, isStale) => this.link.disconnect(error ?? closedError(), leader, isStale),
         connected: (connack) => {
           this.encoder.messageBytesMax = connack.messageBytesMax
-          this.encoder.takesDelayed = connack.features.includes(DELAY_FEATURE)
-          // Brokers of earlier releases may deliver larger messages than they accept now.
-          this.link.handleEstablished(Math.max(connack.frameBytesMax, frameBytesMaxFor(MESSAGE_BYTES_LIMIT)))
-          if (options.sessionExpirySec > connack.sessionExpirySec && connack.sessionExpirySec > 0)
-            warnOnce(
-              'session expiry',
-              `this broker keeps durable subscriptions for only ${connack.sessionExpirySec} s; update it to get the sessionExpirySec that was asked for`,
-            )
+          this.link.handleEstablished(connack.frameBytesMax)
           this.listeners.tell('connected', { clientId: connack.clientId, brokerId: connack.brokerId })
         },
         refused: (error) => this.listeners.tell('refused', error),

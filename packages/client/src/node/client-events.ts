@@ -1,12 +1,11 @@
 import type { GomqError } from '@gomq/protocol'
 import type { GroupSubscription } from './groups/group-subscription.js'
-import type { LaterEvents } from './later-events.js'
 import { Listeners } from './listeners.js'
 import { warn, warnOnce } from './options/option-rules.js'
 import type { Subscription } from './subscribing/subscription.js'
 
 /** The events of a client and the arguments of their listeners. */
-export interface ClientEvents extends LaterEvents<LaterClientEvents> {
+export interface ClientEvents {
   /** The client has connected, for the first time or again. */
   connected: (info: { readonly clientId: string; readonly brokerId: string }) => void
   /** The connection is lost. The client reconnects by itself, unless it is closed. */
@@ -39,9 +38,6 @@ export interface ClientEvents extends LaterEvents<LaterClientEvents> {
     readonly to: number
     readonly group?: string
   }) => void
-}
-
-interface LaterClientEvents {
   /**
    * A durable subscription was opened with narrower filters, and drops `count` unacknowledged messages of its former
    * topics; at least so many unless `isExact`. The process also gets a warning.

@@ -22,7 +22,6 @@ import type { ClientEvents } from './client-events.js'
 import type { Address, BrokerAccess } from './connecting/address.js'
 import type { ResolvedConnectOptions } from './connecting/connect-options.js'
 import { Consumers } from './consumers.js'
-import { keepFormerNames } from './former-names.js'
 import { Group, type GroupPort } from './groups/group.js'
 import type { GroupMessage } from './groups/group-message.js'
 import type { GroupOptions } from './groups/group-options.js'
@@ -46,7 +45,6 @@ import {
   type PublishOptions,
   type SubscribeOptions,
 } from './options/options.js'
-import type { WithOwnFields } from './options/own-fields.js'
 import { BatchPromises } from './publishing/batch-promises.js'
 import { Delayed } from './publishing/delayed.js'
 import {
@@ -111,7 +109,6 @@ const newBatchPromises = () => new BatchPromises()
 export class GomqClient {
   static {
     checkExtraOptions('mq', GomqClient.prototype, { queues: null, group: null, transaction: null })
-    keepFormerNames(GomqClient, 'access', 'fencePort', 'isClosed')
   }
 
   readonly #options: ResolvedConnectOptions
@@ -367,10 +364,7 @@ export class GomqClient {
    * @param options  name of the group and its settings, see {@link GroupOptions}
    * @throws GomqError  the same errors as `subscribe` without `group`
    */
-  subscribe<T = unknown>(
-    filters: string | readonly string[],
-    options: GroupOptions | WithOwnFields<GroupOptions>,
-  ): Promise<GroupSubscription<T>>
+  subscribe<T = unknown>(filters: string | readonly string[], options: GroupOptions): Promise<GroupSubscription<T>>
   /**
    * Subscribes to topics. The subscription is an async iterable, and survives reconnects.
    *
@@ -412,10 +406,10 @@ export class GomqClient {
    *
    *     mq.worker('clicks', { group: 'store', batch: { size: 500 } }, (messages) => insertAll(messages))
    */
-  worker<T = unknown, None extends never = never>(
+  worker<T = unknown>(
     filters: string | readonly string[],
-    options: (WorkerOptions | WithOwnFields<WorkerOptions>) & { readonly batch: BatchOptions },
-    handler: ((messages: GroupMessage<T>[]) => unknown) | None,
+    options: WorkerOptions & { readonly batch: BatchOptions },
+    handler: (messages: GroupMessage<T>[]) => unknown,
   ): Worker<T>
   /**
    * Calls a function with each message of a consumer group. When the function returns, the message is done. When it
@@ -439,22 +433,7 @@ export class GomqClient {
    * @throws GomqError INVALID_ARGUMENT  an option is invalid, or the file does not exist
    * @throws GomqError CLOSED            the client is closed
    */
-  worker<T = unknown, _None extends never = never>(
-    filters: string | readonly string[],
-    options: WorkerOptions | WithOwnFields<WorkerOptions>,
-    handler: WorkHandler<T> | HandlerFile,
-  ): Worker<T>
-  // Programs of 0.3.0 wrap a `worker` that had one signature. The compiler compares such a wrapper with each overload,
-  // and takes `any` for `None`, so it fits the first. If the wrapper declares no types, its parameters are the unions
-  // of all overloads, which the next one accepts. The last one is what `Parameters` gives.
-  /** @ignore */
-  worker<T = unknown, _None extends never = never>(
-    filters: string | readonly string[],
-    options: WorkerOptions | WithOwnFields<WorkerOptions>,
-    handler: WorkHandler<T> | BatchHandler<T> | HandlerFile,
-  ): Worker<T>
-  /** @ignore */
-  worker<T = unknown, _None extends never = never>(
+  worker<T = unknown>(
     filters: string | readonly string[],
     options: WorkerOptions,
     handler: WorkHandler<T> | HandlerFile,
@@ -486,12 +465,12 @@ export class GomqClient {
     name: string,
     options: QueueOptions & { readonly schema: S },
   ): Queue<SchemaOutput<S>, Result, SchemaInput<S>>
-  // With `None`, no released `queue<Value>(name, options)` fits here, and a released wrapper does: see `worker`.
+  // `_None` keeps `queue<Value>(name, options)`, which has one type argument, from fitting here.
   /** Returns a queue in which each kind of job has its own type or schema, and its own handler. */
-  queue<K extends JobKinds, None extends never>(
+  queue<K extends JobKinds, _None extends never>(
     name: string,
     options: Omit<QueueOptions, 'kinds'> & { readonly kinds: K },
-  ): KindQueue<K> | None
+  ): KindQueue<K>
   /**
    * Returns a queue of jobs. Nothing has to be declared: the first `add` or `work` makes it in the broker.
    *
@@ -554,7 +533,7 @@ export class GomqClient {
    *     await mq.schedule('nightly', { cron: '0 2 * * *', timeZone: 'Europe/Berlin' }, 'jobs/report', { full: true })
    *
    * @returns the schedule as it is now
-   * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED, LIMIT_EXCEEDED
    */
   schedule(
     name: string,
@@ -756,7 +735,7 @@ export class GomqClient {
   }
 
   #transact(
-    { batches, ids, jobs, fence, withLongTopics, promoted, orderNames, keyLanes, refusal }: TransactionContent,
+    { batches, ids, jobs, fence, promoted, orderNames, keyLanes, refusal }: TransactionContent,
     done: readonly TransactedMessage[],
     running: TrackedJob | undefined,
     timeoutMs?: number,
@@ -782,7 +761,7 @@ export class GomqClient {
         orderNames,
         handleNoRoom,
       }
-      const options = { ids, jobs, timeoutMs, fence, withLongTopics, followUp, keyLanes, refusal }
+      const options = { ids, jobs, timeoutMs, fence, followUp, keyLanes, refusal }
       this.#driver.session.transact(batches, done, { resolve, reject }, nowMs, options)
     })
   }

@@ -7,7 +7,6 @@ import {
   resolveConnectOptions,
 } from './connecting/connect-options.js'
 import { addressesOf, withCredentials } from './connecting/given-addresses.js'
-import { memberOf } from './former-names.js'
 import * as internal from './member-keys.js'
 import { optionsObject } from './options/option-rules.js'
 
@@ -58,7 +57,7 @@ export function sharedClient(
   // Not enumerable, because a key may hold a password.
   if (!(SHARED_CLIENTS in scope)) Object.defineProperty(scope, SHARED_CLIENTS, { value: new Map() })
   const clients = scope[SHARED_CLIENTS]!
-  for (const [other, client] of clients) if (memberOf(client, 'isClosed')) clients.delete(other)
+  for (const [other, client] of clients) if (client[internal.isClosed]) clients.delete(other)
   if (!clients.has(key)) clients.set(key, new GomqClient(addresses, resolved))
   return clients.get(key)!
 }

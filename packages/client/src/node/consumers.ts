@@ -113,7 +113,7 @@ export class Consumers {
         publish: this.#port.publish,
         handleWindow: (group, isFull, openMessages) =>
           this.#driver.listeners.tell('groupWindow', { subscription: group, isFull, openMessages }),
-        // The released type of the event names only `Subscription`, and widening it would break programs.
+        // The type of the event names only `Subscription`, and widening it would break programs.
         handleMissed: (group, from, to) =>
           this.#driver.listeners.tellMissed(
             { subscription: group as never, from, to, group: options.group },

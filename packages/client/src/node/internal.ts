@@ -3,7 +3,6 @@ export { type AdminAddress, parseAdminAddress } from './admin/admin-address.js'
 export type { AddressAdvice } from './admin/admin-failures.js'
 export { AdminTransport, type AdminTransportOptions, type CallOptions } from './admin/admin-transport.js'
 export { splitAddresses } from './connecting/given-addresses.js'
-export { memberOf } from './former-names.js'
 export { lastSuspensionOf } from './groups/last-suspension.js'
 export { HookedPublish } from './hooks.js'
 export { openOutputOf } from './jobs/job.js'
@@ -11,7 +10,13 @@ export { newJobId, withJobId } from './jobs/job-ids.js'
 export { childrenWithIds, jobRequest, NAME_RULE } from './jobs/job-options.js'
 export { outputItems, serveOutput } from './jobs/job-output.js'
 export type { OutputReader } from './jobs/output-reader.js'
-export { takesDeaths } from './member-keys.js'
+export {
+  group as groupKey,
+  isClosed as isClosedKey,
+  recordOrigin as recordOriginKey,
+  takesDeaths,
+  target as targetKey,
+} from './member-keys.js'
 export { warnOfOthers } from './options/extra-options.js'
 export { warnOnce } from './options/option-rules.js'
 export { warnedNames } from './options/warned-names.js'

@@ -18,8 +18,8 @@ export const BATCH_RECORDS_MAX = 8192
 export const ID_OVERHEAD_BYTES = 24
 
 /**
- * Messages with an id that are sent one by one to a broker before 0.4.0 and have no answer. From this number on, later
- * batches wait. Each such message takes about a kilobyte of memory.
+ * Messages with an id that are sent one by one and have no answer. From this number on, later batches wait. Each such
+ * message takes about a kilobyte of memory.
  */
 export const SINGLE_MESSAGES_MAX = 4096
 
@@ -233,9 +233,6 @@ export const SPREAD_BATCH_BYTES_MAX: number = 8 * 1024
 
 /** Number of batches from which separate calls of `queue.add` are sorted by priority, so that they need no more. */
 export const UNSORTED_BATCHES_MAX = 8
-
-/** Milliseconds for which jobs are sent under their long topics after a broker has refused their columns. */
-export const LONG_TOPICS_MS = 60_000
 
 /** Milliseconds for which a worker fetches nothing ahead after its follow-up jobs were promoted. */
 export const PROMOTED_EXACT_MS = 5_000

@@ -1,5 +1,4 @@
 import {
-  CALLS_FEATURE,
   GomqError,
   type ListreqPacket,
   type ListrespPacket,
@@ -21,12 +20,9 @@ import {
   type FencerespPacket,
   type InterestreqPacket,
   type InterestrespPacket,
-  isBounded,
   type JobreqPacket,
   type JobrespPacket,
   type ListedWrite,
-  levelOfTraits,
-  OUTPUT_LISTS_FEATURE,
   OutputList,
   type PagesPacket,
   type PushedPage,
@@ -36,15 +32,10 @@ import {
   type TenantrespPacket,
   type WrittenPacket,
 } from '@gomq/protocol/internal'
-import { type Needs, needsOfGroup, refusalOfNeeds } from './broker-features.js'
 import { OUTPUT_CREDIT_BYTES } from './limits.js'
 import type { OpenCall } from './open-calls.js'
 import { asRepeatable, repeatAdvice } from './repeatable.js'
 import type { Waiter } from './waiter.js'
-
-const LOST_RUN = 'the connection was lost before the broker answered; the schedule may have run'
-const LOST_COUNT =
-  'the connection was lost before the broker answered; none of the messages waits any more, but only @gomq/broker 0.4.0 or newer can tell how many this call changed'
 
 /** The actions of QUEUEREQ that may run twice, and so need no stored answer. */
 const REPEATABLE_ACTIONS = ['counts', 'list', 'get', 'create', 'logs', 'queues', 'total', 'workers', 'write']
@@ -65,7 +56,7 @@ export type BrokerRequest =
   | Omit<InterestreqPacket, 'requestId'>
   | Omit<FencereqPacket, 'requestId'>
 
-/** Lets a JOBREQ `output` stay open, if the broker has the feature `output-lists`. */
+/** Lets a JOBREQ `output` stay open. */
 export interface PageListener {
   /** Called once. `withdraw` ends the request, which then gets neither pages nor an answer. */
   handleAsked(withdraw: () => void): void
@@ -90,7 +81,6 @@ export interface PendingRequestsPort {
   readonly isEstablished: boolean
   /** Milliseconds to wait for an answer, reconnecting included. */
   readonly requestTimeoutMs: number
-  hasFeature(feature: string): boolean
   nextRequestId(): number
   openCall(): OpenCall
   send(packet: Packet): void
@@ -106,9 +96,6 @@ interface Asked {
   sentMs: number | undefined
   /** Set if the request changes something, except for PUBID, which has a `callId` of its own. */
   readonly call: OpenCall | undefined
-  /** Whether it went to a broker that does not remember answers. */
-  isUnremembered: boolean
-  isResent: boolean
   /** Each connection gives it a new one. */
   requestId: number
   /** For a request with a {@link PageListener}: the offset of its last chunk in PAGES, and the counted bytes of all. */
@@ -117,9 +104,8 @@ interface Asked {
 }
 
 /**
- * Requests about a group's messages, tenants, jobs or schedules, and messages with a `dedupeId` for a broker without
- * PUBIDS. After a lost connection they are sent again, and the broker repeats its first answer. A broker before 0.4.0
- * does the request again instead, so it never gets a second request to run a schedule.
+ * Requests about a group's messages, tenants, jobs or schedules, and single messages with a `dedupeId`. After a lost
+ * connection they are sent again, and the broker repeats its first answer.
  */
 export class PendingRequests {
   readonly #port: PendingRequestsPort
@@ -159,8 +145,6 @@ export class PendingRequests {
       deadlineMs,
       call,
       sentMs: undefined,
-      isUnremembered: false,
-      isResent: false,
       requestId: 0,
       pushedTo: undefined,
       pushedBytes: 0,
@@ -199,8 +183,6 @@ export class PendingRequests {
   handleAnswer(packet: BrokerAnswer): void {
     const asked = this.#take(packet.requestId)
     if (asked === undefined) return
-    if (asked.isResent && asked.isUnremembered && mayCountTooFew(asked.request, packet))
-      return fail(asked, new GomqError('OUTCOME_UNKNOWN', LOST_COUNT))
     asked.call?.close()
     for (const waiter of asked.waiters) waiter.resolve(packet)
   }
@@ -255,20 +237,14 @@ export class PendingRequests {
   }
 
   #send(asked: Asked, nowMs: number): void {
-    const { isEstablished, hasFeature, nextRequestId, send } = this.#port
+    const { isEstablished, nextRequestId, send } = this.#port
     const requestId = (asked.requestId = nextRequestId())
     const { request } = asked
     if (!isEstablished) return void this.#asked.set(requestId, asked)
-    const refusal = refusalOfNeeds(this.#port, () => needsOf(request))
-    if (refusal !== undefined) return fail(asked, refusal)
-    asked.isResent = asked.sentMs !== undefined
-    asked.isUnremembered ||= !hasFeature(CALLS_FEATURE)
-    if (asked.isResent && asked.isUnremembered && isOnce(request))
-      return fail(asked, new GomqError('OUTCOME_UNKNOWN', LOST_RUN))
     this.#asked.set(requestId, asked)
     asked.sentMs ??= nowMs
     if (request.type === PacketType.JOBREQ && request.listener) return send(this.#openRead(asked, request))
-    if (request.type === PacketType.QUEUEREQ && request.action === 'write' && hasFeature(OUTPUT_LISTS_FEATURE)) {
+    if (request.type === PacketType.QUEUEREQ && request.action === 'write') {
       const { id, holder, output } = request
       // A handler may block the event loop after its first chunk, and a list waits for the end of the turn.
       if (id !== null && holder && output && output.sequence > 0) {
@@ -286,14 +262,13 @@ export class PendingRequests {
   /** After a reconnect it goes on behind the pushed chunks, and these still count against its credit. */
   #openRead({ requestId, pushedTo, pushedBytes }: Asked, request: Omit<JobreqPacket, 'requestId'>): JobreqPacket {
     const seen = pushedTo === undefined ? request.seen : `${pushedTo}`
-    if (!this.#port.hasFeature(OUTPUT_LISTS_FEATURE)) return { ...request, requestId, seen }
     return { ...request, requestId, seen, creditBytes: Math.max(0, OUTPUT_CREDIT_BYTES - pushedBytes) }
   }
 
   #withdraw(asked: Asked): void {
-    const [{ isEstablished, hasFeature, send }, { requestId }] = [this.#port, asked]
+    const [{ isEstablished, send }, { requestId }] = [this.#port, asked]
     if (!this.#asked.delete(requestId)) return
-    if (isEstablished && hasFeature(OUTPUT_LISTS_FEATURE)) send({ type: PacketType.WITHDRAW, requestId })
+    if (isEstablished) send({ type: PacketType.WITHDRAW, requestId })
     // A promise that stays open would hold the question for as long as the reader's signal lives.
     fail(asked, new GomqError('ABORTED', 'the reader has left'))
   }
@@ -312,15 +287,6 @@ function isCall(request: BrokerRequest): boolean {
   if (request.type === PacketType.QUEUEREQ) return !REPEATABLE_ACTIONS.includes(request.action)
   if (request.type === PacketType.TENANTREQ) return request.change !== null || request.isReset === true
   return request.type === PacketType.RETRYREQ || request.type === PacketType.SCHEDULE
-}
-
-/** Whether the answer to a request that was done twice may leave out the messages that were changed the first time. */
-function mayCountTooFew(request: BrokerRequest, answer: BrokerAnswer): boolean {
-  return (
-    request.type === PacketType.RETRYREQ &&
-    answer.type === PacketType.RETRYRESP &&
-    answer.count < new Set(request.offsets).size
-  )
 }
 
 /** Whether the request must not be done twice. */
@@ -358,52 +324,4 @@ function reject({ waiters, call }: Asked, error: GomqError): void {
 function replacedBy(request: BrokerRequest): string | undefined {
   if (request.type !== PacketType.PUBID || !request.isReplacing) return undefined
   return `${topicOf(request.batch)}\0${request.dedupeId}`
-}
-
-function needsOf(request: BrokerRequest): Needs {
-  switch (request.type) {
-    case PacketType.LISTREQ:
-    case PacketType.RETRYREQ:
-      return ['lists']
-    case PacketType.SCHEDULE:
-      return [
-        isBounded(request.settings) && 'scheduleBounds',
-        levelOfTraits(topicOf(request.message))?.trait,
-        'schedules',
-      ]
-    case PacketType.SCHEDREQ:
-      return ['schedules']
-    case PacketType.PUBID:
-      return ['dedupeIds']
-    case PacketType.JOBREQ:
-      return [request.action === 'output' && 'output', request.withChildren && 'flows', 'jobs']
-    case PacketType.TENANTREQ:
-      return [
-        request.isReset && 'resets',
-        ...needsOfGroup(request.group, { rate: request.change?.rate || false }),
-        'tenants',
-      ]
-    case PacketType.QUEUEREQ:
-      return [
-        request.action === 'write' && 'output',
-        request.action === 'complete' && 'waits',
-        (request.update?.checkpoint || request.clearsCheckpoint) && 'checkpoints',
-        (request.pin || request.unpin || request.isProvisional) && 'pins',
-        (request.holder || ['set', 'workers', 'delete'].includes(request.action)) && 'queueCalls',
-        (request.withChildren || request.selection?.isByEnd) && 'flows',
-        needsJobRows(request) && 'jobCommands',
-        ...needsOfGroup(request.group, request.settings),
-        'queues',
-      ]
-    case PacketType.FENCEREQ:
-      return ['fences']
-    case PacketType.INTERESTREQ:
-      return ['interest']
-  }
-}
-
-function needsJobRows({ action, group, selection }: Omit<QueuereqPacket, 'requestId'>): boolean {
-  if (group === '' || action === 'update' || action === 'logs' || action === 'total') return true
-  if (selection === null) return false
-  return action === 'counts' || action === 'retry' || (selection.sinceMs ?? selection.untilMs ?? selection.skip) != null
 }

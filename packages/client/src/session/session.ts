@@ -14,7 +14,8 @@ import {
   partingOffset,
   randomIdentity,
 } from '@gomq/protocol'
-import { PUBLISH_LISTS_FEATURE } from '@gomq/protocol/internal'
+import { STANDARD_FEATURES } from '@gomq/protocol/internal'
+import { oldBrokerError } from './broker-version.js'
 import { ConnectRequest, type ConnectRequestOptions } from './connect-request.js'
 import type { HoldRequest } from './groups/hold-requests.js'
 import { Membership } from './groups/membership.js'
@@ -90,7 +91,6 @@ export class ClientSession {
   /** When to ask for the lag next; undefined if no listener wants it. */
   #lagDueMs: number | undefined
   #connack: ConnackPacket | undefined
-  #features: ReadonlySet<string> = new Set()
   /** Runs of the broker's log, as the broker reported them last. */
   #logRuns: readonly LogRun[] = []
   #nowMs = 0
@@ -107,7 +107,6 @@ export class ClientSession {
     this.#keepAlive = new KeepAlive(options.patienceMs ?? PATIENCE_MS_DEFAULT)
     const isEstablished = () => this.#state === 'established'
     const connackOf = () => this.#connack
-    const hasFeature = (feature: string) => this.#features.has(feature)
     const calls = new OpenCalls(options.random)
     const port: MembershipsPort & TransactionsPort & PendingRequestsPort = {
       crc32: options.crc32,
@@ -137,7 +136,6 @@ export class ClientSession {
       get messageBytesMax() {
         return connackOf()?.messageBytesMax ?? MESSAGE_BYTES_LIMIT
       },
-      hasFeature,
     }
     this.#subscriptions = new Subscriptions(port)
     this.#memberships = new Memberships(port)
@@ -145,8 +143,6 @@ export class ClientSession {
     this.#requests = new PendingRequests(port)
     const singles = new SingleMessages({
       crc32: options.crc32,
-      hasFeature,
-      wallMs: this.#wallMs,
       ask: (request, waiter, timeoutMs) => this.#requests.ask(request, waiter, this.#nowMs, timeoutMs),
     })
     this.producer = new Producer({
@@ -159,7 +155,6 @@ export class ClientSession {
       inflate: options.inflate,
       bufferBytesMax: options.bufferBytesMax,
       keepsOrder: options.keepsOrder === true,
-      takesLists: () => hasFeature(PUBLISH_LISTS_FEATURE),
       patientTimeoutMs: options.patientTimeoutMs,
       wallMs: this.#wallMs,
       nextRequestId: this.#nextRequestId,
@@ -280,19 +275,17 @@ export class ClientSession {
     return this.#transactions.canPipeline
   }
 
-  /** See {@link Transactions.transact}. The released signature has the options one by one, beginning with `ids`. */
+  /** See {@link Transactions.transact}. */
   transact(
     batches: readonly Uint8Array[],
     done: readonly TransactedMessage[],
     waiter: Waiter<Transacted>,
     nowMs: number,
-    options?: TransactOptions | TransactOptions['ids'],
-    ...positional: PositionalOptions
+    options?: TransactOptions,
   ): void {
     this.#nowMs = nowMs
     if (done.length > 0) this.#memberships.flushProgress()
-    const named = options == null || Array.isArray(options) ? byName(options, ...positional) : options
-    this.#transactions.transact(batches, done, waiter, nowMs, named)
+    this.#transactions.transact(batches, done, waiter, nowMs, options)
   }
 
   /** See {@link PendingRequests.ask}. */
@@ -436,8 +429,8 @@ export class ClientSession {
 
   #handleHandshake(packet: Packet): void {
     if (packet.type === PacketType.CONNACK) {
+      if (!STANDARD_FEATURES.every((feature) => packet.features.includes(feature))) return this.#leaveOldBroker(packet)
       this.#connack = packet
-      this.#features = new Set(packet.features)
       this.#state = 'established'
       this.#connectRequest.handleEstablished()
       this.#keepAlive.start(packet.keepAliveSec, this.#nowMs)
@@ -458,6 +451,14 @@ export class ClientSession {
       const leader = packet.type === PacketType.DISCONNECT ? packet.leader : null
       this.#handleGoodbye(packet.code ?? 'UNAVAILABLE', packet.message, leader)
     } else throw unexpected(packet)
+  }
+
+  /** Only the leader accepts a client, so no other address would do better. */
+  #leaveOldBroker({ brokerVersion }: ConnackPacket): void {
+    // Without this, the broker would publish the client's will.
+    this.#send({ type: PacketType.DISCONNECT, code: null, message: '' })
+    this.#state = 'closed'
+    this.#outbox.expelled(oldBrokerError('the broker', brokerVersion))
   }
 
   #handleEstablished(packet: Packet): void {
@@ -557,19 +558,6 @@ export class ClientSession {
 
 function unexpected(packet: Packet): GomqError {
   return new GomqError('PROTOCOL_ERROR', `the broker sent packet type ${packet.type}, which is not allowed here`)
-}
-
-type PositionalOptions = [
-  jobs?: TransactOptions['jobs'],
-  timeoutMs?: number | undefined,
-  fence?: number | undefined,
-  withLongTopics?: TransactOptions['withLongTopics'],
-  followUp?: TransactOptions['followUp'],
-]
-
-function byName(ids: TransactOptions['ids'], ...positional: PositionalOptions): TransactOptions {
-  const [jobs, timeoutMs, fence, withLongTopics, followUp] = positional
-  return { ids, jobs, timeoutMs, fence, withLongTopics, followUp }
 }
 
 /** Adds a hold to a session. @returns what ends the hold with the next flush */

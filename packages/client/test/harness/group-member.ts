@@ -18,6 +18,8 @@ export function joinedMembership(
   const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax, bytesMax: 1000, consumer } as const
   const membership = new Membership({ id: 1, key: 9 }, request, listener, () => {})
   membership.handleJoined({ type: PacketType.JOINED, requestId: 1, subscriptionId: 1, settings: SETTINGS }, true)
+  membership.handleTick(0)
+  membership.handleAnswer(0)
   return membership
 }
 

@@ -14,6 +14,7 @@ import {
   topicMatches,
   topicOf,
 } from '@gomq/protocol'
+import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { ModelBroker } from './model-broker.js'
 
@@ -143,12 +144,12 @@ export function connack(init: Partial<ConnackPacket> = {}): ConnackPacket {
     type: PacketType.CONNACK,
     requestId: 1,
     version: 1,
-    features: [],
+    features: [...STANDARD_FEATURES],
     clientId: 'c',
     sessionPresent: false,
     brokerId: 'b',
     epoch: 1 as Epoch,
-    brokerVersion: '0.1.0',
+    brokerVersion: '0.12.0',
     frameBytesMax: 5_000_000,
     messageBytesMax: 4_000_000,
     keepAliveSec: 30,

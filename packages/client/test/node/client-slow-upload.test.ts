@@ -16,8 +16,9 @@ test.for([
   const mq = await connect(server.url)
   const waiting: Packet[] = []
   server.intercept = (packet) => {
-    if (packet.type !== PacketType.PUBLISH) return undefined
-    waiting.push(packet)
+    if (packet.type === PacketType.PUBLISH) waiting.push(packet)
+    else if (packet.type !== PacketType.PUBLIST) return undefined
+    else for (const each of packet.publishes) waiting.push({ type: PacketType.PUBLISH, ...each })
     return []
   }
   const outcomes = Array.from({ length: 70 }, (_, i) =>

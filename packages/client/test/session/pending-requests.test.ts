@@ -1,4 +1,4 @@
-import { CALLS_FEATURE, GomqError, type ListrespPacket, type Packet, PacketType } from '@gomq/protocol'
+import { GomqError, type ListrespPacket, type Packet, PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { OpenCalls } from '../../src/session/open-calls.js'
@@ -10,14 +10,13 @@ const LIST: BrokerRequest = { type: PacketType.LISTREQ, group: 'g', state: 'wait
 function asking() {
   const sent: Packet[] = []
   let id = 0
-  const line = { isEstablished: true, hasLists: true, hasCalls: false }
+  const line = { isEstablished: true }
   const calls = new OpenCalls(new SeededRandom(1))
   const requests = new PendingRequests({
     get isEstablished() {
       return line.isEstablished
     },
     requestTimeoutMs: 1000,
-    hasFeature: (feature) => (feature === CALLS_FEATURE ? line.hasCalls : line.hasLists),
     openCall: () => calls.open(),
     nextRequestId: () => ++id,
     send: (packet) => void sent.push(packet),
@@ -45,34 +44,17 @@ test('an unanswered request is sent again on the next connection', () => {
   expect(requests.isIdle).toBe(true)
 })
 
-test('a request fails if the broker does not support it, or does not answer in time', () => {
-  const { requests, sent, line, ask } = asking()
+test('a request fails if the broker does not answer in time', () => {
+  const { requests, ask } = asking()
   const late = ask()
   requests.handleTick(999)
   expect(late.error).toBeUndefined()
   requests.handleTick(1000)
   expect(late.error).toMatchObject({ code: 'TIMEOUT' })
-  line.hasLists = false
-  expect(ask().error).toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
-  expect(sent).toHaveLength(1)
-})
-
-test('a schedule that may have run already is not run again by a broker that remembers no answers', () => {
-  const { requests, sent, line, ask } = asking()
-  const run: BrokerRequest = { type: PacketType.SCHEDREQ, action: 'run', name: 'nightly' }
-  const sentBefore = ask(run)
-  line.isEstablished = false
-  const waiting = ask(run)
-  line.isEstablished = true
-  requests.handleConnected(500)
-  expect(sentBefore.error).toMatchObject({ code: 'OUTCOME_UNKNOWN' })
-  expect(waiting.error).toBeUndefined()
-  expect(sent).toHaveLength(2)
 })
 
 test('a change is sent again as the same call, and later calls say which answers have arrived', () => {
-  const { requests, sent, line, ask } = asking()
-  line.hasCalls = true
+  const { requests, sent, ask } = asking()
   const run: BrokerRequest = { type: PacketType.SCHEDREQ, action: 'run', name: 'nightly' }
   const answer = (requestId: number) => requests.handleAnswer({ type: PacketType.SCHEDRESP, requestId, schedules: [] })
   ask(run)
@@ -91,15 +73,6 @@ test('a change is sent again as the same call, and later calls say which answers
       [3, 2, 0],
     ].map(([number, floor, heldMs]) => ({ call: { number, floor, heldMs } })),
   )
-})
-
-test('a count that a broker without remembered answers gives for a resent request is not trusted if it is low', () => {
-  const { requests, ask } = asking()
-  const cancel: BrokerRequest = { type: PacketType.RETRYREQ, group: 'g', isCancelled: true, offsets: [4] }
-  const [low, full] = [ask(cancel), ask(cancel)]
-  requests.handleConnected(500)
-  for (const count of [0, 1]) requests.handleAnswer({ type: PacketType.RETRYRESP, requestId: 3 + count, count })
-  expect([low.error, full.value]).toMatchObject([{ code: 'OUTCOME_UNKNOWN' }, { count: 1 }])
 })
 
 test('a request with a short timeout can end before an earlier request', () => {
@@ -143,11 +116,4 @@ test('a change without an answer in time has an unknown outcome, unless it was n
   const unsent = ask(removal)
   requests.handleTick(1000)
   expect([sent.error?.code, unsent.error?.code]).toEqual(['OUTCOME_UNKNOWN', 'TIMEOUT'])
-})
-
-test('a schedule with bounds is not sent to a broker that would ignore them', () => {
-  const { sent, line, ask } = asking()
-  line.hasLists = false
-  const outcome = ask({ type: PacketType.SCHEDULE, name: 's', settings: { maxRuns: 1 }, message: new Uint8Array() })
-  expect([outcome.error?.message, sent]).toEqual([expect.stringContaining('0.6.0'), []])
 })

@@ -8,6 +8,7 @@ import {
   type PublishPacket,
   recordCountOf,
 } from '@gomq/protocol'
+import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { crc32, deflate, inflate } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import type { PublishAck } from '../../src/session/publishing/publish-batch.js'
@@ -34,14 +35,14 @@ describe('a session', () => {
     [[DEFLATE_FEATURE], Compression.DEFLATE],
     [[], Compression.NONE],
   ])('compresses only if CONNACK allows it: %j', (features, compression) => {
-    const { session, sent } = connectedPair({ features }, { inflate, deflate })
+    const { session, sent } = connectedPair({ features: [...STANDARD_FEATURES, ...features] }, { inflate, deflate })
     session.publish(message('t', WIDE('a')), new Outcome<PublishAck>(), 1000)
     session.flush(1000)
     expect(compressionsOf(sent.filter((packet) => packet.type === PacketType.PUBLISH))).toEqual([compression])
   })
 
   function standing(request: object) {
-    const pair = connectedPair({ features: [DEFLATE_FEATURE] }, { inflate })
+    const pair = connectedPair({ features: [...STANDARD_FEATURES, DEFLATE_FEATURE] }, { inflate })
     const state = pair.session.subscribe({ ...DURABLE, ...request }, DEAF, new Outcome<never>(), 1000)
     pair.suback(pair.takeOnly(PacketType.SUBSCRIBE))
     return { pair, session: pair.session, state }

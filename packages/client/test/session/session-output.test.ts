@@ -1,13 +1,10 @@
 import { PacketType } from '@gomq/protocol'
-import { OUTPUT_LISTS_FEATURE, STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { OUTPUT_CREDIT_BYTES } from '../../src/session/limits.js'
 import type { BrokerAnswer } from '../../src/session/pending-requests.js'
 import { Outcome } from '../harness/messages.js'
 import { connectedPair, type SessionPair } from '../harness/session-pair.js'
 
-const NEW = { features: [...STANDARD_FEATURES] }
-const OLD = { features: STANDARD_FEATURES.filter((feature) => feature !== OUTPUT_LISTS_FEATURE) }
 const CHUNK = Uint8Array.of(1)
 
 function write({ session, nowMs }: SessionPair, id: string): Outcome<BrokerAnswer> {
@@ -41,7 +38,7 @@ const push = (pair: SessionPair, requestId: number, offset: number) =>
   pair.receive({ type: PacketType.PAGES, pages: [{ requestId, offsets: [offset], chunks: [CHUNK] }] })
 
 test('the writes before a flush share a packet, and each has its own answer', () => {
-  const pair = connectedPair(NEW)
+  const pair = connectedPair()
   const outcomes = ['a', 'b', 'c'].map((id) => write(pair, id))
   pair.session.flush(pair.nowMs)
   const [a, b] = pair.takeOnly(PacketType.WRITES).writes
@@ -56,54 +53,43 @@ test('the writes before a flush share a packet, and each has its own answer', ()
 })
 
 test('no later packet passes a write', () => {
-  const pair = connectedPair(NEW)
+  const pair = connectedPair()
   write(pair, 'a')
   read(pair)
   expect(pair.take().map(({ type }) => type)).toEqual([PacketType.WRITES, PacketType.JOBREQ])
 })
 
-test('after a reconnect each write is sent once, in the form that the broker knows', () => {
-  const pair = connectedPair(NEW)
+test('after a reconnect each write is sent once', () => {
+  const pair = connectedPair()
   write(pair, 'sent')
   pair.session.flush(pair.nowMs)
   pair.take()
   write(pair, 'unsent')
-  pair.reconnect(NEW)
+  pair.reconnect()
   pair.session.flush(pair.nowMs)
   expect(pair.takeOnly(PacketType.WRITES).writes).toMatchObject([{ id: 'sent' }, { id: 'unsent' }])
-  pair.reconnect(OLD)
-  pair.session.flush(pair.nowMs)
-  expect(pair.take()).toMatchObject(['sent', 'unsent'].map((id) => ({ type: PacketType.QUEUEREQ, id })))
 })
 
 test('after a reconnect a question goes on behind its pushed chunks, with the rest of its credit', () => {
-  const pair = connectedPair(NEW)
+  const pair = connectedPair()
   const reader = read(pair)
   const first = pair.takeOnly(PacketType.JOBREQ)
   expect(first).toMatchObject({ seen: '7', creditBytes: OUTPUT_CREDIT_BYTES })
   push(pair, first.requestId, 9)
-  pair.reconnect(NEW)
+  pair.reconnect()
   expect(pair.takeOnly(PacketType.JOBREQ)).toMatchObject({ seen: '9', creditBytes: OUTPUT_CREDIT_BYTES - 65 })
-  pair.reconnect(OLD)
-  const { seen, creditBytes } = pair.takeOnly(PacketType.JOBREQ)
-  expect([seen, creditBytes, reader.offsets]).toEqual(['9', undefined, [9]])
+  expect(reader.offsets).toEqual([9])
 })
 
-test.for([NEW, OLD])(
-  'a withdrawn question gets no pages and is not sent again, and only a new broker is told',
-  (broker) => {
-    const pair = connectedPair(NEW)
-    const reader = read(pair)
-    pair.take()
-    pair.reconnect(broker)
-    const { requestId } = pair.takeOnly(PacketType.JOBREQ)
-    reader.withdraw()
-    reader.withdraw()
-    push(pair, requestId, 9)
-    pair.reconnect(broker)
-    expect([pair.take(), reader.offsets]).toEqual([
-      broker === NEW ? [{ type: PacketType.WITHDRAW, requestId }] : [],
-      [],
-    ])
-  },
-)
+test('a withdrawn question gets no pages and is not sent again, and the broker is told', () => {
+  const pair = connectedPair()
+  const reader = read(pair)
+  pair.take()
+  pair.reconnect()
+  const { requestId } = pair.takeOnly(PacketType.JOBREQ)
+  reader.withdraw()
+  reader.withdraw()
+  push(pair, requestId, 9)
+  pair.reconnect()
+  expect([pair.take(), reader.offsets]).toEqual([[{ type: PacketType.WITHDRAW, requestId }], []])
+})

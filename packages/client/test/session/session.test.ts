@@ -1,4 +1,5 @@
 import { GomqError, type Packet, PacketType } from '@gomq/protocol'
+import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
 import type { PublishAck } from '../../src/session/publishing/publish-batch.js'
 import type { SubscriptionState } from '../../src/session/subscribing/subscription-state.js'
@@ -165,6 +166,21 @@ describe('a session', () => {
       expect(pair.expelled.map((each) => each.code)).toEqual([code])
     },
   )
+
+  test.each([false, true])('is over for good at a broker that lacks a feature (reconnecting: %s)', (isReconnect) => {
+    const pair = isReconnect ? connectedPair() : new SessionPair()
+    pair.session.publish(message('t', 'x'), new Outcome<never>(), pair.nowMs)
+    pair.reconnect({ brokerVersion: '0.11.0', features: STANDARD_FEATURES.slice(0, -1) })
+    pair.session.flush(pair.nowMs)
+    expect(pair.expelled).toMatchObject([
+      {
+        code: 'UNSUPPORTED_VERSION',
+        retriable: false,
+        message: 'the broker has version 0.11.0, and this client needs 0.12.0 or newer; upgrade the brokers first',
+      },
+    ])
+    expect([pair.take(), pair.connected]).toMatchObject([[{ type: PacketType.DISCONNECT }], Number(isReconnect)])
+  })
 
   test('reports why messages of QoS 0 are refused, and continues', () => {
     const pair = connectedPair()

@@ -7,7 +7,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1
 /** Milliseconds that a method has to end after its time limit, unless ten times that is less: as in a worker. */
 const OVERTIME_MS = 5_000
 
-/** The key of an internal method of messages. Clients before 0.8.0 name it `cancel`. */
+/** The key of an internal method of messages. */
 const CANCEL = Symbol.for('gomq.member.cancel')
 
 /** Keeps the `concurrency` and `timeoutMs` of a method that several workers call. */
@@ -62,6 +62,6 @@ export class MethodLimits {
 /** Aborts `message.signal`, as a worker does when its `timeoutMs` is up. */
 function abort(messages: readonly GroupMessage[], timeoutMs: number): GomqError {
   const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
-  for (const message of messages) Object(message)[CANCEL in message ? CANCEL : 'cancel'](error, true)
+  for (const message of messages) Object(message)[CANCEL](error, true)
   return error
 }

@@ -1,5 +1,13 @@
 import type { GomqClient } from '@gomq/client'
-import { areOtherLogs, isSameLog, logViewOf, memberOf, otherLogText, viewerOf, warnOnce } from '@gomq/client/internal'
+import {
+  areOtherLogs,
+  isClosedKey,
+  isSameLog,
+  logViewOf,
+  otherLogText,
+  viewerOf,
+  warnOnce,
+} from '@gomq/client/internal'
 import { GomqError } from '@gomq/protocol'
 import type { Database } from '../database/libraries.js'
 import type { DatabaseIdentity } from './database-identity.js'
@@ -122,5 +130,5 @@ export function warnOfOtherLog(schema: string, queue: unknown): void {
 
 /** A relay whose client is closed sends nothing any more. */
 function claimsTo(schema: string): RelayClaim[] {
-  return [...claims].filter((claim) => claim.schema === schema && !memberOf(claim.mq, 'isClosed'))
+  return [...claims].filter((claim) => claim.schema === schema && !Object(claim.mq)[isClosedKey])
 }

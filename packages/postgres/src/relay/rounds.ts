@@ -71,7 +71,7 @@ export class Rounds {
   /** The last call of the broker, which may outlast its round. */
   #calling: Promise<unknown> = Promise.resolve()
   /** The broker's log that lacked no sent row. */
-  #compared: { readonly view: BrokerView | undefined; readonly untilMs: number; readonly hasSent: boolean } | undefined
+  #compared: { readonly view: BrokerView; readonly untilMs: number; readonly hasSent: boolean } | undefined
   /** Whether this round has found a row that was sent since the comparison, and that the compared log lacks. */
   #hasStrayRow = false
   #forgetAtMs = 0
@@ -123,7 +123,7 @@ export class Rounds {
         set_config('statement_timeout', ${SILENCE_MS_MAX}, true) as statement`)
     if (typeof lock?.held !== 'string') throw unreadableRows()
     if (!this.#options.onDatabase(lock)) return undefined
-    this.#hasStrayRow = compared?.view !== undefined && lacks(compared.view, lock.newest)
+    this.#hasStrayRow = compared !== undefined && lacks(compared.view, lock.newest)
     const isUpgraded = lock.upgraded === 'true'
     if (!isUpgraded)
       this.#warnOnce(
@@ -156,7 +156,7 @@ export class Rounds {
       Promise.reject(error instanceof GomqError ? error : cannotNote(error)),
     )
     if (await this.#compare(store, view)) return { hasMore: true }
-    const allowed = denied.length === 0 ? [] : topics.filter((topic) => view?.denied.has(topic) === false)
+    const allowed = denied.length === 0 ? [] : topics.filter((topic) => !view.denied.has(topic))
     if (await returnAllowed(store, allowed)) return { hasMore: true }
     if (isIdle) return { hasMore: await this.#forget(store) }
     const obstacle = await checkSomeAllowed(store, round.blocks, view, (some) => this.#call(fence.look(some)))
@@ -187,17 +187,13 @@ export class Rounds {
 
   #isCompared(): boolean {
     const compared = this.#compared
-    return compared !== undefined && performance.now() < compared.untilMs && compared.view?.isCurrent() !== false
+    return compared !== undefined && performance.now() < compared.untilMs && compared.view.isCurrent()
   }
 
   /** Puts sent rows that the broker's log lacks back into the outbox. @returns whether there were any */
-  async #compare(store: Store, view: BrokerView | undefined): Promise<boolean> {
-    if (this.#isCompared() && (view === undefined) === (this.#compared!.view === undefined)) return false
-    if (view === undefined)
-      this.#warnOnce(
-        'the broker is older than 0.5.0, so it fences no replaced relay, and does not get its rows again after a restore; upgrade it',
-      )
-    const count = view === undefined ? 0 : await returnLost(store, view)
+  async #compare(store: Store, view: BrokerView): Promise<boolean> {
+    if (this.#isCompared()) return false
+    const count = await returnLost(store, view)
     if (count > 0)
       this.#options.warn(
         `the broker was restored or replaced, and lacks ${count} rows of the outbox; they are sent again. If it was not, a relay to another cluster uses the schema '${store.tables.schema}'; give each cluster its own schema`,

@@ -12,7 +12,7 @@ const ROWS_MAX = 5000
 
 /** What the broker has made of a row. */
 export interface Sent {
-  /** A log that has this position has the row. Undefined: it is never sent again, or the broker is older than 0.5.0. */
+  /** A log that has this position has the row. Undefined: it is never sent again. */
   readonly position: LogPosition | undefined
   /** For a job that was a duplicate: the id of the earlier job, or empty text if the earlier message is no job. */
   readonly duplicateOf?: string | undefined

@@ -97,11 +97,11 @@ export async function returnAllowed({ run, tables }: Store, topics: readonly str
 export async function checkSomeAllowed(
   { run, tables }: Store,
   blocks: readonly Block[],
-  view: BrokerView | undefined,
-  look: (topics: string[]) => Promise<BrokerView | undefined>,
+  view: BrokerView,
+  look: (topics: string[]) => Promise<BrokerView>,
 ): Promise<GomqError | undefined> {
   const rows = blocks.flat()
-  if (rows.length === 0 || !rows.every((row) => view?.denied.has(topicOf(row) ?? ''))) return undefined
+  if (rows.length === 0 || !rows.every((row) => view.denied.has(topicOf(row) ?? ''))) return undefined
   const found = await run<{ target: string }>(sql`select distinct target from ${tables.outbox}
     where error is null and (cancels is null or cancels like '% %') limit ${TOPICS_MAX + 1}::int`)
   const topics = found.map(({ target }) => target)

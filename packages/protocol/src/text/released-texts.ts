@@ -6,7 +6,6 @@
 //     text                                    written by                    read by
 //     NO_ROOM_FOR_JOBS                        the engine                    Python, to raise NoRoomError
 //     "output" in a LIMIT_EXCEEDED            the engine, for job output    Python, which does not repeat that write
-//     "dedupe-ids-max"                        a broker without TABLE_FULL   the relay of an outbox
 //     "jobs[3]: " before a refusal            the broker, for many jobs     gomqctl, to name the line of a file
 //     "no broker", "did not answer"           the client                    gomqctl, to tell that no broker is there
 //     "--connect", "--http"                   the client and gomqctl        gomqctl, to say where an address is from
@@ -48,13 +47,4 @@ export const STORED_ERRORS: {
   failedChild: /^its child ([0-9a-f]{24}) is (dead|cancelled)$/,
   lostMember: ['the connection to the consumer was lost', 'the consumer gave no sign of life for'],
   lapsedLease: 'its lease ended before the consumer settled or extended it',
-}
-
-/** The INVALID_ARGUMENT with which older brokers refuse a later feature. The client makes it UNSUPPORTED_FEATURE. */
-export const OLDER_REFUSALS: Readonly<Record<'cronSeconds' | 'longRate' | 'costPerJob' | 'route' | 'field', RegExp>> = {
-  cronSeconds: / has [67] fields; it needs five/,
-  longRate: /perMs .*, which is an hour/,
-  costPerJob: /rate has no field "costPerJob"/,
-  route: /^there is no such resource; there are (.*)/,
-  field: /^(?:a|the) (?:field|query parameter) (?:"(\w+)" )?is unknown/,
 }

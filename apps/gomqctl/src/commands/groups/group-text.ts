@@ -140,7 +140,6 @@ function settingRows(group: GroupInfo, isTable: boolean): Cell[][] {
   return GROUP_SETTING_NAMES.flatMap((name) => {
     const setting = GROUP_SETTINGS[name]
     const value = group[name]
-    // An older broker lacks newer settings.
     if (setting.flag === null || setting.kind === 'priorities' || value === undefined) return []
     if (isTable && isOfQueue(group.name)) {
       if (name === 'deadLetterTopic' && isOfQueue(group.deadLetterTopic)) return []

@@ -102,7 +102,7 @@ export async function showGroup(
   options: JobIdsOptions,
 ): Promise<void> {
   const about = (await call({ name })).items[0]!
-  // An older broker does not have these lists, and a user who sees the group may not see its messages.
+  // A user who sees the group may not see its messages.
   const inWork = await ask(globals, 'listInProgress', { name }).catch(() => undefined)
   const waiting = await ask(globals, 'listWaiting', { name }).catch(() => undefined)
   const group = { ...about, inWorkList: inWork?.items ?? [], waitingList: waiting?.items ?? [] }
@@ -288,11 +288,9 @@ Examples:
 For the group they are done: they are not delivered again, and do not become dead letters.
 --dry-run counts only those that wait for a retry.
 `,
-    action: async ({ call, report, reporter }, selection: MessageSelection) => {
+    action: async ({ call, report }, selection: MessageSelection) => {
       const answer = await call(selection)
       await report(countText(selection, answer.cancelled, 'cancelled'), answer)
-      if (answer.unsupported !== undefined)
-        reporter.warn(`some messages are not cancelled: ${printable(answer.unsupported)}`)
     },
   })
   addMessageVerb(groups, 'redrive', {

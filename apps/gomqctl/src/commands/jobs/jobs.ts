@@ -451,12 +451,8 @@ async function* firstOf<Entry>(pages: AsyncIterable<readonly Entry[]>, countMax 
 }
 
 /** The lines that count the children of a job by state, and name the first of them. */
-export async function aboutChildren(
-  globals: GlobalOptions,
-  { id: parent, children, mayChange }: JobInfo,
-): Promise<string[]> {
-  // A broker before 0.5.0 sends no `mayChange`, and does not count children.
-  if (children === 0 || mayChange === undefined) return []
+export async function aboutChildren(globals: GlobalOptions, { id: parent, children }: JobInfo): Promise<string[]> {
+  if (children === 0) return []
   const counts = await ask(globals, 'countJobs', { parent })
   const { items } = await ask(globals, 'listJobs', { parent, limit: CHILDREN_SHOWN, valueLength: VALUE_LENGTH_MAX })
   return childrenLines(parent, counts, items)

@@ -1,5 +1,4 @@
 import type { OperationName, QueueInfo } from '@gomq/api/internal'
-import { GomqError } from '@gomq/protocol'
 import { queueOf, stateWord } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../../connecting/admin.js'
@@ -69,9 +68,7 @@ Example:
 `,
     action: async ({ call, globals }, name: string) => {
       const { waits } = (await call({ name })).items[0]!
-      if (waits === undefined)
-        throw new GomqError('UNSUPPORTED_FEATURE', 'this broker does not tell why jobs wait; upgrade it to 0.6.0')
-      await print(`${globals.json ? JSON.stringify({ waits }) : queueWaitsText(waits)}\n`)
+      await print(`${globals.json ? JSON.stringify({ waits }) : queueWaitsText(waits!)}\n`)
     },
   })
   addVerb(queues, 'show', {

@@ -188,7 +188,7 @@ Options that you leave out get their defaults. A paused schedule stays paused.
         command.error("error: say when the schedule runs, either with --cron '0 2 * * *' or with --every 10m")
       const { every: everyMs, header: headers, ttl: ttlMs, scheduleVersion: version, ...same } = options
       const schedule = await run.call({ name, topic, body, everyMs, headers, ttlMs, version, ...same }).catch(inOptions)
-      // A broker of release 0.3.0 sends no warning.
+      // The broker's own warning does not name the option.
       const ignored = ignoredChange(version ?? 0, schedule.version)
       if (!ignored) return reportNext(run, schedule)
       await warn(run, `${name}: ${ignored}, as in ${SCHEDULE_VERSION} ${schedule.version}`, schedule)

@@ -49,13 +49,11 @@ export async function importMessages(
     let [line, count, expired, bytes] = [0, 0, 0, 0]
     // Asked before the import makes the log longer.
     const view = await fenceOf(mq, 'import').look()
-    const log =
-      view &&
-      new TargetLog(view, {
-        storeIds: () => storeIdsAt('connect', globals),
-        history: (topic, offset) => ask({ ...globals, namedBy: 'connect' }, 'getMessageHistory', { topic, offset }),
-        createQueue: (queue) => mq.queue(queue).set({}),
-      })
+    const log = new TargetLog(view, {
+      storeIds: () => storeIdsAt('connect', globals),
+      history: (topic, offset) => ask({ ...globals, namedBy: 'connect' }, 'getMessageHistory', { topic, offset }),
+      createQueue: (queue) => mq.queue(queue).set({}),
+    })
     const jobs = new JobImporter(mq, reporter, log, (queue) => allJobs || topics.includes(queue))
     const settleOldest = async () => {
       const oldest = underWay.shift()!

@@ -21,7 +21,7 @@ const COLUMNS: Columns<DelayedInfo> = [
   ['DELIVERED', ({ deliverAt }) => (deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : timeText(deliverAt))],
 ]
 
-/** Adds `delayed`. Its commands use the client, because the native port of 0.3.0 serves them, too. */
+/** Adds `delayed`. Its commands use the client, because a broker may keep its admin API closed. */
 export function addDelayed(program: Command): void {
   const delayed = addCommand(program, 'delayed', {
     description: 'list, cancel or deliver messages that were published with --delay or --at',
@@ -64,7 +64,7 @@ export function addDelayed(program: Command): void {
       })
 }
 
-/** Only the admin API knows the ids of jobs. An older broker lacks it, and a broker may keep it closed. */
+/** Only the admin API knows the ids of jobs. A broker may keep it closed. */
 async function* pagesOf(mq: GomqClient, topic: string): AsyncGenerator<readonly DelayedInfo[]> {
   const messages = admin(mq).delayed.list(topic)
   let next = await messages.next().catch(() => undefined)

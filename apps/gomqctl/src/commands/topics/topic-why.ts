@@ -102,12 +102,10 @@ function explanationText(explanation: TopicExplanation, isLive: boolean): string
 
 function liveParts(explanation: TopicExplanation): string[] {
   const { live, nearTopics } = explanation
-  // An older broker has no live topics.
-  if (nearTopics === undefined) return []
   return [
     factsText(liveFacts(explanation, WORDS)),
     tableText(PUBLISHER_COLUMNS, live?.publishers ?? []),
-    tableText(NEAR_TOPIC_COLUMNS, nearTopics),
+    tableText(NEAR_TOPIC_COLUMNS, nearTopics ?? []),
     LIVE_NOTE,
   ]
 }

@@ -8,13 +8,12 @@ import {
   type TopicNumbers,
   valueStartText,
 } from '@gomq/api/internal'
-import { GomqError } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { pagesOf } from '../../connecting/admin.js'
 import { printable } from '../../output/format.js'
 import { bytesCell, type Columns, printPages, timeCell } from '../../output/lists.js'
 import { addAdminCommand, addListedNoun } from '../../program/command.js'
-import { type GlobalOptions, parseTopicName } from '../../program/options.js'
+import { parseTopicName } from '../../program/options.js'
 import { addClearRetained } from './clear-retained.js'
 import { addErase } from './erase.js'
 import { addTopicWhy } from './topic-why.js'
@@ -43,20 +42,6 @@ const LIVE_COLUMNS: Columns<TreeRow> = [
   ...TREE_COLUMNS,
   ['VALUE', ({ live, retained }) => (live ? lastValueText(live) : retained?.value && valueStartText(retained.value))],
 ]
-
-async function* levelPages(
-  globals: GlobalOptions,
-  under: string | undefined,
-  live: boolean,
-): AsyncGenerator<readonly TopicLevel[]> {
-  try {
-    yield* pagesOf(globals, 'listTopicLevels', { under, numbers: true, ...(live && { live }) })
-  } catch (error) {
-    // An older broker refuses `live`.
-    if (!live || GomqError.from(error).code !== 'UNSUPPORTED_FEATURE') throw error
-    yield* levelPages(globals, under, false)
-  }
-}
 
 async function* treeRows(pages: AsyncIterable<readonly TopicLevel[]>): AsyncGenerator<readonly TreeRow[]> {
   for await (const levels of pages)
@@ -107,7 +92,7 @@ only the durable subscriptions. TOPICS, MESSAGES and BYTES count only what is st
       { live = process.stdout.isTTY && !globals.json }: { live?: boolean },
     ) => {
       const under = branch ? `${branch.replace(/\/#?$/, '')}/` : undefined
-      const pages = treeRows(levelPages(globals, under, live))
+      const pages = treeRows(pagesOf(globals, 'listTopicLevels', { under, numbers: true, ...(live && { live }) }))
       const emptyHint = under === undefined ? 'the broker has no topics' : `no topic begins with ${under}`
       return printPages(pages, { columns: live ? LIVE_COLUMNS : TREE_COLUMNS, emptyHint }, globals)
     },

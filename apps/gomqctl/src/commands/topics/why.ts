@@ -57,7 +57,7 @@ Examples:
     })
 }
 
-/** Why a delayed message no longer waits, if no offset of its delivery is known. Brokers before 0.4.0 do not say. */
+/** Why a delayed message no longer waits, if no offset of its delivery is known. */
 const DELAY_OUTCOMES: Readonly<Record<NonNullable<MessageHistory['delayOutcome']>, string>> = {
   delivered: 'was delivered; the broker cannot tell at which offset',
   cancelled: 'was cancelled, or its topic was deleted: it is never delivered',

@@ -113,11 +113,6 @@ test('a change of messages says how many they are', async () => {
   })
 })
 
-test('groups cancel warns of messages that the broker could not cancel', async () => {
-  const { stderr, exitCode } = await against('groups cancel g 4', [{ cancelled: 0, unsupported: 'the level is held' }])
-  expect([stderr, exitCode]).toEqual([expect.stringContaining('not cancelled: the level is held'), 0])
-})
-
 test('the error for a mistyped group names the one that exists', async () => {
   const answers = [{ code: 'NO_SUCH_GROUP', detail: 'there is no such group' }, { items: [GROUP] }]
   expect(await against('groups rm biling', answers)).toMatchObject({

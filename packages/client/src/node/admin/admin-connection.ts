@@ -129,7 +129,7 @@ function refusalIn(received: Uint8Array, failures: AdminFailures): GomqError | u
     const packet = decodePacket(frame)
     if (packet.type !== PacketType.DISCONNECT) return failures.notNative(undefined)
     const refusal = new GomqError(packet.code ?? 'CONNECTION_LOST', packet.message)
-    return CODES_OF_OLD_BROKERS.includes(refusal.code) ? failures.tooOld(refusal) : refusal
+    return CODES_OF_OLD_BROKERS.includes(refusal.code) ? failures.tooOld(undefined) : refusal
   } catch {
     return failures.notNative(foreignProtocol(received))
   }

@@ -1,5 +1,6 @@
 import { ERROR_TABLE, type ErrorCode, GomqError } from '@gomq/protocol'
 import { CertificateError } from '@gomq/protocol/node'
+import { oldBrokerError } from '../../session/broker-version.js'
 import type { AdminAddress } from './admin-address.js'
 
 /** How a user gives an address, as the end of a sentence in errors: `with --http host:port`. */
@@ -62,10 +63,9 @@ export class AdminFailures {
     return new GomqError('TIMEOUT', `the broker at ${this.#address.text} did not answer within ${ms / 1000} seconds`)
   }
 
-  /** The error for a broker whose native port has no admin API. */
-  tooOld(cause: unknown): GomqError {
-    const message = `the broker at ${this.#address.text} is older than 0.4.0, and is administered only at its HTTP address (port 8000 by default); give that ${this.#advice.http}`
-    return new GomqError('UNSUPPORTED_FEATURE', message, { cause })
+  /** The error for a broker that is too old. @param version  undefined: it is not known */
+  tooOld(version: string | undefined): GomqError {
+    return oldBrokerError(`the broker at ${this.#address.text}`, version)
   }
 
   /** The error for a server that does not speak the native protocol. */

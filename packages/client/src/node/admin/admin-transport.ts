@@ -12,9 +12,9 @@ import {
   requestOf,
 } from '@gomq/api/internal'
 import { GomqError, type PlainCredentials, type TlsCredentials } from '@gomq/protocol'
+import { isOldVersion } from '../../session/broker-version.js'
 import { asRepeatable, repeatAdvice } from '../../session/repeatable.js'
 import { abortError, onAbort } from '../abort.js'
-import { operationRefusal } from '../older-brokers.js'
 import { after } from '../timer.js'
 import type { AdminAddress } from './admin-address.js'
 import { exchange, type HttpAnswer, type HttpRequest, openAdminConnection } from './admin-connection.js'
@@ -36,6 +36,9 @@ const PAUSE_MS_MAX = 500
 const ERASURE_MS_MAX = 86_400_000
 
 const ADVICE: AddressAdvice = { http: "as in admin('http://host:8000')", native: "as in admin('gomq://host:9000')" }
+
+/** The addresses whose broker is new enough. Transports share them, because a program may make one for each call. */
+const checkedAddresses = new Set<string>()
 
 /** Options of an {@link AdminTransport}. */
 export interface AdminTransportOptions {
@@ -102,8 +105,7 @@ export class AdminTransport {
    * Calls an operation, and returns its answer.
    * @throws GomqError OUTCOME_UNKNOWN  a change may or may not have been made
    * @throws GomqError UNAVAILABLE, TIMEOUT  no broker answers, and nothing was changed
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker lacks the operation or one of its fields, or the address is the
-   *   native one of a broker before 0.4.0
+   * @throws GomqError UNSUPPORTED_VERSION  the broker is too old
    * @throws GomqError PROTOCOL_ERROR   the server is not a broker
    * @throws GomqError ABORTED, or the error that the broker answers with
    */
@@ -182,7 +184,7 @@ export class AdminTransport {
           const failure = GomqError.from(error)
           // An attempt that the deadline has cut short says less than the one before it.
           if (call.signal.aborted) throw last ?? failure
-          // What keeps the client from connecting, such as an old version, may be different at another address.
+          // What keeps the client from connecting may be different at another address.
           if (!call.mayResend || (attempt.isConnected && !isPassing(failure))) throw failure
           failures.push(failure)
         }
@@ -200,6 +202,7 @@ export class AdminTransport {
   async #attempt(attempt: Attempt): Promise<unknown> {
     const { call, address } = attempt
     const { request, key } = call
+    await this.#checkVersion(attempt)
     const isKeyed = key !== undefined && (await this.#keepsAnswer(attempt))
     const wasInDoubt = call.isInDoubt
     if (wasInDoubt && !isKeyed) {
@@ -215,18 +218,28 @@ export class AdminTransport {
       if (key !== undefined && headers['gomq-warning']) this.#options.onWarning?.(String(headers['gomq-warning']))
       return body
     }
-    const error = operationRefusal(this.#failuresOf(address).ofAnswer(status, body), status, call.operation)
+    const error = this.#failuresOf(address).ofAnswer(status, body)
     // The first attempt may itself have ended the login or the right, so these refusals say nothing about it.
     const isAboutLogin = error.code === 'AUTH_FAILED' || error.code === 'NOT_AUTHORIZED'
     if (!isPassing(error) && !(wasInDoubt && isAboutLogin)) call.isInDoubt = false
     throw error
   }
 
-  /**
-   * Asks whether the leader keeps its answer to this change, and would still have that to an earlier attempt.
-   * An old broker ignores the key without saying so, and during an upgrade the leader may be another version at each
-   * attempt.
-   */
+  /** Asks for the version of the broker at an address, until it has told one that is new enough. */
+  async #checkVersion(attempt: Attempt): Promise<void> {
+    const { call, address } = attempt
+    if (checkedAddresses.has(address.text) || call.operation === OPERATIONS.getVersion) return
+    const question = { method: 'GET', url: OPERATIONS.getVersion.path, headers: this.#headers }
+    const { status, body } = await this.#send(attempt, question)
+    // After any other refusal, the call itself gets the error that fits it.
+    if (status === 401 || status > 501) throw this.#failuresOf(address).ofAnswer(status, body)
+    const version: unknown = Object(body).gomq
+    if (typeof version !== 'string') return
+    if (isOldVersion(version)) throw this.#failuresOf(address).tooOld(version)
+    checkedAddresses.add(address.text)
+  }
+
+  /** Asks whether the leader keeps its answer to this change, and would still have that to an earlier attempt. */
   async #keepsAnswer(attempt: Attempt): Promise<boolean> {
     const { call, address } = attempt
     const question = { method: 'OPTIONS', url: call.operation.path, headers: this.#headers }

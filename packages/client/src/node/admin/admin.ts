@@ -3,8 +3,7 @@ import { checkRealTimers } from '@gomq/protocol/node/internal'
 import type { GomqClient } from '../client.js'
 import { CONNECT_RULES, resolveTls, type TlsOptions } from '../connecting/connect-options.js'
 import { addressesOf, withCredentials } from '../connecting/given-addresses.js'
-import { memberOf } from '../former-names.js'
-import type * as internal from '../member-keys.js'
+import * as internal from '../member-keys.js'
 import { checkOptions, type RulesOf, refuse, refuseOthers, warnOnce } from '../options/option-rules.js'
 import { parseAdminAddress } from './admin-address.js'
 import { AdminCalls, optionsOf, refuseExtraArguments } from './admin-calls.js'
@@ -123,7 +122,7 @@ export function admin(broker: GomqClient | string | readonly string[], options?:
 function accessOf(client: GomqClient): AdminTransportOptions {
   // Not `instanceof`: the client may come from another copy of this package, such as the one for `require`.
   const access =
-    memberOf<GomqClient[typeof internal.access]>(client, 'access') ??
+    client?.[internal.access] ??
     refuse(
       'the first argument',
       client,

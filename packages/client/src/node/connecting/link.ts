@@ -145,8 +145,8 @@ export class Link {
   /** In place of {@link connect}: tries until the link is closed. @param onFailure  called if all addresses fail */
   start(onFailure: (error: GomqError) => void, tries = 1): void {
     this.#tryNext().catch((error: GomqError) => {
-      const hasFailed =
-        !this.#isClosed && this.#rests === 'no' && !isWithoutLeader(error) && error.code !== 'AUTH_FAILED'
+      const isRefused = error.code === 'AUTH_FAILED' || error.code === 'UNSUPPORTED_VERSION'
+      const hasFailed = !this.#isClosed && this.#rests === 'no' && !isWithoutLeader(error) && !isRefused
       if (hasFailed && tries < this.#servers.count) return this.start(onFailure, tries + 1)
       if (hasFailed) onFailure(error)
       this.#scheduleReconnect(error)

@@ -29,7 +29,7 @@ import { OutputBuffer } from './output-buffer.js'
 import { exceedsOutputLimit, waitsForRoom } from './refused-saves.js'
 import { WatchedCall } from './watched-call.js'
 
-/** How a last attempt that has found no room is postponed. From 0.11.0 on the broker chooses the delay. */
+/** How a last attempt that has found no room is postponed. The broker chooses the delay. */
 const ROOM_WAIT = { delayMs: 2_000, reason: null, lacksRoom: true } as const
 
 /** What an attempt reads of the object that the program has got. */
@@ -82,7 +82,6 @@ export class Attempt {
 
   #output: OutputBuffer | undefined
   #saves: JobSaves | undefined
-  #refusedSave: JobUpdate | undefined
   #hasSavedPastLimit = false
   #isStrict = false
   #usesCheckpoints = false
@@ -515,11 +514,6 @@ export class Attempt {
     return this.#saves
   }
 
-  /** The last save that was refused. */
-  get refusedSave(): JobUpdate | undefined {
-    return this.#refusedSave
-  }
-
   async sendCheckpoint(checkpoint: Uint8Array): Promise<void> {
     if (this.isSettled) throw this.#tooLateFor('saveCheckpoint')
     this.#usesCheckpoints = true
@@ -540,7 +534,6 @@ export class Attempt {
     await this.#openSaves()
       .save(send)
       .catch((error) => {
-        this.#refusedSave = update
         const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handlerState === 'running' && !this.isGivenUp
         if (isLate && this.#loss === undefined) this.#hold?.handleOvertaken(queueOf(this.#message.topic)!)
         throw error

@@ -5,16 +5,8 @@ import type { PackedResult, SettleDetails } from '../../session/groups/settlemen
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { ChildJob } from '../jobs/suspend-options.js'
 
-/** What a message needs to know about its group and its broker. */
+/** What a message needs to know about its group. */
 export interface GroupTraits {
-  /** Whether the broker can deliver the message later without counting the attempt. */
-  readonly canPostpone: boolean
-  /** Whether it can pause a tenant or the group for that time. */
-  readonly canPause: boolean
-  /** Whether it keeps the logs of jobs. */
-  readonly canLog?: boolean
-  /** Whether it counts the cost of messages. */
-  readonly canCharge?: boolean
   readonly ackTimeoutMs?: number | undefined
   readonly retry?: RetryDelays | undefined
   readonly maxAttempts?: number | undefined

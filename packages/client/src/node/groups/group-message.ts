@@ -1,8 +1,6 @@
 import { GomqError, type SettleOutcome, validateRetryDelay } from '@gomq/protocol'
 import { JOB_HEADER, JOB_ID_PATTERN, nounsOf, tenantOf } from '@gomq/protocol/internal'
-import { unsupported } from '../../session/broker-features.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
-import { keepFormerNames } from '../former-names.js'
 import { endsOf, type JobEnd, packProgress } from '../jobs/job-results.js'
 import * as internal from '../member-keys.js'
 import { checkExtraOptions, warnOfNames } from '../options/extra-options.js'
@@ -58,7 +56,6 @@ export class GroupMessage<T = unknown> extends Message<T> {
   static {
     checkExtraOptions('job', GroupMessage.prototype, { fail: null })
     recogniseCopies(GroupMessage, 'GroupMessage')
-    keepFormerNames(GroupMessage, 'cancel', 'group')
   }
 
   readonly #attempt: Attempt
@@ -166,13 +163,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *     job.charge((await ask(job.value)).tokens)
    *
    * @param cost  a finite number from 0 up
-   * @throws GomqError INVALID_ARGUMENT     `cost` is something else
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is too old
+   * @throws GomqError INVALID_ARGUMENT  `cost` is something else
    */
   charge(cost: number): void {
     if (!(Number.isFinite(cost) && cost >= 0))
       refuse('the cost', cost, 'a finite number from 0 up, not a bigint or text')
-    if (!this.#attempt.traits.canCharge) throw unsupported('costs')
     if (cost > 0) this.#attempt.charge(cost)
   }
 
@@ -228,21 +223,14 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *
    * @throws GomqError MESSAGE_REASSIGNED   see {@link ack}
    * @throws GomqError INVALID_ARGUMENT     `ms` is not a number from 0 up to 366 days, or the group has no tenants
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is too old; the message is not settled
    */
   postpone<_None extends never = never>(ms: number, options?: PostponeOptions): Promise<void>
   postpone(ms: number, options: PostponeOptions = {}): Promise<void> {
     return this.#attempt.unlessRefused(() => {
       const delayMs = wholeDelay(ms)
       const { wholeTenant, wholeGroup } = checkOptions(options, POSTPONE_RULES)
-      const { canPostpone, canPause, tenantsBy } = this.#attempt.traits
-      if (!canPostpone)
-        throw new GomqError(
-          'UNSUPPORTED_FEATURE',
-          'the broker cannot postpone messages; update it to @gomq/broker 0.3.0, or use nack({ delayMs }), which counts the attempt',
-        )
+      const { tenantsBy } = this.#attempt.traits
       if (!wholeTenant && !wholeGroup) return this.#attempt.settle('returned', { delayMs, reason: null })
-      if (!canPause) throw unsupported('tenants')
       const noun = nounsOf(this.topic).group
       if (!wholeGroup && tenantsBy === undefined)
         throw new GomqError(
@@ -313,7 +301,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
     this.#attempt.handleCommit(commit)
   }
 
-  /** For loops, and for programs that call it by its former name. @internal */
+  /** For loops. @internal */
   override [internal.acknowledge](result?: unknown): void {
     this.#attempt.acknowledge(result)
   }

@@ -37,7 +37,6 @@ import {
   unchecked,
 } from '../options/option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPosition } from '../options/options.js'
-import { hasAnyField, laterChoice, laterOption } from '../options/own-fields.js'
 import { filterList } from '../subscribing/subscribe-request.js'
 
 /**
@@ -81,7 +80,7 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
    * `'key'`: messages with the same key are delivered one after the other, in order, even when a message is retried.
    * `'keyOrTopic'`: so are the messages of one topic that have no key. `'none'` by default.
    */
-  readonly orderBy?: GroupOrder
+  readonly orderBy?: 'none' | 'key' | 'keyOrTopic'
   /**
    * Whether the broker stores the QoS 0 messages of the group's topics, wills included. By default the consumer
    * misses them, and warns once. With `false` it misses them without a warning.
@@ -154,7 +153,7 @@ export const GROUP_RULES: RulesOf<GroupOptions> = optionRules<GroupOptions>(
     signal: SUBSCRIBE_RULES.signal,
     prefetch: SUBSCRIBE_RULES.prefetch,
     ...SETTING_RULES,
-    storeQos0: laterOption('true or false', (value) => typeof value === 'boolean'),
+    storeQos0: oneOf(true, false),
   },
   'subscribe with a group',
 )
@@ -165,25 +164,15 @@ function ruleOf(setting: GroupSetting): OptionRule {
     case 'duration':
       return integer(0, Number.MAX_SAFE_INTEGER)
     case 'allowance':
-      return laterOption('a whole number, or false', (value) => value === false || typeof value === 'number')
+      return { expected: 'a whole number, or false', accepts: (value) => value === false || typeof value === 'number' }
     case 'choice':
-      return setting.level === undefined ? oneOf(...setting.choices) : laterChoice(setting.choices)
+      return oneOf(...setting.choices)
     case 'rate':
-      // `max` and `duration` are the fields of BullMQ's limiter.
-      return laterOption(
-        '{ count: 30, perMs: 60_000 }',
-        (value) => value === false || hasAnyField(value, 'count', 'perMs', 'max', 'duration'),
-      )
+      return { expected: '{ count: 30, perMs: 60_000 }', accepts: isRecordOrFalse }
     case 'tenants':
-      return laterOption(
-        "an object such as { by: 'key' }",
-        (value) => value === false || hasAnyField(value, 'by', 'inWorkMax', 'rate'),
-      )
+      return { expected: "an object such as { by: 'key' }", accepts: isRecordOrFalse }
     case 'keep':
-      return laterOption(
-        'an object such as { done: { count: 1000 } }',
-        (value) => value === false || hasAnyField(value, 'done', 'dead'),
-      )
+      return { expected: 'an object such as { done: { count: 1000 } }', accepts: isRecordOrFalse }
     case 'priorities':
       return { expected: 'an object with a priority for each filter', accepts: isRecord }
     case 'filters':
@@ -243,6 +232,6 @@ function prioritiesOf(filters: readonly string[], priorities: Readonly<Record<st
   })
 }
 
-/** `'none'`, `'key'` or `'keyOrTopic'`. Any other value is refused at run time. */
-// biome-ignore lint/suspicious/noExplicitAny: released programs assign the option to a union of the first two
-type GroupOrder = any
+function isRecordOrFalse(value: unknown): boolean {
+  return value === false || isRecord(value)
+}

@@ -133,13 +133,8 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         else held.deadlineMs = Math.max(held.deadlineMs, owner.nowMs() + (ms ?? this.settings!.ackTimeoutMs))
       },
       traits: ({ offset, handout: { membership, interruptions, postponements, suspensions } }) => {
-        const { canPostpone, canPause, canLog, canCharge, settings } = membership
-        const { maxAttempts, ackTimeoutMs, retry, tenants } = settings ?? {}
+        const { maxAttempts, ackTimeoutMs, retry, tenants } = membership.settings ?? {}
         return {
-          canPostpone,
-          canPause,
-          canLog,
-          canCharge,
           maxAttempts,
           ackTimeoutMs,
           retry,
@@ -235,14 +230,8 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       action: 'counts',
       soonMs,
     })
-    const [queued, retrying] = [counts[JOB_STATES.indexOf('queued')]!, counts[JOB_STATES.indexOf('retrying')]!]
-    if (isFirst && (queued === 0 || awaitsResume !== false)) return true
-    if (startsSoon != null) return startsSoon
-    // A broker before 0.6.0 does not tell a pause, which may never end.
-    if (awaitsResume !== false) return false
-    const { rate, ratePerSec, tenants } = this.settings!
-    // A broker of 0.6.0 does not tell which jobs are due.
-    return queued > 0 || (retrying > 0 && Boolean(rate ?? tenants?.rate ?? ratePerSec))
+    if (isFirst && (counts[JOB_STATES.indexOf('queued')] === 0 || awaitsResume !== false)) return true
+    return startsSoon === true
   }
 
   /** Gets the events of the session. @internal */
@@ -282,11 +271,6 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     this.#hasBatchLoop = true
     const loop = new MessageBatches(this.#source)
     return this.#hooks?.around(loop) ?? loop
-  }
-
-  /** @deprecated The old name of {@link batches}. */
-  groups(): AsyncIterableIterator<readonly GroupMessage<T>[]> {
-    return this.batches()
   }
 
   /**

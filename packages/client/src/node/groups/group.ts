@@ -268,7 +268,6 @@ export class Group {
    * change. To stop running work, add it as a job and call `job.cancel()`.
    *
    * @param offsets  from `client.publish`, or from {@link waiting}
-   * @throws GomqError UNSUPPORTED_FEATURE  a message is new or waits in a client, and the feature level is held below 4
    * @throws GomqError  as {@link retry}
    */
   cancel(offsets: number | readonly number[]): Promise<number> {

@@ -8,7 +8,7 @@ import {
   recordBytesBound,
   TRANSACTION_BATCHES_MAX,
 } from '@gomq/protocol'
-import { ALL_TRAITS_LEVEL, isOfQueue, laneOf, levelOfTraits } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf } from '@gomq/protocol/internal'
 import { queueMicrotask } from '@gomq/protocol/node/internal'
 import {
   BATCH_BYTES_MAX,
@@ -47,8 +47,6 @@ interface Gathering {
   readonly topic: string
   readonly group: string
   readonly timeoutMs: number
-  /** An older broker refuses jobs with newer traits, and must not refuse others with them. */
-  readonly unprovenLevel: number
   /** See `followUps.running`. The handlers of one worker and priority share a transaction. */
   readonly running: TrackedJob | undefined
   /** The messages of all these handlers. */
@@ -84,8 +82,6 @@ export class JobAdder {
   /** Number and bytes of the jobs without an outcome. */
   #count = 0
   #bytes = 0
-  /** The highest feature level that the traits of a stored job have needed. The log's level never falls. */
-  #provenLevel = 0
 
   constructor(port: JobAdderPort) {
     this.#port = port
@@ -131,11 +127,9 @@ export class JobAdder {
     const topic = request.delay === undefined && isOfQueue(group) ? group : laneOf(request.topic)
     const nowMs = this.#port.nowMs()
     const open = this.#open.get(topic)
-    const unprovenLevel = this.#unprovenLevelOf(request.topic)
     const { running } = followUps
     if (
       isAlike(open, group, timeoutMs) &&
-      open.unprovenLevel === unprovenLevel &&
       open.running?.handlePromoted === running?.handlePromoted &&
       open.running?.priority === running?.priority &&
       hasRoom(open, bytes, nowMs)
@@ -149,7 +143,6 @@ export class JobAdder {
       topic,
       group,
       timeoutMs,
-      unprovenLevel,
       running,
       addedBy: new Set<number>(),
       openedMs: nowMs,
@@ -163,13 +156,6 @@ export class JobAdder {
     this.#open.set(topic, gathering)
     this.#sendSoon(gathering)
     return gathering
-  }
-
-  /** The feature level that the traits in a topic need, if the broker may lack it; otherwise 0. */
-  #unprovenLevelOf(topic: string): number {
-    if (this.#provenLevel === ALL_TRAITS_LEVEL) return 0
-    const level = levelOfTraits(topic)?.level ?? 0
-    return level > this.#provenLevel ? level : 0
   }
 
   #sendSoon(gathering: Gathering): void {
@@ -204,7 +190,6 @@ export class JobAdder {
     try {
       const leftMs = timeoutMs - (inFlight.sentMs - openedMs)
       Job.handleStored(jobs, await this.#port.commit(batches.finish(), running, leftMs))
-      this.#provenLevel = Math.max(this.#provenLevel, gathering.unprovenLevel)
     } finally {
       this.#count -= jobs.length
       this.#bytes -= gathering.bytes

@@ -103,7 +103,7 @@ const FOREIGN_STATES: ReadonlyMap<unknown, JobState> = new Map<unknown, JobState
 export async function countJobs(port: Pick<JobPort, 'ask'>, scope: Scope, filter: JobFilter = {}): Promise<JobCounts> {
   const selection = selectionOf(scope, checkNames('counts', filter, FILTER_NAMES))
   const isPlain = typeof scope === 'string' && Object.values(filter).every((value) => value === undefined)
-  // With a selection, a broker before 0.6.0 refuses, and one of 0.7.0 counts only the jobs that the user may list.
+  // Without a selection, the broker need not look at the jobs.
   const { counts } = await askAboutQueue(port, groupIn(scope), {
     action: 'counts',
     selection: isPlain ? null : selection,
@@ -113,7 +113,7 @@ export async function countJobs(port: Pick<JobPort, 'ask'>, scope: Scope, filter
   ) as JobCounts
 }
 
-/** Programs of 0.5.0 may use `counts` as a callback, which then gets the result of a call such as `add` or `remove`. */
+/** A program may use `counts` as a callback, which then gets the result of a call such as `add` or `remove`. */
 export function isMeantAsFilter(argument: unknown): boolean {
   // `Promise.all` of several `addAll` gives arrays in an array.
   return [argument].flat(3).some((each) => typeof each === 'string' || (isRecord(each) && !(each instanceof Job)))

@@ -294,7 +294,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    * @typeParam Chunk  type of what the handler writes. The client does not check it
    * @throws GomqError JOB_DEAD, JOB_CANCELLED  after the last chunk, as {@link result}
    * @throws GomqError NO_SUCH_JOB, TIMEOUT, ABORTED, CLOSED  as {@link result}
-   * @throws GomqError INVALID_ARGUMENT, UNSUPPORTED_FEATURE  `after` is not a cursor, or the broker is too old
+   * @throws GomqError INVALID_ARGUMENT  `after` is not a cursor
    */
   output<Chunk = unknown>(options: JobOutputOptions = {}): AsyncGenerator<JobOutputItem<Chunk>, void, undefined> {
     return outputItems<Chunk>((wait) => this[internal.openOutput](wait), this.group, options)
@@ -352,7 +352,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    *
    * @throws GomqError WRONG_JOB_STATE   the job is running, done or cancelled
    * @throws GomqError INVALID_ARGUMENT  an option is wrong, or the value does not match the schema
-   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, DISK_FULL, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, DISK_FULL, LIMIT_EXCEEDED
    */
   async update(change: JobUpdateOptions<Value>): Promise<void> {
     const { value, priority, ...time } = checkNames('update', change, ['value', 'delayMs', 'deliverAt', 'priority'])
@@ -373,7 +373,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    * @throws GomqError WRONG_JOB_STATE  the job is running or has finished; the message names its state
    * @throws GomqError UNAVAILABLE      a silent worker has fetched the job; nothing is changed, so call again
    * @throws GomqError NOT_AUTHORIZED   your user may not work on the queue
-   * @throws GomqError NO_SUCH_JOB, INVALID_ARGUMENT, MESSAGE_TOO_LARGE, DISK_FULL, UNSUPPORTED_FEATURE
+   * @throws GomqError NO_SUCH_JOB, INVALID_ARGUMENT, MESSAGE_TOO_LARGE, DISK_FULL
    */
   async complete(result?: Result): Promise<void> {
     const bytesMax = this.#port.messageBytesMax?.() ?? MESSAGE_BYTES_LIMIT
@@ -384,7 +384,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   /**
    * The newest 200 lines that the job's handlers have passed to `log`, the oldest first.
    *
-   * @throws GomqError NO_SUCH_JOB, UNSUPPORTED_FEATURE
+   * @throws GomqError NO_SUCH_JOB
    */
   async logs(): Promise<JobLogLine[]> {
     return (await this.#do('logs')).lines!.map(({ attempt, atMs, text }) => ({ attempt, at: new Date(atMs), text }))
@@ -609,7 +609,7 @@ async function whenCommitted(commit: JobCommit): Promise<void> {
   }
 }
 
-/** Released programs may use `cancel` and `remove` as callbacks, which get any argument. */
+/** A program may use `cancel` and `remove` as callbacks, which get any argument. */
 function scopeOf(options: unknown): { withChildren?: true } {
   return isSet(options, 'children', END_RULES) ? { withChildren: true } : {}
 }

@@ -67,8 +67,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * Refuses the options that a call of a queue does not have. Older calls only warn, because released programs may pass
- * fields of their own.
+ * Refuses the options that a call of a queue does not have. The calls of topics only warn.
  * @throws GomqError INVALID_ARGUMENT  says what to write instead
  */
 export function checkNames<Options extends object>(call: string, options: Options, known: readonly string[]): Options {

@@ -9,7 +9,7 @@ export interface OptionRule {
   readonly expected: string
   accepts(value: unknown): boolean
   /**
-   * Handles invalid values that earlier releases accepted. Returns `[value]` with the value to use instead,
+   * Handles invalid values that only get a warning. Returns `[value]` with the value to use instead,
    * `[undefined]` to leave the option out, or undefined to refuse the value.
    */
   meaning?(value: unknown): readonly [unknown] | undefined
@@ -48,7 +48,7 @@ export function optionRules<Options>(
 
 /**
  * Checks the options that a program gave. Ignores unknown names, and warns once of each. Also warns once about a
- * value that only earlier releases accepted. Reads only the known names from an instance of a class.
+ * value that a rule's `meaning` replaces. Reads only the known names from an instance of a class.
  *
  * @param where  name of the surrounding option with a dot, such as `prefetch.`
  * @returns the options to use: a copy if a value was replaced, or an option of another call was left out
@@ -135,7 +135,7 @@ function copyOf(given: Record<string, unknown>, rules: OptionRules): Record<stri
 }
 
 /**
- * Refuses unknown options. Only for methods that no earlier release had, because existing programs must keep working.
+ * Refuses unknown options, for the calls that do not only warn of them.
  * @throws GomqError INVALID_ARGUMENT
  */
 export function refuseUnknown(options: object, rules: OptionRules): void {
@@ -144,7 +144,7 @@ export function refuseUnknown(options: object, rules: OptionRules): void {
 }
 
 /**
- * Refuses the names of options that are not `known`, for all calls whose release has refused them.
+ * Refuses the names of options that are not `known`.
  *
  * @param call      names the call in the error
  * @param adviceOn  what to write in place of a name; by default the most similar one
@@ -220,8 +220,7 @@ export const textOrBytes: OptionRule = {
 }
 
 /**
- * Accepts milliseconds above 0 and Infinity. As in earlier releases, a numeric string is converted, and any other value
- * means the default.
+ * Accepts milliseconds above 0 and Infinity. A numeric string is converted, and any other value means the default.
  */
 export const duration: OptionRule = {
   expected: 'milliseconds above 0, or Infinity',
@@ -292,7 +291,7 @@ function noteMisplaced(where: string, name: string, rules: OptionRules): void {
   else noteUnknown(where, name, rules)
 }
 
-/** Warns once about each of `names` among the options of a call that ignores it. Earlier releases did so silently. */
+/** Warns once about each of `names` among the options of a call that ignores it. */
 export function warnOfIgnored(call: string, options: object, names: readonly string[], advice: string): void {
   for (const name of names)
     if ((options as Record<string, unknown>)[name] != null) warnOfIgnoredName(call, name, advice)

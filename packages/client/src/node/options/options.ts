@@ -147,7 +147,7 @@ export interface SubscribeOptions {
    * publish it. By default the value of such a message is its text. `'always'` parses all text, because MQTT 3.1.1 has
    * no content type: `value` then throws for text that is not JSON, and is null for an empty payload.
    */
-  readonly parseJson?: BooleanOrAlways
+  readonly parseJson?: boolean | 'always'
   /**
    * Ends the subscription and its loops. If it fires before the broker has answered, `subscribe` rejects with ABORTED.
    */
@@ -221,11 +221,10 @@ export const SUBSCRIBE_RULES: RulesOf<SubscribeOptions> = optionRules<SubscribeO
       bytes: integer(1, CREDIT_MAX),
     }),
     untilEnd: flag,
-    // A program of 0.3.0 may have a parser of its own under this name.
     parseJson: {
       expected: "true, false or 'always'",
       accepts: (value) => value === 'always' || flag.accepts(value),
-      meaning: (value) => [Object(value) === value ? undefined : Boolean(value)],
+      meaning: (value) => [Boolean(value)],
     },
     signal: abortSignal,
   },
@@ -266,7 +265,3 @@ export function headersOption(given: PublishOptions['headers']): Headers | null 
   }
   return copy
 }
-
-/** Programs up to 0.8.0 read `parseJson` as a boolean, and later ones assign `'always'`. No other type allows both. */
-// biome-ignore lint/suspicious/noExplicitAny: the calls themselves check the value
-type BooleanOrAlways = any

@@ -74,7 +74,7 @@ export class JobHold {
     this.#need(2 * this.#ms)
     warnOnce(
       `late save of ${queue}`,
-      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun, or the broker is older than @gomq/broker 0.8.0. From now on next attempts wait longer for this worker's handlers; call update first${this.#attempt.isStrict ? '' : ', or set strictCheckpoints'}`,
+      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun. From now on next attempts wait longer for this worker's handlers; call update first${this.#attempt.isStrict ? '' : ', or set strictCheckpoints'}`,
     )
   }
 

@@ -187,7 +187,7 @@ function* run({ queue, isInThread }: UpdateRequest, payload: unknown): Parsing<R
 }
 
 /**
- * The first miss that must be refused. Programs of 0.7.0 give a field in the form of the schema's input, or one that
+ * The first miss that must be refused. A program may give a field in the form of the schema's input, or one that
  * the schema only tidies up or strips.
  */
 function* firstHarmful(request: UpdateRequest, { payload, output, misses }: Candidate): Parsing<Path | undefined> {

@@ -132,7 +132,7 @@ export class OpenBatch {
     return named.isUniqueWhileWaiting === job.isUniqueWhileWaiting && named.sharesName === job.sharesName
   }
 
-  /** Undefined if the batch itself says everything. Then any broker takes it, and the feature level stays. */
+  /** Undefined if the batch itself says everything. */
   #columns(): JobColumns | undefined {
     const { entries } = this
     const first = this.#first

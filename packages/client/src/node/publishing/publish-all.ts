@@ -127,7 +127,7 @@ export async function publishAll<T>(
   }
 }
 
-/** Called for a message with `deliverAt`. Releases before 0.3.0 ignored the field, and published at once. */
+/** Called for a message with `deliverAt`. */
 export function warnOfDeliverAt(): void {
   warnOnce(
     'publishAll deliverAt',

@@ -21,7 +21,6 @@ import {
   type Nouns,
   nounsOf,
 } from '@gomq/protocol/internal'
-import { unsupported } from '../../session/broker-features.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'
@@ -43,8 +42,6 @@ export type EncodedJob = Pick<JobRequest, 'group'> & Partial<JobRequest>
 export class PublishEncoder {
   /** Largest value of a message, in bytes. After the handshake it is the broker's own limit. */
   messageBytesMax: number = MESSAGE_BYTES_MAX_DEFAULT
-  /** Whether the broker accepts delayed messages. True until the client knows that it does not. */
-  takesDelayed = true
   readonly #timeoutMs: number
   /** The last topic that passed the check. It is not checked again, so the initial value must be valid too. */
   #lastTopic = 'a'
@@ -89,9 +86,7 @@ export class PublishEncoder {
     const headers = id === undefined || own === null ? own : { ...own, [JOB_HEADER]: id }
     const ttlMs = options.ttlMs ?? 0
     let delay =
-      options.delayMs === undefined && options.deliverAt === undefined
-        ? undefined
-        : this.#delayOf(nouns, options, nowMs)
+      options.delayMs === undefined && options.deliverAt === undefined ? undefined : delayFor(nouns, options, nowMs)
     // A job waits for other jobs among the delayed messages.
     if (job?.after) delay ??= 1
     const dedupe = dedupeFor(nouns, options)
@@ -119,13 +114,6 @@ export class PublishEncoder {
     this.#checkSize(nouns, request.value, key, key === null && own === null ? null : request.headers)
     if (delay === undefined) return request
     return { ...request, topic: delayedTopicOf(topic), attributes: request.attributes | Attribute.DELAYED, delay }
-  }
-
-  /** @throws GomqError INVALID_ARGUMENT, UNSUPPORTED_FEATURE */
-  #delayOf(nouns: Nouns, options: PublishOptions, nowMs: number): number | undefined {
-    const delay = delayFor(nouns, options, nowMs)
-    if (delay !== undefined && !this.takesDelayed) throw unsupported('delays')
-    return delay
   }
 
   #checkSize(

@@ -51,8 +51,6 @@ export interface RequesterPort {
 }
 
 interface PendingRequest extends Waiter<Message> {
-  /** Whether a report of an error rejects the request. */
-  endsAtFailure: boolean
   /** Called when a responder reports a failed attempt. */
   handleFailure(reason: string): void
 }
@@ -99,10 +97,9 @@ export class Requester {
         let lastError: string | undefined
         const handleFailure = (reason: string) => {
           lastError = reason
-          if (pending.endsAtFailure)
-            reject(new GomqError('RESPONDER_FAILED', `the request to '${topic}' failed: ${reason}`))
+          if (options.failFast) reject(new GomqError('RESPONDER_FAILED', `the request to '${topic}' failed: ${reason}`))
         }
-        const pending: PendingRequest = { resolve, reject, handleFailure, endsAtFailure: false }
+        const pending: PendingRequest = { resolve, reject, handleFailure }
         this.#pending.set(id, pending)
         let isSent = false
         const timeOut = () =>
@@ -119,12 +116,9 @@ export class Requester {
   async #send(id: string, topic: string, value: unknown, options: RequestOptions, timeoutMs: number): Promise<void> {
     this.#listening ??= this.#listen()
     const inbox = await this.#listening
-    const listeners = options.failFast ? await this.#checkListeners(topic, timeoutMs) : undefined
-    const pending = this.#pending.get(id)
+    if (options.failFast) await this.#checkListeners(topic, timeoutMs)
     // The request was aborted or timed out in the meantime.
-    if (pending === undefined) return
-    // A broker of 0.10.0 passes on the error of a bystander while another group may still reply.
-    pending.endsAtFailure = listeners !== undefined && !listeners.hasSeveralGroups
+    if (!this.#pending.has(id)) return
     const headers = {
       ...options.headers,
       [REPLY_TO_HEADER]: inbox,
@@ -142,10 +136,10 @@ export class Requester {
     })
   }
 
-  async #checkListeners(topic: string, timeoutMs: number): Promise<InterestrespPacket> {
+  async #checkListeners(topic: string, timeoutMs: number): Promise<void> {
     validateTopicName(topic)
     const answer = (await this.#port.ask({ type: PacketType.INTERESTREQ, topic }, timeoutMs)) as InterestrespPacket
-    if (answer.hasListener) return answer
+    if (answer.hasListener) return
     const message = `no client listens to '${topic}', so the request was not sent; start a responder, or try again`
     throw new GomqError('NO_RESPONDERS', message)
   }

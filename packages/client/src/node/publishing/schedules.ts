@@ -24,7 +24,6 @@ import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { contentOf } from '../jobs/job-details.js'
 import * as internal from '../member-keys.js'
-import { scheduleRefusal } from '../older-brokers.js'
 import { checkExtraOptions } from '../options/extra-options.js'
 import {
   checkOptions,
@@ -205,11 +204,7 @@ export class Schedules {
       'leave it out: each run is published once, and skipWhileOpen keeps runs from piling up',
     )
     const message = singleBatch(this.#port.encode(topic, value, options), this.#port.crc32)
-    const schedule = await this.#one({ type: PacketType.SCHEDULE, name: this.#prefix + name, settings, message }).catch(
-      (error) => {
-        throw scheduleRefusal(error)
-      },
-    )
+    const schedule = await this.#one({ type: PacketType.SCHEDULE, name: this.#prefix + name, settings, message })
     const warning = ignoredChange(version, schedule.settings.version ?? 0) ?? schedule.warning
     if (warning === undefined) return schedule
     warnOnce(`schedule ${name} ${warning}`, `the schedule ${JSON.stringify(name)}: ${warning}`)
@@ -247,8 +242,7 @@ export class Schedules {
 
   /**
    * Publishes the message now, even if the schedule is paused; the next run does not change.
-   * @throws GomqError OUTCOME_UNKNOWN  the connection to an old broker was lost; the message may be published
-   * @throws GomqError  or as {@link pause}
+   * @throws GomqError  as {@link pause}
    */
   run(name: string): Promise<Schedule> {
     return this.#change('run', name)

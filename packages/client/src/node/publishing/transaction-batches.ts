@@ -41,7 +41,6 @@ interface Tools {
 export class TransactionBatches {
   readonly #tools: Tools
   readonly #unsortedMax: number
-  readonly #hasColumns: boolean
   readonly #open: OpenBatch[] = []
   /** By each name of {@link lanesOf}: the last batch with such a message. */
   readonly #lastOf = new Map<string, number>()
@@ -50,12 +49,10 @@ export class TransactionBatches {
 
   /**
    * @param unsortedMax  number of batches from which jobs join earlier ones
-   * @param hasColumns   whether jobs of a queue that differ may share a batch
    */
-  constructor(tools: Tools, unsortedMax: number = Number.POSITIVE_INFINITY, hasColumns = true) {
+  constructor(tools: Tools, unsortedMax: number = Number.POSITIVE_INFINITY) {
     this.#tools = tools
     this.#unsortedMax = tools.keepsOrder ? Number.POSITIVE_INFINITY : unsortedMax
-    this.#hasColumns = hasColumns
   }
 
   /** Copies a message into a batch. @param job  set if the message is a job */
@@ -68,27 +65,22 @@ export class TransactionBatches {
   finish(): TransactionContent {
     const { crc32, keepsOrder } = this.#tools
     const batches = this.#open.map((each) => each.finish(crc32))
-    if (batches.length > TRANSACTION_BATCHES_MAX && !keepsOrder && this.#unsortedMax > 0)
-      return this.#again(batches, 0, this.#hasColumns)
+    if (batches.length > TRANSACTION_BATCHES_MAX && !keepsOrder && this.#unsortedMax > 0) return this.#again(batches, 0)
     const groups = new Set<string>()
     const ids = this.#open.map((each) => each.ids(this.#tools.random))
     const jobs = this.#open.map((each) => each.jobs(groups))
 
-    const withLongTopics = jobs.some((each) => each?.columns)
-      ? () => this.#again(batches, Number.POSITIVE_INFINITY, false)
-      : undefined
-    const promoted = (runningPriority: number) =>
-      this.#again(batches, this.#unsortedMax, this.#hasColumns, runningPriority)
+    const promoted = (runningPriority: number) => this.#again(batches, this.#unsortedMax, runningPriority)
     const orderNames = keepsOrder ? undefined : this.#orderNames
     const keyLanes = this.#keyLanes
-    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted, orderNames, keyLanes }
+    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), promoted, orderNames, keyLanes }
   }
 
   /** No job passes a message of one of its lanes. A parent has its own batch, so it stays behind its children. */
   #add(entry: BatchEntry, record: EntryRecord): void {
     const { job } = entry
     this.#noteOrder(entry, record)
-    const isMixing = this.#hasColumns && job !== undefined && isOfQueue(job.group)
+    const isMixing = job !== undefined && isOfQueue(job.group)
     const lanes = this.#open.length < this.#unsortedMax ? undefined : lanesOf(entry, record.key, isMixing)
     const own = lanes && job && this.#lastOf.get(lanes[0]!)
     const mayJoin = own !== undefined && lanes!.every((lane) => (this.#lastOf.get(lane) ?? -1) <= own)
@@ -107,13 +99,8 @@ export class TransactionBatches {
   }
 
   /** Builds the finished batches again in another way. */
-  #again(
-    batches: readonly Uint8Array[],
-    unsortedMax: number,
-    hasColumns: boolean,
-    promotedAbove?: number,
-  ): TransactionContent {
-    const again = new TransactionBatches(this.#tools, unsortedMax, hasColumns)
+  #again(batches: readonly Uint8Array[], unsortedMax: number, promotedAbove?: number): TransactionContent {
+    const again = new TransactionBatches(this.#tools, unsortedMax)
     for (const [at, batch] of batches.entries()) {
       const records = DeliveredRecords.ofBatch(batch, this.#tools.crc32)
       for (const [i, entry] of this.#open[at]!.entries.entries()) {

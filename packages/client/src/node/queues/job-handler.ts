@@ -68,7 +68,7 @@ export function parseJob(
     return new MessageChecker(own, onInvalid, accept).check(job)
   }
   if (json === undefined || kinds !== undefined) return check()
-  // The text goes first, because a program of 0.7.0 parses it in its schema or its handler.
+  // The text goes first, because a program may parse it in its schema or its handler.
   return new MessageChecker(own, () => undefined, accept).check(job).then((valid) => valid ?? check())
 }
 

@@ -11,7 +11,7 @@ import type { Subscription } from '../subscribing/subscription.js'
 import type { QueueTarget } from './queue-options.js'
 
 /** A reader needs neither the right to create its queue nor room for it. */
-const CANNOT_CREATE = ['NOT_AUTHORIZED', 'DISK_FULL', 'LIMIT_EXCEEDED', 'UNSUPPORTED_FEATURE']
+const CANNOT_CREATE = ['NOT_AUTHORIZED', 'DISK_FULL', 'LIMIT_EXCEEDED']
 
 /** What has happened to a job, in any worker. For its value, result or error, ask `queue.job(id)`. */
 export interface QueueEvent<Progress = unknown, Kind = string | null> {
@@ -51,10 +51,9 @@ export interface QueueEvents<Progress = unknown, Kind = string | null>
 
 /** What reading events needs from the client. */
 export interface EventsPort extends Pick<GroupPort, 'ask'> {
-  /** Optional only because the port of a released `Queue` has none. */
-  subscribe?(topic: string, options: SubscribeOptions): Promise<Subscription<EventValue>>
+  subscribe(topic: string, options: SubscribeOptions): Promise<Subscription<EventValue>>
   /** Calls `listener` at each new connection, until the returned function is called. */
-  onConnected?(listener: () => void): () => void
+  onConnected(listener: () => void): () => void
 }
 
 /** See `queue.events`. */
@@ -74,17 +73,17 @@ export async function openEvents(
   await askAboutQueue(port, group, create).catch((error) => {
     if (!CANNOT_CREATE.includes(GomqError.from(error).code)) throw error
   })
-  // An older broker refuses this question, and a queue that is missing or lacks the setting causes a warning.
+  // A queue that is missing or lacks the setting causes a warning.
   const check = () => askAboutQueue(port, group, { action: 'counts', settings: { events: true } })
   await check()
-  const subscription = await port.subscribe!(topic, {
+  const subscription = await port.subscribe(topic, {
     ...rest,
     ack: 'auto',
     ...(name != null && { name: `${topic}#${name}` }),
   })
   // The queue may have been made again while the broker did not know of this reader.
-  const stopChecks = port.onConnected?.(() => void silent(check()))
-  subscription[internal.onEnd](() => stopChecks?.())
+  const stopChecks = port.onConnected(() => void silent(check()))
+  subscription[internal.onEnd](() => stopChecks())
   return {
     [Symbol.asyncIterator]: () => eventsIn(subscription),
     close: (how) => subscription.unsubscribe(how),

@@ -10,9 +10,7 @@ import {
   queueOf,
   updatedRecord,
 } from '@gomq/protocol/internal'
-import { unsupported } from '../../session/broker-features.js'
 import { encodeValue } from '../../session/value-codec.js'
-import { defineAssignable } from '../former-names.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { packCheckpoint, packResult, unpacked } from '../jobs/job-results.js'
@@ -45,22 +43,7 @@ export class QueueJob<
 > extends GroupMessage<T> {
   static {
     printAs(QueueJob, 'QueueJob', (job) => ({ ...job.toJSON(), value: valueOrError(job) }))
-    defineAssignable(
-      QueueJob,
-      'checkpoint',
-      (job: QueueJob) => (job.#state ??= unpacked(job[internal.attempt].checkpoint ?? null)),
-    )
-    defineAssignable(QueueJob, 'postponements', (job: QueueJob) => job[internal.attempt].traits.postponements ?? 0)
   }
-
-  /** What this or an earlier attempt has last stored with {@link saveCheckpoint}; undefined before that. */
-  declare checkpoint?: State | undefined
-
-  /**
-   * How often the job was postponed, in all its attempts. `retry()` does not reset it. Always 0 with a broker before
-   * 0.10.0.
-   */
-  declare postponements: number
 
   /** The decoded checkpoint. */
   #state: unknown
@@ -77,9 +60,19 @@ export class QueueJob<
     return this.jobId ?? ''
   }
 
-  /** @deprecated Use {@link id}. */
-  override get jobId(): string | undefined {
-    return super.jobId
+  /** What this or an earlier attempt has last stored with {@link saveCheckpoint}; undefined before that. */
+  get checkpoint(): State | undefined {
+    return (this.#state ??= unpacked(this[internal.attempt].checkpoint ?? null)) as State | undefined
+  }
+
+  /** An assigned value is not stored, and lasts until the next save. */
+  set checkpoint(state: State | undefined) {
+    this.#state = state
+  }
+
+  /** How often the job was postponed, in all its attempts. `retry()` does not reset it. */
+  get postponements(): number {
+    return this[internal.attempt].traits.postponements ?? 0
   }
 
   /** The name of the job's queue. */
@@ -122,7 +115,6 @@ export class QueueJob<
    * newest 200 lines, cut to 1,000 characters. Does nothing once the job is settled or lost.
    */
   log(...parts: unknown[]): void {
-    if (!this[internal.attempt].traits.canLog) throw unsupported('jobCommands')
     this[internal.attempt].log(logLineOf(format(...parts)))
   }
 
@@ -136,8 +128,8 @@ export class QueueJob<
    *
    * @param chunk  any value that a result can be. Undefined writes nothing
    * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has an outcome, or this worker has lost the job
-   * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED, DISK_FULL, UNSUPPORTED_FEATURE  this or an
-   *   earlier chunk is not stored
+   * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED, DISK_FULL  this or an earlier chunk is not
+   *   stored
    */
   write(chunk: Chunk): Promise<void> {
     const attempt = this[internal.attempt]
@@ -174,7 +166,6 @@ export class QueueJob<
    *
    * @throws GomqError INVALID_ARGUMENT  an option is wrong, or the job would wait for itself
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  a child is not kept, or your user may not see it
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is too old
    * @throws GomqError  the other errors of `transaction.commit`
    */
   suspend(options: SuspendOptions<State> | SuspendWithChildren<State>): Promise<void> {
@@ -276,8 +267,6 @@ export class QueueJob<
     if (checkpoint === undefined) refuse('the checkpoint', checkpoint, 'a value, such as the number of the next step')
     await this[internal.attempt].sendCheckpoint(packCheckpoint(checkpoint)).finally(() => {
       this.#state = undefined
-      // A value that the handler has assigned would hide the stored one.
-      delete this.checkpoint
     })
   }
 

@@ -7,8 +7,6 @@ import {
   validatePinNames,
   withoutTraits,
 } from '@gomq/protocol/internal'
-import { unsupported } from '../../session/broker-features.js'
-import { keepFormerNames } from '../former-names.js'
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
 import type { FoundJob, Job } from '../jobs/job.js'
 import { askAboutQueue, type JobDetails } from '../jobs/job-details.js'
@@ -95,7 +93,6 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
       unpin: () => undefined,
       delete: () => undefined,
     })
-    keepFormerNames(Queue, 'target')
   }
 
   /** The name that was passed to `client.queue`. */
@@ -306,8 +303,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   /** Whether the queue is paused, even if a handler has asked for that. */
   async isPaused(): Promise<boolean> {
     const { isPaused } = await askAboutQueue(this.#port, this[internal.target].group, { action: 'counts' })
-    if (isPaused == null) throw unsupported('jobCommands')
-    return isPaused
+    return isPaused === true
   }
 
   /** Ends a pause, also one that a handler has asked for. */
@@ -361,7 +357,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   /**
    * Lists the connected workers of all processes. One over HTTP counts while it waits for jobs or holds some.
    *
-   * @throws GomqError NOT_AUTHORIZED, UNSUPPORTED_FEATURE
+   * @throws GomqError NOT_AUTHORIZED
    */
   async workers(): Promise<QueueWorkerInfo[]> {
     return (await this.#ask('workers')).workers!
@@ -371,7 +367,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    * Deletes the queue with its jobs, events, settings and schedules. Does nothing if it does not exist.
    *
    * @throws GomqError SUBSCRIPTION_IN_USE  it has workers; close them first
-   * @throws GomqError NOT_AUTHORIZED, UNSUPPORTED_FEATURE
+   * @throws GomqError NOT_AUTHORIZED
    */
   async delete(): Promise<void> {
     await this.#ask('delete')

@@ -16,7 +16,6 @@ import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { AckGroup } from '../../session/subscribing/ack-group.js'
 import { decodeAsText, decodeJson, decodeValue, isJson } from '../../session/value-codec.js'
-import { keepFormerNames } from '../former-names.js'
 import * as internal from '../member-keys.js'
 import { checkOptions, optionRules, type RulesOf } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
@@ -65,7 +64,6 @@ export interface MessageOwner {
 export class Message<T = unknown> {
   static {
     recogniseCopies(Message, 'Message')
-    keepFormerNames(Message, 'acknowledge', 'recordOrigin')
   }
 
   /**

@@ -140,11 +140,6 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
     return this.#hooks?.around(loop) ?? loop
   }
 
-  /** @deprecated The old name of {@link batches}. */
-  groups(): AsyncIterableIterator<readonly Message<T>[]> {
-    return this.batches()
-  }
-
   /**
    * Waits for the next message, without a loop. Concurrent calls are served in order. `done` is true after the
    * subscription has ended.

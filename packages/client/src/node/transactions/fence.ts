@@ -1,21 +1,14 @@
 import {
   type ConnackPacket,
-  GomqError,
   type LogRun,
   type Offset,
   PacketType,
   partingOffset,
   type TransactedPacket,
 } from '@gomq/protocol'
-import {
-  FENCE_TOPICS_MAX,
-  FENCES_FEATURE,
-  type FencerespPacket,
-  type JobrespPacket,
-  OUTBOX_HEADER,
-} from '@gomq/protocol/internal'
+import { FENCE_TOPICS_MAX, type FencerespPacket, type JobrespPacket, OUTBOX_HEADER } from '@gomq/protocol/internal'
 import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
-import { memberOf } from '../former-names.js'
+import * as internal from '../member-keys.js'
 import type { Transaction } from './transaction.js'
 
 const PROBE_ID = '00000000-0000-0000-0000-000000000000'
@@ -63,7 +56,7 @@ export interface FencedAck {
 
 /**
  * Sends for one of several processes that take turns, such as the relays of an outbox. When any of them calls
- * {@link take} again, the broker refuses what was sent before and arrives late. A broker before 0.5.0 fences nothing.
+ * {@link take} again, the broker refuses what was sent before and arrives late.
  */
 export class Fence {
   readonly #port: FencePort
@@ -75,16 +68,16 @@ export class Fence {
     this.#name = name
   }
 
-  /** Replaces the last sender. It must be called once. @returns undefined if the broker has no fences */
-  async take(topics: readonly string[]): Promise<BrokerView | undefined> {
+  /** Replaces the last sender. It must be called once. */
+  async take(topics: readonly string[]): Promise<BrokerView> {
     const token = this.#port.newToken()
     const view = await this.#ask(token, topics)
-    if (view !== undefined) this.#token = token
+    this.#token = token
     return view
   }
 
-  /** Asks the broker, and replaces no sender. @returns undefined if the broker has no fences */
-  look(topics: readonly string[] = []): Promise<BrokerView | undefined> {
+  /** Asks the broker, and replaces no sender. */
+  look(topics: readonly string[] = []): Promise<BrokerView> {
     return this.#ask(null, topics)
   }
 
@@ -114,11 +107,8 @@ export class Fence {
 
   /**
    * The end that the log had so many ms ago. It is after `offset` if the message there has come from an outbox.
-   *
-   * @returns undefined if the broker has no fences
    */
-  async endAgo(ms: number, offset?: number): Promise<number | undefined> {
-    if (this.#token === undefined) return undefined
+  async endAgo(ms: number, offset?: number): Promise<number> {
     const question = { name: this.#name, token: null, topics: [], agoMs: Math.max(0, Math.floor(ms)), offset }
     return ((await this.#port.ask({ type: PacketType.FENCEREQ, ...question })) as FencerespPacket).logEndOffset
   }
@@ -135,9 +125,8 @@ export class Fence {
     return (answer as JobrespPacket).isCancelled
   }
 
-  async #ask(token: number | null, topics: readonly string[]): Promise<BrokerView | undefined> {
+  async #ask(token: number | null, topics: readonly string[]): Promise<BrokerView> {
     const port = this.#port
-    if (!port.connack()?.features.includes(FENCES_FEATURE)) return undefined
     const ask = (own: number | null, some: string[]) =>
       port.ask({ type: PacketType.FENCEREQ, name: this.#name, token: own, topics: some }) as Promise<FencerespPacket>
     const [first, ...others] = partsOf(topics)
@@ -175,16 +164,7 @@ function partsOf(topics: readonly string[]): string[][] {
   return parts
 }
 
-/**
- * A fence of a `GomqClient`, which may be from another copy of this package.
- * @throws GomqError UNSUPPORTED_FEATURE  that copy is too old
- */
+/** A fence of a `GomqClient`, which may be from another copy of this package. */
 export function fenceOf(client: object, name: string): Fence {
-  const fencePort = memberOf<FencePort>(client, 'fencePort')
-  if (fencePort === undefined)
-    throw new GomqError(
-      'UNSUPPORTED_FEATURE',
-      'the outbox got a client older than @gomq/client 0.5.0; upgrade that package',
-    )
-  return new Fence(fencePort, name)
+  return new Fence(Object(client)[internal.fencePort], name)
 }

@@ -1,12 +1,11 @@
 import { type ConnackPacket, GomqError, type LogRun } from '@gomq/protocol'
 import { shown } from '@gomq/protocol/internal'
 import type { BrokerAccess } from '../connecting/address.js'
-import { memberOf } from '../former-names.js'
 import * as internal from '../member-keys.js'
 
 /** What a client knows about the log that it uses. */
 export interface LogView {
-  /** From its newest connection. Empty if it has never connected, or if the broker reports none. */
+  /** From its newest connection. Empty if it has never connected. */
   readonly runs: readonly LogRun[]
   /** Its brokers, as `host:port`. */
   readonly addresses: readonly string[]
@@ -19,8 +18,10 @@ export type LogViewer = () => LogView
 
 /** The view of a `GomqClient`, which may be from another copy of this package. It opens no connection. */
 export function logViewOf(client: { readonly isConnected: boolean }): LogView {
-  const runs = memberOf<{ connack(): ConnackPacket | undefined }>(client, 'fencePort')?.connack()?.logRuns ?? []
-  const addresses = memberOf<BrokerAccess>(client, 'access')?.addresses() ?? []
+  const port: { connack(): ConnackPacket | undefined } | undefined = Object(client)[internal.fencePort]
+  const access: BrokerAccess | undefined = Object(client)[internal.access]
+  const runs = port?.connack()?.logRuns ?? []
+  const addresses = access?.addresses() ?? []
   return {
     runs,
     addresses: addresses.map(({ host, port }) => `${host}:${port}`),
@@ -63,7 +64,7 @@ export function withViewer<T extends object>(made: T, viewer: LogViewer | undefi
   return Object.defineProperty(made, internal.logViewer, { value: viewer, configurable: true })
 }
 
-/** What {@link withViewer} has noted; undefined for a name, and for an object of an earlier release. */
+/** What {@link withViewer} has noted; undefined for a name. */
 export function viewerOf(made: unknown): LogViewer | undefined {
   return (made as { [internal.logViewer]?: LogViewer } | undefined)?.[internal.logViewer]
 }

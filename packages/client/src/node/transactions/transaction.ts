@@ -12,7 +12,6 @@ import { outcomesOf } from '../../session/publishing/batch-ids.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { Transacted } from '../../session/publishing/transactions.js'
-import { memberOf } from '../former-names.js'
 import type { Group } from '../groups/group.js'
 import { type AckOptions, GroupMessage, resultIn } from '../groups/group-message.js'
 import { WatchedCall } from '../groups/watched-call.js'
@@ -187,7 +186,7 @@ export class Transaction {
   // biome-ignore lint/suspicious/noExplicitAny: no other type fits the arguments of all overloads
   add(to: Group | string | { readonly name: string }, ...[second, third, fourth]: any): Job {
     this.#checkOpen()
-    const queue = memberOf<QueueTarget>(to, 'target')
+    const queue: QueueTarget | undefined = Object(to)[internal.target]
     const { job, options, name, value, checking } =
       queue !== undefined ? this.#forQueue(queue, second, third) : this.#forGroup(to as Group, second, third, fourth)
     this.#batches.add(this.#owner.encode(name, value, options, job), job)
@@ -267,7 +266,6 @@ export class Transaction {
     if (content.batches.length + this.#done.length === 0)
       throw new GomqError('INVALID_ARGUMENT', 'the transaction is empty; publish or acknowledge something first')
     this.#isCommitted = true
-    // A message of an earlier release of the client has no such attempt.
     this.#checks.push(...this.#ofGroups.flatMap((message) => message[internal.attempt]?.storedBeforeCommit() ?? []))
     const checking = this.#checks.length === 0 ? undefined : Promise.all(this.#checks)
     const committing = this.#owner.commit(content, this.#done, checking, this.#named)

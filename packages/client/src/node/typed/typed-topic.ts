@@ -15,7 +15,6 @@ import {
   warnOnce,
 } from '../options/option-rules.js'
 import type { PublishOptions, SubscribeOptions } from '../options/options.js'
-import type { WithOwnFields } from '../options/own-fields.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publishing/schedules.js'
 import type { Message } from '../subscribing/message.js'
 import type { Subscription } from '../subscribing/subscription.js'
@@ -177,9 +176,9 @@ export class TypedTopic<S extends StandardSchema> {
   }
 
   /** Calls a function with arrays of the messages that match the schema. See `client.worker`. */
-  worker<None extends never = never>(
+  worker(
     options: TypedWorkerOptions & { readonly batch: BatchOptions },
-    handler: ((messages: TypedGroupMessage<SchemaOutput<S>>[]) => unknown) | None,
+    handler: (messages: TypedGroupMessage<SchemaOutput<S>>[]) => unknown,
   ): Worker
   /**
    * Calls a function with each message of a group, as `client.worker` does. A message that does not match the schema
@@ -188,20 +187,7 @@ export class TypedTopic<S extends StandardSchema> {
    * A handler in a file gets a copy of what the schema returns, as `structuredClone` makes it: instances of your own
    * classes become plain objects. The schema and `onInvalid` run in the program's main thread.
    */
-  worker<_None extends never = never>(
-    options: TypedWorkerOptions | WithOwnFields<TypedWorkerOptions>,
-    handler: ((message: TypedGroupMessage<SchemaOutput<S>>) => unknown) | HandlerFile,
-  ): Worker
-  /** @ignore  For wrappers, as in `client.worker`. */
-  worker<_None extends never = never>(
-    options: TypedWorkerOptions | WithOwnFields<TypedWorkerOptions>,
-    handler:
-      | ((message: TypedGroupMessage<SchemaOutput<S>>) => unknown)
-      | ((messages: TypedGroupMessage<SchemaOutput<S>>[]) => unknown)
-      | HandlerFile,
-  ): Worker
-  /** @ignore */
-  worker<_None extends never = never>(
+  worker(
     options: TypedWorkerOptions,
     handler: ((message: TypedGroupMessage<SchemaOutput<S>>) => unknown) | HandlerFile,
   ): Worker

@@ -7,7 +7,6 @@ import * as internal from '../member-keys.js'
 import { asError } from '../thrown-value.js'
 import type { DrainedEvent } from './drained-event.js'
 import { isLastAttempt, runsOnce } from './last-attempt.js'
-import type { LevelWaits } from './level-waits.js'
 import { UnheardErrors } from './unheard-errors.js'
 import { STOPPED_AT_CHECKPOINT, type WorkerClosing } from './worker-closing.js'
 import type { WorkerListeners } from './worker-events.js'
@@ -22,7 +21,6 @@ interface OutcomeParts<T> {
   readonly listeners: WorkerListeners<T>
   readonly closing: WorkerClosing<T>
   readonly drained: DrainedEvent<T>
-  readonly levelWaits: LevelWaits
 }
 
 /**
@@ -36,7 +34,7 @@ interface OutcomeParts<T> {
  *     interrupted, or it threw after an abort   see `abandon`
  *     it returned, and its output is stored     done             completed
  *     a save or a write was refused for good    dead letter      dead
- *     it needs room or a feature level          postponed        failed
+ *     it needs room                             postponed        failed
  *     any other error                           retry            failed; dead after the last attempt
  */
 export class HandlerOutcomes<T> {
@@ -122,10 +120,7 @@ export class HandlerOutcomes<T> {
   }
 
   #settleFailed(message: GroupMessage<T>, error: unknown): void {
-    const { levelWaits } = this.#parts
     if (diesOfRefusal(message, error)) message[internal.attempt].giveUp('dead', error)
-    else if (levelWaits.handleThrown(message, error))
-      message.postpone(levelWaits.nextWaitMs(performance.now())).catch(() => {})
     else message[internal.attempt].giveUp('retry', error)
   }
 

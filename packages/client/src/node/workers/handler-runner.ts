@@ -1,40 +1,31 @@
 import { jobTraitsOf } from '@gomq/protocol/internal'
-import type { GroupMessage } from '../groups/group-message.js'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
 import type { EventLoopTurns } from './event-loop-turns.js'
 import { HandlerCalls, type Work } from './handler-calls.js'
-import type { HandlerOutcomes } from './handler-outcomes.js'
-import type { LevelWaits } from './level-waits.js'
 
 /** What the runner needs from its worker. */
-interface RunnerParts<T> {
+interface RunnerParts {
   readonly group: string
   readonly isQueue: boolean
   /** The worker's time limit; infinite if it has none. */
   readonly timeoutMs: number
   readonly hasThreads: boolean
   readonly turns: EventLoopTurns
-  readonly levelWaits: LevelWaits
-  readonly outcomes: HandlerOutcomes<T>
   ackTimeoutMs(): number
   /** See `TrackedJob`. */
   handlePromoted(): void
 }
 
-/** Prepares each call of a worker's handler: finds its time limit, tracks its follow-up jobs, repeats refused saves. */
+/** Prepares each call of a worker's handler: finds its time limit, and tracks its follow-up jobs. */
 export class HandlerRunner<T> {
   /** Enforces the time limits, and finds handlers that hang. */
   readonly calls: HandlerCalls<T>
-  readonly #parts: RunnerParts<T>
+  readonly #parts: RunnerParts
 
-  constructor(handle: (work: Work<T>) => unknown, parts: RunnerParts<T>) {
+  constructor(handle: (work: Work<T>) => unknown, parts: RunnerParts) {
     this.#parts = parts
-    this.calls = new HandlerCalls(
-      (work) => (parts.levelWaits.isEmpty ? handle(work) : this.#resume(work, handle)),
-      parts.ackTimeoutMs,
-      parts.hasThreads,
-    )
+    this.calls = new HandlerCalls(handle, parts.ackTimeoutMs, parts.hasThreads)
   }
 
   /** Calls the handler. @returns what it returns, perhaps as a promise */
@@ -68,17 +59,5 @@ export class HandlerRunner<T> {
       },
       handlePromoted: this.#parts.handlePromoted,
     }
-  }
-
-  /** Calls the handler without the jobs whose saves are still refused. */
-  async #resume(work: Work<T>, handle: (work: Work<T>) => unknown): Promise<unknown> {
-    const { outcomes, levelWaits } = this.#parts
-    const resumed: GroupMessage<T>[] = []
-    for (const job of 'topic' in work ? [work] : work)
-      await levelWaits.save(job).then(
-        () => resumed.push(job),
-        (error) => outcomes.handleFailure(job, error),
-      )
-    return resumed.length === 0 ? undefined : handle('topic' in work ? work : resumed)
   }
 }

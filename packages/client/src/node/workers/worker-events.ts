@@ -1,6 +1,5 @@
 import type { GomqError } from '@gomq/protocol'
 import type { GroupMessage } from '../groups/group-message.js'
-import type { LaterEvents } from '../later-events.js'
 import { Listeners } from '../listeners.js'
 
 /**
@@ -14,7 +13,7 @@ type Thrown = any
  * The events of a worker and the arguments of their listeners. The end of an attempt is emitted when its handler has
  * ended and the broker has stored its outcome.
  */
-export interface WorkerEvents<T = unknown> extends LaterEvents<LaterWorkerEvents<T>> {
+export interface WorkerEvents<T = unknown> {
   /**
    * The attempt failed, because the handler threw, took longer than `timeoutMs`, or called `message.nack()`. The
    * message is tried again after a while, unless the handler had acknowledged it. `error` is what the handler threw, or
@@ -33,9 +32,6 @@ export interface WorkerEvents<T = unknown> extends LaterEvents<LaterWorkerEvents
    * it also waits for retries that are due within that time.
    */
   drained: () => void
-}
-
-interface LaterWorkerEvents<T> {
   /** An attempt begins: the handler is about to get the message. */
   active: (info: { readonly message: GroupMessage<T> }) => void
   /** The message is done, and the broker has stored that. `result` is what the handler returned. */

@@ -24,11 +24,11 @@ import {
   checkOptions,
   duration,
   integer,
+  isRecord,
   optionRules,
   type RulesOf,
   refuse,
 } from '../options/option-rules.js'
-import { hasAnyField, laterOption } from '../options/own-fields.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { HandlerThreads } from '../threads/handler-threads.js'
 import { atMost } from '../timer.js'
@@ -39,7 +39,6 @@ import { EventLoopTurns } from './event-loop-turns.js'
 import type { Work } from './handler-calls.js'
 import { HandlerOutcomes } from './handler-outcomes.js'
 import { HandlerRunner } from './handler-runner.js'
-import { LevelWaits } from './level-waits.js'
 import type { LoopParts } from './loop-parts.js'
 import { MessageLoop } from './message-loop.js'
 import { RunningMessages } from './running-messages.js'
@@ -85,7 +84,7 @@ const CONCURRENCY = integer(1, 10_000)
 const workerRules: RulesOf<WorkerOptions> = optionRules<WorkerOptions & { batch?: BatchOptions }>(
   {
     ...GROUP_RULES,
-    batch: laterOption('an object such as { size: 100, waitMs: 50 }', (value) => hasAnyField(value, 'size', 'waitMs')),
+    batch: { expected: 'an object such as { size: 100, waitMs: 50 }', accepts: isRecord },
     concurrency: CONCURRENCY,
     timeoutMs: duration,
   },
@@ -153,8 +152,6 @@ export class Worker<T = unknown> {
 
     const listeners = this.#listeners
     const running = this.#running
-    // Tracks the jobs that are postponed because saving a checkpoint or payload needs a higher feature level.
-    const levelWaits = new LevelWaits()
     const ackTimeoutMs = () => this.#subscription!.settings!.ackTimeoutMs
     const closing = new WorkerClosing(running, signal?.aborted === true, {
       stopTaking: () => void this.#subscribing.then((subscription) => subscription?.stop()).catch(() => {}),
@@ -165,15 +162,13 @@ export class Worker<T = unknown> {
     const drained = new DrainedEvent({ isQueue, listeners, running, closing, subscription: () => this.#subscription })
     this.#closing = closing
     this.#drained = drained
-    this.#outcomes = new HandlerOutcomes({ name: this.#name, hooks, listeners, closing, drained, levelWaits })
+    this.#outcomes = new HandlerOutcomes({ name: this.#name, hooks, listeners, closing, drained })
     this.#runner = new HandlerRunner(handle, {
       group,
       isQueue,
       timeoutMs: timeoutMs ?? Number.POSITIVE_INFINITY,
       hasThreads: threads !== undefined,
       turns: this.#eventLoopTurns,
-      levelWaits,
-      outcomes: this.#outcomes,
       ackTimeoutMs,
       handlePromoted: () => this.#subscription![internal.handlePromoted](),
     })

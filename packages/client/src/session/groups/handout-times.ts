@@ -33,7 +33,7 @@ export class HandoutTimes {
     return this.#readingMs
   }
 
-  /** The next broker may be too old to take readings. */
+  /** The next connection has no reading. */
   handleClosed(): void {
     this.#isTold = false
   }

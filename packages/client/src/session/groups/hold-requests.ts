@@ -1,5 +1,5 @@
 import { type Packet, PacketType } from '@gomq/protocol'
-import { HOLD_LISTS_FEATURE, JOB_HOLDS_FEATURE, LISTED_JOBS_MAX } from '@gomq/protocol/internal'
+import { LISTED_JOBS_MAX } from '@gomq/protocol/internal'
 
 /** Keeps the next attempt of a job from starting, so that a `job.update` can follow the outcome. */
 export interface HoldRequest {
@@ -12,7 +12,6 @@ export interface HoldRequest {
 
 /** What {@link HoldRequests} needs from its session. */
 interface HoldRequestsPort {
-  hasFeature(feature: string): boolean
   nextRequestId(): number
   send(packet: Packet): void
 }
@@ -49,11 +48,9 @@ export class HoldRequests {
 
   #send(action: 'hold' | 'unhold', holds: readonly HoldRequest[]): void {
     const port = this.#port
-    if (!port.hasFeature(JOB_HOLDS_FEATURE)) return
-    const countMax = port.hasFeature(HOLD_LISTS_FEATURE) ? LISTED_JOBS_MAX : 1
     for (let from = 0, to = 1; from < holds.length; from = to++) {
       const { group, member, handout, id, holdMs } = holds[from]!
-      while (to - from < countMax && holds[to]?.member === member && holds[to]!.holdMs === holdMs) to++
+      while (to - from < LISTED_JOBS_MAX && holds[to]?.member === member && holds[to]!.holdMs === holdMs) to++
       port.send({
         type: PacketType.QUEUEREQ,
         requestId: port.nextRequestId(),
@@ -64,7 +61,7 @@ export class HoldRequests {
         settings: null,
         holder: { member, handout },
         holdMs,
-        otherJobs: countMax > 1 ? holds.slice(from + 1, to) : undefined,
+        otherJobs: holds.slice(from + 1, to),
       })
     }
   }

@@ -112,14 +112,6 @@ export interface Handout extends NumberedHandout {
 export class Membership {
   readonly id: number
   readonly request: MembershipRequest
-  /** Whether the broker can pause a tenant or the group together with a postponed message. */
-  canPause = false
-  /** Whether the broker keeps the logs of jobs. */
-  canLog = false
-  /** Whether the broker counts the cost of messages. */
-  canCharge = false
-  /** Whether the broker lets a member take its credit back. */
-  canResetCredit = false
   /** Identifies this member to the broker on all its connections. */
   readonly key: number
   /** The words for errors: "job" and "queue", or "message" and "group". */
@@ -153,9 +145,6 @@ export class Membership {
 
   // What the broker has said
   #settings: GroupSettings | undefined
-  /** Whether the broker keeps messages for a member whose connection is lost. */
-  #brokerKeepsMessages = false
-  #reportsStarts = false
   /** Number of the last handout that has arrived since the client last joined; 0: none. */
   #lastHandout = 0
   /** Tells how old a handout is. A fresh one proves that the broker still counts on this member. */
@@ -201,19 +190,9 @@ export class Membership {
     return this.#held.count > 0 || this.#revoked.size > 0
   }
 
-  /** How long the broker may keep this member's messages after a lost connection, in ms; 0 for an old broker. */
+  /** How long the broker may keep this member's messages after a lost connection, in ms; 0 before it has joined. */
   get keptMs(): number {
-    return this.#brokerKeepsMessages ? this.#settings!.ackTimeoutMs : 0
-  }
-
-  /** Whether the broker wants to know of each start. */
-  get reportsStarts(): boolean {
-    return this.#reportsStarts
-  }
-
-  /** Whether the broker can hand a message out later without counting the attempt. */
-  get canPostpone(): boolean {
-    return this.#brokerKeepsMessages
+    return this.#settings?.ackTimeoutMs ?? 0
   }
 
   /** Undefined: the program does not listen, so the broker tells another worker. */
@@ -283,7 +262,7 @@ export class Membership {
    * @param isNew  whether this is the first such packet on the connection
    */
   handleJoined(packet: JoinedPacket, isNew: boolean): void {
-    const { settings, isKept, lost, revoked, passedOver, expectsBegin, mayFetchAhead } = packet
+    const { settings, lost, revoked, passedOver, mayFetchAhead } = packet
     // Only at the first join can the settings of other workers be left over from an earlier deployment.
     this.#listener.handleSettings?.(settings as GroupSettings, (!this.#settings && packet.setByWorkers) || [])
     this.#settings = settings as GroupSettings
@@ -295,10 +274,6 @@ export class Membership {
       this.#progressReports.handleJoined()
       const settled = this.#settlements.waiting.flatMap(({ charged }) => charged)
       this.#chargeReports.sendAgain([...this.#held.toArray(), ...this.#revoked, ...settled])
-      this.#brokerKeepsMessages = isKept ?? false
-      this.#reportsStarts = expectsBegin ?? false
-      // Brokers of earlier releases give all of a member's messages to other consumers when its connection ends.
-      if (!this.#brokerKeepsMessages) this.#loseAll(reassigned('the connection to the broker was lost', this.#nouns))
     }
     if (lost != null) this.#handleLost(lost, isNew)
     if (revoked != null) this.#revoke(rangesOf(revoked))
@@ -457,11 +432,7 @@ export class Membership {
     this.#nowMs = nowMs
     if (message.isSettled || !this.#isStillOurs(message)) return 'never'
     if (message.start === 'asked') return 'later'
-    if (
-      !this.#reportsStarts ||
-      !this.#startReports.mustAsk(message.handout, message.isStartStored, this.#settings!, nowMs)
-    )
-      return 'now'
+    if (!this.#startReports.mustAsk(message.handout, message.isStartStored, this.#settings!, nowMs)) return 'now'
     this.#startReports.ask(message)
     this.#markDirty()
     return 'later'
@@ -469,7 +440,6 @@ export class Membership {
 
   /** Whether {@link begin} would have to ask the broker about the next message. */
   mustAskForNext(nowMs: number): boolean {
-    if (!this.#reportsStarts) return false
     const { next } = this.#prefetch
     if (next === undefined) return false
     const { handout, records, index } = next
@@ -525,7 +495,7 @@ export class Membership {
 
   /** Marks a message as begun. @returns whether the broker is still to be told */
   #markBegun(message: HeldMessage, nowMs: number): boolean {
-    const isReported = this.#reportsStarts && !message.isStartStored
+    const isReported = !message.isStartStored
     message.start = 'begun'
     message.onAnswer = undefined
     this.#wakeNextInLine()
@@ -664,7 +634,7 @@ export class Membership {
 
   /** Whether unsent outcomes must reach the broker, and the broker would accept them on the next connection. */
   get outlivesConnection(): boolean {
-    return this.#brokerKeepsMessages && this.#settlements.waiting.some(({ mustArrive }) => mustArrive)
+    return this.#settlements.waiting.some(({ mustArrive }) => mustArrive)
   }
 
   /** Removes and returns the outcomes to send, in order. */
@@ -830,7 +800,6 @@ export class Membership {
     this.#obeyedRecalls = 0
     this.#prefetch.handleClosed()
     this.#settlements.handleClosed(asked)
-    if (!this.#brokerKeepsMessages) this.#loseAll(reassigned('the connection to the broker was lost', this.#nouns))
   }
 
   /**

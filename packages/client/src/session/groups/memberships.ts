@@ -11,18 +11,7 @@ import {
   type SettledPacket,
   type WindowPacket,
 } from '@gomq/protocol'
-import {
-  COSTS_FEATURE,
-  CREDIT_RESET_FEATURE,
-  type DeathsPacket,
-  isOfQueue,
-  JOB_ROWS_FEATURE,
-  JOBS_FEATURE,
-  nounsOf,
-  PIPELINING_FEATURE,
-  TENANTS_FEATURE,
-} from '@gomq/protocol/internal'
-import { needsOfGroup, refusalOfNeeds } from '../broker-features.js'
+import { type DeathsPacket, isOfQueue, nounsOf } from '@gomq/protocol/internal'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
@@ -39,7 +28,6 @@ const FIRST_ID = 0x8000_0000
 export interface MembershipsPort extends SubscriptionsPort {
   /** Largest value of a message, and so of a result, in bytes. */
   readonly messageBytesMax: number
-  hasFeature(feature: string): boolean
   nowMs(): number
   /** A random number that cannot be guessed. */
   nextMemberKey(): number
@@ -225,10 +213,6 @@ export class Memberships {
     entry.isStanding = true
     entry.hasSaidClosing = false
     entry.nextSignMs = 0
-    entry.membership.canPause = this.#port.hasFeature(TENANTS_FEATURE)
-    entry.membership.canLog = this.#port.hasFeature(JOB_ROWS_FEATURE)
-    entry.membership.canCharge = this.#port.hasFeature(COSTS_FEATURE)
-    entry.membership.canResetCredit = this.#port.hasFeature(CREDIT_RESET_FEATURE)
     entry.membership.handleJoined(packet, isNew)
     // A transaction that has waited for this join may be sent before the next flush.
     this.#sendCharges(entry.membership)
@@ -342,8 +326,7 @@ export class Memberships {
         const { ackTimeoutMs } = membership.settings!
         entry.nextSignMs = nowMs + Math.min(GROUP_SIGN_MS, ackTimeoutMs / 4)
         this.#port.send({ type: PacketType.PINGREQ, requestId: this.#port.nextRequestId() })
-        // An older broker is silent for longer while it receives a large message.
-        if (membership.reportsStarts) this.#port.expectAnswer(Math.max(GROUP_PING_MS_MIN, ackTimeoutMs / 2))
+        this.#port.expectAnswer(Math.max(GROUP_PING_MS_MIN, ackTimeoutMs / 2))
       }
     }
   }
@@ -362,9 +345,6 @@ export class Memberships {
   }
 
   #sendJoin(entry: Entry, isNew: boolean = entry.membership.settings === undefined): void {
-    const { group, settings } = entry.membership.request
-    const refusal = refusalOfNeeds(this.#port, () => ['groups', ...needsOfGroup(group, settings)])
-    if (refusal !== undefined) return this.#end(entry, refusal)
     const requestId = this.#port.nextRequestId()
     this.#asked.set(requestId, { what: 'join', entry, isNew, sentMs: entry.membership.knownMs })
     const packet = entry.membership.joinPacket(requestId, isNew)
@@ -376,7 +356,7 @@ export class Memberships {
   #sendCredit(membership: Membership): void {
     const credit = membership.takeCredit()
     if (credit === undefined) return
-    const clockMs = this.#port.hasFeature(PIPELINING_FEATURE) ? membership.takeReading(this.#port.nowMs()) : undefined
+    const clockMs = membership.takeReading(this.#port.nowMs())
     this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit, clockMs })
   }
 
@@ -405,14 +385,13 @@ export class Memberships {
 
   #sendCharges(membership: Membership): void {
     for (const report of membership.takeCharges())
-      if (membership.canCharge) this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })
+      this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })
   }
 
   #sendProgress(membership: Membership): void {
     this.#sendCharges(membership)
     for (const report of membership.takeProgress(this.#port.nowMs()))
-      if (this.#port.hasFeature(report.lines ? JOB_ROWS_FEATURE : JOBS_FEATURE))
-        this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })
+      this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })
   }
 
   #sendSettlements(entry: Entry): void {
@@ -440,8 +419,7 @@ export class Memberships {
   #askForDeaths(entry: Entry, isListening: boolean): void {
     const { id: subscriptionId, request } = entry.membership
     entry.isListening = isListening
-    if (isOfQueue(request.group) && this.#port.hasFeature(JOB_ROWS_FEATURE))
-      this.#port.send({ type: PacketType.DEATHREQ, subscriptionId, isListening })
+    if (isOfQueue(request.group)) this.#port.send({ type: PacketType.DEATHREQ, subscriptionId, isListening })
   }
 
   #sendCreditReset(entry: Entry): void {

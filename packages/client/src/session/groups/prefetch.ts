@@ -17,7 +17,6 @@ interface Member {
   readonly request: MembershipRequest
   readonly settings: GroupSettings | undefined
   readonly isOver: boolean
-  readonly canResetCredit: boolean
   readonly knownMs: number
 }
 
@@ -107,7 +106,7 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
     const fetched = this.#grantedMessages + this.#inbox.messages
     const mayExceed = slots > this.#slots && fetched > 0 && fetched + this.#held.count > this.#slots
     this.#slots = slots
-    if (mayExceed && this.#member.canResetCredit) this.#stopFetchingAhead()
+    if (mayExceed) this.#stopFetchingAhead()
     return slots
   }
 
@@ -207,7 +206,7 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
    */
   giveBack(cancelled?: OffsetRanges, followsOthers = false): void {
     const mayBePassed = (followsOthers || this.#inbox.messages > 0) && this.#grantedMessages > 0 && !this.#member.isOver
-    if (mayBePassed && (this.#member.canResetCredit || this.#tenantShares.isAhead)) this.#resetCredit()
+    if (mayBePassed) this.#resetCredit()
     this.#waitingSinceMs = undefined
     this.#inbox.drain((handout, offset) =>
       cancelled?.has(offset)
@@ -236,7 +235,7 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
 
   /** See `Membership.recallCredit`. */
   resetUnusedCredit(then: () => void): void {
-    if (!this.#member.canResetCredit || !this.#isOnDemand || this.#grantedMessages === 0) return then()
+    if (!this.#isOnDemand || this.#grantedMessages === 0) return then()
     this.#creditReset ??= { isSent: false, waiting: [] }
     this.#creditReset.waiting.push(then)
     this.#markDirty()

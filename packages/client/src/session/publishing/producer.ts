@@ -58,8 +58,6 @@ export interface ProducerPort {
   readonly keepsOrder?: boolean
   /** The time `nowMs` in milliseconds since 1970. Without it, `nowMs` itself counts from 1970. */
   wallMs?(nowMs: number): number
-  /** Whether the broker knows PUBLIST. @internal */
-  takesLists?(): boolean
   nextRequestId(): number
   send(packet: Packet): void
   /** Whether the connection accepts packets: it is established, not stale, and its output is not blocked. */
@@ -193,16 +191,6 @@ export class Producer {
   waitForBufferSpace(share: number, waiter: Waiter<void>): void {
     if (this.hasBufferSpace(share)) waiter.resolve()
     else this.#paced.push({ share, waiter })
-  }
-
-  /** @deprecated The old name of {@link hasBufferSpace}. */
-  isRoomy(share: number): boolean {
-    return this.hasBufferSpace(share)
-  }
-
-  /** @deprecated The old name of {@link waitForBufferSpace}. */
-  waitForRoom(share: number, waiter: Waiter<void>): void {
-    this.waitForBufferSpace(share, waiter)
   }
 
   /**
@@ -533,7 +521,7 @@ export class Producer {
     const place = [first]
     if (this.#diskFullWait.refusal !== undefined) return place
     for (let next = this.#queue.first; next !== undefined; next = this.#queue.first) {
-      if (!mayShare(place, next) || this.#isHeld(next) || !this.#port.takesLists?.()) break
+      if (!mayShare(place, next) || this.#isHeld(next)) break
       place.push(next)
       this.#queue.shift()
     }
@@ -584,7 +572,7 @@ export class Producer {
 
   #send(place: readonly PublishBatch[]): void {
     for (const batch of place) batch.sends++
-    if (place.length > 1 && this.#port.takesLists?.()) {
+    if (place.length > 1) {
       const publishes = place.map(({ requestId, bytes }) => ({ requestId, batch: bytes }))
       this.#port.send({ type: PacketType.PUBLIST, publishes })
     } else for (const batch of place) this.#sendAlone(batch)

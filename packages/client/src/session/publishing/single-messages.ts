@@ -1,32 +1,18 @@
-import {
-  BATCH_IDS_FEATURE,
-  type Crc32,
-  DEDUPE_MS_MAX,
-  dueMsOf,
-  GomqError,
-  PacketType,
-  type PubidackPacket,
-  stampProducer,
-} from '@gomq/protocol'
+import { type Crc32, type GomqError, PacketType, type PubidackPacket, stampProducer } from '@gomq/protocol'
 import { batchOfRanges, NO_PRODUCER } from '@gomq/protocol/internal'
 import { SINGLE_MESSAGES_MAX } from '../limits.js'
 import type { BrokerAnswer, BrokerRequest } from '../pending-requests.js'
 import type { Waiter } from '../waiter.js'
 import type { PublishBatch } from './publish-batch.js'
 
-const TOO_LATE =
-  'a broker before @gomq/broker 0.4.0 would deliver a message with replace after 366 days at the latest; upgrade it, or publish without replace'
-
 /** What {@link SingleMessages} needs from its session. */
 export interface SingleMessagesPort {
   readonly crc32: Crc32
-  hasFeature(feature: string): boolean
-  wallMs(nowMs: number): number
   /** See `PendingRequests.ask`. */
   ask(request: BrokerRequest, waiter: Waiter<BrokerAnswer>, timeoutMs: number): void
 }
 
-/** Sends a PUBID for each message of a batch with ids: to a broker before 0.4.0, and after a refusal at a limit. */
+/** Sends a PUBID for each message of a batch with ids: if the batch may be stored, or was refused at a limit. */
 export class SingleMessages {
   readonly #port: SingleMessagesPort
   #unanswered = 0
@@ -37,7 +23,7 @@ export class SingleMessages {
 
   /** Whether the batch must be sent in this way. One that may be stored is only recognised message by message. */
   isNeededFor({ ids, isDoubted, isSplit }: PublishBatch): boolean {
-    return ids !== undefined && (isDoubted || isSplit || !this.#port.hasFeature(BATCH_IDS_FEATURE))
+    return ids !== undefined && (isDoubted || isSplit)
   }
 
   /** Whether further batches must wait. */
@@ -53,10 +39,6 @@ export class SingleMessages {
   send(batch: PublishBatch, nowMs: number, onSettled: () => void): void {
     const { crc32, ask } = this.#port
     const { ids, dedupeMs, isReplacing, callId } = batch.ids!
-    const wallMs = this.#port.wallMs(nowMs)
-    const isForOldBroker = !batch.isDoubted && !this.#port.hasFeature(BATCH_IDS_FEATURE)
-    const isTooLate =
-      isForOldBroker && isReplacing && dedupeMs === DEDUPE_MS_MAX && dueMsOf(batch.bytes, wallMs) > wallMs + dedupeMs
     const heldMs = batch.call?.heldMs(nowMs) ?? 0
     const timeoutMs = Math.max(1, Math.ceil(batch.deadlineMs - nowMs))
     const waiters = batch.takeWaiters()
@@ -75,10 +57,6 @@ export class SingleMessages {
       const reject = (error: GomqError) => {
         settled()
         waiter.reject(error)
-      }
-      if (isTooLate) {
-        reject(new GomqError('UNSUPPORTED_FEATURE', TOO_LATE))
-        continue
       }
       const single = batchOfRanges(batch.bytes, [i, i + 1], crc32)
       stampProducer(single, NO_PRODUCER, crc32)

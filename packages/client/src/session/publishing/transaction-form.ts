@@ -1,15 +1,13 @@
-import { type BatchIds, GomqError, REQUEST_IDS_MAX, TRANSACTION_BATCHES_MAX, topicOf, utf8Bytes } from '@gomq/protocol'
+import { type BatchIds, GomqError, REQUEST_IDS_MAX, TRANSACTION_BATCHES_MAX, utf8Bytes } from '@gomq/protocol'
 import {
   type BatchJobs,
   isBulk,
   type JobColumns,
-  levelOfTraits,
   SETTLE_RESULTS_MAX,
   SUSPENSIONS_MAX,
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
 } from '@gomq/protocol/internal'
-import { type Needs, needsOfGroup } from '../broker-features.js'
 import { resultBytes } from '../groups/settlements.js'
 import type { TransactedMessage } from './transacted-message.js'
 
@@ -32,33 +30,11 @@ export interface TransactionForm {
   readonly ids: (BatchIds | null)[] | undefined
   /** For each batch, the jobs that its messages are, or null. Undefined if no message is a job. */
   readonly jobs: (BatchJobs | null)[] | undefined
-  /** Set if batches have columns: the same messages for a broker that takes none. */
-  readonly withLongTopics?: (() => TransactionForm) | undefined
 }
 
 /** Whether each message has a `dedupeId`. A `unique` name is not enough, because it is free once its job has ended. */
 export function isDeduplicated({ batches, ids }: TransactionForm): boolean {
   return batches.every((_, i) => ids?.[i]?.ids.every(Boolean))
-}
-
-/** What a broker must have to store the transaction. */
-export function needsOf({ batches, ids, jobs }: TransactionForm): Needs {
-  const ofJobs = (each: BatchJobs | null): Needs =>
-    each
-      ? [
-          each.isUniqueWhileWaiting && 'queues',
-          ...needsOfGroup(each.group, each.settings),
-          each.onChildFailure && 'flows',
-          each.isExclusive && 'exclusiveImports',
-        ]
-      : []
-  return [
-    jobs && 'jobs',
-    ...(jobs ?? []).flatMap(ofJobs),
-    'transactions',
-    ids && 'idsInTransactions',
-    ...(jobs ? batches.map((batch) => levelOfTraits(topicOf(batch))?.trait) : []),
-  ]
 }
 
 /** Bytes for the id of a suspended job's child, and for its index among the duplicates. */
@@ -94,12 +70,8 @@ export function refusalOfSize(
   if (suspensions.length > SUSPENSIONS_MAX) return tooMany(`${suspensions.length} suspended jobs`, SUSPENSIONS_MAX)
   if (bulkBytesMax !== undefined) return undefined
   if (allIds.length > REQUEST_IDS_MAX) return tooMany(`${allIds.length} messages with a dedupeId`, REQUEST_IDS_MAX)
-  if (batches.length > TRANSACTION_BATCHES_MAX) {
-    const advice = isBulk(jobs)
-      ? 'jobs that differ share one from @gomq/broker 0.6.0 on'
-      : 'messages in a row to one topic share one'
-    return tooMany(`${batches.length} batches`, `${TRANSACTION_BATCHES_MAX}; ${advice}`)
-  }
+  if (batches.length > TRANSACTION_BATCHES_MAX)
+    return tooMany(`${batches.length} batches`, `${TRANSACTION_BATCHES_MAX}; messages in a row to one topic share one`)
   return bytes <= bytesMax ? undefined : tooMany(`${bytes} bytes`, bytesMax)
 }
 

@@ -1,6 +1,5 @@
 import {
   ACK_RANGES_MAX,
-  CALLS_FEATURE,
   GomqError,
   type Packet,
   PacketType,
@@ -8,24 +7,15 @@ import {
   type TransactionAck,
   topicOf,
 } from '@gomq/protocol'
-import {
-  isNoRoomForJobs,
-  JOB_ROWS_FEATURE,
-  laneOf,
-  type Nouns,
-  nounsOf,
-  PIPELINING_FEATURE,
-} from '@gomq/protocol/internal'
-import { type Needs, refusalOfNeeds } from '../broker-features.js'
+import { isNoRoomForJobs, laneOf, type Nouns, nounsOf } from '@gomq/protocol/internal'
 import { reassigned } from '../groups/membership.js'
-import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'
 import { asRepeatable, repeatAdvice } from '../repeatable.js'
 import type { Waiter } from '../waiter.js'
 import { CallsAhead } from './calls-ahead.js'
 import { type FollowUp, RoomWait } from './follow-up.js'
 import type { TransactedMessage } from './transacted-message.js'
-import { isDeduplicated, needsOf, refusalOfSize, type TransactionForm } from './transaction-form.js'
+import { isDeduplicated, refusalOfSize, type TransactionForm } from './transaction-form.js'
 
 const NOT_HERE = 'its time limit passed, or it was already settled'
 const otherClientText = ({ message }: Nouns) =>
@@ -48,7 +38,6 @@ export interface TransactionsPort {
   isReceiver(receiver: object): boolean
   /** True for a membership that has not joined its group on this connection yet. */
   isJoining(receiver: object): boolean
-  hasFeature(feature: string): boolean
   nowMs(): number
   nextRequestId(): number
   openCall(): OpenCall
@@ -75,7 +64,6 @@ export interface TransactOptions extends Partial<Omit<TransactionForm, 'batches'
 
 /** A transaction without an answer. */
 interface Pending {
-  /** Once it has lost its columns it does not get them back, so a remembered answer fits its batches. */
   form: TransactionForm
   readonly done: readonly TransactedMessage[]
   readonly fence: number | undefined
@@ -100,7 +88,7 @@ interface Pending {
   requestId: number | undefined
   /** Whether the transaction was sent on an earlier connection, and so may be stored. */
   isDoubted: boolean
-  /** Set when it is first sent to a broker that remembers answers. */
+  /** Set when it is first sent. */
   call: OpenCall | undefined
   /** When the transaction stops waiting for a connection. */
   deadlineMs: number
@@ -121,10 +109,6 @@ export class Transactions {
   readonly #repeatable = new Set<Pending>()
   /** See {@link RoomWait}. */
   readonly #deadlocks = new Map<string, number>()
-  /** Whether columns were stored. The feature level never falls, so later ones are not refused for them. */
-  #takesColumns = false
-  /** Until then new transactions are sent without columns. */
-  #longUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(port: TransactionsPort) {
     this.#port = port
@@ -134,9 +118,9 @@ export class Transactions {
     return this.#pending.size === 0
   }
 
-  /** Whether the broker keeps the order of transactions that overlap, and none waits to be sent. */
+  /** Whether a transaction would go out at once: the client is connected, and none waits to be sent. */
   get canPipeline(): boolean {
-    return this.#unsent.size === 0 && this.#port.hasFeature(PIPELINING_FEATURE)
+    return this.#unsent.size === 0 && this.#port.isEstablished
   }
 
   /** Sends a transaction. If it fails, the program can settle the messages as before. */
@@ -147,9 +131,9 @@ export class Transactions {
     nowMs: number,
     options: TransactOptions = {},
   ): void {
-    const { ids, jobs, timeoutMs, fence, withLongTopics, followUp, keyLanes = [] } = options
+    const { ids, jobs, timeoutMs, fence, followUp, keyLanes = [] } = options
     const { isEstablished } = this.#port
-    const form = { batches, ids, jobs, withLongTopics }
+    const form = { batches, ids, jobs }
     // Subscription ids are per client, so here the ids of another client's message would name a different message.
     if (!done.every(({ receiver }) => this.#port.isReceiver(receiver)))
       return waiter.reject(new GomqError('INVALID_ARGUMENT', otherClientText(nounsIn({ done, form }))))
@@ -159,7 +143,7 @@ export class Transactions {
       for (const message of done) if (message.reserve()) message.lose()
       return waiter.reject(new GomqError('CONNECTION_LOST', noConnectionText(nounsIn({ done, form }))))
     }
-    const refusal = isEstablished && withLongTopics === undefined ? this.#whyNotSent({ form, done }) : undefined
+    const refusal = isEstablished ? refusalOfSize(form, done, this.#port) : undefined
     if (refusal !== undefined) return waiter.reject(refusal)
     if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE, nounsIn({ done, form })))
     const transaction: Pending = {
@@ -196,9 +180,7 @@ export class Transactions {
   flush(): void {
     if (this.#unsent.size === 0) return
     const ahead = new CallsAhead()
-    // One that may lose its columns is not ordered by names alone.
-    const namesOf = ({ roomWait, form }: Pending) =>
-      form.withLongTopics && !this.#takesColumns ? undefined : roomWait?.followUp.orderNames
+    const namesOf = ({ roomWait }: Pending) => roomWait?.followUp.orderNames
     for (const transaction of this.#repeatable) ahead.add(transaction.topics, namesOf(transaction))
     for (const transaction of this.#unsent) {
       if (!ahead.holdUp(transaction.topics, namesOf(transaction))) this.#trySend(transaction)
@@ -213,8 +195,7 @@ export class Transactions {
     if (transaction === undefined) return
     this.#remove(transaction)
     for (const message of transaction.done) message.finish()
-    const { ids, withLongTopics } = transaction.form
-    this.#takesColumns ||= withLongTopics !== undefined
+    const { ids } = transaction.form
     transaction.waiter.resolve(ids === undefined ? packet : { ...packet, ids })
   }
 
@@ -226,11 +207,7 @@ export class Transactions {
   handleRefused(requestId: number, error: GomqError): boolean {
     const transaction = this.#find(requestId)
     if (transaction === undefined) return false
-    if (error.code === 'UNSUPPORTED_FEATURE' && transaction.form.withLongTopics !== undefined) {
-      // The log cannot have the feature level yet.
-      this.#longUntilMs = this.#port.nowMs() + LONG_TOPICS_MS
-      dropColumns(transaction)
-    } else if (!this.#waitsForRoom(transaction, error)) {
+    if (!this.#waitsForRoom(transaction, error)) {
       this.#reject(transaction, error)
       return true
     }
@@ -252,7 +229,7 @@ export class Transactions {
       transaction.isDoubted ||= requestId !== undefined
       transaction.requestId = undefined
       if (!transaction.isTimed) transaction.deadlineMs = nowMs + waitMs
-      if (waitMs === 0 || isUnrecognisable(transaction)) this.#giveUp(transaction)
+      if (waitMs === 0) this.#giveUp(transaction)
     }
   }
 
@@ -309,16 +286,11 @@ export class Transactions {
     const { done, fence, endHold, isDoubted, roomWait } = transaction
     if (!this.#port.isEstablished || endHold === undefined || transaction.retryMs !== undefined) return
     if (done.some(({ receiver }) => this.#port.isJoining(receiver))) return
-    if (!this.#port.hasFeature(CALLS_FEATURE)) {
-      transaction.call?.close()
-      transaction.call = undefined
-    } else if (!isDoubted) transaction.call ??= this.#port.openCall()
-    if (isUnrecognisable(transaction)) return this.#giveUp(transaction)
-    if (!this.#port.hasFeature(JOB_ROWS_FEATURE) || (!isDoubted && this.#port.nowMs() < this.#longUntilMs))
-      dropColumns(transaction)
+    transaction.call ??= this.#port.openCall()
     const { batches, ids, jobs } = transaction.form
     // One that may be stored must learn its outcome.
-    const refusal = this.#whyNotSent(transaction) ?? (isDoubted ? undefined : transaction.refusal?.())
+    const refusal =
+      refusalOfSize(transaction.form, done, this.#port) ?? (isDoubted ? undefined : transaction.refusal?.())
     if (refusal !== undefined) return this.#reject(transaction, refusal)
     if (!transaction.isReserved && !reserveAll(done))
       return this.#reject(transaction, reassigned(NOT_HERE, nounsIn(transaction)))
@@ -327,14 +299,13 @@ export class Transactions {
     transaction.requestId = requestId
     this.#unsent.delete(transaction)
     const isOrdered = roomWait !== undefined && roomWait.followUp.orderNames?.length !== 0
-    if (isOrdered || (transaction.form.withLongTopics && !this.#takesColumns)) this.#repeatable.add(transaction)
+    if (isOrdered) this.#repeatable.add(transaction)
     const isRepeated = isDoubted || null
-    const call = transaction.call?.send(this.#port.nowMs())
+    const call = transaction.call.send(this.#port.nowMs())
     const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))
     const suspensions = done.flatMap(({ suspension, subscriptionId, handout, offset }) =>
       suspension === undefined ? [] : { ...suspension, subscriptionId, handout: handout!, offset },
     )
-    const marks = this.#port.hasFeature(JOB_ROWS_FEATURE) && roomWait?.marks
     this.#port.send({
       type: PacketType.TRANSACT,
       requestId,
@@ -347,17 +318,8 @@ export class Transactions {
       fence,
       isRepeated,
       call,
-      ...marks,
+      ...roomWait?.marks,
     })
-  }
-
-  #whyNotSent({ form, done }: Pick<Pending, 'form' | 'done'>): GomqError | undefined {
-    const needs = (): Needs => [
-      done.some(({ suspension }) => suspension) && 'waits',
-      done.some(({ suspension }) => suspension?.exclusive) && 'exclusive',
-      ...needsOf(form),
-    ]
-    return refusalOfNeeds(this.#port, needs) ?? refusalOfSize(form, done, this.#port)
   }
 
   #find(requestId: number): Pending | undefined {
@@ -403,18 +365,6 @@ export class Transactions {
 /** Messages that a failed transaction acknowledges come again, so the program has nothing to repeat. */
 function isSafeToRepeat({ form, done }: Pending): boolean {
   return done.length === 0 && isDeduplicated(form)
-}
-
-function dropColumns(transaction: Pending): void {
-  transaction.form = transaction.form.withLongTopics?.() ?? transaction.form
-}
-
-/**
- * Whether the transaction may be stored, and a broker could not tell. It recognises a repeated transaction by its call,
- * or else by the messages that it acknowledges.
- */
-function isUnrecognisable({ isDoubted, call, done }: Pending): boolean {
-  return isDoubted && call === undefined && done.length === 0
 }
 
 /** Returns the messages to the program, so that the client claims them on the next connection. */

@@ -1,4 +1,3 @@
-import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { GroupMessage } from '../../../src/node/groups/group-message.js'
 import { reassigned } from '../../../src/session/groups/membership.js'
@@ -18,23 +17,11 @@ test('each of several messages that were acknowledged together has its own resul
   await expect(b).rejects.toThrow('its time was over')
 })
 
-test('a message from an earlier connection cannot be acknowledged if the broker keeps no messages for members', async () => {
-  const { subscription, membership } = memberWith(['a'])
-  const { value: message } = await subscription.next()
-  membership.handleClosed([])
-  await expect(message!.ack()).rejects.toMatchObject({ code: 'MESSAGE_REASSIGNED' })
-  expect(message!.signal.aborted).toBe(true)
-  expect(membership.isWorking).toBe(false)
-})
-
-test('a message is postponed only if the broker supports that, and otherwise stays with the program', async () => {
+test('a message is postponed, and stays with the program if the delay is wrong', async () => {
   const { subscription, membership } = memberWith(['a'])
   const message = (await subscription.next()).value!
   await expect(message.postpone(-1)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
-  await expect(message.postpone(1000)).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
   expect(message.isSettled).toBe(false)
-  const joined = { type: PacketType.JOINED, requestId: 2, subscriptionId: 1, settings: membership.settings! } as const
-  membership.handleJoined({ ...joined, isKept: true }, true)
   const postponed = message.postpone(1000)
   const [settlement] = membership.takeSettlements()
   expect(settlement).toMatchObject({ outcome: 'returned', details: { delayMs: 1000 } })

@@ -38,7 +38,7 @@ function adding(canPipeline: boolean, answerMs: number) {
   return { adder, add, counts, tookMs, timeoutsMs }
 }
 
-test('with an older broker, adds share a transaction while one is under way, within its limits', async () => {
+test('if they cannot be pipelined, adds share a transaction while one is under way, within its limits', async () => {
   const { adder, add, counts } = adding(false, 40)
   for (const count of [3, 2, 2]) await add(count, 10)
   expect(counts).toEqual([3])

@@ -16,7 +16,7 @@ function worker(isStrict = false, own: JobTraits = {}) {
   const owner = {
     extend: () => {},
     group: () => groupOfQueue('q'),
-    traits: () => ({ canPostpone: true, canPause: true, ackTimeoutMs: 30_000, retry: { firstMs: SAVE_TIME_MS } }),
+    traits: () => ({ ackTimeoutMs: 30_000, retry: { firstMs: SAVE_TIME_MS } }),
     settle: vi.fn(async (held: object) => Object.assign(held, { isSettled: sent.push('outcome') > 0 })),
     save: vi.fn(),
     hold: (_held: unknown, _id: string, ms: number) => sent.push(`hold ${ms}`) && (() => sent.push('unhold')),

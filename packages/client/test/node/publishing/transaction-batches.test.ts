@@ -39,23 +39,21 @@ test('jobs that differ share a batch, whose topic has only the priority', () => 
   expect(content.batches.map(topicOf)).toEqual(['$queues/q/$0'])
   expect(content.ids).toMatchObject([{ ids: ['', 'd', ''] }])
   expect(content.jobs).toMatchObject([{ names: [null, null, 'u'], isUniqueWhileWaiting: true }])
-  expect(content.withLongTopics!().batches.map(topicOf)).toEqual([
-    '$queues/q/$0//a',
-    '$queues/q/$0/t',
-    '$queues/q/$0//a',
-  ])
+  expect(content.jobs![0]!.columns).toBeDefined()
 })
 
 test.each([{ delayMs: 2 }, { keepMs: 5000 }, { dedupeId: 'd' }])(
   'a job that differs only in %o needs columns',
   (own) => {
     const content = contentOf([{ delayMs: 1 }, { delayMs: 1, ...own }])
-    expect([content, content.withLongTopics!()].map(numbersIn)).toEqual([[[0, 1]], [[0], [1]]])
+    expect(numbersIn(content)).toEqual([[0, 1]])
+    expect(content.jobs![0]!.columns).toBeDefined()
   },
 )
 
 test('jobs without traits need no columns', () => {
-  expect(contentOf([{}, { key: 'k' }, { unique: 'u' }, URGENT]).withLongTopics).toBeUndefined()
+  const { jobs } = contentOf([{}, { key: 'k' }, { unique: 'u' }, URGENT])
+  expect(jobs!.filter((each) => each!.columns)).toEqual([])
 })
 
 test.each<QueueJobOptions[]>([
@@ -86,8 +84,8 @@ test.each([{ key: 'k' }, { unique: 'u' }, { dedupeId: 'd' }])('no job with %o pa
     expect(numbersIn(contentOf([{}, { ...other, ...own }, own], 0))).toEqual([[0], [1], [2]])
 })
 
-test('too many batches with long topics are sorted by topic, and the first has the settings of the queue', () => {
-  const { jobs } = contentOf(many(TRANSACTION_BATCHES_MAX + 1, (i) => ({ kind: `k${i % 2}` }))).withLongTopics!()
+test('too many batches are sorted by priority, and the first has the settings of the queue', () => {
+  const { jobs } = contentOf(many(TRANSACTION_BATCHES_MAX + 1, (i) => ({ priority: i % 2 })))
   expect(jobs!.map((each) => each!.settings != null)).toEqual([true, false])
 })
 
@@ -113,7 +111,6 @@ test('a job with a key is never promoted, but the jobs beside it are', () => {
   const promoted = contentOf([{ key: 'k', priority: 1 }, { priority: 1 }, { kind: 'a' }]).promoted!(9)
   expect(promoted.batches.map(topicOf)).toEqual(['$queues/q/$1', '$queues/q/$9'])
   expect(numbersIn(promoted)).toEqual([[0], [1, 2]])
-  expect(promoted.withLongTopics!().batches.map(topicOf).at(-1)).toBe('$queues/q/$9//a')
 })
 
 test('a transaction is ordered if a job has a key, or if the client keeps all order', () => {

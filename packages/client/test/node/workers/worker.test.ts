@@ -55,7 +55,7 @@ test('a finished message is reported before the next handler begins, which may e
     },
   )
   await worker.done
-  expect(happened.join(' ')).toMatch(/^a sent b sent c/)
+  expect(happened.join(' ')).toMatch(/^sent a sent sent b sent sent c/)
 })
 
 test('a cancelled message that was fetched ahead is done without a call of the handler', async () => {

@@ -1,5 +1,5 @@
-import { CALLS_FEATURE, GROUPS_FEATURE, PacketType, type TransactedPacket } from '@gomq/protocol'
-import { COST_MAX, COSTS_FEATURE } from '@gomq/protocol/internal'
+import { PacketType, type TransactedPacket } from '@gomq/protocol'
+import { COST_MAX } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import type { Membership } from '../../../src/session/groups/membership.js'
 import { handoutOf, SETTINGS } from '../../harness/group-member.js'
@@ -7,16 +7,14 @@ import { Outcome } from '../../harness/messages.js'
 import { batchAt } from '../../harness/scripted-broker.js'
 import { connectedPair } from '../../harness/session-pair.js'
 
-const FEATURES = [GROUPS_FEATURE, CALLS_FEATURE, COSTS_FEATURE]
-
 /** A member that works on three messages. */
 function working() {
-  const pair = connectedPair({ features: FEATURES })
+  const pair = connectedPair()
   const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax: 10, bytesMax: 1_000_000 } as const
   const member = pair.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), 1000)
   const answerJoin = () => {
     const { requestId } = pair.takeOnly(PacketType.JOIN)
-    pair.receive({ type: PacketType.JOINED, requestId, subscriptionId: member.id, settings: SETTINGS, isKept: true })
+    pair.receive({ type: PacketType.JOINED, requestId, subscriptionId: member.id, settings: SETTINGS })
   }
   answerJoin()
   pair.receive(handoutOf(member, 1, 1, batchAt(0, 't', 'a', 'b', 'c')))
@@ -28,8 +26,8 @@ function working() {
       return packet.type === PacketType.SETTLE ? 'outcome' : packet.type === PacketType.TRANSACT ? 'transaction' : []
     })
   }
-  const rejoin = (features = FEATURES) => {
-    pair.reconnect({ features })
+  const rejoin = () => {
+    pair.reconnect()
     answerJoin()
   }
   return { pair, member, a, b, c, sent, rejoin }
@@ -67,12 +65,4 @@ test('a new connection gets each total before the outcomes and transactions that
     ['0 costs 7', '1 costs 7', '2 costs 7'],
     ['outcome', 'transaction'],
   ])
-})
-
-test('an older broker gets no charge, which it would take for progress', () => {
-  const { member, a, sent, rejoin } = working()
-  member.charge(a, 7)
-  sent()
-  rejoin([GROUPS_FEATURE])
-  expect(sent()).toEqual([])
 })

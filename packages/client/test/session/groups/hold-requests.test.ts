@@ -2,10 +2,9 @@ import { LISTED_JOBS_MAX, type QueuereqPacket } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { type HoldRequest, HoldRequests } from '../../../src/session/groups/hold-requests.js'
 
-function connected(features = ['job-holds', 'hold-lists']) {
+function connected() {
   const sent: string[] = []
   const holds = new HoldRequests({
-    hasFeature: (feature) => features.includes(feature),
     nextRequestId: () => 1,
     send: (packet) => {
       const { action, id, otherJobs } = packet as QueuereqPacket
@@ -31,16 +30,6 @@ test('a packet has no more holds than the protocol allows', () => {
   for (let i = 0; i <= LISTED_JOBS_MAX; i++) add('a')
   holds.flush()
   expect(sent).toEqual([`hold ${'a'.repeat(LISTED_JOBS_MAX)}`, 'hold a'])
-})
-
-test.for([
-  [['job-holds'], ['hold a', 'hold b']],
-  [[], []],
-])('a broker with the features %j gets %j', ([features, expected]) => {
-  const { holds, sent, add } = connected(features)
-  for (const id of 'ab') add(id)
-  holds.flush()
-  expect(sent).toEqual(expected)
 })
 
 test('a new connection repeats the holds that have not ended', () => {

@@ -1,4 +1,4 @@
-import { type GomqError, GROUP_DEFAULTS, GROUPS_FEATURE, PacketType, type TransactedPacket } from '@gomq/protocol'
+import { type GomqError, GROUP_DEFAULTS, PacketType, type TransactedPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { handoutOf, SETTINGS } from '../../harness/group-member.js'
@@ -18,8 +18,8 @@ class Story extends SessionPair {
   }
 
   /** Connects and joins. @returns the member key and the claims in JOIN */
-  join(answer: { isKept?: boolean; lost?: number[] } = { isKept: true }) {
-    this.connect({ features: [GROUPS_FEATURE] })
+  join(answer: { lost?: number[] } = {}) {
+    this.connect()
     const join = this.takeOnly(PacketType.JOIN)
     const { requestId, subscriptionId } = join
     this.receive({ type: PacketType.JOINED, requestId, subscriptionId, settings: SETTINGS, ...answer })
@@ -84,7 +84,7 @@ test('a message that the group has given to another member is lost, and the appl
   a!.onLost = (error) => lost.push(error)
   story.session.handleClosed()
   expect(lost).toEqual([])
-  story.join({ isKept: true, lost: [10, 11] })
+  story.join({ lost: [10, 11] })
   expect(lost).toMatchObject([{ code: 'MESSAGE_REASSIGNED' }])
   expect(story.membership.settle(a!, 'done')).toBeUndefined()
   expect(story.membership.settle(b!, 'done')).toBeDefined()
@@ -95,20 +95,10 @@ test('the group can take back a message, and change its settings, at any time', 
   const [a] = story.work(1, 1, 10, 2)
   const settings = { ...SETTINGS, ackTimeoutMs: 5_000 }
   const { id } = story.membership
-  story.receive({ type: PacketType.JOINED, requestId: 0, subscriptionId: id, settings, isKept: true, lost: [10, 11] })
+  story.receive({ type: PacketType.JOINED, requestId: 0, subscriptionId: id, settings, lost: [10, 11] })
   expect(story.membership.settings?.ackTimeoutMs).toBe(5_000)
   expect(a!.lostBy).toMatchObject({ code: 'MESSAGE_REASSIGNED' })
   expect(story.membership.isWorking).toBe(true)
-})
-
-test('with an older broker, which keeps no messages for members, all are lost with the connection', () => {
-  const story = new Story()
-  story.session.handleClosed()
-  story.join({})
-  const [a] = story.work(1, 1, 10, 1)
-  story.session.handleClosed()
-  expect(a!.lostBy).toMatchObject({ code: 'MESSAGE_REASSIGNED' })
-  expect(story.join({}).claims).toEqual([])
 })
 
 /** The member finishes a message and leaves while it has no connection. */
@@ -158,7 +148,7 @@ test('a member that leaves reports its finished messages for as long as the brok
 test('a member that leaves does not create its group again if an operator has removed it', () => {
   const story = new Story()
   const left = leaveWhileAway(story)
-  story.connect({ features: [GROUPS_FEATURE] })
+  story.connect()
   story.refuse(story.takeOnly(PacketType.JOIN), 'NO_SUCH_GROUP')
   expect(story.take()).toEqual([])
   expect(left.isSettled).toBe(true)
@@ -241,14 +231,14 @@ test('a transaction that is committed without a connection waits for the next on
   commit()
   expect([outcome.isSettled, sent()]).toEqual([false, []])
   const { session } = story
-  story.connect({ features: [GROUPS_FEATURE] })
+  story.connect()
   session.flush(story.nowMs)
   // The transaction waits until the client has joined.
   const join = story.takeOnly(PacketType.JOIN)
   expect(join.done, 'the message is still here').toEqual([1, 1, 10, 11])
 
   const { requestId, subscriptionId } = join
-  story.receive({ type: PacketType.JOINED, requestId, subscriptionId, settings: SETTINGS, isKept: true })
+  story.receive({ type: PacketType.JOINED, requestId, subscriptionId, settings: SETTINGS })
   session.flush(story.nowMs)
   const [transact] = sent()
   expect(transact).toMatchObject({ acks: ACKS, isRepeated: null })
@@ -272,7 +262,7 @@ test('a transaction fails if its message is lost, or if the client does not reco
   const { story, outcome, commit, sent } = transacting()
   story.session.handleClosed()
   commit()
-  story.join({ isKept: true, lost: [10, 11] })
+  story.join({ lost: [10, 11] })
   expect([outcome.error, sent()]).toMatchObject([{ code: 'MESSAGE_REASSIGNED' }, []])
 
   const other = transacting()
@@ -313,7 +303,7 @@ test('a member that takes no more messages does not create its deleted group aga
   story.work(1, 1, 10, 1)
   story.session.handleClosed()
   story.membership.leave()
-  story.connect({ features: [GROUPS_FEATURE] })
+  story.connect()
   const { requestId } = story.takeOnly(PacketType.JOIN)
   story.receive({ type: PacketType.ERROR, requestId, code: 'NO_SUCH_GROUP', message: 'none' })
   expect([story.takeAll(PacketType.JOIN), story.membership.end]).toEqual([[], null])

@@ -2,12 +2,10 @@ import {
   decodePacket,
   encodeFrame,
   GomqError,
-  GROUPS_FEATURE,
   PacketType,
   TRANSACTION_BATCHES_MAX,
   type TransactedPacket,
 } from '@gomq/protocol'
-import { CREDIT_RESET_FEATURE } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { handoutOf, SETTINGS } from '../../harness/group-member.js'
@@ -19,7 +17,7 @@ const NAMED = { filters: ['t'], maxAttempts: 3 }
 
 /** A member of a group that has `count` messages. */
 function working(count: number): { pair: SessionPair; held: HeldMessage[] } {
-  const pair = connectedPair({ features: [GROUPS_FEATURE] })
+  const pair = connectedPair()
   const request = { group: 'g', settings: NAMED, from: { kind: 'new' }, heldMax: 10_000, bytesMax: 1_000_000 } as const
   const membership = pair.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), 1000)
   const { requestId } = pair.takeOnly(PacketType.JOIN)
@@ -65,7 +63,7 @@ test('a transaction with a message of another client is refused, and both client
 
 test('a member that reconnects accepts the current settings of the group, and creates the group again if it was removed', () => {
   const { pair } = working(1)
-  pair.reconnect({ features: [GROUPS_FEATURE] })
+  pair.reconnect()
   const join = pair.takeOnly(PacketType.JOIN)
   expect(join.settings).toEqual({})
   pair.refuse(join, 'NO_SUCH_GROUP')
@@ -95,7 +93,7 @@ test('an outcome without an answer fails when the client is closed', () => {
 test('a member names the last handout that has arrived, until a join is answered', () => {
   const { pair } = working(1)
   const named = [false, true, false].map((isAnswered) => {
-    pair.reconnect({ features: [GROUPS_FEATURE] })
+    pair.reconnect()
     const { requestId, subscriptionId, lastHandout } = pair.takeOnly(PacketType.JOIN)
     if (isAnswered) pair.receive({ type: PacketType.JOINED, requestId, subscriptionId, settings: SETTINGS })
     return lastHandout
@@ -104,7 +102,7 @@ test('a member names the last handout that has arrived, until a join is answered
 })
 
 test('a worker names more slots before it uses them, and gives back what it has fetched ahead', () => {
-  const pair = connectedPair({ features: [GROUPS_FEATURE, CREDIT_RESET_FEATURE] })
+  const pair = connectedPair()
   let slots = 1
   const request = {
     group: 'g',
@@ -127,5 +125,6 @@ test('a worker names more slots before it uses them, and gives back what it has 
     { slots: 2 },
     { resetId: expect.any(Number) },
     { outcome: 'returned', messages: [1, 1, 2] },
+    { type: PacketType.BEGIN },
   ])
 })

@@ -1,5 +1,5 @@
-import { type CrashHint, GROUPS_FEATURE, type GroupSettings, PacketType } from '@gomq/protocol'
-import { PIPELINING_FEATURE, START_PERMIT_MS } from '@gomq/protocol/internal'
+import { type CrashHint, type GroupSettings, PacketType } from '@gomq/protocol'
+import { START_PERMIT_MS } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { StartReports } from '../../../src/session/groups/start-reports.js'
@@ -14,13 +14,13 @@ class Story extends SessionPair {
   readonly membership: Membership
   #offset = 10
 
-  constructor(settings: Partial<GroupSettings> = {}, features = [GROUPS_FEATURE]) {
+  constructor(settings: Partial<GroupSettings> = {}) {
     super()
     const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax: 100, bytesMax: 1_000_000 } as const
     this.membership = this.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), this.nowMs)
-    this.connect({ features })
+    this.connect()
     const { requestId, subscriptionId } = this.takeOnly(PacketType.JOIN)
-    const answer = { settings: { ...SETTINGS, ...settings }, isKept: true, expectsBegin: true }
+    const answer = { settings: { ...SETTINGS, ...settings } }
     this.receive({ type: PacketType.JOINED, requestId, subscriptionId, ...answer })
   }
 
@@ -121,7 +121,7 @@ test('a message that waits for the permission to begin is given back when the co
   story.session.handleClosed()
   expect(story.begin(message)).toBe('never')
   expect(story.membership.outlivesConnection, 'a consumer that closes must still tell the broker').toBe(true)
-  story.connect({ features: [GROUPS_FEATURE] })
+  story.connect()
   expect(story.takeOnly(PacketType.JOIN)).toMatchObject({ claims: [], givenUp: [10, 1, 10, 11] })
 })
 
@@ -210,7 +210,6 @@ test('a recall takes back what has not started and what is on its way, and is co
   story.session.flush(story.nowMs)
   story.begin(story.next())
   const [spared, recalled] = [story.next(), story.next({ count: 2 })]
-  membership.canResetCredit = true
   const news = { requestId: 0, subscriptionId: membership.id, settings: SETTINGS, recalled: [10, 11, 12, 14] }
   membership.handleJoined({ type: PacketType.JOINED, ...news }, false)
   expect([story.begin(spared), story.begin(recalled), story.next()]).toEqual(['after a flush', 'never', undefined])
@@ -242,7 +241,7 @@ test('a member reports its last starts before it leaves', () => {
 
 describe('a worker that has been idle for four seconds', () => {
   function idle() {
-    const story = new Story({}, [GROUPS_FEATURE, PIPELINING_FEATURE])
+    const story = new Story()
     story.membership.handleReaders(1)
     const { clockMs } = story.flushed(PacketType.CREDIT)[0]!
     story.live(4000)

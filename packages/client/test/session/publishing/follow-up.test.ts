@@ -27,7 +27,6 @@ class Handler {
     ...{ isEstablished: true, frameBytesMax: 1_000_000, requestTimeoutMs: 30_000 },
     isReceiver: () => true,
     isJoining: () => false,
-    hasFeature: () => true,
     nowMs: () => this.nowMs,
     openCall: () => this.#calls.open(),
     nextRequestId: () => this.sent.length,

@@ -9,7 +9,7 @@ const attributes = 1 | Attribute.KEYED
 
 test.each([1, 2, 3, 4, 5])('keys and topics keep their order through refusals and reconnects (seed %i)', (seed) => {
   const random = new SeededRandom(seed)
-  const { line, publish, producer, sent, answerAll, broker } = producerPair(undefined, { takesLists: () => seed > 2 })
+  const { line, publish, producer, sent, answerAll, broker } = producerPair()
   for (let i = 0; i < 400; i++) {
     const [topic, key] = [random.pick(['a', 'b', 'c']), random.pick(['x', 'y', 'z', 'ü'])]
     line.isOpen = false

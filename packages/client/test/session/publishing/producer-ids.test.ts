@@ -1,16 +1,14 @@
-import { DEDUPE_MS_MAX, GomqError, PacketType, producerIdOf, recordCountOf } from '@gomq/protocol'
+import { GomqError, PacketType, producerIdOf, recordCountOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { BUFFER_SHARE } from '../../../src/session/limits.js'
 import type { PublishAck } from '../../../src/session/publishing/publish-batch.js'
 import { message, Outcome } from '../../harness/messages.js'
 import { connectedPair } from '../../harness/session-pair.js'
 
-const NEW = { features: ['dedupe', 'batch-ids', 'calls'] }
-const OLD = { features: ['dedupe'] }
 const STORED = { epoch: 1, durability: 'synced' }
 
-function connected(broker: typeof NEW) {
-  const pair = connectedPair(broker)
+function connected() {
+  const pair = connectedPair()
   /** Without an id, the message is a plain one. */
   const publish = (dedupeId?: string, isReplacing = false, text = 'x') => {
     const outcome = new Outcome<PublishAck>()
@@ -19,11 +17,16 @@ function connected(broker: typeof NEW) {
     return outcome
   }
   const flush = () => void pair.session.flush(pair.nowMs)
-  return { pair, publish, flush }
+  /** The broker refuses the batches with ids at a limit, so the client sends their messages one by one. */
+  const split = () => {
+    for (const packet of pair.takeAll(PacketType.PUBIDS)) pair.refuse(packet, 'LIMIT_EXCEEDED')
+    flush()
+  }
+  return { pair, publish, flush, split }
 }
 
 test('messages with ids share a batch, and each gets its own outcome', () => {
-  const { pair, publish, flush } = connected(NEW)
+  const { pair, publish, flush } = connected()
   const outcomes = ['a', 'b', 'c', 'd', 'e'].map((id) => publish(id))
   flush()
   const { requestId, ids } = pair.takeOnly(PacketType.PUBIDS)
@@ -38,47 +41,39 @@ test('messages with ids share a batch, and each gets its own outcome', () => {
   ])
 })
 
-test('a transaction without acknowledgements is sent again only to a broker that remembers its answer', () => {
-  for (const broker of [NEW, OLD]) {
-    const pair = connectedPair({ features: ['groups', ...NEW.features] })
-    const outcome = new Outcome<unknown>()
-    pair.session.transact([], [], outcome, pair.nowMs)
-    const { call } = pair.takeOnly(PacketType.TRANSACT)
-    pair.reconnect({ features: ['groups', ...broker.features] })
-    pair.session.flush(pair.nowMs)
-    expect(pair.take()).toMatchObject(broker === NEW ? [{ call: { ...call, heldMs: 1 } }] : [])
-    expect(outcome.error?.code).toBe(broker === NEW ? undefined : 'OUTCOME_UNKNOWN')
-  }
-})
-
-test('a transaction takes its options by name, or one by one as released', () => {
-  const pair = connectedPair({ features: ['groups', 'jobs', ...NEW.features] })
-  const options = { ids: [null], jobs: [null, null], fence: 7 }
-  pair.session.transact([], [], new Outcome<unknown>(), pair.nowMs, options)
-  pair.session.transact([], [], new Outcome<unknown>(), pair.nowMs, options.ids, options.jobs, undefined, 7)
-  pair.session.transact([], [], new Outcome<unknown>(), pair.nowMs, undefined, undefined, undefined, 8)
-  expect(pair.take()).toMatchObject([options, options, { fence: 8 }])
+test('a transaction without acknowledgements is sent again as the same call', () => {
+  const pair = connectedPair()
+  const outcome = new Outcome<unknown>()
+  pair.session.transact([], [], outcome, pair.nowMs)
+  const { call } = pair.takeOnly(PacketType.TRANSACT)
+  pair.reconnect()
+  pair.session.flush(pair.nowMs)
+  expect([pair.take(), outcome.error]).toMatchObject([[{ call: { ...call, heldMs: 1 } }], undefined])
 })
 
 describe.each([
-  ['this version', NEW],
-  ['0.3.0', OLD],
-])('with a broker of %s', (_, broker) => {
+  ['in a batch', false],
+  ['one by one', true],
+])('sent %s', (_, isSplit) => {
   test('messages with ids use buffer space until they are answered', () => {
-    const { pair, publish, flush } = connected(broker)
+    const { pair, publish, flush, split } = connected()
     const { producer } = pair.session
     for (let i = 0; i < 200; i++) publish(`${i}`, false, 'x'.repeat(1000))
     flush()
+    if (isSplit) split()
     expect(producer.hasBufferSpace(BUFFER_SHARE)).toBe(false)
-    const type = broker === NEW ? PacketType.PUBACK : PacketType.PUBIDACK
+    const type = isSplit ? PacketType.PUBIDACK : PacketType.PUBACK
     for (const { requestId } of pair.take() as { requestId: number }[])
       pair.receive({ type, requestId, baseOffset: 1, offset: 1, ...STORED })
     expect([producer.bufferedBytes, pair.session.isIdle]).toEqual([0, true])
   })
 
   test.each([false, true])('a message with an id fails if no broker answers (client closed: %s)', (isClosed) => {
-    const { pair, publish, flush } = connected(broker)
-    const outcomes = [publish('a'), publish(), publish('b')]
+    const { pair, publish, flush, split } = connected()
+    const outcomes = [publish('a'), publish('b')]
+    flush()
+    if (isSplit) split()
+    outcomes.push(publish())
     flush()
     pair.session.handleClosed()
     if (isClosed) pair.session.end(new GomqError('CLOSED', 'closed'), null)
@@ -87,14 +82,18 @@ describe.each([
   })
 })
 
-test('a broker of 0.3.0 gets each message by itself, when the batches before it are stored', () => {
-  const { pair, publish, flush } = connected(OLD)
-  for (const id of [undefined, 'a', 'b', undefined]) publish(id)
+test('after a refusal at a limit each message is sent by itself, with the call id that it had in its batch', () => {
+  const { pair, publish, flush } = connected()
+  for (const id of ['a', 'b']) publish(id)
   flush()
-  const { requestId } = pair.takeOnly(PacketType.PUBLISH)
-  pair.receive({ type: PacketType.PUBACK, requestId, baseOffset: 1, ...STORED })
+  const refused = pair.takeOnly(PacketType.PUBIDS)
+  pair.refuse(refused, 'LIMIT_EXCEEDED')
   flush()
-  expect(pair.sent).toMatchObject([{ dedupeId: 'a' }, { dedupeId: 'b' }, { type: PacketType.PUBLISH }])
+  const { callId } = refused.ids
+  expect(pair.sent).toMatchObject([
+    { dedupeId: 'a', callId },
+    { dedupeId: 'b', callId: callId + 1 },
+  ])
   const batches = pair.takeAll(PacketType.PUBID).map(({ batch }) => [recordCountOf(batch), producerIdOf(batch)])
   expect(batches).toEqual([
     [1, 0],
@@ -102,36 +101,13 @@ test('a broker of 0.3.0 gets each message by itself, when the batches before it 
   ])
 })
 
-test('if a broker of 0.3.0 takes over, it gets unanswered messages with the call ids that the log has, in order', () => {
-  const { pair, publish, flush } = connected(NEW)
-  for (const id of ['a', 'b', undefined]) publish(id)
-  flush()
-  const { callId } = pair.takeAll(PacketType.PUBIDS)[0]!.ids
-  pair.reconnect(OLD)
-  pair.refuse(pair.takeOnly(PacketType.PUBLISH), 'OUT_OF_SEQUENCE')
-  flush()
-  expect(pair.take()).toMatchObject([{ callId }, { callId: callId + 1 }, { type: PacketType.PUBLISH }])
-})
-
-test('of several messages that replace each other, a broker of 0.3.0 gets only the last again', () => {
-  const { pair, publish, flush } = connected(OLD)
+test('of several single messages that replace each other, only the last is sent again', () => {
+  const { pair, publish, flush, split } = connected()
   publish('x', true)
   publish('x', true)
   flush()
+  split()
   const [, last] = pair.takeAll(PacketType.PUBID)
-  pair.reconnect(OLD)
+  pair.reconnect()
   expect(pair.takeAll(PacketType.PUBID).map(({ callId }) => callId)).toEqual([last!.callId])
-})
-
-test('a debounce that a broker of 0.3.0 would deliver early is refused', () => {
-  const { pair, flush } = connected(OLD)
-  const outcome = new Outcome<PublishAck>()
-  const dedupe = { dedupeId: 'x', dedupeMs: DEDUPE_MS_MAX, isReplacing: true }
-  pair.session.publish({ ...message('$delayed/t', 'x'), dedupe, delay: 2 * DEDUPE_MS_MAX }, outcome, pair.nowMs)
-  flush()
-  expect([outcome.error?.code, pair.take(), pair.session.producer.bufferedBytes]).toEqual([
-    'UNSUPPORTED_FEATURE',
-    [],
-    0,
-  ])
 })

@@ -285,8 +285,7 @@ function live(seed: number): void {
   const random = new SeededRandom(seed)
   const chance = (share: number) => random.next() < share
   const below = (max: number) => Math.floor(random.next() * max)
-  let takesLists = true
-  const { producer, sent, line, broker, reply, publish } = pair(400, { takesLists: () => takesLists })
+  const { producer, sent, line, broker, reply, publish } = pair(400)
   const published: { topic: string; text: string; outcome: Outcome<PublishAck> }[] = []
   let wire: PublishPacket[] = []
   let nowMs = 1000
@@ -305,7 +304,6 @@ function live(seed: number): void {
   const reconnect = () => {
     line.isOpen = true
     wire = []
-    takesLists = chance(0.7)
     sent.splice(0)
     producer.handleConnected(4)
   }

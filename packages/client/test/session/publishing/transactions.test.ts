@@ -1,4 +1,4 @@
-import { CALLS_FEATURE, GomqError, GROUPS_FEATURE, type Offset, type Packet, PacketType } from '@gomq/protocol'
+import { GomqError, type Offset, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Transactions } from '../../../src/session/publishing/transactions.js'
 import { SubscriptionState } from '../../../src/session/subscribing/subscription-state.js'
@@ -17,9 +17,8 @@ function working() {
     ...port,
     isReceiver: () => true,
     isJoining: () => false,
-    hasFeature: (feature) => feature === GROUPS_FEATURE,
     nowMs: () => 0,
-    openCall: () => expect.unreachable(),
+    openCall: () => ({ send() {}, close() {} }) as never,
     nextRequestId: () => 7,
     send: (packet) => void sent.push(packet),
     holdInOrder: (_, onDue) => onDue(() => {}),
@@ -72,7 +71,6 @@ test('a refusal of the caller fails a new transaction, and not one that may be s
     ...{ isEstablished: true, frameBytesMax: 1_000_000, requestTimeoutMs: 10_000 },
     isReceiver: () => true,
     isJoining: () => false,
-    hasFeature: (feature) => [GROUPS_FEATURE, CALLS_FEATURE].includes(feature),
     nowMs: () => 0,
     openCall: () => ({ send() {}, close() {} }) as never,
     nextRequestId: () => 7,

@@ -9,7 +9,6 @@ const KEYED = 1 | Attribute.KEYED
 /** A producer that is about to send readings of one key, which changes its topic with each. */
 function uploading(count: number, initOf: (i: number) => object = () => ({}), port: Partial<ProducerPort> = {}) {
   const pair: ReturnType<typeof producerPair> = producerPair(undefined, {
-    takesLists: () => true,
     nowMs: () => pair.line.nowMs,
     ...port,
   })
@@ -70,19 +69,11 @@ test('a list ends before a batch that waits for a transaction', () => {
   expect(flushed()).toEqual([2])
 })
 
-test('lists are sent again as they were, and batch by batch to an older broker', () => {
-  let isNew = true
-  const { producer, flushed } = uploading(10, undefined, { takesLists: () => isNew })
+test('lists are sent again as they were', () => {
+  const { producer, flushed } = uploading(10)
   const first = flushed()
   producer.handleConnected(4)
   expect(flushed()).toEqual(first)
-  isNew = false
-  producer.handleConnected(4)
-  expect(flushed()).toEqual(Array(10).fill(1))
-})
-
-test('an older broker gets no more batches than its window has', () => {
-  expect(uploading(10, undefined, { takesLists: () => false }).flushed()).toEqual([1, 1, 1, 1])
 })
 
 test('lists keep their size when they move to the next producer epoch', () => {
@@ -106,7 +97,8 @@ test.for<[string, object, number, boolean]>([
   ['that the program has set is kept', { timeoutMs: 29_000 }, 50, true],
   ['is kept if no key is the cause', { attributes: 1 | Attribute.RETAIN, key: null }, 50, true],
 ])('a timeout %s', ([, init, answeredSeconds, isLate]) => {
-  const { producer, line, answer, outcomes } = uploading(200, () => init, { takesLists: () => false })
+  const { producer, line, answer, outcomes } = uploading(45 * 32, () => init)
+  producer.handleConnected(1)
   for (let second = 0; second < 50; second++) {
     producer.flush()
     producer.handleTick((line.nowMs += 1000))

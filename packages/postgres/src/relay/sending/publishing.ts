@@ -29,7 +29,7 @@ async function store(sender: Sender, rows: readonly Row[]): Promise<Map<Row, Sen
     for (const row of fresh) add(sender, transaction, row, ids.has(row.lastParent) ? undefined : row.lastParent)
   }
   const ack = fresh.length === 0 ? undefined : await fence.commit(fill)
-  const end = (await endCancelled(sender, fresh)) ? await endOf(sender) : view?.end
+  const end = (await endCancelled(sender, fresh)) ? await endOf(sender) : view.end
   const position = end && { run: end.run, offset: Math.max(end.offset, ack?.offset ?? -1) }
   const stored = storedIds(fresh, ack?.duplicateIds ?? [])
   return new Map(

@@ -35,8 +35,7 @@ export async function sendRows(sender: Sender, blocks: readonly Block[]): Promis
   /** Finds the rows that the broker refuses, by halving. */
   const handleFailure = async (some: readonly Block[], thrown: unknown): Promise<void> => {
     const error = thrown as GomqError
-    // A broker before 0.5.0 tells a full table only by its text.
-    const isFull = error.code === 'TABLE_FULL' || (!sender.view && /dedupe-ids-max/.test(error.message))
+    const isFull = error.code === 'TABLE_FULL'
     const parts = some.length > 1 ? some : repeatableFlowsOf(some.flat())
     if (!sender.mq.isConnected || !(isFull ? parts.length > 1 : REFUSALS.test(error.code))) throw error
     if (parts.length === 1) return refuse(sender, some.flat(), error)
@@ -64,7 +63,7 @@ function hasProgress({ sent, refused }: Outcomes): boolean {
 
 /** Refuses the flows with a topic that is denied, and the parents of their jobs. */
 function withoutDenied({ view, outcomes }: Sender, blocks: readonly Block[]): Block[] {
-  if (!view?.denied.size) return [...blocks]
+  if (view.denied.size === 0) return [...blocks]
   for (const flow of blocks.flatMap(repeatableFlowsOf)) {
     const ofChildren = flow.flatMap(childrenOf).map((id) => outcomes.deniedJobs.get(id))
     const topic = [...flow.map(topicOf), ...ofChildren].find((each) => view.denied.has(each ?? ''))
@@ -90,7 +89,7 @@ function apartFromDue(blocks: readonly Block[]): Block[][] {
 /** @throws GomqError  the right was taken a moment ago, so the next round decides about all rows of the topic */
 async function refuse({ fence, outcomes }: Sender, rows: readonly Row[], error: GomqError): Promise<void> {
   const topics = rows.flatMap((row) => topicOf(row) ?? [])
-  if (error.code === 'NOT_AUTHORIZED' && (await fence.look(topics))?.denied.size) throw error
+  if (error.code === 'NOT_AUTHORIZED' && (await fence.look(topics)).denied.size > 0) throw error
   const whole = `the flow of ${rows.length} jobs is refused as a whole: ${error.message}`
   const reason = rows.length === 1 ? error : new GomqError(error.code, whole, { cause: error })
   for (const row of rows) outcomes.refused.set(row, reason)

@@ -22,8 +22,8 @@ export interface Outcomes {
 export interface Sender {
   readonly mq: GomqClient
   readonly fence: Fence
-  /** From the time of fencing. Undefined with a broker before 0.5.0. */
-  readonly view: BrokerView | undefined
+  /** From the time of fencing. */
+  readonly view: BrokerView
   /** The window for the id of a row. */
   readonly dedupeMs: number
   readonly outcomes: Outcomes
@@ -32,9 +32,9 @@ export interface Sender {
 /** The position of the newest record. @throws GomqError CONNECTION_LOST  it may be that of another log */
 export async function endOf({ fence, view }: Sender): Promise<Sent['position']> {
   const now = await fence.look()
-  if (view?.isCurrent() === false)
+  if (!view.isCurrent())
     throw new GomqError('CONNECTION_LOST', 'the connection to the broker was lost; the rows are sent again')
-  return now?.end
+  return now.end
 }
 
 /** For `catch`: gives undefined for a job that the broker does not have. */
