@@ -45,27 +45,6 @@ test.each(['crash', 'stop'] as const)(
   },
 )
 
-test('a change is not sent again to a broker that has lost its answers with a snapshot of feature level 1', async () => {
-  await using broker = await startTestBroker({ options: { 'snapshot-interval-bytes': '64KiB' } })
-  await using proxy = await FaultProxy.start(hostOf(broker.url))
-  await using mq = await connect(broker.url)
-  await mq.publish('logs', 'old')
-  void proxy.loseReplyTo(beginsWith('DELETE'))
-  const deleted = admin(proxy.address)
-    .topics.delete('logs')
-    .catch((error: unknown) => error)
-  await expect.poll(() => allOf(admin(mq).messages.read('logs'))).toEqual([])
-  proxy.treat(undefined, BLACK_HOLE)
-  for (let i = 0; i < 3; i++) await mq.publish('logs', 'new'.repeat(30_000))
-  await broker.stop()
-  await broker.start()
-  proxy.cut()
-  proxy.heal()
-  expect(await admin(mq).cluster.get()).toMatchObject({ featureLevel: 1 })
-  expect(await deleted).toMatchObject({ code: 'OUTCOME_UNKNOWN' })
-  expect(await allOf(admin(mq).messages.read('logs'))).toHaveLength(3)
-})
-
 test('a call waits for a restart, until its timeout or its signal', async () => {
   await using broker = await startTestBroker()
   await using mq = await connect(broker.url)

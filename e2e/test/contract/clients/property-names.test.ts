@@ -39,17 +39,17 @@ test('public objects have only these property names, also in a thread', async ()
   for (const each of subscriptions) objects.push((await each[Symbol.asyncIterator]().next()).value!)
   expect(Object.fromEntries(objects.map((each) => [each.constructor.name, namesOf(each)]))).toMatchInlineSnapshot(`
     {
-      "GomqClient": "access broker clientId close delayed fencePort group isClosed isConnected on publish publishAll queue queues request schedule schedules sessionPresent subscribe topic transaction worker writable",
+      "GomqClient": "broker clientId close delayed group isConnected on publish publishAll queue queues request schedule schedules sessionPresent subscribe topic transaction worker writable",
       "Group": "add cancel counts find inWork job jobs name remove resetUsed retry setTenant tenants waiting",
-      "GroupMessage": "ack acknowledge attempt bytes cancel charge extend fail group headers isDead isRetained isSettled jobId key nack offset postpone progress qos recordOrigin release reply results signal tenant text timestamp topic value",
-      "GroupSubscription": "batches close groups next settings stop",
+      "GroupMessage": "ack attempt bytes charge extend fail headers isDead isRetained isSettled jobId key nack offset postpone progress qos release reply results signal tenant text timestamp topic value",
+      "GroupSubscription": "batches close next settings stop",
       "Job": "cancel complete get group id isDuplicate kind logs output queue remove result retry runNow serveOutput status toJSON update watch",
-      "Message": "ack acknowledge bytes headers isRetained key offset qos recordOrigin reply text timestamp topic value",
-      "Queue": "add addAll counts delete events find isPaused job jobs kinds name page pause remove resetUsed resume retry schedule schedules set setTenant target tenants unpin whenEmpty work workers",
-      "QueueJob": "ack acknowledge attempt bytes cancel charge checkpoint extend fail group headers id isDead isRetained isSettled jobId key kind log maxAttempts nack offset postpone postponements priority progress qos queue recordOrigin release reply results saveCheckpoint signal suspend tenant text timestamp toJSON topic update value write",
+      "Message": "ack bytes headers isRetained key offset qos reply text timestamp topic value",
+      "Queue": "add addAll counts delete events find isPaused job jobs kinds name page pause remove resetUsed resume retry schedule schedules set setTenant tenants unpin whenEmpty work workers",
+      "QueueJob": "ack attempt bytes charge checkpoint extend fail headers id isDead isRetained isSettled jobId key kind log maxAttempts nack offset postpone postponements priority progress qos queue release reply results saveCheckpoint signal suspend tenant text timestamp toJSON topic update value write",
       "QueueSet": "counts job jobs page remove retry",
       "Schedules": "list pause remove resume run",
-      "Subscription": "batches caughtUp close groups next unsubscribe",
+      "Subscription": "batches caughtUp close next unsubscribe",
       "Transaction": "ack add commit publish suspend",
       "TypedGroupMessage": "ack attempt charge extend fail headers isRetained isSettled jobId key nack offset postpone progress qos release reply results signal source tenant timestamp topic value",
       "TypedGroupSubscription": "close next source stop",
@@ -61,20 +61,18 @@ test('public objects have only these property names, also in a thread', async ()
   `)
 })
 
-test('a program may assign fields, also with the names that older packages read', async () => {
+test('a program may assign fields, also with the names of internal members', async () => {
   const { mq } = await queueWorld()
   const queue = mq.queue('q')
-  expect(Object(queue).target.name).toBe('q')
   const fields = { record: 1, held: 2, group: 3, cancel: 4, target: 5, access: 6, isClosed: 7 }
   for (const each of [mq, queue]) expect({ ...Object.assign(each, fields) }).toMatchObject(fields)
   queue.work(async (job) => {
-    const { group } = Object(job)
     await Object.assign(job, fields).update({ value: 'saved' })
-    return [group, job.value, Object(job).record]
+    return [job.value, Object(job).record]
   })
   const transaction = mq.transaction()
   const job = transaction.add(queue, 1)
   await transaction.commit()
-  expect(await job.result()).toEqual(['$queues/q', 'saved', 1])
+  expect(await job.result()).toEqual(['saved', 1])
   expect(await admin(mq).jobs.get(job.id)).toMatchObject({ state: 'done' })
 })

@@ -11,9 +11,7 @@ test.for([false, true])('a handler reads how often its job was postponed; with t
   const { mq } = await queueWorld()
   const queue = mq.queue<number>('q', hasTenants ? { tenants: { inWorkMax: 5 } } : {})
   const jobs = await queue.addAll([0, 3, 1].map((value) => ({ value })))
-  queue.work((job) =>
-    job.postponements === job.value ? Object.assign(job, { postponements: -1 }).postponements : job.postpone(1),
-  )
+  queue.work((job) => (job.postponements === job.value ? -1 : job.postpone(1)))
   expect(await Promise.all(jobs.map((job) => job.result()))).toEqual([-1, -1, -1])
 })
 

@@ -6,7 +6,7 @@ test('a method beyond its timeoutMs fails when it has ended', async () => {
   onTestFinished(() => void vi.useRealTimers())
   const [cancel, failed] = [vi.fn(), vi.fn()]
   const limits = new MethodLimits({ group: 'g', timeoutMs: 1_000 }, () => new Promise((end) => setTimeout(end, 3_000)))
-  limits.call({ signal: { aborted: false }, cancel } as never).catch(failed)
+  limits.call({ signal: { aborted: false }, [Symbol.for('gomq.member.cancel')]: cancel } as never).catch(failed)
   await vi.advanceTimersByTimeAsync(2_999)
   expect(failed).not.toHaveBeenCalled()
   await vi.advanceTimersByTimeAsync(1)

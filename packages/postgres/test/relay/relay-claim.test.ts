@@ -153,8 +153,8 @@ test('two relays of one log go on when only one of them has heard that its broke
   const [first, second] = (['a', 'b'] as const).map((host) => {
     const mq = {
       isConnected: true,
-      fencePort: { connack: () => ({ logRuns: [{ id: runs[host], startOffset: 0 }] }) },
-      access: { addresses: () => [{ host, port: 1 }] },
+      [Symbol.for('gomq.member.fencePort')]: { connack: () => ({ logRuns: [{ id: runs[host], startOffset: 0 }] }) },
+      [Symbol.for('gomq.member.access')]: { addresses: () => [{ host, port: 1 }] },
     }
     const claim = new RelayClaim('replaced', {}, mq as never, { identify: async () => undefined, onWait() {} })
     onTestFinished(() => claim.release())
