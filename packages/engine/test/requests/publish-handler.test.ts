@@ -396,8 +396,7 @@ describe('messages that are published together', () => {
     bench.subscribe(1, 1, ['#'])
     const end = bench.logEnd
     const offsets = bench.engine.commands.publishing.publishTogether(unit(), bench.nowMs)
-    // The first record is the one that raises the feature level.
-    expect(offsets).toEqual([end + 1, end + 3])
+    expect(offsets).toEqual([end, end + 2])
     expect(bench.dataBatches().map(continuesUnit)).toEqual([true, false])
     expect(bench.takeTexts(1)).toEqual([])
     bench.commitAll()

@@ -4,7 +4,6 @@ import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { GROUP_RETURN_MS, PRODUCER_IDLE_MS, PRODUCER_KEPT_MS, PUBLISHERS_NAMED_MS } from '../../src/limits.js'
 import { LIMIT_KEYS, TABLES, type Table, type TableName } from '../../src/memory/tables.js'
 import { Uptime } from '../../src/sessions/uptime.js'
-import { JOBS_LEVEL } from '../../src/state/jobs/job-records.js'
 import { KEY_PRODUCER_EPOCH } from '../../src/state/producers/producers.js'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
 import { CALLER, idOf, JobBench } from '../support/job-bench.js'
@@ -34,16 +33,18 @@ class UpgradeBench extends JobBench {
   constructor({ hasJobs = true } = {}) {
     super({ connectionsMax: 1000, groupsMax: 1000, subscriptionsMax: 1000 })
     this.goBack()
-    if (!hasJobs) return
-    this.command(({ needFeatureLevel }, nowMs) => needFeatureLevel(JOBS_LEVEL, 'jobs', nowMs))
-    this.work(WORKER)
+    if (hasJobs) this.work(WORKER)
   }
 
   /** Starts a leader that has no limit of memory, and does not name the version of its limits. */
   goBack(): void {
     const { start } = Uptime.prototype
-    const spy = vi.spyOn(Uptime.prototype, 'start').mockImplementation(function (this: Uptime, record, ...rest) {
-      start.call(this, { ...record, limitsVersion: 0 } as typeof record, ...rest)
+    const spy = vi.spyOn(Uptime.prototype, 'start').mockImplementation(function (this: Uptime, first, ...rest) {
+      start.call(
+        this,
+        first.map((record) => ({ ...record, limitsVersion: 0 })),
+        ...rest,
+      )
     })
     this.startWith({ budgetBytes: undefined, notesBytesMax: undefined })
     spy.mockRestore()
@@ -269,7 +270,7 @@ test.each(['log', 'snapshot'])('named clients with one batch leave keys their ro
   expect(bench.state.producers.held).toMatchObject({ producers: { count: STORED }, keys: { count: 0 } })
 })
 
-test('at feature level 1, a start from a snapshot is no upgrade, and makes no room', () => {
+test('a start from a snapshot is no upgrade, and makes no room', () => {
   const bench = new UpgradeBench({ hasJobs: false })
   fill(bench, 'keys', 0)
   bench.startWith({ idempotencyKeysMax: 5 })
@@ -278,7 +279,7 @@ test('at feature level 1, a start from a snapshot is no upgrade, and makes no ro
     bench.takeSnapshot()
     bench.crash()
   }
-  expect([bench.state.featureLevel, bench.state.producers.count]).toEqual([1, STORED + 5])
+  expect(bench.state.producers.count).toBe(STORED + 5)
 })
 
 test('an inherited delayed message is retained although that table is full', () => {
