@@ -191,7 +191,7 @@ export class IdFilter {
       ([{ key, name, stage }]) => name !== undefined || stage === 'cancelled' || dedupeIds.has(key),
     )
     const keys = named.map(([{ key }]) => key)
-    const records: ControlRecord[] = dedupeIds.freeing(keys, nowMs)
+    const records: ControlRecord[] = dedupeIds.freeing(keys)
     if (reserve.noRoom !== undefined || !this.#limit.isFarFrom(this.#pendingNew.size + named.length)) return records
     for (const [{ key, kind }, id] of named) {
       const known = dedupeIds.ofMessage(key)

@@ -340,7 +340,7 @@ export class DelayedMessages implements Timed {
       const dueMs = isCancelled ? 0 : delivery.nowMs
       const due = own.flatMap((offset) => [offset, offset + 1, dueMs])
       // The id of a cancelled message becomes free, so that another message with this id can be stored.
-      const freed = isCancelled ? this.#context.state.dedupeIds.freeing(own, delivery.nowMs) : []
+      const freed = isCancelled ? this.#context.state.dedupeIds.freeing(own) : []
       const cancel = { type: 'cancel', reason: 'notPublished', by: then.by } as const
       const ended = this.#context.jobs.stepDelayed(isCancelled ? own : [], () => cancel)
       const records = [{ kind: 'delays', due } as const, ...freed, ...ended.records, ...recordsOf(then, own.length)]

@@ -35,16 +35,10 @@ export class JobCancelling {
   }
 
   /** Appends all pending changes of jobs and groups, with `records` and `batches`. Does nothing if all can wait. */
-  flush(
-    records: readonly ControlRecord[],
-    nowMs: number,
-    onCommitted?: () => void,
-    batches: TakenChanges['batches'] = [],
-  ): void {
+  flush(records: readonly ControlRecord[], onCommitted?: () => void, batches: TakenChanges['batches'] = []): void {
     const { state, jobs } = this.#context
     const unpublished = this.#unpublished.splice(0)
-    const ended =
-      unpublished.length === 0 ? [] : [endOfWait(unpublished), ...state.dedupeIds.freeing(unpublished, nowMs)]
+    const ended = unpublished.length === 0 ? [] : [endOfWait(unpublished), ...state.dedupeIds.freeing(unpublished)]
     const all = [...ended, ...records]
     for (const [name, offsets] of this.#queued) this.#groups.of(name).cancel(offsets)
     this.#queued.clear()

@@ -47,7 +47,7 @@ export class ErasureCommands {
     const delayed = offsets.filter(
       (offset) => state.delays.dueMsOf(offset) !== undefined && !this.#delayed.isLeaving(offset),
     )
-    if (delayed.length > 0) records.push(endOfWait(delayed), ...state.dedupeIds.freeing(delayed, nowMs))
+    if (delayed.length > 0) records.push(endOfWait(delayed), ...state.dedupeIds.freeing(delayed))
     const releases = delayed.map((offset) => this.#delayed.takeOut(offset))
     // A cancelled retry frees the later messages of its key, which may be among these.
     this.#consumerGroups.pendingErasures++

@@ -6,7 +6,7 @@ import {
   decodeMsgpack,
   decodeRecord,
   encodeMsgpack,
-  FEATURE_LEVEL_MIN,
+  FEATURE_LEVEL_WRITTEN_MIN,
   GomqError,
   readU32,
   recordCountOf,
@@ -75,8 +75,7 @@ const SKIPPABLE_FROM = 128
 /** The feature level that the log must have before this record is appended. */
 export function levelOf(record: ControlRecord): number {
   if (record.kind === 'featureLevel') return record.level
-  const format = FORMATS.get(record.kind)!
-  return format.levelOf?.(record as never) ?? format.level ?? FEATURE_LEVEL_MIN
+  return FORMATS.get(record.kind)!.level ?? FEATURE_LEVEL_WRITTEN_MIN
 }
 
 /** Encodes a control batch. The leader must still set its base offset, epoch and append time. */

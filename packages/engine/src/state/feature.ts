@@ -13,10 +13,8 @@ export interface RecordFormat<R> {
    * the record if the number is 128 or higher.
    */
   readonly type: number
-  /** Feature level that the log needs for such a record; by default the level of the first release. */
+  /** Feature level that the log needs for such a record; by default the lowest that this version writes. */
   readonly level?: number
-  /** The feature level of a single record, if it depends on the content. */
-  levelOf?(record: R): number
   toBody(record: R): readonly unknown[]
   /** Must ignore additional values at the end, because later versions may add some. */
   fromBody(body: RecordBody): R
@@ -37,7 +35,7 @@ export interface SnapshotPart {
   readonly rowsPerBlock?: number
   /**
    * The part is left out of the snapshot if the log has a lower feature level, so that earlier versions can read the
-   * snapshot.
+   * snapshot. A follower may have a log of any level, until a leader of this version raises it.
    */
   readonly level?: number
   /**

@@ -1,7 +1,7 @@
 import { Attribute, BatchBuilder, completeGroupSettings, encodeMsgpack, offset, producerId } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
-import { type ControlRecord, decodeControlBatch, encodeControlBatch, levelOf } from '../../src/state/control-record.js'
+import { type ControlRecord, decodeControlBatch, encodeControlBatch } from '../../src/state/control-record.js'
 import { Features, featuresOf } from '../../src/state/features.js'
 import { golden } from '../golden/golden-files.js'
 import { RECORDS } from '../support/sample-records.js'
@@ -30,7 +30,7 @@ describe('control records', () => {
       expect(decodeControlBatch(new Uint8Array(golden.readBytes(`control-${record.kind}`)))).toEqual([record])
   })
 
-  test('keep the columns of jobs, which need feature level 6', () => {
+  test('keep the columns of jobs', () => {
     const columns = {
       topics: [
         ['$queues/q/$0/a', '$queues/q/$0/b'],
@@ -41,26 +41,23 @@ describe('control records', () => {
     const record = { ...RECORDS.find((each) => each.kind === 'jobsAdded')!, columns }
     golden.expectBytes('control-jobsAdded-columns', encodeControlBatch([record], 1_700_000_000_000, crc32))
     expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-jobsAdded-columns')))).toEqual([record])
-    expect(levelOf(record)).toBe(6)
   })
 
-  test("keep a parent's onChildFailure, which needs feature level 7", () => {
+  test("keep a parent's onChildFailure", () => {
     const wait = { after: [7], dueMs: 1, onChildFailure: 'fail' } as const
     const record = { ...RECORDS.find((each) => each.kind === 'jobsAdded')!, wait }
     golden.expectBytes('control-jobsAdded-rule', encodeControlBatch([record], 1_700_000_000_000, crc32))
     expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-jobsAdded-rule')))).toEqual([record])
-    expect(levelOf(record)).toBe(7)
   })
 
   test.for([
-    ['place', { resumesAt: 812 }, 10],
-    ['name', { exclusion: { since: 970, keyHash: undefined } }, 11],
-    ['key', { resumesAt: 812, exclusion: { since: 970, keyHash: 2 ** 52 } }, 11],
-  ] as const)('say that a suspended job keeps its %s', ([what, last, level]) => {
+    ['place', { resumesAt: 812 }],
+    ['name', { exclusion: { since: 970, keyHash: undefined } }],
+    ['key', { resumesAt: 812, exclusion: { since: 970, keyHash: 2 ** 52 } }],
+  ] as const)('say that a suspended job keeps its %s', ([what, last]) => {
     const record = { ...RECORDS.find((each) => each.kind === 'jobSuspended')!, last }
     golden.expectBytes(`control-jobSuspended-${what}`, encodeControlBatch([record], 1_700_000_000_000, crc32))
     expect(decodeControlBatch(new Uint8Array(golden.readBytes(`control-jobSuspended-${what}`)))).toEqual([record])
-    expect(levelOf(record)).toBe(level)
   })
 
   test('keep who has cancelled a job', () => {

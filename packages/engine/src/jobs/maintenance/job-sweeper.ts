@@ -159,7 +159,7 @@ export class JobSweeper implements Timed, TableWatcher {
       turns.wake()
     }
     const resumed = this.#resumed.splice(0)
-    this.#parts.cancelling.flush(records, nowMs, () => {
+    this.#parts.cancelling.flush(records, () => {
       for (const handleCommitted of resumed) handleCommitted()
       // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
       if (records.length > 0) this.#parts.delayed.handleTick(this.#context.delivery.nowMs)

@@ -325,7 +325,7 @@ export class JobCommands {
     }
     const unpublished = offsetsAt(chosen, 'delayed')
     const due = unpublished.length > 0 ? this.#parts.delayed.hurry(unpublished, nowMs) : undefined
-    this.#parts.cancelling.flush(due ? [due.record, ...records] : records, nowMs, due?.handleCommitted)
+    this.#parts.cancelling.flush(due ? [due.record, ...records] : records, due?.handleCommitted)
   }
 
   /** Retries a job without its checkpoint. Reads still add that until the commit, so no worker gets the job before. */
@@ -347,15 +347,12 @@ export class JobCommands {
     this.#context.jobPort.cancelCopies(kind.group, [offset])
     const restarted = suspender.restart(key)
     groups.of(kind.group).discard([offset])
-    cancelling.flush(
-      [...restarted, { kind: 'jobCheckpoint', key, offset, at: null }, ...records],
-      this.#context.delivery.nowMs,
-    )
+    cancelling.flush([...restarted, { kind: 'jobCheckpoint', key, offset, at: null }, ...records])
   }
 
   #cancel(chosen: readonly JobRow[], records: readonly ControlRecord[], by?: string): void {
     for (const job of chosen) this.#parts.cancelling.cancel(job, 'asked', by)
-    this.#parts.cancelling.flush(records, this.#context.delivery.nowMs)
+    this.#parts.cancelling.flush(records)
   }
 
   #remove(chosen: JobRow[], facts: Facts, records: readonly ControlRecord[], by?: string): void {
@@ -367,7 +364,7 @@ export class JobCommands {
       if (parents.isHeld(job.key) && !this.#leavesFlow(job, facts)) sweep.release(job.key)
       else sweep.forget(job)
     }
-    cancelling.flush([...sweep.clearAway(removed, delivery.nowMs), ...records], delivery.nowMs)
+    cancelling.flush([...sweep.clearAway(removed, delivery.nowMs), ...records])
   }
 }
 

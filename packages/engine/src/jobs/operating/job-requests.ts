@@ -174,7 +174,7 @@ export class JobRequests {
     reply: Reply<boolean>,
     flow?: { refuse(error: GomqError): void },
   ): void {
-    const { jobs, queue, delivery } = this.#context
+    const { jobs, queue } = this.#context
     const { groups, cancelling, sweep } = this.#parts
     const { key, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, 'cancel')
@@ -186,7 +186,7 @@ export class JobRequests {
       if (isOpen(job)) cancelling.cancel(job!, 'asked', reply.by)
       else if (records.length === 0) return queue.whenCommitted(() => reply(false))
       const answer = () => reply(true)
-      cancelling.flush([...records, ...recordsOf(reply, true)], delivery.nowMs, flow ? undefined : answer)
+      cancelling.flush([...records, ...recordsOf(reply, true)], flow ? undefined : answer)
       if (flow) sweep.whenSwept(answer)
     })
   }

@@ -132,7 +132,7 @@ export class JobCopies {
     if (target === undefined) return
     findUnlinkedCopies(jobs, this.#reads, target, unlinked, (keys) => {
       this.#cancel(keys.flatMap((key) => jobs.get(key) ?? []))
-      this.#cancelling.flush([], this.#context.delivery.nowMs)
+      this.#cancelling.flush([])
     })
   }
 

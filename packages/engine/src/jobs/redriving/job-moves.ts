@@ -140,7 +140,7 @@ export class JobMoves {
 
   /** A job ends for each new one, so a full table of jobs refuses no move. */
   #apply(request: MoveRequest, moves: readonly Move[], then: Answer): void {
-    const { jobs, queue, reserve, delivery } = this.#context
+    const { jobs, queue, reserve } = this.#context
     const { groups, copies, cancelling } = this.#parts
     const fresh = moves.filter(({ usesOriginal }) => !usesOriginal)
     groups.flush()
@@ -155,7 +155,7 @@ export class JobMoves {
       else copies.discard(original.key)
     }
     const { batches, records, handleCommitted } = copies.add(fresh, queue.logEndOffset)
-    cancelling.flush([...records, labelled], delivery.nowMs, handleCommitted, batches)
+    cancelling.flush([...records, labelled], handleCommitted, batches)
     queue.whenCommitted(() => then(moves.length))
   }
 }

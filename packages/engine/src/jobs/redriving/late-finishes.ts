@@ -31,7 +31,7 @@ export class LateFinishes {
    * @param then  called after the commit, with whether the job gets no further attempt
    */
   finish(group: string, offset: number, evenIfHeld: boolean, then: (hasEnded: boolean) => void): void {
-    const { jobs, queue, delivery } = this.#context
+    const { jobs, queue } = this.#context
     const { groups, waits, cancelling, copies } = this.#parts
     const job = jobs.ofMessage(group, offset)
     const copy = job?.state === 'dead' ? copies.copyOf(job) : undefined
@@ -40,7 +40,7 @@ export class LateFinishes {
     if (job?.stage === 'queued' && !evenIfHeld && groups.of(group).holderOf(offset).mayBeInWork) return then(false)
     if (job?.stage === 'queued' || job?.stage === 'dead') this.#end(job)
     if (copy && isOpen(copy)) cancelling.cancel(copy, 'asked', 'a worker that finished the original')
-    cancelling.flush([], delivery.nowMs)
+    cancelling.flush([])
     queue.whenCommitted(() => then(true))
   }
 

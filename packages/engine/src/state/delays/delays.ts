@@ -1,12 +1,8 @@
 import type { Offset } from '@gomq/protocol'
-import { FEATURES } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { MessagePublishers, type PublisherRecord } from '../message-publishers.js'
 import type { StateRows } from '../state-rows.js'
 import { DueOffsets } from './due-offsets.js'
-
-/** Feature level of a log that may hold delayed messages. */
-export const DELAYS_LEVEL: number = FEATURES.delay.level
 
 /** Number of integers in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const NUMBERS_PER_ROW = 1024
@@ -42,7 +38,6 @@ const RECORDS: RecordFormats<Records> = {
   },
   delays: {
     type: 27,
-    level: DELAYS_LEVEL,
     toBody: ({ due }) => [due],
     fromBody: ([due]) => ({ kind: 'delays', due }),
   },

@@ -1,15 +1,5 @@
 import { fromScheduleFields, type ScheduleSettings, toScheduleFields } from '@gomq/protocol'
-import { FEATURES, isBounded, JOB_ROWS_LEVEL } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
-
-/** Feature level of a log that may contain schedules. */
-export const SCHEDULES_LEVEL: number = FEATURES.schedules.level
-
-/** The feature level that a schedule needs. Release 0.3.0 cannot compute the runs of an expression with seconds. */
-export function levelOfSchedule(settings: ScheduleSettings): number {
-  if (isBounded(settings)) return JOB_ROWS_LEVEL
-  return settings.cron?.split(' ').length === 6 ? 4 : SCHEDULES_LEVEL
-}
 
 /** The progress of a schedule. Times are in ms since 1970. */
 export interface ScheduleProgress {
@@ -53,7 +43,6 @@ export type ScheduleRecord =
 export const SCHEDULE_RECORDS: RecordFormats<ScheduleRecord> = {
   schedule: {
     type: 30,
-    levelOf: ({ settings }) => levelOfSchedule(settings),
     toBody: (record) => [
       record.name,
       toScheduleFields(record.settings),
@@ -74,7 +63,6 @@ export const SCHEDULE_RECORDS: RecordFormats<ScheduleRecord> = {
   },
   scheduleRun: {
     type: 31,
-    level: SCHEDULES_LEVEL,
     toBody: (record) => [
       record.name,
       progressFields(record),
@@ -89,7 +77,6 @@ export const SCHEDULE_RECORDS: RecordFormats<ScheduleRecord> = {
   },
   removeSchedule: {
     type: 32,
-    level: SCHEDULES_LEVEL,
     toBody: ({ name }) => [name],
     fromBody: ([name]) => ({ kind: 'removeSchedule', name }),
   },

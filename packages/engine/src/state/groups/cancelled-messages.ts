@@ -7,9 +7,6 @@ import type { GroupRecord } from './group-records.js'
 import type { Group, Groups } from './groups.js'
 import { formerFilters } from './topic-periods.js'
 
-/** Feature level of a log that may hold cancellations of messages that their group has not reached. */
-export const CANCELLATIONS_LEVEL = 4
-
 /** Number of offsets in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const NUMBERS_PER_ROW = 1024
 
@@ -29,7 +26,6 @@ export class CancelledMessages implements Feature {
   readonly records: RecordFormats<CancelledRecord> = {
     cancelled: {
       type: 66,
-      level: CANCELLATIONS_LEVEL,
       toBody: ({ name, offsets }) => [name, offsets],
       fromBody: ([name, offsets]) => ({ kind: 'cancelled', name, offsets }),
     },
@@ -37,7 +33,7 @@ export class CancelledMessages implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     {
       kind: 66,
-      level: CANCELLATIONS_LEVEL,
+      level: 4,
       rowsPerBlock: 1,
       entries: () => this.#unfinishedRows(),
       restore: (rows: StateRows) => this.add(rows.text(), rows.numbers()),

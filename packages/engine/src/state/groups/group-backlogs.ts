@@ -1,12 +1,9 @@
 import { decodeMsgpack, differingSetting, encodeMsgpack, type GroupSettings, toGroupFields } from '@gomq/protocol'
-import { FEATURES, storedGroupSettings } from '@gomq/protocol/internal'
+import { storedGroupSettings } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
 import { BacklogTable, backlogFields, fromBacklogFields, type StoredBacklog } from './backlog-table.js'
 import type { GroupRecord } from './group-records.js'
-
-/** Lowest feature level at which a log may contain backlogs, limits of tenants, and pauses. */
-export const TENANTS_LEVEL: number = FEATURES.tenants.level
 
 /** Number of backlogs in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const BACKLOGS_PER_ROW = 256
@@ -72,7 +69,6 @@ export class GroupBacklogs implements Feature {
   readonly records: RecordFormats<BacklogRecord> = {
     backlogs: {
       type: 70,
-      level: TENANTS_LEVEL,
       toBody: ({ name, reach, changed, dropped }) => [name, reach, changed.map(backlogFields), dropped],
       fromBody: ([name, reach, changed, dropped]) => ({
         kind: 'backlogs',
@@ -84,7 +80,6 @@ export class GroupBacklogs implements Feature {
     },
     backlogsClosed: {
       type: 71,
-      level: TENANTS_LEVEL,
       toBody: ({ name, settings }) => [name, toGroupFields(settings)],
       fromBody: ([name, fields]) => ({ kind: 'backlogsClosed', name, settings: storedGroupSettings(fields) }),
     },
@@ -92,7 +87,7 @@ export class GroupBacklogs implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     {
       kind: 70,
-      level: TENANTS_LEVEL,
+      level: 4,
       rowsPerBlock: 1,
       entries: () => this.#rows(),
       restore: (rows) => this.#restore(rows),

@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { FEATURES, storedGroupSettings } from '@gomq/protocol/internal'
+import { storedGroupSettings } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 import {
   type FailedDelivery,
@@ -9,9 +9,6 @@ import {
 } from './failed-attempts.js'
 import { type GroupHistory, storedGroupFields, storedHistoryOf, storedPeriodsOf } from './group-history.js'
 import type { TopicPeriod } from './topic-periods.js'
-
-/** Lowest feature level at which a log may contain groups. */
-export const GROUPS_LEVEL: number = FEATURES.groups.level
 
 /** Control records of groups. */
 export type GroupRecord =
@@ -75,7 +72,6 @@ export interface GroupProgress {
 export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   group: {
     type: 14,
-    level: GROUPS_LEVEL,
     toBody: ({ name, settings, isPaused, history, periods }) => [
       name,
       storedGroupFields(settings, history, periods),
@@ -90,7 +86,6 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   },
   seekGroup: {
     type: 15,
-    level: GROUPS_LEVEL,
     toBody: ({ name, position, isReset }) => (isReset ? [name, position, true] : [name, position]),
     fromBody: ([name, position, isReset]) => ({
       kind: 'seekGroup',
@@ -101,7 +96,6 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   },
   groupProgress: {
     type: 16,
-    level: GROUPS_LEVEL,
     toBody: ({ name, positions, opened, done, retries, dead, failed, reasons, cancelled, abandoned }) => {
       const body = [name, positions, opened, done, retries, dead]
       // Earlier versions read no nil in the place of the failed deliveries.
@@ -123,7 +117,6 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   },
   forgetGroup: {
     type: 17,
-    level: GROUPS_LEVEL,
     toBody: ({ name }) => [name],
     fromBody: ([name]) => ({ kind: 'forgetGroup', name }),
   },

@@ -36,12 +36,6 @@ import { dropOffsets, FIXED_DUE_MS, packedWait, WaitReasons } from './waits.js'
 /** Largest number of list elements in one row of a snapshot, so that writing a row takes much less than one turn. */
 const NUMBERS_PER_ROW = 1024
 
-/**
- * Feature level of a log whose snapshots contain failed attempts. At a lower level, a broker that starts knows only the
- * failed attempts that were logged after the snapshot.
- */
-const FAILED_ATTEMPTS_LEVEL = 3
-
 /** Number of unfinished messages that one seek notes as cancelled. The history of the others is not known. */
 const DROPPED_MAX = 2 * GROUP_MESSAGES_PER_TURN
 
@@ -115,7 +109,7 @@ export class Groups implements Feature {
     },
     {
       kind: 46,
-      level: FAILED_ATTEMPTS_LEVEL,
+      level: 3,
       rowsPerBlock: 1,
       entries: () => this.failedEntries(),
       restore: (rows) => this.restoreFailed(rows),

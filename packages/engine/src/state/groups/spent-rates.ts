@@ -1,4 +1,3 @@
-import { COSTS_LEVEL } from '@gomq/protocol/internal'
 import { Deadlines } from '../../collections/deadlines.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row } from '../state-rows.js'
@@ -78,18 +77,13 @@ export class SpentRates implements Feature {
     },
     {
       kind: 222,
-      level: COSTS_LEVEL,
+      level: 11,
       entries: () => this.#rows(true),
       restore: (rows) =>
         this.#add(rows.text(), [rows.texts()[0] ?? null, rows.number(), rows.numbers(), rows.numbers()]),
     },
   ]
   readonly #byGroup = new Map<string, SpentOfGroup>()
-
-  /** @deprecated The runs of {@link get}. */
-  of(group: string, tenant: string | null): readonly number[] {
-    return this.get(group, tenant)?.[2] ?? []
-  }
 
   /** Its oldest run comes first. @internal */
   get(group: string, tenant: string | null): SpentRate | undefined {

@@ -4,9 +4,6 @@ import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row, StateRows } from '../state-rows.js'
 import type { GroupRecord } from './group-records.js'
 
-/** Lowest feature level at which messages can be taken over HTTP. */
-export const HTTP_WORKERS_LEVEL = 4
-
 /** Number of list elements in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const NUMBERS_PER_ROW = 1024
 
@@ -67,7 +64,6 @@ export class StoredHttpLeases implements Feature {
   readonly records: RecordFormats<LeasesRecord> = {
     leases: {
       type: 67,
-      level: HTTP_WORKERS_LEVEL,
       toBody: ({ name, salt, begun, ended }) => [
         name,
         salt,
@@ -88,14 +84,14 @@ export class StoredHttpLeases implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     {
       kind: 67,
-      level: HTTP_WORKERS_LEVEL,
+      level: 4,
       rowsPerBlock: 1,
       entries: () => this.#endRows(),
       restore: (rows) => this.#restoreEnds(rows),
     },
     {
       kind: 68,
-      level: HTTP_WORKERS_LEVEL,
+      level: 4,
       rowsPerBlock: 64,
       entries: () => this.#leaseRows(),
       restore: (rows) => this.#restoreLeases(rows),

@@ -3,7 +3,6 @@ import { fromRateField, rateField } from '@gomq/protocol/internal'
 import { Deadlines } from '../../collections/deadlines.js'
 import type { Feature, RecordBody, RecordFormats, SnapshotPart } from '../feature.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
-import { TENANTS_LEVEL } from './group-backlogs.js'
 import type { GroupRecord } from './group-records.js'
 
 /** What one tenant has in place of the limits of its group. Null: the group's setting applies. */
@@ -30,7 +29,6 @@ export type TenantRecord =
 const FORMATS: RecordFormats<TenantRecord> = {
   tenantLimits: {
     type: 72,
-    level: TENANTS_LEVEL,
     toBody: ({ name, tenant, inWorkMax, rate, isPaused }) => [
       ...[name, tenant, inWorkMax],
       rate === null ? null : rateField(rate),
@@ -47,7 +45,6 @@ const FORMATS: RecordFormats<TenantRecord> = {
   },
   pauses: {
     type: 73,
-    level: TENANTS_LEVEL,
     toBody: ({ name, atMs, pauses }) => [name, atMs, pauses],
     fromBody: ([name, atMs, pauses]) => ({ kind: 'pauses', name, atMs, pauses }),
   },
@@ -124,7 +121,7 @@ function snapshotPart<R extends TenantRecord>(
 ): SnapshotPart {
   return {
     kind: format.type,
-    level: TENANTS_LEVEL,
+    level: 4,
     *entries(): Generator<Row> {
       for (const record of records()) yield [encodeMsgpack(format.toBody(record))]
     },

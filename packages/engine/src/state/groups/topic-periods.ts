@@ -2,12 +2,6 @@ import { commonFilter, filtersOverlap, type GroupSettings, topicMatches } from '
 import { GROUP_FORMER_FILTERS_LENGTH_MAX, GROUP_FORMER_FILTERS_MAX } from '../../limits.js'
 
 /**
- * Brokers that read this feature level know floors. A log of any level may have them: an older broker that leads while
- * a position is below a floor repeats the messages in between, and skips none.
- */
-export const TOPIC_FLOORS_LEVEL = 4
-
-/**
  * A topic filter in one period. Topics that the group never had before begin at `from`. The filter's messages below
  * `to` were handed out; `to` is 0 in the current period.
  */

@@ -1,4 +1,4 @@
-import { isJobEnd, QUEUE_CALLS_LEVEL } from '@gomq/protocol/internal'
+import { isJobEnd } from '@gomq/protocol/internal'
 import type { SnapshotPart } from '../feature.js'
 import type { Row } from '../state-rows.js'
 import type { JobStage } from './job.js'
@@ -26,7 +26,7 @@ export class EndingJobs {
   readonly byKey: Map<number, Ending> = new Map()
   readonly snapshot: SnapshotPart = {
     kind: FLOW_ENDED_TYPE,
-    level: QUEUE_CALLS_LEVEL,
+    level: 7,
     entries: () => this.#rows(),
     restore: (rows) => this.apply({ keys: [rows.number()], isRemoval: rows.number() === 1, by: rows.text() }),
   }

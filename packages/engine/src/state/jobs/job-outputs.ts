@@ -1,13 +1,10 @@
-import { FEATURES, type JobHolder, OffsetSet, OUTPUT_START } from '@gomq/protocol/internal'
+import { type JobHolder, OffsetSet, OUTPUT_START } from '@gomq/protocol/internal'
 import type { RecordFormat } from '../feature.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { ChunkList } from './chunk-list.js'
 
 /** The number of the record `jobsOutput`, and of its part of a snapshot. */
 export const JOB_OUTPUT_TYPE = 88
-
-/** The lowest feature level at which a job may have output. */
-export const JOB_OUTPUT_LEVEL: number = FEATURES['job-output'].level
 
 /** Memory for an output without its chunks. */
 export const OUTPUT_BYTES = 500
@@ -48,7 +45,6 @@ export interface JobsOutputRecord {
 /** The on-disk format of {@link JobsOutputRecord}. */
 export const JOBS_OUTPUT_FORMAT: RecordFormat<JobsOutputRecord> = {
   type: JOB_OUTPUT_TYPE,
-  level: JOB_OUTPUT_LEVEL,
   toBody: ({ steps }) => [
     steps.map(({ key, offset, member, handout, sequence, from, sizes }) => [
       key,

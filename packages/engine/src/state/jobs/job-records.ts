@@ -1,28 +1,13 @@
-import {
-  CHECKPOINTS_LEVEL,
-  FEATURES,
-  isOfQueue,
-  JOB_ROWS_LEVEL,
-  type JobColumns,
-  QUEUE_CALLS_LEVEL,
-  QUEUES_LEVEL,
-  valueAt,
-} from '@gomq/protocol/internal'
+import { type JobColumns, valueAt } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 import { FLOW_ENDED_TYPE, type FlowEndedRecord } from './ending-jobs.js'
 import { type JobAttributes, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
 import { JOB_CHECKPOINT_TYPE, type JobCheckpointRecord } from './job-checkpoints.js'
 import { JOBS_OUTPUT_FORMAT, type JobsOutputRecord } from './job-outputs.js'
-import { EXCLUSIVE_JOBS_LEVEL, type LastSuspension } from './job-suspensions.js'
+import type { LastSuspension } from './job-suspensions.js'
 import type { JobUpdatedRecord } from './job-updates.js'
 import { JOB_UPDATES_TYPE } from './job-updates.js'
 import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
-
-/** Feature level of a log that may hold jobs. */
-export const JOBS_LEVEL: number = FEATURES.jobs.level
-
-/** The lowest feature level at which a running job may get children. */
-export const SUSPENSIONS_LEVEL: number = FEATURES['job-waits'].level
 
 /** The number of the record `jobsFailed`, and of its part of a snapshot. */
 export const JOB_FAILURES_TYPE = 215
@@ -125,15 +110,6 @@ const CHANGE_NUMBERS = 6
 export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobsAdded: {
     type: 62,
-    level: JOBS_LEVEL,
-    levelOf: ({ jobKind, columns, wait }) =>
-      wait?.onChildFailure
-        ? QUEUE_CALLS_LEVEL
-        : columns
-          ? JOB_ROWS_LEVEL
-          : isOfQueue(jobKind.group)
-            ? QUEUES_LEVEL
-            : JOBS_LEVEL,
     toBody: ({ jobKind: kind, offset, stage, atMs, ids, names, wait, isKeyless, columns, laterParent }) => [
       // At the end, `borrowed` would need a nil for `onChildFailure`, which release 0.7.0 does not expect.
       [kind.group, kind.topic, kind.user, kind.keepMs, kind.ttlMs, ...(wait?.borrowed ? [wait.borrowed] : [])],
@@ -168,7 +144,6 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   },
   jobsChanged: {
     type: 63,
-    level: JOBS_LEVEL,
     toBody: ({ changes }) => {
       const numbers: number[] = []
       for (const { key, stage, offset, atMs, attempt, detail } of changes)
@@ -242,7 +217,6 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   },
   jobUpdated: {
     type: JOB_UPDATES_TYPE,
-    level: JOB_ROWS_LEVEL,
     toBody: ({ key, topic, dueMs, copies, placedAt }) => [key, topic, dueMs, copies, placedAt],
     fromBody: ([key, topic, dueMs, copies, placedAt]) => ({
       kind: 'jobUpdated',
@@ -255,8 +229,6 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   },
   jobSuspended: {
     type: 89,
-    level: SUSPENSIONS_LEVEL,
-    levelOf: ({ last }) => (last?.exclusion ? EXCLUSIVE_JOBS_LEVEL : SUSPENSIONS_LEVEL),
     toBody: ({ key, wait, last }) => [
       ...[key, wait.after, wait.onChildFailure ?? null, wait.borrowed ?? null, wait.suspendedAt],
       ...(last ? [last.resumesAt ?? null] : []),
@@ -274,26 +246,22 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   },
   jobCheckpoint: {
     type: JOB_CHECKPOINT_TYPE,
-    level: CHECKPOINTS_LEVEL,
     toBody: ({ key, offset, at }) => [key, offset, at],
     fromBody: ([key, offset, at]) => ({ kind: 'jobCheckpoint', key, offset, at }),
   },
   jobsOutput: JOBS_OUTPUT_FORMAT,
   flowEnded: {
     type: FLOW_ENDED_TYPE,
-    level: QUEUE_CALLS_LEVEL,
     toBody: ({ keys, isRemoval, by }) => [keys, isRemoval, by],
     fromBody: ([keys, isRemoval, by]) => ({ kind: 'flowEnded', keys, isRemoval, by }),
   },
   jobsForgotten: {
     type: 64,
-    level: JOBS_LEVEL,
     toBody: ({ keys }) => [keys],
     fromBody: ([keys]) => ({ kind: 'jobsForgotten', keys }),
   },
   jobsDropped: {
     type: 65,
-    level: JOBS_LEVEL,
     toBody: ({ group, before, isDeleted, isPurged }) => [group, before, isDeleted, ...(isPurged ? [true] : [])],
     fromBody: ([group, before, isDeleted, isPurged]) => ({
       kind: 'jobsDropped',

@@ -81,11 +81,6 @@ export class JobRows {
     return this.#number(row, KEY)
   }
 
-  /** @deprecated Use {@link stepAt}. */
-  offsetAt(row: number): number {
-    return this.stepAt(row).offset
-  }
-
   idAt(row: number): string {
     return hexOf(this.#number(row, ID_HIGH)) + hexOf(this.#number(row, ID_LOW))
   }

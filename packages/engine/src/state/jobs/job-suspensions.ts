@@ -1,12 +1,8 @@
-import { FEATURES } from '@gomq/protocol/internal'
 import { OffsetNumbers } from '../offset-numbers.js'
 import type { Row, StateRows } from '../state-rows.js'
 
 /** The kind of the snapshot's part with the last suspension of each job. */
 export const JOB_SUSPENSIONS_KIND = 243
-
-/** The lowest feature level at which a suspended job may keep its key and name. */
-export const EXCLUSIVE_JOBS_LEVEL: number = FEATURES['exclusive-jobs'].level
 
 /** Memory for the {@link Exclusion} of a job, with the leader's locks. */
 const EXCLUSION_BYTES = 500

@@ -36,11 +36,6 @@ export class JobUpdates {
   /** By key, for the jobs that have copies. A job that is suspended for the first time usually has none. */
   readonly #copies = new Map<number, readonly number[]>()
 
-  /** @deprecated  Builds a copy at each use. Use {@link placeOf} and {@link copiesOf}. */
-  get byKey(): Map<number, Updated> {
-    return new Map(Array.from(this.places, ([key, placedAt]) => [key, { copies: this.copiesOf(key), placedAt }]))
-  }
-
   /** Where the content of the message at `offset` is. */
   sourceOf(offset: number): number {
     return this.sources.get(offset) ?? offset

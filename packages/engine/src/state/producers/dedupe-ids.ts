@@ -1,4 +1,4 @@
-import { FEATURES, isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { DelayRecord } from '../delays/delays.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { GroupRecord } from '../groups/group-records.js'
@@ -10,14 +10,11 @@ import { NO_ROW } from './row-index.js'
 
 export type { KnownId }
 
-/** Feature level of a log that may contain ids of messages. */
-export const DEDUPE_LEVEL: number = FEATURES.dedupe.level
-
 /** The number of a {@link DedupeRecord} on disk. */
 export const DEDUPE_TYPE = 35
 
 /** Feature level from which only the hashes of ids are kept. Below it, snapshots must have their text. */
-export const HASHED_IDS_LEVEL = 4
+const HASHED_IDS_LEVEL = 4
 
 /**
  * Milliseconds for which an id is remembered after its window has ended. A client may still resend a message that it
@@ -60,7 +57,6 @@ type IdRecord = DedupeRecord | IdRunRecord | FreeIdsRecord
 const RECORDS: RecordFormats<IdRecord> = {
   dedupe: {
     type: DEDUPE_TYPE,
-    level: DEDUPE_LEVEL,
     toBody: ({ topic, id, offset, atMs, untilMs, callId, isReplacing }) =>
       isReplacing ? [topic, id, offset, atMs, untilMs, callId, true] : [topic, id, offset, atMs, untilMs, callId],
     fromBody: ([topic, id, offset, atMs, untilMs, callId, isReplacing]) =>
@@ -70,7 +66,6 @@ const RECORDS: RecordFormats<IdRecord> = {
   },
   idRun: {
     type: 51,
-    level: HASHED_IDS_LEVEL,
     toBody: ({ topic, ids, offset, atMs, untilMs, callId }) => [topic, ids, offset, atMs, untilMs, callId],
     fromBody: ([topic, ids, offset, atMs, untilMs, callId]) => ({
       kind: 'idRun',
@@ -84,7 +79,6 @@ const RECORDS: RecordFormats<IdRecord> = {
   },
   freeIds: {
     type: 50,
-    level: HASHED_IDS_LEVEL,
     toBody: ({ offsets }) => [offsets],
     fromBody: ([offsets]) => ({ kind: 'freeIds', offsets }),
   },
@@ -133,11 +127,6 @@ export class DedupeIds implements Feature {
   /** The memory for the text of the ids. */
   get extraBytes(): number {
     return this.#texts === undefined ? 0 : 32 * this.#texts.length + 2 * this.#textLength
-  }
-
-  /** Number of characters of all ids and their topics; 0 from {@link HASHED_IDS_LEVEL} on. */
-  get textLength(): number {
-    return this.#textLength
   }
 
   /** Before this time {@link forget} finds nothing to remove; ms since 1970, or infinity. It may be too early. */
@@ -229,15 +218,9 @@ export class DedupeIds implements Feature {
   }
 
   /** Returns records that free the ids of these messages. An id that already belongs to a later message stays. */
-  freeing(offsets: readonly number[], nowMs: number): IdRecord[] {
-    const texts = this.#texts
+  freeing(offsets: readonly number[]): IdRecord[] {
     const own = offsets.filter((offset) => this.ofMessage(offset) !== undefined)
-    if (texts === undefined) return own.length === 0 ? [] : [{ kind: 'freeIds', offsets: own }]
-    return own.map((offset) => {
-      const row = this.#table.findOffset(offset)
-      const [topic, id] = [texts[2 * row]!, texts[2 * row + 1]!]
-      return { kind: 'dedupe', topic, id, offset, atMs: nowMs, untilMs: 0, callId: this.ofMessage(offset)!.callId }
-    })
+    return own.length === 0 ? [] : [{ kind: 'freeIds', offsets: own }]
   }
 
   /** Drops the ids of each topic's messages below an offset. */

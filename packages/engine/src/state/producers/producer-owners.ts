@@ -11,13 +11,9 @@ export interface ProducerOwner {
   readonly user: string
 }
 
-/** Feature level of a log that may contain owners of producers. */
-export const PRODUCER_OWNERS_LEVEL = 2
-
 const RECORDS: RecordFormats<ProducerOwner> = {
   producerOwner: {
     type: 26,
-    level: PRODUCER_OWNERS_LEVEL,
     toBody: ({ producerId, user }) => [producerId, user],
     fromBody: ([producerId, user]) => ({ kind: 'producerOwner', producerId, user }),
   },

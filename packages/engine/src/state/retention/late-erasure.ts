@@ -1,9 +1,8 @@
-import { type Crc32, OffsetRanges, releaseOfLevel } from '@gomq/protocol'
+import { type Crc32, FEATURE_LEVEL_WRITTEN_MIN, OffsetRanges, releaseOfLevel } from '@gomq/protocol'
 import { pairsOf } from '../../collections/flat-ranges.js'
 import type { CommittedState } from '../committed-state.js'
 import { type ControlRecord, encodeControlBatch } from '../control-record.js'
 import { endOfWait } from '../delays/delays.js'
-import { ERASURES_LEVEL } from './erasures.js'
 
 /** Entries of a list in one record; even, so that no range is split. */
 const ENTRIES_PER_RECORD = 1024
@@ -25,11 +24,11 @@ export function lateErasureBatches(
   const retained = [...state.retained.entries()].filter(([, offset]) => erased.has(offset))
   const delayed = [...state.delays.offsets()].filter((offset) => erased.has(offset)).sort((a, b) => a - b)
   const records: ControlRecord[] = []
-  if (state.featureLevel < ERASURES_LEVEL)
-    records.push({ kind: 'featureLevel', level: ERASURES_LEVEL, release: releaseOfLevel(ERASURES_LEVEL) })
+  const level = FEATURE_LEVEL_WRITTEN_MIN
+  if (state.featureLevel < level) records.push({ kind: 'featureLevel', level, release: releaseOfLevel(level) })
   for (const some of slicesOf(ranges)) records.push({ kind: 'erasure', ranges: some, retained: [] })
   for (const some of slicesOf(retained)) records.push({ kind: 'erasure', ranges: [], retained: some })
-  for (const some of slicesOf(delayed)) records.push(endOfWait(some), ...state.dedupeIds.freeing(some, nowMs))
+  for (const some of slicesOf(delayed)) records.push(endOfWait(some), ...state.dedupeIds.freeing(some))
   for (const { name, positions, dead, waiting } of state.groups.values())
     for (const some of slicesOf([...dead.keys(), ...waiting.keys()].filter((offset) => erased.has(offset)))) {
       const done = some.sort((a, b) => a - b).flatMap((offset) => [offset, offset + 1])

@@ -1,10 +1,7 @@
-import { FEATURE_LEVEL_MIN, type Offset, type RetentionPolicy } from '@gomq/protocol'
-import { DEVICES_LEVEL, type FormerFloor } from '@gomq/protocol/internal'
+import type { Offset, RetentionPolicy } from '@gomq/protocol'
+import type { FormerFloor } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 import type { PolicyFloor } from './policy-floor.js'
-
-/** Lowest feature level at which a policy may have `keepAckedMs`. An earlier version would remove too early. */
-export const KEEP_ACKED_LEVEL = 4
 
 /** Control records of retention policies. */
 export type PolicyRecord =
@@ -38,12 +35,6 @@ export type PolicyRecord =
 export const POLICY_RECORDS: RecordFormats<PolicyRecord> = {
   policy: {
     type: 10,
-    levelOf: ({ policy }) =>
-      policy.isCompactedByTopic
-        ? DEVICES_LEVEL
-        : policy.keepAckedMs === undefined
-          ? FEATURE_LEVEL_MIN
-          : KEEP_ACKED_LEVEL,
     toBody: ({ policy, isForDeletion }) => toFields(policy, isForDeletion),
     fromBody: (body) => ({
       kind: 'policy',

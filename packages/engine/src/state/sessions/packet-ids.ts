@@ -3,16 +3,12 @@ import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { type StateRows, sparseRows } from '../state-rows.js'
 import type { ForgetSession } from './sessions.js'
 
-/** Feature level of a log that may contain packet ids of sessions. */
-export const PACKET_IDS_LEVEL = 2
-
 /** Changes to the packet ids of a client's session. */
 export type PacketIdsRecord = { readonly kind: 'packetIds'; readonly clientId: string } & PacketIdChanges
 
 const RECORDS: RecordFormats<PacketIdsRecord> = {
   packetIds: {
     type: 25,
-    level: PACKET_IDS_LEVEL,
     toBody: ({ clientId, received, released, sending, delivered, done, identifiers, filterTags }) => [
       clientId,
       received,

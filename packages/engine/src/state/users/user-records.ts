@@ -1,5 +1,5 @@
 import type { RecordFormats } from '../feature.js'
-import type { Permissions, Role, Token, User } from './user.js'
+import type { Role, Token, User } from './user.js'
 
 /**
  * Control records of users, roles and tokens. Each record is complete, and replaces the earlier one with the same name.
@@ -15,21 +15,10 @@ export type UserRecord =
   /** These users are in the users file, or were deleted from it. Older versions skip it. */
   | { readonly kind: 'usersFile'; readonly names: readonly string[]; readonly isInFile: boolean }
 
-/** The feature level that these records need. */
-export const USERS_FEATURE_LEVEL = 2
-
-/** Records with denied topics need this feature level, because an earlier version would ignore the denial. */
-const DENIALS_LEVEL = 3
-
-function levelFor({ deny }: Permissions): number {
-  return deny === undefined ? USERS_FEATURE_LEVEL : DENIALS_LEVEL
-}
-
 /** The on-disk format of each {@link UserRecord}. */
 export const USER_RECORDS: RecordFormats<UserRecord> = {
   user: {
     type: 20,
-    levelOf: ({ user }) => levelFor(user),
     toBody: ({ user }) => userFields(user),
     fromBody: ([name, secret, roles, publish, subscribe, administer, oldSecret, untilMs, ...more]) => {
       const old = (oldSecret ?? null) === null ? {} : { old: { secret: oldSecret, untilMs } }
@@ -40,13 +29,11 @@ export const USER_RECORDS: RecordFormats<UserRecord> = {
   },
   removeUser: {
     type: 21,
-    level: USERS_FEATURE_LEVEL,
     toBody: ({ name }) => [name],
     fromBody: ([name]) => ({ kind: 'removeUser', name }),
   },
   role: {
     type: 22,
-    levelOf: ({ role }) => levelFor(role),
     toBody: ({ role }) => roleFields(role),
     fromBody: ([name, publish, subscribe, administer, deny]) => ({
       kind: 'role',
@@ -55,7 +42,6 @@ export const USER_RECORDS: RecordFormats<UserRecord> = {
   },
   removeRole: {
     type: 23,
-    level: USERS_FEATURE_LEVEL,
     toBody: ({ name }) => [name],
     fromBody: ([name]) => ({ kind: 'removeRole', name }),
   },
@@ -66,7 +52,6 @@ export const USER_RECORDS: RecordFormats<UserRecord> = {
   },
   token: {
     type: 24,
-    level: USERS_FEATURE_LEVEL,
     toBody: ({ token }) => tokenFields(token),
     fromBody: ([user, name, secret, expiresAtMs]) => ({ kind: 'token', token: { user, name, secret, expiresAtMs } }),
   },

@@ -55,7 +55,7 @@ test.each([
     }
     if (known !== undefined && random.below(3) === 0) {
       twin.delete(`${topic} ${id}`)
-      return state.dedupeIds.freeing([known.offset], nowMs)
+      return state.dedupeIds.freeing([known.offset])
     }
     const record = { ...idRecord(topic, id, offset, nowMs, nowMs + random.below(2 * HOUR_MS)), isReplacing: false }
     const { untilMs, callId, isReplacing } = record
@@ -87,7 +87,7 @@ test.each([
     expect(JSON.stringify(found) === expected).toBe(true)
     expect(found.filter((known) => known && dedupeIds.ofMessage(known.offset)?.callId !== known.callId)).toEqual([])
     for (let round = 0; round < 2; round++) dedupeIds.forget(nowMs + 3 * HOUR_MS, Number.POSITIVE_INFINITY)
-    expect([dedupeIds.count, dedupeIds.textLength]).toEqual([0, 0])
+    expect([dedupeIds.count, dedupeIds.extraBytes]).toEqual([0, 0])
   }
 })
 
@@ -96,7 +96,6 @@ test('a snapshot has the text of ids at level 3, as release 0.3.0 reads it, and 
   apply(state, [idRecord('orders', 'a', 6)])
   const entries = () => [...state.entries(Number.POSITIVE_INFINITY)].slice(1).map(elementsOf)
   expect(entries()).toEqual([[45, 1, 'orders\0a', 8, 6, HOUR_MS, 2 ** 53 - 7, 1]])
-  expect(state.dedupeIds.freeing([6], 0)).toMatchObject([{ kind: 'dedupe', topic: 'orders', id: 'a', untilMs: 0 }])
   apply(state, [levelOf(4)])
   expect(entries()).toEqual([[50, 1, '', expect.any(Uint8Array)]])
 })
