@@ -19,7 +19,7 @@ export interface ReplicationParts {
   readonly scrubbedTo?: () => number
   /** Compacts the log below `offset`. */
   readonly compactUpTo?: (offset: Offset) => Promise<void>
-  /** @unstable Whether the log can be written and read. */
+  /** Whether the log can be written and read. */
   readonly health?: WatchedLog
   /** The outage that this broker would have as the leader, because its disk is full or hangs. */
   ownOutage(): Outage | undefined
@@ -114,7 +114,7 @@ export interface BrokerOptions extends TableLimits {
   readonly cleanIntervalMs: number
   /** Milliseconds within which a removed message leaves all files; a day by default. */
   readonly scrubWithinMs?: number
-  /** @unstable Copies the log to an object store. Without it nothing is archived. */
+  /** Copies the log to an object store. Without it nothing is archived. */
   readonly archive?: ArchiveOf | undefined
   /** Topic filters that get their own metrics; none by default. */
   readonly countedTopics?: readonly string[]

@@ -112,13 +112,13 @@ export class Broker {
     return { publishes: 'refused', reason: `the broker is ${this.state} and takes no clients` }
   }
 
-  /** @unstable Why this broker cannot write or read its log, and what to do; undefined if it can. */
+  /** Why this broker cannot write or read its log, and what to do; undefined if it can. */
   get logFault(): string | undefined {
     return this.#hosted.health.condition.fault
   }
 
   /**
-   * @unstable Whether clients should stay away because of {@link logFault}. A leader with a damaged log that could not
+   * Whether clients should stay away because of {@link logFault}. A leader with a damaged log that could not
    * hand over is still the best place for them.
    */
   get isUnfit(): boolean {
@@ -147,7 +147,7 @@ export class Broker {
     return statsOf(this.#roles).featureLevel
   }
 
-  /** @unstable Whether answers to calls from before this broker began to lead may be forgotten. */
+  /** Whether answers to calls from before this broker began to lead may be forgotten. */
   get hasLostAnswers(): boolean {
     return this.#roles.committedState?.hasLostAnswers === true
   }
@@ -335,7 +335,7 @@ export class Broker {
     return await this.#serving().command(run)
   }
 
-  /** Settles as `answer` does, or fails like {@link command} if the broker stops serving first. @unstable */
+  /** Settles as `answer` does, or fails like {@link command} if the broker stops serving first. */
   whileServing<T>(answer: Promise<T>): Promise<T> {
     return this.#roles.leaderRole?.whileLeading(answer) ?? answer
   }
@@ -382,7 +382,7 @@ export class Broker {
     return (this.#roles.committedState ?? before)?.erasures.hiddenIn(result, this.#options) ?? result
   }
 
-  /** @unstable The erasures that are under way, and the last ones that have ended. */
+  /** The erasures that are under way, and the last ones that have ended. */
   get storedErasures(): readonly StoredErasure[] {
     return this.#roles.committedState?.erasureTasks.all ?? []
   }
@@ -408,7 +408,7 @@ export class Broker {
     return { requestAt, scrubbedTo: this.#hosted.cleaning?.scrubs.scrubbedTo ?? 0 }
   }
 
-  /** @unstable Undefined if the log is not archived. */
+  /** Undefined if the log is not archived. */
   get archive(): Pick<Archiver, 'progress' | 'search' | 'foreignLogs' | 'purgeNow'> | undefined {
     return this.#hosted.archiver
   }
@@ -421,7 +421,6 @@ export class Broker {
   /**
    * Hands out no more work, and waits up to `timeoutMs` for workers that are closing, or soon begin to. Call
    * {@link shutdown} next. Does nothing in a cluster, where the next leader takes the workers' outcomes.
-   * @unstable
    */
   async drain(timeoutMs: number): Promise<void> {
     const { scheduler, cluster, log } = this.#options

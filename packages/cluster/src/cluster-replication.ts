@@ -60,7 +60,7 @@ export interface ClusterReplicationOptions {
   readonly bootstrap?: ClusterBootstrap | undefined
   /** Returns why this broker cannot accept publishes if it leads, regardless of the other brokers. */
   ownOutage?(): Outage | undefined
-  /** @unstable Without it, a disk that hangs or is damaged causes no handover, and is not repaired. */
+  /** Without it, a disk that hangs or is damaged causes no handover, and is not repaired. */
   readonly health?: WatchedLog | undefined
   /** Reports a problem for the operator; the broker continues. */
   onWarning?(reason: string): void

@@ -40,10 +40,10 @@ export interface Commands {
   readonly erasing: Pick<ErasureCommands, 'erase' | 'scrub'>
   readonly users: Pick<UserCommands, 'change'>
   readonly groups: GroupCommands
-  /** @unstable Lists of a group. Each method checks the permissions of its caller. */
-  readonly groupQueries?: Pick<GroupQueries, 'listMessages' | 'listTenants'>
+  /** Lists of a group. Each method checks the permissions of its caller. */
+  readonly groupQueries: Pick<GroupQueries, 'listMessages' | 'listTenants'>
   /** Workers without a connection. Each method checks the permissions of its caller. */
-  readonly taking: Pick<HttpWorkerCommands, 'take' | 'extend' | 'settle'>
+  readonly taking: Pick<HttpWorkerCommands, 'take' | 'extend' | 'settle' | 'suspend'>
   /** Sessions of disconnected clients. */
   readonly sessions: Pick<SessionLifecycle, 'forget'>
   /** Durable subscriptions without a connection. */
@@ -60,36 +60,34 @@ export interface Commands {
   readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt' | 'running'> & {
     readonly add: TransactionHandler['addJobs']
   }
-  /** @unstable Counts and lists of jobs. Each method checks the permissions of its caller. */
-  readonly jobQueries?: Pick<
+  /** Counts and lists of jobs. Each method checks the permissions of its caller. */
+  readonly jobQueries: Pick<
     JobQueries,
     'counts' | 'list' | 'get' | 'countChildren' | 'listChildren' | 'idsNamed' | 'failuresOf' | 'linesOf' | 'parentsOf'
   >
-  /** @unstable Changes of jobs. Each method checks the permissions of its caller. */
-  readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>
-  /** @unstable */
-  readonly jobMoves?: JobMoves
-  /** @unstable */
-  readonly freeKeys?: StartableKeys
-  /** @unstable */
-  readonly lateFinishes?: LateFinishes
-  /** @unstable */
-  readonly jobUpdating?: Pick<JobUpdater, 'update' | 'save'>
-  /** @unstable Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */
-  whenJobsReviewed?(then: () => void): void
+  /** Changes of jobs. Each method checks the permissions of its caller. */
+  readonly jobCommands: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>
+  readonly jobMoves: JobMoves
+  readonly freeKeys: StartableKeys
+  readonly lateFinishes: LateFinishes
+  readonly jobUpdating: JobUpdater
+  readonly outputReads: OutputReads
+  readonly outputWrites: OutputWrites
+  readonly liveTopics: Pick<LiveTopics, 'forget'>
+  /** Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */
+  whenJobsReviewed(then: () => void): void
   /**
-   * @unstable For tests and the simulator: compares the tables, lists, counts and pins of all groups and jobs, and
+   * For tests and the simulator: compares the tables, lists, counts and pins of all groups and jobs, and
    * looks for jobs that nothing will move. Each returned text is a bug. Undefined: the engine is not at rest.
    */
-  verify?(nowMs: number): string[] | undefined
-  /** @unstable Adds to the charts of queues, unless the disk is nearly full. */
-  readonly storeSamples?: (samples: readonly QueueSample[], nowMs: number) => void
+  verify(nowMs: number): string[] | undefined
+  /** Adds to the charts of queues, unless the disk is nearly full. */
+  readonly storeSamples: (samples: readonly QueueSample[], nowMs: number) => void
   /** Delayed messages that are not due yet. */
   readonly delayed: Pick<DelayedMessages, 'settle'>
-  /** @unstable */
-  readonly checkSettlesDelayed?: DelayedMessages['checkSettles']
-  /** @unstable Checks the permissions of its caller. */
-  readonly listDelayed?: DelayedMessages['listWaiting']
+  readonly checkSettlesDelayed: DelayedMessages['checkSettles']
+  /** Checks the permissions of its caller. */
+  readonly listDelayed: DelayedMessages['listWaiting']
   /**
    * Raises the log's feature level to at least `level`, before the broker stores something that needs it. This cannot
    * be undone: versions that cannot read the level can no longer use the log.
@@ -97,15 +95,6 @@ export interface Commands {
    * @throws GomqError UNSUPPORTED_FEATURE  a broker of the cluster cannot read the level, or its level is unknown
    */
   needFeatureLevel(level: number, what: string, nowMs: number): void
-}
-
-/** The commands as our own packages see them: none is missing. Add a command that users do not need here. */
-export interface InternalCommands extends Required<Commands> {
-  readonly liveTopics: Pick<LiveTopics, 'forget'>
-  readonly taking: Commands['taking'] & Pick<HttpWorkerCommands, 'suspend'>
-  readonly jobUpdating: JobUpdater
-  readonly outputReads: OutputReads
-  readonly outputWrites: OutputWrites
   /**
    * Ends a client's connection as if it were lost: its will is due, and its workers have their grace period.
    * @throws GomqError NO_SUCH_SUBSCRIPTION  the client is not connected

@@ -19,7 +19,7 @@ export type GomqHealth = Record<
 export class GomqHealthIndicator {
   readonly #moduleRef: ModuleRef
 
-  /** @unstable */
+  /** @internal */
   constructor(@Inject(ModuleRef) moduleRef: ModuleRef) {
     this.#moduleRef = moduleRef
   }

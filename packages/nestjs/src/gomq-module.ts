@@ -74,7 +74,7 @@ export class GomqModule extends Configurable implements OnApplicationShutdown {
   readonly #options: GomqModuleOptions
   readonly #workers: GomqWorkers | undefined
 
-  /** @unstable */
+  /** @internal */
   constructor(
     @Optional() @Inject(CLIENT) client: GomqClient | undefined,
     @Optional() @Inject(OPTIONS) options: GomqModuleOptions,

@@ -33,7 +33,6 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
   readonly #mq: GomqClient
   readonly #address: JobCancellation
 
-  /** @unstable */
   constructor(run: Run, tables: Tables, mq: GomqClient, address: JobCancellation) {
     this.#run = run
     this.#tables = tables

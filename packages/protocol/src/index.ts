@@ -17,7 +17,7 @@ export {
 } from './batch/compression.js'
 export {
   checkDelayedTopic,
-  DELAY_FEATURE,
+  
   DELAY_MS_MAX,
   DELAYED_PREFIX,
   DELIVER_AT_MIN,
@@ -107,7 +107,6 @@ export {
   PASSING_REFUSALS,
 } from './errors.js'
 export {
-  ATOMIC_UNIT_LEVEL,
   FEATURE_LEVEL_MAX,
   FEATURE_LEVEL_MIN,
   FEATURE_LEVEL_WRITTEN_MIN,
@@ -169,8 +168,8 @@ export {
 export { type LogRun, partingOffset } from './log/log-run.js'
 export { OffsetRanges } from './log/offset-ranges.js'
 export { type Epoch, epoch, NO_OFFSET, type Offset, offset, type ProducerId, producerId } from './numbers.js'
-export { BATCH_CALL_ID_MAX, BATCH_IDS_FEATURE, type BatchIds } from './packets/batch-ids.js'
-export { CALLS_FEATURE, type Call } from './packets/call.js'
+export { BATCH_CALL_ID_MAX,  type BatchIds } from './packets/batch-ids.js'
+export {  type Call } from './packets/call.js'
 export {
   CONNACK,
   CONNECT,
@@ -191,7 +190,7 @@ export {
   REASON_LENGTH_MAX,
 } from './packets/connection.js'
 export {
-  DEDUPE_FEATURE,
+  
   NO_CALL_ID,
   PUBID,
   PUBIDACK,
@@ -240,7 +239,7 @@ export {
   type BeginPacket,
   type CrashHint,
   type FailureDetails,
-  GROUPS_FEATURE,
+  
   HANDOUT,
   type HandoutPacket,
   JOIN,
@@ -262,7 +261,7 @@ export {
   type WindowPacket,
 } from './packets/group.js'
 export {
-  GROUP_MESSAGES_FEATURE,
+  
   LISTED_MESSAGES_MAX,
   LISTREQ,
   LISTRESP,
@@ -291,7 +290,7 @@ export {
   SCHEDREQ,
   SCHEDRESP,
   SCHEDULE,
-  SCHEDULES_FEATURE,
+  
   type SchedreqPacket,
   type SchedrespPacket,
   type SchedulePacket,

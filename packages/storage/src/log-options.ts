@@ -80,7 +80,7 @@ export interface LogOptions {
   onFailure(error: GomqError): void
 }
 
-/** The options with defaults filled in, for the parts of the log. @unstable */
+/** The options with defaults filled in, for the parts of the log. */
 export interface LogContext {
   readonly fs: FileSystem
   readonly directory: string
@@ -105,7 +105,7 @@ export interface LogContext {
   readonly onFailure: (error: GomqError) => void
 }
 
-/** Fills in the defaults. @unstable */
+/** Fills in the defaults. */
 export function contextOf(options: LogOptions, storeId: string, runs: readonly LogRun[]): LogContext {
   const segmentBytes = options.segmentBytes ?? SEGMENT_BYTES_DEFAULT
   invariant(

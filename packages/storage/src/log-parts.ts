@@ -8,7 +8,7 @@ import type { IndexCache } from './segment/index-cache.js'
 import type { SegmentFiles } from './segment/segment-files.js'
 import type { LogWriter } from './writing/log-writer.js'
 
-/** The parts of a log that operations on its segments need. @unstable */
+/** The parts of a log that operations on its segments need. */
 export interface LogParts {
   readonly context: LogContext
   readonly state: LogState

@@ -68,7 +68,6 @@ export class Log {
   #isHurried = false
   #closing: Promise<void> | undefined
 
-  /** @unstable */
   constructor(context: LogContext, lock: DirectoryLock, recovered: RecoveredLog, checkpoint?: Checkpoint) {
     const { folder, crc32 } = context
     this.#lock = lock
@@ -259,7 +258,6 @@ export class Log {
 
   /**
    * Writes the checkpoint after recovery. On a full disk the old one stays, or the call fails if `isNeeded`.
-   * @unstable
    */
   async start(isNeeded: boolean): Promise<void> {
     if (isNeeded) return this.#writer.checkpoint()
@@ -270,7 +268,7 @@ export class Log {
     context.runs = context.runs.slice(0, -1)
   }
 
-  /** Called when another process has taken over the directory. Nothing is acknowledged from now on. @unstable */
+  /** Called when another process has taken over the directory. Nothing is acknowledged from now on. */
   handleLockLost(error: GomqError): void {
     void this.#writer.fail(error)
   }
@@ -424,7 +422,6 @@ export class Log {
    * Runs `work` while nothing else changes the log or reads it from disk. First, queued batches below `endOffset` are
    * written and the other queued batches are dropped. Nothing may be appended until the promise settles. If `work`
    * fails with anything but an InvariantError, the log has failed. Only one call at a time.
-   * @unstable
    */
   rebuild(endOffset: Offset, work: (parts: LogParts) => Promise<void>): Promise<void> {
     this.#checkAlive()
@@ -433,7 +430,6 @@ export class Log {
     return this.#rebuilding
   }
 
-  /** @unstable */
   get parts(): LogParts {
     this.#checkAlive()
     return this.#parts

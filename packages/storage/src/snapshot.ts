@@ -218,7 +218,6 @@ export async function keptSnapshots(
  * Finds out why a snapshot cannot be used with this log. `reason` is undefined if it can be used. `isDamaged` says
  * whether its bytes are damaged. `endOffset` is the offset that the log must reach; undefined for a damaged snapshot.
  * @throws GomqError UNSUPPORTED_FORMAT  another version wrote it
- * @unstable
  */
 export function inspectSnapshot(
   bytes: Uint8Array,

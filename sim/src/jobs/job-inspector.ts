@@ -23,7 +23,7 @@ export class JobInspector extends Caller {
       }
     }
     // A broker that stops leading has nothing to check.
-    broker.command(({ verify }, nowMs) => inspect(() => verify!(nowMs))).catch(() => undefined)
+    broker.command(({ verify }, nowMs) => inspect(() => verify(nowMs))).catch(() => undefined)
     this.callLater()
   }
 }

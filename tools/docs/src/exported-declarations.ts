@@ -75,7 +75,7 @@ function exportedOf(symbol: Declared, checker: Checker): Exported {
     ...(isPicked && { code: '' }),
     members: members
       .flatMap((member) => declarationsOf(member, checker))
-      .filter(({ name, comment }) => !name.startsWith('#') && !/@internal|@unstable|@ignore/.test(comment)),
+      .filter(({ name, comment }) => !name.startsWith('#') && !/@internal|@ignore/.test(comment)),
   }
 }
 

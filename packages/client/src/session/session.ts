@@ -357,7 +357,7 @@ export class ClientSession {
     return this.#memberships.isWorking
   }
 
-  /** @unstable Whether the client is in a group, so that a new leader waits for it. */
+  /** Whether the client is in a group, so that a new leader waits for it. */
   get isMember(): boolean {
     return !this.#memberships.isEmpty
   }

@@ -139,7 +139,7 @@ export class EtcdCoordinator implements Coordinator {
     return this.#putUnderLease(this.#keys.member(broker.id), encodeValue(broker), ttlMs)
   }
 
-  /** Puts a broker at the end of {@link ClusterView.stopping}, under a new lease. @unstable */
+  /** Puts a broker at the end of {@link ClusterView.stopping}, under a new lease. */
   announceStop(broker: StoppingBroker, ttlMs: number): Promise<Lease> {
     return this.#putUnderLease(this.#keys.stopping(broker.id), encodeValue(broker), ttlMs)
   }

@@ -76,35 +76,29 @@ export class MemoryNetwork {
     return this.#down.has(address)
   }
 
-  /** @unstable */
   listenerOf(address: string): Listener | undefined {
     return this.#listeners.get(address)
   }
 
-  /** @unstable */
   setListener(address: string, listener: Listener | undefined): void {
     if (listener === undefined) this.#listeners.delete(address)
     else this.#listeners.set(address, listener)
   }
 
-  /** @unstable */
   delayMs(): number {
     return randomInteger(this.random, 0, this.delayMsMax + 1)
   }
 
-  /** @unstable */
   loses(): boolean {
     const isLost = this.lossRate > 0 && this.random.next() < this.lossRate
     if (isLost) this.lost++
     return isLost
   }
 
-  /** @unstable */
   add(end: LinkEnd): void {
     this.#ends.add(end)
   }
 
-  /** @unstable */
   forget(end: LinkEnd): void {
     this.#ends.delete(end)
   }

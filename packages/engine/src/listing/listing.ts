@@ -138,11 +138,9 @@ export class Listing {
   readonly #publisherRecorder: PublisherRecorder
   readonly #coordinatorOf: (group: string) => GroupCoordinator | undefined
   readonly #groups: ConsumerGroups
-  /** The jobs that name a group; undefined if it is no queue and has none. @unstable */
+  /** The jobs that name a group; undefined if it is no queue and has none. */
   readonly jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined
-  /** @unstable */
   readonly waits: QueueWaitReasons
-  /** @internal */
   readonly routing: Routing
 
   constructor(
@@ -175,18 +173,18 @@ export class Listing {
     return scheduleWarning(schedule, this.#context.state.groups)
   }
 
-  /** Undefined: no job has this id. @unstable */
+  /** Undefined: no job has this id. */
   groupOfJob(id: string): string | undefined {
     const { jobs } = this.#context.state
     return jobs.get(jobs.keyOfId(id) ?? -1)?.kind.group
   }
 
-  /** The number of a group's open and kept jobs. @unstable */
+  /** The number of a group's open and kept jobs. */
   jobCountOf(group: string): number {
     return this.#context.state.jobs.ofGroup(group)?.count ?? 0
   }
 
-  /** The last runs of a schedule, the newest first. Only a job that is still kept has a `jobId`. @unstable */
+  /** The last runs of a schedule, the newest first. Only a job that is still kept has a `jobId`. */
   scheduleRuns(name: string): (ScheduleRun & { readonly jobId: string | undefined })[] {
     const { schedules, jobs } = this.#context.state
     return schedules.runs
@@ -220,7 +218,6 @@ export class Listing {
     }
   }
 
-  /** @internal */
   *openSubscriptions(sessionKeys: ReadonlySet<string>): Generator<OpenSubscription> {
     for (const sessionKey of sessionKeys)
       for (const [id, { asked, qos, name }] of this.#context.connections.ofClient(sessionKey)?.subscriptions ?? [])
@@ -309,7 +306,7 @@ export class Listing {
     return job && resultOffsetOf(job)
   }
 
-  /** Like {@link resultOf}, with all else that the log has of the job. @unstable */
+  /** Like {@link resultOf}, with all else that the log has of the job. */
   outcomesOf(offset: number): (number | undefined)[] {
     const { jobs } = this.#context.state
     const key = jobs.updates.owners.get(offset) ?? jobs.keyAt(offset)
@@ -317,13 +314,13 @@ export class Listing {
     return [this.resultOf(key), ...jobs.extrasOf(key), ...messages]
   }
 
-  /** Whether a kept job has its result, a failed attempt or a chunk at this offset. @unstable */
+  /** Whether a kept job has its result, a failed attempt or a chunk at this offset. */
   keepsResult(offset: number): boolean {
     const { jobs } = this.#context.state
     return jobs.resultsIn(offset, offset + 1) > 0 || jobs.outputs.pinned.has(offset)
   }
 
-  /** The jobs outside queues whose message key has one of these hashes, and undefined for each other. @unstable */
+  /** The jobs outside queues whose message key has one of these hashes, and undefined for each other. */
   *jobsWithKey(hashes: readonly number[]): Generator<{ key: number; offset: number; topic: string } | undefined> {
     const { jobs } = this.#context.state
     for (const [key, hash] of jobs.messageKeys.entries()) {
@@ -334,7 +331,7 @@ export class Listing {
 
   /**
    * The jobs outside queues that have no hash of their key, but a name, a result, progress or errors. Yields undefined
-   * for each other job. @unstable
+   * for each other job.
    */
   *jobsWithoutHash(): Generator<{ key: number; offset: number; topic: string } | undefined> {
     const { jobs, groups } = this.#context.state
@@ -349,17 +346,17 @@ export class Listing {
     }
   }
 
-  /** The filters of a group; undefined if there is none. @unstable */
+  /** The filters of a group; undefined if there is none. */
   filtersOf(group: string): readonly string[] | undefined {
     return this.#context.state.groups.get(group)?.settings.filters
   }
 
-  /** The topic of the message at `offset`. For a job it is in the row, and may be longer than `ofBatch`. @unstable */
+  /** The topic of the message at `offset`. For a job it is in the row, and may be longer than `ofBatch`. */
   topicAt(offset: number, ofBatch: string): string {
     return this.#context.state.jobs.kindAt(offset)?.topic ?? ofBatch
   }
 
-  /** Where the value of the message at `offset` is now. Undefined: an updated job has left the message. @unstable */
+  /** Where the value of the message at `offset` is now. Undefined: an updated job has left the message. */
   sourceOf(offset: Offset): Offset | undefined {
     const { jobs } = this.#context.state
     const owner = jobs.updates.owners.get(offset)
@@ -368,7 +365,7 @@ export class Listing {
       : undefined
   }
 
-  /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no permissions. @unstable */
+  /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no permissions. */
   jobAt(offset: number): JobPlace | undefined {
     const { jobs } = this.#context.state
     const job = jobs.get(jobs.keyAt(offset))
@@ -378,19 +375,18 @@ export class Listing {
     return { id: jobs.idOf(key)!, group: kind.group, topic: kind.topic, letterOffset }
   }
 
-  /** The state of the job whose present message is at `offset`. It checks no permissions. @unstable */
+  /** The state of the job whose present message is at `offset`. It checks no permissions. */
   jobStateAt(offset: number): JobState | undefined {
     const { jobs, state } = this.#context
     const job = jobs.committed(state.jobs.keyAt(offset))
     return job?.offset === offset ? job.state : undefined
   }
 
-  /** @unstable */
   get charts(): QueueCharts {
     return this.#context.state.charts
   }
 
-  /** The `counts` of {@link group}, without the cost of the rest. Undefined: all are 0. @unstable */
+  /** The `counts` of {@link group}, without the cost of the rest. Undefined: all are 0. */
   countsOfGroup(name: string): GroupView['counts'] | undefined {
     return this.#coordinatorOf(name)?.counts
   }
@@ -428,17 +424,17 @@ export class Listing {
     return names(this.#context.state.groups.values())
   }
 
-  /** The names that jobs have as their group, whether it exists or not. @unstable */
+  /** The names that jobs have as their group, whether it exists or not. */
   groupNamesOfJobs(): Iterable<string> {
     return this.#context.state.jobs.groupNames
   }
 
-  /** Whether a group has the name, or a job names it. @unstable */
+  /** Whether a group has the name, or a job names it. */
   knowsGroup(name: string): boolean {
     return this.#context.state.groups.get(name) !== undefined || this.#context.jobs.mayName(name)
   }
 
-  /** Defined if open jobs wait for a group which does not exist. @unstable */
+  /** Defined if open jobs wait for a group which does not exist. */
   jobsWithoutGroup(name: string): { readonly someTopic: string } | undefined {
     const { groups, jobs } = this.#context.state
     const open = groups.get(name) === undefined ? jobs.ofGroup(name)?.open : undefined
@@ -451,22 +447,22 @@ export class Listing {
     return group && groupView(group, this.#coordinatorOf(name), this.#context)
   }
 
-  /** The settings of a group, without the cost of its view. @unstable */
+  /** The settings of a group, without the cost of its view. */
   settingsOf(name: string): GroupView['settings'] | undefined {
     return this.#context.state.groups.get(name)?.settings
   }
 
-  /** Whether an operator has paused the group. @unstable */
+  /** Whether an operator has paused the group. */
   isPaused(name: string): boolean {
     return this.#context.state.groups.get(name)?.isPaused === true
   }
 
-  /** Begins to count the unfinished work that a removal would take. @unstable */
+  /** Begins to count the unfinished work that a removal would take. */
   tallyOf(removal: Removal): UnfinishedTally {
     return new UnfinishedTally(this.#context, this.#groups, removal)
   }
 
-  /** Number of the messages of a group that consumers have begun. @unstable */
+  /** Number of the messages of a group that consumers have begun. */
   runningIn(name: string): number {
     const coordinator = this.#coordinatorOf(name)
     return coordinator === undefined ? 0 : coordinator.holders.inWork - countOf(coordinator.holders.unbegun.toArray())
@@ -517,7 +513,7 @@ export class Listing {
       .map(({ settings }) => settings.filters)
   }
 
-  /** The messages with recorded errors in the groups whose filters are meant, except jobs and dead ones. @unstable */
+  /** The messages with recorded errors in the groups whose filters are meant, except jobs and dead ones. */
   *failedMessages(isMeant: (filters: readonly string[]) => boolean): Generator<number> {
     for (const { settings, failed, dead } of [...this.#context.state.groups.values()])
       for (const { offset, isCancelled } of isMeant(settings.filters) ? failed.values() : [])
@@ -650,7 +646,7 @@ export class Listing {
     return views
   }
 
-  /** A group's places, moved back to the oldest message that waits for its key; none if no message does. @unstable */
+  /** A group's places, moved back to the oldest message that waits for its key; none if no message does. */
   placesBehindKeys(name: string): GroupView['places'] {
     const { state } = this.#context
     const [group, coordinator] = [state.groups.get(name), this.#coordinatorOf(name)]
@@ -659,7 +655,7 @@ export class Listing {
     return placesOf(state, group, coordinator).map((place) => ({ ...place, position }))
   }
 
-  /** The offset below which all waiting messages of a group are held back as planned; it may be infinite. @unstable */
+  /** The offset below which all waiting messages of a group are held back as planned; it may be infinite. */
   firstUnplannedOf(name: string): number {
     const [{ state, delivery }, coordinator] = [this.#context, this.#coordinatorOf(name)]
     return coordinator === undefined ? 0 : new PlannedHolds(state, coordinator, delivery.nowMs).firstFree()

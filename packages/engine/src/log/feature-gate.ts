@@ -1,5 +1,4 @@
 import { FEATURE_LEVEL_MAX, GomqError, type ReadableLevel } from '@gomq/protocol'
-import { NEEDS_FEATURE_LEVEL } from '@gomq/protocol/internal'
 import type { EngineContext } from '../engine-context.js'
 
 interface GateContext {
@@ -23,7 +22,7 @@ export function needFeatureLevel({ queue, options }: GateContext, level: number,
   if (readable.level < level)
     throw new GomqError(
       'UNSUPPORTED_FEATURE',
-      `${what} ${NEEDS_FEATURE_LEVEL} ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
+      `${what} needs feature level ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
     )
   queue.appendControl([queue.raiseFeatureLevel(level)], nowMs)
 }

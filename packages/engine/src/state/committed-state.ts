@@ -108,7 +108,7 @@ export class CommittedState extends Features {
     return this.#featureLevel
   }
 
-  /** @unstable Whether the state comes from a snapshot of feature level 1, which has no remembered answers. */
+  /** Whether the state comes from a snapshot of feature level 1, which has no remembered answers. */
   get hasLostAnswers(): boolean {
     return this.#hasLostAnswers
   }

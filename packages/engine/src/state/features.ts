@@ -43,7 +43,7 @@ export class Features {
   readonly #pins = new Pins()
 
   // The order of the fields is also their order in a snapshot.
-  /** @unstable First, because the others ask it while they are restored. */
+  /** First, because the others ask it while they are restored. */
   readonly inheritance: Inheritance = new Inheritance()
   readonly producers: Producers = new Producers(this.inheritance, (id) => this.producerOwners.of(id))
   readonly producerOwners: ProducerOwners = new ProducerOwners(this.producers)
@@ -70,13 +70,9 @@ export class Features {
   // After the jobs, so that a snapshot has the cancellation of a job that is forgotten while it is written.
   readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)
   readonly droppers: JobDroppers = new JobDroppers()
-  /** @unstable */
   readonly earlyDrops: EarlyDrops = new EarlyDrops()
-  /** @unstable */
   readonly backlogSizes: BacklogSizes = new BacklogSizes()
-  /** @unstable */
   readonly unheardDeaths: UnheardDeaths = new UnheardDeaths()
-  /** @unstable */
   readonly charts: QueueCharts = new QueueCharts((name) => this.groups.get(name) !== undefined)
   readonly backlogs: GroupBacklogs = new GroupBacklogs()
   readonly tenantLimits: TenantLimits = new TenantLimits()

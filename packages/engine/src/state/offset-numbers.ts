@@ -45,7 +45,7 @@ export class OffsetNumbers {
     return this.#size
   }
 
-  /** @unstable Upper bound of the memory. Entries that lie far apart take many times their 8 bytes. */
+  /** Upper bound of the memory. Entries that lie far apart take many times their 8 bytes. */
   get bytes(): number {
     let pages = 0
     for (const volume of this.#volumes.values()) pages += volume.pages.size

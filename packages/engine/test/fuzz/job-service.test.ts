@@ -154,7 +154,7 @@ class Play {
     const bench = this.#bench
     bench.pass(1)
     this.#hear()
-    expect(bench.engine.commands.verify!(bench.nowMs) ?? []).toEqual([])
+    expect(bench.engine.commands.verify(bench.nowMs) ?? []).toEqual([])
     const inWork = bench.engine.listing.inWorkOf('g', 0, 1_000)
     const names = inWork.flatMap(({ offset }) => bench.state.jobs.nameAt('g', offset) ?? [])
     expect(names).toEqual([...new Set(names)])

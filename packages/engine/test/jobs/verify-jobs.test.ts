@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { idOf, JobBench } from '../support/job-bench.js'
 
-const verify = ({ engine, nowMs }: JobBench) => engine.commands.verify!(nowMs)
+const verify = ({ engine, nowMs }: JobBench) => engine.commands.verify(nowMs)
 
 /** Each damages the state of an engine in which a worker holds the job with this key. */
 const DAMAGES: Record<string, (bench: JobBench, key: number) => unknown> = {

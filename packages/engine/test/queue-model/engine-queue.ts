@@ -28,7 +28,7 @@ import {
   type SuspensionTerms,
   tenantLevelOf,
 } from '@gomq/protocol/internal'
-import type { InternalCommands } from '../../src/commands.js'
+import type { Commands } from '../../src/commands.js'
 import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../src/jobs/operating/job-queries.js'
@@ -269,7 +269,7 @@ export class EngineQueue implements QueueCalls {
 
   purge(): void {
     this.#command(({ groups }, reply) => groups.purge(QUEUE, this.bench.nowMs, reply))
-    this.#command((commands, reply) => commands.whenJobsReviewed!(() => reply(undefined)))
+    this.#command((commands, reply) => commands.whenJobsReviewed(() => reply(undefined)))
   }
 
   erase(id: number): void {
@@ -651,7 +651,7 @@ export class EngineQueue implements QueueCalls {
 
   /** Checks that the tables of the engine agree with each other. */
   verify(): void {
-    assert.deepEqual(this.bench.engine.command(this.bench.nowMs, ({ verify }) => verify!(this.bench.nowMs)) ?? [], [])
+    assert.deepEqual(this.bench.engine.command(this.bench.nowMs, ({ verify }) => verify(this.bench.nowMs)) ?? [], [])
   }
 
   /** Lets the engine do all that is due. That takes a millisecond for each of its portions. */
@@ -703,7 +703,7 @@ export class EngineQueue implements QueueCalls {
     }
   }
 
-  #command<Result>(run: (commands: InternalCommands, reply: (result: Result | GomqError) => void) => void): Result {
+  #command<Result>(run: (commands: Commands, reply: (result: Result | GomqError) => void) => void): Result {
     let answer: [Result | GomqError] | undefined
     this.bench.engine.command(this.bench.nowMs, (commands) => run(commands, (result) => (answer = [result])))
     const [result] = this.#until(() => answer)

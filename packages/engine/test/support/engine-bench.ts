@@ -31,7 +31,7 @@ import { type BatchRun, isOfQueue, RESULTS_PREFIX, RunBuilder, STANDARD_FEATURES
 import { crc32, inflate } from '@gomq/protocol/node'
 import { connectPacket, SeededRandom } from '@gomq/protocol/testing'
 import type { Authorizer } from '../../src/access/authorizer.js'
-import type { InternalCommands } from '../../src/commands.js'
+import type { Commands } from '../../src/commands.js'
 import { Engine } from '../../src/engine.js'
 import type { EngineOptions } from '../../src/engine-options.js'
 import type { BatchesAtRisk } from '../../src/groups/batches-at-risk.js'
@@ -275,8 +275,8 @@ export class EngineBench {
   }
 
   /** Runs a command of an operator. Everything commits. */
-  command(run: (commands: InternalCommands, nowMs: number) => unknown): void {
-    run(this.engine.commands as InternalCommands, this.nowMs)
+  command(run: (commands: Commands, nowMs: number) => unknown): void {
+    run(this.engine.commands, this.nowMs)
     this.commitAll()
   }
 

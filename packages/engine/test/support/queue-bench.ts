@@ -9,7 +9,7 @@ import {
 } from '@gomq/protocol/internal'
 import { allowAll } from '../../src/access/authorizer.js'
 import { Principal } from '../../src/access/principal.js'
-import type { InternalCommands } from '../../src/commands.js'
+import type { Commands } from '../../src/commands.js'
 import type { BulkChange } from '../../src/jobs/operating/job-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobDetails } from '../../src/jobs/operating/job-reports.js'
@@ -56,7 +56,7 @@ export class QueueBench extends JobBench {
 
   /** Runs a command. Everything commits. @returns a list that has its answer or its refusal, as soon as there is one */
   ask<Result>(
-    run: (commands: InternalCommands, reply: (result: Result | GomqError) => void) => void,
+    run: (commands: Commands, reply: (result: Result | GomqError) => void) => void,
   ): (Result | GomqError)[] {
     const answers: (Result | GomqError)[] = []
     try {

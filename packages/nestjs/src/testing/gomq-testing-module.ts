@@ -20,14 +20,14 @@ import { TEST_URL } from '../tokens.js'
 export class GomqTestingModule implements OnApplicationShutdown {
   readonly #broker: TestBroker
 
-  /** @unstable */
+  /** @internal */
   constructor(@Inject(TestBroker) broker: TestBroker, @Inject(ModulesContainer) modules: ModulesContainer) {
     this.#broker = broker
     // The broker must stop after the clients. See GomqWorkerHooksModule for how the distance sets this order.
     for (const module of modules.values()) if (module.metatype === GomqTestingModule) module.distance = Infinity
   }
 
-  /** @unstable */
+  /** @internal */
   onApplicationShutdown(): Promise<void> {
     return this.#broker.stop()
   }

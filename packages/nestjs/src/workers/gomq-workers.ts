@@ -18,7 +18,7 @@ import { GroupMethods } from './group-methods.js'
 import { Scopes } from './scopes.js'
 import { StartChecks } from './start-checks.js'
 
-/** A handler and the function that handles its messages. @unstable */
+/** A handler and the function that handles its messages. @internal */
 export interface Job extends NamedHandler {
   readonly handle: WorkHandler
   /** The object that has the decorated method. */
@@ -27,7 +27,7 @@ export interface Job extends NamedHandler {
   readonly owner?: JobOwner
 }
 
-/** @unstable */
+/** @internal */
 export interface JobOwner {
   /** Called when the owner's workers have ended. Resolves within `timeoutMs`. */
   handleEnded(timeoutMs: number): Promise<void>
@@ -39,7 +39,7 @@ export interface JobOwner {
  */
 @Injectable()
 export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
-  /** The clients close in the time that the workers have left. @unstable */
+  /** The clients close in the time that the workers have left. @internal */
   readonly closeTime: CloseTime = new CloseTime()
   readonly #discovery: DiscoveryService
   readonly #scanner: MetadataScanner
@@ -57,7 +57,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   #isInitialised = false
   #isStartedByHand = false
 
-  /** @unstable */
+  /** @internal */
   constructor(
     @Inject(DiscoveryService) discovery: DiscoveryService,
     @Inject(MetadataScanner) scanner: MetadataScanner,
@@ -73,12 +73,12 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     for (const module of modules.values()) if (module.providers.has(GomqWorkers)) module.distance = Infinity
   }
 
-  /** @unstable */
+  /** @internal */
   get isInitialised(): boolean {
     return this.#isInitialised
   }
 
-  /** @unstable */
+  /** @internal */
   async onApplicationBootstrap(): Promise<void> {
     if (!this.#isBootstrapDeferred) await this.bootstrap()
   }
@@ -116,28 +116,28 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     return this.#run({ filters, options, handle: handler })
   }
 
-  /** Makes a job of a transporter known before {@link add}: another worker of its group may start earlier. @unstable */
+  /** Makes a job of a transporter known before {@link add}: another worker of its group may start earlier. @internal */
   announce(job: Job): void {
     this.#groupMethods.add(job)
   }
 
-  /** Starts the jobs of a transporter when the decorated methods start, or now if they have started. @unstable */
+  /** Starts the jobs of a transporter when the decorated methods start, or now if they have started. @internal */
   async add(jobs: readonly Job[]): Promise<void> {
     this.#enqueue(jobs)
     await this.#startDue()
   }
 
-  /** Ends the jobs of a transporter. @unstable */
+  /** Ends the jobs of a transporter. @internal */
   remove(owner: JobOwner): Promise<void> {
     return this.#end((each) => each.owner === owner)
   }
 
-  /** @unstable */
+  /** @internal */
   clientOf(name: string | undefined): GomqClient {
     return this.#moduleRef.get(getGomqToken(name) as string, { strict: false })
   }
 
-  /** @unstable */
+  /** @internal */
   onModuleDestroy(): Promise<void> {
     return this.#end(() => true)
   }

@@ -2,9 +2,6 @@ import { GomqError } from '../errors.js'
 import { validateTopicName } from '../topics/topic-name.js'
 import { Attribute, attributesOf, delayOf } from './header.js'
 
-/** The feature that a client asks for in CONNECT to publish delayed messages. */
-export const DELAY_FEATURE = 'delay'
-
 /** Prefix of the topics in which delayed messages wait. Clients cannot subscribe to them. */
 export const DELAYED_PREFIX = '$delayed/'
 

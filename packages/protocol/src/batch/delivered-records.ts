@@ -213,14 +213,14 @@ export class DeliveredRecords {
     })
   }
 
-  /** @unstable Stands for the delivery without keeping its bytes. It is the same object for all pieces. */
+  /** Stands for the delivery without keeping its bytes. It is the same object for all pieces. */
   get delivery(): object {
     this.#delivery ??= {}
     return this.#delivery
   }
 
   /**
-   * @unstable What a program may keep of the record at `index`. If the delivery is large, that is a _piece_: a copy of
+   * What a program may keep of the record at `index`. If the delivery is large, that is a _piece_: a copy of
    * the record and the next ones in a small buffer. They have the same indexes there, and no others may be read.
    */
   pieceAt(index: number): DeliveredRecords {

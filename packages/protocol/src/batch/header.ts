@@ -251,7 +251,6 @@ export function stampProducer(
 
 /**
  * Writes attributes, length and both checksums of a batch whose body was replaced.
- * @unstable
  */
 export function rewriteBody(batch: Uint8Array, attributes: number, crc32: Crc32): void {
   writeU32(batch, BATCH_BYTES_AT, batch.byteLength)
@@ -262,7 +261,6 @@ export function rewriteBody(batch: Uint8Array, attributes: number, crc32: Crc32)
 
 /**
  * Writes record count, length and both checksums of a batch from which records were taken out.
- * @unstable
  */
 export function rewriteCount(batch: Uint8Array, recordCount: number, crc32: Crc32): void {
   writeU32(batch, LAST_OFFSET_DELTA_AT, recordCount - 1)
@@ -336,7 +334,6 @@ export function sealHeader(batch: Uint8Array, syncedOffset: Offset, crc32: Crc32
 
 /**
  * Marks a batch as having removed records, and updates its length and both checksums. Calling it again changes nothing.
- * @unstable
  */
 export function sealWithHoles(batch: Uint8Array, crc32: Crc32): void {
   writeU32(batch, BATCH_BYTES_AT, batch.byteLength)
@@ -347,7 +344,6 @@ export function sealWithHoles(batch: Uint8Array, crc32: Crc32): void {
 
 /**
  * Clears the sparse attribute in the header of a `BatchPart`, because a part contains no removed records.
- * @unstable
  */
 export function clearSparse(header: Uint8Array): void {
   writeU32(header, ATTRIBUTES_AT, attributesOf(header) & ~Attribute.SPARSE)
@@ -363,7 +359,7 @@ export function bodyCrc(batch: Uint8Array, crc32: Crc32): number {
   return crc32(batch.subarray(BODY_AT, batchBytesOf(batch)))
 }
 
-/** Writes the header fields of a new batch that describe its format and content. @unstable */
+/** Writes the header fields of a new batch that describe its format and content. */
 export function writeHeaderStart(
   batch: Uint8Array,
   fields: {

@@ -4,24 +4,11 @@ import { GomqError } from '../errors.js'
 import { GROUP_PRIORITY_MAX } from '../limits.js'
 import { shown } from '../text/shown-value.js'
 import { isOfQueue, QUEUES_PREFIX } from '../topics/queue-names.js'
-import { JOB_TRAITS, type JobTraits, type LaterTraitName, TRAIT_TABLE } from './job-trait-table.js'
-
-/** A feature level above that of queues, and the trait that needs it. */
-export interface TraitLevel {
-  readonly trait: LaterTraitName
-  readonly level: number
-}
+import { JOB_TRAITS, type JobTraits, TRAIT_TABLE } from './job-trait-table.js'
 
 const IN_CHECK_ORDER = [...JOB_TRAITS.filter(({ isText }) => !isText), ...JOB_TRAITS.filter(({ isText }) => isText)]
 const IN_TOPIC_ORDER = [...JOB_TRAITS].sort((a, b) => a.position - b.position)
 const RARE_TRAITS = IN_TOPIC_ORDER.slice(TRAIT_TABLE.kind.position + 1)
-/** The highest level comes first. */
-const TRAIT_LEVELS = JOB_TRAITS.flatMap(({ name, featureLevel }): TraitLevel[] =>
-  featureLevel === undefined ? [] : [{ trait: name as LaterTraitName, level: featureLevel }],
-).sort((a, b) => b.level - a.level)
-
-/** The feature level from which a log may have every trait. */
-export const ALL_TRAITS_LEVEL: number = TRAIT_LEVELS[0]!.level
 
 const NO_TRAITS: JobTraits = {}
 const KNOWN = new BoundedMap<string, JobTraits>(4_096)
@@ -70,12 +57,6 @@ export function jobTraitsOf(topic: string): JobTraits {
   let traits = KNOWN.get(topic)
   if (traits === undefined) KNOWN.set(topic, (traits = parse(topic)))
   return traits
-}
-
-/** The feature level that the traits of a topic need, also below `$delayed/`. Undefined: none above that of queues. */
-export function levelOfTraits(topic: string): TraitLevel | undefined {
-  const traits = jobTraitsOf(topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic)
-  return TRAIT_LEVELS.find(({ trait }) => traits[trait] !== undefined)
 }
 
 /** @throws GomqError INVALID_ARGUMENT  {@link jobTopicOf} does not make this topic for the group */

@@ -1,5 +1,4 @@
 import { GomqError } from '../errors.js'
-import { JOB_ROWS_LEVEL } from '../feature-level.js'
 import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX } from '../limits.js'
 import type { RetryDelays } from '../settings/group-setting-table.js'
 import { validateRetry } from '../settings/group-settings.js'
@@ -33,15 +32,10 @@ export interface JobTraits {
   readonly attemptTimeoutMs?: number | undefined
 }
 
-/** The traits that are newer than queues. Each needs a feature level of its own. */
-export type LaterTraitName = Exclude<keyof JobTraits, 'kind' | 'priority' | 'tenant' | 'maxAttempts' | 'retry'>
-
 /** How a trait is checked and stored. */
 interface Trait<Value> {
   /** Its level in the long topic, counted from the priority. Positions are stored: a new trait takes the next one. */
   readonly position: number
-  /** The lowest feature level of a log that may have the trait. Missing: that of queues. */
-  readonly featureLevel?: number
   /** Set for free text, which is checked after the other traits. */
   readonly isText?: true
   /** Reads the trait. This runs for each new job, and `job[name]` is several times slower. */
@@ -54,9 +48,7 @@ interface Trait<Value> {
   decode(text: string): Value
 }
 
-type TraitTable = { readonly [Name in keyof JobTraits]-?: Trait<NonNullable<JobTraits[Name]>> } & {
-  readonly [Name in LaterTraitName]: { readonly featureLevel: number }
-}
+type TraitTable = { readonly [Name in keyof JobTraits]-?: Trait<NonNullable<JobTraits[Name]>> }
 
 /** How each trait is checked and stored. */
 export const TRAIT_TABLE: TraitTable = {
@@ -72,7 +64,6 @@ export const TRAIT_TABLE: TraitTable = {
   attemptTimeoutMs: {
     position: 5,
     of: (job) => job.attemptTimeoutMs,
-    featureLevel: JOB_ROWS_LEVEL,
     ...wholeNumber('attemptTimeoutMs', 1, JOB_TIMEOUT_MS_MAX),
   },
 }

@@ -1,9 +1,6 @@
 import { DEDUPE_ID_LENGTH_MAX, DEDUPE_MS_MAX, REQUEST_IDS_MAX } from '../limits.js'
 import { bool, type Field, integer, list, refuseField, text } from './field.js'
 
-/** The feature that a client asks for in CONNECT to send PUBIDS, and ids in TRANSACT. */
-export const BATCH_IDS_FEATURE = 'batch-ids'
-
 /** The deduplication ids of the messages of a batch. */
 export interface BatchIds {
   /** One id for each record. */

@@ -1,8 +1,5 @@
 import { type Field, integer, list, refuseField } from './field.js'
 
-/** The feature that a client asks for in CONNECT to learn whether the broker remembers the answers to its calls. */
-export const CALLS_FEATURE = 'calls'
-
 /**
  * Identifies a request that changes something. The broker stores the answer together with the change. If the request
  * is sent again, the broker sends that answer and changes nothing.

@@ -7,9 +7,6 @@ import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { type Durability, durability } from './publish.js'
 
-/** The feature that a client asks for in CONNECT to send PUBID. */
-export const DEDUPE_FEATURE = 'dedupe'
-
 /** The `callId` of a publisher that cannot tell whether it has sent the message before, such as an MQTT client. */
 export const NO_CALL_ID = 1
 

@@ -51,13 +51,13 @@ export interface CreditPacket {
   readonly resetId?: number | null | undefined
   /** How many more JOINED packets with `recalled` the member has obeyed. */
   readonly recalls?: number | null | undefined
-  /** Replaces `kinds` of the member's JOIN; empty: it takes all kinds. Brokers before 0.8.0 ignore it. */
+  /** Replaces `kinds` of the member's JOIN; empty: it takes all kinds. */
   readonly kinds?: string[] | null | undefined
   /** With the feature `pipelining`: the time on a member's monotonic clock, in ms. HANDOUT repeats it. */
   readonly clockMs?: number | null | undefined
   /** Replaces `slots` of the member's JOIN. */
   readonly slots?: number | null | undefined
-  /** The member leaves when its running work has ended. A single broker that stops waits for that, since 0.10.0. */
+  /** The member leaves when its running work has ended. A single broker that stops waits for that. */
   readonly isClosing?: boolean | null | undefined
 }
 

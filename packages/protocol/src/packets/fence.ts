@@ -4,9 +4,6 @@ import { addedLater, type Field, integer, list, nullable, text, u32 } from './fi
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
-/** The feature that a client asks for in CONNECT to learn whether the broker has FENCEREQ. */
-export const FENCES_FEATURE = 'fences'
-
 /** The header with the identity of a message of an outbox, which stays the same if the broker stores it again. */
 export const OUTBOX_HEADER = 'gomq-outbox'
 

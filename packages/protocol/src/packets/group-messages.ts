@@ -5,9 +5,6 @@ import { addedLater, bool, type Field, integer, list, oneOf, refuseField, text, 
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
-/** The feature that a client must request in CONNECT to use the packets below. */
-export const GROUP_MESSAGES_FEATURE = 'group-messages'
-
 /** Maximum number of messages in one LISTRESP. */
 export const LISTED_MESSAGES_MAX = 1000
 

@@ -54,9 +54,6 @@ import { type Durability, durability } from './publish.js'
 import { type StartPosition, startPosition } from './subscribe.js'
 import { type Suspension, suspensionsField } from './suspension.js'
 
-/** The feature that a client must request in CONNECT to use the packets below. */
-export const GROUPS_FEATURE = 'groups'
-
 /**
  * What a member reports about a message: it is done; it failed and should be tried again; it failed permanently; or the
  * member returns it without having worked on it.
@@ -138,7 +135,7 @@ export interface JoinPacket {
   readonly process?: string | null | undefined
   /** Whether the member understands `recalled` in JOINED. */
   readonly answersRecalls?: boolean | null | undefined
-  /** For a queue: the member gets only jobs of these kinds. Brokers before 0.7.0 ignore it. */
+  /** For a queue: the member gets only jobs of these kinds. */
   readonly kinds?: string[] | null | undefined
   /** How many messages a worker can run at a time. It is shown to people. */
   readonly slots?: number | null | undefined
@@ -612,5 +609,3 @@ export const TRANSACTED: PacketTable<TransactedPacket> = {
   },
 }
 
-/** The feature that a client asks for in CONNECT to take back the credit of a member of a group. */
-export const CREDIT_RESET_FEATURE = 'credit-reset'

@@ -3,9 +3,6 @@ import { addedLater, bool, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
-/** The feature of a broker that knows INTERESTREQ. */
-export const INTEREST_FEATURE = 'interest'
-
 /** Asks whether a connected client would receive a message to this topic. The answer is INTERESTRESP. */
 export interface InterestreqPacket {
   readonly type: typeof PacketType.INTERESTREQ
@@ -19,7 +16,7 @@ export interface InterestrespPacket {
   readonly requestId: number
   /** Whether the topic has a subscriber, or a group with a consumer. */
   readonly hasListener: boolean
-  /** True if an error in the inbox may be that of only one of several groups. Only a broker of 0.10.0 sets it. */
+  /** True if an error in the inbox may be that of only one of several groups. */
   readonly hasSeveralGroups?: boolean | null | undefined
 }
 

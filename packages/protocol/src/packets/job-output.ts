@@ -1,9 +1,6 @@
 import { bool, bytes, type Field, integer, list } from './field.js'
 import { tuple } from './tuple.js'
 
-/** The feature of a broker that knows the action `write` of QUEUEREQ, and `output` of JOBREQ. */
-export const JOB_OUTPUT_FEATURE = 'job-output'
-
 /** The most chunks in one write, and in one page. */
 export const OUTPUT_CHUNKS_MAX = 1_000
 

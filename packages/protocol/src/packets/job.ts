@@ -26,9 +26,6 @@ import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { tuple } from './tuple.js'
 
-/** The feature that a client asks for in CONNECT to add jobs, to send their results, and for the packets below. */
-export const JOBS_FEATURE = 'jobs'
-
 /** The header in which the message of a job carries its id. The broker does not read it; it is for the worker. */
 export const JOB_HEADER = 'gomq-job'
 
@@ -136,7 +133,7 @@ export interface BatchJobs {
   readonly sharesName?: boolean | null | undefined
   /** Only for a queue, with the feature `job-rows`. In such a batch an empty `dedupeId` stands for none. */
   readonly columns?: JobColumns | null | undefined
-  /** The id of a parent that a later transaction adds. The jobs are kept for it. Brokers before 0.6.0 ignore this. */
+  /** The id of a parent that a later transaction adds. The jobs are kept for it. */
   readonly laterParent?: string | null | undefined
   /** With `after` and the feature `queue-calls`: what a dead or cancelled child means. Nil: the job runs anyway. */
   readonly onChildFailure?: StoppingRule | null | undefined

@@ -4,9 +4,6 @@ import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { tuple } from './tuple.js'
 
-/** The feature of a broker that knows WRITES and WITHDRAW, and `creditBytes` in JOBREQ. */
-export const OUTPUT_LISTS_FEATURE = 'output-lists'
-
 /** The most entries in one WRITES, WRITTEN or PAGES. */
 export const OUTPUT_LIST_MAX = 1_000
 

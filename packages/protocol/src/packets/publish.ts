@@ -6,9 +6,6 @@ import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { tuple } from './tuple.js'
 
-/** The feature of a broker that knows PUBLIST. */
-export const PUBLISH_LISTS_FEATURE = 'publish-lists'
-
 /** How safe a message was when its publish was acknowledged. */
 export type Durability = 'written' | 'synced' | 'replicated'
 

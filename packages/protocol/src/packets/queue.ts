@@ -26,9 +26,6 @@ import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { tuple } from './tuple.js'
 
-/** The feature that a client asks for in CONNECT for queues, for `keep` and `burst`, and for the packets below. */
-export const QUEUES_FEATURE = 'queues'
-
 const ACTIONS = [
   'counts',
   'list',

@@ -6,9 +6,6 @@ import { addedLater, bytes, type Field, integer, list, oneOf, refuseField, text,
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
-/** The feature that a client asks for in CONNECT to use the packets below. */
-export const SCHEDULES_FEATURE = 'schedules'
-
 /** Largest number of schedules in one SCHEDRESP. */
 export const LISTED_SCHEDULES_MAX = 100
 
@@ -47,7 +44,7 @@ export interface ListedSchedule {
   readonly publishedMs: number | null
   /** Offset of the last message; null: there was none. */
   readonly offset: Offset | null
-  /** Why a setting has no effect now, for people. Missing if all have, or if the broker is older than 0.4.0. */
+  /** Why a setting has no effect now, for people. Missing if all have. */
   readonly warning?: string
   /** The runs that count towards `maxRuns`. Missing if the schedule never had that setting. */
   readonly runCount?: number

@@ -3,12 +3,6 @@ import { addedLater, bool, bytes, type Field, integer, list, nullable, oneOf, te
 import { JOB_AFTER_MAX, JOB_NAME_BYTES_MAX } from './job.js'
 import { tuple } from './tuple.js'
 
-/** The feature of a broker that knows `suspensions` in TRANSACT, and the action `complete` of QUEUEREQ. */
-export const JOB_WAITS_FEATURE = 'job-waits'
-
-/** The feature of a broker that knows `exclusive` in a suspension. */
-export const EXCLUSIVE_JOBS_FEATURE = 'exclusive-jobs'
-
 /** The most jobs that one transaction suspends. */
 export const SUSPENSIONS_MAX = 1_000
 

@@ -19,9 +19,6 @@ import {
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
-/** The feature that a client must request in CONNECT to use the packets below, tenants, rates and pauses. */
-export const TENANTS_FEATURE = 'tenants'
-
 /** Lists the tenants of a group, changes the limits of one, or resets what was used of a rate. */
 export interface TenantreqPacket {
   readonly type: typeof PacketType.TENANTREQ

@@ -1,5 +1,4 @@
 import { invariant } from '../errors.js'
-import { DEVICES_LEVEL, JOB_ROWS_LEVEL, QUEUE_CALLS_LEVEL } from '../feature-level.js'
 import {
   GROUP_ACK_TIMEOUT_MS_MAX,
   GROUP_ACK_TIMEOUT_MS_MIN,
@@ -7,7 +6,6 @@ import {
   GROUP_DELAY_MS_MAX,
   GROUP_IN_WORK_MAX,
 } from '../limits.js'
-import { QUEUES_LEVEL } from '../topics/queue-names.js'
 import type { KeepSettings } from './keep.js'
 import type { Labels } from './labels.js'
 import type { Rate } from './rate.js'
@@ -105,8 +103,6 @@ export type GroupSettingKind =
 export type GroupSetting<Value = unknown> = GroupSettingKind & {
   /** Index in the array of settings, on the wire and on disk. It never changes. */
   readonly slot: number
-  /** The feature level that any value but the default needs. Missing: the setting is as old as groups are. */
-  readonly level?: number
   /** Undefined: the default depends on the name or the filters of the group, or is to have no such setting. */
   readonly default: Value
   /** Name of the flag of `gomqctl groups set`, without dashes. Null: it has none. */
@@ -232,7 +228,6 @@ export const GROUP_SETTINGS: {
   },
   mqttErrors: {
     slot: 14,
-    level: 4,
     kind: 'choice',
     choices: ['discard', 'retry'],
     default: 'discard',
@@ -241,7 +236,6 @@ export const GROUP_SETTINGS: {
   },
   rate: {
     slot: 15,
-    level: 4,
     kind: 'rate',
     default: undefined,
     flag: 'rate',
@@ -249,7 +243,6 @@ export const GROUP_SETTINGS: {
   },
   tenants: {
     slot: 16,
-    level: 4,
     kind: 'tenants',
     default: undefined,
     flag: 'tenants',
@@ -257,7 +250,6 @@ export const GROUP_SETTINGS: {
   },
   keep: {
     slot: 17,
-    level: QUEUES_LEVEL,
     kind: 'keep',
     default: undefined,
     flag: 'keep',
@@ -266,7 +258,6 @@ export const GROUP_SETTINGS: {
   },
   owner: {
     slot: 18,
-    level: QUEUES_LEVEL,
     kind: 'owner',
     default: undefined,
     flag: 'owner',
@@ -275,7 +266,6 @@ export const GROUP_SETTINGS: {
   },
   maxInterruptions: {
     slot: 19,
-    level: JOB_ROWS_LEVEL,
     kind: 'allowance',
     min: 0,
     max: GROUP_INTERRUPTIONS_MAX,
@@ -286,7 +276,6 @@ export const GROUP_SETTINGS: {
   },
   events: {
     slot: 20,
-    level: QUEUE_CALLS_LEVEL,
     kind: 'switch',
     default: undefined,
     flag: 'events',
@@ -294,7 +283,6 @@ export const GROUP_SETTINGS: {
   },
   labels: {
     slot: 21,
-    level: QUEUE_CALLS_LEVEL,
     kind: 'labels',
     default: undefined,
     flag: null,
@@ -302,7 +290,6 @@ export const GROUP_SETTINGS: {
   },
   storeQos0: {
     slot: 22,
-    level: DEVICES_LEVEL,
     kind: 'switch',
     default: undefined,
     flag: 'store-qos0',

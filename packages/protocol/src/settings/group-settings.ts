@@ -208,13 +208,16 @@ function paired(filters: readonly unknown[], priorities: readonly unknown[]): un
   return unordered(priorities.map((priority, i) => [filters[i], priority]))
 }
 
+/** Number of fields that are always written. Later ones are left out from the last specified one on. */
+const FIELDS_MIN = 10
+
 /** Encodes settings for the wire and the disk. Settings that are not specified become null, or are left out. */
 export function toGroupFields(part: GroupSettingsPart): unknown[] {
   const fields: unknown[] = []
   for (const name of GROUP_SETTING_NAMES) {
-    const { slot, level } = GROUP_SETTINGS[name]
+    const { slot } = GROUP_SETTINGS[name]
     const value = part[name] ?? null
-    if (value === null && level !== undefined) continue
+    if (value === null && slot >= FIELDS_MIN) continue
     fields[slot] = value === null ? null : fieldOf(name, value)
   }
   return Array.from(fields, (field) => field ?? null)

@@ -38,22 +38,12 @@ interface WithRates {
   readonly tenants?: { readonly rate?: Rate | undefined } | false | null | undefined
 }
 
-/** Whether these settings or limits have a rate with a burst, which brokers before 0.5.0 do not know. */
-export function hasBurst(settings: WithRates): boolean {
-  return ratesIn(settings).some(({ burst }) => burst != null)
-}
-
-/** Whether a rate is a _quota_: its period is longer than an hour. Brokers before 0.7.0 have none. */
+/** Whether a rate is a _quota_: its period is longer than an hour. */
 export function isQuota({ perMs }: Pick<Rate, 'perMs'>): boolean {
   return perMs > HOUR_MS
 }
 
-/** Whether these settings or limits have a {@link isQuota quota}. */
-export function hasQuota(settings: WithRates): boolean {
-  return ratesIn(settings).some(isQuota)
-}
-
-/** Whether these settings or limits have a rate that counts cost. Brokers before 0.11.0 have none. */
+/** Whether these settings or limits have a rate that counts cost. */
 export function countsCost(settings: WithRates): boolean {
   return ratesIn(settings).some(({ costPerJob }) => costPerJob != null)
 }
@@ -79,14 +69,6 @@ export function lostCostWarning(before: WithRates['rate'], after: WithRates['rat
 export function lostCostWarningOf(before: WithRates | undefined, after: WithRates): string | undefined {
   const ofTenants = (settings: WithRates | undefined) => (settings?.tenants ? settings.tenants.rate : undefined)
   return lostCostWarning(before?.rate, after.rate) ?? lostCostWarning(ofTenants(before), ofTenants(after))
-}
-
-/** The most starts that a rate allows, for a client that would take cost for a number of jobs. */
-export function rateOfStarts(rate: Rate): Rate {
-  const { count, perMs, burst, costPerJob } = rate
-  if (costPerJob == null) return rate
-  const startsOf = (cost: number) => Math.floor(cost / costPerJob)
-  return { count: startsOf(count), perMs, ...(burst != null && { burst: startsOf(burst) }) }
 }
 
 /** @throws GomqError INVALID_ARGUMENT */

@@ -121,7 +121,7 @@ export function completeScheduleSettings(part: ScheduleSettingsPart): ScheduleSe
   }
 }
 
-/** Whether a schedule has a start, an end or a number of runs. Brokers before 0.6.0 would ignore them. */
+/** Whether a schedule has a start, an end or a number of runs. */
 export function isBounded(part: ScheduleSettingsPart): boolean {
   return BOUNDS.some((field) => part[field] != null)
 }

@@ -32,9 +32,6 @@ export function quotesFullDisk(text: string): boolean {
   return /\bDISK_FULL\b|the disk of (the broker|broker \S+) is (nearly )?full/.test(text)
 }
 
-/** In the text of each UNSUPPORTED_FEATURE that will end once all brokers allow the level. Workers search for it. */
-export const NEEDS_FEATURE_LEVEL = 'needs feature level'
-
 /** Errors in the log from which the engine reads a fact that no field has. */
 export const STORED_ERRORS: {
   /** In the dead letter of a parent: the id and the state of the child that has failed it. */

@@ -1,4 +1,3 @@
-import { FEATURES } from '../features.js'
 import { GROUP_PRIORITY_MAX } from '../limits.js'
 import { refuse } from '../refuse.js'
 import { shown } from '../text/shown-value.js'
@@ -15,9 +14,6 @@ import { utf8Bytes } from '../wire/utf8.js'
  *     failed parents $queues/shop/emails/$doomed
  */
 export const QUEUES_PREFIX = '$queues/'
-
-/** The lowest feature level at which a log may have queues, the group setting `keep`, and rates with a burst. */
-export const QUEUES_LEVEL: number = FEATURES.queues.level
 
 /** Longest name of a queue, in bytes of UTF-8. The name of its group is longer by the prefix. */
 export const QUEUE_NAME_BYTES_MAX = 200

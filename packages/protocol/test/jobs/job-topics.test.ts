@@ -22,7 +22,3 @@ test('each trait has a position of its own, and none is skipped', () => {
   expect(new Set(JOB_TRAITS.map(({ position }) => position))).toEqual(new Set(JOB_TRAITS.keys()))
 })
 
-test('only a trait that is newer than queues needs a feature level', () => {
-  expect(levelOfTraits(`${GROUP}/$9/acme/welcome/3/500`)).toBeUndefined()
-  expect(levelOfTraits(`${GROUP}/$0/////1`)).toEqual({ trait: 'attemptTimeoutMs', level: 6 })
-})

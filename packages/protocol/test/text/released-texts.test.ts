@@ -6,7 +6,6 @@ const LIST = 'packages/protocol/src/text/released-texts.ts'
 /** A released text, and the files that write or read it. If this test fails, restore the text. */
 const PINNED: [text: string, ...files: string[]][] = [
   ["'there is no room for more jobs now'", LIST, 'packages/python/gomq/_errors.py'],
-  ["'needs feature level'", LIST],
   ['/\\bDISK_FULL\\b|the disk of (the broker|broker \\S+) is (nearly )?full/', LIST],
   ['/^its child ([0-9a-f]{24}) is (dead|cancelled)$/', LIST],
   ['`its child ', 'packages/engine/src/jobs/flows/child-failure.ts'],

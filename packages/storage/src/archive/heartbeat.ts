@@ -13,11 +13,3 @@ export function putSignOfLife(log: ArchivedLog, { brokerId, atMs }: SignOfLife):
   return putRecord(log, `${logPrefix(log.logId)}alive`, [brokerId, atMs])
 }
 
-/**
- * Undefined if there is none yet.
- * @throws GomqError CORRUPT_LOG, UNSUPPORTED_FORMAT
- */
-export async function readSignOfLife(log: ArchivedLog): Promise<SignOfLife | undefined> {
-  const elements = (await getRecord(log, `${logPrefix(log.logId)}alive`)) as [string, number] | undefined
-  return elements && { brokerId: elements[0], atMs: elements[1] }
-}

@@ -8,7 +8,7 @@ import { wasSyncedBehind } from '../segment/segment-scan.js'
 import { createFile, type FileSum } from './file-copy.js'
 import type { SegmentExtent } from './segment-extents.js'
 
-/** A segment in a backup. @unstable */
+/** A segment in a backup. */
 export interface CopiedSegment {
   /** Path relative to the backup's directory. */
   readonly name: string
@@ -25,7 +25,6 @@ export interface CopiedSegment {
  *
  * @param syncedOffset  synced offset of the checkpoint before the backup; the copy must reach at least this offset
  * @throws GomqError CORRUPT_LOG  a batch is damaged
- * @unstable
  */
 export function copySegment(
   options: { readonly fs: FileSystem; readonly target: string; readonly crc32: Crc32 },

@@ -26,5 +26,5 @@ export interface Finding {
 /** Reports the progress of a check. */
 export type OnProgress = (doneBytes: number, totalBytes: number) => void
 
-/** Records a finding. Fields that are left out are undefined. @unstable */
+/** Records a finding. Fields that are left out are undefined. */
 export type Find = (severity: Severity, file: string, what: string, more?: Partial<Finding>) => void

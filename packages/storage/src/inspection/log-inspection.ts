@@ -7,7 +7,7 @@ import type { Find, OnProgress } from './finding.js'
 import { findSegmentExtents } from './segment-extents.js'
 import { inspectSegment, type SegmentInspection } from './segment-inspection.js'
 
-/** The segments of a log and the problems between them. @unstable */
+/** The segments of a log and the problems between them. */
 export interface LogInspection {
   /** The segments that make up the log, oldest first. */
   readonly segments: readonly SegmentInspection[]
@@ -26,7 +26,7 @@ export interface LogInspection {
   readonly isActiveLost: boolean
 }
 
-/** Checks all segments and their indexes, and reports the findings. @unstable */
+/** Checks all segments and their indexes, and reports the findings. */
 export async function inspectSegments(options: {
   readonly fs: FileSystem
   readonly directory: string

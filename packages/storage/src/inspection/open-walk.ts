@@ -5,14 +5,14 @@ import { FileWindow } from '../segment/file-window.js'
 import type { SegmentExtent } from './segment-extents.js'
 import type { SegmentWalk } from './segment-walk.js'
 
-/** The index file of a segment, and its content if it is intact. @unstable */
+/** The index file of a segment, and its content if it is intact. */
 export interface StoredIndex {
   /** Undefined if the file is damaged. */
   readonly index: SegmentIndex | undefined
   readonly isOurs: boolean
 }
 
-/** Opens a segment for `walkSegment`. The caller must close the file of its window. @unstable */
+/** Opens a segment for `walkSegment`. The caller must close the file of its window. */
 export async function openWalk(
   fs: FileSystem,
   crc32: Crc32,

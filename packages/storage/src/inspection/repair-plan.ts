@@ -6,7 +6,7 @@ import type { Finding } from './finding.js'
 import type { SegmentInspection } from './segment-inspection.js'
 import type { Inspection } from './verification.js'
 
-/** One step of a repair. @unstable */
+/** One step of a repair. */
 export type RepairStep =
   /**
    * Writes the intact batches of a segment into a cleaned segment that covers everything up to `endOffset`. With
@@ -43,7 +43,7 @@ export interface RepairPlan {
   readonly logEndOffset: Offset
 }
 
-/** A repair plan with the steps to execute. @unstable */
+/** A repair plan with the steps to execute. */
 export interface DecidedRepair extends RepairPlan {
   readonly actions: readonly RepairStep[]
   /** The new checkpoint without its new identity; undefined if the checkpoint stays. */
@@ -61,7 +61,6 @@ export interface DecidedRepair extends RepairPlan {
  *
  * @param nowMs  current time, ms since 1970
  * @throws GomqError CORRUPT_LOG  the directory cannot be repaired; the message says what to do
- * @unstable
  */
 export function decideRepair(directory: string, inspection: Inspection, nowMs: number): DecidedRepair {
   const { log, checkpoint, isCheckpointDamaged, inspectedSnapshots, findings } = inspection

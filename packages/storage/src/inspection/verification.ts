@@ -37,7 +37,7 @@ export interface Verification {
   readonly snapshots: number
 }
 
-/** A snapshot, and the reason if it cannot be used. @unstable */
+/** A snapshot, and the reason if it cannot be used. */
 export interface InspectedSnapshot {
   readonly file: SnapshotFile
   readonly reason: string | undefined
@@ -45,7 +45,7 @@ export interface InspectedSnapshot {
   readonly endOffset: Offset | undefined
 }
 
-/** Everything that a check finds out, for a repair. @unstable */
+/** Everything that a check finds out, for a repair. */
 export interface Inspection extends Verification {
   readonly files: DataFiles
   readonly isCheckpointDamaged: boolean
@@ -87,7 +87,7 @@ export async function checkIsDataDirectory(fs: FileSystem, directory: string): P
     )
 }
 
-/** Runs the check. The caller holds the lock, unless `isLive` is set. @unstable */
+/** Runs the check. The caller holds the lock, unless `isLive` is set. */
 export async function inspectDirectory(options: VerifyOptions): Promise<Inspection> {
   const { fs, directory, crc32, isLive = false } = options
   const findings: Finding[] = []

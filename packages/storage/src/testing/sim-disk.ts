@@ -141,12 +141,10 @@ export class SimDisk {
     return new SimFileSystem(this, this.#life)
   }
 
-  /** @unstable */
   checkAlive(life: number): void {
     if (life !== this.#life) throw systemError('EBADF', 'the machine has crashed since this file was opened')
   }
 
-  /** @unstable */
   countSync(): void {
     this.syncs++
     const { syncsUntilError } = this.faults
@@ -155,7 +153,7 @@ export class SimDisk {
     this.faults.syncsUntilError = syncsUntilError - 1
   }
 
-  /** Size of `file` if the path leads to it. @unstable */
+  /** Size of `file` if the path leads to it. */
   sizeAt(path: string, file: SimFile): number | undefined {
     try {
       return this.#find(path) === file ? file.bytes.byteLength : undefined
@@ -172,12 +170,12 @@ export class SimDisk {
     return Math.max(0, this.faults.bytesMax - used)
   }
 
-  /** A random length from 0 to `bytes`, for writes that stop halfway. @unstable */
+  /** A random length from 0 to `bytes`, for writes that stop halfway. */
   cut(bytes: number): number {
     return randomInteger(this.#random, 0, bytes + 1)
   }
 
-  /** Registers a new owner of a directory, and returns the earlier owners that are certainly gone. @unstable */
+  /** Registers a new owner of a directory, and returns the earlier owners that are certainly gone. */
   own(directory: string): { owner: string; goneOwners: string[]; isAlone: boolean } {
     const before = this.#owners.get(directory) ?? []
     const owner = `${this.#owners.size}-${before.length}`
@@ -187,13 +185,12 @@ export class SimDisk {
     return { owner, goneOwners, isAlone: goneOwners.length === before.length }
   }
 
-  /** @unstable */
   removeDirectory(path: string): void {
     this.#removed.add(path)
     this.#directories.delete(path)
   }
 
-  /** Names of the files in a directory and of its staging directories. @unstable */
+  /** Names of the files in a directory and of its staging directories. */
   list(path: string): string[] {
     const below = [...this.#directories.keys()].filter((each) => each.startsWith(`${path}/`))
     const names = below.map((each) => each.slice(path.length + 1)).filter((name) => /^staging\.[^/]+$/.test(name))
@@ -207,13 +204,13 @@ export class SimDisk {
     return file
   }
 
-  /** Directory and name of a path. @unstable */
+  /** Directory and name of a path. */
   place(path: string): [SimDirectory, string] {
     const slash = path.lastIndexOf('/')
     return [this.directory(path.slice(0, Math.max(0, slash))), path.slice(slash + 1)]
   }
 
-  /** Returns a directory and creates it if necessary. A removed directory cannot be used again. @unstable */
+  /** Returns a directory and creates it if necessary. A removed directory cannot be used again. */
   directory(path: string): SimDirectory {
     const up = path.indexOf('/../')
     if (up !== -1) {

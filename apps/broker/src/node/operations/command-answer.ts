@@ -1,15 +1,14 @@
-import type { InternalCommands } from '@gomq/engine/internal'
+import type { Commands } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
-import { internalCommand } from '../internal-command.js'
 
 /** Runs a command of the engine that answers through a callback. Rejects if it throws, or answers with an error. */
 export function commandAnswer<T>(
   broker: Broker,
-  run: (commands: InternalCommands, nowMs: number, then: (answer: T | GomqError) => void) => void,
+  run: (commands: Commands, nowMs: number, then: (answer: T | GomqError) => void) => void,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const then = (answer: T | GomqError) => (answer instanceof GomqError ? reject(answer) : resolve(answer))
-    internalCommand(broker, (commands, nowMs) => run(commands, nowMs, then)).catch(reject)
+    broker.command((commands, nowMs) => run(commands, nowMs, then)).catch(reject)
   })
 }

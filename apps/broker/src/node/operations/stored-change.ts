@@ -1,5 +1,5 @@
 import type { OperationName } from '@gomq/api/internal'
-import type { InternalCommands, Reply } from '@gomq/engine/internal'
+import type { Commands, Reply } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
 import { commandAnswer } from './command-answer.js'
@@ -52,7 +52,7 @@ export interface RequestMemory {
   /** The last progress of an earlier run of the request, which has not come to its end; undefined: there is none. */
   readonly progress: unknown
   /** The record that stores the outcome. The caller must append it. */
-  record(commands: InternalCommands, outcome: Outcome): ReturnType<InternalCommands['answers']['record']>
+  record(commands: Commands, outcome: Outcome): ReturnType<Commands['answers']['record']>
 }
 
 /**
@@ -67,7 +67,7 @@ export async function storedChange<Result, Own extends Outcome>(
   broker: Broker,
   memory: RequestMemory | undefined,
   outcomeOf: (result: Result) => Own,
-  run: (commands: InternalCommands, nowMs: number, reply: Reply<NoInfer<Result> | GomqError>) => void,
+  run: (commands: Commands, nowMs: number, reply: Reply<NoInfer<Result> | GomqError>) => void,
 ): Promise<Own> {
   const changing = commandAnswer<Result>(broker, (commands, nowMs, then) => {
     const records = (result: Result | GomqError) =>
@@ -84,7 +84,7 @@ export async function storedChange<Result, Own extends Outcome>(
 export async function changeOnce<Result>(
   broker: Broker,
   memory: RequestMemory | undefined,
-  run: (commands: InternalCommands, nowMs: number, reply: Reply<NoInfer<Result>>) => void,
+  run: (commands: Commands, nowMs: number, reply: Reply<NoInfer<Result>>) => void,
 ): Promise<void> {
   if (memory?.progress === undefined) await storedChange(broker, memory, (_: Result) => ({ progress: true }), run)
 }

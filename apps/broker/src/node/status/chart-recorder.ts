@@ -5,7 +5,6 @@ import type { Broker } from '../../broker.js'
 import { type Sums, sumsOf } from '../../measuring/group-histories.js'
 import type { JobMeasures } from '../../measuring/job-measures.js'
 import { STORE_INTERVAL_MS } from '../../measuring/stored-charts.js'
-import { internalCommand } from '../internal-command.js'
 
 /** Stores what the queues have done, once a minute while this broker leads. */
 export class ChartRecorder {
@@ -27,7 +26,7 @@ export class ChartRecorder {
   async store(): Promise<void> {
     const jobs = this.#broker.clientMeasures?.jobs
     if (jobs === undefined) return
-    await internalCommand(this.#broker, ({ storeSamples }, nowMs) =>
+    await this.#broker.command(({ storeSamples }, nowMs) =>
       storeSamples(this.#takeSamples(jobs, nowMs), nowMs),
     ).catch(() => undefined)
   }

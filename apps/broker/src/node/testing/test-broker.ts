@@ -68,7 +68,6 @@ export class TestBroker {
   #tcp = '127.0.0.1:0'
   #http: string
 
-  /** @unstable */
   constructor(options: TestBrokerOptions) {
     this.#options = options
     this.#disk = options.store === 'disk' ? undefined : new SimDisk(new SeededRandom(options.seed ?? 1))

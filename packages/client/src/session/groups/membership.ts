@@ -304,7 +304,7 @@ export class Membership {
     return this.#isClockReadingDue ? { messages: 0, bytes: 0 } : undefined
   }
 
-  /** The time to put into a CREDIT. Handouts repeat it, which shows their age. @unstable */
+  /** The time to put into a CREDIT. Handouts repeat it, which shows their age. */
   takeReading(nowMs: number): number {
     return this.#handoutTimes.takeReading(nowMs)
   }
@@ -427,7 +427,7 @@ export class Membership {
     return this.#startReports.takePromptReport(nowMs) ? 'after a flush' : 'now'
   }
 
-  /** Like {@link begin}, but only gets the broker's permission. For messages that start together. @unstable */
+  /** Like {@link begin}, but only gets the broker's permission. For messages that start together. */
   prepare(message: HeldMessage, nowMs: number): Exclude<StartAnswer, 'after a flush'> {
     this.#nowMs = nowMs
     if (message.isSettled || !this.#isStillOurs(message)) return 'never'
@@ -660,7 +660,7 @@ export class Membership {
     this.#giveBackUnbegun(({ offset }) => offsets.has(offset))
   }
 
-  /** The number of recalls to confirm, after the outcomes and starts. @unstable */
+  /** The number of recalls to confirm, after the outcomes and starts. */
   takeObeyedRecalls(): number {
     const count = this.#obeyedRecalls
     this.#obeyedRecalls = 0

@@ -113,7 +113,7 @@ export class GroupCommands {
     this.#consumerGroups.whenMembersAreKnown(name, () => then())
   }
 
-  /** Calls `then` when no member can start a message that this leader or an earlier one has recalled. @unstable */
+  /** Calls `then` when no member can start a message that this leader or an earlier one has recalled. */
   afterAllRecalls(name: string, then: () => void): void {
     this.#consumerGroups.afterAllRecalls(name, then)
   }
@@ -143,7 +143,7 @@ export class GroupCommands {
     this.put(name, { ...settings, owner: null, by, isImplicit: true }, undefined, nowMs)
   }
 
-  /** Corrects the queues of earlier releases. In 0.5.0 a change could turn off the order of keys. @unstable */
+  /** Corrects the queues of earlier releases. In 0.5.0 a change could turn off the order of keys. */
   upgradeQueues(nowMs: number): void {
     const { state, queue } = this.#context
     for (const { name, settings } of state.groups.values()) {
@@ -211,7 +211,7 @@ export class GroupCommands {
     this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
   }
 
-  /** The check of {@link remove} that no purge can satisfy. @throws GomqError SUBSCRIPTION_IN_USE @unstable */
+  /** The check of {@link remove} that no purge can satisfy. @throws GomqError SUBSCRIPTION_IN_USE */
   checkHasNoMembers(name: string): void {
     const members = this.#consumerGroups.coordinatorOf(name)?.members.size ?? 0
     const { group, consumer } = nounsOf(name)

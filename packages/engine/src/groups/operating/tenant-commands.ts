@@ -118,7 +118,7 @@ export class TenantCommands {
     })
   }
 
-  /** The warning about a change that is not made yet; undefined: there is none. @unstable */
+  /** The warning about a change that is not made yet; undefined: there is none. */
   warningOf(name: string, tenant: string, { rate }: TenantChange): string | undefined {
     const ofAll = this.#groups.records.latest(name)?.settings.tenants?.rate
     return lostCostWarning(this.#latest(name, shortTenant(tenant)).rate, rate) ?? lostCostWarning(ofAll, rate)
@@ -129,7 +129,6 @@ export class TenantCommands {
    * charge from now on.
    * @param reply  gets the amount that was used, when the reset has committed
    * @throws GomqError NO_SUCH_GROUP, INVALID_ARGUMENT
-   * @unstable
    */
   resetUsed(name: string, given: string | null, reply: Reply<number | GomqError>): void {
     if (given !== null) this.#check(name)

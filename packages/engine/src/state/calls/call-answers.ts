@@ -59,7 +59,6 @@ export class CallAnswers implements Feature {
     this.#inheritance = inheritance
   }
 
-  /** @unstable */
   handleInheritance(): void {
     this.#evictable.clear()
   }

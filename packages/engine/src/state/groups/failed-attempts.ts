@@ -41,7 +41,6 @@ export interface FailedDelivery extends FailedAttempt {
  * group has filled its part of the memory, except to inherited failures.
  */
 export class FailedAttempts {
-  /** @unstable */
   messagesMax: number = GROUP_ERRORS_MAX
   readonly #byOffset = new BoundedMap<number, readonly FailedAttempt[]>(Number.POSITIVE_INFINITY)
   readonly #memory: MemoryPart
@@ -54,7 +53,6 @@ export class FailedAttempts {
     this.#inheritance = inheritance
   }
 
-  /** @unstable */
   handleInheritance(): void {
     this.#evictable.clear()
     this.#memory.bytes = 0

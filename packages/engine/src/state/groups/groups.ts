@@ -147,7 +147,6 @@ export class Groups implements Feature {
     this.#inheritance = inheritance
   }
 
-  /** @unstable */
   handleInheritance(): void {
     for (const { failed } of this.#byName.values()) failed.handleInheritance()
   }

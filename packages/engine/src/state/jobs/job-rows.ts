@@ -89,7 +89,6 @@ export class JobRows {
     return this.#attributes.get(row)!
   }
 
-  /** @unstable */
   setKind(row: number, kind: JobAttributes): void {
     this.#attributes.set(row, kind)
   }

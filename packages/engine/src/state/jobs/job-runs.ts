@@ -21,7 +21,7 @@ export class JobRuns {
     entries: () => this.#snapshotRows(),
     restore: (rows) => this.#restore(rows),
   }
-  /** The fields that the released row lacks. They must follow {@link snapshot}. @unstable */
+  /** The fields that the released row lacks. They must follow {@link snapshot}. */
   readonly laterSnapshots: readonly SnapshotPart[] = [
     this.#partFor(247, 'process', (rows) => rows.text()),
     this.#partFor(248, 'postponements', (rows) => rows.number()),
@@ -45,7 +45,6 @@ export class JobRuns {
     this.#isInherited = isInherited
   }
 
-  /** @unstable */
   handleInheritance(): void {
     this.#evictable.clear()
   }

@@ -29,11 +29,10 @@ export function bytesOfAttributes({ group, topic }: Pick<JobAttributes, 'group' 
 
 /** How many of some jobs each user has added, and their memory. What jobs share counts once. */
 export class JobUsage extends UsageByUser {
-  /** @unstable The same jobs by {@link backlogOf}. */
+  /** The same jobs by {@link backlogOf}. */
   readonly backlogs: UsageByUser = new UsageByUser()
   readonly #attributes = new Map<JobAttributes, { count: number; readonly backlog: string }>()
 
-  /** @unstable */
   override clear(): void {
     super.clear()
     this.#attributes.clear()
@@ -58,13 +57,13 @@ export class JobUsage extends UsageByUser {
     this.backlogs.add(use.backlog, by, change)
   }
 
-  /** @unstable Adds to the memory of a counted job. */
+  /** Adds to the memory of a counted job. */
   grow(kind: JobAttributes, bytes: number): void {
     this.add(kind.user, 0, bytes)
     this.backlogs.add(this.backlogOf(kind), 0, bytes)
   }
 
-  /** @unstable Makes no new text for a kind that is counted. */
+  /** Makes no new text for a kind that is counted. */
   backlogOf(kind: JobAttributes): string {
     return this.#attributes.get(kind)?.backlog ?? backlogOf(kind)
   }

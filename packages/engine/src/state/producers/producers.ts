@@ -111,12 +111,12 @@ export class Producers implements Feature {
    * otherwise use up the limit of producers.
    */
   readonly #wills = new PublishedWills()
-  /** @unstable The entries that count towards the limit of each table. */
+  /** The entries that count towards the limit of each table. */
   readonly held: Readonly<Record<ProducerTable, UsageByUser>> = {
     producers: new UsageByUser(),
     keys: new UsageByUser(),
   }
-  /** @unstable The others, which have not published since an earlier release stored them. */
+  /** The others, which have not published since an earlier release stored them. */
   readonly inherited: Readonly<Record<ProducerTable, UsageByUser>> = {
     producers: new UsageByUser(),
     keys: new UsageByUser(),
@@ -243,7 +243,7 @@ export class Producers implements Feature {
     this.#count(producer, 1)
   }
 
-  /** @unstable Called when the log names the user of a producer. */
+  /** Called when the log names the user of a producer. */
   handleOwner(id: number, user: string): void {
     const producer = this.#producers.get(id)
     if (producer === undefined) return
@@ -253,7 +253,7 @@ export class Producers implements Feature {
     this.#count(producer, 1)
   }
 
-  /** @unstable Called when the log names the client of a producer, which is therefore no key. */
+  /** Called when the log names the client of a producer, which is therefore no key. */
   handleClient(id: number): void {
     const producer = this.#producers.get(id)
     if (producer?.table !== 'keys') return
@@ -262,7 +262,6 @@ export class Producers implements Feature {
     this.#count(producer, 1)
   }
 
-  /** @unstable */
   handleInheritance(): void {
     for (const holdings of this.#usage) holdings.clear()
     for (const producer of this.#producers.values()) this.#count(producer, 1)

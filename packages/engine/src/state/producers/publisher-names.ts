@@ -68,7 +68,6 @@ export class PublisherNames implements Feature {
     this.#inheritance = inheritance
   }
 
-  /** @unstable */
   handleInheritance(): void {
     this.#evictable.clear()
   }

@@ -11,7 +11,7 @@ test.each(['connected', 'away', 'absent'] as const)('the holder of a job is foun
   if (where === 'absent') bench.crash()
   bench.pass(100)
   expect(bench.status(1)).toBe('inWork')
-  expect(bench.engine.commands.verify!(bench.nowMs)).toEqual([])
+  expect(bench.engine.commands.verify(bench.nowMs)).toEqual([])
 })
 
 test('a message that a worker of an earlier leader has begun is not cancelled as unbegun', () => {

@@ -276,7 +276,7 @@ test.each([
   const held = bench.fetch(1, 1)
   bench.settle(1, held, outcome, { delayMs: 60_000 })
   const address = { group: QUEUE, id: idOf(1), name: null }
-  bench.engine.commands.jobCommands![change](OPERATOR, address, () => {})
+  bench.engine.commands.jobCommands[change](OPERATOR, address, () => {})
   expect([bench.fetch(1, 1), bench.within(1, 1)]).toEqual([[], [1]])
 })
 

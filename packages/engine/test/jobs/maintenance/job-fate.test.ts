@@ -197,7 +197,7 @@ test('the review after a purge ends when the last of many jobs is cancelled', ()
   let open: number | undefined
   const { groups, whenJobsReviewed } = bench.engine.commands
   const count = () => void (open = bench.state.jobs.ofGroup('g')!.open.size)
-  groups.purge('g', bench.nowMs, () => whenJobsReviewed!(count))
+  groups.purge('g', bench.nowMs, () => whenJobsReviewed(count))
   bench.commitAll()
   expect(open).toBe(0)
 })

@@ -1,6 +1,6 @@
 import { type Offset, PacketType } from '@gomq/protocol'
 import { describe, expect, test, vi } from 'vitest'
-import type { InternalCommands } from '../../../src/commands.js'
+import type { Commands } from '../../../src/commands.js'
 import { restoredFrom } from '../../support/engine-bench.js'
 import { idOf, JobBench, numberOf, textOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
@@ -15,7 +15,7 @@ function idle(init?: ConstructorParameters<typeof JobBench>[0]): JobBench {
 }
 
 describe('a job that leaves its group without a worker', () => {
-  const causes: Record<string, (commands: InternalCommands, nowMs: number, offset: number, end: Offset) => unknown> = {
+  const causes: Record<string, (commands: Commands, nowMs: number, offset: number, end: Offset) => unknown> = {
     'its topic was deleted': ({ policies }, nowMs) => policies.deleteTopic('jobs/a', nowMs),
     'its group was deleted': ({ groups }, nowMs) => groups.remove('g', nowMs),
     'its group was purged, or moved past it': ({ groups }, nowMs, _, end) => groups.seek('g', end, nowMs),

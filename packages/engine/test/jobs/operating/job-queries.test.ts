@@ -53,7 +53,7 @@ test('a list is chosen by errors, ids, kind and tenant, and has no job of anothe
 
 test('a search finds a job by its id, and all open jobs of a name', () => {
   const bench = jobsInEveryState()
-  const found = (text: string) => bench.engine.commands.jobQueries!.idsNamed(OPERATOR, text).map(Number).sort()
+  const found = (text: string) => bench.engine.commands.jobQueries.idsNamed(OPERATOR, text).map(Number).sort()
   expect([idOf(5), 'name 2', 'name'].map(found)).toEqual([[5], [2], []])
   bench.add(queueJob(9, { name: 'name 2' }))
   bench.change('retry', 2)

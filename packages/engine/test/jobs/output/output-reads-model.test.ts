@@ -130,7 +130,7 @@ test('each reader ends with exactly the valid output, and a removal frees all of
       expect([last, reader.chunks]).toEqual([end === 'completed' ? 'done' : end, world.valid])
       expect(reader.resets).toBeLessThanOrEqual(world.discards)
     }
-    expect(bench.engine.commands.verify!(bench.nowMs) ?? []).toEqual([])
+    expect(bench.engine.commands.verify(bench.nowMs) ?? []).toEqual([])
     bench.change('remove', 1)
     bench.clean()
     expect(bench.read(newReader())).toBe('NO_SUCH_JOB')

@@ -12,7 +12,7 @@ test('a worker that changes the settings while a move commits keeps the count of
   bench.connect(2, 'c2')
   const route = () => ({ queue: 'target', headers: {}, originalId: '' })
   const labelsAfter = vi.fn((count: number) => ({ moved: `${count}` }))
-  bench.engine.commands.jobMoves!.move({ principal: OPERATOR, group: QUEUE, countMax: 1, route, labelsAfter }, () => {})
+  bench.engine.commands.jobMoves.move({ principal: OPERATOR, group: QUEUE, countMax: 1, route, labelsAfter }, () => {})
   while (bench.reads.length > 0) bench.answerRead()
   expect(labelsAfter).toHaveBeenCalled()
   bench.sendJoin(2, QUEUE, { member: 2, settings: { maxAttempts: 7 } })

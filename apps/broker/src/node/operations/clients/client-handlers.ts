@@ -1,6 +1,6 @@
 import type { ClientFilter, ClientOwner, SessionInfo, SubscriptionInfo } from '@gomq/api/internal'
 import { partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
-import { countOf, maySeeGroup, routingOf } from '@gomq/engine/internal'
+import { countOf, maySeeGroup,  } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LagCounter, placeOf } from '../lag-counter.js'
@@ -115,7 +115,7 @@ async function subscriptionsFor(
 
 async function subscriptionsOfClient(requester: Requester, broker: Broker, clientId: string, lags: LagCounter) {
   const found: SubscriptionInfo[] = []
-  for (const progress of [...routingOf(broker.listing).durablesOf(clientId)]) {
+  for (const progress of [...broker.listing.routing.durablesOf(clientId)]) {
     const { name, filters, qos, position, unacked, attachedMs } = progress
     const isShown = maySeeGroup(requester, filters)
     const { lag, isLagExact, lagSec } = isShown ? await lags.backlogOf([placeOf(progress)], progress.lag) : HIDDEN_LAG

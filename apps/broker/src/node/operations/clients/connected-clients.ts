@@ -5,8 +5,8 @@ import {
   type ConnectionDetails,
   maySeeGroup,
   type OpenSubscription,
-  openSubscriptionsOf,
-  routingOf,
+  
+  
   type SubscriptionProgress,
 } from '@gomq/engine/internal'
 import { sharedParts, topicOf } from '@gomq/protocol'
@@ -50,7 +50,7 @@ export class ConnectedClients {
 
   async clientJson({ user, connectedAtMs, protocol = 'other', ...client }: ClientView): Promise<ClientInfo> {
     const key = sessionKeyOf(user, client.clientId)
-    const details = routingOf(this.#broker.listing).detailsOf(key)
+    const details = this.#broker.listing.routing.detailsOf(key)
     return {
       ...client,
       ...(user !== null && { user }),
@@ -74,7 +74,7 @@ export class ConnectedClients {
     // Such a subscription gets no messages itself. The entry of its group has the numbers.
     if (open.filters.every(sharedParts)) return json
     if (!this.#attached.has(sessionKey))
-      this.#attached.set(sessionKey, routingOf(this.#broker.listing).attachedOf(sessionKey))
+      this.#attached.set(sessionKey, this.#broker.listing.routing.attachedOf(sessionKey))
     const progress = this.#attached.get(sessionKey)!.get(id)
     if (progress === undefined) return json
     const inFlight = await inFlightOf(this.#broker, this.#lags, progress)
@@ -110,7 +110,7 @@ export class ConnectedClients {
   async #inFlightOfClient(sessionKey: string): Promise<Pick<ClientInfo, 'unacked' | 'isStuck'>> {
     if (this.#work.isPauseDue) await this.#work.pause()
     let { unacked, hasStuck } = (this.#held ??= this.#findHeld()).get(sessionKey) ?? {}
-    for (const progress of routingOf(this.#broker.listing).attachedOf(sessionKey).values()) {
+    for (const progress of this.#broker.listing.routing.attachedOf(sessionKey).values()) {
       if (progress.inFlight !== null) unacked = (unacked ?? 0) + progress.inFlight
       hasStuck ||= await isStuck(this.#broker, this.#lags, progress)
     }
@@ -122,7 +122,7 @@ export class ConnectedClients {
     const consuming = [...listing.clients()].filter(({ consumers }) => consumers > 0)
     const keys = new Set(consuming.map(({ user, clientId }) => sessionKeyOf(user, clientId)))
     const held = new Map<string, Held>()
-    for (const { sessionKey, heldCount = 0, unansweredMs } of openSubscriptionsOf(listing, keys)) {
+    for (const { sessionKey, heldCount = 0, unansweredMs } of listing.openSubscriptions(keys)) {
       const { unacked = 0, hasStuck } = held.get(sessionKey) ?? {}
       held.set(sessionKey, {
         unacked: unacked + heldCount,

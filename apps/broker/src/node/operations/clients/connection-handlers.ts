@@ -1,8 +1,6 @@
 import type { Page } from '@gomq/api/internal'
 import { partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
-import { openSubscriptionsOf } from '@gomq/engine/internal'
 import { type Broker, clientHistoryOf } from '../../../broker.js'
-import { internalCommand } from '../../internal-command.js'
 import type { Handlers } from '../handler.js'
 import { orderOf, pageOf, smallestAbove } from '../listing-page.js'
 import { clientMatcher } from './client-filter.js'
@@ -35,7 +33,7 @@ export function connectionHandlers(
       const named = [...broker.listing.clients()].filter(clientMatcher(requester, { clientId }))
       if (user === undefined && named.length > 1) throw ambiguousClientId(named.length)
       const key = chooseSession([], clientId, user ?? named[0]?.user ?? undefined, requester)
-      await internalCommand(broker, (commands, nowMs) => commands.disconnectClient(key, nowMs))
+      await broker.command((commands, nowMs) => commands.disconnectClient(key, nowMs))
       return { clientId }
     },
 
@@ -57,7 +55,7 @@ export function connectionHandlers(
       const keys = new Set(clients.map(({ user, clientId }) => sessionKeyOf(user, clientId)))
       const connected = new ConnectedClients(broker, requester)
       return sortedPage(
-        openSubscriptionsOf(broker.listing, keys),
+        broker.listing.openSubscriptions(keys),
         ({ sessionKey, id, group }) =>
           `${group ?? ''} ${String(id).padStart(16, '0')} ${partsOfSessionKey(sessionKey).user ?? ''}`,
         (open) => connected.subscriptionJson(open),

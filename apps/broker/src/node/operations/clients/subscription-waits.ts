@@ -1,5 +1,5 @@
 import type { TopicReader } from '@gomq/api/internal'
-import { countOf, routingOf, type SubscriptionProgress } from '@gomq/engine/internal'
+import { countOf,  type SubscriptionProgress } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { LagCounter } from '../lag-counter.js'
@@ -34,7 +34,7 @@ export interface SubscriptionWaits {
 export async function subscriptionWaits(broker: Broker): Promise<SubscriptionWaits> {
   const [lags, work] = [new LagCounter(broker), new LongWork()]
   const waits = { behind: [] as SubscriptionWait[], waitSecMax: 0, unacked: 0 }
-  for (const progress of routingOf(broker.listing).attachedDurables()) {
+  for (const progress of broker.listing.routing.attachedDurables()) {
     if (work.isPauseDue) await work.pause()
     const { clientId, user, name, filters, lag } = progress
     const unacked = countOf(progress.unacked)

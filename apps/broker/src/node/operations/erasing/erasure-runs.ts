@@ -8,7 +8,6 @@ import type { Broker } from '../../../broker.js'
 import { GROUP_LINES } from '../../../group-lines.js'
 import { ERASED_PER_STEP } from '../../../limits.js'
 import { printable } from '../../../printable.js'
-import { internalCommand } from '../../internal-command.js'
 import type { Requester } from '../requester.js'
 import { type RequestMemory, storedChange } from '../stored-change.js'
 import { type ErasureProgress, ErasureSearch } from './erasure-search.js'
@@ -175,7 +174,7 @@ export class ErasureRuns {
     await search.begin()
     // The search cannot find a key in messages that were never stored.
     if (run.stage === 'log' && run.offsets === undefined)
-      await internalCommand(this.#broker, ({ liveTopics }) => liveTopics.forget((topic) => covers(run.filter, topic)))
+      await this.#broker.command(({ liveTopics }) => liveTopics.forget((topic) => covers(run.filter, topic)))
     await this.#eraseFound(run)
     if (archive !== undefined) {
       if (run.stage === 'log') await this.#step({ ...run, stage: 'archive' }, [])

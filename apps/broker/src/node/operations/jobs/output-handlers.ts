@@ -2,7 +2,6 @@ import { GomqError, packValue } from '@gomq/protocol'
 import { type ListedJob, type OutputPage, outputItemsOf } from '@gomq/protocol/internal'
 import { chunkJson } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
-import { internalCommand } from '../../internal-command.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
 import { addressOf } from './job-address.js'
@@ -48,7 +47,7 @@ export async function readOutput(
   let withdraw = () => {}
   const reading = commandAnswer<OutputPage | ListedJob>(broker, ({ outputReads }, _, then) => {
     withdraw = () => {
-      internalCommand(broker, () => outputReads.withdraw(open)).catch(() => {})
+      broker.command(() => outputReads.withdraw(open)).catch(() => {})
       then(new GomqError('ABORTED', 'the caller has hung up'))
     }
     if (left?.aborted) return withdraw()

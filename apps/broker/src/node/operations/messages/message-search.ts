@@ -25,7 +25,6 @@ import {
   selectsStored,
 } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
-import { internalCommand } from '../../internal-command.js'
 import type { Handlers } from '../handler.js'
 import { jobOfLetter, withJobs } from '../jobs/found-jobs.js'
 import { LongWork } from '../long-work.js'
@@ -100,7 +99,7 @@ export function messageSearch(broker: Broker): Handlers['searchMessages'] {
     const isByName = isByText && before === undefined && match !== 'part'
     const names = isByName ? [...new Set([jobIdIn(text) ?? text, text])] : []
     const named = isByName
-      ? await internalCommand(broker, ({ jobQueries }) => names.flatMap((name) => jobQueries.idsNamed(requester, name)))
+      ? await broker.command(({ jobQueries }) => names.flatMap((name) => jobQueries.idsNamed(requester, name)))
       : []
     const { items: found, next } = await search.run({ ...query, topic, isDelayed: delayed, mayRead, isDeniedLetter })
     const all = await withJobs(broker, requester, found, {

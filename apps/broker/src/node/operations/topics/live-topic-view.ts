@@ -1,6 +1,6 @@
 import type { LiveTopicInfo, NearTopic, TopicLevel, TopicPublisher } from '@gomq/api/internal'
 import { partsOfSessionKey } from '@gomq/engine'
-import { type LiveTopic, routingOf } from '@gomq/engine/internal'
+import { type LiveTopic,  } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
 import { NAME_DIFFERENCES, nameDifference } from './name-difference.js'
@@ -9,13 +9,13 @@ import { valueStartOf } from './value-start.js'
 /** The live topics that a requester may read. Its generators yield for each topic, so that other work can run. */
 export class LiveTopicView {
   readonly #broker: Broker
-  readonly #routing: ReturnType<typeof routingOf>
+  readonly #routing: Broker['listing']['routing']
   readonly #requester: Requester
 
   /** @throws GomqError NOT_LEADER, NO_LEADER */
   constructor(broker: Broker, requester: Requester) {
     this.#broker = broker
-    this.#routing = routingOf(broker.listing)
+    this.#routing = broker.listing.routing
     this.#requester = requester
   }
 

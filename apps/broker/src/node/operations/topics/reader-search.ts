@@ -1,5 +1,5 @@
 import type { NearMatch, ReaderName, TopicExplanation, TopicReader } from '@gomq/api/internal'
-import { maySeeGroup, maySeeReader, routingOf, type SubscriptionProgress } from '@gomq/engine/internal'
+import { maySeeGroup, maySeeReader,  type SubscriptionProgress } from '@gomq/engine/internal'
 import { topicMatches } from '@gomq/protocol'
 import { mistakesOf, queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
@@ -54,7 +54,7 @@ export class ReaderSearch {
   *#visitAll(): Generator<void> {
     const { listing } = this.#broker
     for (const name of listing.groupNames()) yield this.#visitGroup(name)
-    for (const progress of routingOf(listing).subscriptions()) yield this.#visitSubscription(progress)
+    for (const progress of listing.routing.subscriptions()) yield this.#visitSubscription(progress)
   }
 
   #visitGroup(name: string): void {

@@ -1,4 +1,3 @@
-import { routingOf } from '@gomq/engine/internal'
 import {
   baseOffsetOf,
   delayedTopicOf,
@@ -11,7 +10,6 @@ import {
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../maintenance/policy-dry-run.js'
-import { internalCommand } from '../../internal-command.js'
 import { givenBy } from '../given-by.js'
 import { lostWork } from '../groups/unfinished-work.js'
 import { type Handlers, StatusError } from '../handler.js'
@@ -28,8 +26,8 @@ export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined):
     if (isOfQueue(topic))
       throw new GomqError('INVALID_ARGUMENT', 'this topic belongs to a queue; remove its jobs, or delete the queue')
     if (!(await hasMessages(broker, topic))) {
-      const forgets = !isDry && routingOf(broker.listing).liveTopics.get(topic) !== undefined
-      if (forgets) await internalCommand(broker, ({ liveTopics }) => liveTopics.forget((live) => live === topic))
+      const forgets = !isDry && broker.listing.routing.liveTopics.get(topic) !== undefined
+      if (forgets) await broker.command(({ liveTopics }) => liveTopics.forget((live) => live === topic))
       const nothing = `nothing is stored for the topic ${JSON.stringify(topic.slice(0, 80))}`
       throw new StatusError(404, 'INVALID_ARGUMENT', forgets ? `${nothing}; its last value is now forgotten` : nothing)
     }

@@ -1,5 +1,4 @@
 import type { TopicExplanation } from '@gomq/api/internal'
-import { routingOf } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
@@ -19,7 +18,7 @@ export function topicExplanation(broker: Broker): Handlers['explainTopic'] {
   return async ({ topic, top }, { requester, hold }) => {
     const isLimited = !requester.isMonitor
     const seesStorage = !isLimited || requester.maySee(topic) || requester.mayPublish(topic)
-    const routing = routingOf(broker.listing)
+    const routing = broker.listing.routing
     const { isDiskFull } = routing
     const liveTopics = new LiveTopicView(broker, requester)
     const nearTopics = await new LongWork().finish(liveTopics.near(topic, top))
@@ -41,7 +40,7 @@ export function topicExplanation(broker: Broker): Handlers['explainTopic'] {
 }
 
 function policyOf({ listing }: Broker, requester: Requester, topic: string): Pick<TopicExplanation, 'policy'> {
-  const filter = routingOf(listing).policyFilterOf(topic)
+  const filter = listing.routing.policyFilterOf(topic)
   if (!requester.maySee(filter ?? topic)) return {}
   return { policy: filter === undefined ? null : policyJson(listing.policy(filter)!, requester) }
 }

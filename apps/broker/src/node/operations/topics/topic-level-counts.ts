@@ -1,5 +1,5 @@
 import type { TopicLevel, TopicNumbers } from '@gomq/api/internal'
-import { isFor, maySeeGroup, maySeeReader, routingOf } from '@gomq/engine/internal'
+import { isFor, maySeeGroup, maySeeReader,  } from '@gomq/engine/internal'
 import { filtersOverlap } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
@@ -89,7 +89,7 @@ function* readersOf({ listing }: Broker, requester: Requester): Generator<Reader
     const wants = (topic: string) => topic !== deadLetterTopic && isFor(topic, filters)
     yield maySeeGroup(requester, filters) ? { group, isDurable: true, filters, wants } : undefined
   }
-  for (const owner of routingOf(listing).subscriptions()) {
+  for (const owner of listing.routing.subscriptions()) {
     const { name, filters, readable, wants } = owner
     yield maySeeReader(requester, { filters, owner })
       ? { isDurable: name !== null, filters: readable, wants }
