@@ -37,7 +37,7 @@ const forTests = {
 const realTimers = Object.fromEntries(
   ['process.nextTick', 'queueMicrotask', 'setImmediate', 'clearImmediate'].map((name) => [
     name,
-    [fileURLToPath(import.meta.resolve('@gomq/protocol/node/internal')), name.replace('process.', '')],
+    [fileURLToPath(import.meta.resolve('@gomq/protocol/node')), name.replace('process.', '')],
   ]),
 )
 

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { OPERATIONS } from '@gomq/api/internal'
+import { OPERATIONS } from '@gomq/api'
 import { defineConfig } from 'rolldown'
 import { licences } from '../../tools/licences.mjs'
 

@@ -16,8 +16,6 @@ export default defineConfig([
   {
     input: {
       index: 'src/index.ts',
-      internal: 'src/internal.ts',
-      'node/internal': 'src/node/internal.ts',
       'node/index': 'src/node/index.ts',
       'testing/index': 'src/testing/index.ts',
     },

@@ -1,6 +1,6 @@
 import { type Broker, type Scheduler, silentLog } from '@gomq/broker'
 import { createCleaner, type FileSystem } from '@gomq/storage'
-import { Archiver } from '@gomq/storage/archive/internal'
+import { Archiver } from '@gomq/storage/archive'
 import { FaultyStore } from './archive/faulty-store.js'
 import { plantedCleaner } from './plant.js'
 import { nextRun } from './schedules/calendar.js'

@@ -1,5 +1,12 @@
-import { type Crc32, type Offset, type Packet, PacketType, RETENTION_DEFAULTS, stampProducer } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import {
+  type Crc32,
+  NO_PRODUCER,
+  type Offset,
+  type Packet,
+  PacketType,
+  RETENTION_DEFAULTS,
+  stampProducer,
+} from '@gomq/protocol'
 import type { Cleaner, CleaningRules, FileSystem } from '@gomq/storage'
 
 /**

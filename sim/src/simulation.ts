@@ -1,7 +1,7 @@
 import { VirtualClock } from '@gomq/cluster/testing'
 import type { Crc32, Offset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { MemoryStore } from '@gomq/storage/internal'
+import { MemoryStore } from '@gomq/storage'
 import { ArchiveWatch } from './archive/archive-watch.js'
 import { BrokerMachine, SOLO_ADDRESS } from './broker-machine.js'
 import { PaidService } from './charges/paid-service.js'

@@ -1,5 +1,5 @@
-import type { RequiredPermission } from '@gomq/api/internal'
-import { queueOf } from '@gomq/protocol/internal'
+import type { RequiredPermission } from '@gomq/api'
+import { queueOf } from '@gomq/protocol'
 import type { BrokerLog } from './broker-log.js'
 import { printable } from './printable.js'
 

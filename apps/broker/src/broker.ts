@@ -2,11 +2,18 @@
 // code into this file's chunk, and the dynamic import would deadlock.
 
 import type { ClusterStatus, Outage, Replication } from '@gomq/cluster'
-import { type Commands, type Listing, type RetentionRules, retentionRulesOf, type Users } from '@gomq/engine'
-import { countSkipped, type StoredErasure } from '@gomq/engine/internal'
+import {
+  type Commands,
+  countSkipped,
+  type Listing,
+  type RetentionRules,
+  retentionRulesOf,
+  type StoredErasure,
+  type Users,
+} from '@gomq/engine'
 import { GomqError, type Offset } from '@gomq/protocol'
 import type { Log, ReadRequest, ReadResult } from '@gomq/storage'
-import type { Archiver } from '@gomq/storage/archive/internal'
+import type { Archiver } from '@gomq/storage/archive'
 import type { BrokerOptions } from './broker-options.js'
 import type { BrokerState } from './broker-state.js'
 import type { ClientHistory } from './clients/client-history.js'

@@ -1,4 +1,4 @@
-// The broker without sockets, files and clock: for simulators, and for programs that provide their own.
+// The broker without sockets, files and clock: for the simulator. Users are promised none of it.
 export { Broker } from './broker.js'
 export { type BrokerLog, silentLog } from './broker-log.js'
 export type { BrokerOptions, ClusterMembership, ReplicationParts } from './broker-options.js'

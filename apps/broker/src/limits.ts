@@ -1,6 +1,6 @@
 /** Limits for the connections of the broker. Each comment names the attack or problem that the limit prevents. */
 
-import { JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX } from '@gomq/protocol/internal'
+import { JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX } from '@gomq/protocol'
 
 /**
  * Time from the start of a connection to a complete CONNECT. Ends connections that send nothing, or a byte a second.

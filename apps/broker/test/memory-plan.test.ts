@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { defaultCountMax, TABLES } from '@gomq/engine/internal'
+import { defaultCountMax, TABLES } from '@gomq/engine'
 import { expect, test } from 'vitest'
 import { memoryPlan } from '../src/memory-plan.js'
 

@@ -1,4 +1,4 @@
-import { durationText, parseDuration, parseSize, sizeText } from '@gomq/api/internal'
+import { durationText, parseDuration, parseSize, sizeText } from '@gomq/api'
 import { countText } from './words.js'
 
 /** What a field holds: a number, null if it is empty, or `invalid`. The broker refuses `invalid` too. */

@@ -10,7 +10,7 @@ import {
   type Page,
   requestOf,
   SUBSCRIBE_ENDPOINT,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import { handleBrokerDate } from './clock.js'
 import { RequestError } from './request-error.js'
 import { handleUnknownUser, sessionHeaders, tokenName } from './session.js'

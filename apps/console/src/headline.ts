@@ -1,4 +1,4 @@
-import type { ClientSummary, Health, Trouble, Troubles } from '@gomq/api/internal'
+import type { ClientSummary, Health, Trouble, Troubles } from '@gomq/api'
 import { countText, namesText, sentenceOf } from './words.js'
 
 /** What the overview knows from one request. */

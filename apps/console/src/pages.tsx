@@ -1,4 +1,4 @@
-import { queueOf } from '@gomq/protocol/internal'
+import { queueOf } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { ClientPage } from './clients/client-page.js'
 import { ClientsPage } from './clients/clients-page.js'

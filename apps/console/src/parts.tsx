@@ -1,4 +1,4 @@
-import type { AnswerOf, EntryOf, InputOf, ListName, OperationName, Page } from '@gomq/api/internal'
+import type { AnswerOf, EntryOf, InputOf, ListName, OperationName, Page } from '@gomq/api'
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { ask, type Call, call, onceHeader } from './broker.js'

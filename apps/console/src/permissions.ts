@@ -1,4 +1,4 @@
-import type { OwnRights } from '@gomq/api/internal'
+import type { OwnRights } from '@gomq/api'
 import { call } from './broker.js'
 import { usePolled } from './poll.js'
 

@@ -1,4 +1,4 @@
-import type { FinishedSignIn } from '@gomq/api/internal'
+import type { FinishedSignIn } from '@gomq/api'
 import { SharedState } from './shared-state.js'
 
 /** The signed-in user. The page keeps a token of the broker, never the password. */

@@ -5,7 +5,7 @@ import {
   SIGN_IN_FINISH_ENDPOINT,
   SIGN_IN_START_ENDPOINT,
   type StartedSignIn,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import { ask, type Call } from './broker.js'
 import { RequestError } from './request-error.js'
 import { keepSession, signedInUser } from './session.js'

@@ -1,4 +1,4 @@
-import type { AmountWords } from '@gomq/api/internal'
+import type { AmountWords } from '@gomq/api'
 import {
   type DeadCause,
   type DeadLetterInfo,
@@ -7,8 +7,8 @@ import {
   lostWorkText,
   type MessageJson,
   type RedriveResult,
-} from '@gomq/api/internal'
-import { queueOf } from '@gomq/protocol/internal'
+} from '@gomq/api'
+import { queueOf } from '@gomq/protocol'
 
 const NUMBERS = new Intl.NumberFormat('en')
 const SHORT_NUMBERS = new Intl.NumberFormat('en', { notation: 'compact' })

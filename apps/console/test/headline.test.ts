@@ -1,4 +1,4 @@
-import type { Trouble } from '@gomq/api/internal'
+import type { Trouble } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { headlineOf } from '../src/headline.js'
 

@@ -1,4 +1,4 @@
-import type { DeadLetterInfo } from '@gomq/api/internal'
+import type { DeadLetterInfo } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { historyText } from '../src/messages/message-history.js'
 import {

@@ -1,4 +1,4 @@
-import type { GroupStats } from '@gomq/api/internal'
+import type { GroupStats } from '@gomq/api'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'

@@ -1,14 +1,7 @@
 import { expect, test } from 'vitest'
-import {
-  durationText,
-  OPERATIONS,
-  parseDuration,
-  parseFields,
-  parseMoment,
-  parsePosition,
-  parseSize,
-  sizeText,
-} from '../src/internal.js'
+import { parseFields } from '../src/field.js'
+import { OPERATIONS } from '../src/operation-table.js'
+import { durationText, parseDuration, parseMoment, parsePosition, parseSize, sizeText } from '../src/units.js'
 
 test.each([
   ['2026-01-31T12:00:00Z', Date.UTC(2026, 0, 31, 12)],

@@ -1,21 +1,12 @@
-export type * from './clock.js'
-export type {
-  ClusterRecovery,
-  RecoveryWord,
-} from './cluster-recovery.js'
-export * from './cluster-replication.js'
-export type {
-  BrokerAddresses,
-  ClusterView,
-  CopyMark,
-  InSyncKey,
-  LeaderKey,
-  RegisteredBroker,
-  Replica,
-} from './cluster-view.js'
-export type * from './coordinator.js'
-export * from './message-codec.js'
-export type * from './messages.js'
-export type * from './replica-log.js'
-export type * from './replication.js'
-export type * from './transport.js'
+export type { Clock, ScheduledCall } from './clock.js'
+export type { RecoveryWord } from './cluster-recovery.js'
+export { ClusterReplication } from './cluster-replication.js'
+export type { BrokerAddresses, ClusterView, CopyMark, LeaderKey, RegisteredBroker, Replica } from './cluster-view.js'
+export type { Coordinator } from './coordinator.js'
+export type { WatchedLog } from './copy-fetch.js'
+export type { DiskMeasures, OwnCondition } from './core/disk-condition.js'
+export type { Outage } from './messages.js'
+export type { ReplicaLog, ReplicaRecordStore, SnapshotStore } from './replica-log.js'
+export type { BrokerStatus, ClusterStatus, ReplicaRole, Replication, ReplicationHandler } from './replication.js'
+export { type StopVerdict, waitToStop } from './stop-wait.js'
+export type { Transport } from './transport.js'

@@ -1,6 +1,6 @@
-import type { StoredLog } from '@gomq/cluster/testing'
 import type { Offset } from '@gomq/protocol'
 import { describe, expect, it } from 'vitest'
+import type { StoredLog } from '../src/testing/memory-replica-log.js'
 import { type Disk, SKIPPED_OFFSETS } from './support/node.js'
 import { cluster, world } from './support/small-cluster.js'
 

@@ -1,32 +1,113 @@
-export * from './access/authorizer.js'
+export { type Authorizer, allowAll, type Identity } from './access/authorizer.js'
+export {
+  checkManagesGroup,
+  checkReadsGroup,
+  checkSetsGroup,
+  checkWorksIn,
+  isTeamOf,
+  maySeeConsumers,
+  maySeeGroup,
+  maySeeMessage,
+  maySeeReader,
+  maySeeStored,
+  noSuchGroup,
+  visibleChange,
+  visibleGroup,
+} from './access/group-access.js'
+export { Principal, type Right } from './access/principal.js'
+export { refusalToAsk } from './access/reply-access.js'
+export { mayChangeSchedule, maySeeSchedule, scheduleGuard } from './access/schedule-access.js'
+export { withheldAnswer } from './access/withheld-answer.js'
+export type { Reply } from './calls/reply.js'
+export { countOf } from './collections/flat-ranges.js'
+export { ScatteredOffsets } from './collections/scattered-offsets.js'
 export type { Commands } from './commands.js'
-export * from './engine.js'
-export * from './engine-options.js'
-export type { GroupCounts } from './groups/coordinator/group-counts.js'
+export { endOfWaitIn } from './delays/end-of-wait.js'
+export type { LiveTopic } from './delivery/live-topic.js'
+export type { OpenSubscription } from './delivery/open-subscription.js'
+export { Engine } from './engine.js'
+export type { EngineOptions } from './engine-options.js'
+export type { BatchesAtRisk } from './groups/batches-at-risk.js'
 export { DEAD_LETTER_HEADERS } from './groups/failures/dead-letter.js'
-export type { GroupChange, GroupCommands } from './groups/operating/group-commands.js'
-export type * from './groups/operating/group-view.js'
+export type { ReceiptErrors, Settlement } from './groups/http-workers/http-worker-commands.js'
+export type { Taken } from './groups/http-workers/long-polls.js'
+export { parseReceipt } from './groups/http-workers/receipt.js'
+export type { AddedBatch } from './groups/job-port.js'
+export type { GroupView } from './groups/operating/group-view.js'
 export type { MessageStanding } from './groups/operating/message-standing.js'
-export type { MessageInWork, MessageWaiting } from './groups/operating/message-views.js'
-export type * from './listing/listing.js'
-export * from './outbox.js'
+export { resultsIn } from './jobs/job-results.js'
+export type { BulkChange } from './jobs/operating/job-commands.js'
+export type { ChangedJobs, JobFilter } from './jobs/operating/job-filter.js'
+export type { JobPage } from './jobs/operating/job-queries.js'
+export type { JobDetails } from './jobs/operating/job-reports.js'
+export type { JobsView } from './jobs/operating/jobs-view.js'
+export { LIVE_RECORD_BYTES_MAX, TABLE_RESERVE_SHARE } from './limits.js'
+export type { EngineStatName } from './listing/engine-stats.js'
+export type { ClientView, DeadMessageView, Listing, PolicyView, SubscriptionView } from './listing/listing.js'
+export { type ConnectionDetails, isFor, type SubscriptionProgress } from './listing/routing.js'
+export type { Removal } from './listing/unfinished-tally.js'
+export type { DiskCredit } from './log/disk-reserve.js'
+export { reserveDepthOf, TableReserve } from './memory/table-reserve.js'
+export {
+  defaultCountMax,
+  LIMIT_KEYS,
+  TABLES,
+  type TableLimits,
+  type TableName,
+  tableLimitsOf,
+} from './memory/tables.js'
+export type { DiedMessages, EngineRead, LostConsumer, Outbox } from './outbox.js'
 export type { WantedFloor } from './retention/retention.js'
 export type { CronTimes, NextRun, ReadCron } from './schedules/run-times.js'
+export type { AnsweredSchedule } from './schedules/schedule-warning.js'
 export { SCHEDULE_HEADERS } from './schedules/scheduled-message.js'
-export { CommittedState, type CommittedStateOptions } from './state/committed-state.js'
+export { CommittedState } from './state/committed-state.js'
 export type { Schedule } from './state/delays/schedules.js'
 export type { GroupHistory } from './state/groups/group-history.js'
+export { mergedLimitsOf } from './state/groups/merged-limits.js'
+export {
+  coveredSettings,
+  declaredSettings,
+  isPinned,
+  pinnedSettingsOf,
+  unpinnedValue,
+} from './state/groups/setting-pins.js'
+export { storedWaitOf } from './state/groups/stored-wait.js'
+export { isPostponement } from './state/groups/waits.js'
+export { hasCheckpoint, suspensionOf } from './state/jobs/jobs.js'
+export { hashOfMessageKey } from './state/jobs/message-keys.js'
+export { CHART_SPANS, CHART_SUMS, type ChartSpan, QueueCharts, type QueueSample } from './state/jobs/queue-charts.js'
 export { KEY_PRODUCER_EPOCH } from './state/producers/producers.js'
+export { erasesIn } from './state/retention/erasure-records.js'
+export type { StoredErasure } from './state/retention/erasure-tasks.js'
+export { lateErasureBatches } from './state/retention/late-erasure.js'
+export { errorsInBatch, errorsInEntry, type RecordedErrors } from './state/retention/recorded-errors.js'
+export { redactedBatch } from './state/retention/redaction.js'
+export { type Keeper, REMOVED, type TopicKeeping } from './state/retention/retention-reasons.js'
 export {
   type PinnedOffsets,
-  pinnedOffsetsOf,
-  type RetentionRule,
+  pagedPinsOf,
   type RetentionRules,
   retentionRulesOf,
 } from './state/retention/retention-rules.js'
+export { jobsInSnapshot, type SnapshotJob } from './state/retention/snapshot-jobs.js'
+export { redactedEntry } from './state/retention/snapshot-redaction.js'
 export { partsOfSessionKey, sessionKeyOf } from './state/sessions/session-key.js'
-export type { SkippedOffsets } from './state/skipped-offsets.js'
-export { ANONYMOUS, MONITOR_ROLE, type Permissions, type Role, type Token, type User } from './state/users/user.js'
+export { countSkipped } from './state/skipped-offsets.js'
+export { UsageByUser } from './state/usage-by-user.js'
+export { accountOf, signedUserOf } from './state/users/signed-user.js'
+export {
+  ANONYMOUS,
+  CONSOLE_TOKEN_PREFIX,
+  isOidcSecret,
+  MONITOR_ROLE,
+  OIDC_SECRET_PREFIX,
+  type Role,
+  type Token,
+  type User,
+} from './state/users/user.js'
 export type { Users } from './state/users/users.js'
+export { PACKET_PERMISSIONS } from './users/packet-permissions.js'
 export { UserAuthorizer } from './users/user-authorizer.js'
 export type { UserChange } from './users/user-commands.js'
+export { checkRole, checkUser, fitName, nameTaken, signedNameOf } from './users/user-rules.js'

@@ -9,9 +9,9 @@ import {
   type Random,
   randomIdentity,
   randomInteger,
+  SESSION_NEVER_EXPIRES,
   validateTopicName,
 } from '@gomq/protocol'
-import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import { MqttError } from './codec/mqtt-error.js'
 import type { MqttConnect } from './codec/mqtt-packet.js'
 import { ReasonCode } from './codec/reason-code.js'

@@ -1,2 +1,2 @@
-export * from './mqtt-translator.js'
+export { MqttClients } from './mqtt-translator.js'
 export type { MqttParts } from './parts.js'

@@ -6,10 +6,13 @@ import {
   GomqError,
   type GroupSettingsPart,
   type Headers,
+  isOfQueue,
+  laneOf,
+  OUTBOX_HEADER,
+  outboxIdOf,
   packValue,
   unpackValue,
 } from '@gomq/protocol'
-import { isOfQueue, laneOf, OUTBOX_HEADER, outboxIdOf } from '@gomq/protocol/internal'
 
 /**
  * The stored `kind` of a queue's job, and of a job with `uniqueWhile` or `isCancelled`. A relay of release 0.4.0 would

@@ -25,8 +25,16 @@ import {
   targetKey,
   warnOfOthers,
 } from '@gomq/client/internal'
-import { dedupeFrom, GomqError, NO_OFFSET, validateGroupName, validateTopicName } from '@gomq/protocol'
-import { isOfQueue, JOB_ID_PATTERN, laneOf } from '@gomq/protocol/internal'
+import {
+  dedupeFrom,
+  GomqError,
+  isOfQueue,
+  JOB_ID_PATTERN,
+  laneOf,
+  NO_OFFSET,
+  validateGroupName,
+  validateTopicName,
+} from '@gomq/protocol'
 import { type Database, runnerInside, runnerOf, unreadableRows } from './database/libraries.js'
 import { definitionsOf, migrate, ROW_SETTING } from './database/migration.js'
 import { type Run, sql, textOf, textsOf } from './database/statement.js'

@@ -9,8 +9,7 @@ import type {
   ServeOutputOptions,
 } from '@gomq/client'
 import { fenceOf, type OutputReader, openOutputOf, outputItems, serveOutput } from '@gomq/client/internal'
-import { GomqError } from '@gomq/protocol'
-import { OUTPUT_START } from '@gomq/protocol/internal'
+import { GomqError, OUTPUT_START } from '@gomq/protocol'
 import { type Run, sql } from './database/statement.js'
 import type { Tables } from './database/tables.js'
 import { endsWithin, pause, withTimeout } from './database/waiting.js'

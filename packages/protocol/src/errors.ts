@@ -98,7 +98,13 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
   MALFORMED_FRAME: entry(10, false, 400, DATA, 'The bytes are not a frame of the protocol; the connection closes.'),
   FRAME_TOO_LARGE: entry(11, false, 413, DATA, 'A frame announces more bytes than the limit; the connection closes.'),
   PROTOCOL_ERROR: entry(12, false, 400, DATA, 'A packet that is not allowed here; the connection closes.'),
-  UNSUPPORTED_VERSION: entry(13, false, 400, DATA, 'The client or a broker is too old, or they have no protocol version in common.'),
+  UNSUPPORTED_VERSION: entry(
+    13,
+    false,
+    400,
+    DATA,
+    'The client or a broker is too old, or they have no protocol version in common.',
+  ),
   UNSUPPORTED_FEATURE: entry(
     14,
     false,

@@ -1,6 +1,16 @@
 export { BatchBuilder } from './batch/batch-builder.js'
-export { type BatchBounds, checkBatch, checkShape, isBatchIntact, isHeaderIntact } from './batch/batch-checks.js'
-export { type BatchPart, partOfBatch, recordBytesOf, recordsBytesOf, recordsWithin } from './batch/batch-part.js'
+export { checkBatch, checkShape, isBatchIntact, isHeaderIntact } from './batch/batch-checks.js'
+export {
+  type BatchPart,
+  batchOfRanges,
+  batchWithRecords,
+  partOfBatch,
+  partsByTopic,
+  recordBytesOf,
+  recordsBytesOf,
+  recordsWithin,
+} from './batch/batch-part.js'
+export { BatchRun, RunBuilder } from './batch/batch-run.js'
 export {
   Compression,
   compressionOf,
@@ -10,51 +20,39 @@ export {
   type Inflate,
   inflatedBatch,
   inflatedBatchBytesOf,
-  inflatedRecords,
-  inflatedRecordsBytesOf,
   readableBatch,
-  whyNotInflated,
 } from './batch/compression.js'
 export {
-  checkDelayedTopic,
-  
   DELAY_MS_MAX,
   DELAYED_PREFIX,
   DELIVER_AT_MIN,
   delayedTopicOf,
   dueMsOf,
+  endOfDelay,
   isDelayed,
   topicOfDelayed,
 } from './batch/delay.js'
-export { type DelayOptions, delayFrom } from './batch/delay-options.js'
-export { type BatchReading, DeliveredRecords } from './batch/delivered-records.js'
+export { checkTimeUnit, type DelayOptions, delayFor, delayFrom, secondsWarning, timeOf } from './batch/delay-options.js'
+export { DeliveredRecords } from './batch/delivered-records.js'
 export {
   Attribute,
   appendTimeMsOf,
   attributesOf,
-  BATCH_MAGIC,
-  BATCH_VERSION,
   baseOffsetOf,
   baseTimestampMsOf,
   batchBytesOf,
   bodyCrc,
   bodyCrcOf,
-  changeDelay,
   clearRetain,
-  clearSparse,
   continuesUnit,
-  delayOf,
   epochOf,
   firstSequenceOf,
   HEADER_BYTES,
-  headerBytesOf,
   headerCrc,
-  headerCrcOf,
   isControl,
   isExpired,
-  KNOWN_ATTRIBUTES,
+  isIntactAt,
   lastOffsetDeltaOf,
-  magicOf,
   markUnitContinues,
   nextOffsetOf,
   producerEpochOf,
@@ -62,12 +60,7 @@ export {
   qosOf,
   recordCountOf,
   recordsStartOf,
-  requiredFeaturesOf,
-  reservedIsZero,
-  rewriteBody,
   sealHeader,
-  sealWithHoles,
-  shardOf,
   stampLeader,
   stampProducer,
   stampUnlogged,
@@ -76,10 +69,13 @@ export {
   topicBytesOf,
   topicOf,
   ttlMsOf,
-  versionOf,
   writeHeaderStart,
 } from './batch/header.js'
-export { hasHoles, isHole, presentCountOf, presentRanges, withHoles } from './batch/holes.js'
+export { excerptOf, hasHoles, isHole, presentCountOf, presentRanges, withHoles } from './batch/holes.js'
+export { joinRun } from './batch/joined-batches.js'
+export { keepOnly } from './batch/keep-only.js'
+export { NO_PRODUCER } from './batch/no-producer.js'
+export { publishedTopicOf } from './batch/published-topic.js'
 export { type PublisherTagFields, publisherTagOf } from './batch/publisher-tag.js'
 export {
   CONTENT_TYPE_HEADER,
@@ -88,19 +84,18 @@ export {
   type Headers,
   MSGPACK_CONTENT_TYPE,
   MSGPACK_HEADERS,
-  RECORD_BYTES_MIN,
   REPLY_TO_HEADER,
   type RecordInput,
 } from './batch/record.js'
-export { decodeRecord, recordHeaders } from './batch/record-reader.js'
-export { recordBytesBound, recordOverheadBytes, writeRecord } from './batch/record-writer.js'
+export { decodeRecord, lacksKey, valueStartIn } from './batch/record-reader.js'
+export { checkHeaderCount, recordBytesBound, recordOverheadBytes } from './batch/record-writer.js'
 export { isReplyTopic, replyTopicsIn } from './batch/reply-topics.js'
 export { TextCache } from './batch/text-cache.js'
+export { BoundedMap } from './bounded-map.js'
 export {
   ERROR_TABLE,
   type ErrorCode,
   type ErrorEntry,
-  errorCodeFromWire,
   GomqError,
   InvariantError,
   invariant,
@@ -113,6 +108,52 @@ export {
   type ReadableLevel,
   releaseOfLevel,
 } from './feature-level.js'
+export { STANDARD_FEATURES } from './features.js'
+export {
+  type AttemptLimits,
+  bearsNoInterruption,
+  diesOfFailure,
+  diesOfInterruption,
+  lastAttemptOf,
+} from './jobs/attempt-limits.js'
+export { CANCEL_REASONS, jobErrorText } from './jobs/cancel-reasons.js'
+export { COPY_HEADERS } from './jobs/copy-headers.js'
+export { CHILD_FAILURE_RULES, type StoppingRule } from './jobs/flows.js'
+export { jobTopicOf, jobTraitsOf, promotedTopicOf, shortTopicOf, validateJobTopic } from './jobs/job-topics.js'
+export {
+  JOB_KIND_BYTES_MAX,
+  JOB_TIMEOUT_MS_MAX,
+  JOB_TRAIT_NAMES,
+  type JobTraits,
+  WORKER_KINDS_MAX,
+  withoutTraits,
+} from './jobs/job-trait-table.js'
+export { jobUpdateOf, updatedRecord } from './jobs/job-update.js'
+export {
+  isDueWait,
+  isUnplannedWait,
+  JOB_WAIT_REASONS,
+  type JobWaitFacts,
+  type JobWaitReason,
+  type QueueWait,
+} from './jobs/job-wait.js'
+export { type JobOutputItem, OUTPUT_START, offsetOfCursor, outputItemsOf } from './jobs/output-items.js'
+export { OutputList } from './jobs/output-list.js'
+export { HOST_LENGTH_MAX, partsOfProcess, processName, type WorkerProcess, workerText } from './jobs/process-name.js'
+export { EVENTS_PREFIX, type EventValue, eventsTopicOf, queueOfEvents } from './jobs/queue-events.js'
+export {
+  GROUP_NOUNS,
+  type Nouns,
+  namedGroup,
+  nounsOf,
+  placeText,
+  plainName,
+  QUEUE_NOUNS,
+  queueBehind,
+  queueChangeText,
+} from './jobs/queue-words.js'
+export { stallBackoffMs } from './jobs/stall-backoff.js'
+export { stateNamed, stateWord } from './jobs/state-words.js'
 export {
   ACK_RANGES_MAX,
   ATOMIC_UNIT_BYTES_MAX,
@@ -120,16 +161,13 @@ export {
   BEGIN_STORED_MAX,
   BLOCKED_DUE_MS,
   CLIENT_ID_BYTES_MAX,
-  COMPRESSED_RECORDS_BYTES_MIN,
   CONNECT_FRAME_BYTES_MAX,
   DEDUPE_ID_LENGTH_MAX,
   DEDUPE_MS_DEFAULT,
   DEDUPE_MS_MAX,
-  DEFLATE_RATIO_MAX,
   FILTERS_PER_SUBSCRIBE_MAX,
   FILTERS_PER_SUBSCRIBE_UNTOLD,
   FRAME_GROWTH_BYTES_MIN,
-  FRAME_OVERHEAD_BYTES,
   frameBytesMaxFor,
   GROUP_ACK_TIMEOUT_MS_MAX,
   GROUP_ACK_TIMEOUT_MS_MIN,
@@ -141,161 +179,165 @@ export {
   GROUP_NAME_BYTES_MAX,
   GROUP_PRIORITY_MAX,
   GROUP_REASON_LENGTH_MAX,
-  INFLATED_BATCH_BYTES_MAX,
+  LIVE_TOPICS_MAX,
   LOG_RUNS_MAX,
   MESSAGE_BYTES_LIMIT,
   MESSAGE_BYTES_MAX_DEFAULT,
-  MSGPACK_DEPTH_MAX,
-  MSGPACK_ELEMENTS_MAX,
   OUTSTANDING_RANGES_MAX,
   PUBLISH_HEAD_BYTES_MAX,
+  PUBLIST_BATCHES_MAX,
+  RECEIPT_LENGTH_MAX,
   RECORD_HEADERS_MAX,
   RECORD_OVERHEAD_BYTES_MAX,
   REQUEST_IDS_MAX,
   REQUEST_IDS_TEXT_MAX,
-  SCHEDULE_EVERY_MS_MAX,
-  SCHEDULE_EVERY_MS_MIN,
   SCHEDULE_NAME_BYTES_MAX,
-  SCHEDULE_TEXT_LENGTH_MAX,
+  START_PERMIT_MS,
   SUBSCRIPTION_NAME_BYTES_MAX,
-  TOPIC_BYTES_MAX,
+  TAKE_BYTES_MAX,
+  TAKE_MESSAGES_MAX,
+  TAKE_WAIT_MS_MAX,
   TOPIC_LEVELS_MAX,
   TRANSACTION_BATCHES_MAX,
   VALUE_DEPTH_MAX,
-  VALUE_ELEMENTS_MAX,
-  VALUE_OBJECT_WEIGHT,
 } from './limits.js'
+export { type FormerFloor, FormerFloors, isOfOneTopic } from './log/former-floor.js'
 export { type LogRun, partingOffset } from './log/log-run.js'
 export { OffsetRanges } from './log/offset-ranges.js'
+export { type OffsetPage, OffsetSet, visitOffsetPage } from './log/offset-set.js'
 export { type Epoch, epoch, NO_OFFSET, type Offset, offset, type ProducerId, producerId } from './numbers.js'
-export { BATCH_CALL_ID_MAX,  type BatchIds } from './packets/batch-ids.js'
-export {  type Call } from './packets/call.js'
+export { BATCH_CALL_ID_MAX, type BatchIds } from './packets/batch-ids.js'
+export type { Call } from './packets/call.js'
+export { type Column, columnOf, valueAt } from './packets/column.js'
 export {
-  CONNACK,
-  CONNECT,
   type ConnackPacket,
   type ConnectPacket,
   connectPacketWith,
   PROTOCOL_VERSION,
+  SESSION_NEVER_EXPIRES,
 } from './packets/connect.js'
-export {
-  DISCONNECT,
-  type DisconnectPacket,
-  ERROR,
-  type ErrorPacket,
-  PINGREQ,
-  PINGRESP,
-  type PingreqPacket,
-  type PingrespPacket,
-  REASON_LENGTH_MAX,
-} from './packets/connection.js'
-export {
-  
-  NO_CALL_ID,
-  PUBID,
-  PUBIDACK,
-  PUBIDS,
-  type PubidackPacket,
-  type PubidPacket,
-  type PubidsPacket,
-} from './packets/dedupe.js'
-export {
-  ACK,
-  ACKED,
-  type AckedPacket,
-  type AckPacket,
-  CREDIT,
-  type CreditPacket,
-  DELIVER,
-  type DeliverPacket,
-  LAGREQ,
-  LAGRESP,
-  type LagreqPacket,
-  type LagrespPacket,
-  MISSED,
-  type MissedPacket,
-  TAIL,
-  type TailPacket,
+export { type DisconnectPacket, type ErrorPacket, REASON_LENGTH_MAX } from './packets/connection.js'
+export { NO_CALL_ID, type PubidackPacket, type PubidPacket, type PubidsPacket } from './packets/dedupe.js'
+export type {
+  AckedPacket,
+  AckPacket,
+  CreditPacket,
+  DeliverPacket,
+  LagreqPacket,
+  LagrespPacket,
+  MissedPacket,
+  TailPacket,
 } from './packets/deliver.js'
 export {
-  addedLater,
-  bool,
-  bytes,
-  errorCode,
-  type Field,
-  integer,
-  list,
-  message,
-  nullable,
-  offsetField,
-  oneOf,
-  ranges,
-  refuseField,
-  text,
-  u32,
-} from './packets/field.js'
-export {
-  BEGIN,
-  type BeginPacket,
-  type CrashHint,
-  type FailureDetails,
-  
-  HANDOUT,
-  type HandoutPacket,
-  JOIN,
-  JOINED,
-  type JoinedPacket,
-  type JoinPacket,
-  type RunningMessages,
-  SETTLE,
-  SETTLED,
-  type SettledPacket,
-  type SettleOutcome,
-  type SettlePacket,
-  TRANSACT,
-  TRANSACTED,
-  type TransactedPacket,
-  type TransactionAck,
-  type TransactPacket,
-  WINDOW,
-  type WindowPacket,
+  FENCE_RANGES_MAX,
+  FENCE_TOPICS_MAX,
+  type FencereqPacket,
+  type FencerespPacket,
+  OUTBOX_HEADER,
+  outboxIdOf,
+} from './packets/fence.js'
+export type {
+  BeginPacket,
+  CrashHint,
+  FailureDetails,
+  HandoutPacket,
+  JoinedPacket,
+  JoinPacket,
+  RunningMessages,
+  SettledPacket,
+  SettleOutcome,
+  SettlePacket,
+  TransactedPacket,
+  TransactionAck,
+  TransactPacket,
+  WindowPacket,
 } from './packets/group.js'
-export {
-  
-  LISTED_MESSAGES_MAX,
-  LISTREQ,
-  LISTRESP,
-  type ListedMessage,
-  type ListreqPacket,
-  type ListrespPacket,
-  RETRYREQ,
-  RETRYRESP,
-  type RetryreqPacket,
-  type RetryrespPacket,
+export type {
+  ListedMessage,
+  ListreqPacket,
+  ListrespPacket,
+  RetryreqPacket,
+  RetryrespPacket,
 } from './packets/group-messages.js'
-export { decodePacket, encodeFrame, encodeFrameHead, PACKET_TABLES, type Packet } from './packets/packet.js'
-export type { PacketTable } from './packets/packet-table.js'
-export { PacketType } from './packets/packet-type.js'
+export type { UnappliedSettings } from './packets/group-settings-field.js'
+export type { InterestreqPacket, InterestrespPacket } from './packets/interest.js'
 export {
-  type Durability,
-  durability,
-  PUBACK,
-  PUBLISH,
-  type PubackPacket,
-  type PublishPacket,
-} from './packets/publish.js'
+  type BatchJobs,
+  BULK_BYTES_MAX,
+  type Charge,
+  isBulk,
+  isJobEnd,
+  JOB_AFTER_MAX,
+  JOB_CHECKPOINT_BYTES_MAX,
+  JOB_HEADER,
+  JOB_ID_PATTERN,
+  JOB_KEEP_MS_DEFAULT,
+  JOB_KEEP_MS_MAX,
+  JOB_KEEP_MS_MIN,
+  JOB_LOG_LINE_LENGTH_MAX,
+  JOB_LOG_LINES_MAX,
+  JOB_NAME_BYTES_MAX,
+  JOB_PROGRESS_BYTES_MAX,
+  JOB_STATES,
+  JOB_WAIT_MS_MAX,
+  type JobColumns,
+  type JobResult,
+  type JobreqPacket,
+  type JobrespPacket,
+  type JobState,
+  jobIdIn,
+  LISTED_JOBS_MAX,
+  type ListedJob,
+  logLineOf,
+  type ProgressPacket,
+  RESULTS_PREFIX,
+  SETTLE_RESULTS_MAX,
+  SQS_HEADER_PREFIX,
+  TRANSACTION_CHILDREN_MAX,
+  TRANSACTION_JOBS_MAX,
+} from './packets/job.js'
+export {
+  CHUNK_OVERHEAD_BYTES,
+  countedBytesOf,
+  OUTPUT_CHUNKS_MAX,
+  type OutputPage,
+  type OutputWrite,
+} from './packets/job-output.js'
+export { OPERATOR_DISCONNECT } from './packets/operator-disconnect.js'
+export type { ListedWrite, PagesPacket, PushedPage, WrittenPacket } from './packets/output-lists.js'
+export {
+  decodePacket,
+  encodeAroundPayload,
+  encodeFrame,
+  encodeFrameHead,
+  PACKET_TABLES,
+  type Packet,
+} from './packets/packet.js'
+export { PacketType } from './packets/packet-type.js'
+export type { Durability, PubackPacket, PublishPacket } from './packets/publish.js'
+export {
+  type DeathreqPacket,
+  type DeathsPacket,
+  type DescribedJob,
+  type JobHolder,
+  type JobSelection,
+  type JobUpdate,
+  LISTED_WORKERS_MAX,
+  type ListedWorker,
+  type LoggedLine,
+  NAMED_QUEUES_MAX,
+  type QueuereqPacket,
+  type QueuerespPacket,
+} from './packets/queue.js'
 export {
   LISTED_SCHEDULES_MAX,
   type ListedSchedule,
-  SCHEDREQ,
-  SCHEDRESP,
-  SCHEDULE,
-  
   type SchedreqPacket,
   type SchedrespPacket,
   type SchedulePacket,
 } from './packets/schedule.js'
 export {
+  type ChangeSubscriptionPacket,
   type EngineAnswer,
   type EngineRequest,
   type KeepPacketIdsPacket,
@@ -308,49 +350,110 @@ export {
   SessionPacketType,
   type SessionPublishPacket,
   type SessionSubscribePacket,
-  type SetExpiryPacket,
 } from './packets/session.js'
-export {
-  type StartPosition,
-  SUBACK,
-  SUBSCRIBE,
-  type SubackPacket,
-  type SubscribePacket,
-  startPosition,
-  UNSUBACK,
-  UNSUBSCRIBE,
-  type UnsubackPacket,
-  type UnsubscribePacket,
+export type {
+  StartPosition,
+  SubackPacket,
+  SubscribePacket,
+  UnsubackPacket,
+  UnsubscribePacket,
 } from './packets/subscribe.js'
+export { SUSPENSIONS_MAX, type Suspension, type SuspensionTerms } from './packets/suspension.js'
+export type { TenantreqPacket, TenantrespPacket } from './packets/tenant.js'
 export { type Random, randomIdentity, randomInteger } from './random.js'
-export { type DedupeOptions, dedupeFrom } from './settings/dedupe-options.js'
-export type { GroupSettings, RetryDelays } from './settings/group-setting-table.js'
+export { refuse } from './refuse.js'
+export { dedupeFor, dedupeFrom } from './settings/dedupe-options.js'
+export {
+  GROUP_SETTING_NAMES,
+  GROUP_SETTINGS,
+  GROUP_STATE_SLOTS,
+  type GroupSetting,
+  type GroupSettings,
+  mapGroupSettings,
+  type RetryDelays,
+} from './settings/group-setting-table.js'
 export {
   completeGroupSettings,
   deadLetterTopicOf,
   differingSetting,
   fromGroupFields,
   GROUP_DEFAULTS,
+  GROUP_FIELDS_MIN,
   type GroupSettingsPart,
+  RETRY_NAMES,
+  storedGroupSettings,
   toGroupFields,
+  unappliedSettings,
   validateGroupName,
+  validateRetry,
   validateRetryDelay,
 } from './settings/group-settings.js'
-export type { Rate } from './settings/rate.js'
+export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, validateKeep } from './settings/keep.js'
+export { changedLabels, LABELS_LENGTH_MAX, LABELS_MAX } from './settings/labels.js'
+export { PINNABLE_SETTINGS, type PinChange, pinNameOf, pinNamesIn, validatePinNames } from './settings/pin-names.js'
+export {
+  COST_MAX,
+  COST_PER_JOB_MAX,
+  countsCost,
+  fromRateField,
+  isQuota,
+  lostCostWarning,
+  lostCostWarningOf,
+  RATE_PER_MS_MAX,
+  type Rate,
+  rateField,
+  uncountedChargeWarning,
+  validateRate,
+} from './settings/rate.js'
 export {
   completeScheduleSettings,
   fromScheduleFields,
+  hasNextRun,
+  ignoredChange,
   type MissedRuns,
+  RUN_OUTCOMES,
+  type RunOutcome,
   type ScheduleSettings,
   type ScheduleSettingsPart,
   toScheduleFields,
   validateScheduleName,
 } from './settings/schedule-settings.js'
-export type { TenantChange, TenantInfo, TenantSettings } from './settings/tenants.js'
+export {
+  attemptsMaxOf,
+  isMadeBySqs,
+  nameInArn,
+  parseRedrivePolicy,
+  REDRIVE_LABEL,
+  RETENTION_SEC,
+  type RedrivePolicy,
+  redrivePolicyOf,
+  retentionOf,
+  upgradeOfLabels,
+} from './settings/sqs-labels.js'
+export {
+  shortTenant,
+  TENANT_BYTES_MAX,
+  TENANTS_LISTED_MAX,
+  type TenantChange,
+  type TenantInfo,
+  type TenantSettings,
+  tenantOf,
+  validateTenantChange,
+  validateTenants,
+} from './settings/tenants.js'
+export { editDistance } from './text/edit-distance.js'
+export { errorMessage } from './text/error-message.js'
 export { decodeFileText, decodePasswordFile } from './text/file-text.js'
 export { parseJsonFile, parseJsonText } from './text/json-file.js'
+export { markedVariable, unmarkVariables } from './text/marked-variable.js'
 export { meansOff, meansOn, optionText, withoutLineEnd } from './text/option-text.js'
+export { isNoRoomForJobs, NO_ROOM_FOR_JOBS, quotesFullDisk, STORED_ERRORS } from './text/released-texts.js'
+export { queueInOption, queueOption, shellOption, shellWord } from './text/shell-words.js'
+export { shown } from './text/shown-value.js'
+export { mistakesOf, withOwnWildcards } from './topics/filter-mistakes.js'
+export { FAIL_FAST_HEADER, FAILED_REQUEST_HEADER, inboxOf, ownerOfInbox } from './topics/inbox.js'
 export {
+  compactionKeyOf,
   comparePolicies,
   filtersOverlap,
   PolicyTable,
@@ -359,28 +462,43 @@ export {
   TOMBSTONE_MS_DEFAULT,
   validatePolicy,
 } from './topics/policy.js'
-export { commonFilter, sharedParts, topicMatches, validateTopicFilter, validateTopicName } from './topics/topic-name.js'
+export {
+  groupOfQueue,
+  isOfQueue,
+  laneOf,
+  QUEUE_NAME_BYTES_MAX,
+  QUEUES_PREFIX,
+  queueNameWarning,
+  queueOf,
+  queueTopics,
+  scheduleOfQueue,
+  tenantLevelOf,
+  validateQueueName,
+} from './topics/queue-names.js'
+export { TopicCache, TopicCaches } from './topics/topic-cache.js'
+export {
+  commonFilter,
+  REFUSED_TOPIC,
+  selectsStored,
+  sharedParts,
+  topicMatches,
+  validateTopicFilter,
+  validateTopicName,
+} from './topics/topic-name.js'
+export { hasHiddenData } from './value/hidden-data.js'
 export { parseJson } from './value/json-reader.js'
-export { jsonOf } from './value/value-json.js'
+export { packedText } from './value/packed-text.js'
+export { answerJsonOf, exactJsonText, jsonOf } from './value/value-json.js'
 export { pathText } from './value/value-path.js'
 export { unpackValue } from './value/value-reader.js'
-export { bytesOf, type PackOptions, packValue } from './value/value-writer.js'
-export {
-  concatBytes,
-  equalBytes,
-  plainBytes,
-  readU16,
-  readU32,
-  readU64,
-  writeU16,
-  writeU32,
-  writeU64,
-} from './wire/bytes.js'
-export { type Crc32, crc32Table } from './wire/crc32.js'
+export { bytesOf, packValue } from './value/value-writer.js'
+export { ADMIN_PREAMBLE, beginsWithAdminPreamble } from './wire/admin-preamble.js'
+export { concatBytes, equalBytes, plainBytes, readU32, readU64, writeU32, writeU64 } from './wire/bytes.js'
+export type { Crc32 } from './wire/crc32.js'
 export { foreignProtocol } from './wire/foreign-protocol.js'
-export { FRAME_LENGTH_BYTES, FrameSplitter } from './wire/frame.js'
+export { FRAME_LENGTH_BYTES, FrameSplitter, frameTooLarge } from './wire/frame.js'
+export { keptBytes } from './wire/kept-bytes.js'
 export { decodeMsgpack, encodeMsgpack } from './wire/msgpack.js'
-export { scanMsgpack } from './wire/msgpack-scan.js'
 export {
   CREDENTIAL_BYTES_MAX,
   decodePlainCredentials,
@@ -389,4 +507,4 @@ export {
   type PlainCredentials,
 } from './wire/plain-credentials.js'
 export type { TlsCredentials } from './wire/tls-credentials.js'
-export { decodeUtf8, encodeUtf8, isUnicode, isUtf8, utf8Bytes, writeUtf8 } from './wire/utf8.js'
+export { decodeUtf8, encodeUtf8, isUnicode, isUtf8, utf8Bytes } from './wire/utf8.js'

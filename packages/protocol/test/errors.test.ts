@@ -1,5 +1,5 @@
-import { ERROR_TABLE, type ErrorCode, errorCodeFromWire, GomqError, InvariantError, invariant } from '@gomq/protocol'
 import { describe, expect, test, vi } from 'vitest'
+import { ERROR_TABLE, type ErrorCode, errorCodeFromWire, GomqError, InvariantError, invariant } from '../src/errors.js'
 
 const entries = Object.entries(ERROR_TABLE) as [ErrorCode, (typeof ERROR_TABLE)[ErrorCode]][]
 

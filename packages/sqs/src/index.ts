@@ -1,1 +1,5 @@
+export { answerRequest, errorAnswer } from './door.js'
+export type { MoveTask, QueuePort } from './queue-port.js'
+export { checkRedriveAllowed } from './queues/queue.js'
 export { AccessKeys } from './signing/access-keys.js'
+export type { SqsAnswer, SqsRequest } from './wire/protocol.js'

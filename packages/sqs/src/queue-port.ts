@@ -1,4 +1,4 @@
-import type { AnswerOf, CheckedInputOf, SomeGroupSettings, TakenItem } from '@gomq/api/internal'
+import type { AnswerOf, CheckedInputOf, SomeGroupSettings, TakenItem } from '@gomq/api'
 import type { GroupSettings, Headers } from '@gomq/protocol'
 
 type Called = 'addJobs' | 'extendLeases' | 'settleMessages' | 'countJobs' | 'getJob'

@@ -1,4 +1,4 @@
-import type { TakenItem } from '@gomq/api/internal'
+import type { TakenItem } from '@gomq/api'
 import { completeGroupSettings, type ErrorCode, GomqError } from '@gomq/protocol'
 import { expect, test, vi } from 'vitest'
 import { answerRequest, errorAnswer } from '../src/door.js'

@@ -1,5 +1,5 @@
 import type { Scheduler } from '@gomq/broker'
-import type { ByteRange, ListedObject, ListOptions, ObjectStore } from '@gomq/storage/internal'
+import type { ByteRange, ListedObject, ListOptions, ObjectStore } from '@gomq/storage'
 import type { Bucket, World } from '../world.js'
 
 /** Share of the calls that fail while faults happen. */

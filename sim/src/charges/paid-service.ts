@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { groupOfQueue, isJobEnd, tenantLevelOf } from '@gomq/protocol/internal'
+import { GomqError, groupOfQueue, isJobEnd, tenantLevelOf } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { BrokerMachine } from '../broker-machine.js'
 import { Cluster } from '../cluster/cluster.js'

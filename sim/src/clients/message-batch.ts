@@ -1,5 +1,4 @@
-import { Attribute, BatchBuilder } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { Attribute, BatchBuilder, NO_PRODUCER } from '@gomq/protocol'
 import type { World } from '../world.js'
 
 interface BatchOptions {

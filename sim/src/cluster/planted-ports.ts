@@ -6,8 +6,8 @@ import type {
   ReplicaLog,
   ReplicaRecordStore,
   Transport,
+  WatchedLog,
 } from '@gomq/cluster'
-import type { WatchedLog } from '@gomq/cluster/internal'
 import { changedCoordinator, changedTransport, changedViews, sameMessage } from '@gomq/cluster/testing'
 import type { Epoch, Offset } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'

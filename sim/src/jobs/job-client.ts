@@ -1,15 +1,19 @@
-import { delayedTopicOf, GomqError, PacketType, type TransactedPacket, topicOf } from '@gomq/protocol'
 import {
   columnOf,
+  delayedTopicOf,
+  GomqError,
   isOfQueue,
   type JobreqPacket,
   type JobrespPacket,
   type JobSelection,
   jobTopicOf,
   laneOf,
+  PacketType,
   type QueuereqPacket,
   type QueuerespPacket,
-} from '@gomq/protocol/internal'
+  type TransactedPacket,
+  topicOf,
+} from '@gomq/protocol'
 import { ClientProcess } from '../clients/client-process.js'
 import { messageBatch } from '../clients/message-batch.js'
 import type { Outcome } from '../history.js'

@@ -1,5 +1,4 @@
-import { decodeUtf8, type SettleOutcome } from '@gomq/protocol'
-import { isJobEnd, type JobTraits, type ListedJob } from '@gomq/protocol/internal'
+import { decodeUtf8, isJobEnd, type JobTraits, type ListedJob, type SettleOutcome } from '@gomq/protocol'
 import type { Outcome } from '../history.js'
 import { type JobPlan, SWEPT_KIND } from './job-plan.js'
 

@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { isJobEnd, isOfQueue } from '@gomq/protocol/internal'
+import { GomqError, isJobEnd, isOfQueue } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { done, type Fault } from '../faults/fault-schedule.js'
 import type { Outcome } from '../history.js'

@@ -1,5 +1,5 @@
 import type { GroupSettings, GroupSettingsPart } from '@gomq/protocol'
-import { groupOfQueue, type JobTraits, tenantLevelOf } from '@gomq/protocol/internal'
+import { groupOfQueue, type JobTraits, tenantLevelOf } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { OFFICE } from './job-value.js'
 

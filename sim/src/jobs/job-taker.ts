@@ -1,6 +1,5 @@
 import type { Broker } from '@gomq/broker'
-import { allowAll } from '@gomq/engine'
-import { Principal, type ReceiptErrors, type Taken } from '@gomq/engine/internal'
+import { allowAll, Principal, type ReceiptErrors, type Taken } from '@gomq/engine'
 import { DeliveredRecords, decodeUtf8, GomqError } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { Caller } from '../clients/caller.js'

@@ -1,5 +1,4 @@
-import { DeliveredRecords, decodeUtf8, GomqError } from '@gomq/protocol'
-import { type DescribedJob, JOB_STATES, jobTopicOf } from '@gomq/protocol/internal'
+import { DeliveredRecords, type DescribedJob, decodeUtf8, GomqError, JOB_STATES, jobTopicOf } from '@gomq/protocol'
 import type { World } from '../world.js'
 import type { JobClient } from './job-client.js'
 import type { JobHistory } from './job-history.js'

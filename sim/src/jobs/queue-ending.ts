@@ -1,4 +1,4 @@
-import { type DescribedJob, isJobEnd } from '@gomq/protocol/internal'
+import { type DescribedJob, isJobEnd } from '@gomq/protocol'
 import type { Site } from '../site.js'
 import type { World } from '../world.js'
 import { checkEnds } from './job-checker.js'

@@ -1,4 +1,4 @@
-import { groupOfQueue, tenantLevelOf } from '@gomq/protocol/internal'
+import { groupOfQueue, tenantLevelOf } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import type { JobPlan } from '../jobs/job-plan.js'
 import type { World } from '../world.js'

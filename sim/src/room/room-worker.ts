@@ -1,6 +1,14 @@
 import type { HeldMessage, Membership } from '@gomq/client/testing'
-import { DeliveredRecords, decodeUtf8, GomqError, type Packet, PacketType } from '@gomq/protocol'
-import { groupOfQueue, isNoRoomForJobs, jobTopicOf } from '@gomq/protocol/internal'
+import {
+  DeliveredRecords,
+  decodeUtf8,
+  GomqError,
+  groupOfQueue,
+  isNoRoomForJobs,
+  jobTopicOf,
+  type Packet,
+  PacketType,
+} from '@gomq/protocol'
 import { messageBatch } from '../clients/message-batch.js'
 import { JobClient } from '../jobs/job-client.js'
 import { jobIdIn } from '../jobs/job-value.js'

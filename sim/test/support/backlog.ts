@@ -1,6 +1,15 @@
 import type { HeldMessage, Membership, TransactedMessage } from '@gomq/client/testing'
-import { DeliveredRecords, decodeUtf8, type GomqError, type GroupSettingsPart, PacketType } from '@gomq/protocol'
-import { groupOfQueue, isNoRoomForJobs, jobTopicOf, tenantLevelOf } from '@gomq/protocol/internal'
+import {
+  DeliveredRecords,
+  decodeUtf8,
+  type GomqError,
+  type GroupSettingsPart,
+  groupOfQueue,
+  isNoRoomForJobs,
+  jobTopicOf,
+  PacketType,
+  tenantLevelOf,
+} from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { messageBatch } from '../../src/clients/message-batch.js'
 import type { DistantBroker, DistantClient } from './distant-broker.js'

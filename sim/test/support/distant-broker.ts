@@ -1,8 +1,15 @@
 import { Broker, silentLog } from '@gomq/broker'
 import { ClientSession, type SessionOptions, type Waiter } from '@gomq/client/testing'
 import { VirtualClock } from '@gomq/cluster/testing'
-import { decodePacket, encodeFrame, FrameSplitter, type GroupSettingsPart, type Packet } from '@gomq/protocol'
-import { groupOfQueue, jobTopicOf } from '@gomq/protocol/internal'
+import {
+  decodePacket,
+  encodeFrame,
+  FrameSplitter,
+  type GroupSettingsPart,
+  groupOfQueue,
+  jobTopicOf,
+  type Packet,
+} from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { SimDisk } from '@gomq/storage/testing'

@@ -1,6 +1,5 @@
 import type { HeldMessage, Membership } from '@gomq/client/testing'
-import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
-import { START_PERMIT_MS } from '@gomq/protocol/internal'
+import { type GroupSettingsPart, PacketType, START_PERMIT_MS } from '@gomq/protocol'
 import { expect, it } from 'vitest'
 import { DistantBroker, QUEUE } from '../support/distant-broker.js'
 

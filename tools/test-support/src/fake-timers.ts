@@ -6,7 +6,7 @@ const NAMES = ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] as 
 /**
  * Puts GoMQ's own timers and monotonic clock under Vitest's fake timers, until the test ends. They ignore fake timers
  * otherwise.
- * @param timers  the module `@gomq/protocol/node/internal`
+ * @param timers  the module `@gomq/protocol/node`
  */
 export function fakeOwnTimers(timers: { replaceTimers(others?: typeof globalThis): void }): void {
   vi.useFakeTimers({ toFake: [...NAMES, 'performance', 'Date'] })

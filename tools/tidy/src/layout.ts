@@ -95,5 +95,5 @@ export function isShipped(file: SourceFile): boolean {
 
 /** Whether the file is an entry point of a package. Only entry points may re-export. */
 export function isEntryPoint(file: SourceFile): boolean {
-  return /^src\/(node\/|archive\/)?((testing\/|admin\/)?index|(testing\/)?internal|microservices)\.ts$/.test(file.inner)
+  return /^src\/(node\/|archive\/)?((testing\/|admin\/)?index|internal|microservices)\.ts$/.test(file.inner)
 }

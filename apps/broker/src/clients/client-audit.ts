@@ -1,4 +1,4 @@
-import { OPERATIONS, requestOf } from '@gomq/api/internal'
+import { OPERATIONS, requestOf } from '@gomq/api'
 import { type Outbox, partsOfSessionKey } from '@gomq/engine'
 import { type DisconnectPacket, type ErrorCode, type ErrorPacket, type GomqError, PacketType } from '@gomq/protocol'
 import { isAudited, logChange } from '../audited-change.js'

@@ -1,5 +1,5 @@
-import { type ClientEvent, isDrop, type TroubledClient } from '@gomq/api/internal'
-import { accountOf } from '@gomq/engine/internal'
+import { type ClientEvent, isDrop, type TroubledClient } from '@gomq/api'
+import { accountOf } from '@gomq/engine'
 import { CLIENT_HISTORY_ENTRIES_MAX, CLIENT_HISTORY_TEXT_LENGTH_MAX } from '../limits.js'
 import { ChangingIds, type ConnectionSpan, type IdUse } from './changing-ids.js'
 import { FairMap } from './fair-map.js'

@@ -1,7 +1,13 @@
-import type { ClientEvent } from '@gomq/api/internal'
-import { signedUserOf } from '@gomq/engine/internal'
-import { type DisconnectPacket, type ErrorCode, type ErrorPacket, type GomqError, PacketType } from '@gomq/protocol'
-import { OPERATOR_DISCONNECT } from '@gomq/protocol/internal'
+import type { ClientEvent } from '@gomq/api'
+import { signedUserOf } from '@gomq/engine'
+import {
+  type DisconnectPacket,
+  type ErrorCode,
+  type ErrorPacket,
+  type GomqError,
+  OPERATOR_DISCONNECT,
+  PacketType,
+} from '@gomq/protocol'
 import { ClientHistory } from './client-history.js'
 import type { Peer } from './peer.js'
 

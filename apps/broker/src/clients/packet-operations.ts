@@ -1,4 +1,4 @@
-import type { OperationName } from '@gomq/api/internal'
+import type { OperationName } from '@gomq/api'
 import { DELAYED_PREFIX, type EngineRequest, type Packet, PacketType, topicOfDelayed } from '@gomq/protocol'
 
 /** The admin operations that the native protocol has, too. */

@@ -1,4 +1,4 @@
-import type { ClientEvent } from '@gomq/api/internal'
+import type { ClientEvent } from '@gomq/api'
 import type { Users } from '@gomq/engine'
 import { hasToken } from '../printable.js'
 import type { Scheduler } from '../scheduler.js'

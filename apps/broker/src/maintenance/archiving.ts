@@ -1,8 +1,8 @@
 import type { Replication } from '@gomq/cluster'
-import { redactedBatch, redactedEntry } from '@gomq/engine/internal'
+import { redactedBatch, redactedEntry } from '@gomq/engine'
 import { type Log, snapshotStore } from '@gomq/storage'
 // Import only types: the archive is loaded on demand.
-import type { Archiver } from '@gomq/storage/archive/internal'
+import type { Archiver } from '@gomq/storage/archive'
 import type { BrokerOptions } from '../broker-options.js'
 import { knownStats, type Stats } from '../measuring/stats.js'
 import type { Roles } from '../role/roles.js'

@@ -1,5 +1,4 @@
-import { type CommittedState, type RetentionRules, retentionRulesOf, type WantedFloor } from '@gomq/engine'
-import { pagedPinsOf } from '@gomq/engine/internal'
+import { type CommittedState, pagedPinsOf, type RetentionRules, retentionRulesOf, type WantedFloor } from '@gomq/engine'
 import { GomqError, type Offset } from '@gomq/protocol'
 import type { Cleaner, CleaningRules, Log, SegmentDamage, SurveyRules } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'

@@ -1,6 +1,5 @@
-import type { Outage } from '@gomq/cluster'
-import type { DiskMeasures } from '@gomq/cluster/internal'
-import type { DiskCredit } from '@gomq/engine/internal'
+import type { DiskMeasures, Outage } from '@gomq/cluster'
+import type { DiskCredit } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 import type { FileSystem } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'

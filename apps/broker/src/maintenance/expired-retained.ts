@@ -1,7 +1,7 @@
 import type { CommittedState } from '@gomq/engine'
 import { GomqError, type Offset } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
-import { EXPIRY_MARGIN_MS } from '@gomq/storage/internal'
+import { EXPIRY_MARGIN_MS } from '@gomq/storage'
 import type { Scheduler } from '../scheduler.js'
 import { gatherPinned } from './pinned-offsets.js'
 

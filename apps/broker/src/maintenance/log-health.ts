@@ -1,15 +1,7 @@
-import type { Outage } from '@gomq/cluster'
-import type { OwnCondition, WatchedLog } from '@gomq/cluster/internal'
+import type { Outage, OwnCondition, WatchedLog } from '@gomq/cluster'
 import { GomqError, type Offset } from '@gomq/protocol'
 import type { Log, ReadRequest, ReadResult, SegmentDamage } from '@gomq/storage'
-import {
-  type CopySource,
-  type Damage,
-  readCopy,
-  repairFromCopy,
-  withIndexSpace,
-  writeProgressOf,
-} from '@gomq/storage/internal'
+import { type CopySource, type Damage, readCopy, repairFromCopy, withIndexSpace, writeProgressOf } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 import { DISK_STALL_MS, HEALTH_CHECK_MS, REPAIR_PAUSE_MS_MAX, REPAIR_WAIT_MS } from '../limits.js'
 import type { Stats } from '../measuring/stats.js'

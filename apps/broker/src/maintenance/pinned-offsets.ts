@@ -1,6 +1,5 @@
 import type { PinnedOffsets } from '@gomq/engine'
-import type { Offset } from '@gomq/protocol'
-import type { OffsetPage } from '@gomq/protocol/internal'
+import type { Offset, OffsetPage } from '@gomq/protocol'
 import { PINNED_SLICE_OFFSETS } from '../limits.js'
 import type { Scheduler } from '../scheduler.js'
 

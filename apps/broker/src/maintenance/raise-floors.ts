@@ -1,5 +1,4 @@
-import type { Commands, WantedFloor } from '@gomq/engine'
-import type { BatchesAtRisk } from '@gomq/engine/internal'
+import type { BatchesAtRisk, Commands, WantedFloor } from '@gomq/engine'
 import { GomqError, type Offset, type RetentionPolicy } from '@gomq/protocol'
 import type { Log, SurveyRules } from '@gomq/storage'
 

@@ -1,6 +1,5 @@
 import type { Crc32, Offset } from '@gomq/protocol'
-import { type FileSystem, keptSnapshots, writeSnapshot } from '@gomq/storage'
-import { removeRejectedSnapshots } from '@gomq/storage/internal'
+import { type FileSystem, keptSnapshots, removeRejectedSnapshots, writeSnapshot } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 import type { Scheduler } from '../scheduler.js'
 

@@ -1,5 +1,11 @@
-import { appendTimeMsOf, type EngineAnswer, type ErrorCode, type HandoutPacket, PacketType } from '@gomq/protocol'
-import { OPERATOR_DISCONNECT } from '@gomq/protocol/internal'
+import {
+  appendTimeMsOf,
+  type EngineAnswer,
+  type ErrorCode,
+  type HandoutPacket,
+  OPERATOR_DISCONNECT,
+  PacketType,
+} from '@gomq/protocol'
 import { Histogram, WAIT_BOUNDS } from './histogram.js'
 import { JobMeasures } from './job-measures.js'
 import { PublishTimes } from './publish-times.js'

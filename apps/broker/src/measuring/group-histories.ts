@@ -1,7 +1,6 @@
-import type { GroupStats, QueueInfo } from '@gomq/api/internal'
-import type { GroupView } from '@gomq/engine'
-import type { CHART_SUMS } from '@gomq/engine/internal'
-import { BoundedMap } from '@gomq/protocol/internal'
+import type { GroupStats, QueueInfo } from '@gomq/api'
+import type { CHART_SUMS, GroupView } from '@gomq/engine'
+import { BoundedMap } from '@gomq/protocol'
 import type { JobTotals } from './job-measures.js'
 import { rounded, SampleRing } from './sample-ring.js'
 

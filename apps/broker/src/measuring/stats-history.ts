@@ -1,4 +1,4 @@
-import type { BrokerStats, SeriesName } from '@gomq/api/internal'
+import type { BrokerStats, SeriesName } from '@gomq/api'
 import { GroupHistories } from './group-histories.js'
 import { rounded, SampleRing } from './sample-ring.js'
 

@@ -1,4 +1,4 @@
-import type { EngineStatName } from '@gomq/engine/internal'
+import type { EngineStatName } from '@gomq/engine'
 
 /** The names in `Broker.stats`. `METRICS` has a row for each, which says what the number means. */
 export type StatName = EngineStatName | TrafficStat | DiskStat | ArchiveStat | ClusterStat | MachineStat | LogStat

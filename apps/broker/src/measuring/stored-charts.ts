@@ -1,5 +1,5 @@
-import type { GroupStats } from '@gomq/api/internal'
-import { CHART_SPANS, CHART_SUMS, type ChartSpan, type QueueCharts } from '@gomq/engine/internal'
+import type { GroupStats } from '@gomq/api'
+import { CHART_SPANS, CHART_SUMS, type ChartSpan, type QueueCharts } from '@gomq/engine'
 import { ratesOf, SERIES } from './group-histories.js'
 import { SampleRing } from './sample-ring.js'
 

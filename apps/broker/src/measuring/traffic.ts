@@ -1,4 +1,4 @@
-import { countOf } from '@gomq/engine/internal'
+import { countOf } from '@gomq/engine'
 import { type EngineAnswer, type EngineRequest, PacketType, recordCountOf, SessionPacketType } from '@gomq/protocol'
 import type { Stats } from './stats.js'
 import type { TopicCounts } from './topic-counts.js'

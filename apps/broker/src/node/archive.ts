@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
-import { Archiver } from '@gomq/storage/archive/internal'
-import { openStore } from '@gomq/storage/node/internal'
+import { Archiver } from '@gomq/storage/archive'
+import { openStore } from '@gomq/storage/node'
 import type { ArchiveOf } from '../broker-options.js'
 import type { Configuration } from './configuration/configuration.js'
 

@@ -1,4 +1,4 @@
-import { localMembers, setImmediate } from '@gomq/protocol/node/internal'
+import { localMembers, setImmediate } from '@gomq/protocol/node'
 import { BrokerProcess } from './broker-process.js'
 import { loadConfiguration } from './configuration/load-configuration.js'
 import { type Endpoint, formatEndpoint } from './configuration/option-parsers.js'

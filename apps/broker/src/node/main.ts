@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
+import { errorMessage, GomqError } from '@gomq/protocol'
 import { BrokerProcess } from './broker-process.js'
 import type { Configuration } from './configuration/configuration.js'
 import type { LoadedConfiguration } from './configuration/load-configuration.js'

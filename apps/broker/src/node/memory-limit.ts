@@ -1,6 +1,6 @@
 import { totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
-import { tableLimitsOf } from '@gomq/engine/internal'
+import { tableLimitsOf } from '@gomq/engine'
 import type { BrokerLog } from '../broker-log.js'
 import { memoryPlan } from '../memory-plan.js'
 import { cgroupLimit } from './cgroup-limit.js'

@@ -1,6 +1,5 @@
-import type { Commands, CommittedState } from '@gomq/engine'
-import type { DiskCredit } from '@gomq/engine/internal'
-import { tableLimitsOf } from '@gomq/engine/internal'
+import type { Commands, CommittedState, DiskCredit } from '@gomq/engine'
+import { tableLimitsOf } from '@gomq/engine'
 import { type Epoch, GomqError, type LogRun, type Offset, type ReadableLevel } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import type { BrokerOptions } from '../broker-options.js'

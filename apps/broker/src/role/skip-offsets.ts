@@ -1,6 +1,5 @@
 import type { Crc32, Epoch } from '@gomq/protocol'
-import { type FileSystem, type Log, offsetAfterLoss, replicaLog, writeSnapshot } from '@gomq/storage'
-import { offsetWithoutLoss } from '@gomq/storage/internal'
+import { type FileSystem, type Log, offsetAfterLoss, offsetWithoutLoss, replicaLog, writeSnapshot } from '@gomq/storage'
 import type { Roles } from './roles.js'
 
 /**

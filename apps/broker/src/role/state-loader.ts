@@ -1,7 +1,7 @@
 import type { CommittedState } from '@gomq/engine'
 import { type Crc32, GomqError, type Offset } from '@gomq/protocol'
 import type { FileSystem, Log } from '@gomq/storage'
-import { streamSnapshot } from '@gomq/storage/internal'
+import { streamSnapshot } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 import type { SnapshotWriter } from '../maintenance/snapshot-writer.js'
 import type { LoadedState } from './roles.js'

@@ -1,7 +1,7 @@
 import type { CommittedState } from '@gomq/engine'
 import type { Crc32, Offset } from '@gomq/protocol'
 import type { FileSystem, Log } from '@gomq/storage'
-import { replayLog, streamSnapshot } from '@gomq/storage/internal'
+import { replayLog, streamSnapshot } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 
 /** Statistics of a recovery, for the log line. */

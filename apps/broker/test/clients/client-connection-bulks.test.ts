@@ -1,5 +1,4 @@
-import { concatBytes, encodeFrame, PacketType, type TransactPacket } from '@gomq/protocol'
-import { groupOfQueue, jobTopicOf } from '@gomq/protocol/internal'
+import { concatBytes, encodeFrame, groupOfQueue, jobTopicOf, PacketType, type TransactPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
 import { openBroker } from '../harness/memory-broker.js'

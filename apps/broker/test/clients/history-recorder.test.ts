@@ -1,4 +1,4 @@
-import { isDrop } from '@gomq/api/internal'
+import { isDrop } from '@gomq/api'
 import { type ErrorCode, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { HistoryRecorder } from '../../src/clients/history-recorder.js'

@@ -1,5 +1,4 @@
-import { BatchBuilder } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { BatchBuilder, NO_PRODUCER } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { KEPT, message } from '@gomq/test-support/mqtt'
 import { expect, test } from 'vitest'

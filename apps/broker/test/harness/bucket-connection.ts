@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { MemoryStore } from '@gomq/storage/internal'
+import { MemoryStore } from '@gomq/storage'
 
 /** One process's way to a bucket that outlives it. It tells which maintenance it sees. */
 export class BucketConnection extends MemoryStore {

@@ -1,4 +1,4 @@
-import { type ChartSpan, QueueCharts } from '@gomq/engine/internal'
+import { type ChartSpan, QueueCharts } from '@gomq/engine'
 import { expect, test } from 'vitest'
 import { GroupHistories } from '../../src/measuring/group-histories.js'
 import { chartsOf } from '../../src/measuring/stored-charts.js'

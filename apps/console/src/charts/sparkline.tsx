@@ -1,4 +1,4 @@
-import type { QueueInfo } from '@gomq/api/internal'
+import type { QueueInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { PER_MINUTE } from './scales.js'
 import type { Values } from './steps.js'

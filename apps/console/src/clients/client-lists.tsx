@@ -8,7 +8,7 @@ import type {
   ListName,
   SessionInfo,
   SubscriptionInfo,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { CLIENT, LAG, OLDEST, TOPICS, UNACKED } from '../pages/columns.js'

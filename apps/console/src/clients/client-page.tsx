@@ -1,4 +1,4 @@
-import type { ClientInfo } from '@gomq/api/internal'
+import type { ClientInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { Facts } from '../messages/message-value.js'
 import { Change, Heading, Moment, Paged } from '../parts.js'

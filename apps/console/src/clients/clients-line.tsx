@@ -1,4 +1,4 @@
-import type { ClientSummary, TroubledClient } from '@gomq/api/internal'
+import type { ClientSummary, TroubledClient } from '@gomq/api'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { type Link, Named } from '../pages/named.js'

@@ -1,5 +1,5 @@
-import type { GroupInfo } from '@gomq/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import type { GroupInfo } from '@gomq/api'
+import { isOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Table } from '../parts.js'

@@ -1,4 +1,4 @@
-import type { DeadCause, DeadSelection, GroupInfo } from '@gomq/api/internal'
+import type { DeadCause, DeadSelection, GroupInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'

@@ -1,4 +1,4 @@
-import type { GroupInfo } from '@gomq/api/internal'
+import type { GroupInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { brokerNowMs } from '../clock.js'

@@ -1,5 +1,5 @@
-import { type GroupInfo, type PurgeResult, unfinishedText } from '@gomq/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { type GroupInfo, type PurgeResult, unfinishedText } from '@gomq/api'
+import { isOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { ask, call } from '../broker.js'
 import { jobsText } from '../jobs/job-words.js'

@@ -1,6 +1,6 @@
-import { type GroupInfo, rateText, tenantHoldText } from '@gomq/api/internal'
+import { type GroupInfo, rateText, tenantHoldText } from '@gomq/api'
 import type { TenantInfo } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { call } from '../broker.js'

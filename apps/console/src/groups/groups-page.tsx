@@ -1,4 +1,4 @@
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { Heading, Paged } from '../parts.js'
 import { GroupTable } from './group-table.js'

@@ -1,4 +1,4 @@
-import type { GroupInfo } from '@gomq/api/internal'
+import type { GroupInfo } from '@gomq/api'
 
 /** A missed message is the group's present trouble for this long. */
 const RECENT_MS = 15 * 60_000

@@ -1,4 +1,4 @@
-import type { GroupInfo, SeekResult } from '@gomq/api/internal'
+import type { GroupInfo, SeekResult } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Change } from '../parts.js'

@@ -1,4 +1,4 @@
-import type { JobAttempt } from '@gomq/api/internal'
+import type { JobAttempt } from '@gomq/api'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Moment, TextBlock } from '../parts.js'

@@ -1,5 +1,5 @@
-import type { JobCounts, JobInfo } from '@gomq/api/internal'
-import { isJobEnd, JOB_STATES } from '@gomq/protocol/internal'
+import type { JobCounts, JobInfo } from '@gomq/api'
+import { isJobEnd, JOB_STATES } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Change } from '../parts.js'

@@ -1,5 +1,5 @@
-import type { JobInfo } from '@gomq/api/internal'
-import { isJobEnd } from '@gomq/protocol/internal'
+import type { JobInfo } from '@gomq/api'
+import { isJobEnd } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { Change } from '../parts.js'
 import { groupUrl } from '../words.js'

@@ -1,4 +1,4 @@
-import type { JobInfo } from '@gomq/api/internal'
+import type { JobInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { Loaded, Paged } from '../parts.js'

@@ -1,5 +1,5 @@
-import type { JobQuery } from '@gomq/api/internal'
-import { isJobEnd, JOB_STATES, queueOf } from '@gomq/protocol/internal'
+import type { JobQuery } from '@gomq/api'
+import { isJobEnd, JOB_STATES, queueOf } from '@gomq/protocol'
 import { groupUrl, pageUrl, withQuery } from '../words.js'
 import type { JobState } from './job-words.js'
 

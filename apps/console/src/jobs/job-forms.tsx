@@ -1,6 +1,5 @@
-import { type JobInfo, parseExactJson } from '@gomq/api/internal'
-import { CONTENT_TYPE_HEADER, MSGPACK_CONTENT_TYPE } from '@gomq/protocol'
-import { jobTraitsOf } from '@gomq/protocol/internal'
+import { type JobInfo, parseExactJson } from '@gomq/api'
+import { CONTENT_TYPE_HEADER, jobTraitsOf, MSGPACK_CONTENT_TYPE } from '@gomq/protocol'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { DURATION, type Typed } from '../amounts.js'

@@ -1,4 +1,4 @@
-import type { JobCounts, JobInfo } from '@gomq/api/internal'
+import type { JobCounts, JobInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Paged } from '../parts.js'

@@ -1,5 +1,5 @@
-import { chunkText } from '@gomq/api/internal'
-import { isJobEnd } from '@gomq/protocol/internal'
+import { chunkText } from '@gomq/api'
+import { isJobEnd } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'

@@ -1,5 +1,5 @@
-import type { JobInfo } from '@gomq/api/internal'
-import { isJobEnd } from '@gomq/protocol/internal'
+import type { JobInfo } from '@gomq/api'
+import { isJobEnd } from '@gomq/protocol'
 import type { ComponentChildren, JSX } from 'preact'
 import { ask, call } from '../broker.js'
 import { brokerNowMs } from '../clock.js'

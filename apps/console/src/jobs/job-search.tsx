@@ -1,4 +1,4 @@
-import type { JobInfo, JobListing } from '@gomq/api/internal'
+import type { JobInfo, JobListing } from '@gomq/api'
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'

@@ -1,5 +1,5 @@
-import { attemptsOf, type JobInfo, type MessageHistory } from '@gomq/api/internal'
-import { isJobEnd, jobErrorText } from '@gomq/protocol/internal'
+import { attemptsOf, type JobInfo, type MessageHistory } from '@gomq/api'
+import { isJobEnd, jobErrorText } from '@gomq/protocol'
 import type { ComponentChildren, JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { waitReasonText } from '../messages/group-step.js'

@@ -1,5 +1,5 @@
-import type { JobInfo } from '@gomq/api/internal'
-import { jobErrorText } from '@gomq/protocol/internal'
+import type { JobInfo } from '@gomq/api'
+import { jobErrorText } from '@gomq/protocol'
 import type { ComponentChildren, JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { type Column, Table } from '../parts.js'

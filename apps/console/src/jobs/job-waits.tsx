@@ -1,5 +1,5 @@
-import type { JobInfo, JobWaitInfo, QueueWaitInfo } from '@gomq/api/internal'
-import { isDueWait } from '@gomq/protocol/internal'
+import type { JobInfo, JobWaitInfo, QueueWaitInfo } from '@gomq/api'
+import { isDueWait } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Mark } from '../mark.js'

@@ -1,5 +1,5 @@
-import type { JobCounts, JobInfo } from '@gomq/api/internal'
-import { JOB_STATES } from '@gomq/protocol/internal'
+import type { JobCounts, JobInfo } from '@gomq/api'
+import { JOB_STATES } from '@gomq/protocol'
 import { countText, spanText } from '../words.js'
 
 /** The state of a job. */

@@ -1,5 +1,5 @@
-import type { JobCounts } from '@gomq/api/internal'
-import { JOB_STATES } from '@gomq/protocol/internal'
+import type { JobCounts } from '@gomq/api'
+import { JOB_STATES } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { countText } from '../words.js'
 import { type JobState, STATE_LABELS, totalOf } from './job-words.js'

@@ -1,4 +1,4 @@
-import { base64Of, bytesIn, type JobInfo, parseTypedJson, typedJsonOf } from '@gomq/api/internal'
+import { base64Of, bytesIn, type JobInfo, parseTypedJson, typedJsonOf } from '@gomq/api'
 import { CONTENT_TYPE_HEADER, MSGPACK_CONTENT_TYPE, packValue, unpackValue } from '@gomq/protocol'
 
 /** A value while it is edited. */

@@ -1,5 +1,5 @@
-import type { FoundMessage, InputOf } from '@gomq/api/internal'
-import { BLOCKED_DUE_MS, queueOf } from '@gomq/protocol/internal'
+import type { FoundMessage, InputOf } from '@gomq/api'
+import { BLOCKED_DUE_MS, queueOf } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { StateMark } from '../jobs/job-table.js'

@@ -1,5 +1,5 @@
-import { type FailedAttempt, type MessageInGroup, tenantHoldText } from '@gomq/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { type FailedAttempt, type MessageInGroup, tenantHoldText } from '@gomq/api'
+import { isOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Change } from '../parts.js'

@@ -1,4 +1,4 @@
-import type { MessageHistory, MessageInGroup } from '@gomq/api/internal'
+import type { MessageHistory, MessageInGroup } from '@gomq/api'
 import { namesText } from '../words.js'
 
 /** Texts for the states, for one group and for several. States that may need an operator come first. */

@@ -1,4 +1,4 @@
-import type { MessageHistory } from '@gomq/api/internal'
+import type { MessageHistory } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { call } from '../broker.js'

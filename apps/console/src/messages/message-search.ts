@@ -1,4 +1,4 @@
-import type { AnswerOf, InputOf } from '@gomq/api/internal'
+import type { AnswerOf, InputOf } from '@gomq/api'
 import { useEffect, useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'
 import { type Polled, usePolled } from '../poll.js'

@@ -1,4 +1,4 @@
-import { bytesIn, type MessageJson } from '@gomq/api/internal'
+import { bytesIn, type MessageJson } from '@gomq/api'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'

@@ -1,4 +1,4 @@
-import type { MessageHistory } from '@gomq/api/internal'
+import type { MessageHistory } from '@gomq/api'
 import type { JSX } from 'preact'
 import { GroupStep } from './group-step.js'
 import { seriousFirst } from './message-history.js'

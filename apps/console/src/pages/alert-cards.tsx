@@ -1,5 +1,5 @@
-import { errorKindOf, type Trouble } from '@gomq/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { errorKindOf, type Trouble } from '@gomq/api'
+import { isOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'

@@ -1,4 +1,4 @@
-import { oldestSecOf } from '@gomq/api/internal'
+import { oldestSecOf } from '@gomq/api'
 import type { Column } from '../parts.js'
 import { countText, pageUrl, spanText } from '../words.js'
 

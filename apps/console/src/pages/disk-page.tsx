@@ -1,5 +1,5 @@
-import type { DiskShare } from '@gomq/api/internal'
-import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import type { DiskShare } from '@gomq/api'
+import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import type { JobState } from '../jobs/job-words.js'

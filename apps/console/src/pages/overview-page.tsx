@@ -1,5 +1,5 @@
-import { type GroupInfo, PUBLISH_ENDPOINT } from '@gomq/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { type GroupInfo, PUBLISH_ENDPOINT } from '@gomq/api'
+import { isOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { call, HEALTH } from '../broker.js'

@@ -1,5 +1,5 @@
-import type { JobWaitInfo, QueueInfo, QueueWaitInfo, Trouble, Troubles } from '@gomq/api/internal'
-import { isDueWait } from '@gomq/protocol/internal'
+import type { JobWaitInfo, QueueInfo, QueueWaitInfo, Trouble, Troubles } from '@gomq/api'
+import { isDueWait } from '@gomq/protocol'
 import { jobsText } from '../jobs/job-words.js'
 import type { Level } from '../level.js'
 import { spanText } from '../words.js'

@@ -1,5 +1,5 @@
-import type { GroupInfo, GroupStats } from '@gomq/api/internal'
-import { QUEUES_PREFIX } from '@gomq/protocol/internal'
+import type { GroupInfo, GroupStats } from '@gomq/api'
+import { QUEUES_PREFIX } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { Throughput } from '../charts/chart.js'

@@ -1,5 +1,5 @@
-import type { QueueInfo, Trouble } from '@gomq/api/internal'
-import { isDueWait } from '@gomq/protocol/internal'
+import type { QueueInfo, Trouble } from '@gomq/api'
+import { isDueWait } from '@gomq/protocol'
 import { useMemo } from 'preact/hooks'
 import { askAllPages, call } from '../broker.js'
 import { brokerNowMs } from '../clock.js'

@@ -1,4 +1,4 @@
-import type { GroupInfo, Trouble } from '@gomq/api/internal'
+import type { GroupInfo, Trouble } from '@gomq/api'
 import type { ComponentChildren, JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { ageText, WaitRemedy } from '../jobs/job-waits.js'

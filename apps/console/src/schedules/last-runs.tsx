@@ -1,4 +1,4 @@
-import type { ScheduleDetails, ScheduleRunInfo } from '@gomq/api/internal'
+import type { ScheduleDetails, ScheduleRunInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Moment } from '../parts.js'

@@ -1,4 +1,4 @@
-import { durationText, type ScheduleDetails } from '@gomq/api/internal'
+import { durationText, type ScheduleDetails } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { DURATION, typedOf } from '../amounts.js'

@@ -1,5 +1,5 @@
-import type { ScheduleDetails } from '@gomq/api/internal'
-import { BLOCKED_DUE_MS, isOfQueue, queueOf } from '@gomq/protocol/internal'
+import type { ScheduleDetails } from '@gomq/api'
+import { BLOCKED_DUE_MS, isOfQueue, queueOf } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'

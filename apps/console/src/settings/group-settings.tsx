@@ -1,5 +1,5 @@
-import type { GroupInfo, SomeGroupSettings } from '@gomq/api/internal'
-import { attemptsMaxOf, isOfQueue } from '@gomq/protocol/internal'
+import type { GroupInfo, SomeGroupSettings } from '@gomq/api'
+import { attemptsMaxOf, isOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'

@@ -1,4 +1,4 @@
-import type { GroupInfo, SomeGroupSettings } from '@gomq/api/internal'
+import type { GroupInfo, SomeGroupSettings } from '@gomq/api'
 import type { JSX } from 'preact'
 import { Change, Moment } from '../parts.js'
 import { Fields } from './setting.js'

@@ -1,6 +1,5 @@
-import { durationText, type GroupInfo, type SomeGroupSettings } from '@gomq/api/internal'
-import { deadLetterTopicOf } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { durationText, type GroupInfo, type SomeGroupSettings } from '@gomq/api'
+import { deadLetterTopicOf, isOfQueue } from '@gomq/protocol'
 import { COUNT, DURATION, type Unit } from '../amounts.js'
 import { amountOf, type Fields, type Setting } from './setting.js'
 

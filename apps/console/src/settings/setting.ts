@@ -1,4 +1,4 @@
-import { durationText } from '@gomq/api/internal'
+import { durationText } from '@gomq/api'
 import { COUNT, DURATION, typedOf } from '../amounts.js'
 
 /** One field of a setting, with its present content. */

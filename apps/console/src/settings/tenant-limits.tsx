@@ -1,4 +1,4 @@
-import type { AnswerOf } from '@gomq/api/internal'
+import type { AnswerOf } from '@gomq/api'
 import type { JSX } from 'preact'
 import { Change } from '../parts.js'
 import { ResetUsed } from './reset-used.js'

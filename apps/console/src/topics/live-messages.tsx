@@ -1,4 +1,4 @@
-import type { MessageJson } from '@gomq/api/internal'
+import type { MessageJson } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { follow, HEALTH, type StreamListener } from '../broker.js'

@@ -1,4 +1,4 @@
-import { keptText, type PolicyInfo, type PolicyPreview } from '@gomq/api/internal'
+import { keptText, type PolicyInfo, type PolicyPreview } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { COUNT, DURATION, SIZE, type Typed } from '../amounts.js'

@@ -1,4 +1,4 @@
-import { PUBLISH_COPY_ENDPOINT, PUBLISH_ENDPOINT } from '@gomq/api/internal'
+import { PUBLISH_COPY_ENDPOINT, PUBLISH_ENDPOINT } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { ask, onceHeader } from '../broker.js'

@@ -8,7 +8,7 @@ import {
   publisherText,
   type TopicExplanation,
   type TopicPublisher,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { JSX } from 'preact'
 import { Facts } from '../messages/message-value.js'
 import { type Column, Moment, Table } from '../parts.js'

@@ -8,7 +8,7 @@ import {
   type TopicReader,
   topicFacts,
   topicNotes,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { JSX } from 'preact'
 import { Facts } from '../messages/message-value.js'
 import { LAG, OLDEST } from '../pages/columns.js'

@@ -6,7 +6,7 @@ import {
   type TopicLevel,
   type TopicNumbers,
   valueStartText,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'

@@ -1,4 +1,4 @@
-import type { UserInfo } from '@gomq/api/internal'
+import type { UserInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { SharedState } from '../shared-state.js'
 import { useShared } from '../use-shared.js'

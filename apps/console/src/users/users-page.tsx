@@ -1,4 +1,4 @@
-import type { TopicPermissions } from '@gomq/api/internal'
+import type { TopicPermissions } from '@gomq/api'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { Change, Heading, Loaded, Moment, Table } from '../parts.js'

@@ -1,4 +1,4 @@
-import { base64Of, bytesIn } from '@gomq/api/internal'
+import { base64Of, bytesIn } from '@gomq/api'
 import { packValue, unpackValue } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type Body, bodyOf, draftOf } from '../../src/jobs/value-draft.js'

@@ -1,4 +1,4 @@
-import type { QueueWaitInfo, Trouble } from '@gomq/api/internal'
+import type { QueueWaitInfo, Trouble } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { healthOf, type QueueFacts, withHeldQueues } from '../../src/queues/health.js'
 

@@ -1,4 +1,4 @@
-import type { GroupInfo } from '@gomq/api/internal'
+import type { GroupInfo } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { Fields } from '../../src/settings/setting.js'
 import { settingsOf } from '../../src/settings/setting-table.js'

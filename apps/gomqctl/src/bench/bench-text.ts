@@ -1,4 +1,4 @@
-import { durationText } from '@gomq/api/internal'
+import { durationText } from '@gomq/api'
 import { printable } from '../output/format.js'
 import { tableOf } from '../output/table.js'
 import type { BenchReport, ConsumerReport, LatencyReport, RateReport, WrittenReport } from './bench-report.js'

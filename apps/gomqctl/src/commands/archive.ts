@@ -1,4 +1,4 @@
-import type { ArchiveStatus } from '@gomq/api/internal'
+import type { ArchiveStatus } from '@gomq/api'
 import type { Command } from 'commander'
 import { printable } from '../output/format.js'
 import { bytesCell } from '../output/lists.js'

@@ -7,7 +7,7 @@ import {
   isDrop,
   type LiveTopicInfo,
   lastValueText,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { Command } from 'commander'
 import { pagesOf } from '../connecting/admin.js'
 import { type Columns, lagCell, oldestCell, placeCell, printPages, timeCell } from '../output/lists.js'

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type BrokerInfo, type ClusterInfo, REPLICAS_MAX } from '@gomq/api/internal'
+import { type BrokerInfo, type ClusterInfo, REPLICAS_MAX } from '@gomq/api'
 import { GomqError } from '@gomq/client'
 import { type Command, Option } from 'commander'
 import { ask, isObjectList, noBroker } from '../connecting/admin.js'

@@ -1,5 +1,5 @@
-import type { DiskShare } from '@gomq/api/internal'
-import { placeText, queueBehind, queueOf, queueOption, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import type { DiskShare } from '@gomq/api'
+import { placeText, queueBehind, queueOf, queueOption, RESULTS_PREFIX } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { printable, shellWord } from '../output/format.js'
 import { bytesCell, type Columns, pageText } from '../output/lists.js'

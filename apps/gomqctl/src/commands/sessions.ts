@@ -1,5 +1,5 @@
-import { type ClientOwner, oldestSecOf } from '@gomq/api/internal'
-import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
+import { type ClientOwner, oldestSecOf } from '@gomq/api'
+import { SESSION_NEVER_EXPIRES } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { type Columns, lagCell, oldestCell, timeCell } from '../output/lists.js'
 import { yesOrNo } from '../output/table.js'

@@ -1,4 +1,4 @@
-import { EVENTS_PREFIX, isJobEnd, selectsStored, shown } from '@gomq/protocol/internal'
+import { EVENTS_PREFIX, isJobEnd, selectsStored, shown } from '@gomq/protocol'
 import { Exit, ExitCode } from '../output/exit.js'
 import { Output } from '../output/output.js'
 import type { Reporter } from '../output/reporter.js'

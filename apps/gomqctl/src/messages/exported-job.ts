@@ -1,6 +1,6 @@
 import type { CommittedState } from '@gomq/engine'
-import { hasCheckpoint, isPostponement, storedWaitOf, suspensionOf } from '@gomq/engine/internal'
-import { type JobState, type JobTraits, jobTraitsOf, queueOf, type StoppingRule } from '@gomq/protocol/internal'
+import { hasCheckpoint, isPostponement, storedWaitOf, suspensionOf } from '@gomq/engine'
+import { type JobState, type JobTraits, jobTraitsOf, queueOf, type StoppingRule } from '@gomq/protocol'
 
 /** What an exported line says about the job of a queue, besides its message. */
 export interface ExportedJob extends JobTraits {

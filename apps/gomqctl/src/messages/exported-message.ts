@@ -5,11 +5,15 @@ import {
   attributesOf,
   DELAYED_PREFIX,
   decodeUtf8,
+  errorMessage,
+  groupOfQueue,
+  JOB_ID_PATTERN,
+  jobTopicOf,
   parseJsonText,
+  publishedTopicOf,
   qosOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { errorMessage, groupOfQueue, JOB_ID_PATTERN, jobTopicOf, publishedTopicOf } from '@gomq/protocol/internal'
 import { usageError } from '../output/exit.js'
 import type { ExportedJob, FoundJob } from './exported-job.js'
 import type { StoredRecord } from './stored-records.js'

@@ -1,6 +1,6 @@
 import { type GomqClient, GomqError, type Job, type OutgoingMessage } from '@gomq/client'
 import { childrenWithIds, withJobId } from '@gomq/client/internal'
-import { CANCEL_REASONS, isJobEnd } from '@gomq/protocol/internal'
+import { CANCEL_REASONS, isJobEnd } from '@gomq/protocol'
 import type { Reporter } from '../output/reporter.js'
 import type { ImportedJob } from './exported-message.js'
 import type { TargetLog } from './target-log.js'

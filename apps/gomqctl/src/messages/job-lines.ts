@@ -1,4 +1,4 @@
-import type { AddedJob, MessageContent, NewJobs } from '@gomq/api/internal'
+import type { AddedJob, MessageContent, NewJobs } from '@gomq/api'
 import { decodeUtf8, GomqError, MSGPACK_HEADERS, packValue, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
 import { usageError } from '../output/exit.js'
 import type { Reporter } from '../output/reporter.js'

@@ -1,8 +1,7 @@
 import { CommittedState } from '@gomq/engine'
 import { continuesUnit, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { dumpLog } from '@gomq/storage'
-import { readNewestSnapshot } from '@gomq/storage/internal'
+import { dumpLog, readNewestSnapshot } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
 
 /**

@@ -1,7 +1,7 @@
-import type { MessageHistory } from '@gomq/api/internal'
+import type { MessageHistory } from '@gomq/api'
 import { GomqError } from '@gomq/client'
 import type { BrokerView } from '@gomq/client/internal'
-import { groupOfQueue } from '@gomq/protocol/internal'
+import { groupOfQueue } from '@gomq/protocol'
 import type { ImportedJob } from './exported-message.js'
 
 /** The requests that a {@link TargetLog} makes. */

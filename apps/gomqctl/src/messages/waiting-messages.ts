@@ -1,6 +1,5 @@
 import type { CommittedState } from '@gomq/engine'
-import { baseOffsetOf, isControl, isDelayed, nextOffsetOf, type Offset } from '@gomq/protocol'
-import { publishedTopicOf } from '@gomq/protocol/internal'
+import { baseOffsetOf, isControl, isDelayed, nextOffsetOf, type Offset, publishedTopicOf } from '@gomq/protocol'
 import { exportedJobAt } from './exported-job.js'
 import { loadState } from './stored-state.js'
 

@@ -1,6 +1,5 @@
 import { GomqError, type Message } from '@gomq/client'
-import { CONTENT_TYPE_HEADER, jsonOf, MSGPACK_CONTENT_TYPE } from '@gomq/protocol'
-import { shellWord as quoted } from '@gomq/protocol/internal'
+import { CONTENT_TYPE_HEADER, jsonOf, MSGPACK_CONTENT_TYPE, shellWord as quoted } from '@gomq/protocol'
 
 /** How messages are printed; see {@link formatMessage}. */
 export type Format = 'text' | 'raw' | 'json' | 'screen'

@@ -1,4 +1,4 @@
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue } from '@gomq/protocol'
 import { Option } from 'commander'
 import type { Columns } from './lists.js'
 

@@ -1,5 +1,5 @@
-import { oldestSecOf } from '@gomq/api/internal'
-import { placeText } from '@gomq/protocol/internal'
+import { oldestSecOf } from '@gomq/api'
+import { placeText } from '@gomq/protocol'
 import type { OutputOptions } from '../program/options.js'
 import { printable, timeText } from './format.js'
 import { Output } from './output.js'

@@ -1,4 +1,4 @@
-import { durationText } from '@gomq/api/internal'
+import { durationText } from '@gomq/api'
 
 const WORDS: Readonly<Record<string, string>> = { d: 'day', h: 'hour', m: 'minute', s: 'second', ms: 'millisecond' }
 

@@ -1,5 +1,5 @@
 import { skipWildcardWarnings } from '@gomq/client/internal'
-import { withOwnWildcards } from '@gomq/protocol/internal'
+import { withOwnWildcards } from '@gomq/protocol'
 import { printable, shellWord } from './format.js'
 import type { Reporter } from './reporter.js'
 

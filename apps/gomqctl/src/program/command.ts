@@ -6,7 +6,7 @@ import {
   OPERATIONS,
   type OperationName,
   type RequiredPermission,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { globalsOf } from '../connecting/globals.js'

@@ -1,5 +1,5 @@
-import type { LogPosition } from '@gomq/api/internal'
-import { jobIdIn } from '@gomq/protocol/internal'
+import type { LogPosition } from '@gomq/api'
+import { jobIdIn } from '@gomq/protocol'
 import { type Command, InvalidArgumentError } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { globalsOf } from '../connecting/globals.js'

@@ -1,7 +1,15 @@
-import { type LogPosition, parseDuration, parsePosition, parseSize } from '@gomq/api/internal'
+import { type LogPosition, parseDuration, parsePosition, parseSize } from '@gomq/api'
 import { type Compression, GomqError } from '@gomq/client'
-import { meansOff, meansOn, validateGroupName, validateTopicFilter, validateTopicName } from '@gomq/protocol'
-import { groupOfQueue, queueInOption, SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
+import {
+  groupOfQueue,
+  meansOff,
+  meansOn,
+  queueInOption,
+  SESSION_NEVER_EXPIRES,
+  validateGroupName,
+  validateTopicFilter,
+  validateTopicName,
+} from '@gomq/protocol'
 import { InvalidArgumentError } from 'commander'
 import { usageError } from '../output/exit.js'
 

@@ -1,5 +1,4 @@
-import { optionText, withoutLineEnd } from '@gomq/protocol'
-import { unmarkVariables } from '@gomq/protocol/internal'
+import { optionText, unmarkVariables, withoutLineEnd } from '@gomq/protocol'
 import { withoutPasswords } from '@gomq/protocol/node'
 import { Command, type Option } from 'commander'
 import { addArchive } from '../commands/archive.js'

@@ -1,4 +1,4 @@
-import { editDistance } from '@gomq/protocol/internal'
+import { editDistance } from '@gomq/protocol'
 
 /** The word that was probably meant: the closest one in which at most one letter in four is mistyped. */
 export function closestTo(typed: string, words: readonly string[]): string | undefined {

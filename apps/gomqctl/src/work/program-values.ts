@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type { GroupMessage } from '@gomq/client'
-import { jobTraitsOf } from '@gomq/protocol/internal'
+import { jobTraitsOf } from '@gomq/protocol'
 import { payloadOf } from '../output/format.js'
 import type { ProgramEnd, ProgramInput } from './program-run.js'
 

@@ -1,4 +1,4 @@
-import type { MessageHistory } from '@gomq/api/internal'
+import type { MessageHistory } from '@gomq/api'
 import { GomqError, type Offset } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { TargetLog } from '../../src/messages/target-log.js'

@@ -1,6 +1,6 @@
 import type { Message } from '@aws-sdk/client-sqs'
 import { admin } from '@gomq/client/admin'
-import { COPY_HEADERS, tenantLevelOf } from '@gomq/protocol/internal'
+import { COPY_HEADERS, tenantLevelOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { queueWorld } from '../../support/clients/queue-world.js'
 import { sqsClient } from '../../support/clients/sqs.js'

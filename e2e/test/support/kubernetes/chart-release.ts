@@ -1,4 +1,4 @@
-import type { ClusterInfo } from '@gomq/api/internal'
+import type { ClusterInfo } from '@gomq/api'
 import { missing } from '@gomq/test-support/node'
 import { afterAll, beforeAll, beforeEach, onTestFailed, onTestFinished } from 'vitest'
 import { finish } from '../installing/packed-project.js'

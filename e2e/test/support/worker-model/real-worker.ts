@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient, GomqError, jobKind, type QueueJob } from '@gomq/client'
-import type { Outcome } from '@gomq/engine/testing/internal'
+import type { Outcome } from '@gomq/engine/testing'
 import { BLACK_HOLE, FaultProxy } from '../faults/fault-proxy.js'
 import type { Player, Referee } from './referee.js'
 import type { PlannedJob, WorkerPlan } from './steps.js'

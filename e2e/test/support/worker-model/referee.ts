@@ -1,5 +1,5 @@
 import type { JobInfo } from '@gomq/client/admin'
-import { isOpen, ModelQueue, type Row, type Settings } from '@gomq/engine/testing/internal'
+import { isOpen, ModelQueue, type Row, type Settings } from '@gomq/engine/testing'
 
 /** What the referee must know of a worker. */
 export interface Player {

@@ -1,4 +1,4 @@
-import type { NewJob } from '@gomq/engine/testing/internal'
+import type { NewJob } from '@gomq/engine/testing'
 import { SeededRandom } from '@gomq/protocol/testing'
 
 /** The kinds of all jobs. */

@@ -1,4 +1,4 @@
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue } from '@gomq/protocol'
 import { type Field, flag, refuse, required, text, topicFilter } from '../field.js'
 import type { DryRunInput, NoInput, Operation } from '../operation.js'
 import { ONE_GROUP } from '../parts/group-fields.js'

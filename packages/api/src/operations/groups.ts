@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { PINNABLE_SETTINGS, type PinChange, validatePinNames, type WorkerProcess } from '@gomq/protocol/internal'
+import { PINNABLE_SETTINGS, type PinChange, validatePinNames, type WorkerProcess } from '@gomq/protocol'
 import { flag, oneOf, required } from '../field.js'
 import { type CheckedPage, PAGE_BY_NAME, type Page, type PageInput, pageShapes } from '../listing.js'
 import type { DryRunInput, Operation } from '../operation.js'

@@ -1,4 +1,4 @@
-import { JOB_WAIT_MS_MAX, type JobOutputItem, OUTPUT_CHUNKS_MAX, RECEIPT_LENGTH_MAX } from '@gomq/protocol/internal'
+import { JOB_WAIT_MS_MAX, type JobOutputItem, OUTPUT_CHUNKS_MAX, RECEIPT_LENGTH_MAX } from '@gomq/protocol'
 import { digits, refuse, required, text, wholeNumber } from '../field.js'
 import type { Operation } from '../operation.js'
 import { CHOICE_FIELDS, type JobChoice, jobId } from '../parts/job-choice.js'

@@ -1,9 +1,4 @@
-import {
-  CHILD_FAILURE_RULES,
-  JOB_AFTER_MAX,
-  JOB_CHECKPOINT_BYTES_MAX,
-  RECEIPT_LENGTH_MAX,
-} from '@gomq/protocol/internal'
+import { CHILD_FAILURE_RULES, JOB_AFTER_MAX, JOB_CHECKPOINT_BYTES_MAX, RECEIPT_LENGTH_MAX } from '@gomq/protocol'
 import { anyValue, oneOf, required, text } from '../field.js'
 import type { Operation } from '../operation.js'
 import { attemptCost } from '../parts/attempt-cost.js'

@@ -1,4 +1,4 @@
-import { JOB_AFTER_MAX, JOB_WAIT_MS_MAX } from '@gomq/protocol/internal'
+import { JOB_AFTER_MAX, JOB_WAIT_MS_MAX } from '@gomq/protocol'
 import { digits, flag, required } from '../field.js'
 import type { Operation } from '../operation.js'
 import { queueName } from '../parts/group-fields.js'

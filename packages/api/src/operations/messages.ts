@@ -1,4 +1,4 @@
-import { JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import { JOB_STATES, type JobState } from '@gomq/protocol'
 import { digits, flag, oneOf, text, topicFilter, topicName, withDefault } from '../field.js'
 import type { Defaulted, Operation } from '../operation.js'
 import { queueName } from '../parts/group-fields.js'

@@ -1,5 +1,5 @@
-import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
 import {
+  GROUP_PRIORITY_MAX,
   JOB_CHECKPOINT_BYTES_MAX,
   JOB_KIND_BYTES_MAX,
   JOB_NAME_BYTES_MAX,
@@ -7,7 +7,7 @@ import {
   type JobState,
   RECEIPT_LENGTH_MAX,
   TENANT_BYTES_MAX,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { anyValue, digits, type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
 import {
   type CheckedPage,

@@ -1,5 +1,12 @@
-import { SCHEDULE_NAME_BYTES_MAX, type ScheduleSettings, type ScheduleSettingsPart } from '@gomq/protocol'
-import { JOB_KIND_BYTES_MAX, RUN_OUTCOMES, type RunOutcome, timeOf } from '@gomq/protocol/internal'
+import {
+  JOB_KIND_BYTES_MAX,
+  RUN_OUTCOMES,
+  type RunOutcome,
+  SCHEDULE_NAME_BYTES_MAX,
+  type ScheduleSettings,
+  type ScheduleSettingsPart,
+  timeOf,
+} from '@gomq/protocol'
 import { type Field, flag, required, text } from '../field.js'
 import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
 import type { Converted, Operation } from '../operation.js'

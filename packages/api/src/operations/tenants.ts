@@ -1,5 +1,4 @@
-import { GROUP_IN_WORK_MAX, type TenantChange, type TenantInfo } from '@gomq/protocol'
-import { TENANTS_LISTED_MAX } from '@gomq/protocol/internal'
+import { GROUP_IN_WORK_MAX, TENANTS_LISTED_MAX, type TenantChange, type TenantInfo } from '@gomq/protocol'
 import { digits, type Field, flag, oneOf, required, text, wholeNumber, withDefault } from '../field.js'
 import type { Defaulted, Operation } from '../operation.js'
 import { ONE_GROUP, RATE_FIELD } from '../parts/group-fields.js'

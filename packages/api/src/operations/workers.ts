@@ -6,9 +6,6 @@ import {
   GROUP_DELAY_MS_MAX,
   GROUP_DETAIL_LENGTH_MAX,
   GROUP_REASON_LENGTH_MAX,
-  type SettleOutcome,
-} from '@gomq/protocol'
-import {
   HOST_LENGTH_MAX,
   JOB_KIND_BYTES_MAX,
   JOB_LOG_LINE_LENGTH_MAX,
@@ -17,10 +14,11 @@ import {
   JOB_PROGRESS_BYTES_MAX,
   logLineOf,
   RECEIPT_LENGTH_MAX,
+  type SettleOutcome,
   TAKE_MESSAGES_MAX,
   TAKE_WAIT_MS_MAX,
   WORKER_KINDS_MAX,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { Field } from '../field.js'
 import {
   anyValue,

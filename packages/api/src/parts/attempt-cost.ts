@@ -1,4 +1,4 @@
-import { COST_MAX } from '@gomq/protocol/internal'
+import { COST_MAX } from '@gomq/protocol'
 import { type Field, refuse } from '../field.js'
 
 /** The field with which a worker charges. */

@@ -1,5 +1,4 @@
-import type { FailureDetails } from '@gomq/protocol'
-import type { WorkerProcess } from '@gomq/protocol/internal'
+import type { FailureDetails, WorkerProcess } from '@gomq/protocol'
 import { count, list, nullable, object, optional, type Shape, string } from '../shape.js'
 import { FAILURE_DETAILS } from './failure-details.js'
 import { PROCESS_SHAPES } from './worker-process.js'

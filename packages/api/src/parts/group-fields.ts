@@ -1,27 +1,25 @@
 import {
+  COST_MAX,
+  COST_PER_JOB_MAX,
   FILTERS_PER_SUBSCRIBE_MAX,
   GROUP_DELAY_MS_MAX,
   GROUP_DELAYS_MAX,
   GROUP_IN_WORK_MAX,
   GROUP_NAME_BYTES_MAX,
   GROUP_PRIORITY_MAX,
+  type GroupSetting,
   type GroupSettings,
   type GroupSettingsPart,
-  type Rate,
-  validateGroupName,
-} from '@gomq/protocol'
-import {
-  COST_MAX,
-  COST_PER_JOB_MAX,
-  type GroupSetting,
   KEEP_COUNT_MAX,
   LABELS_LENGTH_MAX,
   LABELS_MAX,
   mapGroupSettings,
   QUEUE_NAME_BYTES_MAX,
   RATE_PER_MS_MAX,
+  type Rate,
+  validateGroupName,
   validateQueueName,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { type Field, type RequiredField, refuse, required } from '../field.js'
 import { type JsonSchema, objectSchema } from '../json-schema.js'
 import type { Fields } from '../operation.js'

@@ -1,5 +1,5 @@
 import type { FailureDetails } from '@gomq/protocol'
-import { workerText } from '@gomq/protocol/internal'
+import { workerText } from '@gomq/protocol'
 import type { JobInfo } from './job-info.js'
 
 /** All that is known of one attempt. Times are in ms since 1970. */

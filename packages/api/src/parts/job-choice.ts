@@ -1,4 +1,4 @@
-import { JOB_ID_PATTERN, JOB_NAME_BYTES_MAX, JOB_STATES, type JobState, stateNamed } from '@gomq/protocol/internal'
+import { JOB_ID_PATTERN, JOB_NAME_BYTES_MAX, JOB_STATES, type JobState, stateNamed } from '@gomq/protocol'
 import { digits, type Field, refuse, text } from '../field.js'
 import type { Fields } from '../operation.js'
 import { groupName, queueName } from './group-fields.js'

@@ -1,4 +1,4 @@
-import { JOB_STATES, type JobState, type WorkerProcess } from '@gomq/protocol/internal'
+import { JOB_STATES, type JobState, type WorkerProcess } from '@gomq/protocol'
 import { boolean, count, integer, list, literal, nullable, object, optional, type Shape, string } from '../shape.js'
 import { FAILURES, type FailedAttempt } from './failed-attempt.js'
 import { JOB_WAIT, type JobWaitInfo } from './job-wait.js'

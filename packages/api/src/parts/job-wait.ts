@@ -1,4 +1,4 @@
-import { JOB_WAIT_REASONS, type JobWaitFacts, type QueueWait } from '@gomq/protocol/internal'
+import { JOB_WAIT_REASONS, type JobWaitFacts, type QueueWait } from '@gomq/protocol'
 import { amount, boolean, count, list, literal, object, optional, type Shape, type Shapes, string } from '../shape.js'
 import { rateShape } from './rate.js'
 

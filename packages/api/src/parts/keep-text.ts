@@ -1,4 +1,4 @@
-import type { KeepLimit, KeepSettings } from '@gomq/protocol/internal'
+import type { KeepLimit, KeepSettings } from '@gomq/protocol'
 import { durationText, parseDuration } from '../units.js'
 
 /** The setting `keep` as people write it: `done=1000,done=1h,dead=7d`, where a number is a count; or `none`. */

@@ -1,6 +1,7 @@
-import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
 import {
   CHILD_FAILURE_RULES,
+  GROUP_ATTEMPTS_MAX,
+  GROUP_PRIORITY_MAX,
   JOB_AFTER_MAX,
   JOB_KEEP_MS_MAX,
   JOB_KEEP_MS_MIN,
@@ -9,7 +10,8 @@ import {
   JOB_TIMEOUT_MS_MAX,
   type JobTraits,
   TENANT_BYTES_MAX,
-} from '@gomq/protocol/internal'
+  TRANSACTION_BATCHES_MAX,
+} from '@gomq/protocol'
 import { bodySchema, type Field, oneOf, parseFields, refuse, required, text, wholeNumber } from '../field.js'
 import type { Fields } from '../operation.js'
 import { milliseconds } from './amount.js'

@@ -1,4 +1,4 @@
-import { checkTimeUnit } from '@gomq/protocol/internal'
+import { checkTimeUnit } from '@gomq/protocol'
 import type { Field } from '../field.js'
 
 /** The fields in which a time in seconds gets only a warning, because it loses or repeats no work. */

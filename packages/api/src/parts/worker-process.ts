@@ -1,4 +1,4 @@
-import type { WorkerProcess } from '@gomq/protocol/internal'
+import type { WorkerProcess } from '@gomq/protocol'
 import { count, optional, type Shapes, string } from '../shape.js'
 
 /** The shapes of {@link WorkerProcess}. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type AmountWords, type TopicExplanation, topicFacts } from '../../src/internal.js'
+import { type AmountWords, type TopicExplanation, topicFacts } from '../../src/index.js'
 
 test.for([
   ['text', '{"on":true}', '{"on":true}'],

@@ -1,13 +1,16 @@
 import { GomqError, MESSAGE_BYTES_LIMIT, PacketType } from '@gomq/protocol'
-import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
 import {
   clearInterval,
   clearTimeout,
+  crc32,
+  deflate,
+  inflate,
   queueMicrotask,
   setImmediate,
   setInterval,
   setTimeout,
-} from '@gomq/protocol/node/internal'
+  systemRandom,
+} from '@gomq/protocol/node'
 import { ACKS_GATHER_MS, CLUSTER_PATIENCE_MS, PATIENCE_MS_DEFAULT } from '../session/limits.js'
 import type { BrokerAnswer, BrokerRequest } from '../session/pending-requests.js'
 import { extendedUntilMsOf } from '../session/publishing/producer.js'

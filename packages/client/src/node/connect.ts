@@ -1,4 +1,4 @@
-import { checkRealTimers } from '@gomq/protocol/node/internal'
+import { checkRealTimers } from '@gomq/protocol/node'
 import { GomqClient } from './client.js'
 import { type Address, parseAddress } from './connecting/address.js'
 import {

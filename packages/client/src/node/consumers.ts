@@ -1,5 +1,5 @@
-import { isOfQueue, queueOf } from '@gomq/protocol/internal'
-import { localMembers } from '@gomq/protocol/node/internal'
+import { isOfQueue, queueOf } from '@gomq/protocol'
+import { localMembers } from '@gomq/protocol/node'
 import type { Membership } from '../session/groups/membership.js'
 import { addHold } from '../session/session.js'
 import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'

@@ -1,6 +1,6 @@
 import type { Headers, Offset } from '@gomq/protocol'
-import { queueOf } from '@gomq/protocol/internal'
-import { queueMicrotask } from '@gomq/protocol/node/internal'
+import { queueOf } from '@gomq/protocol'
+import { queueMicrotask } from '@gomq/protocol/node'
 import type { GroupMessage } from './groups/group-message.js'
 import { callback, isRecord, type OptionRule } from './options/option-rules.js'
 import type { Message } from './subscribing/message.js'

@@ -1,3 +1,4 @@
+export type { JobOutputItem, JobState, JobTraits, KeepLimit, KeepSettings } from '@gomq/protocol'
 export {
   ERROR_TABLE,
   type ErrorCode,
@@ -12,7 +13,6 @@ export {
   type TenantInfo,
   type TenantSettings,
 } from '@gomq/protocol'
-export type { JobOutputItem, JobState, JobTraits, KeepLimit, KeepSettings } from '@gomq/protocol/internal'
 export type { PublishAck } from '../session/publishing/publish-batch.js'
 export { GomqClient } from './client.js'
 export type { ClientEvents } from './client-events.js'

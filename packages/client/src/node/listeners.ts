@@ -1,4 +1,4 @@
-import { queueMicrotask } from '@gomq/protocol/node/internal'
+import { queueMicrotask } from '@gomq/protocol/node'
 import { callback, closest, refuse } from './options/option-rules.js'
 
 /** The listeners of events, by the events' names. */

@@ -1,6 +1,5 @@
 import { inspect } from 'node:util'
-import { type FailureDetails, GROUP_DETAIL_LENGTH_MAX, GROUP_REASON_LENGTH_MAX } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
+import { errorMessage, type FailureDetails, GROUP_DETAIL_LENGTH_MAX, GROUP_REASON_LENGTH_MAX } from '@gomq/protocol'
 
 // A program can throw anything: an object without a prototype, a revoked proxy, an error whose getters throw. No
 // function here throws.

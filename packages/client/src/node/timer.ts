@@ -1,4 +1,4 @@
-import { clearTimeout, setImmediate, setTimeout } from '@gomq/protocol/node/internal'
+import { clearTimeout, setImmediate, setTimeout } from '@gomq/protocol/node'
 
 /** The longest delay of a Node.js timer, in ms. A timer with a longer delay fires at once. */
 const TIMER_MS_MAX = 0x7fff_ffff

@@ -8,8 +8,8 @@ import {
   type ProducerId,
   type Random,
   randomIdentity,
+  STANDARD_FEATURES,
 } from '@gomq/protocol'
-import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import type { PublishRequest } from './publishing/publish-request.js'
 
 /** A message that the broker publishes when the client is lost. */

@@ -13,8 +13,8 @@ import {
   PUBLISH_HEAD_BYTES_MAX,
   partingOffset,
   randomIdentity,
+  STANDARD_FEATURES,
 } from '@gomq/protocol'
-import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { oldBrokerError } from './broker-version.js'
 import { ConnectRequest, type ConnectRequestOptions } from './connect-request.js'
 import type { HoldRequest } from './groups/hold-requests.js'

@@ -8,12 +8,12 @@ import {
   isUnicode,
   MSGPACK_CONTENT_TYPE,
   MSGPACK_HEADERS,
+  packedText,
   packValue,
   parseJson,
   parseJsonText,
   unpackValue,
 } from '@gomq/protocol'
-import { packedText } from '@gomq/protocol/internal'
 
 /** A value and its headers as a record stores them. */
 export interface EncodedValue {

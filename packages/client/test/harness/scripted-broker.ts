@@ -9,12 +9,12 @@ import {
   PacketType,
   type ProducerId,
   recordCountOf,
+  STANDARD_FEATURES,
   type SubscribePacket,
   stampLeader,
   topicMatches,
   topicOf,
 } from '@gomq/protocol'
-import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { ModelBroker } from './model-broker.js'
 

@@ -1,6 +1,6 @@
 import { baseTimestampMsOf, DeliveredRecords, PacketType, type PublishPacket } from '@gomq/protocol'
+import * as timers from '@gomq/protocol/node'
 import { crc32 } from '@gomq/protocol/node'
-import * as timers from '@gomq/protocol/node/internal'
 import { fakeOwnTimers } from '@gomq/test-support/timers'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { connect } from '../../src/node/connect.js'

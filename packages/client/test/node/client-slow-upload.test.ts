@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { type Packet, PacketType } from '@gomq/protocol'
-import * as timers from '@gomq/protocol/node/internal'
+import * as timers from '@gomq/protocol/node'
 import { fakeOwnTimers } from '@gomq/test-support/timers'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { connect } from '../../src/node/connect.js'

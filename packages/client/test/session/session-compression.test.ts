@@ -7,8 +7,8 @@ import {
   PacketType,
   type PublishPacket,
   recordCountOf,
+  STANDARD_FEATURES,
 } from '@gomq/protocol'
-import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { crc32, deflate, inflate } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import type { PublishAck } from '../../src/session/publishing/publish-batch.js'

@@ -1,5 +1,4 @@
-import { GomqError, type Packet, PacketType } from '@gomq/protocol'
-import { STANDARD_FEATURES } from '@gomq/protocol/internal'
+import { GomqError, type Packet, PacketType, STANDARD_FEATURES } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { PublishAck } from '../../src/session/publishing/publish-batch.js'
 import type { SubscriptionState } from '../../src/session/subscribing/subscription-state.js'

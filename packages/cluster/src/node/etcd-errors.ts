@@ -1,4 +1,4 @@
-import { errorMessage } from '@gomq/protocol/internal'
+import { errorMessage } from '@gomq/protocol'
 
 /** Parts of etcd's error messages, with advice for each. */
 const ADVICE: readonly (readonly [said: RegExp, advice: (prefix: string) => string])[] = [

@@ -1,6 +1,6 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { Socket } from 'node:net'
-import { readFirstBytes } from '@gomq/protocol/node/internal'
+import { readFirstBytes } from '@gomq/protocol/node'
 
 const MAGIC_BYTES = 4
 /** In version 2, the heads of messages have a checksum. */

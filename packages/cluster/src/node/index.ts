@@ -1,4 +1,4 @@
-export * from './client-links.js'
-export * from './etcd-coordinator.js'
+export { ClientLinks } from './client-links.js'
+export { EtcdCoordinator } from './etcd-coordinator.js'
 export type { LinkTls } from './link-tls.js'
-export * from './tcp-transport.js'
+export { TcpTransport } from './tcp-transport.js'

@@ -2,8 +2,7 @@ import type { Socket } from 'node:net'
 import { type SecureContext, TLSSocket } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import type { TlsCredentials } from '@gomq/protocol'
-import { openTls } from '@gomq/protocol/node'
-import { readFirstBytes, tlsContextOf, tlsStartOf } from '@gomq/protocol/node/internal'
+import { openTls, readFirstBytes, tlsContextOf, tlsStartOf } from '@gomq/protocol/node'
 
 /** TLS settings for connections between brokers. */
 export interface LinkTls {

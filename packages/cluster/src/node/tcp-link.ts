@@ -1,6 +1,5 @@
 import type { Socket } from 'node:net'
-import { FrameSplitter, plainBytes } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
+import { errorMessage, FrameSplitter, plainBytes } from '@gomq/protocol'
 import { crc32, joinBytes } from '@gomq/protocol/node'
 import { decodeMessage, encodeMessage } from '../message-codec.js'
 import type { ReplicaMessage } from '../messages.js'

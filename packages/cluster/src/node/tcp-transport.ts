@@ -1,6 +1,5 @@
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { GomqError } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
+import { errorMessage, GomqError } from '@gomq/protocol'
 import { CertificateError } from '@gomq/protocol/node'
 import type { Link, LinkFailure, LinkHandler, Transport } from '../transport.js'
 import { type ClientPurpose, type SharedSecret, shakeHands } from './handshake.js'

@@ -1,8 +1,9 @@
-import type { ClusterView, ReplicaRecord } from '@gomq/cluster'
 import type { Epoch, Offset } from '@gomq/protocol'
 import { describe, expect, it } from 'vitest'
+import type { ClusterView } from '../../src/cluster-view.js'
 import { formationOf, mayCampaign, mismatchOf, nextEpoch } from '../../src/core/election.js'
 import type { LogView } from '../../src/core/log-view.js'
+import type { ReplicaRecord } from '../../src/replica-log.js'
 
 const self = { id: 'a', storeId: 'a1' }
 const b = { id: 'b', storeId: 'b1' }

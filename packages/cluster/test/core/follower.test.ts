@@ -1,10 +1,10 @@
-import type { ReplicaMessage } from '@gomq/cluster'
 import { type Epoch, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { Follower } from '../../src/core/follower.js'
 import type { Ready } from '../../src/core/ready.js'
 import { RecordKeeper } from '../../src/core/record-keeper.js'
 import { CopyMarks } from '../../src/core/stale-copy-marks.js'
+import type { ReplicaMessage } from '../../src/messages.js'
 import { testBatch } from '../support/test-batch.js'
 
 const self = { id: 'b', storeId: 'b1' }

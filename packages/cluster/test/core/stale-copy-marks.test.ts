@@ -1,6 +1,6 @@
-import { type MessageChange, sameMessage } from '@gomq/cluster/testing'
 import { baseOffsetOf, type Offset } from '@gomq/protocol'
 import { expect, it } from 'vitest'
+import { type MessageChange, sameMessage } from '../../src/testing/changed-ports.js'
 import type { Disk } from '../support/node.js'
 import { cluster } from '../support/small-cluster.js'
 import { messageOf } from '../support/test-batch.js'

@@ -1,17 +1,16 @@
-import {
-  type ClusterRecovery,
-  ClusterReplication,
-  type Coordinator,
-  type Outage,
-  type ReplicaRecord,
-  type ReplicationHandler,
-  type Transport,
-} from '@gomq/cluster'
-import { MemoryRecordStore, MemoryReplicaLog, MemorySnapshotStore, type StoredLog } from '@gomq/cluster/testing'
 import { type Epoch, nextOffsetOf, type Offset, type Random } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
+import type { ClusterRecovery } from '../../src/cluster-recovery.js'
+import { ClusterReplication } from '../../src/cluster-replication.js'
+import type { Coordinator } from '../../src/coordinator.js'
 import type { WatchedLog } from '../../src/copy-fetch.js'
 import type { OwnCondition } from '../../src/core/disk-condition.js'
+import type { Outage } from '../../src/messages.js'
+import type { ReplicaRecord } from '../../src/replica-log.js'
+import type { ReplicationHandler } from '../../src/replication.js'
+import { MemoryReplicaLog, type StoredLog } from '../../src/testing/memory-replica-log.js'
+import { MemoryRecordStore, MemorySnapshotStore } from '../../src/testing/memory-stores.js'
+import type { Transport } from '../../src/transport.js'
 import type { ProcessClock } from './process-clock.js'
 import { testBatch } from './test-batch.js'
 

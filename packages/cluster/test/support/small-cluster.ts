@@ -1,13 +1,9 @@
-import {
-  changedTransport,
-  MemoryNetwork,
-  type MessageChange,
-  SimCoordinator,
-  sameMessage,
-  VirtualClock,
-} from '@gomq/cluster/testing'
 import type { Offset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { changedTransport, type MessageChange, sameMessage } from '../../src/testing/changed-ports.js'
+import { MemoryNetwork } from '../../src/testing/memory-network.js'
+import { SimCoordinator } from '../../src/testing/sim-coordinator.js'
+import { VirtualClock } from '../../src/testing/virtual-clock.js'
 import { type Disk, Node, type NodeOptions } from './node.js'
 import { ProcessClock } from './process-clock.js'
 

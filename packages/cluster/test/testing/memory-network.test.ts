@@ -1,8 +1,9 @@
-import type { Link, LinkHandler, ReplicaMessage } from '@gomq/cluster'
 import { MemoryNetwork, VirtualClock } from '@gomq/cluster/testing'
 import type { Offset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, it } from 'vitest'
+import type { ReplicaMessage } from '../../src/messages.js'
+import type { Link, LinkHandler } from '../../src/transport.js'
 
 function end() {
   const heard: (number | 'closed')[] = []

@@ -1,5 +1,15 @@
-import { deadLetterTopicOf, differingSetting, GomqError, type GroupSettings, topicOf } from '@gomq/protocol'
-import { isOfQueue, namedGroup, nounsOf, plainName, queueOf } from '@gomq/protocol/internal'
+import {
+  deadLetterTopicOf,
+  differingSetting,
+  GomqError,
+  type GroupSettings,
+  isOfQueue,
+  namedGroup,
+  nounsOf,
+  plainName,
+  queueOf,
+  topicOf,
+} from '@gomq/protocol'
 import { type GroupHistory, type KnownGroup, withoutFormerFilters } from '../state/groups/group-history.js'
 import type { Group } from '../state/groups/groups.js'
 import type { Reader } from '../state/retention/retention-reasons.js'

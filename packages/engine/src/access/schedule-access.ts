@@ -1,5 +1,4 @@
-import { GomqError, topicOf } from '@gomq/protocol'
-import { nounsOf } from '@gomq/protocol/internal'
+import { GomqError, nounsOf, topicOf } from '@gomq/protocol'
 import type { Schedule } from '../state/delays/schedules.js'
 import type { Principal } from './principal.js'
 

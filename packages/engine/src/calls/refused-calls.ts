@@ -1,5 +1,4 @@
-import { type Call, GomqError, PacketType, type TransactPacket } from '@gomq/protocol'
-import { isNoRoomForJobs } from '@gomq/protocol/internal'
+import { type Call, GomqError, isNoRoomForJobs, PacketType, type TransactPacket } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { REFUSALS_PER_CONNECTION_MAX } from '../limits.js'

@@ -1,4 +1,4 @@
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap } from '@gomq/protocol'
 import { Deadlines } from '../collections/deadlines.js'
 import { ENDED_PRODUCERS_MAX } from '../limits.js'
 import { Connection, type ConnectionPeer } from './connection.js'

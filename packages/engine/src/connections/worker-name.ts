@@ -1,4 +1,4 @@
-import { partsOfProcess, workerText } from '@gomq/protocol/internal'
+import { partsOfProcess, workerText } from '@gomq/protocol'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Connection } from './connection.js'
 

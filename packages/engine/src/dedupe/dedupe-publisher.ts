@@ -16,10 +16,10 @@ import {
   type PubidsPacket,
   producerEpochOf,
   producerIdOf,
+  publishedTopicOf,
   recordCountOf,
   stampProducer,
 } from '@gomq/protocol'
-import { publishedTopicOf } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'

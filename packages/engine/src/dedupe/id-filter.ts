@@ -1,27 +1,25 @@
 import {
   type BatchIds,
+  batchOfRanges,
+  type Column,
   Compression,
   compressionOf,
   DEDUPE_MS_DEFAULT,
   DEDUPE_MS_MAX,
   dueMsOf,
+  endOfDelay,
   GomqError,
   isDelayed,
+  laneOf,
   NO_OFFSET,
+  nounsOf,
   type Offset,
+  publishedTopicOf,
   REQUEST_IDS_MAX,
   REQUEST_IDS_TEXT_MAX,
   recordCountOf,
-} from '@gomq/protocol'
-import {
-  batchOfRanges,
-  type Column,
-  endOfDelay,
-  laneOf,
-  nounsOf,
-  publishedTopicOf,
   valueAt,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'

@@ -7,16 +7,18 @@ import {
   delayedTopicOf,
   GomqError,
   inflatedBatchBytesOf,
+  isOfQueue,
   type ListedMessage,
   type ListreqPacket,
+  laneOf,
   nextOffsetOf,
   type Offset,
   PacketType,
   type RetryreqPacket,
+  shortTopicOf,
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import { isOfQueue, laneOf, shortTopicOf } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connections/connection.js'

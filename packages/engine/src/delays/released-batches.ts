@@ -5,11 +5,11 @@ import {
   baseOffsetOf,
   baseTimestampMsOf,
   type Crc32,
+  NO_PRODUCER,
   topicOf,
   topicOfDelayed,
   ttlMsOf,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
 import { storedRecord } from '../log/stored-record.js'
 import { publisherNumberOf } from '../state/producers/publisher-names.js'
 

@@ -1,5 +1,12 @@
-import { Compression, compressionOf, isExpired, presentRanges, type RetentionPolicy, topicOf } from '@gomq/protocol'
-import { compactionKeyOf } from '@gomq/protocol/internal'
+import {
+  Compression,
+  compactionKeyOf,
+  compressionOf,
+  isExpired,
+  presentRanges,
+  type RetentionPolicy,
+  topicOf,
+} from '@gomq/protocol'
 import { offsetsOf } from '../collections/flat-ranges.js'
 import { recordAt } from '../groups/messages/message-key.js'
 import type { CommittedState } from '../state/committed-state.js'

@@ -1,5 +1,4 @@
-import { isReplyTopic } from '@gomq/protocol'
-import { LIVE_TOPICS_MAX } from '@gomq/protocol/internal'
+import { isReplyTopic, LIVE_TOPICS_MAX } from '@gomq/protocol'
 import { LIVE_LARGE_SHARE, LIVE_REPLACEMENTS_PER_SEC, LIVE_SPARED_MS, LIVE_TOPIC_LENGTH_MAX } from '../limits.js'
 import { LiveTopic } from './live-topic.js'
 

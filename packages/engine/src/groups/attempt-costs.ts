@@ -1,4 +1,4 @@
-import type { Charge } from '@gomq/protocol/internal'
+import type { Charge } from '@gomq/protocol'
 import { offsetsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupRates } from './group-rates.js'

@@ -1,14 +1,18 @@
 import {
   type BeginPacket,
+  type Charge,
   Compression,
   type CreditPacket,
   compressionOf,
   GomqError,
+  isOfQueue,
   PacketType,
+  type ProgressPacket,
+  placeText,
   type SettlePacket,
+  TopicCache,
   type UnsubscribePacket,
 } from '@gomq/protocol'
-import { type Charge, isOfQueue, type ProgressPacket, placeText, TopicCache } from '@gomq/protocol/internal'
 import { mayWorkIn } from '../access/group-access.js'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'

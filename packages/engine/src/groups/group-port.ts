@@ -1,5 +1,13 @@
-import type { DecodedRecord, GroupSettingsPart, OffsetRanges } from '@gomq/protocol'
-import type { JobHolder, JobTraits, JobWaitFacts, ListedWorker, PinChange } from '@gomq/protocol/internal'
+import type {
+  DecodedRecord,
+  GroupSettingsPart,
+  JobHolder,
+  JobTraits,
+  JobWaitFacts,
+  ListedWorker,
+  OffsetRanges,
+  PinChange,
+} from '@gomq/protocol'
 import type { Principal } from '../access/principal.js'
 import type { Reply } from '../calls/reply.js'
 import type { Connection } from '../connections/connection.js'

@@ -1,5 +1,5 @@
 import type { GroupSettings, Rate } from '@gomq/protocol'
-import { isQuota, type JobHolder } from '@gomq/protocol/internal'
+import { isQuota, type JobHolder } from '@gomq/protocol'
 import { countOf, offsetsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
 import { GROUP_LOST_MEMBERS_MAX } from '../limits.js'

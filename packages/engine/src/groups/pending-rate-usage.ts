@@ -1,4 +1,4 @@
-import type { JobHolder } from '@gomq/protocol/internal'
+import type { JobHolder } from '@gomq/protocol'
 import { AwaitedRecord } from '../log/awaited-record.js'
 import { addTotal, totalIn } from '../state/groups/counted-totals.js'
 import type { CountedTotal, SpentRate, SpentRates, SpentRecord } from '../state/groups/spent-rates.js'

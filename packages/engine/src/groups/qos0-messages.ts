@@ -1,5 +1,4 @@
-import { appendTimeMsOf, recordCountOf } from '@gomq/protocol'
-import { isOfQueue, ownerOfInbox, queueOf, TopicCache } from '@gomq/protocol/internal'
+import { appendTimeMsOf, isOfQueue, ownerOfInbox, queueOf, recordCountOf, TopicCache } from '@gomq/protocol'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { Group } from '../state/groups/groups.js'
 import type { GroupCoordinator } from './group-coordinator.js'

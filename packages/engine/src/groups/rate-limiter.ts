@@ -1,5 +1,5 @@
 import type { Rate } from '@gomq/protocol'
-import { isQuota } from '@gomq/protocol/internal'
+import { isQuota } from '@gomq/protocol'
 import type { AwaitedRecord } from '../log/awaited-record.js'
 import { runsOf, type SpentRate } from '../state/groups/spent-rates.js'
 

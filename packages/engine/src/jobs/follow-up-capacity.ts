@@ -1,4 +1,4 @@
-import type { RunningMessages } from '@gomq/protocol/internal'
+import type { RunningMessages } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'

@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { GomqError, NO_ROOM_FOR_JOBS } from '@gomq/protocol'
 import { tableFull } from '../connections/fenced-request.js'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'

@@ -1,11 +1,16 @@
-import { BatchBuilder, type Crc32, type DecodedRecord, decodeMsgpack, encodeMsgpack, GomqError } from '@gomq/protocol'
 import {
+  BatchBuilder,
+  type Crc32,
+  type DecodedRecord,
+  decodeMsgpack,
+  encodeMsgpack,
+  GomqError,
   JOB_CHECKPOINT_BYTES_MAX,
   type JobResult,
   type LoggedLine,
   NO_PRODUCER,
   RESULTS_PREFIX,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { TakenChanges } from '../groups/job-port.js'
 import { decodeControlBatch } from '../state/control-record.js'
 import {

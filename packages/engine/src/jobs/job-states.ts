@@ -1,4 +1,4 @@
-import { JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import { JOB_STATES, type JobState } from '@gomq/protocol'
 import type { Delays } from '../state/delays/delays.js'
 import type { Job, JobAttributes, JobStep } from '../state/jobs/job.js'
 import type { JobRows } from '../state/jobs/job-rows.js'

@@ -1,12 +1,13 @@
-import { type Crc32, invariant } from '@gomq/protocol'
 import {
   BLOCKED_DUE_MS,
   BoundedMap,
+  type Crc32,
+  invariant,
   isJobEnd,
   isOfQueue,
   type JobHolder,
   type JobResult,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { TakenChanges } from '../groups/job-port.js'
 import { GROUPS_MAX, JOB_COPIES_MAX, PENDING_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Outbox } from '../outbox.js'

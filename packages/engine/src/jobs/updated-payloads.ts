@@ -1,6 +1,5 @@
 import type { Offset, RecordInput } from '@gomq/protocol'
-import { baseOffsetOf, isHole, nextOffsetOf, readableBatch } from '@gomq/protocol'
-import { batchWithRecords, keepOnly } from '@gomq/protocol/internal'
+import { baseOffsetOf, batchWithRecords, isHole, keepOnly, nextOffsetOf, readableBatch } from '@gomq/protocol'
 import { offsetsOf } from '../collections/flat-ranges.js'
 import type { EngineOptions } from '../engine-options.js'
 import { READ_BYTES_MAX } from '../limits.js'

@@ -1,4 +1,4 @@
-import { isJobEnd, JOB_STATES } from '@gomq/protocol/internal'
+import { isJobEnd, JOB_STATES } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'
 import { hasFailed, isOpen, type Job } from '../state/jobs/job.js'

@@ -1,5 +1,12 @@
-import { type FailureDetails, filtersOverlap, type Offset, producerIdOf, type RetentionPolicy } from '@gomq/protocol'
-import { isOfQueue, type JobState } from '@gomq/protocol/internal'
+import {
+  type FailureDetails,
+  filtersOverlap,
+  isOfQueue,
+  type JobState,
+  type Offset,
+  producerIdOf,
+  type RetentionPolicy,
+} from '@gomq/protocol'
 import type { Principal } from '../access/principal.js'
 import { countOf, isWithin } from '../collections/flat-ranges.js'
 import type { OpenSubscription } from '../delivery/open-subscription.js'

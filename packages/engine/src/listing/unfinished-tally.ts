@@ -3,6 +3,7 @@ import {
   delayedTopicOf,
   filtersOverlap,
   isExpired,
+  isJobEnd,
   nextOffsetOf,
   type Offset,
   PolicyTable,
@@ -10,7 +11,6 @@ import {
   readableBatch,
   topicOf,
 } from '@gomq/protocol'
-import { isJobEnd } from '@gomq/protocol/internal'
 import { offsetsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
 import { firstNewIn } from '../groups/backlogs/first-new.js'

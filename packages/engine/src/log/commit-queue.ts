@@ -2,10 +2,12 @@ import {
   ATOMIC_UNIT_BYTES_MAX,
   Attribute,
   attributesOf,
+  BULK_BYTES_MAX,
   baseOffsetOf,
   type Crc32,
   dueMsOf,
   type Epoch,
+  EVENTS_PREFIX,
   GomqError,
   invariant,
   isControl,
@@ -17,7 +19,6 @@ import {
   releaseOfLevel,
   stampLeader,
 } from '@gomq/protocol'
-import { BULK_BYTES_MAX, EVENTS_PREFIX } from '@gomq/protocol/internal'
 import type { Outbox } from '../outbox.js'
 import { type CommittedState, isClearing } from '../state/committed-state.js'
 import { type ControlRecord, encodeControlBatch, levelOf } from '../state/control-record.js'

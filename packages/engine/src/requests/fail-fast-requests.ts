@@ -2,11 +2,16 @@ import {
   appendTimeMsOf,
   BatchBuilder,
   baseOffsetOf,
+  batchOfRanges,
   CORRELATION_ID_HEADER,
   Compression,
   compressionOf,
   type DecodedRecord,
+  FAIL_FAST_HEADER,
+  FAILED_REQUEST_HEADER,
+  NO_PRODUCER,
   type Offset,
+  ownerOfInbox,
   REASON_LENGTH_MAX,
   REPLY_TO_HEADER,
   readableBatch,
@@ -14,13 +19,6 @@ import {
   stampUnlogged,
   ttlMsOf,
 } from '@gomq/protocol'
-import {
-  batchOfRanges,
-  FAIL_FAST_HEADER,
-  FAILED_REQUEST_HEADER,
-  NO_PRODUCER,
-  ownerOfInbox,
-} from '@gomq/protocol/internal'
 import { filterRanges } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupCoordinator } from '../groups/group-coordinator.js'

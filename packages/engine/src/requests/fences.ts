@@ -1,5 +1,4 @@
-import { GomqError, PacketType } from '@gomq/protocol'
-import { FENCE_RANGES_MAX, type FencereqPacket } from '@gomq/protocol/internal'
+import { FENCE_RANGES_MAX, type FencereqPacket, GomqError, PacketType } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { FENCES_PER_CONNECTION_MAX } from '../limits.js'

@@ -1,5 +1,5 @@
+import type { InterestreqPacket } from '@gomq/protocol'
 import { PacketType, validateTopicName } from '@gomq/protocol'
-import type { InterestreqPacket } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'

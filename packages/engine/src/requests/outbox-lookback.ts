@@ -1,5 +1,4 @@
-import { baseOffsetOf, DeliveredRecords, GomqError } from '@gomq/protocol'
-import { outboxIdOf } from '@gomq/protocol/internal'
+import { baseOffsetOf, DeliveredRecords, GomqError, outboxIdOf } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'

@@ -12,10 +12,13 @@ import {
   GomqError,
   invariant,
   isDelayed,
+  isOfQueue,
+  nounsOf,
   type Offset,
   PacketType,
   producerEpochOf,
   producerIdOf,
+  publishedTopicOf,
   recordCountOf,
   replyTopicsIn,
   type SessionPublishPacket,
@@ -23,7 +26,6 @@ import {
   stampUnlogged,
   topicOf,
 } from '@gomq/protocol'
-import { isOfQueue, nounsOf, publishedTopicOf } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { refusalToAsk } from '../access/reply-access.js'
 import type { Connection } from '../connections/connection.js'

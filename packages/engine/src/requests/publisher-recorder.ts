@@ -1,12 +1,12 @@
 import {
   firstSequenceOf,
+  NO_PRODUCER,
   type PublisherTagFields,
   producerEpochOf,
   producerIdOf,
   publisherTagOf,
   stampProducer,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { PUBLISHERS_NAMED_AT_ONCE, PUBLISHERS_NAMED_MS } from '../limits.js'

@@ -1,14 +1,15 @@
 import {
+  type ChangeSubscriptionPacket,
   type ErrorCode,
   GomqError,
   type LagreqPacket,
   type Offset,
+  ownerOfInbox,
   PacketType,
   type SessionSubscribePacket,
   type UnsubscribePacket,
   validateTopicFilter,
 } from '@gomq/protocol'
-import { type ChangeSubscriptionPacket, ownerOfInbox } from '@gomq/protocol/internal'
 import type { Readable } from '../access/authorizer.js'
 import { Principal } from '../access/principal.js'
 import type { Connection } from '../connections/connection.js'

@@ -1,21 +1,19 @@
 import {
   GomqError,
+  isBulk,
+  isNoRoomForJobs,
+  jobTraitsOf,
   NO_OFFSET,
+  nounsOf,
   type Offset,
   PacketType,
+  type Suspension,
+  type SuspensionTerms,
   TRANSACTION_BATCHES_MAX,
   type TransactedPacket,
   type TransactionAck,
   type TransactPacket,
 } from '@gomq/protocol'
-import {
-  isBulk,
-  isNoRoomForJobs,
-  jobTraitsOf,
-  nounsOf,
-  type Suspension,
-  type SuspensionTerms,
-} from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { RefusedCalls } from '../calls/refused-calls.js'
 import { type Reply, recordsOf } from '../calls/reply.js'

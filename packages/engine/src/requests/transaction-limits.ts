@@ -1,5 +1,13 @@
-import { frameBytesMaxFor, GomqError, TRANSACTION_BATCHES_MAX, type TransactPacket } from '@gomq/protocol'
-import { BULK_BYTES_MAX, isBulk, type SuspensionTerms, TRANSACTION_CHILDREN_MAX } from '@gomq/protocol/internal'
+import {
+  BULK_BYTES_MAX,
+  frameBytesMaxFor,
+  GomqError,
+  isBulk,
+  type SuspensionTerms,
+  TRANSACTION_BATCHES_MAX,
+  TRANSACTION_CHILDREN_MAX,
+  type TransactPacket,
+} from '@gomq/protocol'
 import type { EngineOptions } from '../engine-options.js'
 import { bytesOfResult, RESULT_OVERHEAD_BYTES } from '../jobs/job-results.js'
 import { checkUnitBytes } from '../log/commit-queue.js'

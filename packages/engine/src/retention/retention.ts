@@ -6,13 +6,13 @@ import {
   comparePolicies,
   filtersOverlap,
   GomqError,
+  NO_PRODUCER,
   nextOffsetOf,
   type Offset,
   RETENTION_DEFAULTS,
   type RetentionPolicy,
   validatePolicy,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'

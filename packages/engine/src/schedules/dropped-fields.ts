@@ -1,12 +1,12 @@
 import {
   CONTENT_TYPE_HEADER,
+  jobTraitsOf,
   MSGPACK_CONTENT_TYPE,
   type ScheduleSettings,
   type ScheduleSettingsPart,
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { jobTraitsOf } from '@gomq/protocol/internal'
 import type { Schedule } from '../state/delays/schedules.js'
 import { recordOf } from './scheduled-message.js'
 

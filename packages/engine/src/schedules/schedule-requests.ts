@@ -1,5 +1,6 @@
 import {
   GomqError,
+  isOfQueue,
   LISTED_SCHEDULES_MAX,
   type ListedSchedule,
   type Offset,
@@ -9,7 +10,6 @@ import {
   type SchedulePacket,
   topicOf,
 } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { maySeeSchedule, scheduleGuard } from '../access/schedule-access.js'
 import type { Reply } from '../calls/reply.js'

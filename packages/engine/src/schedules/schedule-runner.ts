@@ -1,13 +1,16 @@
 import {
   completeScheduleSettings,
   GomqError,
+  hasNextRun,
   isDelayed,
+  isOfQueue,
+  laneOf,
   type ScheduleSettings,
   type ScheduleSettingsPart,
   topicOf,
+  validateJobTopic,
   validateScheduleName,
 } from '@gomq/protocol'
-import { hasNextRun, isOfQueue, laneOf, validateJobTopic } from '@gomq/protocol/internal'
 import { mappedReply, type Reply, recordsOf } from '../calls/reply.js'
 import { Deadlines } from '../collections/deadlines.js'
 import type { Connection } from '../connections/connection.js'

@@ -1,5 +1,4 @@
-import { topicOf } from '@gomq/protocol'
-import { hasNextRun, nounsOf, plainName, QUEUES_PREFIX, shown } from '@gomq/protocol/internal'
+import { hasNextRun, nounsOf, plainName, QUEUES_PREFIX, shown, topicOf } from '@gomq/protocol'
 import type { Schedule } from '../state/delays/schedules.js'
 import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group, Groups } from '../state/groups/groups.js'

@@ -9,13 +9,16 @@ import {
   decodeRecord,
   GomqError,
   type Headers,
+  isOfQueue,
+  JOB_HEADER,
+  NO_PRODUCER,
+  nounsOf,
   RECORD_HEADERS_MAX,
   recordCountOf,
   recordsStartOf,
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { isOfQueue, JOB_HEADER, NO_PRODUCER, nounsOf } from '@gomq/protocol/internal'
 import { SCHEDULE_MESSAGE_BYTES_MAX } from '../limits.js'
 
 /** Names of the headers that are added to the message of a run. */

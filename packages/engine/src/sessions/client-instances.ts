@@ -1,4 +1,4 @@
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap } from '@gomq/protocol'
 import { CLIENT_IDS_REMEMBERED_MAX, INSTANCES_PER_CLIENT_MAX } from '../limits.js'
 
 /** Memory for a client id with one process, and the most that all may take, as a share of the budget. */

@@ -1,5 +1,4 @@
-import { baseOffsetOf, isExpired, nextOffsetOf, topicMatches, topicOf } from '@gomq/protocol'
-import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
+import { baseOffsetOf, isExpired, nextOffsetOf, SESSION_NEVER_EXPIRES, topicMatches, topicOf } from '@gomq/protocol'
 import { pairsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../engine-context.js'
 import { SPARSE_READ_BYTES_MAX } from '../limits.js'

@@ -8,12 +8,12 @@ import {
   encodeMsgpack,
   FEATURE_LEVEL_WRITTEN_MIN,
   GomqError,
+  NO_PRODUCER,
   readU32,
   recordCountOf,
   recordsStartOf,
   tableStartOf,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
 import type { RecordBody, RecordFormat, RecordFormats } from './feature.js'
 import { type FeatureRecord, Features, featuresOf } from './features.js'
 import { OWN_ELEMENTS_MAX } from './state-rows.js'

@@ -1,4 +1,4 @@
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap } from '@gomq/protocol'
 
 /** The entries of a table that may be forgotten for lack of memory, the oldest first. Inherited ones are left out. */
 export class Evictable<Key> {

@@ -1,5 +1,4 @@
-import type { Rate, RetryDelays } from '@gomq/protocol'
-import type { JobState, JobTraits, StoppingRule } from '@gomq/protocol/internal'
+import type { JobState, JobTraits, Rate, RetryDelays, StoppingRule } from '@gomq/protocol'
 
 /** The settings of a queue. An `inWorkMax` of 0 is no limit. */
 export interface Settings {

@@ -1,12 +1,15 @@
-import { DEDUPE_MS_DEFAULT, type ErrorCode, GomqError, type RetryDelays } from '@gomq/protocol'
 import {
   CANCEL_REASONS,
+  DEDUPE_MS_DEFAULT,
+  type ErrorCode,
+  GomqError,
   isJobEnd,
   JOB_KEEP_MS_MIN,
   JOB_STATES,
   type JobState,
   QUEUE_NOUNS,
-} from '@gomq/protocol/internal'
+  type RetryDelays,
+} from '@gomq/protocol'
 import { CAUSES } from '../groups/failures/causes.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import type { CancelReason } from '../state/jobs/job.js'

@@ -1,4 +1,4 @@
-import { isJobEnd, type JobState } from '@gomq/protocol/internal'
+import { isJobEnd, type JobState } from '@gomq/protocol'
 import type { NewJob } from './calls.js'
 
 /** A job. */

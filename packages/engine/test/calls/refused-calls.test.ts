@@ -1,5 +1,4 @@
-import { GomqError, PacketType } from '@gomq/protocol'
-import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { GomqError, NO_ROOM_FOR_JOBS, PacketType } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { JobEnqueuer } from '../../src/jobs/adding/job-enqueuer.js'
 import { JobBench, type NewJob, textOf } from '../support/job-bench.js'

@@ -1,5 +1,4 @@
-import { BatchBuilder, decodeUtf8, stampUnlogged } from '@gomq/protocol'
-import { NO_PRODUCER, valueStartIn } from '@gomq/protocol/internal'
+import { BatchBuilder, decodeUtf8, NO_PRODUCER, stampUnlogged, valueStartIn } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'

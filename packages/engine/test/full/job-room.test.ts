@@ -1,5 +1,4 @@
-import { PacketType } from '@gomq/protocol'
-import { groupOfQueue, jobTopicOf, NO_ROOM_FOR_JOBS, type RunningMessages } from '@gomq/protocol/internal'
+import { groupOfQueue, jobTopicOf, NO_ROOM_FOR_JOBS, PacketType, type RunningMessages } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { CALLER, idOf, type JobBench } from '../support/job-bench.js'

@@ -1,5 +1,4 @@
-import { baseOffsetOf, GomqError, type Offset, PacketType } from '@gomq/protocol'
-import { isJobEnd } from '@gomq/protocol/internal'
+import { baseOffsetOf, GomqError, isJobEnd, type Offset, PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { allowAll } from '../../src/access/authorizer.js'

@@ -1,5 +1,4 @@
-import { GomqError, type Packet, PacketType } from '@gomq/protocol'
-import { type BatchJobs, JOB_STATES, type QueuereqPacket } from '@gomq/protocol/internal'
+import { type BatchJobs, GomqError, JOB_STATES, type Packet, PacketType, type QueuereqPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
 import { CALLER, idOf, JobBench } from '../support/job-bench.js'

@@ -1,5 +1,5 @@
 import type { GroupSettingsPart, Rate } from '@gomq/protocol'
-import { tenantLevelOf } from '@gomq/protocol/internal'
+import { tenantLevelOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { PendingRateUsage } from '../../src/groups/pending-rate-usage.js'
 import { RateLimiter } from '../../src/groups/rate-limiter.js'

@@ -1,5 +1,4 @@
-import { GomqError, type GroupSettingsPart } from '@gomq/protocol'
-import { inboxOf } from '@gomq/protocol/internal'
+import { GomqError, type GroupSettingsPart, inboxOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, texts } from '../support/group-bench.js'

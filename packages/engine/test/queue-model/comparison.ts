@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { inspect } from 'node:util'
-import { GomqError } from '@gomq/protocol'
-import { groupOfQueue } from '@gomq/protocol/internal'
+import { GomqError, groupOfQueue } from '@gomq/protocol'
 import { GROUP_AWAY_MS } from '../../src/limits.js'
 import type { Call, Filter, NewJob, Outcome, Update } from '../../src/testing/calls.js'
 import { ModelQueue } from '../../src/testing/model-queue.js'

@@ -2,19 +2,12 @@ import assert from 'node:assert/strict'
 import {
   appendTimeMsOf,
   baseOffsetOf,
+  columnOf,
   DEDUPE_MS_MAX,
+  type DescribedJob,
   decodeUtf8,
   GomqError,
   GROUP_ACK_TIMEOUT_MS_MAX,
-  nextOffsetOf,
-  type Offset,
-  type Packet,
-  PacketType,
-  topicOf,
-} from '@gomq/protocol'
-import {
-  columnOf,
-  type DescribedJob,
   JOB_STATES,
   type JobHolder,
   type JobreqPacket,
@@ -23,11 +16,16 @@ import {
   type JobWaitReason,
   jobTopicOf,
   type ListedJob,
+  nextOffsetOf,
+  type Offset,
+  type Packet,
+  PacketType,
   type QueuereqPacket,
   type Suspension,
   type SuspensionTerms,
   tenantLevelOf,
-} from '@gomq/protocol/internal'
+  topicOf,
+} from '@gomq/protocol'
 import type { Commands } from '../../src/commands.js'
 import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'

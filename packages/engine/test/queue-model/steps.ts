@@ -1,4 +1,4 @@
-import { JOB_STATES } from '@gomq/protocol/internal'
+import { JOB_STATES } from '@gomq/protocol'
 import fc from 'fast-check'
 import type { Action, Filter, NewJob, Outcome, Settings, Update, Waiting } from '../../src/testing/calls.js'
 

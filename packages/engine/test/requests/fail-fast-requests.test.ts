@@ -1,5 +1,4 @@
-import { BatchBuilder, DeliveredRecords, type Headers, PacketType } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { BatchBuilder, DeliveredRecords, type Headers, NO_PRODUCER, PacketType } from '@gomq/protocol'
 import { crc32, inflate } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import { FAIL_FAST_CHECK_MS } from '../../src/limits.js'

@@ -1,4 +1,4 @@
-import type { BatchJobs } from '@gomq/protocol/internal'
+import type { BatchJobs } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { EngineOptions } from '../../src/engine-options.js'
 import { checkTransactionSize } from '../../src/requests/transaction-limits.js'

@@ -1,5 +1,4 @@
-import { baseOffsetOf, type Offset, PacketType, RETENTION_DEFAULTS } from '@gomq/protocol'
-import { FormerFloors } from '@gomq/protocol/internal'
+import { baseOffsetOf, FormerFloors, type Offset, PacketType, RETENTION_DEFAULTS } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { ACKED_CURSOR_OFFSETS, DELETION_POLICIES_KEPT, POLICIES_MAX } from '../../src/limits.js'
 import { EngineBench } from '../support/engine-bench.js'

@@ -1,5 +1,6 @@
 import {
   appendTimeMsOf,
+  type BatchRun,
   baseOffsetOf,
   type ConnackPacket,
   type ConnectPacket,
@@ -15,19 +16,22 @@ import {
   isControl,
   isDelayed,
   isExpired,
+  isOfQueue,
   nextOffsetOf,
   type Offset,
   type Packet,
   PacketType,
   PolicyTable,
+  RESULTS_PREFIX,
   RETENTION_DEFAULTS,
   type ReadableLevel,
   type RetentionPolicy,
+  RunBuilder,
   releaseOfLevel,
+  STANDARD_FEATURES,
   type StartPosition,
   topicOf,
 } from '@gomq/protocol'
-import { type BatchRun, isOfQueue, RESULTS_PREFIX, RunBuilder, STANDARD_FEATURES } from '@gomq/protocol/internal'
 import { crc32, inflate } from '@gomq/protocol/node'
 import { connectPacket, SeededRandom } from '@gomq/protocol/testing'
 import type { Authorizer } from '../../src/access/authorizer.js'

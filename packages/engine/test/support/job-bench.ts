@@ -1,5 +1,5 @@
+import type { BatchJobs, JobreqPacket, ListedJob } from '@gomq/protocol'
 import { decodeUtf8, type Packet, PacketType, type TransactPacket } from '@gomq/protocol'
-import type { BatchJobs, JobreqPacket, ListedJob } from '@gomq/protocol/internal'
 import { type BatchShape, batchOf } from './client-batch.js'
 import { NATIVE } from './engine-bench.js'
 import { GroupBench, type Handed, type JoinOptions } from './group-bench.js'

@@ -1,5 +1,4 @@
-import { decodeUtf8, PacketType } from '@gomq/protocol'
-import { isJobEnd, type OutputPage, outputItemsOf, type QueuereqPacket } from '@gomq/protocol/internal'
+import { decodeUtf8, isJobEnd, type OutputPage, outputItemsOf, PacketType, type QueuereqPacket } from '@gomq/protocol'
 import type { Handed } from './group-bench.js'
 import { CALLER, idOf } from './job-bench.js'
 import { QUEUE, QueueBench, queueJob } from './queue-bench.js'

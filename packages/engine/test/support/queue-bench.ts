@@ -1,12 +1,14 @@
-import { GomqError, type Packet, PacketType } from '@gomq/protocol'
 import {
   columnOf,
+  GomqError,
   groupOfQueue,
   type JobColumns,
   type JobState,
   type JobTraits,
   jobTopicOf,
-} from '@gomq/protocol/internal'
+  type Packet,
+  PacketType,
+} from '@gomq/protocol'
 import { allowAll } from '../../src/access/authorizer.js'
 import { Principal } from '../../src/access/principal.js'
 import type { Commands } from '../../src/commands.js'
@@ -55,9 +57,7 @@ export class QueueBench extends JobBench {
   }
 
   /** Runs a command. Everything commits. @returns a list that has its answer or its refusal, as soon as there is one */
-  ask<Result>(
-    run: (commands: Commands, reply: (result: Result | GomqError) => void) => void,
-  ): (Result | GomqError)[] {
+  ask<Result>(run: (commands: Commands, reply: (result: Result | GomqError) => void) => void): (Result | GomqError)[] {
     const answers: (Result | GomqError)[] = []
     try {
       this.command((commands) => run(commands, (result) => void answers.push(result)))

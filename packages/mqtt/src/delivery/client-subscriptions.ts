@@ -1,5 +1,4 @@
-import type { Offset } from '@gomq/protocol'
-import type { TopicCaches } from '@gomq/protocol/internal'
+import type { Offset, TopicCaches } from '@gomq/protocol'
 import type { Qos } from '../codec/mqtt-packet.js'
 import type { Requests } from '../requests.js'
 import type { ClientSubscription } from './client-subscription.js'

@@ -1,5 +1,4 @@
-import { type DecodedRecord, encodeUtf8 } from '@gomq/protocol'
-import { packedText } from '@gomq/protocol/internal'
+import { type DecodedRecord, encodeUtf8, packedText } from '@gomq/protocol'
 import { isPacked } from '../mqtt5/message-properties.js'
 
 /**

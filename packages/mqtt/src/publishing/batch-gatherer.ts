@@ -6,10 +6,10 @@ import {
   delayedTopicOf,
   isUtf8,
   MSGPACK_CONTENT_TYPE,
+  NO_PRODUCER,
   type ProducerId,
   type RecordInput,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
 import type { MqttPublish, Will } from '../codec/mqtt-packet.js'
 import { NO_PROPERTIES, type Properties } from '../codec/properties.js'
 import { headersOf } from '../mqtt5/message-properties.js'

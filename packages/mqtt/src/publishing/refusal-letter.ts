@@ -1,5 +1,4 @@
-import { DELAYED_PREFIX, validateTopicName } from '@gomq/protocol'
-import { REFUSED_TOPIC } from '@gomq/protocol/internal'
+import { DELAYED_PREFIX, REFUSED_TOPIC, validateTopicName } from '@gomq/protocol'
 import type { MqttPublish } from '../codec/mqtt-packet.js'
 import { LETTER_BEGINNING_BYTES, LETTER_TOPIC_LENGTH_MAX } from '../limits.js'
 

@@ -1,5 +1,5 @@
 import type { Offset } from '@gomq/protocol'
-import { TopicCaches } from '@gomq/protocol/internal'
+import { TopicCaches } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { ClientSubscription, unpackOptions } from '../../src/delivery/client-subscription.js'
 import { ClientSubscriptions } from '../../src/delivery/client-subscriptions.js'

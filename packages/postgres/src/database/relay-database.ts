@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node'
 import { type Connection, type Connections, connectionsOf, type Listening } from './connections.js'
 import { type Database, transactorOf } from './libraries.js'
 import { type Run, sql } from './statement.js'

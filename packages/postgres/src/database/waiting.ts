@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node'
 import type { Run, Statement } from './statement.js'
 
 /** How long the outbox waits for a connection, or for the answer to a statement, in ms. */

@@ -1,4 +1,4 @@
-import { laneOf } from '@gomq/protocol/internal'
+import { laneOf } from '@gomq/protocol'
 import { handlesOf, type Row, type Sending } from '../entry.js'
 
 /**

@@ -1,6 +1,5 @@
 import type { BrokerView } from '@gomq/client/internal'
-import { GomqError } from '@gomq/protocol'
-import { shown } from '@gomq/protocol/internal'
+import { GomqError, shown } from '@gomq/protocol'
 import { distinct, sql, textsOf } from '../database/statement.js'
 import { CANCELLED } from '../database/tables.js'
 import { idHandleOf, type Row } from '../entry.js'

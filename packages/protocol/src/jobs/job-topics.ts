@@ -1,4 +1,3 @@
-import { DELAYED_PREFIX, topicOfDelayed } from '../batch/delay.js'
 import { BoundedMap } from '../bounded-map.js'
 import { GomqError } from '../errors.js'
 import { GROUP_PRIORITY_MAX } from '../limits.js'

@@ -2,14 +2,36 @@ export { crc32 } from './crc32.js'
 export { deflate, inflate } from './deflate.js'
 export { hideSecretArguments, withoutPasswords } from './hidden-arguments.js'
 export { homePath } from './home-path.js'
-export { joinBytes } from './join-bytes.js'
-export { systemRandom } from './system-random.js'
-export { type CertificateExpectation, certificateComplaint } from './tls/certificate-complaint.js'
-export { TlsAgent } from './tls/tls-agent.js'
-export { CertificateError, openTls, startTls, TLS_VERSION_MIN } from './tls/tls-connection.js'
+export { outputEndEvent, outputEvents } from './http/output-events.js'
+export { chunkJson, packedJson } from './http/packed-json.js'
+export { problemJson } from './http/problem-json.js'
 export {
-  type PemSource,
-  parseCertificates,
-  type TlsSources,
-  tlsCredentials,
-} from './tls/tls-credentials.js'
+  type Events,
+  eventsResponse,
+  HEARTBEAT,
+  HEARTBEAT_INTERVAL_MS,
+  STREAM_HEADERS,
+  sendEvents,
+} from './http/server-sent-events.js'
+export { joinBytes } from './join-bytes.js'
+export { localMembers } from './local-members.js'
+export { readFirstBytes, tlsStartOf } from './read-first-bytes.js'
+export {
+  checkRealTimers,
+  clearImmediate,
+  clearInterval,
+  clearTimeout,
+  immediate,
+  nextTick,
+  queueMicrotask,
+  replaceTimers,
+  setImmediate,
+  setInterval,
+  setTimeout,
+  sleep,
+} from './real-timers.js'
+export { systemRandom } from './system-random.js'
+export { certificateComplaint } from './tls/certificate-complaint.js'
+export { TlsAgent } from './tls/tls-agent.js'
+export { CertificateError, openTls, startTls, TLS_VERSION_MIN, tlsContextOf } from './tls/tls-connection.js'
+export { parseCertificates, type TlsSources, tlsCredentials } from './tls/tls-credentials.js'

@@ -608,4 +608,3 @@ export const TRANSACTED: PacketTable<TransactedPacket> = {
     warning: addedLater(message(GROUP_DETAIL_LENGTH_MAX)),
   },
 }
-

@@ -209,7 +209,7 @@ function paired(filters: readonly unknown[], priorities: readonly unknown[]): un
 }
 
 /** Number of fields that are always written. Later ones are left out from the last specified one on. */
-const FIELDS_MIN = 10
+export const GROUP_FIELDS_MIN = 10
 
 /** Encodes settings for the wire and the disk. Settings that are not specified become null, or are left out. */
 export function toGroupFields(part: GroupSettingsPart): unknown[] {
@@ -217,7 +217,7 @@ export function toGroupFields(part: GroupSettingsPart): unknown[] {
   for (const name of GROUP_SETTING_NAMES) {
     const { slot } = GROUP_SETTINGS[name]
     const value = part[name] ?? null
-    if (value === null && slot >= FIELDS_MIN) continue
+    if (value === null && slot >= GROUP_FIELDS_MIN) continue
     fields[slot] = value === null ? null : fieldOf(name, value)
   }
   return Array.from(fields, (field) => field ?? null)

@@ -1,24 +1,12 @@
-import {
-  Attribute,
-  BatchBuilder,
-  checkBatch,
-  type ErrorCode,
-  epoch,
-  GomqError,
-  isBatchIntact,
-  isHeaderIntact,
-  offset,
-  producerId,
-  sealHeader,
-  stampLeader,
-  stampProducer,
-  writeU16,
-  writeU32,
-  writeU64,
-} from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
+import { BatchBuilder } from '../../src/batch/batch-builder.js'
+import { checkBatch, isBatchIntact, isHeaderIntact } from '../../src/batch/batch-checks.js'
+import { Attribute, sealHeader, stampLeader, stampProducer } from '../../src/batch/header.js'
+import { type ErrorCode, GomqError } from '../../src/errors.js'
+import { epoch, offset, producerId } from '../../src/numbers.js'
+import { writeU16, writeU32, writeU64 } from '../../src/wire/bytes.js'
 import { batchOf, LONG_FACTOR, plainBatch } from '../arbitraries.js'
 
 const bounds = { messageBytesMax: 1000 }

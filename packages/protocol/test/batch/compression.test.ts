@@ -1,48 +1,42 @@
+import { crc32, deflate, inflate } from '@gomq/protocol/node'
+import { SeededRandom } from '@gomq/protocol/testing'
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { BatchBuilder } from '../../src/batch/batch-builder.js'
+import { checkBatch, isBatchIntact } from '../../src/batch/batch-checks.js'
+import { partOfBatch, recordBytesOf, recordsBytesOf, recordsWithin } from '../../src/batch/batch-part.js'
 import {
-  Attribute,
-  BatchBuilder,
-  baseOffsetOf,
-  bodyCrc,
   Compression,
-  checkBatch,
   compressionOf,
-  DEFLATE_RATIO_MAX,
-  DeliveredRecords,
   deflatedBatch,
-  epoch,
-  epochOf,
-  firstSequenceOf,
-  GomqError,
-  INFLATED_BATCH_BYTES_MAX,
   type Inflate,
   inflatedBatch,
   inflatedBatchBytesOf,
   inflatedRecordsBytesOf,
-  isBatchIntact,
-  offset,
-  partOfBatch,
-  producerEpochOf,
-  producerId,
-  producerIdOf,
-  type RecordInput,
   readableBatch,
-  readU32,
-  recordBytesOf,
+} from '../../src/batch/compression.js'
+import { DeliveredRecords } from '../../src/batch/delivered-records.js'
+import {
+  Attribute,
+  baseOffsetOf,
+  bodyCrc,
+  epochOf,
+  firstSequenceOf,
+  producerEpochOf,
+  producerIdOf,
   recordCountOf,
-  recordsBytesOf,
   recordsStartOf,
-  recordsWithin,
   sealHeader,
   stampLeader,
   stampProducer,
   syncedOffsetOf,
   tableStartOf,
-  writeU32,
-} from '@gomq/protocol'
-import { crc32, deflate, inflate } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
-import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+} from '../../src/batch/header.js'
+import type { RecordInput } from '../../src/batch/record.js'
+import { GomqError } from '../../src/errors.js'
+import { DEFLATE_RATIO_MAX, INFLATED_BATCH_BYTES_MAX } from '../../src/limits.js'
+import { epoch, offset, producerId } from '../../src/numbers.js'
+import { readU32, writeU32 } from '../../src/wire/bytes.js'
 import { anyRecord, anyTopic, batchOf, isDecodedFrom, LONG_FACTOR } from '../arbitraries.js'
 
 const bounds = { messageBytesMax: 4 * 1024 * 1024 }

@@ -1,16 +1,12 @@
-import {
-  Attribute,
-  DeliveredRecords,
-  GomqError,
-  NO_OFFSET,
-  partOfBatch,
-  stampUnlogged,
-  writeU16,
-  writeU32,
-} from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
+import { partOfBatch } from '../../src/batch/batch-part.js'
+import { DeliveredRecords } from '../../src/batch/delivered-records.js'
+import { Attribute, stampUnlogged } from '../../src/batch/header.js'
+import { GomqError } from '../../src/errors.js'
+import { NO_OFFSET } from '../../src/numbers.js'
+import { writeU16, writeU32 } from '../../src/wire/bytes.js'
 import { LONG_FACTOR, plainBatch } from '../arbitraries.js'
 
 describe('DeliveredRecords', () => {

@@ -1,13 +1,15 @@
+import { crc32 } from '@gomq/protocol/node'
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { BatchBuilder } from '../../src/batch/batch-builder.js'
+import { checkBatch } from '../../src/batch/batch-checks.js'
 import {
   Attribute,
   appendTimeMsOf,
   attributesOf,
-  BatchBuilder,
   baseOffsetOf,
   bodyCrcOf,
-  checkBatch,
   clearRetain,
-  epoch,
   epochOf,
   firstSequenceOf,
   HEADER_BYTES,
@@ -15,9 +17,7 @@ import {
   isControl,
   KNOWN_ATTRIBUTES,
   nextOffsetOf,
-  offset,
   producerEpochOf,
-  producerId,
   producerIdOf,
   qosOf,
   recordsStartOf,
@@ -26,10 +26,8 @@ import {
   stampProducer,
   syncedOffsetOf,
   tableStartOf,
-} from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
-import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+} from '../../src/batch/header.js'
+import { epoch, offset, producerId } from '../../src/numbers.js'
 import { plainBatch } from '../arbitraries.js'
 
 describe('the batch header', () => {

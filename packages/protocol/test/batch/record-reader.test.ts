@@ -1,8 +1,11 @@
-import { decodeRecord, encodeMsgpack, GomqError, recordBytesBound, writeRecord } from '@gomq/protocol'
-import { lacksKey } from '@gomq/protocol/internal'
+import { lacksKey } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { decodeRecord } from '../../src/batch/record-reader.js'
+import { recordBytesBound, writeRecord } from '../../src/batch/record-writer.js'
+import { GomqError } from '../../src/errors.js'
+import { encodeMsgpack } from '../../src/wire/msgpack.js'
 import { anyRecord, isDecodedFrom, LONG_FACTOR } from '../arbitraries.js'
 
 const decode = (bytes: Uint8Array) => decodeRecord(bytes, 0, bytes.byteLength)

@@ -1,6 +1,7 @@
-import { decodeMsgpack, recordBytesBound, writeRecord } from '@gomq/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { recordBytesBound, writeRecord } from '../../src/batch/record-writer.js'
+import { decodeMsgpack } from '../../src/wire/msgpack.js'
 import { anyRecord, isSame, LONG_FACTOR } from '../arbitraries.js'
 
 describe('writeRecord', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { jobTopicOf, jobTraitsOf, levelOfTraits } from '../../src/jobs/job-topics.js'
+import { jobTopicOf, jobTraitsOf } from '../../src/jobs/job-topics.js'
 import { JOB_TRAITS, type JobTraits } from '../../src/jobs/job-trait-table.js'
 
 const GROUP = '$queues/emails'
@@ -21,4 +21,3 @@ test.each<[JobTraits, string]>([
 test('each trait has a position of its own, and none is skipped', () => {
   expect(new Set(JOB_TRAITS.map(({ position }) => position))).toEqual(new Set(JOB_TRAITS.keys()))
 })
-

@@ -1,3 +1,4 @@
+import { describe, expect, test } from 'vitest'
 import {
   bool,
   bytes,
@@ -11,8 +12,7 @@ import {
   ranges,
   text,
   u32,
-} from '@gomq/protocol'
-import { describe, expect, test } from 'vitest'
+} from '../../src/packets/field.js'
 
 const malformed = expect.objectContaining({ code: 'MALFORMED_FRAME' })
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type DedupeOptions, dedupeFrom } from '../../src/index.js'
+import { type DedupeOptions, dedupeFrom } from '../../src/settings/dedupe-options.js'
 
 test.each<[DedupeOptions, RegExp]>([
   [{ replace: true }, /replace needs a dedupeId/],

@@ -4,11 +4,11 @@ import {
   fromGroupFields,
   GomqError,
   type GroupSettingsPart,
+  storedGroupSettings,
   toGroupFields,
   validateGroupName,
   validateRetryDelay,
 } from '@gomq/protocol'
-import { storedGroupSettings } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
 
 const orders = completeGroupSettings('billing', { filters: ['orders/#'] })

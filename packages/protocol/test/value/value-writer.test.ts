@@ -1,14 +1,10 @@
-import {
-  bytesOf,
-  encodeMsgpack,
-  GomqError,
-  packValue,
-  unpackValue,
-  VALUE_DEPTH_MAX,
-  VALUE_ELEMENTS_MAX,
-} from '@gomq/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { GomqError } from '../../src/errors.js'
+import { VALUE_DEPTH_MAX, VALUE_ELEMENTS_MAX } from '../../src/limits.js'
+import { unpackValue } from '../../src/value/value-reader.js'
+import { bytesOf, packValue } from '../../src/value/value-writer.js'
+import { encodeMsgpack } from '../../src/wire/msgpack.js'
 
 const returned = (value: unknown) => unpackValue(packValue(value))
 const refusal = (message: string | RegExp) =>

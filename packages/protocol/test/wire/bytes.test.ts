@@ -1,3 +1,5 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
 import {
   concatBytes,
   equalBytes,
@@ -8,9 +10,7 @@ import {
   writeU16,
   writeU32,
   writeU64,
-} from '@gomq/protocol'
-import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+} from '../../src/wire/bytes.js'
 
 describe('little-endian numbers', () => {
   test('are the same as with DataView at any position', () => {

@@ -1,7 +1,7 @@
-import { crc32Table } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { crc32Table } from '../../src/wire/crc32.js'
 
 test('the checksum of "123456789" is 0xcbf43926, the check value of CRC-32/ISO-HDLC', () => {
   expect(crc32Table(new TextEncoder().encode('123456789'))).toBe(0xcbf43926)

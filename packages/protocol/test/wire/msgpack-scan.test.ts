@@ -1,8 +1,11 @@
-import { encodeMsgpack, GomqError, MSGPACK_DEPTH_MAX, MSGPACK_ELEMENTS_MAX, scanMsgpack } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import fc from 'fast-check'
 import { Unpackr } from 'msgpackr'
 import { describe, expect, test } from 'vitest'
+import { GomqError } from '../../src/errors.js'
+import { MSGPACK_DEPTH_MAX, MSGPACK_ELEMENTS_MAX } from '../../src/limits.js'
+import { encodeMsgpack } from '../../src/wire/msgpack.js'
+import { scanMsgpack } from '../../src/wire/msgpack-scan.js'
 import { anyBytes, anyText, LONG_FACTOR } from '../arbitraries.js'
 
 const anyValue = fc.letrec<{ value: unknown }>((tie) => ({

@@ -1,7 +1,7 @@
-import { decodeUtf8, encodeUtf8, isUtf8, utf8Bytes, writeUtf8 } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { decodeUtf8, encodeUtf8, isUtf8, utf8Bytes, writeUtf8 } from '../../src/wire/utf8.js'
 import { anyText, LONG_FACTOR } from '../arbitraries.js'
 
 describe('UTF-8', () => {

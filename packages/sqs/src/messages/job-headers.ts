@@ -1,6 +1,6 @@
-import type { TakenItem } from '@gomq/api/internal'
+import type { TakenItem } from '@gomq/api'
 import type { Headers } from '@gomq/protocol'
-import { COPY_HEADERS, queueOf, SQS_HEADER_PREFIX } from '@gomq/protocol/internal'
+import { COPY_HEADERS, queueOf, SQS_HEADER_PREFIX } from '@gomq/protocol'
 import { arnOf } from '../queues/addresses.js'
 import { typeOf } from './job-type.js'
 import { brokenRuleOf, type MessageAttribute } from './message-attributes.js'

@@ -1,6 +1,5 @@
-import type { TakenItem } from '@gomq/api/internal'
-import { CONTENT_TYPE_HEADER } from '@gomq/protocol'
-import { jobTopicOf } from '@gomq/protocol/internal'
+import type { TakenItem } from '@gomq/api'
+import { CONTENT_TYPE_HEADER, jobTopicOf } from '@gomq/protocol'
 
 const KIND_ATTRIBUTE = 'gomq-kind'
 

@@ -1,4 +1,4 @@
-import type { ReceiptAnswer, SettleItem } from '@gomq/api/internal'
+import type { ReceiptAnswer, SettleItem } from '@gomq/api'
 import { GomqError } from '@gomq/protocol'
 import type { Action } from '../action.js'
 import { VISIBILITY_SEC_MAX } from '../limits.js'

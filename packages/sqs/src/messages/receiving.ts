@@ -1,4 +1,4 @@
-import type { TakenItem } from '@gomq/api/internal'
+import type { TakenItem } from '@gomq/api'
 import type { Call } from '../action.js'
 import { md5 } from '../digest.js'
 import { BATCH_ENTRIES_MAX, VISIBILITY_SEC_MAX, WAIT_SEC_MAX } from '../limits.js'

@@ -1,5 +1,5 @@
-import type { CheckedInputOf } from '@gomq/api/internal'
-import { TENANT_BYTES_MAX } from '@gomq/protocol/internal'
+import type { CheckedInputOf } from '@gomq/api'
+import { TENANT_BYTES_MAX } from '@gomq/protocol'
 import type { Call } from '../action.js'
 import { md5, sha256 } from '../digest.js'
 import { DELAY_SEC_MAX, MESSAGE_BYTES_MAX } from '../limits.js'

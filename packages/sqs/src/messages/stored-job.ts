@@ -1,4 +1,4 @@
-import type { AnswerOf } from '@gomq/api/internal'
+import type { AnswerOf } from '@gomq/api'
 import { GomqError } from '@gomq/protocol'
 import type { QueuePort } from '../queue-port.js'
 

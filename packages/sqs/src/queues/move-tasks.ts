@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { GomqError } from '@gomq/protocol'
-import { COPY_HEADERS, jobIdIn, nameInArn, queueOf } from '@gomq/protocol/internal'
+import { COPY_HEADERS, GomqError, jobIdIn, nameInArn, queueOf } from '@gomq/protocol'
 import type { Action } from '../action.js'
 import { MOVE_TASKS_MAX, MOVES_PER_SEC_MAX } from '../limits.js'
 import { headersAfterMove, metadataOf } from '../messages/job-headers.js'

@@ -1,5 +1,12 @@
-import { GomqError, GROUP_ATTEMPTS_MAX, type GroupSettings } from '@gomq/protocol'
-import { groupOfQueue, parseRedrivePolicy, RETENTION_SEC, tenantLevelOf } from '@gomq/protocol/internal'
+import {
+  GomqError,
+  GROUP_ATTEMPTS_MAX,
+  type GroupSettings,
+  groupOfQueue,
+  parseRedrivePolicy,
+  RETENTION_SEC,
+  tenantLevelOf,
+} from '@gomq/protocol'
 import type { Action, Call } from '../action.js'
 import { LISTED_QUEUES_MAX } from '../limits.js'
 import type { QueuePort } from '../queue-port.js'

@@ -1,6 +1,11 @@
-import type { SomeGroupSettings } from '@gomq/api/internal'
-import { GROUP_ACK_TIMEOUT_MS_MIN, GROUP_ATTEMPTS_MAX, type GroupSettings } from '@gomq/protocol'
-import { parseRedrivePolicy, RETENTION_SEC } from '@gomq/protocol/internal'
+import type { SomeGroupSettings } from '@gomq/api'
+import {
+  GROUP_ACK_TIMEOUT_MS_MIN,
+  GROUP_ATTEMPTS_MAX,
+  type GroupSettings,
+  parseRedrivePolicy,
+  RETENTION_SEC,
+} from '@gomq/protocol'
 import { DELAY_SEC_MAX, MESSAGE_BYTES_MAX, VISIBILITY_SEC_MAX, WAIT_SEC_MAX } from '../limits.js'
 import { SqsError, shortened } from '../sqs-error.js'
 import { isFifo } from './addresses.js'

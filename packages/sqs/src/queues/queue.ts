@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { groupOfQueue, RETENTION_SEC, type RedrivePolicy, redrivePolicyOf, retentionOf } from '@gomq/protocol/internal'
+import { groupOfQueue, RETENTION_SEC, type RedrivePolicy, redrivePolicyOf, retentionOf } from '@gomq/protocol'
 import type { Call } from '../action.js'
 import type { QueuePort } from '../queue-port.js'
 import { invalidValue, missing, noSuchQueue } from '../sqs-error.js'

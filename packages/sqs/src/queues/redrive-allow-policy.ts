@@ -1,4 +1,4 @@
-import { nameInArn } from '@gomq/protocol/internal'
+import { nameInArn } from '@gomq/protocol'
 
 /** Most source queues that a policy names, as at Amazon. */
 const SOURCES_MAX = 10

@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap } from '@gomq/protocol'
 import { KNOWN_KEYS_MAX } from '../limits.js'
 import { SqsError } from '../sqs-error.js'
 import type { SqsRequest } from '../wire/protocol.js'

@@ -1,5 +1,4 @@
-import { completeGroupSettings } from '@gomq/protocol'
-import { REDRIVE_LABEL, redrivePolicyOf } from '@gomq/protocol/internal'
+import { completeGroupSettings, REDRIVE_LABEL, redrivePolicyOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { checkRedriveAllowed } from '../../src/queues/queue.js'
 import { parseAllowPolicy } from '../../src/queues/redrive-allow-policy.js'

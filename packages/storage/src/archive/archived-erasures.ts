@@ -1,5 +1,4 @@
-import { baseOffsetOf, type Crc32, type Inflate, isControl, nextOffsetOf, OffsetRanges } from '@gomq/protocol'
-import { keepOnly } from '@gomq/protocol/internal'
+import { baseOffsetOf, type Crc32, type Inflate, isControl, keepOnly, nextOffsetOf, OffsetRanges } from '@gomq/protocol'
 import { folderPrefix, numbersName, numbersOf } from './archive-keys.js'
 import { type ArchivedLog, badObject, getRecord, putRecord } from './archive-record.js'
 

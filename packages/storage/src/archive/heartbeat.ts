@@ -1,5 +1,5 @@
 import { logPrefix } from './archive-keys.js'
-import { type ArchivedLog, getRecord, putRecord } from './archive-record.js'
+import { type ArchivedLog, putRecord } from './archive-record.js'
 
 /** The last sign of life of the broker that writes a log to the archive. */
 export interface SignOfLife {
@@ -12,4 +12,3 @@ export interface SignOfLife {
 export function putSignOfLife(log: ArchivedLog, { brokerId, atMs }: SignOfLife): Promise<void> {
   return putRecord(log, `${logPrefix(log.logId)}alive`, [brokerId, atMs])
 }
-

@@ -1,6 +1,7 @@
 import {
   Attribute,
   attributesOf,
+  compactionKeyOf,
   type DecodedRecord,
   decodeRecord,
   GomqError,
@@ -11,7 +12,6 @@ import {
   recordsStartOf,
   topicOf,
 } from '@gomq/protocol'
-import { compactionKeyOf } from '@gomq/protocol/internal'
 import type { WalkContext } from './batch-reader.js'
 
 /** Decompresses a batch if the context can, which takes at most 1 MiB. */

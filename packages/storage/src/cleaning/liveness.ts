@@ -5,12 +5,13 @@ import {
   baseOffsetOf,
   isControl,
   isDelayed,
+  isOfQueue,
   nextOffsetOf,
   type Offset,
+  RESULTS_PREFIX,
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { EXPIRY_MARGIN_MS } from '../limits.js'
 import type { BatchReader, WalkContext } from './batch-reader.js'
 import { decompressed, hasTombstone } from './batch-records.js'

@@ -1,5 +1,4 @@
-import { deflatedBatch, isControl, type Offset, recordBytesOf, recordsStartOf } from '@gomq/protocol'
-import { keepOnly } from '@gomq/protocol/internal'
+import { deflatedBatch, isControl, keepOnly, type Offset, recordBytesOf, recordsStartOf } from '@gomq/protocol'
 import { joinedEpochStarts } from '../format/epoch-start.js'
 import { DECOMPRESSED_SEGMENT_BYTES_MAX } from '../limits.js'
 import { type CleanedSegment, CleanedSegmentWriter } from '../segment/cleaned-segment-writer.js'

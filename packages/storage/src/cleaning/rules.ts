@@ -1,5 +1,14 @@
-import { invariant, type Offset, PolicyTable, type RetentionPolicy, topicMatches } from '@gomq/protocol'
-import { type FormerFloor, FormerFloors, type OffsetPage, visitOffsetPage } from '@gomq/protocol/internal'
+import {
+  type FormerFloor,
+  FormerFloors,
+  invariant,
+  type Offset,
+  type OffsetPage,
+  PolicyTable,
+  type RetentionPolicy,
+  topicMatches,
+  visitOffsetPage,
+} from '@gomq/protocol'
 
 /** Topics that keep their messages longer than the other topics of their policy. */
 export interface KeptTopics {

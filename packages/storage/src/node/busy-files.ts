@@ -1,4 +1,4 @@
-import { sleep } from '@gomq/protocol/node/internal'
+import { sleep } from '@gomq/protocol/node'
 
 /** First and longest pause between two attempts. */
 const PAUSE_MS_MIN = 10

@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { sleep } from '@gomq/protocol/node/internal'
+import { sleep } from '@gomq/protocol/node'
 import { isSystemError } from '../file-system.js'
 
 /** First and longest pause between two attempts to open a file. */

@@ -1,3 +1,4 @@
-export { DescriptorWait, type DescriptorWaitOptions } from './descriptor-wait.js'
+export { isUrl, openStore } from './archive/open-store.js'
+export { DescriptorWait } from './descriptor-wait.js'
 export { nodeFileSystem, PRIVATE_MODE } from './node-file-system.js'
-export { createWorkerCleaner, type WorkerCleaner, type WorkerCleanerOptions } from './worker-cleaner.js'
+export { createWorkerCleaner } from './worker-cleaner.js'

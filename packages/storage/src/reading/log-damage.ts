@@ -1,5 +1,4 @@
-import { GomqError, type Offset } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
+import { errorMessage, GomqError, type Offset } from '@gomq/protocol'
 import { isSystemError } from '../file-system.js'
 import type { LogState } from '../log-state.js'
 import { remedyOf, type Segment } from '../segment/segment.js'

@@ -1,1 +1,1 @@
-export { SimDisk, type SimFaults } from './sim-disk.js'
+export { SimDisk } from './sim-disk.js'

@@ -1,13 +1,13 @@
 import {
   appendTimeMsOf,
   continuesUnit,
+  errorMessage,
   GomqError,
   InvariantError,
   nextOffsetOf,
   type Offset,
   sealHeader,
 } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
 import { type Checkpoint, writeCheckpoint } from '../checkpoint.js'
 import type { DirectoryLock, FileHandle } from '../file-system.js'
 import { CHECKPOINT_INTERVAL_BYTES, SMALL_ROUND_BYTES_MAX, SYNCED_BATCHES_PER_TURN } from '../limits.js'

@@ -1,5 +1,5 @@
 import type { Offset } from '@gomq/protocol'
-import { OffsetSet } from '@gomq/protocol/internal'
+import { OffsetSet } from '@gomq/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { RuleBook } from '../../src/cleaning/rules.js'

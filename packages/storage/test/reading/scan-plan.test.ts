@@ -1,5 +1,4 @@
-import { attributesOf, baseOffsetOf, concatBytes, nextOffsetOf, type Offset, topicOf } from '@gomq/protocol'
-import { BatchRun } from '@gomq/protocol/internal'
+import { attributesOf, BatchRun, baseOffsetOf, concatBytes, nextOffsetOf, type Offset, topicOf } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'

@@ -68,14 +68,17 @@ test("the package `gomq`, the chart, the manifest and the commands of the manual
   expect(new Set(named)).toEqual(new Set([release]))
 })
 
-test('a package pins exactly each package whose `/internal` it imports', () => {
+test('a package pins exactly each package of which it imports what users are not promised', () => {
   const pairs = new Set(
     sources
       // The console is published only as a bundle.
       .filter(({ home }) => home !== 'apps/console')
       .flatMap(({ home, imports }) =>
         imports.flatMap(
-          ({ specifier }) => specifier.match(/^@gomq\/\w+(?=.*\/internal$)/)?.map((name) => `${home} ${name}`) ?? [],
+          ({ specifier }) =>
+            specifier
+              .match(/^@gomq\/(?:client(?=\/internal$)|protocol|api|storage|engine|cluster|mqtt|sqs)/)
+              ?.map((name) => `${home} ${name}`) ?? [],
         ),
       ),
   )

@@ -33,13 +33,11 @@ export const directions: Rule = (tree) => {
             '/postgres',
             '/testing',
             '/internal',
-            '/node/internal',
-            '/testing/internal',
-            '/archive/internal',
+            '/archive',
           ].includes(entryPoint)
         )
           refuse(
-            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './postgres', './testing', './internal', './node/internal', './testing/internal' and './archive/internal'`,
+            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './postgres', './testing', './internal' and './archive'`,
           )
         if (allowed !== undefined && !allowed.includes(ours))
           refuse(`'${specifier}': ${file.home} knows only ${allowed.join(', ') || 'itself'}`)

@@ -1,4 +1,4 @@
-import { shown } from '@gomq/protocol/internal'
+import { shown } from '@gomq/protocol'
 import { plainField, RANGES, WEEKDAYS } from './cron-field.js'
 import { FIELDS, refusal } from './refusal.js'
 

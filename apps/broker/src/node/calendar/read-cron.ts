@@ -1,5 +1,5 @@
 import type { CronTimes } from '@gomq/engine'
-import { shown } from '@gomq/protocol/internal'
+import { shown } from '@gomq/protocol'
 import { plainCron } from './cron-dialects.js'
 import { runAfter } from './next-run.js'
 import { refusal } from './refusal.js'

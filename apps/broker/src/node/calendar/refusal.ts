@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { shown } from '@gomq/protocol/internal'
+import { GomqError, shown } from '@gomq/protocol'
 
 /** The fields of a cron expression in their order, for error messages. */
 export const FIELDS = 'minute, hour, day of month, month, day of week'

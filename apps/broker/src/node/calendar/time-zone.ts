@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { shown } from '@gomq/protocol/internal'
+import { GomqError, shown } from '@gomq/protocol'
 import { zoneRules } from './zone-rules.js'
 
 /** Abbreviations that have one common meaning, which is also the meaning that Node.js gives them. */

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { clearImmediate, clearTimeout, setImmediate, setTimeout } from '@gomq/protocol/node/internal'
+import { clearImmediate, clearTimeout, setImmediate, setTimeout } from '@gomq/protocol/node'
 import type { Scheduler, Timer } from '../../scheduler.js'
 import { SteadyClock } from './steady-clock.js'
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
-import { durationText, parseDuration, parseSize, sizeText } from '@gomq/api/internal'
+import { durationText, parseDuration, parseSize, sizeText } from '@gomq/api'
 import {
   decodeFileText,
   decodePasswordFile,

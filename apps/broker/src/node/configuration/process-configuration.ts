@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { isatty } from 'node:tty'
-import { decodeFileText, GomqError } from '@gomq/protocol'
-import { unmarkVariables } from '@gomq/protocol/internal'
+import { decodeFileText, GomqError, unmarkVariables } from '@gomq/protocol'
 import { hideSecretArguments } from '@gomq/protocol/node'
 import { DiagnosticOutput } from '../logging/diagnostic-output.js'
 import { memoryLimit } from '../memory-limit.js'

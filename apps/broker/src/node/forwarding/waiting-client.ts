@@ -1,4 +1,4 @@
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node'
 import type { Wire, WireHandler } from '../../clients/wire.js'
 import type { Translator } from '../../protocols/protocol.js'
 

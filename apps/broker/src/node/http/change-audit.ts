@@ -1,5 +1,5 @@
-import { OPERATIONS } from '@gomq/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { OPERATIONS } from '@gomq/api'
+import { isOfQueue } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
 import { logChange } from '../../audited-change.js'
 import type { Broker } from '../../broker.js'

@@ -1,6 +1,6 @@
 import type { ClientRequest } from 'node:http'
 import type { Epoch } from '@gomq/protocol'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { clearInterval, setInterval } from '@gomq/protocol/node'
 import type { Broker } from '../../broker.js'
 
 /** Interval between checks of which broker leads. */

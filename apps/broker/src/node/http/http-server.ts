@@ -1,4 +1,4 @@
-import type { RequiredPermission } from '@gomq/api/internal'
+import type { RequiredPermission } from '@gomq/api'
 import { InvariantError } from '@gomq/protocol'
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify'
 import { isAudited } from '../../audited-change.js'

@@ -1,6 +1,6 @@
 import { createHash, createHmac } from 'node:crypto'
-import { type Field, KEYED_METHODS_HEADER, KEYS_SINCE_HEADER } from '@gomq/api/internal'
-import { withheldAnswer } from '@gomq/engine/internal'
+import { type Field, KEYED_METHODS_HEADER, KEYS_SINCE_HEADER } from '@gomq/api'
+import { withheldAnswer } from '@gomq/engine'
 import { decodeUtf8, type ErrorCode, encodeUtf8, GomqError } from '@gomq/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../broker.js'

@@ -1,4 +1,4 @@
-import { setTimeout } from '@gomq/protocol/node/internal'
+import { setTimeout } from '@gomq/protocol/node'
 
 /** Time after which the module is loaded if nothing has used it. */
 const LOADED_AFTER_MS = 1_000

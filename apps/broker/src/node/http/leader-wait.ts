@@ -1,4 +1,4 @@
-import { setTimeout } from '@gomq/protocol/node/internal'
+import { setTimeout } from '@gomq/protocol/node'
 
 /** The pause between two attempts grows with the outage, within these milliseconds. */
 const PAUSE_MS_MIN = 20

@@ -1,5 +1,5 @@
-import type { JsonSchema, RequiredPermission } from '@gomq/api/internal'
-import { bodySchema, type FieldTable } from '@gomq/api/internal'
+import type { JsonSchema, RequiredPermission } from '@gomq/api'
+import { bodySchema, type FieldTable } from '@gomq/api'
 import { GOMQ_VERSION } from '../version.js'
 import { PROBLEM_SCHEMA, PROBLEM_TYPE } from './problem.js'
 import type { Route, RouteAnswer } from './route.js'

@@ -1,4 +1,4 @@
-import type { FieldTable, JsonSchema, RequiredPermission } from '@gomq/api/internal'
+import type { FieldTable, JsonSchema, RequiredPermission } from '@gomq/api'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { RequestMemory } from '../operations/stored-change.js'
 

@@ -1,5 +1,5 @@
 import type { EventEmitter } from 'node:events'
-import { reserveDepthOf, TableReserve, UsageByUser } from '@gomq/engine/internal'
+import { reserveDepthOf, TableReserve, UsageByUser } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 
 /** Shares of the HTTP connections for all requests that wait, and for those among them that are no worker's. */

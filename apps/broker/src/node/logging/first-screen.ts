@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { shellOption } from '@gomq/protocol/internal'
+import { shellOption } from '@gomq/protocol'
 import { withoutControls } from '../../printable.js'
 import { type Endpoint, formatEndpoint } from '../configuration/option-parsers.js'
 import { OPTIONS } from '../configuration/option-table.js'

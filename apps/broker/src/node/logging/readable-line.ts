@@ -1,4 +1,4 @@
-import { queueBehind, queueChangeText } from '@gomq/protocol/internal'
+import { queueBehind, queueChangeText } from '@gomq/protocol'
 import { QUEUE_LINES } from '../../group-lines.js'
 import { withoutControls } from '../../printable.js'
 

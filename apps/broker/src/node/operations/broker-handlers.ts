@@ -1,4 +1,4 @@
-import type { BrokerInfo, ClusterInfo } from '@gomq/api/internal'
+import type { BrokerInfo, ClusterInfo } from '@gomq/api'
 import type { BrokerStatus } from '@gomq/cluster'
 import type { Broker } from '../../broker.js'
 import { StatsHistory } from '../../measuring/stats-history.js'

@@ -1,4 +1,4 @@
-import type { Commands } from '@gomq/engine/internal'
+import type { Commands } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
 

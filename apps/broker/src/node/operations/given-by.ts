@@ -1,4 +1,4 @@
-import type { Reply } from '@gomq/engine/internal'
+import type { Reply } from '@gomq/engine'
 import type { Caller } from './handler.js'
 
 /** Adds to the reply of a command who gives it. The jobs that the command cancels keep that name. */

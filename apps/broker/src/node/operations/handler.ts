@@ -1,4 +1,4 @@
-import type { AnswerOf, CheckedInputOf, OperationName } from '@gomq/api/internal'
+import type { AnswerOf, CheckedInputOf, OperationName } from '@gomq/api'
 import { type ErrorCode, GomqError } from '@gomq/protocol'
 import type { PublishRequest } from './messages/publish-request.js'
 import type { Requester } from './requester.js'

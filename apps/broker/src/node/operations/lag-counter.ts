@@ -1,6 +1,5 @@
-import type { Backlog } from '@gomq/api/internal'
-import type { SubscriptionView } from '@gomq/engine'
-import type { SubscriptionProgress } from '@gomq/engine/internal'
+import type { Backlog } from '@gomq/api'
+import type { SubscriptionProgress, SubscriptionView } from '@gomq/engine'
 import { filtersOverlap, type Offset, topicMatches } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import type { Broker } from '../../broker.js'

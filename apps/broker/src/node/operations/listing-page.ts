@@ -1,4 +1,4 @@
-import type { Page } from '@gomq/api/internal'
+import type { Page } from '@gomq/api'
 import { LongWork } from './long-work.js'
 
 /** Number of names between two checks of the clock. */

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { immediate } from '@gomq/protocol/node/internal'
+import { immediate } from '@gomq/protocol/node'
 
 /** Time that all long requests together may use in one turn of the event loop. */
 const TURN_MS = 1

@@ -1,5 +1,5 @@
-import { BoundedMap } from '@gomq/protocol/internal'
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { BoundedMap } from '@gomq/protocol'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node'
 import { onlyIf, smallestAbove } from './listing-page.js'
 import { LongWork } from './long-work.js'
 

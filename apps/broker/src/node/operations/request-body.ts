@@ -1,4 +1,4 @@
-import { type FieldTable, type Parsed, parseFields, refuse } from '@gomq/api/internal'
+import { type FieldTable, type Parsed, parseFields, refuse } from '@gomq/api'
 
 /**
  * Parses the fields of a JSON body.

@@ -1,8 +1,7 @@
-import type { RequiredPermission } from '@gomq/api/internal'
-import { allowAll, type Identity, type UserAuthorizer } from '@gomq/engine'
-import { Principal, type Right } from '@gomq/engine/internal'
+import type { RequiredPermission } from '@gomq/api'
+import { allowAll, type Identity, Principal, type Right, type UserAuthorizer } from '@gomq/engine'
 import { GomqError, invariant } from '@gomq/protocol'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { clearInterval, setInterval } from '@gomq/protocol/node'
 
 /** Permissions that the route itself must check, since only it knows the topics. */
 const ASKED_BY_ROUTE: ReadonlySet<RequiredPermission> = new Set<RequiredPermission>([

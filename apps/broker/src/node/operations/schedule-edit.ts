@@ -1,4 +1,4 @@
-import type { CheckedInputOf } from '@gomq/api/internal'
+import type { CheckedInputOf } from '@gomq/api'
 import type { Schedule } from '@gomq/engine'
 import {
   Attribute,
@@ -6,13 +6,15 @@ import {
   BatchBuilder,
   CONTENT_TYPE_HEADER,
   decodeRecord,
+  groupOfQueue,
   MSGPACK_CONTENT_TYPE,
+  NO_PRODUCER,
+  queueOf,
   recordsStartOf,
   type ScheduleSettings,
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { groupOfQueue, NO_PRODUCER, queueOf } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import type { Broker } from '../../broker.js'
 import { checkPublisher, parsePublish } from './messages/publish-request.js'

@@ -1,8 +1,8 @@
-import { type CheckedInputOf, refuse, type ScheduleDetails } from '@gomq/api/internal'
+import { type CheckedInputOf, refuse, type ScheduleDetails } from '@gomq/api'
 import type { Schedule } from '@gomq/engine'
-import { type AnsweredSchedule, mayChangeSchedule, maySeeSchedule, scheduleGuard } from '@gomq/engine/internal'
-import { GomqError, topicOf } from '@gomq/protocol'
+import { type AnsweredSchedule, mayChangeSchedule, maySeeSchedule, scheduleGuard } from '@gomq/engine'
 import {
+  GomqError,
   groupOfQueue,
   hasNextRun,
   ignoredChange,
@@ -11,7 +11,8 @@ import {
   NO_PRODUCER,
   queueOf,
   scheduleOfQueue,
-} from '@gomq/protocol/internal'
+  topicOf,
+} from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
 import type { Handlers } from './handler.js'
 import { answerPage, nameOf, sortedAbove } from './listing-page.js'

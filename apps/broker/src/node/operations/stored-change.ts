@@ -1,5 +1,5 @@
-import type { OperationName } from '@gomq/api/internal'
-import type { Commands, Reply } from '@gomq/engine/internal'
+import type { OperationName } from '@gomq/api'
+import type { Commands, Reply } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
 import { commandAnswer } from './command-answer.js'

@@ -1,6 +1,5 @@
-import { type CheckedPage, type NewUser, permissionsIn, type TokenInfo, type UserInfo } from '@gomq/api/internal'
-import { ANONYMOUS, type Role, type Token, type User, type UserChange, type Users } from '@gomq/engine'
-import { isOidcSecret } from '@gomq/engine/internal'
+import { type CheckedPage, type NewUser, permissionsIn, type TokenInfo, type UserInfo } from '@gomq/api'
+import { ANONYMOUS, isOidcSecret, type Role, type Token, type User, type UserChange, type Users } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
 import type { Authentication } from '../../clients/authentication.js'

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
-import { readFirstBytes } from '@gomq/protocol/node/internal'
+import { readFirstBytes } from '@gomq/protocol/node'
 import { type ClientOrigin, originOf } from './client-origin.js'
 import { mayBeProxyHeader, parseProxyHeader } from './proxy-header.js'
 

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { TABLE_RESERVE_SHARE } from '@gomq/engine/internal'
+import { TABLE_RESERVE_SHARE } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 import { isLoopback } from '../configuration/loopback.js'
 import { remoteOf } from '../origin/client-origin.js'

@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { joinBytes } from '@gomq/protocol/node'
-import { setTimeout } from '@gomq/protocol/node/internal'
+import { joinBytes, setTimeout } from '@gomq/protocol/node'
 import type { TimeSlicer } from '../../clients/time-slicer.js'
 import type { Wire, WireHandler } from '../../clients/wire.js'
 import { originOf, remoteOf } from '../origin/client-origin.js'

@@ -1,4 +1,4 @@
-import { setImmediate } from '@gomq/protocol/node/internal'
+import { setImmediate } from '@gomq/protocol/node'
 
 /**
  * Limit per turn of the event loop, for new and for postponed writes separately. This many writes take a few

@@ -1,6 +1,6 @@
-import { CHART_SUMS, type QueueSample } from '@gomq/engine/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { CHART_SUMS, type QueueSample } from '@gomq/engine'
+import { isOfQueue } from '@gomq/protocol'
+import { clearInterval, setInterval } from '@gomq/protocol/node'
 import type { Broker } from '../../broker.js'
 import { type Sums, sumsOf } from '../../measuring/group-histories.js'
 import type { JobMeasures } from '../../measuring/job-measures.js'
@@ -26,9 +26,9 @@ export class ChartRecorder {
   async store(): Promise<void> {
     const jobs = this.#broker.clientMeasures?.jobs
     if (jobs === undefined) return
-    await this.#broker.command(({ storeSamples }, nowMs) =>
-      storeSamples(this.#takeSamples(jobs, nowMs), nowMs),
-    ).catch(() => undefined)
+    await this.#broker
+      .command(({ storeSamples }, nowMs) => storeSamples(this.#takeSamples(jobs, nowMs), nowMs))
+      .catch(() => undefined)
   }
 
   #takeSamples(jobs: JobMeasures, nowMs: number): QueueSample[] {

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { getHeapStatistics } from 'node:v8'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { clearInterval, setInterval } from '@gomq/protocol/node'
 import type { Broker } from '../../broker.js'
 import { type StatName, statsOf } from '../../measuring/stats.js'
 import { GOMQ_VERSION } from '../version.js'

@@ -2,8 +2,7 @@ import type { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { GomqError, type TlsCredentials } from '@gomq/protocol'
-import { parseCertificates, tlsCredentials } from '@gomq/protocol/node'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { clearInterval, parseCertificates, setInterval, tlsCredentials } from '@gomq/protocol/node'
 import type { BrokerLog } from '../../broker-log.js'
 
 /** Interval between checks of the files. */

@@ -1,8 +1,7 @@
 import { isIP } from 'node:net'
 import { performance } from 'node:perf_hooks'
-import { GomqError } from '@gomq/protocol'
-import { BoundedMap } from '@gomq/protocol/internal'
-import { setTimeout } from '@gomq/protocol/node/internal'
+import { BoundedMap, GomqError } from '@gomq/protocol'
+import { setTimeout } from '@gomq/protocol/node'
 import { bytesOfAddress } from '../origin/address-bytes.js'
 
 /**

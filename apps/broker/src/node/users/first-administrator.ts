@@ -1,4 +1,4 @@
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { clearInterval, setInterval } from '@gomq/protocol/node'
 import type { Broker } from '../../broker.js'
 import type { BrokerLog } from '../../broker-log.js'
 import type { Authentication } from '../../clients/authentication.js'

@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto'
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap } from '@gomq/protocol'
 
 /** Time for which a correct password is recognized without the slow hash. */
 const KNOWN_MS: number = 60 * 60 * 1000

@@ -1,4 +1,4 @@
-import { shellWord } from '@gomq/protocol/internal'
+import { shellWord } from '@gomq/protocol'
 
 const NAMED_MAX = 5
 

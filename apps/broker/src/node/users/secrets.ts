@@ -1,6 +1,6 @@
 import { createHash, pbkdf2, randomBytes, type ScryptOptions, scrypt, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
-import { OIDC_SECRET_PREFIX } from '@gomq/engine/internal'
+import { OIDC_SECRET_PREFIX } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 
 /**

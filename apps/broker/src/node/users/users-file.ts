@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { OPERATIONS, oneOf, parseFields, permissionsIn, refuse, text } from '@gomq/api/internal'
+import { OPERATIONS, oneOf, parseFields, permissionsIn, refuse, text } from '@gomq/api'
 import type { Role, User } from '@gomq/engine'
 import { decodeFileText, GomqError, parseJsonFile } from '@gomq/protocol'
 import { passwordIn } from './password-file.js'

@@ -1,5 +1,12 @@
-import { encodeFrame, type Packet, PacketType } from '@gomq/protocol'
-import { countedBytesOf, encodeAroundPayload, OutputList, type PushedPage } from '@gomq/protocol/internal'
+import {
+  countedBytesOf,
+  encodeAroundPayload,
+  encodeFrame,
+  OutputList,
+  type Packet,
+  PacketType,
+  type PushedPage,
+} from '@gomq/protocol'
 import { JOINED_FRAME_BYTES_MAX } from '../../limits.js'
 import { SharedFrames } from './shared-frames.js'
 

@@ -10,8 +10,8 @@ import {
   type Packet,
   PacketType,
   REASON_LENGTH_MAX,
+  STANDARD_FEATURES,
 } from '@gomq/protocol'
-import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import type { Translator } from '../protocol.js'
 import { FrameWriter } from './frame-writer.js'
 

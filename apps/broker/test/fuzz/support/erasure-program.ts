@@ -1,7 +1,7 @@
 import { VirtualClock } from '@gomq/cluster/testing'
 import { GomqError } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { Archiver } from '@gomq/storage/archive/internal'
+import { Archiver } from '@gomq/storage/archive'
 import { SimDisk } from '@gomq/storage/testing'
 import { expect } from 'vitest'
 import { BucketConnection } from '../../harness/bucket-connection.js'

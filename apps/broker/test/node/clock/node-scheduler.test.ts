@@ -1,4 +1,4 @@
-import { immediate } from '@gomq/protocol/node/internal'
+import { immediate } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import { NodeScheduler } from '../../../src/node/clock/node-scheduler.js'
 

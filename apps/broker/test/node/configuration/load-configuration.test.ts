@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { LIMIT_KEYS, TABLES, type TableName, tableLimitsOf } from '@gomq/engine/internal'
+import { LIMIT_KEYS, TABLES, type TableName, tableLimitsOf } from '@gomq/engine'
 import { decodeFileText, FEATURE_LEVEL_MAX, GomqError } from '@gomq/protocol'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseCommandLine } from '../../../src/node/configuration/command-line.js'

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { request } from 'node:http'
-import { OPERATIONS, type OperationName, requestOf } from '@gomq/api/internal'
+import { OPERATIONS, type OperationName, requestOf } from '@gomq/api'
 import { expect, onTestFinished, test } from 'vitest'
 import { WaitingRequests } from '../../../src/node/http/waiting-requests.js'
 import { startBroker } from '../../harness/broker-process.js'

@@ -1,5 +1,6 @@
-import { OPERATIONS, type OperationName, requestOf } from '@gomq/api/internal'
-import { PACKET_PERMISSIONS } from '@gomq/engine/internal'
+import { OPERATIONS, type OperationName, requestOf } from '@gomq/api'
+import { PACKET_PERMISSIONS } from '@gomq/engine'
+import type { JobreqPacket, QueuereqPacket } from '@gomq/protocol'
 import {
   type EngineRequest,
   encodePlainCredentials,
@@ -8,7 +9,6 @@ import {
   REPLY_TO_HEADER,
   type SchedreqPacket,
 } from '@gomq/protocol'
-import type { JobreqPacket, QueuereqPacket } from '@gomq/protocol/internal'
 import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'

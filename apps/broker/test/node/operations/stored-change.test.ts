@@ -1,5 +1,4 @@
-import { GomqError, PacketType } from '@gomq/protocol'
-import { START_PERMIT_MS } from '@gomq/protocol/internal'
+import { GomqError, PacketType, START_PERMIT_MS } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Broker } from '../../../src/broker.js'
 import { ErasureSearch } from '../../../src/node/operations/erasing/erasure-search.js'

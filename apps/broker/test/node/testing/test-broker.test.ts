@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { PacketType } from '@gomq/protocol'
-import * as timers from '@gomq/protocol/node/internal'
+import * as timers from '@gomq/protocol/node'
 import { fakeOwnTimers } from '@gomq/test-support/timers'
 import { describe, expect, test } from 'vitest'
 import { startTestBroker } from '../../../src/node/testing/index.js'

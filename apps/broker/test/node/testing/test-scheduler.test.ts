@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import * as timers from '@gomq/protocol/node/internal'
+import * as timers from '@gomq/protocol/node'
 import { fakeOwnTimers } from '@gomq/test-support/timers'
 import { beforeEach, expect, test, vi } from 'vitest'
 import { TestScheduler } from '../../../src/node/testing/test-scheduler.js'

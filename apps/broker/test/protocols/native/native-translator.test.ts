@@ -1,5 +1,4 @@
-import { concatBytes, encodeFrame, type Packet, PacketType } from '@gomq/protocol'
-import { STANDARD_FEATURES } from '@gomq/protocol/internal'
+import { concatBytes, encodeFrame, type Packet, PacketType, STANDARD_FEATURES } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { NativeTranslator } from '../../../src/protocols/native/native-translator.js'

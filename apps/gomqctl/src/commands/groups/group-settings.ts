@@ -8,7 +8,7 @@ import {
   rateText,
   type SomeGroupSettings,
   tenantsText,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { Rate, RetryDelays, TenantSettings } from '@gomq/protocol'
 import {
   attemptsMaxOf,
@@ -18,7 +18,7 @@ import {
   type KeepSettings,
   mapGroupSettings,
   queueOf,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { durationWords } from '../../output/units.js'
 import { parseAgeMs, parseCount, parseTopicName } from '../../program/options.js'

@@ -1,6 +1,6 @@
-import { rateText, tenantHoldText, usedText } from '@gomq/api/internal'
+import { rateText, tenantHoldText, usedText } from '@gomq/api'
 import type { Rate, TenantChange, TenantInfo } from '@gomq/protocol'
-import { GROUP_NOUNS, type Nouns, nounsOf, placeText, QUEUE_NOUNS } from '@gomq/protocol/internal'
+import { GROUP_NOUNS, type Nouns, nounsOf, placeText, QUEUE_NOUNS } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { ask } from '../../connecting/admin.js'
 import { printable, timeText } from '../../output/format.js'

@@ -1,13 +1,6 @@
-import type { GroupInfo, MessageInProgress, WaitingMessageInfo } from '@gomq/api/internal'
+import type { GroupInfo, MessageInProgress, WaitingMessageInfo } from '@gomq/api'
 import type { GroupSettings } from '@gomq/protocol'
-import {
-  GROUP_SETTING_NAMES,
-  GROUP_SETTINGS,
-  isOfQueue,
-  queueChangeText,
-  queueOf,
-  workerText,
-} from '@gomq/protocol/internal'
+import { GROUP_SETTING_NAMES, GROUP_SETTINGS, isOfQueue, queueChangeText, queueOf, workerText } from '@gomq/protocol'
 import { printable, timeText } from '../../output/format.js'
 import { lagCell, timeCell } from '../../output/lists.js'
 import { type Cell, cellText, rowsText, yesOrNo } from '../../output/table.js'

@@ -1,11 +1,5 @@
-import {
-  type GroupInfo,
-  type LogPosition,
-  type MessageSelection,
-  type OperationName,
-  unfinishedText,
-} from '@gomq/api/internal'
-import { isOfQueue, nounsOf, placeText } from '@gomq/protocol/internal'
+import { type GroupInfo, type LogPosition, type MessageSelection, type OperationName, unfinishedText } from '@gomq/api'
+import { isOfQueue, nounsOf, placeText } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../../connecting/admin.js'
 import { printable } from '../../output/format.js'

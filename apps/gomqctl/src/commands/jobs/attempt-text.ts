@@ -1,4 +1,4 @@
-import { attemptsOf, type JobInfo } from '@gomq/api/internal'
+import { attemptsOf, type JobInfo } from '@gomq/api'
 import { timeText } from '../../output/format.js'
 
 /** Each attempt of a job, with its worker, its log lines and its error. */

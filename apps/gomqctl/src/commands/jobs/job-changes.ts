@@ -1,4 +1,4 @@
-import type { DryRunInput } from '@gomq/api/internal'
+import type { DryRunInput } from '@gomq/api'
 import { type Command, Option } from 'commander'
 import { ask } from '../../connecting/admin.js'
 import { usageError } from '../../output/exit.js'

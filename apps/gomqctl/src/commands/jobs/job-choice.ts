@@ -1,7 +1,6 @@
-import type { JobChoice, JobOwner, JobParent, JobQuery } from '@gomq/api/internal'
-import { parsePosition } from '@gomq/api/internal'
-import { GomqError } from '@gomq/protocol'
-import { JOB_STATES, type JobState, jobIdIn, stateNamed, stateWord } from '@gomq/protocol/internal'
+import type { JobChoice, JobOwner, JobParent, JobQuery } from '@gomq/api'
+import { parsePosition } from '@gomq/api'
+import { GomqError, JOB_STATES, type JobState, jobIdIn, stateNamed, stateWord } from '@gomq/protocol'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { parseGroupName, parseQueueName } from '../../program/options.js'
 

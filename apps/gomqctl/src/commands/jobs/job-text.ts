@@ -1,13 +1,5 @@
-import type { JobCounts, JobInfo } from '@gomq/api/internal'
-import {
-  isDueWait,
-  isJobEnd,
-  JOB_STATES,
-  type JobState,
-  jobErrorText,
-  queueOf,
-  stateWord,
-} from '@gomq/protocol/internal'
+import type { JobCounts, JobInfo } from '@gomq/api'
+import { isDueWait, isJobEnd, JOB_STATES, type JobState, jobErrorText, queueOf, stateWord } from '@gomq/protocol'
 import { timeText } from '../../output/format.js'
 import { type Columns, timeCell } from '../../output/lists.js'
 import { roundDurationText } from '../../output/units.js'

@@ -7,17 +7,17 @@ import {
   type NewJob,
   parseExactJson,
   typedJsonOf,
-} from '@gomq/api/internal'
-import { GomqError } from '@gomq/protocol'
+} from '@gomq/api'
 import {
   CHILD_FAILURE_RULES,
   errorMessage,
+  GomqError,
   groupOfQueue,
   isJobEnd,
   JOB_STATES,
   type JobTraits,
   stateWord,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { type Command, Option } from 'commander'
 import { ask, pagesOf } from '../../connecting/admin.js'
 import { addLines, bodyOf, readJobLines } from '../../messages/job-lines.js'

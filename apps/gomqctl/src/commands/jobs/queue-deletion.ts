@@ -1,4 +1,4 @@
-import { isJobEnd, JOB_STATES, queueOf } from '@gomq/protocol/internal'
+import { isJobEnd, JOB_STATES, queueOf } from '@gomq/protocol'
 import { ask } from '../../connecting/admin.js'
 import { printable } from '../../output/format.js'
 import { print } from '../../output/output.js'

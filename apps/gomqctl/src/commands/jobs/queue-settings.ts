@@ -1,6 +1,13 @@
-import { type GroupInfo, PAGE_ENTRIES_MAX, rateText, type SomeGroupSettings } from '@gomq/api/internal'
-import { GomqError, type GroupSettings } from '@gomq/protocol'
-import { GROUP_SETTINGS, PINNABLE_SETTINGS, pinNamesIn, queueOf, unappliedSettings } from '@gomq/protocol/internal'
+import { type GroupInfo, PAGE_ENTRIES_MAX, rateText, type SomeGroupSettings } from '@gomq/api'
+import {
+  GomqError,
+  GROUP_SETTINGS,
+  type GroupSettings,
+  PINNABLE_SETTINGS,
+  pinNamesIn,
+  queueOf,
+  unappliedSettings,
+} from '@gomq/protocol'
 import { InvalidArgumentError } from 'commander'
 import { ask } from '../../connecting/admin.js'
 import { printable } from '../../output/format.js'

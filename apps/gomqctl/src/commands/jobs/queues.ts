@@ -1,5 +1,5 @@
-import type { OperationName, QueueInfo } from '@gomq/api/internal'
-import { queueOf, stateWord } from '@gomq/protocol/internal'
+import type { OperationName, QueueInfo } from '@gomq/api'
+import { queueOf, stateWord } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { ask } from '../../connecting/admin.js'
 import type { Columns } from '../../output/lists.js'

@@ -1,6 +1,6 @@
-import { durationText, type ScheduleDetails } from '@gomq/api/internal'
+import { durationText, type ScheduleDetails } from '@gomq/api'
 import { GomqError } from '@gomq/client'
-import { ignoredChange, scheduleOfQueue } from '@gomq/protocol/internal'
+import { ignoredChange, scheduleOfQueue } from '@gomq/protocol'
 import { type Command, Option } from 'commander'
 import { usageError } from '../../output/exit.js'
 import { printable, timeText } from '../../output/format.js'

@@ -1,6 +1,12 @@
-import { bytesIn, type JobInfo, type JobOwner, parseTypedJson } from '@gomq/api/internal'
-import { CONTENT_TYPE_HEADER, decodeFileText, GomqError, MSGPACK_CONTENT_TYPE, unpackValue } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
+import { bytesIn, type JobInfo, type JobOwner, parseTypedJson } from '@gomq/api'
+import {
+  CONTENT_TYPE_HEADER,
+  decodeFileText,
+  errorMessage,
+  GomqError,
+  MSGPACK_CONTENT_TYPE,
+  unpackValue,
+} from '@gomq/protocol'
 import { ask } from '../../connecting/admin.js'
 import { PlainValue } from '../../messages/publisher.js'
 import { usageError } from '../../output/exit.js'

@@ -1,5 +1,5 @@
-import type { JobWaitInfo, QueueWaitInfo } from '@gomq/api/internal'
-import type { JobWaitReason } from '@gomq/protocol/internal'
+import type { JobWaitInfo, QueueWaitInfo } from '@gomq/api'
+import type { JobWaitReason } from '@gomq/protocol'
 import { printable, timeText } from '../../output/format.js'
 import { wrapped } from '../../output/table.js'
 import { roundDurationText } from '../../output/units.js'

@@ -1,7 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
-import { erasesIn, lateErasureBatches, redactedBatch } from '@gomq/engine/internal'
-import { appendTimeMsOf, DELAYED_PREFIX, topicOf } from '@gomq/protocol'
-import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { erasesIn, lateErasureBatches, redactedBatch } from '@gomq/engine'
+import { appendTimeMsOf, DELAYED_PREFIX, isOfQueue, RESULTS_PREFIX, topicOf } from '@gomq/protocol'
 import { crc32, inflate, systemRandom } from '@gomq/protocol/node'
 import {
   type ArchivedLog,
@@ -12,9 +11,8 @@ import {
   restoreArchive,
   SKIPPED_OFFSETS_MIN,
   verifyArchive,
-} from '@gomq/storage/archive/internal'
-import { nodeFileSystem } from '@gomq/storage/node'
-import { isUrl, openStore } from '@gomq/storage/node/internal'
+} from '@gomq/storage/archive'
+import { isUrl, nodeFileSystem, openStore } from '@gomq/storage/node'
 import { ExportWriter } from '../../messages/export-writer.js'
 import { storedRecordsOf } from '../../messages/stored-records.js'
 import { loadState } from '../../messages/stored-state.js'

@@ -1,4 +1,4 @@
-import { sizeText } from '@gomq/api/internal'
+import { sizeText } from '@gomq/api'
 import { crc32 } from '@gomq/protocol/node'
 import { type ListedBackup, listBackups, removeOldBackups } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'

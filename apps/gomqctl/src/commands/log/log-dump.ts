@@ -9,9 +9,9 @@ import {
   type Offset,
   producerIdOf,
   recordCountOf,
+  selectsStored,
   topicOf,
 } from '@gomq/protocol'
-import { selectsStored } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { type DumpedPiece, type DumpOptions, dumpLog } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'

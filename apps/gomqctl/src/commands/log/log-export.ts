@@ -1,8 +1,17 @@
-import { appendTimeMsOf, baseOffsetOf, GomqError, isControl, isDelayed, type Offset } from '@gomq/protocol'
-import { isJobEnd, isOfQueue, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import {
+  appendTimeMsOf,
+  baseOffsetOf,
+  GomqError,
+  isControl,
+  isDelayed,
+  isJobEnd,
+  isOfQueue,
+  type Offset,
+  publishedTopicOf,
+  RESULTS_PREFIX,
+} from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { dumpLog } from '@gomq/storage'
-import { readLogOrigin } from '@gomq/storage/internal'
+import { dumpLog, readLogOrigin } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
 import { ExportWriter } from '../../messages/export-writer.js'
 import { SavedValues } from '../../messages/saved-values.js'

@@ -1,5 +1,5 @@
 import type { Message, SubscribeFrom } from '@gomq/client'
-import { JOB_HEADER, JOB_ID_PATTERN } from '@gomq/protocol/internal'
+import { JOB_HEADER, JOB_ID_PATTERN } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { withBroker } from '../../connecting/connection.js'
 import { withoutSession } from '../../connecting/connection-options.js'

@@ -5,7 +5,7 @@ import {
   type PolicyPreview,
   type PolicySettings,
   sizeText,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import { Argument, type Command } from 'commander'
 import { printable } from '../../output/format.js'
 import { type Columns, cellOf, pageText } from '../../output/lists.js'

@@ -1,5 +1,5 @@
-import type { FoundMessage, MessageQuery, SearchPage } from '@gomq/api/internal'
-import { BLOCKED_DUE_MS, isOfQueue, stateWord } from '@gomq/protocol/internal'
+import type { FoundMessage, MessageQuery, SearchPage } from '@gomq/api'
+import { BLOCKED_DUE_MS, isOfQueue, stateWord } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { ask } from '../../connecting/admin.js'
 import { usageError } from '../../output/exit.js'

@@ -17,7 +17,7 @@ import {
   type TopicReader,
   topicFacts,
   topicNotes,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { Command } from 'commander'
 import { printable } from '../../output/format.js'
 import { type Columns, lagCell, oldestCell, timeCell } from '../../output/lists.js'

@@ -7,7 +7,7 @@ import {
   type TopicLevel,
   type TopicNumbers,
   valueStartText,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { Command } from 'commander'
 import { pagesOf } from '../../connecting/admin.js'
 import { printable } from '../../output/format.js'

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import type { UserSettings } from '@gomq/api/internal'
+import type { UserSettings } from '@gomq/api'
 import { GomqError } from '@gomq/client'
 import { decodeFileText } from '@gomq/protocol'
 import { usageError } from '../../output/exit.js'

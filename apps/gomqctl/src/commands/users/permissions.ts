@@ -1,4 +1,4 @@
-import type { SomePermissions, TopicPermissions } from '@gomq/api/internal'
+import type { SomePermissions, TopicPermissions } from '@gomq/api'
 import { type Command, Option } from 'commander'
 import type { Columns } from '../../output/lists.js'
 import { parseFilter } from '../../program/options.js'

@@ -1,4 +1,4 @@
-import type { UserInfo, UserSettings } from '@gomq/api/internal'
+import type { UserInfo, UserSettings } from '@gomq/api'
 import type { Command, Option } from 'commander'
 import { readPassword } from '../../connecting/connection-options.js'
 import { askPassword } from '../../connecting/password-prompt.js'

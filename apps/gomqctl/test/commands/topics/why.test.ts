@@ -1,4 +1,4 @@
-import type { MessageHistory } from '@gomq/api/internal'
+import type { MessageHistory } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { historyText } from '../../../src/commands/topics/why.js'
 

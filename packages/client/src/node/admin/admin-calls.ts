@@ -7,7 +7,7 @@ import {
   OPERATIONS,
   type OperationName,
   readTimesOf,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import { warnOfNames } from '../options/extra-options.js'
 import { RETRY_RULES } from '../options/option-names.js'
 import {

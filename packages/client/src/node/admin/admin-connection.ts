@@ -3,6 +3,8 @@ import { type IncomingHttpHeaders, request as requestWith } from 'node:http'
 import { connect, isIPv6, type Socket } from 'node:net'
 import { text as textOf } from 'node:stream/consumers'
 import {
+  ADMIN_PREAMBLE,
+  beginsWithAdminPreamble,
   CONNECT_FRAME_BYTES_MAX,
   decodePacket,
   type ErrorCode,
@@ -12,7 +14,6 @@ import {
   PacketType,
   type TlsCredentials,
 } from '@gomq/protocol'
-import { ADMIN_PREAMBLE, beginsWithAdminPreamble } from '@gomq/protocol/internal'
 import { openTls } from '@gomq/protocol/node'
 import { onAbort } from '../abort.js'
 import type { AdminAddress } from './admin-address.js'

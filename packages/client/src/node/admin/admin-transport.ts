@@ -10,7 +10,7 @@ import {
   type OperationName,
   type Page,
   requestOf,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import { GomqError, type PlainCredentials, type TlsCredentials } from '@gomq/protocol'
 import { isOldVersion } from '../../session/broker-version.js'
 import { asRepeatable, repeatAdvice } from '../../session/repeatable.js'

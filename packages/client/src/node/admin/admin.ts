@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { checkRealTimers } from '@gomq/protocol/node/internal'
+import { checkRealTimers } from '@gomq/protocol/node'
 import type { GomqClient } from '../client.js'
 import { CONNECT_RULES, resolveTls, type TlsOptions } from '../connecting/connect-options.js'
 import { addressesOf, withCredentials } from '../connecting/given-addresses.js'

@@ -56,7 +56,7 @@ export type {
   UserInfo,
   ValueStart,
   WaitingMessageInfo,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 export { type Admin, type AdminOptions, admin } from './admin.js'
 export type { DryRunOptions } from './admin-calls.js'
 export type { CallOptions } from './admin-transport.js'

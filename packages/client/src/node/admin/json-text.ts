@@ -1,5 +1,5 @@
 import { isBoxedPrimitive, isMap, isNativeError, isSet } from 'node:util/types'
-import { hasHiddenData } from '@gomq/protocol/internal'
+import { hasHiddenData } from '@gomq/protocol'
 import { refuse, warnOfLoss } from '../options/option-rules.js'
 
 /**

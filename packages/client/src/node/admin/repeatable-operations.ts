@@ -1,4 +1,4 @@
-import { type InputOf, OPERATIONS, type OperationName } from '@gomq/api/internal'
+import { type InputOf, OPERATIONS, type OperationName } from '@gomq/api'
 
 /** The operations whose method does not tell. */
 const EXCEPTIONS: { readonly [Name in OperationName]?: (input: InputOf<Name>) => boolean } = {

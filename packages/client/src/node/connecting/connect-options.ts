@@ -5,9 +5,9 @@ import {
   GomqError,
   PLAIN_METHOD,
   type ProducerId,
+  SESSION_NEVER_EXPIRES,
   type TlsCredentials,
 } from '@gomq/protocol'
-import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import { crc32, tlsCredentials } from '@gomq/protocol/node'
 import { packWill, type Will } from '../../session/connect-request.js'
 import {

@@ -5,15 +5,14 @@ import {
   decodePacket,
   encodeFrame,
   encodeFrameHead,
+  errorMessage,
   foreignProtocol,
   GomqError,
   type Packet,
   PacketType,
   type TlsCredentials,
 } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
-import { certificateComplaint, startTls } from '@gomq/protocol/node'
-import { clearTimeout, queueMicrotask, setTimeout } from '@gomq/protocol/node/internal'
+import { certificateComplaint, clearTimeout, queueMicrotask, setTimeout, startTls } from '@gomq/protocol/node'
 import type { Address } from './address.js'
 import { FrameReader } from './frame-reader.js'
 import { WriteCoalescer } from './write-coalescer.js'

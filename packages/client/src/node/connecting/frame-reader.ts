@@ -1,6 +1,5 @@
 import { Buffer } from 'node:buffer'
-import { FRAME_GROWTH_BYTES_MIN, FRAME_LENGTH_BYTES, plainBytes, readU32 } from '@gomq/protocol'
-import { frameTooLarge } from '@gomq/protocol/internal'
+import { FRAME_GROWTH_BYTES_MIN, FRAME_LENGTH_BYTES, frameTooLarge, plainBytes, readU32 } from '@gomq/protocol'
 
 /** All sockets read into this buffer. Its bytes are copied out before the next read. */
 const scratch = new Uint8Array(64 * 1024)

@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { markedVariable } from '@gomq/protocol/internal'
+import { GomqError, markedVariable } from '@gomq/protocol'
 import { warnOnce } from '../options/option-rules.js'
 import type { Address } from './address.js'
 import type { ConnectOptions } from './connect-options.js'

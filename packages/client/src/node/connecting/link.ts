@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { GomqError, type Packet, PacketType, type Random, type TlsCredentials } from '@gomq/protocol'
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node'
 import type { Waiter } from '../../session/waiter.js'
 import type { Address } from './address.js'
 import { Connection, type ConnectionHandler } from './connection.js'

@@ -1,13 +1,15 @@
 import { performance } from 'node:perf_hooks'
-import { type ErrorCode, GomqError, type SettleOutcome } from '@gomq/protocol'
 import {
+  type ErrorCode,
+  GomqError,
   isOfQueue,
   type JobUpdate,
   jobTraitsOf,
   type ListedJob,
   queueOf,
+  type SettleOutcome,
   type SuspensionTerms,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'

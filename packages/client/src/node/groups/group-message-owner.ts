@@ -1,5 +1,12 @@
-import type { RetryDelays, SettleOutcome, TenantSettings } from '@gomq/protocol'
-import type { JobUpdate, ListedJob, OutputWrite, SuspensionTerms } from '@gomq/protocol/internal'
+import type {
+  JobUpdate,
+  ListedJob,
+  OutputWrite,
+  RetryDelays,
+  SettleOutcome,
+  SuspensionTerms,
+  TenantSettings,
+} from '@gomq/protocol'
 import type { HeldMessage } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'

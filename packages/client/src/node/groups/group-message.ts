@@ -1,5 +1,12 @@
-import { GomqError, type SettleOutcome, validateRetryDelay } from '@gomq/protocol'
-import { JOB_HEADER, JOB_ID_PATTERN, nounsOf, tenantOf } from '@gomq/protocol/internal'
+import {
+  GomqError,
+  JOB_HEADER,
+  JOB_ID_PATTERN,
+  nounsOf,
+  type SettleOutcome,
+  tenantOf,
+  validateRetryDelay,
+} from '@gomq/protocol'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { endsOf, type JobEnd, packProgress } from '../jobs/job-results.js'
 import * as internal from '../member-keys.js'

@@ -1,25 +1,23 @@
 import {
   GROUP_NAME_BYTES_MAX,
   GROUP_PRIORITY_MAX,
+  type GroupSetting,
   type GroupSettings,
   type GroupSettingsPart,
-  type Rate,
-  type RetryDelays,
-  type TenantSettings,
-  validateGroupName,
-  validateTopicName,
-} from '@gomq/protocol'
-import {
-  type GroupSetting,
   isOfQueue,
   type KeepSettings,
   mapGroupSettings,
   nounsOf,
+  type Rate,
+  type RetryDelays,
+  type TenantSettings,
+  validateGroupName,
   validateKeep,
   validateRate,
   validateRetry,
   validateTenants,
-} from '@gomq/protocol/internal'
+  validateTopicName,
+} from '@gomq/protocol'
 import type { MembershipRequest } from '../../session/groups/membership-request.js'
 import { GROUP_BYTES_MAX_DEFAULT, GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
 import { warnOfNames } from '../options/extra-options.js'

@@ -1,5 +1,13 @@
-import { DeliveredRecords, GomqError, type GroupSettings } from '@gomq/protocol'
-import { columnOf, type DescribedJob, JOB_STATES, nounsOf, uncountedChargeWarning } from '@gomq/protocol/internal'
+import {
+  columnOf,
+  DeliveredRecords,
+  type DescribedJob,
+  GomqError,
+  type GroupSettings,
+  JOB_STATES,
+  nounsOf,
+  uncountedChargeWarning,
+} from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { HoldRequest } from '../../session/groups/hold-requests.js'
 import { type HeldMessage, type Membership, reassigned, type StartAnswer } from '../../session/groups/membership.js'

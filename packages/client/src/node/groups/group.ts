@@ -5,11 +5,14 @@ import {
   type Offset,
   PacketType,
   type RetryrespPacket,
+  shortTenant,
+  TENANTS_LISTED_MAX,
   type TenantChange,
   type TenantInfo,
+  type TenantrespPacket,
   validateGroupName,
+  validateTenantChange,
 } from '@gomq/protocol'
-import { shortTenant, TENANTS_LISTED_MAX, type TenantrespPacket, validateTenantChange } from '@gomq/protocol/internal'
 import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import { askAboutJob, type FoundJob, foundJob, Job, type JobPort } from '../jobs/job.js'
 import type { JobDetails } from '../jobs/job-details.js'

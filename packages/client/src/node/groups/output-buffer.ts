@@ -1,4 +1,4 @@
-import { CHUNK_OVERHEAD_BYTES, OUTPUT_CHUNKS_MAX, type OutputWrite } from '@gomq/protocol/internal'
+import { CHUNK_OVERHEAD_BYTES, OUTPUT_CHUNKS_MAX, type OutputWrite } from '@gomq/protocol'
 import { silent } from '../subscribing/silent.js'
 
 /** Bytes of a job's chunks that may wait for the broker before its handler waits too. Also the most in one write. */

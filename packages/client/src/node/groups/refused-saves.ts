@@ -1,4 +1,4 @@
-import { diesOfFailure } from '@gomq/protocol/internal'
+import { diesOfFailure } from '@gomq/protocol'
 import type { HeldMessage } from '../../session/groups/membership.js'
 import { limitsOf } from '../../session/groups/start-reports.js'
 import { followUps, lacksRoom, quotesRefusal } from '../jobs/follow-ups.js'

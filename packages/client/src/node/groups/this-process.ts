@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { processName } from '@gomq/protocol/internal'
+import { processName } from '@gomq/protocol'
 
 /** What Deno has of its permissions. */
 interface Permissions {

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http'
 import type { Server } from 'node:net'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { clearInterval, setInterval } from '@gomq/protocol/node'
 
 /** Node.js has no event for the call of `server.close`, so each server with open streams is checked this often. */
 const CHECK_MS = 500

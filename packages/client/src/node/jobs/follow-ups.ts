@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { performance } from 'node:perf_hooks'
-import { isNoRoomForJobs, NO_ROOM_FOR_JOBS, quotesFullDisk } from '@gomq/protocol/internal'
-import { setTimeout } from '@gomq/protocol/node/internal'
+import { isNoRoomForJobs, NO_ROOM_FOR_JOBS, quotesFullDisk } from '@gomq/protocol'
+import { setTimeout } from '@gomq/protocol/node'
 import { causesOf, fieldOf, messageOf, reasonOf } from '../thrown-value.js'
 import { handlerThread, type TrackedJob } from './tracked-job.js'
 

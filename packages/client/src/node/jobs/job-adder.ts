@@ -3,13 +3,14 @@ import {
   type Crc32,
   DELAY_MS_MAX,
   GomqError,
+  isOfQueue,
+  laneOf,
   type Random,
   REPLY_TO_HEADER,
   recordBytesBound,
   TRANSACTION_BATCHES_MAX,
 } from '@gomq/protocol'
-import { isOfQueue, laneOf } from '@gomq/protocol/internal'
-import { queueMicrotask } from '@gomq/protocol/node/internal'
+import { queueMicrotask } from '@gomq/protocol/node'
 import {
   BATCH_BYTES_MAX,
   BATCH_OPEN_SHARE,

@@ -1,17 +1,19 @@
-import { DeliveredRecords, type Headers, PacketType } from '@gomq/protocol'
 import {
+  DeliveredRecords,
   type DescribedJob,
+  type Headers,
   isJobEnd,
   isOfQueue,
   JOB_HEADER,
   type JobState,
   jobTraitsOf,
   keptBytes,
+  PacketType,
   partsOfProcess,
   type QueuereqPacket,
   type QueuerespPacket,
   queueOf,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import { decodeJson, decodeValue, isJson } from '../../session/value-codec.js'

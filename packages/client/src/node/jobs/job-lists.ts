@@ -1,6 +1,6 @@
-import { GomqError } from '@gomq/protocol'
 import {
   checkTimeUnit,
+  GomqError,
   isJobEnd,
   JOB_STATES,
   type JobSelection,
@@ -9,7 +9,7 @@ import {
   type QueuerespPacket,
   shown,
   stateNamed,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { BrokerRequest } from '../../session/pending-requests.js'
 import { abortError, withSignal } from '../abort.js'
 import { checkNames } from '../options/option-names.js'

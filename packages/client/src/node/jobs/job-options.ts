@@ -1,6 +1,7 @@
-import { GomqError, type GroupSettingsPart } from '@gomq/protocol'
 import {
   CHILD_FAILURE_RULES,
+  GomqError,
+  type GroupSettingsPart,
   JOB_AFTER_MAX,
   JOB_ID_PATTERN,
   JOB_KEEP_MS_DEFAULT,
@@ -9,7 +10,7 @@ import {
   JOB_NAME_BYTES_MAX,
   JOB_TRAIT_NAMES,
   type StoppingRule,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import * as internal from '../member-keys.js'
 import {
   checkOptions,

@@ -1,5 +1,14 @@
-import { ERROR_TABLE, type ErrorCode, GomqError, packValue, unpackValue } from '@gomq/protocol'
-import { JOB_CHECKPOINT_BYTES_MAX, JOB_PROGRESS_BYTES_MAX, jobErrorText, type ListedJob } from '@gomq/protocol/internal'
+import {
+  ERROR_TABLE,
+  type ErrorCode,
+  GomqError,
+  JOB_CHECKPOINT_BYTES_MAX,
+  JOB_PROGRESS_BYTES_MAX,
+  jobErrorText,
+  type ListedJob,
+  packValue,
+  unpackValue,
+} from '@gomq/protocol'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import { warnOfLoss, warnOnce } from '../options/option-rules.js'
 

@@ -1,12 +1,5 @@
 import {
   GomqError,
-  MESSAGE_BYTES_LIMIT,
-  type Offset,
-  PacketType,
-  packValue,
-  type TransactedPacket,
-} from '@gomq/protocol'
-import {
   isJobEnd,
   JOB_ID_PATTERN,
   JOB_STATES,
@@ -17,12 +10,17 @@ import {
   jobTraitsOf,
   jobUpdateOf,
   type ListedJob,
+  MESSAGE_BYTES_LIMIT,
   nounsOf,
+  type Offset,
+  PacketType,
+  packValue,
   type QueuereqPacket,
   type QueuerespPacket,
   queueOf,
   shown,
-} from '@gomq/protocol/internal'
+  type TransactedPacket,
+} from '@gomq/protocol'
 import { JOB_POLL_MS } from '../../session/limits.js'
 import type { BrokerAnswer, BrokerRequest, PageListener } from '../../session/pending-requests.js'
 import { encodeValue } from '../../session/value-codec.js'

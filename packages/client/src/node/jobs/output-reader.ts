@@ -1,4 +1,4 @@
-import type { JobrespPacket, ListedJob, OutputPage } from '@gomq/protocol/internal'
+import type { JobrespPacket, ListedJob, OutputPage } from '@gomq/protocol'
 import type { PageListener } from '../../session/pending-requests.js'
 
 /** Reads the output of one job for one wait. Only one read may be under way. */

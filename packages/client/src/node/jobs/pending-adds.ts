@@ -1,5 +1,4 @@
-import { PacketType } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue, PacketType } from '@gomq/protocol'
 import type { BrokerRequest } from '../../session/pending-requests.js'
 
 /**

@@ -1,4 +1,4 @@
-import { CHILD_FAILURE_RULES, type JobTraits, type SuspensionTerms } from '@gomq/protocol/internal'
+import { CHILD_FAILURE_RULES, type JobTraits, type SuspensionTerms } from '@gomq/protocol'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { checkNames } from '../options/option-names.js'
 import { isRecord, listOf, refuse } from '../options/option-rules.js'

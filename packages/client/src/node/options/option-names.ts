@@ -1,4 +1,4 @@
-import { RETRY_NAMES } from '@gomq/protocol/internal'
+import { RETRY_NAMES } from '@gomq/protocol'
 import { warnOfNames } from './extra-options.js'
 import { isRecord, type OptionRules, optionRules, refuse, refuseOthers } from './option-rules.js'
 

@@ -1,5 +1,4 @@
-import { GomqError, isUnicode, utf8Bytes } from '@gomq/protocol'
-import { editDistance, secondsWarning, shown } from '@gomq/protocol/internal'
+import { editDistance, GomqError, isUnicode, secondsWarning, shown, utf8Bytes } from '@gomq/protocol'
 import { FOREIGN_OPTIONS } from './foreign-options.js'
 import { warnedNames } from './warned-names.js'
 

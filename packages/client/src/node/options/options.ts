@@ -3,12 +3,13 @@ import {
   DEDUPE_MS_MAX,
   type Headers,
   isUnicode,
+  JOB_HEADER,
   offset,
   RECORD_HEADERS_MAX,
   type StartPosition,
   SUBSCRIPTION_NAME_BYTES_MAX,
+  shown,
 } from '@gomq/protocol'
-import { JOB_HEADER, shown } from '@gomq/protocol/internal'
 import {
   abortSignal,
   checkOptions,

@@ -1,6 +1,5 @@
-import { GROUP_ACK_TIMEOUT_MS_MAX, type RetryDelays } from '@gomq/protocol'
-import { shown } from '@gomq/protocol/internal'
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { GROUP_ACK_TIMEOUT_MS_MAX, type RetryDelays, shown } from '@gomq/protocol'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node'
 import type { SettleDetails } from '../../session/groups/settlements.js'
 import { warnOnce } from '../options/option-rules.js'
 

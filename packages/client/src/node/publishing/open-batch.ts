@@ -3,19 +3,17 @@ import {
   BATCH_RECORDS_MAX,
   BatchBuilder,
   type BatchIds,
-  type Crc32,
-  type Random,
-  type RecordInput,
-  topicOfDelayed,
-} from '@gomq/protocol'
-import {
   type BatchJobs,
+  type Crc32,
   columnOf,
   isOfQueue,
   type JobColumns,
   NO_PRODUCER,
+  type Random,
+  type RecordInput,
   shortTopicOf,
-} from '@gomq/protocol/internal'
+  topicOfDelayed,
+} from '@gomq/protocol'
 import { BATCH_BYTES_MAX, SPREAD_BATCH_BYTES_MAX } from '../../session/limits.js'
 import { fitsIds, newBatchIds } from '../../session/publishing/batch-ids.js'
 import type { MessageId, PublishRequest } from '../../session/publishing/publish-request.js'

@@ -1,26 +1,24 @@
 import {
   Attribute,
   CONTENT_TYPE_HEADER,
+  checkHeaderCount,
+  dedupeFor,
   delayedTopicOf,
+  delayFor,
   GomqError,
   type Headers,
+  isOfQueue,
+  JOB_HEADER,
   MESSAGE_BYTES_MAX_DEFAULT,
   MSGPACK_CONTENT_TYPE,
+  type Nouns,
+  nounsOf,
   RECORD_OVERHEAD_BYTES_MAX,
   recordBytesBound,
   recordOverheadBytes,
   utf8Bytes,
   validateTopicName,
 } from '@gomq/protocol'
-import {
-  checkHeaderCount,
-  dedupeFor,
-  delayFor,
-  isOfQueue,
-  JOB_HEADER,
-  type Nouns,
-  nounsOf,
-} from '@gomq/protocol/internal'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'

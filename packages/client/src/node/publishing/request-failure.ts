@@ -1,5 +1,12 @@
-import { CORRELATION_ID_HEADER, type Headers, REASON_LENGTH_MAX, REPLY_TO_HEADER } from '@gomq/protocol'
-import { FAIL_FAST_HEADER, FAILED_REQUEST_HEADER, ownerOfInbox } from '@gomq/protocol/internal'
+import {
+  CORRELATION_ID_HEADER,
+  FAIL_FAST_HEADER,
+  FAILED_REQUEST_HEADER,
+  type Headers,
+  ownerOfInbox,
+  REASON_LENGTH_MAX,
+  REPLY_TO_HEADER,
+} from '@gomq/protocol'
 import * as internal from '../member-keys.js'
 import type { Message } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'

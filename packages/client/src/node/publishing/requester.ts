@@ -1,7 +1,16 @@
 import { randomUUID } from 'node:crypto'
-import { CORRELATION_ID_HEADER, GomqError, PacketType, REPLY_TO_HEADER, validateTopicName } from '@gomq/protocol'
-import { FAIL_FAST_HEADER, FAILED_REQUEST_HEADER, type InterestrespPacket, inboxOf } from '@gomq/protocol/internal'
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import {
+  CORRELATION_ID_HEADER,
+  FAIL_FAST_HEADER,
+  FAILED_REQUEST_HEADER,
+  GomqError,
+  type InterestrespPacket,
+  inboxOf,
+  PacketType,
+  REPLY_TO_HEADER,
+  validateTopicName,
+} from '@gomq/protocol'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node'
 import { PENDING_REQUESTS_MAX } from '../../session/limits.js'
 import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import type { Waiter } from '../../session/waiter.js'

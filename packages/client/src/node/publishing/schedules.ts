@@ -2,24 +2,22 @@ import {
   type Crc32,
   completeScheduleSettings,
   GomqError,
+  hasNextRun,
+  ignoredChange,
+  isOfQueue,
+  jobTraitsOf,
   jsonOf,
   type ListedSchedule,
   type MissedRuns,
   type Offset,
   PacketType,
+  QUEUES_PREFIX,
   type SchedrespPacket,
   type ScheduleSettingsPart,
-  validateScheduleName,
-} from '@gomq/protocol'
-import {
-  hasNextRun,
-  ignoredChange,
-  isOfQueue,
-  jobTraitsOf,
-  QUEUES_PREFIX,
   shown,
   timeOf,
-} from '@gomq/protocol/internal'
+  validateScheduleName,
+} from '@gomq/protocol'
 import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { contentOf } from '../jobs/job-details.js'

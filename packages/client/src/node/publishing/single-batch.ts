@@ -1,5 +1,4 @@
-import { BatchBuilder, type Crc32 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { BatchBuilder, type Crc32, NO_PRODUCER } from '@gomq/protocol'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 
 /** Encodes one message as a batch without a producer id. */

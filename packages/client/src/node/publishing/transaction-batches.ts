@@ -2,11 +2,14 @@ import {
   type Crc32,
   DeliveredRecords,
   type GomqError,
+  isOfQueue,
+  laneOf,
+  promotedTopicOf,
   type Random,
+  shortTopicOf,
   TRANSACTION_BATCHES_MAX,
   topicOfDelayed,
 } from '@gomq/protocol'
-import { isOfQueue, laneOf, promotedTopicOf, shortTopicOf } from '@gomq/protocol/internal'
 import type { FollowUp } from '../../session/publishing/follow-up.js'
 import { laneOfKey } from '../../session/publishing/key-order.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'

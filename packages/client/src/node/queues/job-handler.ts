@@ -1,5 +1,11 @@
-import { CONTENT_TYPE_HEADER, type DecodedRecord } from '@gomq/protocol'
-import { JOB_KIND_BYTES_MAX, SQS_HEADER_PREFIX, shown, WORKER_KINDS_MAX } from '@gomq/protocol/internal'
+import {
+  CONTENT_TYPE_HEADER,
+  type DecodedRecord,
+  JOB_KIND_BYTES_MAX,
+  SQS_HEADER_PREFIX,
+  shown,
+  WORKER_KINDS_MAX,
+} from '@gomq/protocol'
 import { isJson } from '../../session/value-codec.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'

@@ -1,4 +1,4 @@
-import { jobTopicOf, shown } from '@gomq/protocol/internal'
+import { jobTopicOf, shown } from '@gomq/protocol'
 import type { Job } from '../jobs/job.js'
 import { isRecord, refuse } from '../options/option-rules.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'

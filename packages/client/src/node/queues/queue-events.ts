@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { type EventValue, eventsTopicOf } from '@gomq/protocol/internal'
+import { type EventValue, eventsTopicOf, GomqError } from '@gomq/protocol'
 import type { GroupPort } from '../groups/group.js'
 import { askAboutQueue } from '../jobs/job-details.js'
 import * as internal from '../member-keys.js'

@@ -1,15 +1,16 @@
 import { format, isDeepStrictEqual } from 'node:util'
-import { type DecodedRecord, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
 import {
+  type DecodedRecord,
   isOfQueue,
   type JobUpdate,
   jobTraitsOf,
   jobUpdateOf,
   lastAttemptOf,
   logLineOf,
+  MESSAGE_BYTES_LIMIT,
   queueOf,
   updatedRecord,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { encodeValue } from '../../session/value-codec.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'

@@ -1,13 +1,16 @@
-import { completeGroupSettings, type GroupSettingsPart, type Rate, type TenantSettings } from '@gomq/protocol'
 import {
+  completeGroupSettings,
+  type GroupSettingsPart,
   groupOfQueue,
   JOB_TRAIT_NAMES,
   type JobTraits,
   jobTopicOf,
   type KeepSettings,
   queueNameWarning,
+  type Rate,
+  type TenantSettings,
   tenantLevelOf,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { Job, JobCommit } from '../jobs/job.js'
 import { JOB_OPTION_NAMES, type JobOptions, jobRequest } from '../jobs/job-options.js'

@@ -1,4 +1,4 @@
-import { groupOfQueue, NAMED_QUEUES_MAX } from '@gomq/protocol/internal'
+import { groupOfQueue, NAMED_QUEUES_MAX } from '@gomq/protocol'
 import type { JobPort } from '../jobs/job.js'
 import { Job } from '../jobs/job.js'
 import type { JobDetails } from '../jobs/job-details.js'

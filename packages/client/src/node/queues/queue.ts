@@ -1,12 +1,14 @@
-import { GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
 import {
+  GomqError,
   JOB_TRAIT_NAMES,
   type JobTraits,
   jobTopicOf,
   PINNABLE_SETTINGS,
+  type TenantChange,
+  type TenantInfo,
   validatePinNames,
   withoutTraits,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
 import type { FoundJob, Job } from '../jobs/job.js'
 import { askAboutQueue, type JobDetails } from '../jobs/job-details.js'

@@ -1,11 +1,14 @@
-import { completeGroupSettings, differingSetting, type GroupSettings, type GroupSettingsPart } from '@gomq/protocol'
 import {
+  completeGroupSettings,
+  differingSetting,
   GROUP_SETTING_NAMES,
+  type GroupSettings,
+  type GroupSettingsPart,
   queueOf,
   redrivePolicyOf,
   type UnappliedSettings,
   unappliedSettings,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { warnOnce } from '../options/option-rules.js'
 
 interface Answer {

@@ -1,4 +1,4 @@
-import { nextTick } from '@gomq/protocol/node/internal'
+import { nextTick } from '@gomq/protocol/node'
 import { ACKS_TOGETHER_MAX, ACKS_TOGETHER_MS } from '../../session/limits.js'
 
 /**

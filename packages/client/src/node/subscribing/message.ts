@@ -7,11 +7,11 @@ import {
   type DeliveredRecords,
   GomqError,
   type Headers,
+  NO_PRODUCER,
   type Offset,
   REPLY_TO_HEADER,
   stampLeader,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { AckGroup } from '../../session/subscribing/ack-group.js'

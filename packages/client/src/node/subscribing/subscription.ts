@@ -1,5 +1,5 @@
 import { GomqError, type Offset } from '@gomq/protocol'
-import { queueMicrotask } from '@gomq/protocol/node/internal'
+import { queueMicrotask } from '@gomq/protocol/node'
 import type { AckGroup } from '../../session/subscribing/ack-group.js'
 import type { SubscriptionListener, SubscriptionState } from '../../session/subscribing/subscription-state.js'
 import type { HookedDeliveries } from '../hooks.js'

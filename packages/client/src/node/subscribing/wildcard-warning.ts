@@ -1,4 +1,4 @@
-import { shown, withOwnWildcards } from '@gomq/protocol/internal'
+import { shown, withOwnWildcards } from '@gomq/protocol'
 import { warnOnce } from '../options/option-rules.js'
 
 let isSkipped = false

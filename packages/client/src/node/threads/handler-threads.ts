@@ -1,4 +1,4 @@
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { clearInterval, setInterval } from '@gomq/protocol/node'
 import type { GroupMessage } from '../groups/group-message.js'
 import { type HandlerFile, handlerPath, type MessageCheck } from './handler-file.js'
 import { HandlerThread } from './handler-thread.js'

@@ -1,4 +1,4 @@
-import { JOB_PROGRESS_BYTES_MAX } from '@gomq/protocol/internal'
+import { JOB_PROGRESS_BYTES_MAX } from '@gomq/protocol'
 
 /** Indexes of the numbers before the value. */
 const STATE = 0

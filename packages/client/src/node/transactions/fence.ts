@@ -1,12 +1,15 @@
 import {
   type ConnackPacket,
+  FENCE_TOPICS_MAX,
+  type FencerespPacket,
+  type JobrespPacket,
   type LogRun,
   type Offset,
+  OUTBOX_HEADER,
   PacketType,
   partingOffset,
   type TransactedPacket,
 } from '@gomq/protocol'
-import { FENCE_TOPICS_MAX, type FencerespPacket, type JobrespPacket, OUTBOX_HEADER } from '@gomq/protocol/internal'
 import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import * as internal from '../member-keys.js'
 import type { Transaction } from './transaction.js'

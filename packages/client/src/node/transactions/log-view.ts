@@ -1,5 +1,4 @@
-import { type ConnackPacket, GomqError, type LogRun } from '@gomq/protocol'
-import { shown } from '@gomq/protocol/internal'
+import { type ConnackPacket, GomqError, type LogRun, shown } from '@gomq/protocol'
 import type { BrokerAccess } from '../connecting/address.js'
 import * as internal from '../member-keys.js'
 

@@ -3,11 +3,11 @@ import {
   type Crc32,
   type Epoch,
   GomqError,
+  isOfQueue,
   type Offset,
   type Random,
   validateGroupName,
 } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
 import { outcomesOf } from '../../session/publishing/batch-ids.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'

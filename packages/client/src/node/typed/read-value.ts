@@ -1,5 +1,4 @@
-import { CONTENT_TYPE_HEADER, MSGPACK_CONTENT_TYPE } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { CONTENT_TYPE_HEADER, isOfQueue, MSGPACK_CONTENT_TYPE } from '@gomq/protocol'
 import { decodeJson } from '../../session/value-codec.js'
 import type { Message } from '../subscribing/message.js'
 import { messageOf } from '../thrown-value.js'

@@ -1,5 +1,4 @@
-import { GomqError, type Headers, type Offset } from '@gomq/protocol'
-import { queueOf } from '@gomq/protocol/internal'
+import { GomqError, type Headers, type Offset, queueOf } from '@gomq/protocol'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { AckOptions, GroupMessage, NackOptions, PostponeOptions } from '../groups/group-message.js'
 import type { JobEnd } from '../jobs/job-results.js'

@@ -1,6 +1,5 @@
-import { GomqError } from '@gomq/protocol'
-import { queueOf } from '@gomq/protocol/internal'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { GomqError, queueOf } from '@gomq/protocol'
+import { clearInterval, setInterval } from '@gomq/protocol/node'
 import type { GroupMessage } from '../groups/group-message.js'
 import { afterOwnTime } from '../groups/job-saves.js'
 import * as internal from '../member-keys.js'

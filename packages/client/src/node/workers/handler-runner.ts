@@ -1,4 +1,4 @@
-import { jobTraitsOf } from '@gomq/protocol/internal'
+import { jobTraitsOf } from '@gomq/protocol'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
 import type { EventLoopTurns } from './event-loop-turns.js'

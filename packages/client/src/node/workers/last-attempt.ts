@@ -1,4 +1,4 @@
-import { bearsNoInterruption, diesOfFailure, diesOfInterruption } from '@gomq/protocol/internal'
+import { bearsNoInterruption, diesOfFailure, diesOfInterruption } from '@gomq/protocol'
 import type { HeldMessage } from '../../session/groups/membership.js'
 import { limitsOf } from '../../session/groups/start-reports.js'
 import type { GroupMessage } from '../groups/group-message.js'

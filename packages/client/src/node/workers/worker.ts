@@ -10,8 +10,7 @@
 //
 // This file has the public calls, and connects those parts. The state of one message is in its `Attempt`.
 
-import { GomqError } from '@gomq/protocol'
-import { isOfQueue, queueOf } from '@gomq/protocol/internal'
+import { GomqError, isOfQueue, queueOf } from '@gomq/protocol'
 import { onAbort } from '../abort.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import { GROUP_RULES, type GroupOptions } from '../groups/group-options.js'

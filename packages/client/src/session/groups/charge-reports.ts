@@ -1,4 +1,4 @@
-import { COST_MAX, type ProgressPacket } from '@gomq/protocol/internal'
+import { COST_MAX, type ProgressPacket } from '@gomq/protocol'
 
 /** The part of a held message that concerns its cost. */
 export interface Charged {

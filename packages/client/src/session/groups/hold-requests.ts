@@ -1,5 +1,4 @@
-import { type Packet, PacketType } from '@gomq/protocol'
-import { LISTED_JOBS_MAX } from '@gomq/protocol/internal'
+import { LISTED_JOBS_MAX, type Packet, PacketType } from '@gomq/protocol'
 
 /** Keeps the next attempt of a job from starting, so that a `job.update` can follow the outcome. */
 export interface HoldRequest {

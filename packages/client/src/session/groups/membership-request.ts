@@ -1,5 +1,4 @@
-import type { GroupSettings, GroupSettingsPart, Offset, StartPosition } from '@gomq/protocol'
-import type { DescribedJob } from '@gomq/protocol/internal'
+import type { DescribedJob, GroupSettings, GroupSettingsPart, Offset, StartPosition } from '@gomq/protocol'
 
 /** What a consumer of a group asks for. */
 export interface MembershipRequest {

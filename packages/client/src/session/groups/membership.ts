@@ -21,17 +21,22 @@
 import {
   type CrashHint,
   type DeliveredRecords,
+  diesOfInterruption,
   GomqError,
+  GROUP_NOUNS,
   type GroupSettings,
   type HandoutPacket,
+  isOfQueue,
   type JoinedPacket,
   type JoinPacket,
+  jobTraitsOf,
+  type Nouns,
+  nounsOf,
   type Offset,
   OffsetRanges,
   PacketType,
   type SettleOutcome,
 } from '@gomq/protocol'
-import { diesOfInterruption, GROUP_NOUNS, isOfQueue, jobTraitsOf, type Nouns, nounsOf } from '@gomq/protocol/internal'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { type Charged, ChargeReports } from './charge-reports.js'
 import { claimsOf } from './claims.js'

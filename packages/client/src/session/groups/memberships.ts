@@ -1,17 +1,19 @@
 import {
+  type DeathsPacket,
   DeliveredRecords,
   type ErrorPacket,
   GomqError,
   type HandoutPacket,
+  isOfQueue,
   type JoinedPacket,
   type MissedPacket,
+  nounsOf,
   OffsetRanges,
   PASSING_REFUSALS,
   PacketType,
   type SettledPacket,
   type WindowPacket,
 } from '@gomq/protocol'
-import { type DeathsPacket, isOfQueue, nounsOf } from '@gomq/protocol/internal'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'

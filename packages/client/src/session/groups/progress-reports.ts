@@ -1,5 +1,5 @@
-import type { ProgressPacket } from '@gomq/protocol/internal'
-import { JOB_LOG_LINES_MAX } from '@gomq/protocol/internal'
+import type { ProgressPacket } from '@gomq/protocol'
+import { JOB_LOG_LINES_MAX } from '@gomq/protocol'
 import { JOB_PROGRESS_MS } from '../limits.js'
 
 /** The part of a held message that concerns its progress. */

@@ -2,13 +2,16 @@ import {
   ACK_RANGES_MAX,
   type FailureDetails,
   GomqError,
+  GROUP_NOUNS,
+  type JobResult,
+  type Nouns,
   type Offset,
   type OffsetRanges,
   PacketType,
+  SETTLE_RESULTS_MAX,
   type SettleOutcome,
   type SettlePacket,
 } from '@gomq/protocol'
-import { GROUP_NOUNS, type JobResult, type Nouns, SETTLE_RESULTS_MAX } from '@gomq/protocol/internal'
 import { SETTLE_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Charged } from './charge-reports.js'
 

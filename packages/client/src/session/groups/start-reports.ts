@@ -1,5 +1,12 @@
-import { ACK_RANGES_MAX, BEGIN_STORED_MAX, type CrashHint, type GroupSettings } from '@gomq/protocol'
-import { type AttemptLimits, diesOfInterruption, START_PERMIT_MS } from '@gomq/protocol/internal'
+import {
+  ACK_RANGES_MAX,
+  type AttemptLimits,
+  BEGIN_STORED_MAX,
+  type CrashHint,
+  diesOfInterruption,
+  type GroupSettings,
+  START_PERMIT_MS,
+} from '@gomq/protocol'
 import { GROUP_DRAIN_MS_MAX, GROUP_KEPT_MS_MAX, GROUP_KEPT_MS_MIN } from '../limits.js'
 import type { NumberedHandout } from './settlements.js'
 

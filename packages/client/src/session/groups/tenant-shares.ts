@@ -1,5 +1,12 @@
-import { type DeliveredRecords, type GroupSettings, type Offset, topicMatches } from '@gomq/protocol'
-import { isOfQueue, jobTraitsOf, tenantOf } from '@gomq/protocol/internal'
+import {
+  type DeliveredRecords,
+  type GroupSettings,
+  isOfQueue,
+  jobTraitsOf,
+  type Offset,
+  tenantOf,
+  topicMatches,
+} from '@gomq/protocol'
 import type { Arrived, Inbox } from './inbox.js'
 
 /** Milliseconds for which a worker fetches nothing ahead after that would have been unfair. */

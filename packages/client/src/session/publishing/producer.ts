@@ -8,6 +8,7 @@ import {
   GomqError,
   type Inflate,
   NO_OFFSET,
+  NO_PRODUCER,
   type Packet,
   PacketType,
   type ProducerId,
@@ -17,7 +18,6 @@ import {
   recordBytesBound,
   stampProducer,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
 import {
   BATCH_RESTAMPS_MAX,
   IDLE_BUILDERS_BYTES_MAX,

@@ -1,5 +1,12 @@
-import { type Crc32, type GomqError, PacketType, type PubidackPacket, stampProducer } from '@gomq/protocol'
-import { batchOfRanges, NO_PRODUCER } from '@gomq/protocol/internal'
+import {
+  batchOfRanges,
+  type Crc32,
+  type GomqError,
+  NO_PRODUCER,
+  PacketType,
+  type PubidackPacket,
+  stampProducer,
+} from '@gomq/protocol'
 import { SINGLE_MESSAGES_MAX } from '../limits.js'
 import type { BrokerAnswer, BrokerRequest } from '../pending-requests.js'
 import type { Waiter } from '../waiter.js'

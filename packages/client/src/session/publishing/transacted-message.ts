@@ -1,4 +1,4 @@
-import type { SuspensionTerms } from '@gomq/protocol/internal'
+import type { SuspensionTerms } from '@gomq/protocol'
 import type { PackedResult } from '../groups/settlements.js'
 
 /** A message that a transaction acknowledges. */

@@ -1,13 +1,17 @@
-import { type BatchIds, GomqError, REQUEST_IDS_MAX, TRANSACTION_BATCHES_MAX, utf8Bytes } from '@gomq/protocol'
 import {
+  type BatchIds,
   type BatchJobs,
+  GomqError,
   isBulk,
   type JobColumns,
+  REQUEST_IDS_MAX,
   SETTLE_RESULTS_MAX,
   SUSPENSIONS_MAX,
+  TRANSACTION_BATCHES_MAX,
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
-} from '@gomq/protocol/internal'
+  utf8Bytes,
+} from '@gomq/protocol'
 import { resultBytes } from '../groups/settlements.js'
 import type { TransactedMessage } from './transacted-message.js'
 

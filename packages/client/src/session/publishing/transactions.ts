@@ -1,13 +1,16 @@
 import {
   ACK_RANGES_MAX,
   GomqError,
+  isNoRoomForJobs,
+  laneOf,
+  type Nouns,
+  nounsOf,
   type Packet,
   PacketType,
   type TransactedPacket,
   type TransactionAck,
   topicOf,
 } from '@gomq/protocol'
-import { isNoRoomForJobs, laneOf, type Nouns, nounsOf } from '@gomq/protocol/internal'
 import { reassigned } from '../groups/membership.js'
 import type { OpenCall } from '../open-calls.js'
 import { asRepeatable, repeatAdvice } from '../repeatable.js'

@@ -1,5 +1,4 @@
-import { Attribute } from '@gomq/protocol'
-import { PUBLIST_BATCHES_MAX } from '@gomq/protocol/internal'
+import { Attribute, PUBLIST_BATCHES_MAX } from '@gomq/protocol'
 import { BATCH_BYTES_MAX } from '../limits.js'
 import type { PublishBatch } from './publish-batch.js'
 

@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { GomqError, NO_ROOM_FOR_JOBS } from '@gomq/protocol'
 import { afterEach, expect, test, vi } from 'vitest'
 import { waitsForRoom } from '../../../src/node/groups/refused-saves.js'
 import { followUps } from '../../../src/node/jobs/follow-ups.js'

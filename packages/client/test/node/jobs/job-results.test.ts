@@ -1,4 +1,4 @@
-import type { ListedJob } from '@gomq/protocol/internal'
+import type { ListedJob } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { endsOf, type JobEnd } from '../../../src/node/jobs/job-results.js'
 

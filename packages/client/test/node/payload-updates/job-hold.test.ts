@@ -1,6 +1,14 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
-import { BatchBuilder, DeliveredRecords, GomqError } from '@gomq/protocol'
-import { groupOfQueue, JOB_HEADER, type JobTraits, jobTopicOf, NO_PRODUCER } from '@gomq/protocol/internal'
+import {
+  BatchBuilder,
+  DeliveredRecords,
+  GomqError,
+  groupOfQueue,
+  JOB_HEADER,
+  type JobTraits,
+  jobTopicOf,
+  NO_PRODUCER,
+} from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { GroupMessage } from '../../../src/node/groups/group-message.js'

@@ -1,4 +1,4 @@
-import { replaceTimers } from '@gomq/protocol/node/internal'
+import { replaceTimers } from '@gomq/protocol/node'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import * as internal from '../../../src/node/member-keys.js'
 import { HandlerCalls } from '../../../src/node/workers/handler-calls.js'

@@ -1,5 +1,4 @@
-import { PacketType, type TransactedPacket } from '@gomq/protocol'
-import { COST_MAX } from '@gomq/protocol/internal'
+import { COST_MAX, PacketType, type TransactedPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { Membership } from '../../../src/session/groups/membership.js'
 import { handoutOf, SETTINGS } from '../../harness/group-member.js'

@@ -1,4 +1,4 @@
-import { LISTED_JOBS_MAX, type QueuereqPacket } from '@gomq/protocol/internal'
+import { LISTED_JOBS_MAX, type QueuereqPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type HoldRequest, HoldRequests } from '../../../src/session/groups/hold-requests.js'
 

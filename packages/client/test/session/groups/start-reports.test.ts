@@ -1,5 +1,4 @@
-import { type CrashHint, type GroupSettings, PacketType } from '@gomq/protocol'
-import { START_PERMIT_MS } from '@gomq/protocol/internal'
+import { type CrashHint, type GroupSettings, PacketType, START_PERMIT_MS } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { StartReports } from '../../../src/session/groups/start-reports.js'

@@ -1,5 +1,4 @@
-import { BatchBuilder, GomqError, type TransactPacket, topicOf } from '@gomq/protocol'
-import { NO_PRODUCER, NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { BatchBuilder, GomqError, NO_PRODUCER, NO_ROOM_FOR_JOBS, type TransactPacket, topicOf } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'

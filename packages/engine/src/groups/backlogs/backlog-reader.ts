@@ -1,5 +1,4 @@
-import { baseOffsetOf, type GroupSettings, nextOffsetOf, presentRanges } from '@gomq/protocol'
-import { tenantOf } from '@gomq/protocol/internal'
+import { baseOffsetOf, type GroupSettings, nextOffsetOf, presentRanges, tenantOf } from '@gomq/protocol'
 import { filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
 import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import { BACKLOG_READ_BYTES_MAX, KEYS_READ_BYTES_MAX } from '../../limits.js'

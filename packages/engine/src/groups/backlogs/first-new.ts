@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { tenantOf } from '@gomq/protocol/internal'
+import { tenantOf } from '@gomq/protocol'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { BacklogPlaces, FormerBacklogs } from '../../state/groups/group-backlogs.js'
 import { GroupTopics } from '../../state/groups/group-topics.js'

@@ -1,4 +1,4 @@
-import { bearsNoInterruption, GROUP_NOUNS, isOfQueue } from '@gomq/protocol/internal'
+import { bearsNoInterruption, GROUP_NOUNS, isOfQueue } from '@gomq/protocol'
 import { countOf, differenceOf, filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
 import { GROUP_AWAY_MS, SETTLE_DOUBT_MS } from '../../limits.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'

@@ -1,5 +1,4 @@
-import type { FailureDetails } from '@gomq/protocol'
-import type { Nouns } from '@gomq/protocol/internal'
+import type { FailureDetails, Nouns } from '@gomq/protocol'
 
 /** Why a delivery has failed, or why a message becomes a dead letter. */
 export interface Cause {

@@ -9,10 +9,12 @@ import {
   decodeUtf8,
   type Headers,
   isHole,
+  isOfQueue,
+  NO_PRODUCER,
   RECORD_HEADERS_MAX,
+  REFUSED_TOPIC,
   topicOf,
 } from '@gomq/protocol'
-import { isOfQueue, NO_PRODUCER, REFUSED_TOPIC } from '@gomq/protocol/internal'
 import { storedRecord } from '../../log/stored-record.js'
 import { publisherNumberOf } from '../../state/producers/publisher-names.js'
 import type { Cause } from './causes.js'

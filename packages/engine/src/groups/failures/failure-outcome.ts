@@ -1,5 +1,4 @@
-import type { Random, RetryDelays } from '@gomq/protocol'
-import type { AttemptLimits } from '@gomq/protocol/internal'
+import type { AttemptLimits, Random, RetryDelays } from '@gomq/protocol'
 import { isInterruption, isPostponement, isSpent, type Wait, withInterruption } from '../../state/groups/waits.js'
 import { delayMsAfter } from '../messages/crash-suspects.js'
 import type { Cause } from './causes.js'

@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { type AttemptLimits, attemptsMaxOf, nounsOf } from '@gomq/protocol/internal'
+import { type AttemptLimits, attemptsMaxOf, nounsOf } from '@gomq/protocol'
 import type { Group } from '../../state/groups/groups.js'
 import type { JobsOfGroup } from '../job-port.js'
 import type { Attempts } from './attempts.js'

@@ -1,4 +1,4 @@
-import type { JobHolder } from '@gomq/protocol/internal'
+import type { JobHolder } from '@gomq/protocol'
 
 /** These stand in for the key of a member, which is positive. */
 const [OVER_HTTP, KEYLESS] = [-1, -2]

@@ -1,4 +1,4 @@
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { RosterRecord } from '../../state/groups/rosters.js'
 

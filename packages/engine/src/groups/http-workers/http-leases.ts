@@ -1,5 +1,11 @@
-import { GomqError, randomIdentity, type SettlePacket } from '@gomq/protocol'
-import { bearsNoInterruption, lastAttemptOf, nounsOf } from '@gomq/protocol/internal'
+import {
+  bearsNoInterruption,
+  GomqError,
+  lastAttemptOf,
+  nounsOf,
+  randomIdentity,
+  type SettlePacket,
+} from '@gomq/protocol'
 import type { Identity } from '../../access/authorizer.js'
 import { Deadlines } from '../../collections/deadlines.js'
 import { offsetsOf } from '../../collections/flat-ranges.js'

@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { isOfQueue, type JobResult, nounsOf, uncountedChargeWarning } from '@gomq/protocol/internal'
+import { GomqError, isOfQueue, type JobResult, nounsOf, uncountedChargeWarning } from '@gomq/protocol'
 import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'

@@ -1,5 +1,4 @@
-import type { HandoutPacket } from '@gomq/protocol'
-import type { JobHolder } from '@gomq/protocol/internal'
+import type { HandoutPacket, JobHolder } from '@gomq/protocol'
 import { Connection } from '../../connections/connection.js'
 import { sessionKeyOf } from '../../state/sessions/session-key.js'
 import { Member } from '../members/member.js'

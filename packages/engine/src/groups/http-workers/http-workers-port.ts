@@ -1,5 +1,4 @@
-import type { GroupSettings } from '@gomq/protocol'
-import type { Charge } from '@gomq/protocol/internal'
+import type { Charge, GroupSettings } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { Member } from '../members/member.js'
 import type { MemberSet } from '../members/member-set.js'

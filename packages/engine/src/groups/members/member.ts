@@ -1,5 +1,5 @@
+import type { JobHolder } from '@gomq/protocol'
 import { OffsetRanges, type SessionJoinPacket, topicMatches } from '@gomq/protocol'
-import type { JobHolder } from '@gomq/protocol/internal'
 import { offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import type { Connection } from '../../connections/connection.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'

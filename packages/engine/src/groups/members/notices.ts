@@ -1,5 +1,4 @@
-import { ACK_RANGES_MAX, type GroupSettings, type JoinedPacket, PacketType } from '@gomq/protocol'
-import { attemptsMaxOf } from '@gomq/protocol/internal'
+import { ACK_RANGES_MAX, attemptsMaxOf, type GroupSettings, type JoinedPacket, PacketType } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { Member } from './member.js'
 

@@ -1,5 +1,4 @@
-import { ACK_RANGES_MAX, type EngineRequest, PacketType } from '@gomq/protocol'
-import { START_PERMIT_MS } from '@gomq/protocol/internal'
+import { ACK_RANGES_MAX, type EngineRequest, PacketType, START_PERMIT_MS } from '@gomq/protocol'
 import { filterRanges } from '../../collections/flat-ranges.js'
 import type { Member } from './member.js'
 import type { Notices } from './notices.js'

@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { retentionOf } from '@gomq/protocol/internal'
+import { retentionOf } from '@gomq/protocol'
 import { deleteOffsets, type Group } from '../../state/groups/groups.js'
 import { isInterruption, isPostponement, type Wait } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'

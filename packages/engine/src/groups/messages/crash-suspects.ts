@@ -1,5 +1,5 @@
 import type { CrashHint } from '@gomq/protocol'
-import { diesOfInterruption } from '@gomq/protocol/internal'
+import { diesOfInterruption } from '@gomq/protocol'
 import { pairsOf } from '../../collections/flat-ranges.js'
 import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import { SHARED_INTERRUPTIONS_MAX, SUSPECT_WAIT_MS } from '../../limits.js'

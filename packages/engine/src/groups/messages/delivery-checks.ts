@@ -1,5 +1,4 @@
-import { baseOffsetOf, isExpired, nextOffsetOf } from '@gomq/protocol'
-import { redrivePolicyOf } from '@gomq/protocol/internal'
+import { baseOffsetOf, isExpired, nextOffsetOf, redrivePolicyOf } from '@gomq/protocol'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import { countOf, filterRanges, offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import { isSpent } from '../../state/groups/waits.js'

@@ -3,11 +3,12 @@ import {
   decodeRecord,
   GomqError,
   type GroupSettings,
+  lacksKey,
   readU32,
   recordsStartOf,
   tableStartOf,
+  tenantOf,
 } from '@gomq/protocol'
-import { lacksKey, tenantOf } from '@gomq/protocol/internal'
 
 /** Largest number of arguments in one call, because each takes space on the stack. */
 const ARGUMENTS_MAX = 4096

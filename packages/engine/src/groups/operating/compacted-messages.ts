@@ -1,13 +1,13 @@
 import {
   appendTimeMsOf,
   Compression,
+  compactionKeyOf,
   compressionOf,
   isExpired,
   presentRanges,
   type RetentionPolicy,
   topicOf,
 } from '@gomq/protocol'
-import { compactionKeyOf } from '@gomq/protocol/internal'
 import { offsetsOf } from '../../collections/flat-ranges.js'
 import { PREVIEW_KEY_BYTES_MAX } from '../../limits.js'
 import { orderNameOf, recordAt } from '../messages/message-key.js'

@@ -3,10 +3,14 @@ import {
   deadLetterTopicOf,
   GomqError,
   type GroupSettingsPart,
+  nounsOf,
   type Offset,
+  type PinChange,
+  queueOf,
+  shown,
+  upgradeOfLabels,
   validateGroupName,
 } from '@gomq/protocol'
-import { nounsOf, type PinChange, queueOf, shown, upgradeOfLabels } from '@gomq/protocol/internal'
 import { checkCopiesJobs, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'

@@ -1,3 +1,4 @@
+import type { TenantreqPacket } from '@gomq/protocol'
 import {
   baseOffsetOf,
   GomqError,
@@ -8,7 +9,6 @@ import {
   type RetryreqPacket,
   type TenantInfo,
 } from '@gomq/protocol'
-import type { TenantreqPacket } from '@gomq/protocol/internal'
 import {
   checkManagesGroup,
   checkReadsGroup,

@@ -1,5 +1,5 @@
 import type { GroupSettings, Offset } from '@gomq/protocol'
-import { partsOfProcess } from '@gomq/protocol/internal'
+import { partsOfProcess } from '@gomq/protocol'
 import { countOf, pairsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupHistory } from '../../state/groups/group-history.js'

@@ -1,5 +1,5 @@
 import type { DecodedRecord, GroupSettingsPart, Offset, OffsetRanges } from '@gomq/protocol'
-import { type JobHolder, type ListedWorker, type PinChange, queueTopics } from '@gomq/protocol/internal'
+import { type JobHolder, type ListedWorker, type PinChange, queueTopics } from '@gomq/protocol'
 import { checkSetsGroup, isTeamOf } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'

@@ -1,13 +1,18 @@
-import { appendTimeMsOf, baseOffsetOf, GomqError, type TenantChange, type TenantInfo, topicOf } from '@gomq/protocol'
 import {
+  appendTimeMsOf,
+  baseOffsetOf,
+  GomqError,
   isOfQueue,
   lostCostWarning,
   namedGroup,
   nounsOf,
   shortTenant,
+  type TenantChange,
+  type TenantInfo,
   tenantOf,
+  topicOf,
   validateTenantChange,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { maySeeAllTenants, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import { readVisible } from '../../access/visible-messages.js'

@@ -1,5 +1,5 @@
 import type { TenantInfo } from '@gomq/protocol'
-import { countsCost, tenantOf } from '@gomq/protocol/internal'
+import { countsCost, tenantOf } from '@gomq/protocol'
 import { countOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { CommittedState } from '../../state/committed-state.js'

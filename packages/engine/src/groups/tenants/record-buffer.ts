@@ -1,5 +1,4 @@
-import { baseOffsetOf, recordCountOf, recordsBytesOf } from '@gomq/protocol'
-import { excerptOf } from '@gomq/protocol/internal'
+import { baseOffsetOf, excerptOf, recordCountOf, recordsBytesOf } from '@gomq/protocol'
 import type { TopicBatch } from '../group-reads.js'
 
 /** Memory besides the bytes: for each buffered record, and for each excerpt. */

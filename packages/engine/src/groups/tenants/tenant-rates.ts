@@ -1,5 +1,5 @@
 import type { Rate } from '@gomq/protocol'
-import { isQuota } from '@gomq/protocol/internal'
+import { isQuota } from '@gomq/protocol'
 import { Deadlines } from '../../collections/deadlines.js'
 import { TENANT_RATES_MAX } from '../../limits.js'
 import type { AwaitedRecord } from '../../log/awaited-record.js'

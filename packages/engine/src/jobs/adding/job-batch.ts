@@ -1,26 +1,24 @@
 import {
   Attribute,
   attributesOf,
+  type BatchJobs,
   Compression,
   compressionOf,
   DELAY_MS_MAX,
-  isDelayed,
-  recordCountOf,
-  utf8Bytes,
-  validateGroupName,
-} from '@gomq/protocol'
-import {
-  type BatchJobs,
   endOfDelay,
+  isDelayed,
   isOfQueue,
   JOB_ID_PATTERN,
   JOB_KEEP_MS_MIN,
   JOB_NAME_BYTES_MAX,
   publishedTopicOf,
+  recordCountOf,
   refuse,
   shortTopicOf,
+  utf8Bytes,
+  validateGroupName,
   validateJobTopic,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { IdentifiedBatch } from '../../dedupe/id-filter.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 

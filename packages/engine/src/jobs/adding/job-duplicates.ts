@@ -1,4 +1,4 @@
-import { laneOf, publishedTopicOf, valueAt } from '@gomq/protocol/internal'
+import { laneOf, publishedTopicOf, valueAt } from '@gomq/protocol'
 import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { Job } from '../../state/jobs/job.js'
 import { type JobTable, nameIn } from '../job-table.js'

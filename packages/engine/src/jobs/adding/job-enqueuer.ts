@@ -1,31 +1,29 @@
 import {
   Attribute,
   attributesOf,
-  GomqError,
-  isDelayed,
-  NO_OFFSET,
-  type Offset,
-  readableBatch,
-  topicOf,
-  ttlMsOf,
-} from '@gomq/protocol'
-import {
   type BatchJobs,
   BLOCKED_DUE_MS,
   batchOfRanges,
   type Column,
   columnOf,
+  GomqError,
+  isDelayed,
   isJobEnd,
   isOfQueue,
   laneOf,
+  NO_OFFSET,
   nounsOf,
+  type Offset,
   plainName,
   publishedTopicOf,
+  readableBatch,
   refuse,
   shown,
   TRANSACTION_JOBS_MAX,
+  topicOf,
+  ttlMsOf,
   valueAt,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import { filterRanges } from '../../collections/flat-ranges.js'
 import { dueMsAt, type Filtered, type IdentifiedBatch, type IdFilter } from '../../dedupe/id-filter.js'

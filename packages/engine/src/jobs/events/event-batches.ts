@@ -1,5 +1,15 @@
-import { BatchBuilder, type Crc32, encodeMsgpack, MSGPACK_HEADERS, stampUnlogged, unpackValue } from '@gomq/protocol'
-import { type EventValue, eventsTopicOf, jobTraitsOf, NO_PRODUCER } from '@gomq/protocol/internal'
+import {
+  BatchBuilder,
+  type Crc32,
+  type EventValue,
+  encodeMsgpack,
+  eventsTopicOf,
+  jobTraitsOf,
+  MSGPACK_HEADERS,
+  NO_PRODUCER,
+  stampUnlogged,
+  unpackValue,
+} from '@gomq/protocol'
 import type { TakenChanges } from '../../groups/job-port.js'
 import { EVENTS_PER_BATCH } from '../../limits.js'
 import type { JobAttributes } from '../../state/jobs/job.js'

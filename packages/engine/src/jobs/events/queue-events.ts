@@ -1,5 +1,4 @@
-import { type Crc32, RETENTION_DEFAULTS, topicMatches, topicOf } from '@gomq/protocol'
-import { EVENTS_PREFIX, eventsTopicOf } from '@gomq/protocol/internal'
+import { type Crc32, EVENTS_PREFIX, eventsTopicOf, RETENTION_DEFAULTS, topicMatches, topicOf } from '@gomq/protocol'
 import type { Delivery } from '../../delivery/delivery.js'
 import type { TakenChanges } from '../../groups/job-port.js'
 import { EVENTS_KEPT_BYTES, EVENTS_KEPT_MS } from '../../limits.js'

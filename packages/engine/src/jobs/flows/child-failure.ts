@@ -1,4 +1,4 @@
-import { STORED_ERRORS } from '@gomq/protocol/internal'
+import { STORED_ERRORS } from '@gomq/protocol'
 
 /** The child that has failed its parent. */
 interface FailedChild {

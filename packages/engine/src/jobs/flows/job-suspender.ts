@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { BLOCKED_DUE_MS, queueOf, refuse, type SuspensionTerms, shown } from '@gomq/protocol/internal'
+import { BLOCKED_DUE_MS, GomqError, queueOf, refuse, type SuspensionTerms, shown } from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'

@@ -1,4 +1,4 @@
-import type { RunningMessages } from '@gomq/protocol/internal'
+import type { RunningMessages } from '@gomq/protocol'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 
 /** The jobs that some handlers have added together. */

@@ -1,4 +1,4 @@
-import { JOB_KEEP_MS_MAX, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { JOB_KEEP_MS_MAX, JOB_KEEP_MS_MIN } from '@gomq/protocol'
 import { Deadlines } from '../../collections/deadlines.js'
 import { JOB_CHECK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
 import type { TableCapacity } from '../../memory/table-capacity.js'

@@ -1,4 +1,4 @@
-import { retentionOf } from '@gomq/protocol/internal'
+import { retentionOf } from '@gomq/protocol'
 import type { GroupPort } from '../../groups/group-port.js'
 import { GROUP_TOPIC_AWAY_MS, JOB_TOPIC_RETURN_MS } from '../../limits.js'
 import type { CommittedState } from '../../state/committed-state.js'

@@ -1,4 +1,4 @@
-import { isJobEnd, JOB_KEEP_MS_MIN, retentionOf } from '@gomq/protocol/internal'
+import { isJobEnd, JOB_KEEP_MS_MIN, retentionOf } from '@gomq/protocol'
 import { offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { DelayedMessages } from '../../delays/delayed-messages.js'

@@ -1,4 +1,4 @@
-import { JOB_KEEP_MS_MIN, type RunningMessages } from '@gomq/protocol/internal'
+import { JOB_KEEP_MS_MIN, type RunningMessages } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../../limits.js'

@@ -1,4 +1,4 @@
-import type { ListedJob } from '@gomq/protocol/internal'
+import type { ListedJob } from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
 import { failedChildIn } from '../flows/child-failure.js'

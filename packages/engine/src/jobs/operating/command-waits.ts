@@ -1,5 +1,5 @@
-import type { JobState } from '@gomq/protocol/internal'
-import { isJobEnd } from '@gomq/protocol/internal'
+import type { JobState } from '@gomq/protocol'
+import { isJobEnd } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import { FETCHED_WAIT_MS, JOB_CHECK_MS } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'

@@ -1,5 +1,5 @@
+import type { DeathreqPacket } from '@gomq/protocol'
 import { GomqError, PacketType } from '@gomq/protocol'
-import type { DeathreqPacket } from '@gomq/protocol/internal'
 import { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connections/connection.js'
 import type { EngineContext } from '../../engine-context.js'

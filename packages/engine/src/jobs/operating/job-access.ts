@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { jobTopicOf } from '@gomq/protocol/internal'
+import { GomqError, jobTopicOf } from '@gomq/protocol'
 import { type GuardedGroup, mayWorkIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Job, JobAttributes } from '../../state/jobs/job.js'

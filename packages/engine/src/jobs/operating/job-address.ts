@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { type JobreqPacket, queueOf, shown } from '@gomq/protocol/internal'
+import { GomqError, type JobreqPacket, queueOf, shown } from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'

@@ -1,4 +1,4 @@
-import type { JobState } from '@gomq/protocol/internal'
+import type { JobState } from '@gomq/protocol'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobTable } from '../job-table.js'
 import type { JobChooser } from '../sorted-jobs.js'

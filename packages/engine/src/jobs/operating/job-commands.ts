@@ -1,5 +1,4 @@
-import { GomqError, isExpired } from '@gomq/protocol'
-import { isJobEnd, type JobState, stateWord } from '@gomq/protocol/internal'
+import { GomqError, isExpired, isJobEnd, type JobState, stateWord } from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'

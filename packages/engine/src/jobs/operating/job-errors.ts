@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { CANCEL_REASONS } from '@gomq/protocol/internal'
+import { CANCEL_REASONS, GomqError } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort, MessagesOfGroup } from '../../groups/group-port.js'
 import { READ_BYTES_MAX } from '../../limits.js'

@@ -1,6 +1,5 @@
-import type { DecodedRecord } from '@gomq/protocol'
-import type { JobState } from '@gomq/protocol/internal'
-import { JOB_STATES, type JobSelection, jobTraitsOf } from '@gomq/protocol/internal'
+import type { DecodedRecord, JobState } from '@gomq/protocol'
+import { JOB_STATES, type JobSelection, jobTraitsOf } from '@gomq/protocol'
 import type { JobAttributes } from '../../state/jobs/job.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
 import type { JobChooser } from '../sorted-jobs.js'

@@ -1,4 +1,4 @@
-import type { JobHolder, QueuereqPacket } from '@gomq/protocol/internal'
+import type { JobHolder, QueuereqPacket } from '@gomq/protocol'
 import { checkWorksIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connections/connection.js'

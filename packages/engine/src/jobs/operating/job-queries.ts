@@ -1,6 +1,5 @@
-import { GomqError } from '@gomq/protocol'
-import type { LoggedLine } from '@gomq/protocol/internal'
-import { isJobEnd, JOB_STATES, type JobState, jobTopicOf, LISTED_JOBS_MAX } from '@gomq/protocol/internal'
+import type { LoggedLine } from '@gomq/protocol'
+import { GomqError, isJobEnd, JOB_STATES, type JobState, jobTopicOf, LISTED_JOBS_MAX } from '@gomq/protocol'
 import { checkReadsGroup, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'

@@ -1,5 +1,5 @@
+import type { JobState } from '@gomq/protocol'
 import { GomqError } from '@gomq/protocol'
-import type { JobState } from '@gomq/protocol/internal'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { Job } from '../../state/jobs/job.js'
 

@@ -1,14 +1,14 @@
-import { GomqError } from '@gomq/protocol'
-import type { LoggedLine } from '@gomq/protocol/internal'
+import type { LoggedLine } from '@gomq/protocol'
 import {
   attemptsMaxOf,
   batchOfRanges,
   batchWithRecords,
   type DescribedJob,
+  GomqError,
   isJobEnd,
   jobTraitsOf,
   type ListedJob,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'

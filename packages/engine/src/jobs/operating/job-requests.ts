@@ -1,5 +1,5 @@
-import { GomqError, PacketType } from '@gomq/protocol'
 import {
+  GomqError,
   JOB_PROGRESS_BYTES_MAX,
   JOB_STATES,
   type JobreqPacket,
@@ -7,9 +7,10 @@ import {
   LISTED_JOBS_MAX,
   type ListedJob,
   type OutputPage,
+  PacketType,
   type ProgressPacket,
   type RunningMessages,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { Connection } from '../../connections/connection.js'

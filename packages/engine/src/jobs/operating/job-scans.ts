@@ -1,4 +1,4 @@
-import type { JobSelection, JobState } from '@gomq/protocol/internal'
+import type { JobSelection, JobState } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import { JOBS_SCANNED_AT_ONCE } from '../../limits.js'
 import type { JobChooser, TimeChooser } from '../sorted-jobs.js'

@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { isJobEnd, type ListedJob } from '@gomq/protocol/internal'
+import { GomqError, isJobEnd, type ListedJob } from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../collections/deadlines.js'
 import type { EngineContext } from '../../engine-context.js'

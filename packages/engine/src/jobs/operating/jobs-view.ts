@@ -1,4 +1,4 @@
-import type { JobState } from '@gomq/protocol/internal'
+import type { JobState } from '@gomq/protocol'
 
 /** The jobs that name a group, as monitoring sees them. */
 export interface JobsView {

@@ -1,16 +1,18 @@
-import { GomqError, PacketType, validateGroupName } from '@gomq/protocol'
 import {
+  GomqError,
   isOfQueue,
   type JobUpdate,
   jobTopicOf,
   LISTED_WORKERS_MAX,
   type ListedWrite,
   lostCostWarningOf,
+  PacketType,
   type QueuereqPacket,
   type QueuerespPacket,
   queueTopics,
+  validateGroupName,
   validatePinNames,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { checkManagesGroup, type GuardedGroup, maySeeConsumers } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import { mappedReply, recordsOf } from '../../calls/reply.js'

@@ -1,5 +1,5 @@
+import type { JobreqPacket } from '@gomq/protocol'
 import { PacketType } from '@gomq/protocol'
-import type { JobreqPacket } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connections/connection.js'
 import type { EngineContext } from '../../engine-context.js'

@@ -1,12 +1,12 @@
-import { GomqError } from '@gomq/protocol'
 import {
   countedBytesOf,
+  GomqError,
   type JobreqPacket,
   type ListedJob,
   OUTPUT_CHUNKS_MAX,
   type OutputPage,
   offsetOfCursor,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import { OUTPUT_PAGE_BYTES, READ_BYTES_MAX } from '../../limits.js'

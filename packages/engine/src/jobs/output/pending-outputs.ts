@@ -1,12 +1,13 @@
-import { BatchBuilder, type Crc32 } from '@gomq/protocol'
 import {
+  BatchBuilder,
   CHUNK_OVERHEAD_BYTES,
+  type Crc32,
   countedBytesOf,
   type JobHolder,
   NO_PRODUCER,
   OUTPUT_START,
   RESULTS_PREFIX,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { TakenChanges } from '../../groups/job-port.js'
 import { AwaitedRecord } from '../../log/awaited-record.js'
 import type { Job } from '../../state/jobs/job.js'

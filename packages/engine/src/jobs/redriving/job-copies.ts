@@ -4,24 +4,22 @@ import {
   BatchBuilder,
   baseOffsetOf,
   baseTimestampMsOf,
+  COPY_HEADERS,
   type DecodedRecord,
   GomqError,
-  isExpired,
-  RECORD_HEADERS_MAX,
-  recordsBytesOf,
-  topicOf,
-} from '@gomq/protocol'
-import {
-  COPY_HEADERS,
   groupOfQueue,
+  isExpired,
   JOB_HEADER,
   jobTopicOf,
   jobTraitsOf,
   laneOf,
   NO_PRODUCER,
+  RECORD_HEADERS_MAX,
+  recordsBytesOf,
   redrivePolicyOf,
   retentionOf,
-} from '@gomq/protocol/internal'
+  topicOf,
+} from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { JobPort, TakenChanges } from '../../groups/job-port.js'

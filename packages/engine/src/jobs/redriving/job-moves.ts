@@ -1,14 +1,15 @@
-import { GomqError, type Headers } from '@gomq/protocol'
 import {
   COPY_HEADERS,
   changedLabels,
   type DescribedJob,
+  GomqError,
   groupOfQueue,
+  type Headers,
   jobTopicOf,
   jobTraitsOf,
   laneOf,
   redrivePolicyOf,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import { noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'

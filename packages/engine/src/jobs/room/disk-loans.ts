@@ -1,4 +1,4 @@
-import type { JobResult } from '@gomq/protocol/internal'
+import type { JobResult } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { Hold } from '../../groups/job-port.js'

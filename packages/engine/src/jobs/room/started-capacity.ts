@@ -1,4 +1,4 @@
-import type { JobTraits, RunningMessages } from '@gomq/protocol/internal'
+import type { JobTraits, RunningMessages } from '@gomq/protocol'
 import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'

@@ -1,4 +1,4 @@
-import type { JobTraits } from '@gomq/protocol/internal'
+import type { JobTraits } from '@gomq/protocol'
 import { JOB_SAMPLE_MAX } from '../../limits.js'
 import type { JobAttributes } from '../../state/jobs/job.js'
 import type { Jobs } from '../../state/jobs/jobs.js'

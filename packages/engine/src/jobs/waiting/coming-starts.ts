@@ -1,4 +1,4 @@
-import { type JobState, type JobWaitFacts, jobTraitsOf } from '@gomq/protocol/internal'
+import { type JobState, type JobWaitFacts, jobTraitsOf } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import { JOB_SAMPLE_MAX } from '../../limits.js'
 import type { JobAttributes } from '../../state/jobs/job.js'

@@ -1,4 +1,4 @@
-import { type JobWaitFacts, partsOfProcess, workerText } from '@gomq/protocol/internal'
+import { type JobWaitFacts, partsOfProcess, workerText } from '@gomq/protocol'
 import { workerNameOf } from '../../connections/worker-name.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { MessagesOfGroup, WaitFacts, Worker } from '../../groups/group-port.js'

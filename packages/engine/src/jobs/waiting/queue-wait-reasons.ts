@@ -7,7 +7,7 @@ import {
   type JobWaitFacts,
   type JobWaitReason,
   type QueueWait,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { JOB_ATTRIBUTES_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'

@@ -1,4 +1,4 @@
-import type { JobState } from '@gomq/protocol/internal'
+import type { JobState } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import { JOB_PAGE_BYTES_MAX, KEY_COUNT } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'

@@ -1,4 +1,4 @@
-import type { JobWaitFacts, QueueWait } from '@gomq/protocol/internal'
+import type { JobWaitFacts, QueueWait } from '@gomq/protocol'
 
 /** Number of tenants or kinds that are named for one reason, if there are more. */
 const NAMED_MAX = 5

@@ -1,4 +1,4 @@
-import { isJobEnd, RUN_OUTCOMES, type RunOutcome } from '@gomq/protocol/internal'
+import { isJobEnd, RUN_OUTCOMES, type RunOutcome } from '@gomq/protocol'
 import { LAST_RUNS_MAX } from '../../limits.js'
 import type { SnapshotPart } from '../feature.js'
 import type { JobChange } from '../jobs/job-records.js'

@@ -2,11 +2,11 @@ import {
   decodeMsgpack,
   encodeMsgpack,
   fromScheduleFields,
+  isOfQueue,
   type ScheduleSettings,
   topicOf,
   toScheduleFields,
 } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
 import { WATCHED_RUNS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { JobRecord } from '../jobs/job-records.js'

@@ -1,4 +1,4 @@
-import type { JobHolder } from '@gomq/protocol/internal'
+import type { JobHolder } from '@gomq/protocol'
 import { pairsOf } from '../../collections/flat-ranges.js'
 import { GROUP_TOTALS_MAX, TOTALS_PER_MESSAGE_MAX } from '../../limits.js'
 import type { Feature, SnapshotPart } from '../feature.js'

@@ -1,5 +1,5 @@
 import type { FailureDetails } from '@gomq/protocol'
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap } from '@gomq/protocol'
 import { GROUP_ERRORS_MAX } from '../../limits.js'
 import { Evictable } from '../evictable.js'
 import { Inheritance } from '../inheritance.js'

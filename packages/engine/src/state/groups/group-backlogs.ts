@@ -1,5 +1,11 @@
-import { decodeMsgpack, differingSetting, encodeMsgpack, type GroupSettings, toGroupFields } from '@gomq/protocol'
-import { storedGroupSettings } from '@gomq/protocol/internal'
+import {
+  decodeMsgpack,
+  differingSetting,
+  encodeMsgpack,
+  type GroupSettings,
+  storedGroupSettings,
+  toGroupFields,
+} from '@gomq/protocol'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
 import { BacklogTable, backlogFields, fromBacklogFields, type StoredBacklog } from './backlog-table.js'

@@ -1,11 +1,14 @@
 import {
   differingSetting,
   fromGroupFields,
+  GROUP_FIELDS_MIN,
+  GROUP_SETTING_NAMES,
   type GroupSettings,
   type GroupSettingsPart,
+  mapGroupSettings,
+  GROUP_STATE_SLOTS as SLOTS,
   toGroupFields,
 } from '@gomq/protocol'
-import { GROUP_SETTING_NAMES, mapGroupSettings, GROUP_STATE_SLOTS as SLOTS } from '@gomq/protocol/internal'
 import type { FormerTopics } from './former-topics.js'
 import { fromStoredPeriods, storedPeriods, type TopicPeriod } from './topic-periods.js'
 
@@ -70,9 +73,9 @@ export function storedGroupFields(
   skipped: readonly number[] = [],
   formerTopics: readonly FormerTopics[] = [],
 ): unknown[] {
-  // A group that uses no later setting is stored as earlier releases store it.
+  // The later settings are stored only if they differ from their defaults.
   const used = mapGroupSettings((setting, name) =>
-    setting.level !== undefined && settings[name] === setting.default ? null : settings[name],
+    setting.slot >= GROUP_FIELDS_MIN && settings[name] === setting.default ? null : settings[name],
   )
   const fields = toGroupFields(used as GroupSettingsPart)
   const hasPlaces = periods.length > 0 || skipped.length > 0 || formerTopics.length > 0

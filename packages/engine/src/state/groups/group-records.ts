@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { storedGroupSettings } from '@gomq/protocol/internal'
+import { storedGroupSettings } from '@gomq/protocol'
 import type { RecordFormats } from '../feature.js'
 import {
   type FailedDelivery,

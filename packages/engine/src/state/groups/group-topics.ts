@@ -1,5 +1,4 @@
-import { GROUP_PRIORITY_MAX, topicMatches } from '@gomq/protocol'
-import { isOfQueue, shortTopicOf } from '@gomq/protocol/internal'
+import { GROUP_PRIORITY_MAX, isOfQueue, shortTopicOf, topicMatches } from '@gomq/protocol'
 import { GROUP_AWAY_KEYS_MS, GROUP_TOPIC_AWAY_MS } from '../../limits.js'
 import type { Group } from './groups.js'
 import { floorOf, formerFilters, highestFloor, priorityLevels } from './topic-periods.js'

@@ -1,5 +1,11 @@
-import { decodeMsgpack, differingSetting, encodeMsgpack, type GroupSettings, type Offset } from '@gomq/protocol'
-import { storedGroupSettings } from '@gomq/protocol/internal'
+import {
+  decodeMsgpack,
+  differingSetting,
+  encodeMsgpack,
+  type GroupSettings,
+  type Offset,
+  storedGroupSettings,
+} from '@gomq/protocol'
 import { countOf, offsetsOf } from '../../collections/flat-ranges.js'
 import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'

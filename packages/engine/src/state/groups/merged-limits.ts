@@ -1,5 +1,13 @@
-import { GROUP_ATTEMPTS_MAX, GROUP_DEFAULTS, type GroupSettings, type GroupSettingsPart } from '@gomq/protocol'
-import { isMadeBySqs, type PinChange, REDRIVE_LABEL, redrivePolicyOf } from '@gomq/protocol/internal'
+import {
+  GROUP_ATTEMPTS_MAX,
+  GROUP_DEFAULTS,
+  type GroupSettings,
+  type GroupSettingsPart,
+  isMadeBySqs,
+  type PinChange,
+  REDRIVE_LABEL,
+  redrivePolicyOf,
+} from '@gomq/protocol'
 import type { GroupHistory, KnownGroup, LimitName } from './group-history.js'
 import { authorOf } from './setting-authors.js'
 import { declaredSettings, isPinned } from './setting-pins.js'

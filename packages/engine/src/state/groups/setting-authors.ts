@@ -1,5 +1,12 @@
-import { type GroupSettings, type GroupSettingsPart, TRANSACTION_BATCHES_MAX, toGroupFields } from '@gomq/protocol'
-import { GROUP_SETTING_NAMES, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
+import {
+  GROUP_SETTING_NAMES,
+  type GroupSettings,
+  type GroupSettingsPart,
+  TRANSACTION_BATCHES_MAX,
+  toGroupFields,
+  type UnappliedSettings,
+  unappliedSettings,
+} from '@gomq/protocol'
 import { jobRulesOf } from '../jobs/job-rules.js'
 import type { GroupHistory, KnownGroup, SettingAuthors } from './group-history.js'
 import type { Groups } from './groups.js'

@@ -1,5 +1,8 @@
-import { completeGroupSettings, GomqError, type GroupSettings, type GroupSettingsPart } from '@gomq/protocol'
 import {
+  completeGroupSettings,
+  GomqError,
+  type GroupSettings,
+  type GroupSettingsPart,
   isOfQueue,
   PINNABLE_SETTINGS,
   type PinChange,
@@ -7,7 +10,7 @@ import {
   pinNamesIn,
   queueOf,
   shown,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { KnownGroup, SettingPin } from './group-history.js'
 
 type Names = readonly (keyof GroupSettings)[]

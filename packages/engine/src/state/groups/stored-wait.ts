@@ -1,4 +1,4 @@
-import { STORED_ERRORS } from '@gomq/protocol/internal'
+import { STORED_ERRORS } from '@gomq/protocol'
 import { GROUP_AWAY_MS, GROUP_ERRORS_MAX, leaseMsFor } from '../../limits.js'
 import type { Group } from './groups.js'
 import type { StoredHttpLeases } from './stored-http-leases.js'

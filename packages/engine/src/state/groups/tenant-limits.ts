@@ -1,5 +1,4 @@
-import { decodeMsgpack, encodeMsgpack, type Rate } from '@gomq/protocol'
-import { fromRateField, rateField } from '@gomq/protocol/internal'
+import { decodeMsgpack, encodeMsgpack, fromRateField, type Rate, rateField } from '@gomq/protocol'
 import { Deadlines } from '../../collections/deadlines.js'
 import type { Feature, RecordBody, RecordFormats, SnapshotPart } from '../feature.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'

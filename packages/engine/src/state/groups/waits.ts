@@ -1,4 +1,4 @@
-import type { AttemptLimits } from '@gomq/protocol/internal'
+import type { AttemptLimits } from '@gomq/protocol'
 import { OffsetNumbers } from '../offset-numbers.js'
 
 /**

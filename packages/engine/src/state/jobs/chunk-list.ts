@@ -1,4 +1,4 @@
-import { CHUNK_OVERHEAD_BYTES } from '@gomq/protocol/internal'
+import { CHUNK_OVERHEAD_BYTES } from '@gomq/protocol'
 
 /** Most chunks in one block. A snapshot has a row for each block, which takes only a small part of a turn. */
 const BLOCK_CHUNKS = 256

@@ -1,4 +1,4 @@
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap } from '@gomq/protocol'
 import { GROUPS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row } from '../state-rows.js'

@@ -1,4 +1,4 @@
-import { isJobEnd } from '@gomq/protocol/internal'
+import { isJobEnd } from '@gomq/protocol'
 import type { SnapshotPart } from '../feature.js'
 import type { Row } from '../state-rows.js'
 import type { JobStage } from './job.js'

@@ -1,4 +1,4 @@
-import { type JobTraits, jobTraitsOf } from '@gomq/protocol/internal'
+import { type JobTraits, jobTraitsOf } from '@gomq/protocol'
 import type { JobAttributes } from './job.js'
 
 /** The kinds that rows share. Each stays as long as a row has it. */

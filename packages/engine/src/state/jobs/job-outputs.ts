@@ -1,4 +1,4 @@
-import { type JobHolder, OffsetSet, OUTPUT_START } from '@gomq/protocol/internal'
+import { type JobHolder, OffsetSet, OUTPUT_START } from '@gomq/protocol'
 import type { RecordFormat } from '../feature.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { ChunkList } from './chunk-list.js'

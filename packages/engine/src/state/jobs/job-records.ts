@@ -1,4 +1,4 @@
-import { type JobColumns, valueAt } from '@gomq/protocol/internal'
+import { type JobColumns, valueAt } from '@gomq/protocol'
 import type { RecordFormats } from '../feature.js'
 import { FLOW_ENDED_TYPE, type FlowEndedRecord } from './ending-jobs.js'
 import { type JobAttributes, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'

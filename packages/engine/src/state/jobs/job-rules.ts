@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { isJobEnd, isOfQueue } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue } from '@gomq/protocol'
 import type { JobStage } from './job.js'
 
 /** How a group treats its jobs. */

@@ -1,4 +1,4 @@
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap } from '@gomq/protocol'
 import { KEPT_PROGRESS_BYTES_MAX } from '../../limits.js'
 import { Evictable } from '../evictable.js'
 import type { SnapshotPart } from '../feature.js'

@@ -1,5 +1,5 @@
+import type { JobState } from '@gomq/protocol'
 import { invariant } from '@gomq/protocol'
-import type { JobState } from '@gomq/protocol/internal'
 import type { JobAttributes, JobWait } from './job.js'
 import { afterStep, type CancelReason, DOOMED, detailOfReason, type Job, JobCopy, NO_DETAIL } from './job.js'
 

@@ -1,4 +1,4 @@
-import { CANCEL_REASONS, isJobEnd, isOfQueue, type JobState, type StoppingRule } from '@gomq/protocol/internal'
+import { CANCEL_REASONS, isJobEnd, isOfQueue, type JobState, type StoppingRule } from '@gomq/protocol'
 
 /** The states that the log records. The others are states of the message in its group. */
 export type JobStage = Exclude<JobState, 'inWork' | 'retrying'>

@@ -1,4 +1,4 @@
-import { jobTraitsOf } from '@gomq/protocol/internal'
+import { jobTraitsOf } from '@gomq/protocol'
 import { isOpen, type Job, resultOffsetOf } from './job.js'
 import { isLasting, jobRulesOf } from './job-rules.js'
 import { ENDED_JOB_BYTES, JobUsage } from './job-usage.js'

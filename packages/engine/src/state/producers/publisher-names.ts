@@ -1,5 +1,4 @@
-import { firstSequenceOf, producerEpochOf, producerIdOf } from '@gomq/protocol'
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap, firstSequenceOf, producerEpochOf, producerIdOf } from '@gomq/protocol'
 import { PUBLISHER_NAMES_MAX } from '../../limits.js'
 import { Evictable } from '../evictable.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'

@@ -1,5 +1,12 @@
-import { filtersOverlap, type Offset, PolicyTable, type RetentionPolicy } from '@gomq/protocol'
-import { type FormerFloor, FormerFloors, isOfOneTopic } from '@gomq/protocol/internal'
+import {
+  type FormerFloor,
+  FormerFloors,
+  filtersOverlap,
+  isOfOneTopic,
+  type Offset,
+  PolicyTable,
+  type RetentionPolicy,
+} from '@gomq/protocol'
 import { FORMER_FLOORS_MAX, FORMER_TOPIC_FLOORS_MAX } from '../../limits.js'
 import type { ArraysPart, Feature, RecordFormats } from '../feature.js'
 import { floorFor, lowestFor, lowestOf, NO_FLOOR, type PolicyFloor, raise } from './policy-floor.js'

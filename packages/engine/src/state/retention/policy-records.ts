@@ -1,5 +1,4 @@
-import type { Offset, RetentionPolicy } from '@gomq/protocol'
-import type { FormerFloor } from '@gomq/protocol/internal'
+import type { FormerFloor, Offset, RetentionPolicy } from '@gomq/protocol'
 import type { RecordFormats } from '../feature.js'
 import type { PolicyFloor } from './policy-floor.js'
 

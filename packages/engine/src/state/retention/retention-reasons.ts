@@ -1,5 +1,4 @@
-import { DELAYED_PREFIX, type RetentionPolicy } from '@gomq/protocol'
-import { isOfQueue, laneOf, queueTopics, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { DELAYED_PREFIX, isOfQueue, laneOf, queueTopics, RESULTS_PREFIX, type RetentionPolicy } from '@gomq/protocol'
 import { offsetsOf } from '../../collections/flat-ranges.js'
 import { TopicTrie } from '../../delivery/topic-trie.js'
 import type { CommittedState } from '../committed-state.js'

@@ -1,5 +1,4 @@
-import type { Offset, RetentionPolicy } from '@gomq/protocol'
-import type { FormerFloor, OffsetPage } from '@gomq/protocol/internal'
+import type { FormerFloor, Offset, OffsetPage, RetentionPolicy } from '@gomq/protocol'
 import type { CommittedState } from '../committed-state.js'
 import type { PolicyFloor } from './policy-floor.js'
 

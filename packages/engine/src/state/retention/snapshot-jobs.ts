@@ -1,4 +1,4 @@
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue } from '@gomq/protocol'
 import { resultOffsetOf } from '../jobs/job.js'
 import { JOB_CHECKPOINT_TYPE } from '../jobs/job-checkpoints.js'
 import { JOB_OUTPUT_TYPE, readOutputPart } from '../jobs/job-outputs.js'

@@ -1,5 +1,4 @@
-import { baseOffsetOf, producerIdOf } from '@gomq/protocol'
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap, baseOffsetOf, producerIdOf } from '@gomq/protocol'
 
 /** Number of wills that are remembered. A broker never loses so many connections at a time. */
 const WILLS_MAX = 100_000

@@ -1,4 +1,4 @@
-import { JOB_NAME_BYTES_MAX } from '@gomq/protocol/internal'
+import { JOB_NAME_BYTES_MAX } from '@gomq/protocol'
 
 /**
  * The session key, under which a client's stored data and its connection are found. It contains the user, so that

@@ -1,5 +1,5 @@
 import type { GroupSettingsPart } from '@gomq/protocol'
-import { groupOfQueue, jobTopicOf } from '@gomq/protocol/internal'
+import { groupOfQueue, jobTopicOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { Handed } from '../../support/group-bench.js'
 import { numberOf } from '../../support/job-bench.js'

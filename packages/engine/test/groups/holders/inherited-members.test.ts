@@ -1,5 +1,4 @@
-import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
-import { tenantLevelOf } from '@gomq/protocol/internal'
+import { type GroupSettingsPart, PacketType, tenantLevelOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { GROUP_AHEAD_MIN, GROUP_CLAIMED_MAX } from '../../../src/limits.js'
 import { type JoinOptions, texts } from '../../support/group-bench.js'

@@ -1,4 +1,4 @@
-import { type JobTraits, tenantLevelOf } from '@gomq/protocol/internal'
+import { type JobTraits, tenantLevelOf } from '@gomq/protocol'
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Ranking } from '../../../src/collections/ranking.js'

@@ -1,5 +1,4 @@
-import { PacketType } from '@gomq/protocol'
-import { START_PERMIT_MS } from '@gomq/protocol/internal'
+import { PacketType, START_PERMIT_MS } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { GroupChange } from '../../../src/groups/operating/group-commands.js'
 import { texts } from '../../support/group-bench.js'

@@ -1,5 +1,5 @@
 import type { GroupSettingsPart } from '@gomq/protocol'
-import { type JobTraits, tenantLevelOf } from '@gomq/protocol/internal'
+import { type JobTraits, tenantLevelOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { numberOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'

@@ -1,5 +1,5 @@
 import type { GroupSettingsPart } from '@gomq/protocol'
-import { tenantLevelOf } from '@gomq/protocol/internal'
+import { tenantLevelOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { ALONE, CrashSuspects } from '../../../src/groups/messages/crash-suspects.js'
 import { SHARED_INTERRUPTIONS_MAX } from '../../../src/limits.js'

@@ -1,4 +1,4 @@
-import { columnOf, type JobColumns, jobTopicOf, tenantLevelOf } from '@gomq/protocol/internal'
+import { columnOf, type JobColumns, jobTopicOf, tenantLevelOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { numberOf, textOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'

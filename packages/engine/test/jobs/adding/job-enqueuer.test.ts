@@ -1,5 +1,5 @@
+import type { JobrespPacket } from '@gomq/protocol'
 import { PacketType } from '@gomq/protocol'
-import type { JobrespPacket } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { hashOfMessageKey, KEYLESS_HASH } from '../../../src/state/jobs/message-keys.js'
 import { batchOf } from '../../support/client-batch.js'

@@ -1,5 +1,4 @@
-import { GomqError, PacketType, recordCountOf, topicOf } from '@gomq/protocol'
-import { jobTopicOf } from '@gomq/protocol/internal'
+import { GomqError, jobTopicOf, PacketType, recordCountOf, topicOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { EVENTS_KEPT_BYTES, EVENTS_KEPT_MS, EVENTS_PER_BATCH } from '../../../src/limits.js'
 import { CALLER } from '../../support/job-bench.js'

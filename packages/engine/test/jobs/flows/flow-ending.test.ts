@@ -1,4 +1,4 @@
-import { groupOfQueue, jobTopicOf } from '@gomq/protocol/internal'
+import { groupOfQueue, jobTopicOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { idOf, numberOf, textOf } from '../../support/job-bench.js'
 import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'

@@ -1,5 +1,5 @@
 import type { GroupSettingsPart, Offset, SettleOutcome } from '@gomq/protocol'
-import { JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { JOB_KEEP_MS_MIN } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { JOB_CHECK_MS } from '../../../src/limits.js'
 import { JobBench, type NewJob, textOf } from '../../support/job-bench.js'

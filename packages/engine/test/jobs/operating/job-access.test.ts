@@ -1,5 +1,4 @@
-import { type Packet, PacketType } from '@gomq/protocol'
-import { jobTopicOf } from '@gomq/protocol/internal'
+import { jobTopicOf, type Packet, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { idOf, type NewJob, textOf } from '../../support/job-bench.js'
 import { ROOT, team, teamBench } from '../../support/team-bench.js'

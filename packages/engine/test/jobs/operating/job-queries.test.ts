@@ -1,5 +1,4 @@
-import { PacketType } from '@gomq/protocol'
-import { JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import { JOB_STATES, type JobState, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { JobFilter } from '../../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../../src/jobs/operating/job-queries.js'

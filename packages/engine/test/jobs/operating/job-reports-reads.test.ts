@@ -1,5 +1,5 @@
+import type { JobrespPacket } from '@gomq/protocol'
 import { GomqError } from '@gomq/protocol'
-import type { JobrespPacket } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { READ_BYTES_MAX } from '../../../src/limits.js'
 import { textOf } from '../../support/job-bench.js'

@@ -1,5 +1,4 @@
-import { DELAY_MS_MAX, GomqError, PacketType } from '@gomq/protocol'
-import { JOB_LOG_LINES_MAX } from '@gomq/protocol/internal'
+import { DELAY_MS_MAX, GomqError, JOB_LOG_LINES_MAX, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { FETCHED_WAIT_MS, JOB_COPIES_MAX } from '../../../src/limits.js'
 import { idOf } from '../../support/job-bench.js'

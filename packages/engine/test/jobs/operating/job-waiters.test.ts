@@ -1,5 +1,5 @@
+import type { JobrespPacket } from '@gomq/protocol'
 import { PacketType } from '@gomq/protocol'
-import type { JobrespPacket } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { JOB_CHECK_MS } from '../../../src/limits.js'
 import { countWithin, TABLES } from '../../../src/memory/tables.js'

@@ -1,4 +1,4 @@
-import { RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { RESULTS_PREFIX } from '@gomq/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { idOf } from '../../support/job-bench.js'

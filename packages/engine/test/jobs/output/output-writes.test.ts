@@ -1,5 +1,4 @@
-import { GomqError, PacketType } from '@gomq/protocol'
-import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { GomqError, NO_ROOM_FOR_JOBS, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { newReader, OutputBench } from '../../support/output-bench.js'
 import { queueJob } from '../../support/queue-bench.js'

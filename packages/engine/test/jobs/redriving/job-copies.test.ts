@@ -1,4 +1,4 @@
-import { groupOfQueue, queueOf } from '@gomq/protocol/internal'
+import { groupOfQueue, queueOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { idOf } from '../../support/job-bench.js'
 import { ALL_JOBS, OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'

@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { groupOfQueue } from '@gomq/protocol/internal'
+import { GomqError, groupOfQueue } from '@gomq/protocol'
 import { expect, test, vi } from 'vitest'
 import { allowAll } from '../../../src/access/authorizer.js'
 import { Principal } from '../../../src/access/principal.js'

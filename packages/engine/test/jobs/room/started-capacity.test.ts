@@ -1,5 +1,4 @@
-import { GomqError, PacketType } from '@gomq/protocol'
-import { groupOfQueue, jobTopicOf } from '@gomq/protocol/internal'
+import { GomqError, groupOfQueue, jobTopicOf, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { Handed } from '../../support/group-bench.js'
 import { idOf, numberOf } from '../../support/job-bench.js'

@@ -1,5 +1,4 @@
-import { PacketType } from '@gomq/protocol'
-import { tenantLevelOf } from '@gomq/protocol/internal'
+import { PacketType, tenantLevelOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { JOB_SAMPLE_MAX } from '../../../src/limits.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'

@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { isUnplannedWait, NO_ROOM_FOR_JOBS, tenantLevelOf } from '@gomq/protocol/internal'
+import { GomqError, isUnplannedWait, NO_ROOM_FOR_JOBS, tenantLevelOf } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Window } from '../../../src/groups/window.js'
 import { JobReasons } from '../../../src/jobs/waiting/job-reasons.js'

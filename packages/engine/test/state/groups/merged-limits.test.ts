@@ -1,5 +1,4 @@
-import { PacketType } from '@gomq/protocol'
-import { REDRIVE_LABEL, redrivePolicyOf } from '@gomq/protocol/internal'
+import { PacketType, REDRIVE_LABEL, redrivePolicyOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { GroupChange } from '../../../src/groups/operating/group-commands.js'
 import { mergedLimitsOf } from '../../../src/state/groups/merged-limits.js'

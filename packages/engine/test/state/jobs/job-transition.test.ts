@@ -1,4 +1,4 @@
-import { JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import { JOB_STATES, type JobState } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { NO_DETAIL } from '../../../src/state/jobs/job.js'
 import { allows, type JobEvent, type JobRow, transition } from '../../../src/state/jobs/job-transition.js'

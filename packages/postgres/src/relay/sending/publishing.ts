@@ -1,6 +1,6 @@
 import type { Job, Queue, Transaction } from '@gomq/client'
 import { childrenWithIds, withJobId } from '@gomq/client/internal'
-import { jobTraitsOf, queueOf } from '@gomq/protocol/internal'
+import { jobTraitsOf, queueOf } from '@gomq/protocol'
 import { dueMsOf, type Row, type Sending } from '../../entry.js'
 import { jobOf } from '../flow-rows.js'
 import type { Sent } from '../sent-rows.js'

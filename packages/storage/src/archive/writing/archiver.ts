@@ -1,5 +1,4 @@
-import { GomqError, type Offset } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
+import { errorMessage, GomqError, type Offset } from '@gomq/protocol'
 import { Mutex } from '../../writing/mutex.js'
 import { listLogs, listObjects } from '../archive-listing.js'
 import { type ArchiveSearch, searchLog } from '../archive-search.js'

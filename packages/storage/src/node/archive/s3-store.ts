@@ -10,7 +10,7 @@ import {
   PutObjectCommand,
   S3Client,
 } from '@aws-sdk/client-s3'
-import { clearTimeout, immediate, setTimeout } from '@gomq/protocol/node/internal'
+import { clearTimeout, immediate, setTimeout } from '@gomq/protocol/node'
 import type { ByteRange, ListedObject, ListOptions, ObjectStore, ObjectVersion } from '../../archive/object-store.js'
 import { explainS3Error, isLocked } from './s3-errors.js'
 import { unclearListing, type VersionPage, versionsIn } from './s3-versions.js'

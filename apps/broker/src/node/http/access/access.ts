@@ -1,4 +1,4 @@
-import type { RequiredPermission } from '@gomq/api/internal'
+import type { RequiredPermission } from '@gomq/api'
 import { type Identity, UserAuthorizer } from '@gomq/engine'
 import { decodeUtf8, GomqError, type PlainCredentials } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'

@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { ErrorCode } from '@gomq/protocol'
-import { problemJson } from '@gomq/protocol/node/internal'
+import { problemJson } from '@gomq/protocol/node'
 import { PROBLEM_TYPE } from '../problem.js'
 
 /** The error with which the HTTP parser ended a connection. `rawPacket` is the data that it was parsing. */

@@ -6,7 +6,7 @@ import {
   SIGN_IN_ENDPOINT,
   SIGN_IN_FINISH_ENDPOINT,
   SIGN_IN_START_ENDPOINT,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import { GomqError } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
 import type { BrokerLog } from '../../../broker-log.js'

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { performance } from 'node:perf_hooks'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import { clearInterval, setInterval } from '@gomq/protocol/node'
 
 /** Time that every body may take, however slowly it arrives. */
 const REQUEST_TIMEOUT_MS = 30_000

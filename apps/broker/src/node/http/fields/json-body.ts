@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { OPERATIONS, type RequiredPermission } from '@gomq/api/internal'
+import { OPERATIONS, type RequiredPermission } from '@gomq/api'
 import { concatBytes, decodeUtf8, GomqError, parseJson } from '@gomq/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { OPEN_BODY_BYTES_MAX } from '../../../limits.js'

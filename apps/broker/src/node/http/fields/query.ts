@@ -1,4 +1,4 @@
-import { type FieldTable, type Parsed, parseFields } from '@gomq/api/internal'
+import { type FieldTable, type Parsed, parseFields } from '@gomq/api'
 import { GomqError } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
 

@@ -1,14 +1,14 @@
 import type { ServerResponse } from 'node:http'
 import { DeliveredRecords, type DeliverPacket, GomqError, type Offset } from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
 import {
   clearInterval,
+  crc32,
   HEARTBEAT,
   HEARTBEAT_INTERVAL_MS,
   problemJson,
   STREAM_HEADERS,
   setInterval,
-} from '@gomq/protocol/node/internal'
+} from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 import type { LocalSubscriber, SubscriptionReader } from '../../../clients/local-subscriber.js'
 import { messageJson } from '../../operations/messages/message-json.js'

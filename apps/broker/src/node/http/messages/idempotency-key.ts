@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { type Field, refuse } from '@gomq/api/internal'
+import { type Field, refuse } from '@gomq/api'
 import { KEY_PRODUCER_EPOCH } from '@gomq/engine'
 import {
   Attribute,

@@ -1,5 +1,5 @@
-import { OPERATIONS } from '@gomq/api/internal'
-import { HEARTBEAT_INTERVAL_MS, outputEndEvent, outputEvents, sendEvents } from '@gomq/protocol/node/internal'
+import { OPERATIONS } from '@gomq/api'
+import { HEARTBEAT_INTERVAL_MS, outputEndEvent, outputEvents, sendEvents } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 import { readOutput } from '../../operations/jobs/output-handlers.js'
 import { parseQuery } from '../fields/query.js'

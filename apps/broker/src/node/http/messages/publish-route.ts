@@ -1,6 +1,5 @@
-import { countSchema, type JsonSchema, objectSchema, PUBLISH_COPY_ENDPOINT, PUBLISH_ENDPOINT } from '@gomq/api/internal'
-import { GomqError, randomIdentity } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { countSchema, type JsonSchema, objectSchema, PUBLISH_COPY_ENDPOINT, PUBLISH_ENDPOINT } from '@gomq/api'
+import { GomqError, NO_PRODUCER, randomIdentity } from '@gomq/protocol'
 import { systemRandom } from '@gomq/protocol/node'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'

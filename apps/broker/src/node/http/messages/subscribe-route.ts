@@ -1,14 +1,5 @@
-import type { JsonSchema } from '@gomq/api/internal'
-import {
-  type Field,
-  MESSAGE,
-  oneOf,
-  type Parsed,
-  refuse,
-  required,
-  SUBSCRIBE_ENDPOINT,
-  topicFilters,
-} from '@gomq/api/internal'
+import type { JsonSchema } from '@gomq/api'
+import { type Field, MESSAGE, oneOf, type Parsed, refuse, required, SUBSCRIBE_ENDPOINT, topicFilters } from '@gomq/api'
 import { FILTERS_PER_SUBSCRIBE_MAX, type Offset, type StartPosition } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { requesterOf } from '../access/requester.js'

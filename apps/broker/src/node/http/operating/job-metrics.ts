@@ -1,5 +1,5 @@
-import type { JobsView } from '@gomq/engine/internal'
-import type { QueueWait } from '@gomq/protocol/internal'
+import type { JobsView } from '@gomq/engine'
+import type { QueueWait } from '@gomq/protocol'
 import type { JobTotals } from '../../../measuring/job-measures.js'
 import { unhandledJobs } from '../../operations/waits/unhandled-jobs.js'
 import type { LabelledMetric } from './exposition.js'

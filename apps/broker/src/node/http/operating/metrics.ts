@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises'
-import type { Trouble } from '@gomq/api/internal'
-import type { RunOutcome } from '@gomq/protocol/internal'
+import type { Trouble } from '@gomq/api'
+import type { RunOutcome } from '@gomq/protocol'
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import type { ClientMeasures } from '../../../measuring/client-measures.js'
 import type { Histogram } from '../../../measuring/histogram.js'

@@ -1,4 +1,4 @@
-import { RUN_OUTCOMES, type RunOutcome } from '@gomq/protocol/internal'
+import { RUN_OUTCOMES, type RunOutcome } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { nameOf, smallestAbove } from '../../operations/listing-page.js'
 import type { LabelledMetric } from './exposition.js'

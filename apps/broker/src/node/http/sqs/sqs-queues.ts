@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenItem } from '@gomq/api/internal'
+import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenItem } from '@gomq/api'
 import {
   checkSetsGroup,
   coveredSettings,
@@ -8,10 +8,17 @@ import {
   noSuchGroup,
   parseReceipt,
   pinnedSettingsOf,
-} from '@gomq/engine/internal'
-import { GomqError, type GroupSettings } from '@gomq/protocol'
-import { groupOfQueue, jobTopicOf, queueOf, queueTopics, REDRIVE_LABEL } from '@gomq/protocol/internal'
-import type { MoveTask, QueuePort } from '@gomq/sqs/internal'
+} from '@gomq/engine'
+import {
+  GomqError,
+  type GroupSettings,
+  groupOfQueue,
+  jobTopicOf,
+  queueOf,
+  queueTopics,
+  REDRIVE_LABEL,
+} from '@gomq/protocol'
+import type { MoveTask, QueuePort } from '@gomq/sqs'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../../operations/command-answer.js'
 import { checkRedrivePermissions } from '../../operations/groups/redrive-permissions.js'

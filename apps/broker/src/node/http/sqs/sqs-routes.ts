@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import type { SqsAnswer, SqsRequest } from '@gomq/sqs/internal'
+import type { SqsAnswer, SqsRequest } from '@gomq/sqs'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { logChange } from '../../../audited-change.js'
 import type { Broker } from '../../../broker.js'
@@ -108,7 +108,7 @@ export function refuseSqs(request: FastifyRequest, reply: FastifyReply, next: (e
 
 function answerProblemsAsSqs(request: FastifyRequest, reply: FastifyReply): void {
   answerProblemsWith(request, (error) => {
-    import('@gomq/sqs/internal').then(
+    import('@gomq/sqs').then(
       ({ errorAnswer }) => void send(reply, errorAnswer(sqsRequestOf(request), error)),
       () => void reply.code(500).send(),
     )
@@ -117,8 +117,7 @@ function answerProblemsAsSqs(request: FastifyRequest, reply: FastifyReply): void
 }
 
 async function load(secret: string | undefined) {
-  const { AccessKeys } = await import('@gomq/sqs')
-  const { answerRequest } = await import('@gomq/sqs/internal')
+  const { AccessKeys, answerRequest } = await import('@gomq/sqs')
   return { keys: new AccessKeys(secret), answerRequest }
 }
 

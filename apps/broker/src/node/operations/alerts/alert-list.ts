@@ -1,5 +1,5 @@
-import type { Trouble } from '@gomq/api/internal'
-import { maySeeReader } from '@gomq/engine/internal'
+import type { Trouble } from '@gomq/api'
+import { maySeeReader } from '@gomq/engine'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'

@@ -1,5 +1,5 @@
-import type { Trouble } from '@gomq/api/internal'
-import { queueOf } from '@gomq/protocol/internal'
+import type { Trouble } from '@gomq/api'
+import { queueOf } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { RecentGrowth } from '../../../measuring/recent-growth.js'
 import { statsOf } from '../../../measuring/stats.js'

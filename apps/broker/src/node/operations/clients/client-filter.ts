@@ -1,4 +1,4 @@
-import type { ClientFilter } from '@gomq/api/internal'
+import type { ClientFilter } from '@gomq/api'
 import type { Requester } from '../requester.js'
 
 interface Client {

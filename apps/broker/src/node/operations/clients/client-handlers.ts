@@ -1,6 +1,5 @@
-import type { ClientFilter, ClientOwner, SessionInfo, SubscriptionInfo } from '@gomq/api/internal'
-import { partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
-import { countOf, maySeeGroup,  } from '@gomq/engine/internal'
+import type { ClientFilter, ClientOwner, SessionInfo, SubscriptionInfo } from '@gomq/api'
+import { countOf, maySeeGroup, partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LagCounter, placeOf } from '../lag-counter.js'

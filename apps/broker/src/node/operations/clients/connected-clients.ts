@@ -1,14 +1,12 @@
-import type { ClientInfo, ClientOwner, ClientSubscription, ClientSummary } from '@gomq/api/internal'
-import { sessionKeyOf } from '@gomq/engine'
+import type { ClientInfo, ClientOwner, ClientSubscription, ClientSummary } from '@gomq/api'
 import {
   type ClientView,
   type ConnectionDetails,
   maySeeGroup,
   type OpenSubscription,
-  
-  
   type SubscriptionProgress,
-} from '@gomq/engine/internal'
+  sessionKeyOf,
+} from '@gomq/engine'
 import { sharedParts, topicOf } from '@gomq/protocol'
 import { type Broker, clientHistoryOf } from '../../../broker.js'
 import { LagCounter, placeOf } from '../lag-counter.js'

@@ -1,4 +1,4 @@
-import type { Page } from '@gomq/api/internal'
+import type { Page } from '@gomq/api'
 import { partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
 import { type Broker, clientHistoryOf } from '../../../broker.js'
 import type { Handlers } from '../handler.js'

@@ -1,4 +1,4 @@
-import { refuse } from '@gomq/api/internal'
+import { refuse } from '@gomq/api'
 import { decodeUtf8 } from '@gomq/protocol'
 
 /** A position in the list of subscriptions. */

@@ -1,5 +1,5 @@
-import type { TopicReader } from '@gomq/api/internal'
-import { countOf,  type SubscriptionProgress } from '@gomq/engine/internal'
+import type { TopicReader } from '@gomq/api'
+import { countOf, type SubscriptionProgress } from '@gomq/engine'
 import type { Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { LagCounter } from '../lag-counter.js'

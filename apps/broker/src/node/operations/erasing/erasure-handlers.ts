@@ -1,5 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { queueOf, shown } from '@gomq/protocol/internal'
+import { GomqError, queueOf, shown } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { ErasureRuns, namedOf } from './erasure-runs.js'

@@ -1,8 +1,9 @@
-import type { ErasureResult } from '@gomq/api/internal'
-import { DEAD_LETTER_HEADERS, endOfWaitIn, jobsInSnapshot, resultsIn } from '@gomq/engine/internal'
+import type { ErasureResult } from '@gomq/api'
+import { DEAD_LETTER_HEADERS, endOfWaitIn, jobsInSnapshot, resultsIn } from '@gomq/engine'
 import {
   BATCH_RECORDS_MAX,
   baseOffsetOf,
+  compactionKeyOf,
   continuesUnit,
   DELAYED_PREFIX,
   type DecodedRecord,
@@ -10,15 +11,17 @@ import {
   GomqError,
   isControl,
   isDelayed,
+  isOfQueue,
+  NO_PRODUCER,
   nextOffsetOf,
   type Offset,
   PolicyTable,
   producerIdOf,
+  publishedTopicOf,
   type RetentionPolicy,
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import { compactionKeyOf, isOfQueue, NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_AT_ONCE_MAX } from '../../../limits.js'
 import { LongWork } from '../long-work.js'

@@ -1,13 +1,13 @@
 import {
   baseOffsetOf,
   type DecodedRecord,
+  errorMessage,
   GomqError,
   isControl,
   nextOffsetOf,
   type Offset,
   topicOf,
 } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { LongWork } from '../long-work.js'
 import { storedRecords } from '../messages/stored-records.js'

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
-import type { ScrubStatus } from '@gomq/api/internal'
+import type { ScrubStatus } from '@gomq/api'
 import { GomqError } from '@gomq/protocol'
-import { sleep } from '@gomq/protocol/node/internal'
+import { sleep } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 
 /** How often a wait looks at the brokers, in ms. */

@@ -1,6 +1,5 @@
-import { resultsIn } from '@gomq/engine/internal'
-import { isControl, OffsetRanges, topicOf } from '@gomq/protocol'
-import { RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { resultsIn } from '@gomq/engine'
+import { isControl, OffsetRanges, RESULTS_PREFIX, topicOf } from '@gomq/protocol'
 import { messagesOf } from './history-reader.js'
 
 /**

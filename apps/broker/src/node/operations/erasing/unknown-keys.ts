@@ -1,10 +1,4 @@
-import {
-  errorsInBatch,
-  errorsInEntry,
-  type RecordedErrors,
-  ScatteredOffsets,
-  type SnapshotJob,
-} from '@gomq/engine/internal'
+import { errorsInBatch, errorsInEntry, type RecordedErrors, ScatteredOffsets, type SnapshotJob } from '@gomq/engine'
 import { baseOffsetOf, isControl, presentRanges } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { LongWork } from '../long-work.js'

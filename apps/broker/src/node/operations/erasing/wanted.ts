@@ -1,5 +1,4 @@
-import { filtersOverlap } from '@gomq/protocol'
-import { isOfQueue, laneOf, selectsStored } from '@gomq/protocol/internal'
+import { filtersOverlap, isOfQueue, laneOf, selectsStored } from '@gomq/protocol'
 
 /** The messages to erase. */
 export interface Wanted {

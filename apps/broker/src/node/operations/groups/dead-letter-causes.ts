@@ -1,6 +1,6 @@
-import { type DeadCause, type DeadLetterInfo, type DeadSelection, errorKindOf } from '@gomq/api/internal'
+import { type DeadCause, type DeadLetterInfo, type DeadSelection, errorKindOf } from '@gomq/api'
 import type { DeadMessageView } from '@gomq/engine'
-import { checkReadsGroup } from '@gomq/engine/internal'
+import { checkReadsGroup } from '@gomq/engine'
 import type { Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'

@@ -1,6 +1,5 @@
-import type { DeadLetterInfo } from '@gomq/api/internal'
-import { DEAD_LETTER_HEADERS, type DeadMessageView } from '@gomq/engine'
-import { maySeeMessage } from '@gomq/engine/internal'
+import type { DeadLetterInfo } from '@gomq/api'
+import { DEAD_LETTER_HEADERS, type DeadMessageView, maySeeMessage } from '@gomq/engine'
 import { type Offset, topicOf } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { textOrBase64 } from '../messages/message-json.js'

@@ -1,6 +1,6 @@
-import type { Backlog, GroupInfo, SomeGroupSettings } from '@gomq/api/internal'
+import type { Backlog, GroupInfo, SomeGroupSettings } from '@gomq/api'
 import type { GroupView } from '@gomq/engine'
-import { declaredSettings, maySeeConsumers, unpinnedValue, visibleChange } from '@gomq/engine/internal'
+import { declaredSettings, maySeeConsumers, unpinnedValue, visibleChange } from '@gomq/engine'
 import type { LagCounter } from '../lag-counter.js'
 import type { Requester } from '../requester.js'
 import { waitsJson } from '../waits/wait-json.js'

@@ -1,5 +1,5 @@
 import type { GroupView } from '@gomq/engine'
-import { checkManagesGroup, maySeeGroup, noSuchGroup, visibleGroup } from '@gomq/engine/internal'
+import { checkManagesGroup, maySeeGroup, noSuchGroup, visibleGroup } from '@gomq/engine'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
 

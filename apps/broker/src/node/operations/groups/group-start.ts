@@ -1,4 +1,4 @@
-import type { LogPosition } from '@gomq/api/internal'
+import type { LogPosition } from '@gomq/api'
 import { baseOffsetOf, GomqError, isExpired, type Offset, topicMatches, topicOf } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { StoredBatches } from '../messages/stored-batches.js'

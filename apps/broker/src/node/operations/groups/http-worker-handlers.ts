@@ -1,25 +1,20 @@
-import {
-  type InvalidItem,
-  mapJobs,
-  type ReceiptAnswers,
-  refuse,
-  type SettleItem,
-  type TakenItem,
-} from '@gomq/api/internal'
+import { type InvalidItem, mapJobs, type ReceiptAnswers, refuse, type SettleItem, type TakenItem } from '@gomq/api'
 import type { Commands } from '@gomq/engine'
-import { checkWorksIn, type ReceiptErrors, type Settlement, type Taken } from '@gomq/engine/internal'
-import { DeliveredRecords, GomqError, packValue } from '@gomq/protocol'
+import { checkWorksIn, type ReceiptErrors, type Settlement, type Taken } from '@gomq/engine'
 import {
+  DeliveredRecords,
+  GomqError,
   isOfQueue,
   JOB_AFTER_MAX,
   JOB_HEADER,
   JOB_PROGRESS_BYTES_MAX,
   jobTraitsOf,
+  packValue,
   processName,
   queueTopics,
   TAKE_BYTES_MAX,
   tenantOf,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
 import { commandAnswer } from '../command-answer.js'

@@ -1,6 +1,6 @@
-import type { MessageSelection } from '@gomq/api/internal'
+import type { MessageSelection } from '@gomq/api'
 import type { Offset } from '@gomq/protocol'
-import { immediate } from '@gomq/protocol/node/internal'
+import { immediate } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 import { givenBy } from '../given-by.js'
 import type { Caller, Handlers } from '../handler.js'

@@ -1,5 +1,5 @@
-import type { CheckedPage, MessagePlace } from '@gomq/api/internal'
-import { checkReadsGroup, maySeeStored } from '@gomq/engine/internal'
+import type { CheckedPage, MessagePlace } from '@gomq/api'
+import { checkReadsGroup, maySeeStored } from '@gomq/engine'
 import type { ListedMessage, ListreqPacket, Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'

@@ -1,5 +1,5 @@
-import type { SomeGroupSettings } from '@gomq/api/internal'
-import { groupOfQueue, jobTopicOf, queueOf, redrivePolicyOf } from '@gomq/protocol/internal'
+import type { SomeGroupSettings } from '@gomq/api'
+import { groupOfQueue, jobTopicOf, queueOf, redrivePolicyOf } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
 
@@ -22,5 +22,5 @@ export async function checkRedrivePermissions(
     requester.publishes(jobTopicOf(target, {}))
   }
   const settings = broker.listing.settingsOf(target)
-  if (settings) (await import('@gomq/sqs/internal')).checkRedriveAllowed(queueOf(group)!, policy, settings)
+  if (settings) (await import('@gomq/sqs')).checkRedriveAllowed(queueOf(group)!, policy, settings)
 }

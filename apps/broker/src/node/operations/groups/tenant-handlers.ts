@@ -1,6 +1,6 @@
-import { refuse } from '@gomq/api/internal'
+import { refuse } from '@gomq/api'
 import type { TenantInfo } from '@gomq/protocol'
-import { namedGroup } from '@gomq/protocol/internal'
+import { namedGroup } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'

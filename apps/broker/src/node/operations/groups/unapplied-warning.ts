@@ -1,5 +1,5 @@
 import type { GroupView } from '@gomq/engine'
-import { coveredSettings, isPinned, pinnedSettingsOf } from '@gomq/engine/internal'
+import { coveredSettings, isPinned, pinnedSettingsOf } from '@gomq/engine'
 import type { GroupSettingsPart } from '@gomq/protocol'
 import {
   attemptsMaxOf,
@@ -8,7 +8,7 @@ import {
   REDRIVE_LABEL,
   redrivePolicyOf,
   unappliedSettings,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 
 /** Says which part of a stored change has no effect, because of a pin or a lower limit; undefined: all applies. */
 export function unappliedWarning(after: GroupView, change: GroupSettingsPart & PinChange): string | undefined {

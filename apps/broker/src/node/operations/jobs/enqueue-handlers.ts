@@ -1,6 +1,6 @@
-import { type AddedJob, type CheckedInputOf, mapJobs } from '@gomq/api/internal'
+import { type AddedJob, type CheckedInputOf, mapJobs } from '@gomq/api'
 import type { Commands } from '@gomq/engine'
-import { queueNameWarning, queueOf } from '@gomq/protocol/internal'
+import { queueNameWarning, queueOf } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
 import type { Caller, Handlers } from '../handler.js'

@@ -1,5 +1,5 @@
-import type { FailedAttempt } from '@gomq/api/internal'
-import { partsOfProcess } from '@gomq/protocol/internal'
+import type { FailedAttempt } from '@gomq/api'
+import { partsOfProcess } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 

@@ -1,5 +1,5 @@
-import { type JobChoice, type JobOwner, refuse } from '@gomq/api/internal'
-import { groupOfQueue, type JobreqPacket, jobIdIn } from '@gomq/protocol/internal'
+import { type JobChoice, type JobOwner, refuse } from '@gomq/api'
+import { groupOfQueue, type JobreqPacket, jobIdIn } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 
 /**

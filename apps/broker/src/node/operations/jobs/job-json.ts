@@ -1,8 +1,8 @@
-import type { JobInfo } from '@gomq/api/internal'
-import type { JobDetails } from '@gomq/engine/internal'
+import type { JobInfo } from '@gomq/api'
+import type { JobDetails } from '@gomq/engine'
 import type { DeliveredRecords } from '@gomq/protocol'
-import { JOB_HEADER, jobTraitsOf, type ListedJob, partsOfProcess, queueOf } from '@gomq/protocol/internal'
-import { packedJson } from '@gomq/protocol/node/internal'
+import { JOB_HEADER, jobTraitsOf, type ListedJob, partsOfProcess, queueOf } from '@gomq/protocol'
+import { packedJson } from '@gomq/protocol/node'
 import { messageJson, withShortValue } from '../messages/message-json.js'
 import { storedRecords } from '../messages/stored-records.js'
 

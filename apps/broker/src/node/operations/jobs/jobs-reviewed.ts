@@ -1,4 +1,4 @@
-import type { OperationName } from '@gomq/api/internal'
+import type { OperationName } from '@gomq/api'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 

@@ -1,7 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto'
-import { type CheckedInputOf, refuse } from '@gomq/api/internal'
-import type { AddedBatch } from '@gomq/engine/internal'
-import { RECORD_HEADERS_MAX } from '@gomq/protocol'
+import { type CheckedInputOf, refuse } from '@gomq/api'
+import type { AddedBatch } from '@gomq/engine'
 import {
   type BatchJobs,
   isOfQueue,
@@ -12,7 +11,8 @@ import {
   jobTopicOf,
   NO_PRODUCER,
   promotedTopicOf,
-} from '@gomq/protocol/internal'
+  RECORD_HEADERS_MAX,
+} from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Caller } from '../handler.js'
 import { checkPublisher, markPublisher, publishRequestOf, toBatch } from '../messages/publish-request.js'

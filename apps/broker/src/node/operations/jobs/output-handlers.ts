@@ -1,6 +1,5 @@
-import { GomqError, packValue } from '@gomq/protocol'
-import { type ListedJob, type OutputPage, outputItemsOf } from '@gomq/protocol/internal'
-import { chunkJson } from '@gomq/protocol/node/internal'
+import { GomqError, type ListedJob, type OutputPage, outputItemsOf, packValue } from '@gomq/protocol'
+import { chunkJson } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'

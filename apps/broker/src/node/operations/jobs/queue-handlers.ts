@@ -10,19 +10,20 @@ import {
   type JobUpdateInput,
   type QueueInfo,
   refuse,
-} from '@gomq/api/internal'
-import type { BulkChange, ChangedJobs, JobFilter, JobPage } from '@gomq/engine/internal'
-import { type DelayOptions, packValue } from '@gomq/protocol'
-import type { JobUpdate } from '@gomq/protocol/internal'
+} from '@gomq/api'
+import type { BulkChange, ChangedJobs, JobFilter, JobPage } from '@gomq/engine'
+import type { JobUpdate } from '@gomq/protocol'
 import {
+  type DelayOptions,
   isJobEnd,
   isOfQueue,
   JOB_STATES,
   jobUpdateOf,
   LISTED_JOBS_MAX,
+  packValue,
   QUEUES_PREFIX,
   queueOf,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { GroupHistories } from '../../../measuring/group-histories.js'
 import { commandAnswer } from '../command-answer.js'

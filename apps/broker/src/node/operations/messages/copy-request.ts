@@ -1,6 +1,5 @@
-import { type Fields, required, topicName, wholeNumber } from '@gomq/api/internal'
-import { GomqError, type Offset, topicOf } from '@gomq/protocol'
-import { JOB_HEADER } from '@gomq/protocol/internal'
+import { type Fields, required, topicName, wholeNumber } from '@gomq/api'
+import { GomqError, JOB_HEADER, type Offset, topicOf } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { parseBody } from '../request-body.js'
 import type { Requester } from '../requester.js'

@@ -1,12 +1,13 @@
 import { performance } from 'node:perf_hooks'
-import type { MessageHistory } from '@gomq/api/internal'
-import { endOfWaitIn } from '@gomq/engine/internal'
+import type { MessageHistory } from '@gomq/api'
+import { endOfWaitIn } from '@gomq/engine'
 import {
   appendTimeMsOf,
   baseOffsetOf,
   baseTimestampMsOf,
   continuesUnit,
   dueMsOf,
+  EVENTS_PREFIX,
   GomqError,
   isControl,
   isDelayed,
@@ -15,7 +16,6 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import { EVENTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { LongWork } from '../long-work.js'
 import { StoredBatches } from './stored-batches.js'

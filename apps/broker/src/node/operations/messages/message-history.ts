@@ -1,17 +1,26 @@
-import type { DeadLetterInfo, MessageHistory, MessageInGroup } from '@gomq/api/internal'
-import { type MessageStanding, partsOfSessionKey, SCHEDULE_HEADERS } from '@gomq/engine'
-import { maySeeConsumers, maySeeGroup, maySeeMessage } from '@gomq/engine/internal'
+import type { DeadLetterInfo, MessageHistory, MessageInGroup } from '@gomq/api'
+import {
+  type MessageStanding,
+  maySeeConsumers,
+  maySeeGroup,
+  maySeeMessage,
+  partsOfSessionKey,
+  SCHEDULE_HEADERS,
+} from '@gomq/engine'
 import {
   Attribute,
   appendTimeMsOf,
   attributesOf,
   GomqError,
   isExpired,
+  isOfQueue,
   type Offset,
+  publishedTopicOf,
+  shortTopicOf,
+  tenantOf,
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { isOfQueue, publishedTopicOf, shortTopicOf, tenantOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ownKeys } from '../clients/client-handlers.js'
 import { DeadLetters } from '../groups/dead-messages.js'

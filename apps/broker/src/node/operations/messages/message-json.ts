@@ -1,6 +1,7 @@
-import type { MessageJson } from '@gomq/api/internal'
+import type { MessageJson } from '@gomq/api'
 import {
   Attribute,
+  answerJsonOf,
   attributesOf,
   CONTENT_TYPE_HEADER,
   type DecodedRecord,
@@ -12,7 +13,6 @@ import {
   ttlMsOf,
   unpackValue,
 } from '@gomq/protocol'
-import { answerJsonOf } from '@gomq/protocol/internal'
 
 const BAD_VALUE = { value: null, encoding: 'bad' } as const
 

@@ -1,4 +1,4 @@
-import type { MessageJson, MessagePage } from '@gomq/api/internal'
+import type { MessageJson, MessagePage } from '@gomq/api'
 import { baseOffsetOf, GomqError, inflatedBatchBytesOf, nextOffsetOf, type Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import type { FoundMessage } from '@gomq/api/internal'
+import type { FoundMessage } from '@gomq/api'
 import {
   appendTimeMsOf,
   baseOffsetOf,
@@ -10,20 +10,18 @@ import {
   GomqError,
   isDelayed,
   isExpired,
-  type Offset,
-  topicOf,
-  topicOfDelayed,
-} from '@gomq/protocol'
-import {
   isOfQueue,
   type JobState,
   jobIdIn,
   laneOf,
+  type Offset,
   QUEUES_PREFIX,
   queueOf,
   RESULTS_PREFIX,
   selectsStored,
-} from '@gomq/protocol/internal'
+  topicOf,
+  topicOfDelayed,
+} from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { jobOfLetter, withJobs } from '../jobs/found-jobs.js'

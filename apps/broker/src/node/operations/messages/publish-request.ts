@@ -10,28 +10,30 @@ import {
   type RequiredField,
   refuse,
   TOPIC_FIELDS,
-} from '@gomq/api/internal'
-import { sessionKeyOf, type Users } from '@gomq/engine'
-import { refusalToAsk } from '@gomq/engine/internal'
+} from '@gomq/api'
+import { refusalToAsk, sessionKeyOf, type Users } from '@gomq/engine'
 import {
   Attribute,
   BATCH_RECORDS_MAX,
   BatchBuilder,
   CONTENT_TYPE_HEADER,
   type DelayOptions,
+  dedupeFor,
   delayedTopicOf,
+  delayFor,
   delayFrom,
   encodeUtf8,
   GomqError,
   type Headers,
   MSGPACK_CONTENT_TYPE,
+  NO_PRODUCER,
+  nounsOf,
   type ProducerId,
   packValue,
   REPLY_TO_HEADER,
   stampProducer,
   utf8Bytes,
 } from '@gomq/protocol'
-import { dedupeFor, delayFor, NO_PRODUCER, nounsOf } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 import { parseBody } from '../request-body.js'

@@ -1,4 +1,4 @@
-import type { Keeper } from '@gomq/engine/internal'
+import type { Keeper } from '@gomq/engine'
 
 /** Up to this many topics with one keeper and first level are listed one by one. */
 const FEW = 5

@@ -1,5 +1,5 @@
-import type { DiskShare } from '@gomq/api/internal'
-import { type Keeper, maySeeGroup, maySeeReader } from '@gomq/engine/internal'
+import type { DiskShare } from '@gomq/api'
+import { type Keeper, maySeeGroup, maySeeReader } from '@gomq/engine'
 import type { Broker } from '../../../broker.js'
 import { statsOf } from '../../../measuring/stats.js'
 import type { Handlers } from '../handler.js'

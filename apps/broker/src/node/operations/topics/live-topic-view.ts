@@ -1,6 +1,5 @@
-import type { LiveTopicInfo, NearTopic, TopicLevel, TopicPublisher } from '@gomq/api/internal'
-import { partsOfSessionKey } from '@gomq/engine'
-import { type LiveTopic,  } from '@gomq/engine/internal'
+import type { LiveTopicInfo, NearTopic, TopicLevel, TopicPublisher } from '@gomq/api'
+import { type LiveTopic, partsOfSessionKey } from '@gomq/engine'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
 import { NAME_DIFFERENCES, nameDifference } from './name-difference.js'

@@ -1,4 +1,4 @@
-import { editDistance } from '@gomq/protocol/internal'
+import { editDistance } from '@gomq/protocol'
 
 /** How the names of two topics can differ by mistake, the surest sign first. */
 export const NAME_DIFFERENCES = ['case', 'slash', 'space', 'typo', 'level'] as const

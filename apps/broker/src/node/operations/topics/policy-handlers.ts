@@ -1,6 +1,6 @@
-import type { CheckedInputOf, PolicyInfo } from '@gomq/api/internal'
+import type { CheckedInputOf, PolicyInfo } from '@gomq/api'
 import type { PolicyView } from '@gomq/engine'
-import { maySeeGroup } from '@gomq/engine/internal'
+import { maySeeGroup } from '@gomq/engine'
 import { GomqError, RETENTION_DEFAULTS, type RetentionPolicy, validatePolicy } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../maintenance/policy-dry-run.js'

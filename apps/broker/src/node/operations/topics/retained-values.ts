@@ -1,5 +1,5 @@
-import type { TopicLevel, ValueStart } from '@gomq/api/internal'
-import { LIVE_RECORD_BYTES_MAX } from '@gomq/engine/internal'
+import type { TopicLevel, ValueStart } from '@gomq/api'
+import { LIVE_RECORD_BYTES_MAX } from '@gomq/engine'
 import { Compression, compressionOf, recordsStartOf } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { StoredBatches } from '../messages/stored-batches.js'

@@ -2,12 +2,12 @@ import {
   baseOffsetOf,
   delayedTopicOf,
   GomqError,
+  isOfQueue,
   nextOffsetOf,
   type Offset,
   RETENTION_DEFAULTS,
   topicOf,
 } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../maintenance/policy-dry-run.js'
 import { givenBy } from '../given-by.js'

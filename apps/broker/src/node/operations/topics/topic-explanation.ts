@@ -1,4 +1,4 @@
-import type { TopicExplanation } from '@gomq/api/internal'
+import type { TopicExplanation } from '@gomq/api'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'

@@ -1,5 +1,5 @@
-import type { TopicLevel, TopicNumbers } from '@gomq/api/internal'
-import { isFor, maySeeGroup, maySeeReader,  } from '@gomq/engine/internal'
+import type { TopicLevel, TopicNumbers } from '@gomq/api'
+import { isFor, maySeeGroup, maySeeReader } from '@gomq/engine'
 import { filtersOverlap } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'

@@ -1,6 +1,5 @@
-import type { ValueStart } from '@gomq/api/internal'
-import { decodeRecord, GomqError } from '@gomq/protocol'
-import { valueStartIn } from '@gomq/protocol/internal'
+import type { ValueStart } from '@gomq/api'
+import { decodeRecord, GomqError, valueStartIn } from '@gomq/protocol'
 import { valueJson } from '../messages/message-json.js'
 import { jsonStartOf } from './json-start.js'
 

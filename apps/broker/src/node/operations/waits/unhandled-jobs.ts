@@ -1,4 +1,4 @@
-import type { QueueWait } from '@gomq/protocol/internal'
+import type { QueueWait } from '@gomq/protocol'
 
 /** Number of a queue's jobs whose kind none of its workers has. */
 export function unhandledJobs(waits: readonly QueueWait[]): number {

@@ -1,4 +1,4 @@
-import { type JobWaitInfo, type QueueWaitInfo, rateText, usedText } from '@gomq/api/internal'
+import { type JobWaitInfo, type QueueWaitInfo, rateText, usedText } from '@gomq/api'
 import type { Rate } from '@gomq/protocol'
 import {
   type JobWaitFacts,
@@ -8,7 +8,7 @@ import {
   shellOption,
   shellWord,
   shown,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 
 type Words = readonly [text: string, advice: string]
 

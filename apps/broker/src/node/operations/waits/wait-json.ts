@@ -1,4 +1,4 @@
-import type { JobInfo, QueueWaitInfo } from '@gomq/api/internal'
+import type { JobInfo, QueueWaitInfo } from '@gomq/api'
 import {
   isDueWait,
   isJobEnd,
@@ -7,7 +7,7 @@ import {
   type JobWaitFacts,
   jobTopicOf,
   type QueueWait,
-} from '@gomq/protocol/internal'
+} from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Requester } from '../requester.js'

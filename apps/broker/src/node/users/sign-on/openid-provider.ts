@@ -1,6 +1,5 @@
-import type { StartedSignIn } from '@gomq/api/internal'
-import { GomqError } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
+import type { StartedSignIn } from '@gomq/api'
+import { errorMessage, GomqError } from '@gomq/protocol'
 import * as client from 'openid-client'
 import { OIDC_EXCHANGES_MAX, OIDC_TIMEOUT_SEC } from '../../../limits.js'
 import { printable } from '../../../printable.js'

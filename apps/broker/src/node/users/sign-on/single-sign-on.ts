@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import type { FinishedSignIn, StartedSignIn } from '@gomq/api/internal'
-import { CONSOLE_TOKEN_PREFIX, fitName, nameTaken } from '@gomq/engine/internal'
+import type { FinishedSignIn, StartedSignIn } from '@gomq/api'
+import { CONSOLE_TOKEN_PREFIX, fitName, nameTaken } from '@gomq/engine'
 import { type ErrorCode, GomqError } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Configuration } from '../../configuration/configuration.js'

@@ -1,5 +1,5 @@
 import { MONITOR_ROLE } from '@gomq/engine'
-import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 import type { BrokerLog } from '../../../broker-log.js'
 import type { Configuration } from '../../configuration/configuration.js'

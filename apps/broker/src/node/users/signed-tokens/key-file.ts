@@ -1,9 +1,8 @@
 import { createPublicKey, createSecretKey, type JsonWebKey, type KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import { refuse } from '@gomq/api/internal'
-import { checkRole } from '@gomq/engine/internal'
-import { decodeFileText, GomqError, parseJsonFile } from '@gomq/protocol'
-import { errorMessage } from '@gomq/protocol/internal'
+import { refuse } from '@gomq/api'
+import { checkRole } from '@gomq/engine'
+import { decodeFileText, errorMessage, GomqError, parseJsonFile } from '@gomq/protocol'
 import { isObject } from '../users-file.js'
 
 /** The key type and curve that each algorithm needs (RFC 7518, 3.1; RFC 8037, 3.1; RFC 9864). */

@@ -1,4 +1,4 @@
-import { topicFilters } from '@gomq/api/internal'
+import { topicFilters } from '@gomq/api'
 import type { FastifyRequest } from 'fastify'
 import { expect, test } from 'vitest'
 import { parseQuery } from '../../../../src/node/http/fields/query.js'

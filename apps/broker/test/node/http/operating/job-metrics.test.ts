@@ -1,4 +1,4 @@
-import { jobTopicOf } from '@gomq/protocol/internal'
+import { jobTopicOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { TestScheduler } from '../../../../src/node/testing/test-scheduler.js'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'

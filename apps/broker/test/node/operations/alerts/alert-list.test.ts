@@ -1,4 +1,4 @@
-import type { Troubles } from '@gomq/api/internal'
+import type { Troubles } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { TestScheduler } from '../../../../src/node/testing/test-scheduler.js'
 import { startBroker } from '../../../harness/broker-process.js'

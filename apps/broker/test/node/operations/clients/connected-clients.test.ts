@@ -1,4 +1,4 @@
-import type { ClientInfo, Page } from '@gomq/api/internal'
+import type { ClientInfo, Page } from '@gomq/api'
 import { PacketType } from '@gomq/protocol'
 import type { MqttClient } from 'mqtt'
 import { expect, test } from 'vitest'

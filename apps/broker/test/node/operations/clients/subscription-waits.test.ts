@@ -1,4 +1,4 @@
-import type { Page, SubscriptionInfo, Troubles } from '@gomq/api/internal'
+import type { Page, SubscriptionInfo, Troubles } from '@gomq/api'
 import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { subscriberScene } from '../../../harness/subscriber-scene.js'

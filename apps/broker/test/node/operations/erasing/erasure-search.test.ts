@@ -1,7 +1,7 @@
 import { VirtualClock } from '@gomq/cluster/testing'
 import { CommittedState } from '@gomq/engine'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { Archiver } from '@gomq/storage/archive/internal'
+import { Archiver } from '@gomq/storage/archive'
 import { SimDisk } from '@gomq/storage/testing'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Requester } from '../../../../src/node/operations/requester.js'

@@ -1,4 +1,4 @@
-import type { DeadCauses } from '@gomq/api/internal'
+import type { DeadCauses } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'

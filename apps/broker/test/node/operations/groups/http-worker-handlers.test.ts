@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import type { ReceiptAnswer, TakenItem } from '@gomq/api/internal'
+import type { ReceiptAnswer, TakenItem } from '@gomq/api'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { StatsRecorder } from '../../../../src/node/http/operating/stats-recorder.js'
 import { startBroker } from '../../../harness/broker-process.js'

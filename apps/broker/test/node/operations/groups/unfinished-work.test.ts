@@ -1,5 +1,12 @@
-import { BatchBuilder, Compression, compressionOf, DEFLATE_FEATURE, deflatedBatch, stampProducer } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import {
+  BatchBuilder,
+  Compression,
+  compressionOf,
+  DEFLATE_FEATURE,
+  deflatedBatch,
+  NO_PRODUCER,
+  stampProducer,
+} from '@gomq/protocol'
 import { crc32, deflate } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { basic } from '../../../harness/http-client.js'

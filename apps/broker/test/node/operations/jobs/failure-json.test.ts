@@ -1,4 +1,4 @@
-import { attemptsOf, type JobInfo } from '@gomq/api/internal'
+import { attemptsOf, type JobInfo } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { basic } from '../../../harness/http-client.js'
 import { type Item, scene } from '../../../harness/queue-scene.js'

@@ -1,4 +1,4 @@
-import { DEAD_LETTER_HEADERS } from '@gomq/engine/internal'
+import { DEAD_LETTER_HEADERS } from '@gomq/engine'
 import { expect, test } from 'vitest'
 import { scene } from '../../../harness/queue-scene.js'
 

@@ -1,4 +1,4 @@
-import type { Page, TopicExplanation, TopicLevel } from '@gomq/api/internal'
+import type { Page, TopicExplanation, TopicLevel } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { subscriberScene } from '../../../harness/subscriber-scene.js'
 

@@ -1,4 +1,4 @@
-import type { DiskUsage, TopicLevel } from '@gomq/api/internal'
+import type { DiskUsage, TopicLevel } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'

@@ -1,4 +1,4 @@
-import type { TopicExplanation } from '@gomq/api/internal'
+import type { TopicExplanation } from '@gomq/api'
 import { expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { get } from '../../../harness/http-client.js'

@@ -1,4 +1,4 @@
-import type { ClientInfo, SessionInfo, SubscriptionInfo } from '@gomq/api/internal'
+import type { ClientInfo, SessionInfo, SubscriptionInfo } from '@gomq/api'
 import type { AdminCalls } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 

@@ -1,4 +1,4 @@
-import type { ArchiveStatus, ClusterInfo, ScrubStatus, Troubles } from '@gomq/api/internal'
+import type { ArchiveStatus, ClusterInfo, ScrubStatus, Troubles } from '@gomq/api'
 import type { AdminCalls } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 

@@ -12,9 +12,9 @@ import type {
   SeekResult,
   SomeGroupSettings,
   WaitingMessageInfo,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { GroupSettings, TenantChange, TenantInfo } from '@gomq/protocol'
-import { validateTenantChange } from '@gomq/protocol/internal'
+import { validateTenantChange } from '@gomq/protocol'
 import { type AdminCalls, type DryRunOptions, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 

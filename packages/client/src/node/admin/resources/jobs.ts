@@ -15,7 +15,7 @@ import type {
   NewJobs,
   NewQueueJob,
   QueueInfo,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { JobEndOptions } from '../../jobs/job.js'
 import { type AdminCalls, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'

@@ -6,7 +6,7 @@ import type {
   MessageHistory,
   MessageJson,
   MessageQuery,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { AdminCalls, DryRunOptions } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 

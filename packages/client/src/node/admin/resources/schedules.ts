@@ -1,5 +1,5 @@
 import { isUint8Array } from 'node:util/types'
-import type { DelayedInfo, ScheduleChange, ScheduleDetails } from '@gomq/api/internal'
+import type { DelayedInfo, ScheduleChange, ScheduleDetails } from '@gomq/api'
 import { type AdminCalls, optionsOf } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 

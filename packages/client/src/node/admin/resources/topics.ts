@@ -7,7 +7,7 @@ import type {
   TopicExplanation,
   TopicInfo,
   TopicLevel,
-} from '@gomq/api/internal'
+} from '@gomq/api'
 import type { AdminCalls, DryRunOptions } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 

@@ -1,4 +1,4 @@
-import type { NewToken, NewUser, RoleInfo, SomePermissions, TokenInfo, UserInfo, UserUpdate } from '@gomq/api/internal'
+import type { NewToken, NewUser, RoleInfo, SomePermissions, TokenInfo, UserInfo, UserUpdate } from '@gomq/api'
 import type { AdminCalls } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 

@@ -1,5 +1,3 @@
-// The model of a queue, for GoMQ's own tests. It may change in any release.
-
 export type { NewJob, Outcome, Settings } from './calls.js'
 export { ModelQueue } from './model-queue.js'
 export { isOpen, type Row } from './row.js'
