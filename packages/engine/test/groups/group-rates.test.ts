@@ -185,7 +185,11 @@ test("a tenant's quota takes bounded memory, which the next leader counts too, u
   }
   const next = new TenantRates(2 * perMs, notes, nextMemory)
   next.handleTick(2 * perMs)
-  expect([nextMemory.bytes, Math.ceil(memory.bytes / 1000), spent.of(QUEUE, 'brief 0')]).toEqual([memory.bytes, 14, []])
+  expect([nextMemory.bytes, Math.ceil(memory.bytes / 1000), spent.get(QUEUE, 'brief 0')?.[2] ?? []]).toEqual([
+    memory.bytes,
+    14,
+    [],
+  ])
   next.handleTick(3 * perMs)
   expect([nextMemory.bytes, next.nextMs]).toEqual([0, undefined])
 })

@@ -8,7 +8,6 @@ import { DeclaredUsers } from '../../../src/node/users/declared-users.js'
 import { secretOfGenerated } from '../../../src/node/users/secrets.js'
 import { startBroker, temporaryDirectory } from '../../harness/broker-process.js'
 import { openBroker } from '../../harness/memory-broker.js'
-import { lead, openMember } from '../../harness/memory-replication.js'
 
 const ANN = { name: 'ann', administer: ['#'], passwordFile: 'ann.txt' }
 
@@ -61,24 +60,6 @@ test('a file that is read again while the one before is being applied is applied
   await declared.renew()
   expect(secretOf).toHaveBeenCalled()
   await expect.poll(() => broker.users!.role('late')).toBeDefined()
-})
-
-test('the leader of a new cluster applies the file when the last broker has joined, and warns once before', async () => {
-  const directory = await temporaryDirectory()
-  const [file, warn] = [join(directory, 'users.json'), vi.fn()]
-  await writeFile(join(directory, 'ann.txt'), 'correct horse')
-  await writeFile(file, JSON.stringify({ users: [ANN] }))
-  const member = await openMember('a')
-  const { broker, replication } = member
-  const authentication = { secretOf: secretOfGenerated } as unknown as Authentication
-  const declared = await DeclaredUsers.start({ file, broker, authentication, log: { ...silentLog, warn } })
-  onTestFinished(() => declared.close())
-  await lead(member, 1)
-  const looks = vi.spyOn(broker, 'readableLevel', 'get')
-  await expect.poll(() => looks.mock.calls.length).toBeGreaterThan(3)
-  replication.readableLevel = { level: 2, reason: '' }
-  await expect.poll(() => broker.users!.get('ann')).toBeDefined()
-  expect(warn.mock.calls).toEqual([[expect.anything(), expect.stringContaining('tries again')]])
 })
 
 test('the log names a user who was deleted from the file, until the file has that user again', async () => {

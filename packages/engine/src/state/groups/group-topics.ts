@@ -59,11 +59,6 @@ export class GroupTopics {
     return this.#filters.filter((_, i) => isWanted(this.#levels[i]!))
   }
 
-  /** Whether a group at these positions may still have to pass over messages below their floors. */
-  isBehind(positions: readonly number[]): boolean {
-    return this.#highestFloor > 0 && positions.some((position) => position < this.#highestFloor)
-  }
-
   /** The first offset from `offset` on at which a message of the topic can be new to the group. */
   firstNewFrom(topic: string, offset: number): number {
     return offset >= this.#highestFloor ? offset : Math.max(offset, floorOf(this.#periods, topic))
