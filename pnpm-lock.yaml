@@ -50,28 +50,28 @@ importers:
   apps/broker:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.4
+        specifier: 0.2.0
         version: link:../../packages/api
       '@gomq/cluster':
-        specifier: 0.4.7
+        specifier: 0.5.0
         version: link:../../packages/cluster
       '@gomq/console':
-        specifier: 0.11.0
+        specifier: 0.12.0
         version: link:../console
       '@gomq/engine':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../../packages/engine
       '@gomq/mqtt':
-        specifier: 0.3.9
+        specifier: 0.4.0
         version: link:../../packages/mqtt
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../../packages/protocol
       '@gomq/sqs':
-        specifier: 0.2.4
+        specifier: 0.3.0
         version: link:../../packages/sqs
       '@gomq/storage':
-        specifier: 0.4.7
+        specifier: 0.5.0
         version: link:../../packages/storage
       etcd3:
         specifier: ^1.1.2
@@ -129,10 +129,10 @@ importers:
   apps/console:
     devDependencies:
       '@gomq/api':
-        specifier: ^0.1.4
+        specifier: ^0.2.0
         version: link:../../packages/api
       '@gomq/protocol':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../../packages/protocol
       preact:
         specifier: ^11.3.0
@@ -147,19 +147,19 @@ importers:
   apps/gomqctl:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.4
+        specifier: 0.2.0
         version: link:../../packages/api
       '@gomq/client':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../../packages/client
       '@gomq/engine':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../../packages/engine
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../../packages/protocol
       '@gomq/storage':
-        specifier: 0.4.7
+        specifier: 0.5.0
         version: link:../../packages/storage
       cli-progress:
         specifier: ^3.12.0
@@ -181,10 +181,10 @@ importers:
   bench:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../packages/client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -194,7 +194,7 @@ importers:
         specifier: ^3.1193.0
         version: 3.1193.0
       '@gomq/postgres':
-        specifier: ^0.3.6
+        specifier: ^0.4.0
         version: link:../packages/postgres
       '@nats-io/jetstream':
         specifier: ^3.4.0
@@ -236,31 +236,31 @@ importers:
   e2e:
     dependencies:
       '@gomq/api':
-        specifier: ^0.1.4
+        specifier: ^0.2.0
         version: link:../packages/api
       '@gomq/broker':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.7
+        specifier: ^0.5.0
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.7
+        specifier: ^0.5.0
         version: link:../packages/storage
       '@gomq/test-support':
         specifier: ^0.0.0
         version: link:../tools/test-support
       gomqctl:
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../apps/gomqctl
     devDependencies:
       '@arethetypeswrong/core':
@@ -273,7 +273,7 @@ importers:
         specifier: ^3.1193.0
         version: 3.1193.0
       '@gomq/postgres':
-        specifier: ^0.3.6
+        specifier: ^0.4.0
         version: link:../packages/postgres
       '@hono/node-server':
         specifier: ^1.19.20
@@ -364,10 +364,10 @@ importers:
   examples/nest:
     dependencies:
       '@gomq/client':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../../packages/client
       '@gomq/nestjs':
-        specifier: ^0.3.6
+        specifier: ^0.4.0
         version: link:../../packages/nestjs
       '@nestjs/common':
         specifier: ^12.8.0
@@ -392,7 +392,7 @@ importers:
         version: 7.8.2
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../../apps/broker
       '@nestjs/testing':
         specifier: ^12.8.0
@@ -426,10 +426,10 @@ importers:
   examples/postgres:
     dependencies:
       '@gomq/client':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../../packages/client
       '@gomq/postgres':
-        specifier: ^0.3.6
+        specifier: ^0.4.0
         version: link:../../packages/postgres
       pg:
         specifier: ^8.23.1
@@ -442,7 +442,7 @@ importers:
   packages/api:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../protocol
     devDependencies:
       rolldown:
@@ -452,10 +452,10 @@ importers:
   packages/client:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.4
+        specifier: 0.2.0
         version: link:../api
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -480,7 +480,7 @@ importers:
   packages/cluster:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../protocol
       etcd3:
         specifier: ^1.1.2
@@ -489,7 +489,7 @@ importers:
   packages/engine:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -499,11 +499,11 @@ importers:
   packages/mqtt:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../protocol
     devDependencies:
       '@gomq/engine':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../engine
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -515,10 +515,10 @@ importers:
   packages/nestjs:
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -557,14 +557,14 @@ importers:
   packages/postgres:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../protocol
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -618,16 +618,16 @@ importers:
   packages/sqs:
     dependencies:
       '@gomq/api':
-        specifier: 0.1.4
+        specifier: 0.2.0
         version: link:../api
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../protocol
 
   packages/storage:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.12.0
+        specifier: 0.13.0
         version: link:../protocol
     devDependencies:
       '@aws-sdk/client-s3':
@@ -640,22 +640,22 @@ importers:
   sim:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.7
+        specifier: ^0.5.0
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.12.0
+        specifier: ^0.13.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.7
+        specifier: ^0.5.0
         version: link:../packages/storage
       commander:
         specifier: ^14.0.3
