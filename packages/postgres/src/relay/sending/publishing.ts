@@ -1,5 +1,5 @@
 import type { Job, Queue, Transaction } from '@gomq/client'
-import { childrenWithIds, withJobId } from '@gomq/client/internal'
+import { childrenWithIds, targetKey, withJobId } from '@gomq/client/internal'
 import { jobTraitsOf, queueOf } from '@gomq/protocol'
 import { dueMsOf, type Row, type Sending } from '../../entry.js'
 import { jobOf } from '../flow-rows.js'
@@ -91,7 +91,7 @@ function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row,
   else if (name === undefined) transaction.add(job.group, topic, value, identified(options))
   else {
     // A transaction reads only the target of a queue. It has no schema, because the value is checked and encoded.
-    const queue = { target: { name, group: job.group, settings } } as unknown as Queue
+    const queue = { [targetKey]: { name, group: job.group, settings } } as unknown as Queue
     transaction.add(queue, value, identified({ ...options, ...jobTraitsOf(topic) }))
   }
 }
