@@ -5,7 +5,7 @@ import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { soonAfter } from '../../support/released/one-of-everything.js'
 import { unpacked } from '../../support/released/release.js'
 
-// The parent in `q` has `onChildFailure: 'fail'`, and its child in `children` is dead. Only 0.7.0 has queued such a job.
+// The parent in `q` has `onChildFailure: 'fail'`, and its child in `children` is dead. Only 0.7.0 queued such a job.
 test('a parent that release 0.7.0 has published dies at its turn, and runs once if it is retried first', async () => {
   const { folder, left } = unpacked<{ writtenAtMs: number; parent: string }>('0.7.0', 'published-parent')
   await using broker = await BrokerProcess.start({ dataDirectory: folder, nodeArgs: soonAfter(left) })

@@ -48,7 +48,7 @@ export async function leaveCharges(
   return { writtenAtMs, receipts }
 }
 
-/** Checks that the running jobs of {@link leaveCharges} pay once, and that the rates have neither more nor less left. */
+/** Checks that the running jobs of {@link leaveCharges} pay once, and that the rates have as much left as before. */
 export async function expectCharges(broker: BrokerProcess, left: LeftCharges, isRestored: boolean): Promise<void> {
   await using mq = await today(broker.url)
   for (const half of HALVES) {

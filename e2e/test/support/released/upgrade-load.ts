@@ -134,7 +134,7 @@ export class UpgradeLoad {
     await this.#mq.close()
   }
 
-  /** Runs the remaining jobs with this client. Then checks that all that was acknowledged is there, once and in order. */
+  /** Runs the remaining jobs with this client. Then checks that everything acknowledged is there once. */
   async audit(mq: GomqClient): Promise<void> {
     this.#readPython()
     for (const name of PROGRAMS) {
