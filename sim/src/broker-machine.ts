@@ -132,8 +132,10 @@ export class BrokerMachine implements Site {
     this.#startLater()
     clock.schedule(RESTART_MS + random.below(3_000), () => {
       trace.add('broker', 'that fell asleep wakes')
+      const unawareMs = random.below(UNAWARE_MS_MAX)
+      if (stopsTime) this.#world.history.unawareTimes.push([clock.nowMs(), clock.nowMs() + unawareMs])
       sleeper.clock.resume()
-      clock.schedule(random.below(UNAWARE_MS_MAX), () => {
+      clock.schedule(unawareMs, () => {
         trace.add('broker', 'that fell asleep ends')
         sleeper.end()
         this.#world.network.cutAll(SOLO_ADDRESS)

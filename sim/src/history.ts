@@ -102,6 +102,11 @@ export class History {
   scrubs = 0
   /** Latest time at which a cleaning may have happened. */
   endMs = 0
+  /**
+   * From when to when a broker ran that had lost its directory while its clock stood still. It cannot know that before
+   * it checks its lock, so it may deliver what the next broker has taken an acknowledgement for.
+   */
+  readonly unawareTimes: [fromMs: number, toMs: number][] = []
   /** Number of times that something was removed from the log. */
   cleanings = 0
   /** The retained messages that a new subscriber got after the last fault. */
@@ -123,7 +128,7 @@ export class History {
    * @param sentMs  when the broker sent the messages
    */
   arrive(life: SubscriptionLife, offsets: readonly number[], sentMs: number): void {
-    if (life.durable === null) return
+    if (life.durable === null || this.unawareTimes.some(([from, to]) => from <= sentMs && sentMs <= to)) return
     const ofIdentity = this.lives.filter((other) => other.durable === life.durable)
     for (const offset of offsets)
       if (ofIdentity.some((other) => (other.ackConfirmed.get(offset) ?? Number.POSITIVE_INFINITY) < sentMs))

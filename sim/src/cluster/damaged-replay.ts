@@ -5,7 +5,7 @@ import { isMended } from './failing-disk.js'
 import { KeyedTopic } from './keyed-topic.js'
 
 const TOPIC = 'frames'
-/** Larger than the tail cache, so that a follower replays it from the disk. */
+/** Larger than the tail cache, so that a follower replays the first of two from the disk. */
 const VALUE = '.'.repeat(6_000)
 
 /** Holds up a follower's replay, and damages a batch ahead of it that the other brokers have cleaned away. */
@@ -16,7 +16,8 @@ export async function damageAheadOfReplay(world: World, cluster: Cluster, run: R
   await topic.until('not all brokers are in sync', () => cluster.isWell)
   const damaged = world.random.pick(cluster.machines.filter((machine) => machine !== cluster.leader))
   damaged.pace.failure = 'read'
-  for (let i = 0; i < 20; i++) await topic.publish('key', VALUE)
+  await topic.publish('key', VALUE, VALUE)
+  for (let i = 0; i < 18; i++) await topic.publish('key', VALUE)
   await run(3_000)
   const { path, bytes } = damaged.life!.log!.sealedSegments[2]!
   damaged.disk.flipBit(path, world.random.below(bytes), 0)

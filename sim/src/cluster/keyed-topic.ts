@@ -28,10 +28,11 @@ export class KeyedTopic {
     this.#run = run
   }
 
-  publish(key: string, value: string): Promise<void> {
-    const batch = () => messageBatch(this.#world, this.#name, [value], { keys: [key] })
+  /** Stores the values as one atomic unit, each in a batch of its own. */
+  publish(key: string, ...values: string[]): Promise<void> {
+    const batches = () => values.map((value) => messageBatch(this.#world, this.#name, [value], { keys: [key] }))
     return this.call((broker) =>
-      broker.command(({ publishing }, nowMs) => publishing.publishTogether([batch()], nowMs)),
+      broker.command(({ publishing }, nowMs) => publishing.publishTogether(batches(), nowMs)),
     )
   }
 
