@@ -50,7 +50,7 @@ export async function joinCluster(
     certificates,
   )
   const { ClientLinks } = await import('@gomq/cluster/node')
-  const { ClusterReplication } = await import('@gomq/cluster')
+  const { ClusterReplication } = await import('./cluster-replication.js')
   const place = { fs, directory, crc32 }
   const records = replicaRecordStore(place)
   const membership: ClusterMembership = {
