@@ -180,7 +180,7 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
   }
 }
 
-/** A broker of 0.12.0 reports its disk only if `hello` ends with this, and asks for a promise only if `welcome` does. */
+/** A broker of 0.12.0 reports its disk only if `hello` ends with this, and asks for promises only if `welcome` does. */
 const SUPPORTED = 1
 
 function fieldsOf(message: ReplicaMessage): unknown[] {

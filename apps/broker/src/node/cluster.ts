@@ -50,7 +50,7 @@ export async function joinCluster(
     certificates,
   )
   const { ClientLinks } = await import('@gomq/cluster/node')
-  const { ClusterReplication } = await import('./cluster-replication.js')
+  const { clusterReplication } = await import('./cluster-replication.js')
   const place = { fs, directory, crc32 }
   const records = replicaRecordStore(place)
   const membership: ClusterMembership = {
@@ -71,7 +71,7 @@ export async function joinCluster(
         reset: { value: (offset: Offset) => quietly(() => replicated.reset(offset)) },
       })
       const snapshots = snapshotStore(place)
-      return new ClusterReplication({
+      return clusterReplication({
         id,
         addresses: addressesOf(configuration),
         version: GOMQ_VERSION,

@@ -35,7 +35,7 @@ function setup(): { queue: CommitQueue; log: Uint8Array[]; append: (count?: numb
     epoch: 3 as Epoch,
     logEndOffset: 10 as Offset,
     lastAppendTimeMs: 500,
-    state: { featureLevel: 1, retained: new RetainedMessages() },
+    state: { featureLevel: 11, retained: new RetainedMessages() },
   })
   const append = (count = 1, nowMs = 1000) =>
     queue.append(
@@ -140,12 +140,12 @@ describe('the commit queue', () => {
 
   test('refuses control records above the feature level of the log', () => {
     const { queue, log } = setup()
-    expect(() => queue.appendControl([{ kind: 'featureLevel', level: 2, release: '0.2.0' }], 1)).toThrow(
-      /needs feature level 2, and the log has 1/,
+    expect(() => queue.appendControl([{ kind: 'featureLevel', level: 12, release: 'later' }], 1)).toThrow(
+      /needs feature level 12, and the log has 11/,
     )
     expect(log).toEqual([])
-    queue.appendControl([queue.raiseFeatureLevel(2)], 1)
-    expect([queue.featureLevel, log.length]).toEqual([2, 1])
+    queue.appendControl([queue.raiseFeatureLevel(12)], 1)
+    expect([queue.featureLevel, log.length]).toEqual([12, 1])
   })
 })
 
@@ -155,7 +155,7 @@ describe('an atomic unit', () => {
 
   test('is appended as batches of which all but the last are marked as continued, and commits once', () => {
     const { queue, log, append } = setup()
-    queue.appendControl([queue.raiseFeatureLevel(2)], 1)
+    queue.appendControl([queue.raiseFeatureLevel(12)], 1)
     const ran: string[] = []
     expect(queue.appendAtomic(batches(), [forget], 1, () => ran.push('all'))).toEqual([11, 13, 15])
     expect(queue.appendAtomic(batches(), [], 1, () => ran.push('data'))).toEqual([18, 20, 22])
@@ -170,7 +170,7 @@ describe('an atomic unit', () => {
     expect([queue.isUnsettled('c'), ran]).toEqual([false, ['all']])
   })
 
-  test('of one batch is a normal batch, at every feature level', () => {
+  test('of one batch is a normal batch', () => {
     const { queue, log } = setup()
     expect(queue.appendAtomic(batches().slice(0, 1), [], 1)).toEqual([10])
     expect(queue.appendAtomic([], [forget], 1)).toEqual([])
@@ -179,7 +179,7 @@ describe('an atomic unit', () => {
 
   test('that is too large is refused without any change', () => {
     const { queue, log } = setup()
-    queue.appendControl([queue.raiseFeatureLevel(2)], 1)
+    queue.appendControl([queue.raiseFeatureLevel(12)], 1)
     const half = () => ({ topic: 'a', batch: batchOf('a', ['x'.repeat(ATOMIC_UNIT_BYTES_MAX / 2 - 100)]) })
     const unit = [half(), half()]
     const before = unit.map(({ batch }) => batch.slice())
@@ -193,7 +193,7 @@ describe('an atomic unit', () => {
 
   test('of one message and its control records may be as large as a message', () => {
     const { queue } = setup()
-    queue.appendControl([queue.raiseFeatureLevel(2)], 1)
+    queue.appendControl([queue.raiseFeatureLevel(12)], 1)
     const large = { topic: 'a', batch: batchOf('a', ['x'.repeat(ATOMIC_UNIT_BYTES_MAX)]) }
     expect(queue.appendAtomic([large], [forget], 1)).toEqual([11])
   })
@@ -214,7 +214,7 @@ describe('pending control records', () => {
 
   test.each([true, false])('are found in order until they commit or are truncated; asked before: %s', (asks) => {
     const { queue } = setup()
-    queue.appendControl([queue.raiseFeatureLevel(2)], 1000)
+    queue.appendControl([queue.raiseFeatureLevel(12)], 1000)
     for (const records of [[group('a')], [user('a'), group('b')], [group('a')], [user('b')]]) {
       queue.appendControl(records, 1000)
       if (asks) expect(queue.records.has('featureLevel')).toBe(true)
@@ -229,7 +229,7 @@ describe('pending control records', () => {
 
   test.each([20, 200])('are decoded once, also with a question after each of %i batches', (count) => {
     const { queue } = setup()
-    queue.appendControl([queue.raiseFeatureLevel(2)], 1000)
+    queue.appendControl([queue.raiseFeatureLevel(12)], 1000)
     const decoded = new Set<object>()
     for (let i = 0; i < count; i++) {
       queue.appendControl([group(`g${i}`)], 1000)

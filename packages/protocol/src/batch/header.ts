@@ -285,14 +285,6 @@ export function clearRetain(batch: Uint8Array, crc32: Crc32): void {
   writeU32(batch, BODY_CRC_AT, bodyCrc(batch, crc32))
 }
 
-/**
- * Changes the delay of a delayed batch, see {@link delayOf}, and updates its checksum. The new delay must be above 0.
- */
-export function changeDelay(batch: Uint8Array, delay: number, crc32: Crc32): void {
-  writeU64(batch, DELAY_AT, delay)
-  writeU32(batch, BODY_CRC_AT, bodyCrc(batch, crc32))
-}
-
 /** Makes the next batch part of the same atomic unit, see {@link continuesUnit}. Calling it again changes nothing. */
 export function markUnitContinues(batch: Uint8Array, crc32: Crc32): void {
   writeU32(batch, ATTRIBUTES_AT, attributesOf(batch) | Attribute.ATOMIC_CONTINUES)

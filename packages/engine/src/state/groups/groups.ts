@@ -373,7 +373,7 @@ function progress(group: Group, record: GroupProgress): void {
   const { positions, opened, done, retries, reasons, dead, failed = [], cancelled = [] } = record
   group.positions = [...positions]
   const { open, waiting } = group
-  // A seek that is applied again after a snapshot also drops messages that were reopened later. Their records undo that.
+  // A seek that is replayed after a snapshot also drops messages that were reopened later. Their records undo that.
   for (let i = 0; i < opened.length; i += 2) {
     group.cancelled.remove(opened[i]!, opened[i + 1]!)
     open.add(opened[i]!, opened[i + 1]!)
