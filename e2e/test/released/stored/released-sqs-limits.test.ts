@@ -1,3 +1,4 @@
+import type { SQS } from '@aws-sdk/client-sqs'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { SQS_ARGS, sqsClient } from '../../support/clients/sqs.js'
@@ -5,6 +6,7 @@ import { addUser, authorizationOf, ROOT } from '../../support/clients/users.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { soonAfter } from '../../support/released/one-of-everything.js'
 import { unpacked } from '../../support/released/release.js'
+import { clientSoonAfter } from '../../support/released/sqs-uses.js'
 
 // In `sqs-limits`, SQS has created `mail` and `alone` with a `maxReceiveCount` of 3. Then a worker has declared
 // `maxAttempts: 5` for `mail`. In `sqs-copies`, the jobs `stays` and `retried` of `mail` have copies in `dead`.
@@ -22,8 +24,7 @@ async function open(version: string, archive: string) {
 }
 
 /** An SQS application. */
-function applicationOf(broker: BrokerProcess, key = {}, systemClockOffset = 0) {
-  const sqs = sqsClient(broker, key, { systemClockOffset })
+function applicationOf(sqs: SQS) {
   return {
     sqs,
     create: (QueueName: string, Attributes = {}) => sqs.createQueue({ QueueName, Attributes }),
@@ -43,7 +44,7 @@ async function work(broker: BrokerProcess, maxAttempts: number): Promise<unknown
 test.each(VERSIONS)('an SQS application starts beside a worker after an upgrade from %s', async (version) => {
   await using opened = await open(version, 'sqs-limits')
   const { broker } = opened
-  const { sqs, create, policyOf } = applicationOf(broker)
+  const { sqs, create, policyOf } = applicationOf(sqsClient(broker))
   await work(broker, 6)
   await create('mail', policy(3))
   expect(await work(broker, 5)).toBe(3)
@@ -72,8 +73,8 @@ test('an application that may only send starts although 0.8.0 has overwritten it
     headers: { 'content-type': 'application/json', authorization: authorizationOf(ROOT) },
     body: JSON.stringify({ user: 'sender', name: 'sdk', sqs: true }),
   })
-  // A signature must have about the broker's time.
-  const sender = applicationOf(broker, (await answer.json()) as object, left.writtenAtMs + 600_000 - Date.now())
+  const key = (await answer.json()) as { accessKeyId: string; token: string }
+  const sender = applicationOf(clientSoonAfter(broker, { ...left, key }))
   await sender.create('mail', policy(3))
   expect(await sender.policyOf('mail')).toEqual(policy(5))
 })

@@ -143,7 +143,10 @@ export async function expectSqs(broker: BrokerProcess, left: LeftSqs): Promise<v
 }
 
 /** Signs with the time of a broker that was started {@link soonAfter} the data was written. */
-function clientSoonAfter(broker: BrokerProcess, { key, writtenAtMs }: LeftSqs): SQS {
+export function clientSoonAfter(
+  broker: BrokerProcess,
+  { key, writtenAtMs }: Pick<LeftSqs, 'key' | 'writtenAtMs'>,
+): SQS {
   const sqs = sqsClient(broker, key)
   const offsetMs = writtenAtMs + 600_000 - Date.now()
   // The SDK would correct its offset by the header `Date`, which has the real time.

@@ -88,6 +88,8 @@ export class SignedTokens implements TokenVerifier {
       key = [...this.#keys].find((each) => each.kid === kid)
       if (key === undefined) return unknownKey(kid)
       const { payload } = await jwtVerify(token, key.key, {
+        // The clock that the checks below read.
+        currentDate: new Date(Date.now()),
         algorithms: EDWARDS.includes(key.alg) ? EDWARDS : [key.alg],
         audience: AUDIENCE,
         requiredClaims: ['sub', 'exp'],
