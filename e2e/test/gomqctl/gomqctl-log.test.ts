@@ -30,7 +30,7 @@ test('a backup taken beside a running broker can be restored, and a broker start
   const backup = join(folder, 'backup')
   const made = await log(['backup', broker.dataDirectory, backup, '--verify', '--json'])
   expect(made).toMatchObject({ code: 0, stderr: expect.stringContaining('read again') })
-  expect(JSON.parse(made.stdout)).toMatchObject({ logStartOffset: 0, logEndOffset: 5 })
+  expect(JSON.parse(made.stdout)).toMatchObject({ logStartOffset: 0, logEndOffset: 6 })
   expect(await log(['backup', broker.dataDirectory, backup])).toMatchObject({
     code: 64,
     stderr: expect.stringContaining('is not empty'),
@@ -68,7 +68,7 @@ test('verify names damage, repair removes only what is damaged, and the broker s
 
   const verified = await log(['verify', broker.dataDirectory])
   expect(verified.code).toBe(65)
-  expect(verified.stdout).toMatch(/^damage\tlog\/0{20}\.log\t\d+\.\.\d+\t2\.\.3\t\t\tdamaged batches\n$/)
+  expect(verified.stdout).toMatch(/^damage\tlog\/0{20}\.log\t\d+\.\.\d+\t3\.\.4\t\t\tdamaged batches\n$/)
   const table = await log(['verify', broker.dataDirectory], { isTerminal: true })
   expect(table.stdout).toMatch(/^SEVERITY +FILE +BYTES +OFFSETS/)
   const json = await log(['verify', broker.dataDirectory, '--json'])
@@ -78,17 +78,17 @@ test('verify names damage, repair removes only what is damaged, and the broker s
       .split('\n')
       .map((line) => JSON.parse(line)),
   ).toMatchObject([
-    { severity: 'damage', offsets: [2, 3] },
-    { isDamaged: true, records: 3 },
+    { severity: 'damage', offsets: [3, 4] },
+    { isDamaged: true, records: 4 },
   ])
   await expect(broker.restart()).rejects.toThrow(`gomqctl log repair ${broker.dataDirectory}`)
   expect(await log(['backup', broker.dataDirectory, join(temporaryDirectory(), 'x')])).toMatchObject({ code: 65 })
 
   const dumped = await log(['dump', broker.dataDirectory])
-  expect([dumped.code, offsetsOf(dumped)]).toEqual([65, ['1', '3']])
-  expect(dumped.stderr).toContain('offsets 2 to 3 cannot be read')
+  expect([dumped.code, offsetsOf(dumped)]).toEqual([65, ['2', '4']])
+  expect(dumped.stderr).toContain('offsets 3 to 4 cannot be read')
   expect((await log(['repair', broker.dataDirectory])).stdout).toMatch(
-    /^do\t.*\ndo\t.*\nlost\t.*offsets 2\.\.3.*\nthen\t/,
+    /^do\t.*\ndo\t.*\nlost\t.*offsets 3\.\.4.*\nthen\t/,
   )
   expect(readdirSync(broker.dataDirectory).some((name) => name.startsWith('repaired-'))).toBe(false)
   expect(await log(['repair', broker.dataDirectory, '--apply'])).toMatchObject({ code: 0 })
@@ -96,7 +96,7 @@ test('verify names damage, repair removes only what is damaged, and the broker s
   expect(await log(['verify', broker.dataDirectory])).toMatchObject({ code: 0 })
   expect(await log(['repair', broker.dataDirectory])).toMatchObject({ code: 0, stdout: '' })
   await broker.restart()
-  expect(offsetsOf(await gomqctl(broker, ['list']))).toEqual(['1', '3'])
+  expect(offsetsOf(await gomqctl(broker, ['list']))).toEqual(['2', '4'])
   await gomqctl(broker, ['-t', 'a', '-q', '1', 'pub', 'fourth'])
   expect((await gomqctl(broker, ['list'])).stdout).toContain('fourth')
 })
@@ -112,21 +112,24 @@ test('a dump shows messages, batches and control records, all or a part of them'
       .split('\n')
       .map((line) => line.split('\t'))
   expect(fields(await dump()).map((each) => [each[0], ...each.slice(2)])).toEqual([
-    ['1', 'a', 'k', 'one'],
-    ['2', 'a', 'k', 'two'],
-    ['3', 'b', '', 'three'],
+    ['2', 'a', 'k', 'one'],
+    ['3', 'a', 'k', 'two'],
+    ['4', 'b', '', 'three'],
   ])
-  expect(offsetsOf(await dump('--from', '2', '--to', '3'))).toEqual(['2'])
-  expect(offsetsOf(await dump('-t', 'b'))).toEqual(['3'])
+  expect(offsetsOf(await dump('--from', '3', '--to', '4'))).toEqual(['3'])
+  expect(offsetsOf(await dump('-t', 'b'))).toEqual(['4'])
   expect(fields(await dump('--values', 'base64'))[0]![4]).toBe(Buffer.from('one').toString('base64'))
   expect(fields(await dump('--values', 'none'))[0]).toHaveLength(4)
-  expect(JSON.parse((await dump('--json', '--from', '3')).stdout)).toMatchObject({
+  expect(JSON.parse((await dump('--json', '--from', '4')).stdout)).toMatchObject({
     topic: 'b',
-    offset: 3,
+    offset: 4,
     value: 'three',
   })
-  expect(fields(await dump('--control'))).toEqual([['0', '1', '1', '[1,"gomq-1",1,true]']])
-  expect(fields(await dump('--batches')).map((each) => each.slice(0, 2).join())).toEqual(['0,1', '1,3', '3,4'])
+  expect(fields(await dump('--control'))).toEqual([
+    ['0', '1', '1', '[1,"gomq-1",1,true]'],
+    ['1', '13', '1', '[11,"0.11.0"]'],
+  ])
+  expect(fields(await dump('--batches')).map((each) => each.slice(0, 2).join())).toEqual(['0,1', '1,2', '2,4', '4,5'])
 })
 
 test('a wrong directory and a file that the system refuses end with a message and no stack trace', async () => {
