@@ -35,7 +35,7 @@ export function tooOldError({ brokers }: ClusterView, selfId: string): GomqError
   if (old.length === 0) return undefined
   return new GomqError(
     'UNSUPPORTED_VERSION',
-    `this version cannot run beside ${namesOf(old)}; upgrade the cluster to 0.12.0 first, or stop all brokers and then start them with this version`,
+    `this version cannot run beside ${namesOf(old)}; upgrade the cluster to 0.12.0 first, or stop all brokers and then start them with this version. A broker that was killed counts as running until its lease in etcd ends`,
   )
 }
 
