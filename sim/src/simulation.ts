@@ -38,7 +38,7 @@ import { endQueue } from './jobs/queue-ending.js'
 import type { Plant } from './plant.js'
 import { checkRestored } from './restore-checker.js'
 import { Restorer } from './restorer.js'
-import { brokerOptionsOf, roomPlan } from './room/room-plan.js'
+import { ROOM_BROKER_OPTIONS, roomPlan } from './room/room-plan.js'
 import { Shortage } from './room/shortage.js'
 import { Deployment } from './schedules/deployment.js'
 import { isRun } from './schedules/run-name.js'
@@ -171,7 +171,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const hasGroupJobs = isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1
   const room = options.hasLittleRoom ? roomPlan(seed, brokers) : undefined
   const shared = {
-    brokerOptions: room && brokerOptionsOf(room),
+    brokerOptions: room && ROOM_BROKER_OPTIONS,
     addresses,
     witness,
     plant,

@@ -70,8 +70,6 @@ export interface BrokerOptions extends TableLimits {
   readonly messageBytesMax: number
   /** Largest output of one job, in bytes; 32 MiB by default. */
   readonly jobOutputBytesMax?: number | undefined
-  /** Whether any job waits for disk space when its result may be dropped; by default only one that a parent needs. */
-  readonly holdsJobsForResults?: boolean | undefined
   readonly retainedTopicsMax: number
   /**
    * Largest number of topic filters of a connection, and of durable subscriptions of a client id; 10,000 by default.

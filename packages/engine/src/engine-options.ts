@@ -21,8 +21,6 @@ export interface EngineOptions {
   readonly readCron?: ReadCron | undefined
   /** Whether a test moves the clock. Then the runs of schedules that a jump passes do not count as missed. */
   readonly isClockMoved?: boolean | undefined
-  /** Whether any job waits for disk space when its result may be dropped; by default only one that a parent needs. */
-  readonly holdsJobsForResults?: boolean | undefined
   /** Generates ids for clients that connect without one. */
   readonly random: Random
   readonly limits: TableLimits & {

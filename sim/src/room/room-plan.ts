@@ -36,8 +36,6 @@ export interface RoomPlan {
   readonly fullDisk: 'none' | 'all' | 'follower' | 'needed follower'
   /** What a full disk has free beyond the cleaner's half of the reserve; negative: less than that half. */
   readonly spareBytes: number
-  /** The broker's `--full-disk-results wait`. */
-  readonly holdsJobsForResults: boolean
   /** Number of chunks that a draft writes. With none it saves a checkpoint. */
   readonly draftChunks: number
   /** Of each of the two workers. */
@@ -55,7 +53,6 @@ export function roomPlan(seed: number, brokers: number): RoomPlan {
     backlog: seed % 2 === 0 ? 'plain' : 'draft',
     fullDisk,
     spareBytes: fullDisk.endsWith('follower') ? -1 : random.pick([64, 512, 2_048]) * 1024,
-    holdsJobsForResults: random.chance(0.3),
     draftChunks: random.pick([0, 100, 400]),
     concurrency: random.pick([2, 5]),
     restartsEarly: random.chance(0.5),
@@ -63,15 +60,12 @@ export function roomPlan(seed: number, brokers: number): RoomPlan {
 }
 
 /** Memory for about 4,000 jobs, and segments that hold several large results. */
-export function brokerOptionsOf(plan: RoomPlan): World['brokerOptions'] {
-  return {
-    groupLimits: { budgetBytes: 800_000 },
-    diskReserveBytes: DISK_RESERVE_BYTES,
-    segmentBytes: 256 * 1024,
-    tailCacheBytes: 256 * 1024,
-    snapshotIntervalBytes: 256 * 1024,
-    unsyncedBytesMax: 256 * 1024,
-    cleanIntervalMs: 2_000,
-    holdsJobsForResults: plan.holdsJobsForResults,
-  }
+export const ROOM_BROKER_OPTIONS: World['brokerOptions'] = {
+  groupLimits: { budgetBytes: 800_000 },
+  diskReserveBytes: DISK_RESERVE_BYTES,
+  segmentBytes: 256 * 1024,
+  tailCacheBytes: 256 * 1024,
+  snapshotIntervalBytes: 256 * 1024,
+  unsyncedBytesMax: 256 * 1024,
+  cleanIntervalMs: 2_000,
 }

@@ -84,13 +84,11 @@ export class Shortage {
 
   /** The jobs that must finish during the shortage. */
   get #rolesThatGoOn(): Role[] {
-    const { backlog, draftChunks, holdsJobsForResults } = this.#plan
+    const { backlog, draftChunks } = this.#plan
     if (!this.#refusesPublishes) return ['plain', 'mail', 'report', 'page', 'book']
     const roles: Role[] = ['mail']
     // For the disk, all tenants of a kind that writes wait (docs/decisions/0114).
     if (backlog === 'plain' || draftChunks === 0) roles.push('plain')
-    // By default the results that no parent needs are dropped, so that a backlog still frees the disk.
-    if (!holdsJobsForResults) roles.push('report')
     return roles
   }
 

@@ -237,7 +237,6 @@ export function makeLeaderRole(
     // In a cluster, a worker survives the end of its broker's leadership.
     isLocalMember: cluster === undefined ? options.isLocalMember : undefined,
     isClockMoved: scheduler.isMoved,
-    holdsJobsForResults: options.holdsJobsForResults,
     limits: { messageBytesMax, jobOutputBytesMax, subscriptionsPerClientMax, ...tables, ...options.groupLimits },
     durability: cluster === undefined ? 'synced' : 'replicated',
     logStartOffset,

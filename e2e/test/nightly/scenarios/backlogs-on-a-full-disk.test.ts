@@ -21,9 +21,6 @@ const review = async (number: number, mq: GomqClient) => void (await mq.queue('r
 test('a backlog frees its full disk although its results are larger than its jobs', () =>
   drain({ bytes: 2000, handle: () => text(3000) }))
 
-test('a backlog frees its full disk although it keeps 1,000 large results', () =>
-  drain({ bytes: 2000, settings: { keep: { done: { count: 1000 } } }, handle: () => text(20_000) }))
-
 test('a backlog frees its full disk although its first jobs enqueue others', () =>
   drain({ bytes: 20_000, handle: (n, mq) => (n < 30 || n % 10 === 0) && review(n, mq) }))
 

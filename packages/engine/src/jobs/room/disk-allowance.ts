@@ -18,11 +18,6 @@ export class DiskAllowance {
   #allowanceBytesMin = 0
   #overdraftBytes = 0
   #overdrawnBytes = 0
-  /**
-   * For results that may be dropped; undefined: the disk has room. A shortage does not renew it, or they would take all
-   * the space that their jobs free.
-   */
-  #droppableBytes: number | undefined
 
   constructor(book: LoanBook) {
     this.#book = book
@@ -39,7 +34,6 @@ export class DiskAllowance {
     this.#allowanceBytesMin = Math.min(ALLOWANCE_BYTES_MIN, overdraftBytes / 4, spareBytes / 2 || overdraftBytes)
     this.#allowanceBytes = allowanceBytes
     this.#overdraftBytes = overdraftBytes
-    this.#droppableBytes ??= allowanceBytes + this.#allowanceBytesMin
     if (allowanceBytes > 0) this.#setOverdrawn(0)
   }
 
@@ -53,7 +47,6 @@ export class DiskAllowance {
 
   /** Called when the disk has room again. */
   handleRoom(): void {
-    this.#droppableBytes = undefined
     this.#setOverdrawn(0)
   }
 
@@ -62,13 +55,6 @@ export class DiskAllowance {
     if (bytes > this.#allowanceBytes) return this.overdraw(bytes, this.#allowanceBytesMin)
     this.#allowanceBytes -= bytes
     return true
-  }
-
-  /** Like {@link take}, for a result that may be dropped. */
-  takeDroppable(bytes: number): boolean {
-    const fits = bytes <= this.#droppableBytes! && this.take(bytes)
-    if (fits) this.#droppableBytes! -= bytes
-    return fits
   }
 
   /** Like {@link take}, out of the overdraft. */

@@ -17,13 +17,7 @@ const PATIENCE_MS = 30_000
 /** A kind goes on through so many refusals for each plain job, and through at most so many in a row. */
 const [REFUSALS_PER_PLAIN_JOB, REFUSALS_MAX] = [4, 32]
 
-const NO_RESULT = {
-  value: null,
-  code: 'DISK_FULL',
-  error: "the broker's disk was nearly full when the job ended; free space there, and add the job again",
-}
-
-/** The place of a child in its flow. A branch has children too, and frees their results when it ends. */
+/** The place of a job in its flow. A branch has children, and frees their results when it ends. */
 type Role = Extract<Hold, `disk/${string}`>
 
 /** What the jobs of a kind have shown during this shortage. */
@@ -47,8 +41,8 @@ const OVERDRAWING: readonly Fact[] = ['disk/branches', 'disk/leaves', 'output']
  * much (docs/decisions/0114).
  *
  * All jobs share an _allowance_. Beyond it, a running job finishes out of an _overdraft_, and jobs like it wait until
- * there is an allowance again. Only running jobs can free a disk that their own backlog has filled. So, by default, a
- * result that no parent needs is dropped instead, and a kind that may free the disk goes on while its writes fail.
+ * there is an allowance again. A result is always stored. Only running jobs can free a disk that their own
+ * backlog has filled, so a kind that may free the disk goes on while its output is refused.
  */
 export class DiskLoans implements Timed {
   readonly allowance: DiskAllowance
@@ -124,15 +118,14 @@ export class DiskLoans implements Timed {
     const [{ group }, kind] = [job.kind, this.#kindOf(job)]
     if (!this.holdsBack(group)) return undefined
     if (this.isInForce(group, kind, 'disk')) return 'disk'
-    const role = this.#roleOf(job)
-    return role && this.isInForce(group, kind, role) ? role : undefined
+    const role = roleOf(job)
+    return this.isInForce(group, kind, role) ? role : undefined
   }
 
   /** Whether these jobs of a kind wait. */
   isInForce(group: string, kind: string, hold: 'disk' | Role): boolean {
     const facts = this.#facts.get(group)?.get(kind)
     if (facts === undefined || hold !== 'disk') return facts?.has(hold as Role) === true
-    if (this.#holdsAll) return [...OVERDRAWING, 'deaths' as const].some((fact) => facts.has(fact))
     return !facts.has('plain') && (facts.has('deaths') || (facts.has('output') && !facts.has('large')))
   }
 
@@ -144,10 +137,11 @@ export class DiskLoans implements Timed {
     return this.holdOf(job) === 'disk' && this.allowance.overdraw(bytes)
   }
 
-  /** The result, whose bytes are counted, or a note for the job's caller that it was not stored. */
-  resultToStore(job: Job, result: JobResult): JobResult {
-    if (this.#sinceMs === undefined || isSmallResult(result.value)) return result
-    return this.#lendToResult(job, result.value!.byteLength) ? result : { ...result, ...NO_RESULT }
+  /** Counts the bytes of a result. It is stored in any case, since its job cannot run again for free. */
+  lendToResult(job: Job, { value }: JobResult): void {
+    if (this.#sinceMs === undefined || isSmallResult(value) || this.allowance.take(value!.byteLength)) return
+    this.#note(job.kind.group, this.#kindOf(job), roleOf(job))
+    this.allowance.overdraw(value!.byteLength, Number.POSITIVE_INFINITY)
   }
 
   /** Called when a job is done, before its run is stored as ended. @param begunMs  by this leader's knowledge */
@@ -168,26 +162,8 @@ export class DiskLoans implements Timed {
     if (this.#sinceMs !== undefined) this.#noteRefusal(job, 'deaths')
   }
 
-  get #holdsAll(): boolean {
-    return this.#context.options.holdsJobsForResults === true
-  }
-
-  #lendToResult(job: Job, bytes: number): boolean {
-    const role = this.#roleOf(job)
-    if (role === undefined && !this.#holdsAll) return this.allowance.takeDroppable(bytes)
-    if (this.allowance.take(bytes)) return true
-    this.#note(job.kind.group, this.#kindOf(job), role ?? 'disk/leaves')
-    return this.allowance.overdraw(bytes)
-  }
-
-  /** Undefined: no parent needs the job. */
-  #roleOf({ key, wait }: Job): Role | undefined {
-    if (!this.#context.jobs.parents.isHeld(key)) return undefined
-    return wait?.after.length ? 'disk/branches' : 'disk/leaves'
-  }
-
   #tryLater(): void {
-    if (this.#heldBytes > 0 && !this.#holdsAll) this.nextDeadlineMs ??= this.#context.delivery.nowMs + PATIENCE_MS
+    if (this.#heldBytes > 0) this.nextDeadlineMs ??= this.#context.delivery.nowMs + PATIENCE_MS
   }
 
   #noteRefusal(job: Job, fact: 'output' | 'deaths'): void {
@@ -235,4 +211,8 @@ export class DiskLoans implements Timed {
   #kindOf(job: Job): string {
     return this.#context.state.jobs.kinds.traitsOf(job.kind).kind ?? ''
   }
+}
+
+function roleOf({ wait }: Job): Role {
+  return wait?.after.length ? 'disk/branches' : 'disk/leaves'
 }

@@ -16,8 +16,8 @@ class FullBench extends QueueBench {
   readonly #settings: { maxAttempts?: number; tenants?: { by: 'key' } }
   #hasCredit = false
 
-  constructor(added: ReturnType<typeof queueJob>[], { holdsJobsForResults = false, settings = {} } = {}) {
-    super({ options: { holdsJobsForResults } })
+  constructor(added: ReturnType<typeof queueJob>[], { settings = {} } = {}) {
+    super()
     this.#settings = settings
     this.work(1, { settings, messages: 0 }, QUEUE)
     this.add(...added)
@@ -86,27 +86,27 @@ class FullBench extends QueueBench {
 }
 
 describe('results', () => {
-  test('that no parent needs are dropped beyond the allowance, which this shortage does not renew', () => {
+  test('are kept beyond the allowance, and then their kind waits', () => {
     const bench = new FullBench(jobs(6)).check(25_000)
-    expect(bench.run((handed) => bench.check(25_000).returnLarge(handed))).toEqual(upTo(6))
-    expect(bench.kept).toEqual([1, 2, 3])
-    expect(bench.status(4)).toMatch(/^done: the broker's disk was nearly full/)
-    expect(bench.answerTo(bench.sendAsk(4, 'result'))).toMatchObject({ jobs: [{ code: 'DISK_FULL' }] })
+    expect(bench.run(bench.returnLarge)).toEqual([1, 2, 3])
+    expect([bench.kept, bench.reasonOf(4)]).toEqual([[1, 2, 3], 'disk'])
+    expect(bench.check(25_000).run(bench.returnLarge)).toEqual([4, 5, 6])
+    expect(bench.kept).toEqual(upTo(6))
   })
 
   test.for([
-    { spareBytes: 0, kept: [1, 2, 3] },
-    { spareBytes: 25_000, kept: [1] },
-  ])('that no parent needs leave half of $spareBytes spare bytes', ({ spareBytes, kept }) => {
-    const bench = new FullBench(jobs(4))
+    { spareBytes: 0, kept: [1, 2, 3, 4] },
+    { spareBytes: 25_000, kept: [1, 2] },
+  ])('stop their kind beyond half of $spareBytes spare bytes', ({ spareBytes, kept }) => {
+    const bench = new FullBench(jobs(5))
     bench.engine.handleRoom(NO_ROOM, spareBytes, { allowanceBytes: 0, overdraftBytes: 120_000 })
     bench.run(bench.returnLarge)
     expect(bench.kept).toEqual(kept)
   })
 
   test('that a parent needs are kept, and the other children wait until there is an allowance', () => {
-    const bench = new FullBench([...jobs(7), parentOf([1, 2, 3, 4, 5])]).check(15_000)
-    expect(bench.run(bench.returnLarge)).toEqual([1, 2, 6, 7])
+    const bench = new FullBench([...jobs(5), parentOf([1, 2, 3, 4, 5])]).check(15_000)
+    expect(bench.run(bench.returnLarge)).toEqual([1, 2])
     expect([bench.kept, bench.reasonOf(3)]).toEqual([[1, 2], 'disk'])
     expect(bench.check(0).run(bench.returnLarge)).toEqual([])
     expect(bench.check(1).run(bench.returnLarge)).toEqual([3])
@@ -148,17 +148,17 @@ describe('results', () => {
     expect(bench.run(handle)).toEqual(ran)
   })
 
-  test('of any job hold back their kind if the broker is told so, and no other kind', () => {
-    const bench = new FullBench([...jobs(3), queueJob(4, {}, { kind: 'mail' })], { holdsJobsForResults: true })
+  test('hold back no other kind', () => {
+    const bench = new FullBench([...jobs(3), queueJob(4, {}, { kind: 'mail' })])
     expect(bench.check(0).run(bench.returnLarge)).toEqual([1, 4])
     expect([bench.kept, bench.reasonOf(2)]).toEqual([[1, 4], 'disk'])
   })
 
-  test('of running children are dropped only beyond the overdraft', () => {
+  test('of running jobs are kept also beyond the overdraft', () => {
     const bench = new FullBench([...jobs(5), parentOf(upTo(5))]).check(0)
     for (const handed of upTo(5).map(() => bench.next()!)) bench.returnLarge(handed)
     bench.commitAll()
-    expect(bench.kept).toEqual([1, 2, 3])
+    expect(bench.kept).toEqual(upTo(5))
   })
 
   test('recall the children that a worker has fetched ahead', () => {
@@ -194,12 +194,6 @@ describe('output', () => {
     expect(bench.next()).toBeUndefined()
     bench.settle(1, [plain])
     expect(numberOf(bench.next()!)).toBe(3)
-  })
-
-  test('holds back a kind with plain jobs too, if the broker is told so', () => {
-    const bench = new FullBench(jobs(3), { holdsJobsForResults: true }).check(0)
-    bench.settle(1, [bench.next()!])
-    expect(bench.run(bench.writeLarge)).toEqual([2])
   })
 })
 
@@ -256,27 +250,24 @@ describe('after half a minute, held-back jobs', () => {
     expect(tried(bench, bench.refuse)).toEqual([[1, 2], [], [3], [4, 5]])
   })
 
-  test.for([
-    { why: 'they are too small', missingBytes: 10_000, holdsJobsForResults: false },
-    { why: 'the broker is told so', missingBytes: 40, holdsJobsForResults: true },
-  ])('still wait if $why', ({ missingBytes, holdsJobsForResults }) => {
-    const bench = new FullBench(jobs(5), { holdsJobsForResults }).check(0, missingBytes)
+  test('still wait if they are too small', () => {
+    const bench = new FullBench(jobs(5)).check(0, 10_000)
     expect(tried(bench, bench.writeLarge)).toEqual([[1], [], [], []])
-    const dying = new FullBench(jobs(5), { holdsJobsForResults, settings: { maxAttempts: 1 } }).check(0, missingBytes)
+    const dying = new FullBench(jobs(5), { settings: { maxAttempts: 1 } }).check(0, 10_000)
     expect(tried(dying, dying.refuse)).toEqual([[1, 2], [], [], []])
   })
 })
 
 test('a new leader knows who waits and what was lent, until it has had room for a while', () => {
   const others = upTo(4).map((i) => queueJob(10 + i, { delay: i * 100_000 }, { kind: `k${i}` }))
-  const bench = new FullBench([...jobs(2), ...others], { holdsJobsForResults: true }).check(0)
+  const bench = new FullBench([...jobs(2), ...others]).check(0)
   expect(bench.run(bench.returnLarge)).toEqual([1])
   for (const i of upTo(4)) {
     bench.restart().pass(1_000)
     bench.check(0).pass(100_000)
     expect(bench.run(bench.returnLarge)).toEqual([10 + i])
   }
-  expect(bench.kept).toEqual([1, 11, 12])
+  expect([bench.kept, bench.state.loans.byName.size > 0]).toEqual([[1, 11, 12, 13, 14], true])
   expect(bench.restart().run(bench.returnLarge)).toEqual([2])
   expect(bench.state.loans.byName.size).toBe(0)
 })

@@ -85,7 +85,10 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     alert: 'GomqPublishesRefused',
     subject: 'disk',
     isCritical: true,
-    textOf: ({ outage, stats }) => stats.isDiskLow === 1 && outage?.publishes === 'refused' && outage.reason,
+    textOf: ({ outage, stats }) =>
+      stats.isDiskLow === 1 &&
+      outage?.publishes === 'refused' &&
+      `${outage.reason}; jobs whose results do not fit wait until then`,
   },
   {
     kind: 'noFailover',
