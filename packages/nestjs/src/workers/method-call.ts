@@ -4,6 +4,7 @@ import type { ContextId, ExternalContextCreator } from '@nestjs/core'
 import { EmptyError, isObservable } from 'rxjs'
 import { completion } from '../completion.js'
 import { PARAMETERS } from './decorators.js'
+import { abortAll } from './method-limits.js'
 
 /** Key of the metadata where Nest keeps the filters of a method. */
 export const FILTERS = '__exceptionFilters__'
@@ -24,8 +25,10 @@ export interface Handling {
 }
 
 /**
- * Returns a function that calls the method with a message, inside the guards, interceptors, pipes and filters that Nest
- * has for it. It rejects if any of them fails.
+ * Returns a function that calls the method with a message, inside the pipes and filters that Nest has for it, and the
+ * guards and interceptors of the method and its class. Global ones are written for requests: their time limit would
+ * repeat a job, and their envelope would hide its failure. The function rejects if any of them fails, and never settles
+ * before the method.
  *
  * Filters are called with the error, and may throw another one in its place. Their return value is ignored: a filter
  * that only logs must not cause a failed message to be acknowledged.
@@ -34,7 +37,23 @@ export function methodCall(
   creator: ExternalContextCreator,
   { instance, method, contextId, inquirerId, moduleKey }: Handling,
 ): (work: GroupMessage | GroupMessage[]) => Promise<unknown> {
+  /** By the work of each call, what the method has returned, while that is pending. */
+  const running = new WeakMap<object, Promise<unknown>>()
+  // These fields are private.
+  const consumer = creator['interceptorsConsumer']
   const contexts: ExternalContextCreator = Object.assign(Object.create(creator), {
+    guardsContextCreator: withoutGlobals(creator['guardsContextCreator']),
+    interceptorsContextCreator: withoutGlobals(creator['interceptorsContextCreator']),
+    interceptorsConsumer: {
+      intercept(interceptors: unknown[], args: object[], host: object, handler: object, next: Next, type: string) {
+        const watched = () => {
+          const result = next().finally(() => running.delete(args[1]!))
+          running.set(args[1]!, result)
+          return result
+        }
+        return consumer.intercept(interceptors, args, host, handler, interceptors.length > 0 ? watched : next, type)
+      },
+    },
     // Nest 11 searches by class, and so finds no module for a controller or a provider with another token.
     getContextModuleKey: () => moduleKey,
     // Nest fails for an empty Observable, with an error that the method's own code may throw too.
@@ -65,8 +84,14 @@ export function methodCall(
     const value = Array.isArray(work) ? work.map((each) => each.value) : work.value
     try {
       const result: unknown = await call(value, work)
-      return isObservable(result) ? await completion(result, message) : result
+      const last = isObservable(result) ? await completion(result, message) : result
+      await running.get(work)
+      return last
     } catch (error) {
+      if (running.has(work)) {
+        abortAll(messages, error)
+        await running.get(work)?.catch(() => undefined)
+      }
       const thrown: unknown = await filter(value, work, error).then(
         () => error,
         (other) => (other === error || isChosen(other, message) ? other : error),
@@ -76,6 +101,12 @@ export function methodCall(
       return message.fail(reasonOf(thrown))
     }
   }
+}
+
+type Next = () => Promise<unknown>
+
+function withoutGlobals(enhancers: object): object {
+  return Object.assign(Object.create(enhancers), { getGlobalMetadata: () => [] })
 }
 
 /**

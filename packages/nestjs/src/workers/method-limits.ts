@@ -41,7 +41,8 @@ export class MethodLimits {
       const timeUp = new Promise<never>((_, reject) => {
         if (this.timeoutMs !== undefined)
           timer = setTimeout(() => {
-            lateness = abort(messages, this.timeoutMs!)
+            lateness = new GomqError('TIMEOUT', `the handler did not end within ${this.timeoutMs} ms`)
+            abortAll(messages, lateness)
             timer = setTimeout(reject, Math.min(OVERTIME_MS, 10 * this.timeoutMs!))
           }, this.timeoutMs)
       })
@@ -60,8 +61,6 @@ export class MethodLimits {
 }
 
 /** Aborts `message.signal`, as a worker does when its `timeoutMs` is up. */
-function abort(messages: readonly GroupMessage[], timeoutMs: number): GomqError {
-  const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
-  for (const message of messages) Object(message)[CANCEL](error, true)
-  return error
+export function abortAll(messages: readonly GroupMessage[], reason: unknown): void {
+  for (const message of messages) Object(message)[CANCEL](reason, true)
 }

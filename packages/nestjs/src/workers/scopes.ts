@@ -70,12 +70,7 @@ export class Scopes {
 
   #scopedGlobals(): Host[] {
     const config = this.#moduleRef.get(ApplicationConfig)
-    return [
-      ...config.getGlobalRequestGuards(),
-      ...config.getGlobalRequestInterceptors(),
-      ...config.getGlobalRequestPipes(),
-      ...config.getGlobalRequestFilters(),
-    ]
+    return [...config.getGlobalRequestPipes(), ...config.getGlobalRequestFilters()]
   }
 
   /**

@@ -21,9 +21,9 @@ import {
   UseInterceptors,
   UsePipes,
 } from '@nestjs/common'
-import { APP_FILTER, REQUEST } from '@nestjs/core'
+import { APP_FILTER, APP_INTERCEPTOR, REQUEST } from '@nestjs/core'
 import { Ctx, Payload } from '@nestjs/microservices'
-import { EMPTY, firstValueFrom, of, Subject } from 'rxjs'
+import { catchError, EMPTY, firstValueFrom, of, Subject, takeUntil, throwIfEmpty } from 'rxjs'
 import { describe, expect, test } from 'vitest'
 import { GomqSchedule, GomqWorker, isGomqContext, OnGomqWorkerEvent } from '../../src/workers/decorators.js'
 import { GomqWorkers } from '../../src/workers/gomq-workers.js'
@@ -82,6 +82,45 @@ describe('a handler', () => {
         ['interceptor', 'stock'],
         [7, offset],
       ])
+  })
+
+  test('runs without global interceptors, so an envelope for answers hides no failure', async () => {
+    const envelope: NestInterceptor = { intercept: (_, next) => next.handle().pipe(catchError(() => of('failed'))) }
+    @Injectable()
+    class Mailer {
+      @GomqWorker('emails', { group: 'mailer', maxAttempts: 1 })
+      send() {
+        throw new Error('the mail server is away')
+      }
+    }
+    const mq = (await startApp([Mailer, { provide: APP_INTERCEPTOR, useValue: envelope }])).get(GomqClient)
+    await mq.publish('emails', 'ann')
+    expect(await deadLetter(mq, 'mailer')).toMatchObject({ value: 'ann' })
+  })
+
+  test.each([
+    { ends: 'fails', first: ['start', 'aborted', 'end'] },
+    { ends: 'completes', first: ['start', 'end'] },
+  ])('has ended before its attempt does, if its own interceptor $ends earlier', async ({ ends, first }) => {
+    const [steps, stop, stopped] = [[] as string[], new Subject<void>(), () => new Promise(setImmediate)]
+    const interceptor: NestInterceptor = {
+      intercept: (_, next) => next.handle().pipe(takeUntil(stop), ends === 'fails' ? throwIfEmpty() : (same) => same),
+    }
+    @Injectable()
+    class Invoices {
+      @GomqWorker('invoices', { group: 'invoices', ...again })
+      @UseInterceptors(interceptor)
+      async send(_value: unknown, { attempt, signal }: GroupMessage) {
+        steps.push('start')
+        if (attempt > 1) return
+        stop.next()
+        for (let turn = 0; turn < 50; turn++) await stopped()
+        steps.push(...(signal.aborted ? ['aborted'] : []), 'end')
+        throw new Error('not sent')
+      }
+    }
+    await (await startApp([Invoices])).get(GomqClient).publish('invoices', 7)
+    await expect.poll(() => steps).toEqual([...first, 'start'])
   })
 
   test('does not get a message that a pipe refuses, which becomes a dead letter at once with the reason', async () => {

@@ -1,6 +1,6 @@
 import { GomqClient, type GroupMessage } from '@gomq/client'
 import { Inject, Injectable, Module, type Provider, Scope, UseGuards } from '@nestjs/common'
-import { APP_GUARD, REQUEST } from '@nestjs/core'
+import { APP_GUARD, APP_PIPE, REQUEST } from '@nestjs/core'
 import { describe, expect, test } from 'vitest'
 import { GomqWorker } from '../../src/workers/decorators.js'
 import { deadLetter, logged, startApp } from '../harness/start-app.js'
@@ -44,32 +44,32 @@ describe.each(SCOPES)('guards with %s scope', (_, guardScope) => {
       ])
       const mq = app.get(GomqClient)
       await mq.publish('orders', 'passes')
-      await expect.poll(() => seen).toEqual(['global x', 'own x', 'made'])
+      await expect.poll(() => seen).toEqual(['own x', 'made'])
       await mq.publish('orders', 'own')
       expect(await deadLetter(mq, 'orders')).toMatchObject({ value: 'own' })
-      expect(seen.slice(3)).toEqual(['global x', 'own x'])
+      expect(seen.slice(2)).toEqual(['own x'])
     },
   )
 })
 
-test('a singleton stays one beside a global guard that injects the message', async () => {
+test('a singleton stays one beside a global pipe that injects the message', async () => {
   const seen: unknown[] = []
   @Injectable({ scope: Scope.REQUEST })
-  class Guard {
+  class Pipe {
     @Inject(REQUEST) message!: GroupMessage
-    canActivate() {
-      return seen.push(this.message.value) > 0
+    transform(_: unknown, { type }: { type: string }) {
+      return type === 'body' && seen.push(this.message.value)
     }
   }
   @Injectable()
   class Orders {
     count = 0
     @GomqWorker('orders', { group: 'orders' })
-    take() {
+    take(_value: unknown) {
       this.count++
     }
   }
-  const app = await startApp([Orders, { provide: APP_GUARD, useClass: Guard }])
+  const app = await startApp([Orders, { provide: APP_PIPE, useClass: Pipe }])
   await app.get(GomqClient).publishAll('orders', [1, 2])
   await expect.poll(() => app.get(Orders).count).toBe(2)
   expect(seen).toEqual([1, 2])
