@@ -324,6 +324,7 @@ export class Membership {
     this.#lastHandout = Math.max(this.#lastHandout, number)
     const madeMs = this.#handoutTimes.earliestMsOf(packet, nowMs)
     if (madeMs !== undefined) this.#startReports.handleHandout(madeMs, nowMs)
+    if (madeMs !== undefined && this.#startReports.takeOverdue(madeMs, nowMs)) this.#prefetch.handleOverdue()
     this.#prefetch.useCredit(records)
     if (this.#end !== undefined) return
     const handout: Handout = {
@@ -502,6 +503,7 @@ export class Membership {
   #markBegun(message: HeldMessage, nowMs: number): boolean {
     const isReported = !message.isStartStored
     message.start = 'begun'
+    this.#startReports.handleStarted()
     message.onAnswer = undefined
     this.#wakeNextInLine()
     message.deadlineMs = nowMs + this.#settings!.ackTimeoutMs

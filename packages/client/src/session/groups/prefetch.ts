@@ -99,6 +99,11 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
     this.#onDemandUntilMs = nowMs + PROMOTED_EXACT_MS
   }
 
+  /** Called before a handout that was held up. What a rate has spaced out meanwhile must not start all at once. */
+  handleOverdue(): void {
+    if (this.#isOnDemand) this.#stopFetchingAhead()
+  }
+
   /** See `Membership.reviewSlots`. */
   reviewSlots(): number | undefined {
     const slots = this.#member.request.slots?.()

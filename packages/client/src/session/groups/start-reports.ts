@@ -91,6 +91,8 @@ export class StartReports<M extends Startable> {
   #stalledMs = Number.NEGATIVE_INFINITY
   /** The stalls since a message first had to wait for one; undefined: none has since the last start. */
   #stalls: number | undefined
+  /** Whether a message has started since {@link takeOverdue} was last true. */
+  #hasStarted = true
   #promptReports = PROMPT_REPORTS_MAX
   #promptMs = Number.NEGATIVE_INFINITY
 
@@ -109,6 +111,20 @@ export class StartReports<M extends Startable> {
   handleHandout(madeMs: number, nowMs: number): void {
     this.handleAnswer(madeMs)
     if (nowMs - madeMs < START_PERMIT_MS) this.#lateAnswers = 0
+  }
+
+  /**
+   * Whether a handout has waited so long that it and those behind it should go back. Never twice without a start in
+   * between, and never on a link that is always so slow.
+   */
+  takeOverdue(madeMs: number, nowMs: number): boolean {
+    if (nowMs - madeMs < START_PERMIT_MS || !this.#hasStarted || this.#lateAnswers >= LATE_ANSWERS_MAX) return false
+    this.#hasStarted = false
+    return true
+  }
+
+  handleStarted(): void {
+    this.#hasStarted = true
   }
 
   /** Called when the answer to a BEGIN is read. */

@@ -239,8 +239,8 @@ test('a member reports its last starts before it leaves', () => {
 })
 
 describe('a worker that has been idle for four seconds', () => {
-  function idle() {
-    const story = new Story()
+  function idle(settings: Partial<GroupSettings> = {}) {
+    const story = new Story(settings)
     story.membership.handleReaders(1)
     const { clockMs } = story.flushed(PacketType.CREDIT)[0]!
     story.live(4000)
@@ -248,7 +248,7 @@ describe('a worker that has been idle for four seconds', () => {
       story.receive({ ...handoutOf(story.membership, 1, 1, batchAt(10, 't', 'x')), clockMs, sinceClockMs })
       return story.begin(story.membership.take(story.nowMs)!)
     }
-    return { story, begin }
+    return { story, begin, clockMs }
   }
 
   test.each([
@@ -259,6 +259,21 @@ describe('a worker that has been idle for four seconds', () => {
     ['asks about a handout without a time', null, 'later'],
   ])('%s', (_, sinceClockMs, answer) => {
     expect(idle().begin(sinceClockMs)).toBe(answer)
+  })
+
+  test.each([
+    { sinceClockMs: 2000, rate: { count: 5, perMs: 1000 }, returned: 1 },
+    { sinceClockMs: 3500, rate: { count: 5, perMs: 1000 }, returned: 0 },
+    { sinceClockMs: 2000, rate: undefined, returned: 0 },
+  ])('gives back a handout of a rate that is over a second old, once: %j', ({ sinceClockMs, rate, returned }) => {
+    const { story, clockMs } = idle(rate && { rate })
+    const hand = (number: number) =>
+      story.receive({ ...handoutOf(story.membership, number, 1, batchAt(number, 't', 'x')), clockMs, sinceClockMs })
+    hand(1)
+    expect(story.flushed(PacketType.SETTLE).filter(({ isUnbegun }) => isUnbegun)).toHaveLength(returned)
+    story.membership.handleRecalled()
+    hand(2)
+    expect(story.membership.take(story.nowMs)?.offset).toBe(1 + returned)
   })
 
   test('replaces its reading after a sleep, and does not trust the old one', () => {
