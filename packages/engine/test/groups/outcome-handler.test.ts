@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { GROUP_AWAY_MS, LEASE_AFTER_MS_MAX } from '../../src/limits.js'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, type Handed, texts } from '../support/group-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../support/queue-bench.js'
 
 const worker = (member: number, settings: GroupSettingsPart = {}) =>
   ({ member, consumer: 'worker', settings: { filters: ['jobs/#'], ...settings } }) as const
@@ -312,4 +313,18 @@ describe.each(['group', 'tenant'] as const)('a message that pauses its %s goes f
     bench.pass(endMs + 1 - bench.nowMs)
     expect(attempts(bench.takeHanded(1))).toEqual(['a1'])
   })
+})
+
+test('the processing time of a message counts from its start, not from its handout', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, messages: 3 }, QUEUE)
+  bench.add(queueJob(1), queueJob(2), queueJob(3))
+  const [first, second, quick] = bench.takeHanded(1)
+  for (const handed of [first!, second!]) {
+    bench.sendBegin(1, [handed], 'told')
+    bench.pass(100)
+    bench.settle(1, [handed])
+  }
+  bench.settle(1, [quick!])
+  expect(bench.engine.listing.countsOfGroup(QUEUE)).toMatchObject({ done: 3, workMs: 200 })
 })

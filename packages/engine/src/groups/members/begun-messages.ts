@@ -1,11 +1,14 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { pairsOf } from '../../collections/flat-ranges.js'
+import { offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
+import { deleteOffsets } from '../../state/groups/groups.js'
 
 /** The messages that a member's program has started on, for a member that reports this. */
 export class BegunMessages {
   readonly #all = new OffsetRanges()
   /** Those without a lease. The first of them was begun at `#unleasedSinceMs`. */
   readonly #unleased = new OffsetRanges()
+  /** By offset, when the start was reported. */
+  readonly #sinceMs = new Map<number, number>()
   #unleasedSinceMs = 0
   #renewMs = 0
 
@@ -21,6 +24,7 @@ export class BegunMessages {
   /** @param ranges  half-open ranges of messages that the member holds */
   add(ranges: readonly number[], nowMs: number): void {
     if (this.#unleased.isEmpty) this.#unleasedSinceMs = nowMs
+    for (const offset of offsetsOf(ranges)) if (!this.#sinceMs.has(offset)) this.#sinceMs.set(offset, nowMs)
     for (let i = 0; i < ranges.length; i += 2) {
       this.#all.add(ranges[i]!, ranges[i + 1]!)
       this.#unleased.add(ranges[i]!, ranges[i + 1]!)
@@ -33,7 +37,16 @@ export class BegunMessages {
     for (let i = 0; i < ranges.length; i += 2) {
       this.#all.remove(ranges[i]!, ranges[i + 1]!)
       this.#unleased.remove(ranges[i]!, ranges[i + 1]!)
+      deleteOffsets(this.#sinceMs, ranges[i]!, ranges[i + 1]!)
     }
+  }
+
+  /** How long these messages have run together. One that was too quick for a report of its start counts 0. */
+  runMsOf(ranges: readonly number[], nowMs: number): number {
+    let sum = 0
+    if (this.#sinceMs.size > 0)
+      for (const offset of offsetsOf(ranges)) sum += nowMs - (this.#sinceMs.get(offset) ?? nowMs)
+    return sum
   }
 
   /** The messages in these half-open ranges that are not begun. */
@@ -43,6 +56,7 @@ export class BegunMessages {
 
   clear(): void {
     this.#all.clear()
+    this.#sinceMs.clear()
     this.#unleased.clear()
   }
 

@@ -293,6 +293,11 @@ export class Member {
     return this.heldCount === 0 ? undefined : this.servedMs
   }
 
+  /** How long the program has worked on these messages together; undefined: it does not report its starts. */
+  runMsOf(ranges: readonly number[], nowMs: number): number | undefined {
+    return this.#begun?.runMsOf(ranges, nowMs)
+  }
+
   /** When the member got a handout that it has not fully settled, in ms. */
   handedMsOf(handout: number): number {
     return this.#held.get(handout)?.handedMs ?? this.servedMs
