@@ -18,7 +18,7 @@ import type { EngineContext } from '../engine-context.js'
 import type { ScheduleChanges } from '../groups/operating/group-commands.js'
 import type { JobEnqueuer } from '../jobs/adding/job-enqueuer.js'
 import { newJobId } from '../jobs/adding/job-id.js'
-import { RUN_RETRY_MS, SCHEDULES_PER_TURN } from '../limits.js'
+import { RUN_LATE_MS, RUN_RETRY_MS, SCHEDULES_PER_TURN } from '../limits.js'
 import type { PublishHandler } from '../requests/publish-handler.js'
 import type { ScheduleProgress, ScheduleRecord } from '../state/delays/schedule-records.js'
 import type { Schedule } from '../state/delays/schedules.js'
@@ -48,6 +48,8 @@ export interface SchedulingPort {
   readonly jobs: Pick<JobEnqueuer, 'addOwn'>
   /** The offsets among `offsets` whose messages a group has not finished. */
   openIn(group: string, message: Uint8Array, offsets: readonly number[]): number[]
+  /** Whether a worker of the group is connected, or has asked for a job over HTTP of late. */
+  hasWorkers(group: string, nowMs: number): boolean
 }
 
 /**
@@ -132,7 +134,7 @@ export class ScheduleRunner {
     const { options, reserve } = this.#context
     validateScheduleName(name)
     const known = this.#find(name)
-    const settings = this.#settingsOf(part, known?.settings)
+    const settings = withKnownStart(this.#settingsOf(part, known?.settings), known, nowMs)
     // Only a new schedule needs this value. It is computed anyway, so that invalid settings always cause an error.
     const firstMs = this.#timesOf(settings).first(nowMs)
     if (isDelayed(batch))
@@ -297,7 +299,7 @@ export class ScheduleRunner {
       const nextMs = times.next(dueMs, isEach ? dueMs : endMs)
       this.#catchUp.handleRun(name, nextMs, nowMs)
       const next = { lastMs: dueMs, nextMs }
-      if (isOpen || this.#catchUp.isDropped(settings, dueMs, endMs))
+      if (isOpen || this.#catchUp.isDropped(settings, dueMs, endMs) || this.#awaitsWorker(schedule, dueMs, nowMs))
         this.#append({ kind: 'scheduleRun', name, ...progressOf(schedule), ...next }, nowMs)
       else {
         const run = { name, dueMs, firstMs: settings.missed === 'skip' ? dueMs : firstMs }
@@ -312,6 +314,13 @@ export class ScheduleRunner {
       this.#failing.add(name)
       this.#runDeferred(nowMs)
     }
+  }
+
+  /** Whether the last run is a job that no worker is there to start. It then stands for the run at `dueMs` too. */
+  #awaitsWorker({ settings, offset }: Schedule, dueMs: number, nowMs: number): boolean {
+    if (settings.missed === 'all' || offset === null || this.#catchUp.isPassed(dueMs)) return false
+    const job = this.#context.state.jobs.get(offset)
+    return job?.stage === 'queued' && !this.#port.hasWorkers(job.kind.group, nowMs)
   }
 
   /** Whether the clock is a test's, and a run that was due at `atMs` has not committed although it can. */
@@ -484,6 +493,9 @@ export class ScheduleRunner {
   }
 }
 
+/** How far the clock of a client may be ahead of the broker's when it means "now". */
+const CLOCK_AHEAD_MS = 1_000
+
 const NEW_PROGRESS = { publishedMs: null, offset: null, lastMs: 0, nextMs: 0 }
 
 const NO_CALENDAR: NextRun = () => {
@@ -492,6 +504,18 @@ const NO_CALENDAR: NextRun = () => {
 
 function progressOf({ lastMs, nextMs, publishedMs, offset, runCount }: ScheduleProgress): ScheduleProgress {
   return { lastMs, nextMs, publishedMs, offset, ...(runCount !== undefined && { runCount }) }
+}
+
+/**
+ * A program may give "now" as the start of its interval each time it starts. Counting from there would put the next run
+ * off again and again, so a schedule that has begun keeps its start.
+ */
+function withKnownStart(settings: ScheduleSettings, known: Schedule | undefined, nowMs: number): ScheduleSettings {
+  const { startAt, everyMs, ...others } = settings
+  const isNow = startAt !== undefined && nowMs - RUN_LATE_MS <= startAt && startAt <= nowMs + CLOCK_AHEAD_MS
+  if (!isNow || everyMs === null || known?.settings.everyMs !== everyMs) return settings
+  if (!hasNextRun({ ...known, isPaused: false }) || (known.settings.startAt ?? 0) > nowMs) return settings
+  return { ...others, everyMs, ...(known.settings.startAt !== undefined && { startAt: known.settings.startAt }) }
 }
 
 function hasTimesOf(known: ScheduleSettings, { cron, timeZone, everyMs, startAt }: ScheduleSettings): boolean {

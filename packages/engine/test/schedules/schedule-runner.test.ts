@@ -1,9 +1,17 @@
-import { DeliveredRecords, type ErrorCode, GomqError, type ScheduleSettingsPart, topicOf } from '@gomq/protocol'
+import {
+  DeliveredRecords,
+  type ErrorCode,
+  GomqError,
+  jobTopicOf,
+  type ScheduleSettingsPart,
+  topicOf,
+} from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import type { Schedule } from '../../src/state/delays/schedules.js'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
+import { QUEUE, QueueBench } from '../support/queue-bench.js'
 
 const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
@@ -166,6 +174,20 @@ test.each([
   expect(b.runs()[0]?.headers['schedule-missed-since']).toBe(since)
   b.pass(HOUR_MS)
   expect(b.runMinutes().at(-1)).toBe(240)
+})
+
+test.each([
+  { missed: 'last', hasWorker: false, jobs: 1 },
+  { missed: 'skip', hasWorker: false, jobs: 1 },
+  { missed: 'all', hasWorker: false, jobs: 5 },
+  { missed: 'last', hasWorker: true, jobs: 5 },
+] as const)('five runs of a queue leave $jobs jobs: %j', ({ missed, hasWorker, jobs }) => {
+  const b = new QueueBench()
+  if (hasWorker) b.work(1, { settings: {}, messages: 0 }, QUEUE)
+  const wanted = { name: 's', settings: { everyMs: 1000, missed }, message: batchOf(jobTopicOf(QUEUE, {}), ['go']) }
+  b.command(({ schedules }, nowMs) => schedules.put(wanted, undefined, anywhere, nowMs))
+  b.pass(5500)
+  expect(b.state.jobs.openCount).toBe(jobs)
 })
 
 test('a run that is late by a moment happens, with its planned time', () => {
@@ -410,7 +432,31 @@ describe('a schedule with bounds', () => {
     b.pass(MINUTE_MS)
     b.keep('s', { everyMs: HOUR_MS, startAt: b.nowMs })
     b.pass(MINUTE_MS)
-    expect(b.runMinutes()).toEqual([-0.25])
+    expect(b.runMinutes()).toEqual([-0.5])
+  })
+
+  test.each([-500, 0, 500])('keeps its runs if each deployment sets it to start now, %i ms off', (offMs) => {
+    const b = new ScheduleBench()
+    b.keep('s', { everyMs: HOUR_MS, startAt: b.nowMs })
+    for (let deployment = 0; deployment < 5; deployment++) {
+      b.pass(25 * MINUTE_MS)
+      b.keep('s', { everyMs: HOUR_MS, startAt: b.nowMs + offMs })
+    }
+    b.pass(MINUTE_MS)
+    expect(b.runMinutes()).toEqual([0, 60, 120])
+  })
+
+  test.each([
+    [{ everyMs: HOUR_MS, startAt: at(30) }, [0, 30, 90]],
+    [{ everyMs: HOUR_MS, startAt: at(20) }, [0, 80]],
+    [{ everyMs: 50 * MINUTE_MS, startAt: at(25) }, [0, 75]],
+  ])('takes another start or interval: %j', (settings, minutes) => {
+    const b = new ScheduleBench()
+    b.keep('s', { everyMs: HOUR_MS, startAt: b.nowMs })
+    b.pass(25 * MINUTE_MS)
+    b.keep('s', settings)
+    b.pass(70 * MINUTE_MS)
+    expect(b.runMinutes()).toEqual(minutes)
   })
 
   test('does not run now if it is set again before its first run, with a start of now', () => {
