@@ -338,7 +338,7 @@ test('the jobs behind an exclusive one keep their order, whatever else waits for
   expect(lines.map((line) => JSON.parse(line).value).join(' ')).toBe('approval first second third fourth report')
 })
 
-test('the export of a stopped broker has the last checkpoint of each job', async () => {
+test('the export of a stopped broker has the last value of each job', async () => {
   await using broker = await BrokerProcess.start()
   const mq = await connect(broker.url)
   const queue = mq.queue<string>('imports')
@@ -354,7 +354,87 @@ test('the export of a stopped broker has the last checkpoint of each job', async
   expect([code, stdout.match(/"[abc]\d*"/g)]).toEqual([0, ['"a12"', '"b"', '"c12"']])
 })
 
-test('an export warns that it lacks a checkpoint, which a restored backup has', async () => {
+test('imported jobs go on from their checkpoints, also beside others and behind a child', async () => {
+  await using source = await BrokerProcess.start()
+  await using mq = await connect(source.url)
+  const approval = await mq.queue('approvals').add(null, { delayMs: HOUR_MS })
+  mq.queue<string>('q').work(async (job) => {
+    if (job.value === 'suspended') return job.suspend({ after: [approval], checkpoint: 'asked' })
+    if (job.value !== 'plain') await job.saveCheckpoint({ of: job.value, bytes: Uint8Array.of(0xff) })
+    await job.postpone(HOUR_MS)
+  })
+  const jobs = await mq.queue('q').addAll(['first', 'plain', 'second', 'suspended'].map((value) => ({ value })))
+  await expect.poll(() => mq.queue('q').counts()).toMatchObject({ delayed: 3, blocked: 1 })
+  await mq.queue('q').pause()
+  await jobs[0]!.runNow()
+
+  await using target = await BrokerProcess.start()
+  await using other = await connect(target.url)
+  await other.queue('q').work(({ checkpoint }) => checkpoint ?? 'none').ready
+  expect(await gomqctl(target, ['log', 'import'], { input: await exportOf(source) })).toMatchObject({ code: 0 })
+  const imported = jobs.map(({ id }) => other.queue('q').job(id))
+  for (const job of imported.slice(1, 3)) await job.runNow()
+  await other.queue('approvals').job(approval.id).complete()
+  const saved = (of: string) => ({ of, bytes: expect.objectContaining({ 0: 0xff }) })
+  expect(await Promise.all(imported.map((job) => job.result()))).toEqual([
+    saved('first'),
+    'none',
+    saved('second'),
+    'asked',
+  ])
+})
+
+test.for([0, HOUR_MS])('an import leaves out a job that a caller has completed; delay: %i', async (delayMs) => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const approvals = mq.queue('approvals', { keep: { done: { count: 0 } } })
+  const job = await approvals.add('refund', { delayMs })
+  const input = await exportOf(broker)
+  await job.complete('approved')
+  await expect.poll(() => job.status().catch(({ code }) => code)).toBe('NO_SUCH_JOB')
+  const { code, stderr } = await gomqctl(broker, ['log', 'import'], { input })
+  expect([code, stderr]).toEqual([0, expect.stringContaining('have finished since')])
+  expect(await approvals.counts()).toMatchObject({ queued: 0, delayed: 0 })
+})
+
+test('an import creates the schedules that the broker lacks, with the runs that are left', async () => {
+  await using source = await BrokerProcess.start()
+  await using mq = await connect(source.url)
+  const yearly = { cron: '0 9 1 1 *', timeZone: 'Europe/Berlin', skipWhileOpen: true }
+  const options = { kind: 'mail', priority: 3, key: 'ann', headers: { trace: 't' }, ttlMs: HOUR_MS }
+  await mq.queue('reminders').schedule('ann', yearly, { to: 'ann' }, options)
+  await mq.queue('reminders').schedule('known', yearly, 'old')
+  await mq.schedule('pulse', { everyMs: HOUR_MS, startAt: Date.now(), maxRuns: 3 }, 'pulse', 'beat')
+  await mq.schedule('paused', { everyMs: HOUR_MS }, 'pulse')
+  await mq.schedules.pause('paused')
+  await mq.schedule('ended', { everyMs: HOUR_MS, startAt: Date.now(), maxRuns: 1 }, 'pulse')
+  const counts = async () => (await mq.schedules.list()).map(({ runCount }) => runCount)
+  await expect.poll(counts).toEqual([1, undefined, 1, undefined, undefined])
+
+  await using target = await BrokerProcess.start()
+  await using other = await connect(target.url)
+  await other.queue('reminders').schedule('known', yearly, 'new')
+  const { code, stderr } = await gomqctl(target, ['log', 'import'], { input: await exportOf(source) })
+  expect([code, stderr]).toEqual([0, expect.stringContaining('schedules created: 3')])
+  const [, , pulse, ann] = await mq.schedules.list()
+  expect(await other.schedules.list()).toMatchObject([
+    { name: 'paused', isPaused: true },
+    { name: 'pulse', nextRun: pulse!.nextRun, settings: { maxRuns: 2 }, runCount: 0 },
+    { name: 'reminders#ann', topic: ann!.topic, settings: ann!.settings, nextRun: ann!.nextRun },
+    { name: 'reminders#known' },
+  ])
+  const seen: unknown[] = []
+  other.queue('reminders').work(({ value, key, headers }) => void seen.push([value, key, headers['trace']]))
+  for (const name of ['ann', 'known']) await other.queue('reminders').schedules.run(name)
+  await expect
+    .poll(() => seen)
+    .toEqual([
+      [{ to: 'ann' }, 'ann', 't'],
+      ['new', null, undefined],
+    ])
+})
+
+test('a restored backup has the checkpoint of a job', async () => {
   await using source = await BrokerProcess.start()
   await using mq = await connect(source.url)
   mq.queue('q').work((job) => job.saveCheckpoint(230).then(() => job.postpone(HOUR_MS)))
@@ -362,10 +442,6 @@ test('an export warns that it lacks a checkpoint, which a restored backup has', 
   await reaches(job, { state: 'delayed' })
   const [backup, dataDirectory] = [join(temporaryDirectory(), 'backup'), join(temporaryDirectory(), 'restored')]
   await gomqctl(source, ['log', 'backup', source.dataDirectory, backup])
-  expect(await gomqctl(source, ['log', 'export', backup])).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining('without their checkpoints: 1'),
-  })
   await gomqctl(source, ['log', 'restore', backup, dataDirectory])
   await using target = await BrokerProcess.start({ dataDirectory })
   await using other = await connect(target.url)

@@ -74,7 +74,7 @@ export {
 } from './state/groups/setting-pins.js'
 export { storedWaitOf } from './state/groups/stored-wait.js'
 export { isPostponement } from './state/groups/waits.js'
-export { hasCheckpoint, suspensionOf } from './state/jobs/jobs.js'
+export { suspensionOf } from './state/jobs/jobs.js'
 export { hashOfMessageKey } from './state/jobs/message-keys.js'
 export { CHART_SPANS, CHART_SUMS, type ChartSpan, QueueCharts, type QueueSample } from './state/jobs/queue-charts.js'
 export { KEY_PRODUCER_EPOCH } from './state/producers/producers.js'

@@ -21,6 +21,7 @@ const GONE = {
 const DELAY_OUTCOMES = {
   delivered: 'It was delivered after a delay, and has since been removed.',
   cancelled: 'It was delayed, and was cancelled.',
+  completed: 'It was delayed, and a caller has completed its job.',
   replaced: 'It was delayed, and a newer message with its id has replaced it.',
   unknown: 'It was delayed and no longer waits. The broker cannot tell whether it was delivered.',
 }

@@ -5,6 +5,7 @@ import type { Reporter } from '../output/reporter.js'
 import { messagesText } from '../output/units.js'
 import type { ExportedJob, FoundJob } from './exported-job.js'
 import { exportedMessage } from './exported-message.js'
+import type { ExportedSchedule } from './exported-schedule.js'
 import type { StoredRecord, UnreadableRecord } from './stored-records.js'
 
 /** The line of a job that is written at the end. */
@@ -37,6 +38,7 @@ export class ExportWriter {
   #count = 0
   #delayedCount = 0
   #jobCount = 0
+  #scheduleCount = 0
   #isComplete = true
 
   /**
@@ -73,20 +75,33 @@ export class ExportWriter {
     record: StoredRecord | UnreadableRecord,
     ownDueMs?: number,
     found?: FoundJob,
+    checkpoint?: StoredRecord | UnreadableRecord,
   ): Promise<void> | void {
     const job = found?.job
-    if ('reason' in record) return this.warn(`the record at offset ${record.offset} cannot be read: ${record.reason}`)
+    if ('reason' in record) return this.#warnOfUnreadable(record)
+    if (checkpoint !== undefined && 'reason' in checkpoint) return this.#warnOfUnreadable(checkpoint)
     const dueMs = job?.state === 'queued' ? this.#dueInLine(job, record, ownDueMs) : ownDueMs
     this.#count++
     if (job !== undefined) this.#jobCount++
     if (dueMs !== undefined) this.#delayedCount++
     // An ended job is imported only after a user has changed its state.
     const notInto = job && (this.#filters.includes(job.queue) || isJobEnd(job.state) ? [] : this.#origin)
-    const line = `${JSON.stringify({ ...exportedMessage(batch, record, dueMs, found), notInto })}\n`
+    const line = `${JSON.stringify({ ...exportedMessage(batch, record, dueMs, found, checkpoint?.value), notInto })}\n`
     if (job === undefined || (job.state !== 'blocked' && !this.#isKept(job, record))) return this.#output.write(line)
     const isInLine = found!.isExclusive || job.state !== 'blocked'
     if (isInLine) for (const lock of locksOf(job, record)) this.#kept.add(lock)
     this.#parents.set(job.id, { line, isInLine, children: [...(job.after ?? [])] })
+  }
+
+  /** Writes a schedule, if the export includes its topic or queue. */
+  async writeSchedule(schedule: ExportedSchedule | undefined): Promise<void> {
+    if (schedule === undefined || !this.selects(schedule.topic)) return
+    this.#scheduleCount++
+    await this.#output.write(`${JSON.stringify({ schedule })}\n`)
+  }
+
+  #warnOfUnreadable({ offset, reason }: UnreadableRecord): void {
+    this.warn(`the record at offset ${offset} cannot be read: ${reason}`)
   }
 
   #isKept(job: ExportedJob, record: StoredRecord): boolean {
@@ -128,6 +143,7 @@ export class ExportWriter {
     const delayed = this.#delayedCount > 0 ? `, ${this.#delayedCount} of them delayed` : ''
     const jobs = this.#jobCount > 0 ? `, ${this.#jobCount} of them jobs of queues` : ''
     this.#reporter.report(`${messagesText(this.#count)} exported${delayed}${jobs}`)
+    if (this.#scheduleCount > 0) this.#reporter.report(`schedules exported: ${this.#scheduleCount}`)
     if (!this.#isComplete) throw new Exit(ExitCode.DATA)
   }
 }

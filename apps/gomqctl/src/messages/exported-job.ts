@@ -1,5 +1,5 @@
 import type { CommittedState } from '@gomq/engine'
-import { hasCheckpoint, isPostponement, storedWaitOf, suspensionOf } from '@gomq/engine'
+import { isPostponement, storedWaitOf, suspensionOf } from '@gomq/engine'
 import { type JobState, type JobTraits, jobTraitsOf, queueOf, type StoppingRule } from '@gomq/protocol'
 
 /** What an exported line says about the job of a queue, besides its message. */
@@ -24,7 +24,8 @@ export interface FoundJob {
   readonly dueMs: number | undefined
   /** The offset of its value. */
   readonly source: number
-  readonly hasCheckpoint: boolean
+  /** The offset of its checkpoint, if it has one. */
+  readonly checkpointAt: number | undefined
   /** Whether it has ever suspended, and so no longer expires. */
   readonly hasSuspended: boolean
   /** Whether it keeps its key and its `unique` name until it ends. */
@@ -39,9 +40,7 @@ export function exportedJobAt(state: CommittedState, offset: number, nowMs: numb
   const { jobs, delays } = state
   const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.keyAt(offset))
   if (row === undefined || (row.offset !== offset && row.offset !== row.key)) return undefined
-  const { key, kind, stage, name } = row
-  // Without its checkpoint a suspended job starts over, so it must not get the results of a later step.
-  const wait = row.wait?.suspendedAt !== undefined && hasCheckpoint(jobs, key) ? undefined : row.wait
+  const { key, kind, stage, name, wait } = row
   const job = {
     queue: queueOf(kind.group)!,
     id: jobs.idOf(key)!,
@@ -63,7 +62,7 @@ export function exportedJobAt(state: CommittedState, offset: number, nowMs: numb
           ? nextAttemptMs(state, kind.group, row.offset, nowMs)
           : delays.dueMsOf(row.offset),
     source: jobs.updates.sourceOf(row.offset),
-    hasCheckpoint: hasCheckpoint(jobs, key),
+    checkpointAt: jobs.checkpoints.byKey.get(key),
     ...suspensionOf(jobs, key),
   }
 }

@@ -21,11 +21,18 @@ import type { StoredRecord } from './stored-records.js'
 /** Text is exported as it is. Binary data is exported as base64, so that no byte changes. */
 type ExportedBytes = string | { readonly base64: string }
 
+/** What a record of a message or a schedule contains. */
+export interface ExportedContent {
+  readonly key?: ExportedBytes
+  readonly headers?: Readonly<Record<string, ExportedBytes>>
+  readonly value: ExportedBytes
+}
+
 /**
  * A message in the form that `log export` writes, one per line. It has everything that `log import` needs to publish
  * the message again.
  */
-export interface ExportedMessage {
+export interface ExportedMessage extends ExportedContent {
   readonly topic: string
   readonly offset: number
   /** Set by the publisher; ms since 1970. */
@@ -38,12 +45,11 @@ export interface ExportedMessage {
   readonly deliverAt?: number
   /** The time to live of a delayed message. It counts from the delivery, so there is no `expiresAt` yet. */
   readonly ttlMs?: number
-  readonly key?: ExportedBytes
-  readonly headers?: Readonly<Record<string, ExportedBytes>>
-  readonly value: ExportedBytes
   readonly job?: ExportedJob
-  /** The job keeps its key and its `unique` name. It is not in `job`, where older imports take no new field. */
+  /** The job keeps its key and its `unique` name. */
   readonly exclusive?: true
+  /** The checkpoint of the job, as msgpack. */
+  readonly checkpoint?: ExportedBytes
   /**
    * For a job: the ids of its log, where an import checks whether it has run. Empty if the export has named its queue,
    * or the job has ended. Missing if that is not known, as in exports of 0.6.0.
@@ -54,7 +60,7 @@ export interface ExportedMessage {
 /** A job to import, and where it came from. */
 export interface ImportedJob extends ExportedJob {
   readonly origin: Pick<ExportedMessage, 'topic' | 'offset' | 'timestamp' | 'notInto'>
-  readonly isExclusive?: boolean
+  readonly reached: { readonly isExclusive: true | undefined; readonly checkpoint: Uint8Array | undefined }
 }
 
 /**
@@ -66,13 +72,15 @@ export function exportedMessage(
   record: StoredRecord,
   deliverAt?: number,
   { job, hasSuspended, isExclusive }: Partial<FoundJob> = {},
+  checkpoint?: Uint8Array,
 ): ExportedMessage {
-  const { offset, timestamp, key, value, isText, headers } = record
+  const { offset, timestamp } = record
   const ttlMs = hasSuspended ? 0 : ttlMsOf(batch)
   return {
     topic: job ? jobTopicOf(groupOfQueue(job.queue), job) : publishedTopicOf(batch),
     ...(job && { job }),
     ...(isExclusive && { exclusive: true }),
+    ...(checkpoint && { checkpoint: exported(checkpoint) }),
     offset,
     timestamp,
     qos: qosOf(batch) as 0 | 1 | 2,
@@ -80,6 +88,13 @@ export function exportedMessage(
     ...(deliverAt !== undefined && { deliverAt }),
     ...(ttlMs > 0 &&
       (deliverAt === undefined || job?.state === 'queued' ? { expiresAt: appendTimeMsOf(batch) + ttlMs } : { ttlMs })),
+    ...exportedContent(record),
+  }
+}
+
+/** @throws GomqError  the text of the record is not UTF-8 */
+export function exportedContent({ key, value, isText, headers }: StoredRecord): ExportedContent {
+  return {
     ...(key !== null && { key: exported(key) }),
     ...(headers !== null && {
       headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, exported(each)])),
@@ -99,7 +114,7 @@ export function importedMessage(
   nowMs: number,
 ): (OutgoingMessage & { readonly job?: ImportedJob }) | undefined {
   const message = parsed(line)
-  const { topic, timestamp, qos, retain = false, expiresAt, deliverAt, ttlMs, key, headers } = message
+  const { topic, timestamp, qos, retain = false, expiresAt, deliverAt, ttlMs, checkpoint } = message
   if (topic.startsWith(DELAYED_PREFIX))
     throw usageError(
       'it is a delayed message without its time, as gomqctl 0.3.0 exported them; export again with this version',
@@ -114,18 +129,32 @@ export function importedMessage(
     ...(deliverAt !== undefined && { deliverAt }),
     ...(ttlMs !== undefined && { ttlMs }),
     ...(expiresAt !== undefined && { ttlMs: expiresAt - dueMs }),
-    ...(key !== undefined && { key: imported(key) }),
-    ...(headers !== undefined && {
-      headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, imported(each)])),
-    }),
-    value: imported(message.value),
+    ...importedContent(message),
     ...(message.job && {
       job: {
         ...message.job,
         origin: { topic, timestamp, offset: message.offset, notInto: message.notInto },
-        ...(message.exclusive === true && { isExclusive: true }),
+        reached: {
+          isExclusive: message.exclusive === true || undefined,
+          checkpoint: checkpoint === undefined ? undefined : Buffer.from(imported(checkpoint)),
+        },
       },
     }),
+  }
+}
+
+/** The reverse of {@link exportedContent}. */
+export function importedContent({
+  key,
+  headers,
+  value,
+}: ExportedContent): Pick<OutgoingMessage, 'key' | 'headers' | 'value'> {
+  return {
+    ...(key !== undefined && { key: imported(key) }),
+    ...(headers !== undefined && {
+      headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, imported(each)])),
+    }),
+    value: imported(value),
   }
 }
 
@@ -146,13 +175,13 @@ function parsed(line: string): ExportedMessage {
     throw usageError(`it is not a message from 'gomqctl log export': it ${why}`)
   }
   try {
-    const { topic, timestamp, key = '', headers = {}, value } = message
+    const { topic, timestamp, key = '', headers = {}, checkpoint = '', value } = message
     if (
       typeof topic === 'string' &&
       (message.job === undefined || JOB_ID_PATTERN.test(message.job.id)) &&
       (message.notInto === undefined || Array.isArray(message.notInto)) &&
       typeof timestamp === 'number' &&
-      [key, value, ...Object.values(headers)].every(isExported)
+      [key, value, checkpoint, ...Object.values(headers)].every(isExported)
     )
       return message
   } catch {

@@ -48,7 +48,7 @@ export class JobImporter {
 
   /** @returns whether the job was added */
   async add(
-    { queue, id, state: _state, origin: _origin, duplicates, isExclusive, ...own }: ImportedJob,
+    { queue, id, state: _state, origin: _origin, duplicates, reached, ...own }: ImportedJob,
     message: OutgoingMessage,
   ): Promise<boolean> {
     const { topic: _topic, retain: _retain, qos: _qos, value, ...options } = message
@@ -57,7 +57,7 @@ export class JobImporter {
     if (own.unique !== undefined) this.#names.add(name)
     const borrowed = new Set(duplicates)
     const after = own.after && childrenWithIds(own.after, (i) => borrowed.has(own.after![i]!))
-    const added = withJobId({ ...options, ...own, after }, id, sharesName, undefined, isExclusive)
+    const added = withJobId({ ...options, ...own, after }, id, sharesName, undefined, reached)
     try {
       const job = await this.#mq.queue(queue).add(value, added)
       if (!job.isDuplicate) return true

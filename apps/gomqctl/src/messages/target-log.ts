@@ -51,7 +51,7 @@ export class TargetLog {
     if (history === undefined) return 'unknown'
     const { offset, gone, deliveredOffset, delayOutcome, groups } = history
     if (history.job?.id === job.id) return history.job.state === 'done' ? 'finished' : 'safe'
-    if (gone === 'erased') return 'finished'
+    if (gone === 'erased' || delayOutcome === 'completed') return 'finished'
     if (deliveredOffset !== null) return this.#fateIn(await this.#historyOf(job, deliveredOffset), job)
     if (gone === 'delivered') return delayOutcome === 'cancelled' ? 'safe' : 'unknown'
     const state = groups.find(({ group }) => group === groupOfQueue(job.queue))?.state

@@ -1,10 +1,10 @@
-import type { CommittedState } from '@gomq/engine'
+import type { CommittedState, Schedule } from '@gomq/engine'
 import { baseOffsetOf, isControl, isDelayed, nextOffsetOf, type Offset, publishedTopicOf } from '@gomq/protocol'
 import { exportedJobAt } from './exported-job.js'
 import { loadState } from './stored-state.js'
 
 /**
- * The delayed messages of a data directory that still wait, and its jobs. Their batches do not show this: a batch
+ * The delayed messages of a data directory that still wait, its jobs and its schedules. Their batches do not show this: a batch
  * stays in the log for a while after its messages were published, cancelled or removed.
  */
 export class WaitingMessages {
@@ -33,9 +33,14 @@ export class WaitingMessages {
     return this.#state.delays.dueMsOf(offset)
   }
 
-  /** The offsets of the values that have replaced those of jobs. */
+  /** The offsets of the values that have replaced those of jobs, and of checkpoints. */
   get sources(): Set<number> {
-    return new Set(Array.from(this.#state.jobs.updates.sources, ([, source]) => source))
+    const { updates, checkpoints } = this.#state.jobs
+    return new Set([...Array.from(updates.sources, ([, source]) => source), ...checkpoints.byKey.values()])
+  }
+
+  get schedules(): Iterable<Schedule> {
+    return this.#state.schedules.values()
   }
 
   /** See {@link exportedJobAt}. It finds each job once. */

@@ -21,7 +21,7 @@ export interface MessageHistory {
    * Why a delayed message no longer waits; null for other messages. `cancelled` includes the deletion of its topic.
    * `unknown`: the broker cannot tell.
    */
-  readonly delayOutcome?: 'delivered' | 'cancelled' | 'replaced' | 'unknown' | null
+  readonly delayOutcome?: 'delivered' | 'cancelled' | 'completed' | 'replaced' | 'unknown' | null
   /** The offset that a delayed message has since it was delivered. */
   readonly deliveredOffset: number | null
   readonly key: string | null
@@ -158,8 +158,8 @@ export const getMessageHistory: Operation<{ readonly topic: string; readonly off
       deliverAt: time('When the message is delivered, if it is delayed, ms since 1970; null: it is not.'),
       delayOutcome: optional(
         literal(
-          ['delivered', 'cancelled', 'replaced', 'unknown', null],
-          'Why a delayed message no longer waits; null for other messages. `cancelled`: by a request, or with its topic. `replaced`: by a newer message with its id. `unknown`: the log no longer tells, or the search took too long.',
+          ['delivered', 'cancelled', 'completed', 'replaced', 'unknown', null],
+          'Why a delayed message no longer waits; null for other messages. `cancelled`: by a request, or with its topic. `completed`: a caller has completed its job. `replaced`: by a newer message with its id. `unknown`: the log no longer tells, or the search took too long.',
         ),
       ),
       deliveredOffset: nullable(

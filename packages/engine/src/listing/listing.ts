@@ -255,6 +255,11 @@ export class Listing {
     return this.#context.state.retained.entries()
   }
 
+  /** Whether a caller has completed the job of the message at `offset`. */
+  isCompleted(offset: number): boolean {
+    return this.#context.state.completions.has(offset)
+  }
+
   /** When a delayed message is due, ms since 1970; undefined if no such message waits. */
   delayedUntil(offset: number): number | undefined {
     return this.#context.state.delays.dueMsOf(offset)

@@ -15,6 +15,7 @@ import { TenantLimits } from './groups/tenant-limits.js'
 import { UnheardDeaths } from './groups/unheard-deaths.js'
 import { Inheritance } from './inheritance.js'
 import { BacklogSizes } from './jobs/backlog-sizes.js'
+import { Completions } from './jobs/completions.js'
 import { EarlyDrops } from './jobs/early-drops.js'
 import { JobDroppers } from './jobs/job-droppers.js'
 import { Jobs } from './jobs/jobs.js'
@@ -83,6 +84,7 @@ export class Features {
   readonly countedTotals: CountedTotals = new CountedTotals(this.groups)
   /** @internal */
   readonly loans: Loans = new Loans()
+  readonly completions: Completions = new Completions()
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

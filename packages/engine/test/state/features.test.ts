@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|loans|usersFile)/.test(
+      !/^(forget|remove|completed|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|loans|usersFile)/.test(
         kind,
       ),
   ).map((record) => control(record)),
@@ -104,6 +104,7 @@ const LOG: readonly Uint8Array[] = [
     { ...sample('ratesSpent'), totals: [[990, 7, 3, 530.5]] },
   ),
   control(sample('loans')),
+  control(sample('completed')),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

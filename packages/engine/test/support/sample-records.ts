@@ -152,6 +152,7 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'scrub' },
   { kind: 'messageKeys', offset: 812, hashes: [4_000_000_000_000_001, 0] },
   { kind: 'erasureTask', id: '5f0c9e2b', isOpen: true, keyHash: 'q83v', details: '{}' },
+  { kind: 'completed', offsets: [812, 940] },
   { kind: 'deathsHeard', name: '$queues/emails', offsets: [812] },
   { kind: 'queuesSampled', atMs: 1_700_000_000_000, samples: [['billing', 7, [9, 5, 1, 150, 6, 900, 6, 180]]] },
   { kind: 'groupIdle', name: 'billing', idleMs: 86_400_000 },

@@ -144,6 +144,8 @@ export interface BatchJobs {
    * an earlier log, and keeps its key and name from now on.
    */
   readonly isExclusive?: boolean | null | undefined
+  /** For a queue's job in a batch of its own: the checkpoint that it had in an earlier log, as msgpack. */
+  readonly checkpoint?: Uint8Array | null | undefined
 }
 
 /** What the jobs of a batch need not have in common. The topic of the batch ends with their priority. */
@@ -306,6 +308,7 @@ export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
   onChildFailure: addedLater(oneOf('wait', 'fail')),
   borrowed: addedLater(list(integer(0, JOB_AFTER_MAX), JOB_AFTER_MAX)),
   isExclusive: addedLater(bool),
+  checkpoint: addedLater(bytes),
 })
 
 /** Pairs of ids in TRANSACTED. */

@@ -4,7 +4,6 @@ import {
   GomqError,
   isControl,
   isDelayed,
-  isJobEnd,
   isOfQueue,
   type Offset,
   publishedTopicOf,
@@ -14,6 +13,7 @@ import { crc32 } from '@gomq/protocol/node'
 import { dumpLog, readLogOrigin } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
 import { ExportWriter } from '../../messages/export-writer.js'
+import { exportedSchedule } from '../../messages/exported-schedule.js'
 import { SavedValues } from '../../messages/saved-values.js'
 import { storedRecordsOf } from '../../messages/stored-records.js'
 import { WaitingMessages } from '../../messages/waiting-messages.js'
@@ -35,7 +35,7 @@ export interface ExportFlags {
 }
 
 /**
- * Prints the messages of a data directory or a backup, one per line, for `log import`. Reports what cannot be read, and
+ * Prints the messages and schedules of a data directory or a backup, one per line, for `log import`. Reports what cannot be read, and
  * then exits with code 65.
  */
 export async function exportMessages(
@@ -59,7 +59,6 @@ export async function exportMessages(
   /** Loaded at the first batch that is delayed or has wanted jobs; null: it cannot be loaded. */
   let waiting: WaitingMessages | null | undefined
   let saved: SavedValues | undefined
-  let checkpointCount = 0
   const savedAt = (source: number) =>
     (saved ??= new SavedValues(directory, waiting!.sources)).recordAt(source as Offset)
   for await (const piece of dumpLog({ fs: nodeFileSystem(), directory, crc32, isLive: live, ...range })) {
@@ -86,20 +85,21 @@ export async function exportMessages(
       const dueMs = !hasJobs && isDelayed(batch) ? waiting?.dueMsOf(batch, record.offset) : found?.dueMs
       if (hasJobs ? found === undefined : isDelayed(batch) && dueMs === undefined) continue
       const content = found && found.source !== record.offset ? await savedAt(found.source) : record
-      if (found?.hasCheckpoint && !isJobEnd(found.job.state)) checkpointCount++
-      const room = writer.write(batch, content, dueMs, found)
+      const checkpoint = found?.checkpointAt === undefined ? undefined : await savedAt(found.checkpointAt)
+      const room = writer.write(batch, content, dueMs, found, checkpoint)
       if (room !== undefined) await room
     }
     if (!writer.hasReader) return
+  }
+  // Schedules have no place among the messages, so a range has none.
+  if (from === undefined && to === undefined) {
+    if (waiting === undefined) waiting = await loadWaiting(directory, writer)
+    for (const schedule of waiting?.schedules ?? []) await writer.writeSchedule(exportedSchedule(schedule))
   }
   await writer.flush()
   const missing = live ? (waiting?.countMissing() ?? 0) : 0
   if (missing > 0)
     writer.warn(`the broker cleaned away up to ${missing} delayed messages meanwhile; export a backup instead`)
-  if (checkpointCount > 0)
-    reporter.warn(
-      `jobs exported without their checkpoints: ${checkpointCount}; after an import they repeat their finished steps; to avoid that, restore a backup`,
-    )
   writer.report()
 }
 
@@ -116,7 +116,7 @@ async function loadWaiting(directory: string, writer: ExportWriter): Promise<Wai
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
     writer.warn(
-      `jobs and delayed messages are left out, because it is not known which of them still wait: ${error.message}`,
+      `jobs, schedules and delayed messages are left out, because it is not known which of them still wait: ${error.message}`,
     )
     return null
   }

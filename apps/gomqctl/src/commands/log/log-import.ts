@@ -6,6 +6,7 @@ import { ask } from '../../connecting/admin.js'
 import { withBroker } from '../../connecting/connection.js'
 import { storeIdsAt } from '../../connecting/same-broker.js'
 import { importedMessage } from '../../messages/exported-message.js'
+import { type ExportedSchedule, importSchedule, scheduleIn } from '../../messages/exported-schedule.js'
 import { JobImporter } from '../../messages/job-importer.js'
 import { splitLines } from '../../messages/lines.js'
 import { TargetLog } from '../../messages/target-log.js'
@@ -71,6 +72,15 @@ export async function importMessages(
       underWay.push({ line, bytes: byteLength, stored })
       bytes += byteLength
     }
+    const isSelected = (topic: string) => topics.length === 0 || topics.some((filter) => selectsStored(filter, topic))
+    let knownSchedules: ReadonlySet<string> | undefined
+    const schedules = { created: 0, known: 0 }
+    const addSchedule = async (schedule: ExportedSchedule) => {
+      knownSchedules ??= new Set((await mq.schedules.list()).map(({ name }) => name))
+      if (knownSchedules.has(schedule.name)) return void schedules.known++
+      await importSchedule(mq, schedule)
+      schedules.created++
+    }
     for await (const lines of splitLines(utf8Of(input), LINE_BYTES_MAX))
       for (const each of lines) {
         line++
@@ -78,23 +88,30 @@ export async function importMessages(
         try {
           const text = textOf(each)
           if (text.trim() === '') continue
+          const schedule = scheduleIn(text)
+          if (schedule !== undefined) {
+            if (isSelected(schedule.topic)) await addSchedule(schedule)
+            continue
+          }
           message = importedMessage(text, Date.now())
         } catch (error) {
           while (underWay.length > 0) await settleOldest()
           throw atLine(line, error)
         }
-        if (message && topics.length > 0 && !topics.some((filter) => selectsStored(filter, message.topic))) continue
+        if (message && !isSelected(message.topic)) continue
         // Awaited here, so that the jobs keep their order.
         if (message?.job && !(await jobs.admits(message.job))) continue
         // The children may be in other queues, whose jobs the client sends in any order.
         if (message?.job?.after !== undefined) while (underWay.length > 0) await settleOldest()
         publish(message, each.byteLength)
         // It may have to be sent again, and the next jobs must not pass it.
-        if (message?.job?.isExclusive) while (underWay.length > 0) await settleOldest()
+        if (message?.job?.reached.isExclusive) while (underWay.length > 0) await settleOldest()
         while (bytes > UNDER_WAY_BYTES_MAX || underWay.length > UNDER_WAY_MAX) await settleOldest()
       }
     while (underWay.length > 0) await settleOldest()
     reporter.report(`${messagesText(count)} stored${expired > 0 ? `, ${expired} had expired` : ''}`)
+    if (schedules.created > 0) reporter.report(`schedules created: ${schedules.created}`)
+    if (schedules.known > 0) reporter.report(`schedules that the broker has, and keeps as they are: ${schedules.known}`)
     jobs.report()
     if (!jobs.isComplete) throw new Exit(ExitCode.DATA)
   })

@@ -61,6 +61,7 @@ Examples:
 const DELAY_OUTCOMES: Readonly<Record<NonNullable<MessageHistory['delayOutcome']>, string>> = {
   delivered: 'was delivered; the broker cannot tell at which offset',
   cancelled: 'was cancelled, or its topic was deleted: it is never delivered',
+  completed: 'a caller has completed its job',
   replaced: 'a newer message with its id has replaced it',
   unknown: "no longer waits; the broker cannot tell whether it was delivered. 'gomqctl search' may find it",
 }

@@ -4,7 +4,15 @@ const ID_BYTES = 12
 const CHOSEN_ID = Symbol.for('gomq.jobId')
 const SHARES_NAME = Symbol.for('gomq.sharesName')
 const LATER_PARENT = Symbol.for('gomq.laterParent')
-const IS_EXCLUSIVE = Symbol.for('gomq.isExclusive')
+const IMPORTED = Symbol.for('gomq.imported')
+
+/** What a job had reached in an earlier log. */
+interface ImportedState {
+  /** It had suspended with `exclusive`. */
+  readonly isExclusive?: true | undefined
+  /** As msgpack. */
+  readonly checkpoint?: Uint8Array | undefined
+}
 
 /** Random bytes for many ids, because asking the system costs more than the rest of adding a job. */
 const pool = Buffer.alloc(256 * ID_BYTES)
@@ -26,22 +34,21 @@ export function newJobId(): string {
  *
  * @param sharesName  the job is no duplicate by its `unique` name
  * @param laterParent  the id of a parent that a later transaction adds
- * @param exclusive  the job had suspended with `exclusive` in an earlier log
  */
 export function withJobId<Options extends object>(
   options: Options,
   id: string,
   sharesName = false,
   laterParent?: string,
-  exclusive = false,
+  imported?: ImportedState,
 ): Options {
-  const marks = { ...(sharesName && { [SHARES_NAME]: true }), ...(exclusive && { [IS_EXCLUSIVE]: true }) }
+  const marks = { ...(sharesName && { [SHARES_NAME]: true }), ...(imported && { [IMPORTED]: imported }) }
   return { ...options, [CHOSEN_ID]: id, [LATER_PARENT]: laterParent, ...marks }
 }
 
-/** Whether {@link withJobId} has let the job keep its key and name. */
-export function isExclusive(options: unknown): boolean {
-  return IS_EXCLUSIVE in Object(options)
+/** The state that {@link withJobId} has put into the options; undefined if there is none. */
+export function importedStateOf(options: unknown): ImportedState | undefined {
+  return (options as { [IMPORTED]?: ImportedState } | undefined)?.[IMPORTED]
 }
 
 /** Whether {@link withJobId} has let the job share its name. */

@@ -25,7 +25,7 @@ import {
 } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
 import { Job, type JobCommit, noSuchJob } from './job.js'
-import { chosenJobId, isExclusive, laterParentOf, newJobId, sharesName } from './job-ids.js'
+import { chosenJobId, importedStateOf, laterParentOf, newJobId, sharesName } from './job-ids.js'
 
 /** Options of `group.add` and `transaction.add`: those of `publish`, except `retain` and QoS 0, and some more. */
 export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
@@ -74,6 +74,8 @@ export interface JobRequest {
   readonly laterParent?: string | undefined
   /** @internal */
   readonly isExclusive?: true | undefined
+  /** @internal */
+  readonly checkpoint?: Uint8Array | undefined
   /** Only for a queue: the settings with which it is made. */
   readonly settings?: GroupSettingsPart | null | undefined
 }
@@ -137,6 +139,7 @@ export function jobRequest(
   const keepMs = options.keepMs ?? (queue === undefined ? JOB_KEEP_MS_DEFAULT : 0)
   const shares = (name !== null && sharesName(given)) || undefined
   const isUniqueWhileWaiting = (!shares && options.uniqueWhile === 'waiting') || undefined
+  const imported = importedStateOf(given)
   const job = {
     group,
     id,
@@ -148,7 +151,8 @@ export function jobRequest(
     isUniqueWhileWaiting,
     sharesName: shares,
     laterParent: laterParentOf(given),
-    isExclusive: isExclusive(given) || undefined,
+    isExclusive: imported?.isExclusive,
+    checkpoint: imported?.checkpoint,
     settings: queue?.settings,
   }
   return { job, options }

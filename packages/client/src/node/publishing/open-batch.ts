@@ -92,7 +92,7 @@ export class OpenBatch {
   /** @param groups  those of the earlier batches; the call adds this one. Only a queue's first batch needs settings */
   jobs(groups: Set<string>): BatchJobs | null {
     if (this.#first.job === undefined) return null
-    const { group, keepMs, after, laterParent, onChildFailure, borrowed, isExclusive } = this.#first.job
+    const { group, keepMs, after, laterParent, onChildFailure, borrowed, isExclusive, checkpoint } = this.#first.job
     const settings = groups.has(group) ? undefined : this.#first.job.settings
     groups.add(group)
     const { isUniqueWhileWaiting, sharesName } = this.#named ?? {}
@@ -113,6 +113,7 @@ export class OpenBatch {
       onChildFailure,
       borrowed,
       isExclusive,
+      checkpoint,
     }
   }
 
@@ -120,12 +121,12 @@ export class OpenBatch {
     return delay === this.#first.delay ? this.#bytesMax : SPREAD_BATCH_BYTES_MAX
   }
 
-  /** A job with `after`, or an exclusive one, needs a batch of its own. */
+  /** A job with `after` or a checkpoint, or an exclusive one, needs a batch of its own. */
   #takesJob(job: JobRequest | undefined): boolean {
     const first = this.#first.job
     if (first === undefined || job === undefined) return first === job
     if (first.group !== job.group || first.after !== null || job.after !== null) return false
-    if (first.isExclusive || job.isExclusive) return false
+    if (first.isExclusive || job.isExclusive || first.checkpoint || job.checkpoint) return false
     const named = job.name === null ? job : (this.#named ?? job)
     return named.isUniqueWhileWaiting === job.isUniqueWhileWaiting && named.sharesName === job.sharesName
   }

@@ -50,6 +50,7 @@ export function messageStanding(
   const { state, group, coordinator, nowMs } = now
   const { missed, policies } = state
   if (group.dead.has(offset)) return { state: 'dead' }
+  if (state.completions.has(offset)) return { state: 'done' }
   const job = jobs.of(group.name).storedAt(offset)
   if (job?.stage === 'cancelled') return job.isMissed ? { state: 'missed' } : { state: 'cancelled', atMs: job.atMs }
   const barred = state.cancelled.of(group.name)

@@ -21,6 +21,7 @@ import {
 } from '@gomq/protocol'
 import type { IdentifiedBatch } from '../../dedupe/id-filter.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import { checkCheckpointSize } from '../job-results.js'
 
 /** A batch of a transaction, with the jobs that its messages are. */
 export interface JobBatch extends IdentifiedBatch {
@@ -40,7 +41,7 @@ export function topicsIn({ batch, topic, jobs }: JobBatch): readonly string[] {
 export function checkForm(given: JobBatch, nowMs: number): void {
   if (given.isFormChecked) return
   const { batch, ids: dedupeIds } = given
-  const { group, ids, names, after, keepMs, columns, laterParent, isExclusive } = given.jobs!
+  const { group, ids, names, after, keepMs, columns, laterParent, isExclusive, checkpoint } = given.jobs!
   const topic = publishedTopicOf(batch, given.topic)
   validateGroupName(group)
   const { ownsMessages } = jobRulesOf(group)
@@ -67,5 +68,7 @@ export function checkForm(given: JobBatch, nowMs: number): void {
     refuse('the broker takes duplicates out of a batch of jobs; send it uncompressed')
   if (after?.length && (ids.length > 1 || !isDelayed(batch)))
     refuse('a job with after needs a delayed batch of its own')
-  if (isExclusive && (ids.length > 1 || !ownsMessages)) refuse('an exclusive job needs a queue, and a batch of its own')
+  if ((isExclusive || checkpoint) && (ids.length > 1 || !ownsMessages))
+    refuse('a job that is exclusive or has a checkpoint needs a queue, and a batch of its own')
+  if (checkpoint) checkCheckpointSize(checkpoint)
 }

@@ -299,7 +299,7 @@ export class JobEnqueuer {
    */
   #add(
     given: JobBatch,
-    { group, ids, keepMs, names, after, columns, laterParent, onChildFailure, borrowed, isExclusive }: BatchJobs,
+    { group, ids, keepMs, names, after, columns, laterParent, onChildFailure, borrowed, ...imported }: BatchJobs,
     { baseOffset, own }: { baseOffset: number; own: number[] },
     adding: Adding,
     nowMs: number,
@@ -361,7 +361,11 @@ export class JobEnqueuer {
         for (const [n, i] of stored.entries())
           if (!adding.debounced.has(baseOffset + n))
             adding.due.push(baseOffset + n, baseOffset + n + 1, dueMsAt(given, i, nowMs))
-      if (isExclusive) adding.records.push(...this.#keepLocks(baseOffset, batch))
+      if (imported.isExclusive) adding.records.push(...this.#keepLocks(baseOffset, batch))
+      if (imported.checkpoint) {
+        const saved = { offset: baseOffset, value: imported.checkpoint, code: null, error: null }
+        changes.results.add(changes.get(baseOffset)!, saved, 'checkpoint')
+      }
     }
     for (const [i, key] of repeated)
       adding.knownJobs.push(ids[i]!, changes.get(key)?.kind.group === group ? changes.idOf(key)! : '')

@@ -186,6 +186,8 @@ export class JobSweeper implements Timed, TableWatcher {
         if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#checkParents(key)
         if (state.jobs.checkpoints.byKey.size > 0) for (const { key } of record.changes) this.#rereadForCheckpoint(key)
         return
+      case 'jobCheckpoint':
+        return this.#rereadForCheckpoint(record.key)
       case 'flowEnded':
         for (const key of record.keys) jobs.parents.soonEnding.delete(key)
         return void this.#sweeps.set(record, record.keys.values())
@@ -234,7 +236,7 @@ export class JobSweeper implements Timed, TableWatcher {
     for (const child of children) if (jobs.hasEnded(child)) this.#handleChanged(jobs.committed(child))
   }
 
-  /** A group buffers the new message of a requeued job as it commits, but only a read adds the checkpoint. */
+  /** A group buffers the message of a requeued or imported job as it commits, but only a read adds the checkpoint. */
   #rereadForCheckpoint(key: number): void {
     const { jobs } = this.#context.state
     const job = jobs.checkpoints.byKey.has(key) ? jobs.get(key) : undefined

@@ -40,6 +40,7 @@ const UNKNOWN: Outcome = { delayOutcome: 'unknown', deliveredOffset: null }
  * @param delayed  the batch that held the message at `offset` while it was delayed
  */
 export async function delayOutcomeOf(broker: Broker, delayed: Uint8Array, offset: Offset): Promise<Outcome> {
+  if (broker.listing.isCompleted(offset)) return { delayOutcome: 'completed', deliveredOffset: null }
   const end = await findEnd(broker, delayed, offset)
   if (end === undefined) return UNKNOWN
   const before = await batchBefore(broker, end.recordOffset)
