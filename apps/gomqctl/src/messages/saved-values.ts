@@ -7,7 +7,10 @@ import { type StoredRecord, storedRecordsOf, type UnreadableRecord } from './sto
 /** Most bytes of batches that are read ahead. */
 const KEPT_BYTES_MAX = 256 * 2 ** 20
 
-/** Reads the checkpoints of jobs and the newest values of updated ones for an export. They lie further on in the log than their jobs. */
+/**
+ * Reads the checkpoints of jobs and the newest values of updated ones for an export. They lie further on in the log
+ * than their jobs.
+ */
 export class SavedValues {
   readonly #directory: string
   readonly #sources: ReadonlySet<number>

@@ -4,8 +4,8 @@ import { exportedJobAt } from './exported-job.js'
 import { loadState } from './stored-state.js'
 
 /**
- * The delayed messages of a data directory that still wait, its jobs and its schedules. Their batches do not show this: a batch
- * stays in the log for a while after its messages were published, cancelled or removed.
+ * The delayed messages of a data directory that still wait, its jobs and its schedules. Their batches do not show this:
+ * a batch stays in the log for a while after its messages were published, cancelled or removed.
  */
 export class WaitingMessages {
   /** The answers are true for the log below this offset. A running broker may have appended more since. */

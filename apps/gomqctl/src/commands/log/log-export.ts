@@ -35,8 +35,8 @@ export interface ExportFlags {
 }
 
 /**
- * Prints the messages and schedules of a data directory or a backup, one per line, for `log import`. Reports what cannot be read, and
- * then exits with code 65.
+ * Prints the messages and schedules of a data directory or a backup, one per line, for `log import`. Reports what
+ * cannot be read, and then exits with code 65.
  */
 export async function exportMessages(
   {
