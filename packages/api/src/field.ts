@@ -1,4 +1,11 @@
-import { DELAYED_PREFIX, GomqError, validateTopicFilter, validateTopicName } from '@gomq/protocol'
+import {
+  DELAYED_PREFIX,
+  GomqError,
+  shown,
+  validateTopicFilter,
+  validateTopicName,
+  withOwnWildcards,
+} from '@gomq/protocol'
 import { type JsonSchema, objectSchema } from './json-schema.js'
 
 /**
@@ -139,6 +146,25 @@ export function topicFilters(countMax: number, description: string): Field<strin
   }
 }
 
+/**
+ * Makes a field of topic filters refuse `*` and `>`. They are wildcards of other brokers, and plain characters here, so
+ * a rule with them would not cover the topics that its author means.
+ */
+export function withoutForeignWildcards<T extends string | string[]>(field: Field<T>): Field<T> {
+  return {
+    ...field,
+    parse: (value, name) => {
+      const parsed = field.parse(value, name)
+      for (const filter of [parsed].flat() as string[])
+        if (withOwnWildcards(filter) !== undefined)
+          refuse(
+            `${name} has ${shown(filter)}, but * and > are not wildcards here; write + for one level and # for all that follow, as in 'orders/+/paid' and 'orders/#'`,
+          )
+      return parsed
+    },
+  }
+}
+
 /** A whole number in JSON. */
 export function wholeNumber(min: number, max: number, description: string): Field<number> {
   return {
@@ -191,6 +217,20 @@ export function text(lengthMax: number, description: string): Field<string> {
       return isUnicode(value) ? value : refuse(`${name} holds a lone surrogate; it is not valid Unicode`)
     },
   }
+}
+
+/** Text by which a request selects. It must not be empty, as a variable of a shell is if it is not set. */
+export function textFilter(lengthMax: number, description: string): Field<string> {
+  const field = text(lengthMax, description)
+  return {
+    schema: { ...field.schema, minLength: 1 },
+    parse: (value, name) => field.parse(value, name) || refuseEmpty(name),
+  }
+}
+
+/** Throws the error for a filter without a value. */
+export function refuseEmpty(name: string): never {
+  refuse(`${name} is empty; give it a value, or leave it out to select regardless of ${name}`)
 }
 
 /** Whether text is valid Unicode, that is, contains no lone surrogate. */

@@ -123,7 +123,6 @@ export { DEDUPE_FIELDS, TOPIC_FIELDS } from './parts/publish-fields.js'
 export { REPLICAS_MAX } from './parts/replicas.js'
 export { MESSAGE, type MessageJson } from './parts/stored-message.js'
 export { parseRate, parseTenants, rateText, tenantHoldText, tenantsText, usedText } from './parts/tenant-text.js'
-export { readTimesOf } from './parts/time-unit.js'
 export {
   activityOf,
   LIVE_NOTE,

@@ -1,8 +1,10 @@
 import { type FieldTable, flag, oneOf } from './field.js'
 import type { Operation } from './operation.js'
 
-const EXACT =
-  'Whether integers beyond 2^53 stay exact: as 64-bit integers in the request, and as numbers in the answer.'
+const EXACT = {
+  answer: 'Whether integers beyond 2^53 are numbers in the answer. By default they are text, which no reader rounds.',
+  request: 'Has no effect: the integers of a request are always exact.',
+}
 
 /**
  * The fields of an operation's request. `exactIntegers` is for other languages, and is not part of `input`, because the
@@ -14,5 +16,8 @@ export function fieldsOf({
   jobValuesIn,
 }: Pick<Operation<unknown, unknown>, 'method' | 'jobValuesIn'> & { readonly input: FieldTable }): FieldTable {
   if (jobValuesIn === undefined) return input
-  return { ...input, exactIntegers: method === 'GET' ? flag(EXACT) : oneOf([true, false], EXACT, false) }
+  return {
+    ...input,
+    exactIntegers: method === 'GET' ? flag(EXACT[jobValuesIn]) : oneOf([true, false], EXACT[jobValuesIn], false),
+  }
 }

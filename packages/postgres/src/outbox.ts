@@ -22,8 +22,8 @@ import {
   type QueueTarget,
   queueJobRequest,
   queueTarget,
+  refuseUnknown,
   targetKey,
-  warnOfOthers,
 } from '@gomq/client/internal'
 import {
   dedupeFrom,
@@ -136,7 +136,7 @@ export class Outbox {
 
   /** The same as {@link createOutbox}. */
   constructor(options: OutboxOptions = {}) {
-    warnOfOthers(options, ['schema', 'hooks', 'notify', 'onceKeepMs', 'messageBytesMax'])
+    refuseUnknown(options, ['schema', 'hooks', 'notify', 'onceKeepMs', 'messageBytesMax'])
     this.#tables = new Tables(options.schema ?? 'gomq')
     this.#hooks = options.hooks ?? []
     this.#notifies = options.notify ?? true
@@ -263,7 +263,7 @@ export class Outbox {
     const group: unknown = options.group ?? (isOfQueue(String(topic)) ? laneOf(topic) : Object(source)[groupKey])
     if (typeof group !== 'string')
       throw new GomqError('INVALID_ARGUMENT', 'the message does not tell its group; pass { group } as third argument')
-    warnOfOthers(options, ['group', 'step'])
+    refuseUnknown(options, ['group', 'step'])
     const { step } = options
     if (step !== undefined && (typeof step !== 'string' || step === '' || step.length > STEP_LENGTH_MAX))
       throw new GomqError('INVALID_ARGUMENT', `step must be text of 1 to ${STEP_LENGTH_MAX} characters, such as 'paid'`)
@@ -297,7 +297,7 @@ export class Outbox {
    * While it cannot tell, it reports that, and waits.
    */
   relay(pool: Database, mq: GomqClient, options: RelayOptions = {}): Relay {
-    warnOfOthers(options, ['pollMs', 'dedupeMs', 'keepSentMs', 'onRefused', 'onError'])
+    refuseUnknown(options, ['pollMs', 'dedupeMs', 'keepSentMs', 'onRefused', 'onError'])
     return startRelay(this.#tables, pool, mq, options)
   }
 

@@ -32,7 +32,7 @@ export {
   isDelayed,
   topicOfDelayed,
 } from './batch/delay.js'
-export { checkTimeUnit, type DelayOptions, delayFor, delayFrom, secondsWarning, timeOf } from './batch/delay-options.js'
+export { checkTimeUnit, type DelayOptions, delayFor, delayFrom, timeOf } from './batch/delay-options.js'
 export { DeliveredRecords } from './batch/delivered-records.js'
 export {
   Attribute,

@@ -52,12 +52,14 @@ end, or expire after an hour if gomqctl is killed.
 `,
   })
   const add = (kind: BenchKind, about: About) => {
-    const command = addCommand(parent, kind, { ...about, topicOption: 'used' }).action((flags: BenchFlags) => {
-      const globals = globalsOf(program)
-      // A measurement without acknowledgements is rarely wanted, so the default here is QoS 1.
-      const qos = program.getOptionValueSource('qos') === 'default' ? 1 : globals.qos
-      return bench(kind, flags, { ...globals, qos })
-    })
+    const command = addCommand(parent, kind, { ...about, uses: ['topic', 'qos', 'retain', 'session'] }).action(
+      (flags: BenchFlags) => {
+        const globals = globalsOf(program)
+        // A measurement without acknowledgements is rarely wanted, so the default here is QoS 1.
+        const qos = program.getOptionValueSource('qos') === 'default' ? 1 : globals.qos
+        return bench(kind, flags, { ...globals, qos })
+      },
+    )
     for (const option of benchOptions(kind)) command.addOption(option)
   }
   add('pub', {

@@ -39,7 +39,7 @@ context with --context. gomqctl sends the user and password of a context only to
     reporter().report(text)
   }
   addCommand(context, 'add', {
-    topicOption: 'used',
+    uses: ['topic', 'qos', 'retain', 'session'],
     description: 'store the given options, including any password, in a file that only you can read',
     needs: null,
     help: `

@@ -15,6 +15,7 @@ export function addVersion(program: Command): void {
   addCommand(program, 'version', {
     description: 'print the version of gomqctl, and of the broker if one answers',
     needs: 'a user account',
+    uses: ['session'],
     help: `
 Example:
   gomqctl version --json

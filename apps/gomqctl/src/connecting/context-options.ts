@@ -120,6 +120,9 @@ function parsedValue(option: Option, text: string | readonly string[], damaged: 
   const isList = typeof text !== 'string'
   if (isList !== (option.attributeName() === 'topic')) throw damaged(isList ? 'is a list' : 'is not a list')
   if (option.parseArg === undefined) return text
+  // A context stores this time as a number of seconds.
+  if (option.long === '--session-expiry' && /^[\d.]+$/.test(String(text)))
+    return parsedValue(option, `${text}s`, damaged)
   try {
     let value: unknown
     for (const each of isList ? text : [text]) value = option.parseArg(each, value)

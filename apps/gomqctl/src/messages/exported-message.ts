@@ -123,7 +123,8 @@ export function importedMessage(
   if (expiresAt !== undefined && expiresAt <= dueMs) return undefined
   return {
     topic,
-    timestamp,
+    // As a number, a stored time that seems to be in seconds would be refused.
+    timestamp: new Date(timestamp),
     qos: qos === 2 ? 2 : 1,
     retain,
     ...(deliverAt !== undefined && { deliverAt }),

@@ -18,6 +18,9 @@ import { confirmRemoval, mayAsk, YES_OPTION } from './confirmation.js'
 import { refuseUnlessList } from './near-miss.js'
 import type { GlobalOptions } from './options.js'
 
+/** A global option that only some commands use. `session`: the options of a client's session, such as `--client-id`. */
+export type GlobalUse = 'topic' | 'qos' | 'retain' | 'session'
+
 /** What the help says about a command. */
 export interface About {
   readonly description: string
@@ -28,15 +31,15 @@ export interface About {
   readonly help?: string
   /** The right that it needs at a broker with users. Null: it uses only files, or only has subcommands. */
   readonly needs: string | null
-  /** What it does with `--topic` on the command line. By default it ignores the option, with a warning. */
-  readonly topicOption?: 'used' | 'refused'
+  /** The global options that it uses. It refuses the others on its command line. */
+  readonly uses?: readonly GlobalUse[]
   /** Advice for an error in these arguments, as a sentence. */
   readonly advice?: (words: readonly string[]) => string | undefined
 }
 
 /** The line in each command's help that points to the global options. */
 export const GLOBAL_OPTIONS_HELP = `
-Options of every command (--connect, --topic, --qos, --json, ...) are in 'gomqctl help'.
+Global options (--connect, --topic, --qos, --json, ...) are in 'gomqctl help'.
 `
 
 const ABOUT = new WeakMap<Command, About>()

@@ -14,8 +14,8 @@ import {
 import { userPath } from './user-path.js'
 
 /**
- * The options that every command takes. Each has an environment variable, which is used if the option is not given:
- * `GOMQ_CLIENT_ID` for `--client-id`.
+ * The options that may stand before any command. Each has an environment variable, which is used if the option is not
+ * given: `GOMQ_CLIENT_ID` for `--client-id`.
  */
 export function globalOptions(): readonly Option[] {
   const options = [

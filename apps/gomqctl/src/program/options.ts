@@ -203,15 +203,15 @@ const TIMER_MS_MAX = 0x7fff_ffff
 
 /** Parses a time to wait, such as `500ms`, `10s`, `2m` or `1h`, up to 596 hours. */
 export function parseDurationMs(text: string): number {
-  const timeMs = timeMsOf(text, '500ms, 10s, 2m or 1h', 's')
+  const timeMs = timeMsOf(text, '500ms, 10s, 2m or 1h')
   if (timeMs > TIMER_MS_MAX) throw new InvalidArgumentError('Use at most 596h.')
   return timeMs
 }
 
-/** Parses a session expiry such as `0`, `3600`, `12h`, `7d` or `never` into seconds, up to 4,294,967,295. */
+/** Parses a session expiry such as `0`, `3600s`, `12h`, `7d` or `never` into seconds, up to 4,294,967,295. */
 export function parseSessionExpiry(text: string): number {
   if (text === 'never') return SESSION_NEVER_EXPIRES
-  const seconds = timeMsOf(text, '3600s, 12h or 7d', 's') / 1000
+  const seconds = timeMsOf(text, '3600s, 12h or 7d') / 1000
   if (seconds > SESSION_NEVER_EXPIRES) throw new InvalidArgumentError('Use at most 49710d.')
   if (!Number.isInteger(seconds)) throw new InvalidArgumentError('Use whole seconds.')
   return seconds
@@ -222,15 +222,7 @@ const TTL_MS_MAX: number = 36_500 * 86_400_000
 
 /** Parses a message's time to live, such as `500ms`, `12h` or `7d`, into milliseconds: 1 ms to 36,500 days. */
 export function parseTtlMs(text: string): number {
-  return longMs(text, '; without --ttl a message does not expire', 's')
-}
-
-/**
- * Parses the time for which messages are kept or have to wait, such as `12h` or `7d`, up to 36,500 days. Returns
- * milliseconds, at least 1.
- */
-export function parseMaxAgeMs(text: string): number {
-  return longMs(text, '', 's')
+  return longMs(text, '; without --ttl a message does not expire')
 }
 
 /** Parses a time with a unit, such as `12h` or `7d`, into milliseconds: 1 ms to 36,500 days. */
@@ -240,24 +232,21 @@ export function parseAgeMs(text: string): number {
 
 /** Parses how long tombstones are kept, such as `0`, `12h` or `7d`, into milliseconds: 0 to 36,500 days. */
 export function parseTombstoneMs(text: string): number {
-  return /^0+$/.test(text) ? 0 : parseMaxAgeMs(text)
+  return /^0+$/.test(text) ? 0 : parseAgeMs(text)
 }
 
 /** Parses a time that may exceed the longest timer, because this program starts no timer for it. */
-function longMs(text: string, advice: string, bareUnit?: 's'): number {
-  const timeMs = /^0+$/.test(text) ? 0 : timeMsOf(text, '500ms, 10s, 2m, 1h or 7d', bareUnit)
+function longMs(text: string, advice: string): number {
+  const timeMs = timeMsOf(text, '500ms, 10s, 2m, 1h or 7d')
   if (timeMs > TTL_MS_MAX) throw new InvalidArgumentError('Use at most 36500d.')
   if (!Number.isInteger(timeMs) || timeMs === 0)
     throw new InvalidArgumentError(`Use whole milliseconds, at least 1ms${advice}.`)
   return timeMs
 }
 
-/**
- * @param examples  shown in the error, such as `12h or 7d`
- * @param bareUnit  for options of the first release, to which existing scripts give no unit
- */
-function timeMsOf(text: string, examples: string, bareUnit?: 's'): number {
-  const timeMs = parseDuration(text, bareUnit)
+/** Only 0 needs no unit. @param examples  shown in the error, such as `12h or 7d` */
+function timeMsOf(text: string, examples: string): number {
+  const timeMs = /^0+$/.test(text) ? 0 : parseDuration(text)
   if (timeMs !== undefined) return timeMs
   const bare = text.trim()
   if (parseDuration(bare, 's') !== undefined)

@@ -37,9 +37,8 @@ import { addGlobalOptions } from './global-options.js'
 import { replaceJobIds } from './job-ids.js'
 import { refuseNearMiss } from './near-miss.js'
 import { setProgramHelp } from './program-help.js'
-import { warnOfUnits, watchUnit } from './unit-warnings.js'
 import { adviceOnOption } from './unknown-option.js'
-import { checkTopicIsUsed } from './unused-topic.js'
+import { refuseUnusedOptions } from './unused-options.js'
 
 /** What adds the commands, in the order of the help. */
 const COMMANDS: readonly ((program: Command) => void)[] = [
@@ -83,7 +82,7 @@ export function buildProgram(): Command {
     .helpOption('-h, --help', 'print help; after a command, the help of that command')
     .helpCommand('help [command]', 'print all options, or the help of a command')
     .showHelpAfterError("Try 'gomqctl help'.")
-  program.hook('preAction', warnOfUnits).hook('preAction', checkTopicIsUsed).hook('preAction', replaceJobIds)
+  program.hook('preAction', refuseUnusedOptions).hook('preAction', replaceJobIds)
   addGlobalOptions(program)
   for (const add of COMMANDS) add(program)
   setProgramHelp(program, 'full')
@@ -93,10 +92,7 @@ export function buildProgram(): Command {
       writeErr: (text) => say(process.stderr, text),
       outputError: (text, write) => write(errorText(withoutPasswords(text), command)),
     })
-    for (const option of command.options) {
-      watchUnit(option)
-      ignoreWhiteSpace(option)
-    }
+    for (const option of command.options) ignoreWhiteSpace(option)
   }
   for (const command of descendantsOf(program)) {
     command.helpOption('-h, --help', 'print this help')

@@ -1,5 +1,6 @@
 import { InvalidArgumentError } from 'commander'
 import { describe, expect, test } from 'vitest'
+import { descendantsOf } from '../../src/program/command-tree.js'
 import {
   NO_HTTP,
   oneTopic,
@@ -19,6 +20,7 @@ import {
   parseTtlMs,
   withoutScheme,
 } from '../../src/program/options.js'
+import { buildProgram } from '../../src/program/program.js'
 
 const NOW_MS = Date.UTC(2026, 5, 1)
 const HOUR_MS = 3_600_000
@@ -119,8 +121,8 @@ const CASES: readonly Case[] = [
       ['1.5m', 90_000],
       ['1 s', 1000],
       ['1h30m', 1.5 * HOUR_MS],
-      ['10', 10_000],
-      ['0.5', 500],
+      ['10s', 10_000],
+      ['0.5s', 500],
       ['0', 0],
       ['596h', 596 * HOUR_MS],
     ],
@@ -141,14 +143,14 @@ const CASES: readonly Case[] = [
     parse: parseSessionExpiry,
     accepted: [
       ['0', 0],
-      ['3600', 3600],
+      ['3600s', 3600],
       ['90m', 5400],
       ['7d', 604_800],
-      ['4294967295', 0xffff_ffff],
+      ['4294967295s', 0xffff_ffff],
     ],
     refused: {
       'Use a number with a unit': ['', 'soon'],
-      'at most 49710d': ['4294967296'],
+      'at most 49710d': ['4294967296s'],
       'whole seconds': ['500ms'],
     },
   },
@@ -158,7 +160,7 @@ const CASES: readonly Case[] = [
     accepted: [
       ['1ms', 1],
       ['1.5s', 1500],
-      ['7', 7000],
+      ['7s', 7000],
       ['2 days', 2 * DAY_MS],
       ['597h', 597 * HOUR_MS],
       ['36500d', 36_500 * DAY_MS],
@@ -262,4 +264,22 @@ test.each([
   expect(() => oneTopic({ topic })).toThrow(
     expect.objectContaining({ code: 'INVALID_ARGUMENT', message: expect.stringContaining(said) }),
   )
+})
+
+test('each option that takes a duration refuses a number without a unit', () => {
+  const program = buildProgram()
+  const refusing: string[] = []
+  for (const { parseArg, long } of [program, ...descendantsOf(program)].flatMap(({ options }) => options)) {
+    const parsed = (text: string) => {
+      try {
+        return parseArg?.(text, undefined)
+      } catch {
+        return undefined
+      }
+    }
+    if (typeof parsed('7s') !== 'number') continue
+    expect(parsed('7'), long).toBeUndefined()
+    refusing.push(long!)
+  }
+  expect(refusing).toEqual(expect.arrayContaining(['--keep-acked', '--max-age', '--ttl', '--every', '--timeout']))
 })

@@ -184,7 +184,7 @@ describe('connection options', () => {
     ['--client-id', 'GOMQ_CLIENT_ID', 'clientId', 'me', 'you', 'me', 'you'],
     ['--keep-alive', 'GOMQ_KEEP_ALIVE', 'keepAlive', '5', '7', 5, 7],
     ['--clean-session', 'GOMQ_CLEAN_SESSION', 'cleanSession', '1', '0', true, false],
-    ['--session-expiry', 'GOMQ_SESSION_EXPIRY', 'sessionExpiry', '1h', '9', 3600, 9],
+    ['--session-expiry', 'GOMQ_SESSION_EXPIRY', 'sessionExpiry', '1h', '9s', 3600, 9],
     ['--compression', 'GOMQ_COMPRESSION', 'compression', 'deflate', 'none', 'deflate', 'none'],
     ['--will-topic', 'GOMQ_WILL_TOPIC', 'willTopic', 'gone', 'lost', 'gone', 'lost'],
     ['--will-message', 'GOMQ_WILL_MESSAGE', 'willMessage', 'bye', 'off', 'bye', 'off'],
@@ -196,8 +196,8 @@ describe('connection options', () => {
     expect((await run(['help'])).stdout.replace(/\s+/g, ' ')).toMatch(new RegExp(`${flag} <.*env: ${variable}\\)`))
     process.env[variable] = second
     expect((await run(['list'])).calls).toEqual([['list', { ...defaults, [name]: fallback }]])
-    expect((await run([flag, first, 'list'])).calls).toEqual([['list', { ...defaults, [name]: given }]])
-    expect((await run(['list', flag, first])).calls).toEqual([['list', { ...defaults, [name]: given }]])
+    expect((await run([flag, first, 'pub'])).calls).toEqual([['pub', { ...defaults, [name]: given }]])
+    expect((await run(['pub', flag, first])).calls).toEqual([['pub', { ...defaults, [name]: given }]])
   })
 
   test('an option overrides the environment, which overrides the context in use, which overrides a default', async () => {
@@ -213,7 +213,7 @@ describe('connection options', () => {
     expect((await run(['list'])).calls).toEqual([['list', prod]])
     process.env['GOMQ_QOS'] = '2'
     expect((await run(['list'])).calls).toEqual([['list', { ...prod, qos: 2 }]])
-    expect((await run(words('list --qos 0 -t c'))).calls).toEqual([['list', { ...prod, qos: 0, topic: ['c'] }]])
+    expect((await run(words('pub --qos 0 -t c'))).calls).toEqual([['pub', { ...prod, qos: 0, topic: ['c'] }]])
     delete process.env['GOMQ_QOS']
     process.env['GOMQ_CONTEXT'] = 'test'
     expect((await run(['list'])).calls).toEqual([['list', { ...defaults, http: 'http://test:2', namedBy: 'http' }]])
@@ -325,9 +325,7 @@ describe('help', () => {
     'the help of %s says where the options of every command are, and shows an example',
     async (name) => {
       const { stdout } = await run(['help', name])
-      expect(stdout).toContain(
-        "Options of every command (--connect, --topic, --qos, --json, ...) are in 'gomqctl help'",
-      )
+      expect(stdout).toContain("Global options (--connect, --topic, --qos, --json, ...) are in 'gomqctl help'")
       expect(stdout).not.toContain('GOMQ_')
       expect(stdout).toMatch(/Examples?:\n {2}\S*.*gomqctl/)
     },

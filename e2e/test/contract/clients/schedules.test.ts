@@ -66,8 +66,9 @@ test('a call of schedule says what has no effect', async () => {
   expect(warning).toContain('"typo", which does not exist')
   expect(await mq.schedules.list()).toMatchObject([{ warning }])
   expect(warn).toHaveBeenCalledTimes(2)
-  await mq.schedule('other', NIGHTLY, 't', 1, { dedupeId: 'x' } as never)
-  expect(warn).toHaveBeenLastCalledWith(expect.stringContaining('ignores the option dedupeId'), 'GomqWarning')
+  await expect(mq.schedule('other', NIGHTLY, 't', 1, { dedupeId: 'x' } as never)).rejects.toThrow(
+    'no option "dedupeId"',
+  )
 })
 
 test('a moved clock brings each run of a pasted expression, and delayed messages', async () => {

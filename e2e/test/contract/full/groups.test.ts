@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startTestBroker } from '@gomq/broker/testing'
 import { type ConnectOptions, connect, type GomqClient, type GroupMessage } from '@gomq/client'
@@ -255,7 +254,7 @@ test('the first call that settles a message counts, and errors name the option t
     /maxAttempts is 0; it must be a whole number from 1 to 1000/,
   )
   await expect(first.subscribe('jobs', { group: 'a/b' })).rejects.toThrow(/'-', '_' and '\.'/)
-  const warned = once(process, 'warning')
-  await first.subscribe('jobs', { group: 'g', maxAttempt: 6 } as never)
-  expect((await warned)[0].message).toMatch(/did you mean maxAttempts/)
+  await expect(first.subscribe('jobs', { group: 'g', maxAttempt: 6 } as never)).rejects.toThrow(
+    'did you mean maxAttempts',
+  )
 })

@@ -10,10 +10,10 @@ import {
   ARRIVING,
   expectArrivals,
   expectTable,
+  HOLLOW,
   type Paths,
   REFUSED,
   type Sample,
-  WARNED,
 } from '../../support/clients/sample-values.js'
 import { collectWarnings } from '../../support/clients/warnings.js'
 import { embeddedBroker } from '../../support/processes/embedded-broker.js'
@@ -121,7 +121,7 @@ function exactJson(value: unknown): string {
   return marked.replace(/"bigint (\d+)"/g, '$1')
 }
 
-test('the admin client sends JSON, and warns of what that loses', async () => {
+test('the admin client sends JSON, and refuses what that would lose', async () => {
   await using mq = await connect((await embeddedBroker()).url)
   const warnings = collectWarnings()
   const add = async (body: unknown) => {
@@ -135,10 +135,9 @@ test('the admin client sends JSON, and warns of what that loses', async () => {
   await expectArrivals({ add }, [...AS_JSON, ...plain], JSON_LEAVES)
   expect(warnings).toEqual([])
   const error = Object.assign(new Error('no'), { code: 7 })
-  for (const value of [...WARNED, error, new ArrayBuffer(1), Number.POSITIVE_INFINITY]) {
-    await add({ in: [value, value] })
-    expect(warnings.splice(0)).toEqual([expect.stringContaining('body.in[0] is ')])
-  }
+  for (const value of [...HOLLOW, error, new ArrayBuffer(1), Number.POSITIVE_INFINITY])
+    await expect(add({ in: [value, value] })).rejects.toThrow('body.in[0] is ')
+  expect(await add([2 ** 60, '1152921504606847000'])).toEqual([2 ** 60, '1152921504606847000'])
 })
 
 test('the text of a number or an object is its JSON', async () => {
@@ -165,45 +164,26 @@ test('a sender accepts a payload that fits its schema as given or as it arrives,
   expect(warnings).toEqual([expect.stringMatching(/"bigints".*no bigint/), expect.stringContaining('"big/ints"')])
 })
 
-test('a read warns of a time in seconds, and goes on', async () => {
+test('every call refuses a time in seconds or microseconds', async () => {
   const { url, httpUrl } = await embeddedBroker()
   await using mq = await connect(url)
-  const [queue, warnings, time] = [mq.queue('q'), collectWarnings(), 1_800_000_000]
-  await queue.add(1)
-  expect(await queue.counts({ until: new Date(time) })).toMatchObject({ queued: 0 })
-  expect(await admin(url).jobs.counts({ queue: 'q', since: time })).toMatchObject({ queued: 1 })
-  await mq.subscribe('t', { from: { time } })
-  await mq.subscribe('t', { group: 'g', from: { time } })
-  expect(warnings.map((text) => text.split(' is ')[0])).toEqual(['until', 'since', 'from.time'])
-  await admin(url).groups.set('h', { filters: ['t'], from: { time } })
-  const { status, headers } = await fetch(`${httpUrl}/v1/jobs/list?queue=q&since=${time}`)
-  expect([status, headers.get('gomq-warning')]).toEqual([200, expect.stringContaining('seems to be in seconds')])
-})
-
-test('a change refuses a time in seconds, and a filter that removes warns of undefined', async () => {
-  const { url } = await embeddedBroker()
-  await using mq = await connect(url)
-  const [queue, warnings, time, states] = [mq.queue('q'), collectWarnings(), 1_800_000_000, ['queued'] as const]
+  const [queue, time, states] = [mq.queue('q'), 1_800_000_000, ['queued'] as const]
   await queue.add(1)
   for (const call of [
     () => queue.remove({ states, since: time }),
     () => queue.retry({ until: new Date(time) }),
+    () => queue.counts({ until: new Date(time) }),
+    () => mq.subscribe('t', { from: { time } }),
+    () => mq.subscribe('t', { group: 'g', from: { time: new Date(time) } }),
+    () => mq.publish('t', 1, { timestamp: time }),
+    () => admin(url).jobs.counts({ queue: 'q', since: time }),
     () => admin(url).jobs.removeAll({ queue: 'q', states, since: time }),
+    () => admin(url).groups.set('h', { filters: ['t'], from: { time } }),
     () => admin(url).groups.seek('g', { time }),
   ])
     await expect(call()).rejects.toThrow('seems to be in seconds')
-  await mq.publish('t', 1, { timestamp: time })
-  expect(warnings.splice(0)).toEqual([expect.stringContaining('seems to be in seconds')])
+  expect((await fetch(`${httpUrl}/v1/jobs/list?queue=q&since=${time}`)).status).toBe(400)
+  await expect(queue.remove({ states, until: time * 1e6 })).rejects.toThrow('seems to be in microseconds')
   await expect(queue.add(1, { deliverAt: Date.UTC(2000, 5) })).rejects.toThrow('a moment of 2000')
-  expect(await queue.remove({ states, since: 1, tenant: undefined })).toBe(1)
-  await admin(url).jobs.removeAll({ queue: 'q', states, kind: undefined })
-  await admin(url).groups.discard('$queues/q', { offsets: undefined, kind: undefined } as object)
-  await admin(url).groups.cancel('$queues/q', { offsets: undefined })
-  expect(warnings.map((text) => text.split(':')[0])).toEqual([
-    'remove got tenant',
-    'removeJobs got kind',
-    'discard got offsets',
-    'discard got kind',
-    'cancelRetries got offsets',
-  ])
+  expect(await queue.remove({ states, since: 1, until: Number.MAX_SAFE_INTEGER })).toBe(1)
 })

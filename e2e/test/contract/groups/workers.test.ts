@@ -297,17 +297,14 @@ test('a handler that returns after its worker has given it up causes no second e
   expect(events).toEqual([expect.stringContaining('a dead: the worker was closed')])
 })
 
-test('a group may name its dead-letter topic, and a row may have deliverAt; the client warns of both', async () => {
+test('a group may name its dead-letter topic, and the client warns of that', async () => {
   const { mq } = await start()
   using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
   const rows = [{ topic: 'jobs', value: 'a', deliverAt: new Date() }]
-  await mq.publishAll(rows, { hasDelays: true })
+  await mq.publishAll(rows, { hasDelays: true } as object)
   expect(warn).not.toHaveBeenCalled()
   await mq.publishAll([...rows, ...rows])
   const jobs = await mq.subscribe(['jobs', 'failed'], { ...options, deadLetterTopic: 'failed' })
   expect((await jobs.next()).value?.text).toBe('a')
-  expect(warn.mock.calls.map(([text]) => text)).toEqual([
-    expect.stringContaining('hasDelays'),
-    expect.stringContaining('gets no message of "failed"'),
-  ])
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining('gets no message of "failed"')])
 })

@@ -42,19 +42,70 @@ test('a call that is given dryRun destroys nothing, and says so', async () => {
     expect(await (await fetch(`${broker.httpUrl}/v1/${path}`, deletion)).text()).toContain('has changed nothing')
   const left = [await queue.schedules.list(), await mq.delayed('later').list()]
   expect([(await job.status()).state, ...left.map(({ length }) => length)]).toEqual(['queued', 1, 1])
-  expect(await call(job, 'cancel', { dryRun: false })).toBe(true)
+  expect(await job.cancel()).toBe(true)
 })
 
-test('each option that a call ignores gets one warning, and so does a path in the address', async () => {
-  const { broker } = await queueWorld()
-  const warned = warnings()
-  for (let round = 0; round < 2; round++) {
-    await using mq = await connect(`${broker.url}/staging`, { prefix: 'staging' } as object)
-    await call(mq.queue('q'), 'pause', { local: true })
-    await (await mq.queue('q').add(1)).remove({ force: true })
+test('a call refuses an option that it cannot obey, and changes nothing', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const queue = mq.queue('q')
+  const job = await queue.add(1)
+  const refused: Record<string, () => unknown> = {
+    'no path or query': () => connect(`${broker.url}/staging`),
+    '"prefix"; put it into the names': () => connect(broker.url, { prefix: 'staging' } as object),
+    'queue.pause has no option "local"': () => call(queue, 'pause', { local: true }),
+    'no option "force"': () => job.remove({ force: true }),
+    '"delay"; did you mean delayMs?': () => call(mq, 'publish', 't', 1, { delay: 1000 }),
+    '"unique"; it is an option of add': () => call(mq, 'publish', 't', 1, { unique: 'one' }),
+    '"concurrency"; it is an option of worker': () => call(mq, 'subscribe', 't', { concurrency: 2 }),
+    '"limit"; write maxRuns': () => call(queue, 'schedule', 's', { cron: '@daily', limit: 3 }),
+    'no option "chained"': () => call(mq.transaction().publish('t', 1), 'commit', { chained: true }),
+    'no option "spread"': () => call(queue, 'add', 1, { retry: { delaysMs: [1], spread: 1 } }),
+    'no option "shuffle"': () => admin(mq).groups.set('g', { retry: { delaysMs: [1], shuffle: 1 } as never }),
   }
-  const names = ['the path', 'prefix', 'local', 'force']
-  expect(warned()).toEqual(names.map((name) => expect.stringContaining(name)))
+  for (const [text, run] of Object.entries(refused)) await expect(run()).rejects.toThrow(text)
+  expect(() => call(mq, 'transaction', { isolation: 1 })).toThrow('no option "isolation"')
+  expect(() => call(mq, 'worker', 't', { group: 'g', attempts: 1 }, () => {})).toThrow('give maxAttempts')
+  await expect(async () => {
+    await mq.worker('t', { group: 'g', retry: { delaysMs: [1], multiplier: 2 } as never }, () => {}).ready
+  }).rejects.toThrow('no option "multiplier"')
+  expect([await queue.isPaused(), (await queue.counts()).queued, await queue.schedules.list()]).toEqual([false, 1, []])
+  expect((await (await mq.subscribe('t', { from: 'earliest', untilEnd: true })).next()).done).toBe(true)
+})
+
+test('a filter without a value is refused by the client, the admin client and HTTP', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const [queue, { jobs, groups }, states] = [mq.queue('q', { tenants: true }), admin(mq), ['queued']]
+  await queue.add(1, { tenant: 'acme' })
+  for (const empty of [{ tenant: undefined }, { tenant: null }, { tenant: '' }, { kind: undefined }, { states: [] }]) {
+    const [filter, name] = [{ states, ...empty }, Object.keys(empty)[0]!]
+    for (const method of ['remove', 'retry', 'counts', 'page'])
+      for (const on of [queue, mq.queues()]) await expect(call(on, method, filter)).rejects.toThrow(name)
+    for (const method of ['removeAll', 'cancelAll', 'retryAll', 'counts'])
+      await expect(call(jobs, method, { queue: 'q', ...filter })).rejects.toThrow(name)
+  }
+  await expect(jobs.counts({ queue: undefined })).rejects.toThrow('the filter queue is undefined')
+  await expect(groups.discard('$queues/q', { offsets: undefined })).rejects.toThrow('the filter offsets is undefined')
+  await expect(call(mq.group('$queues/q'), 'tenants', { tenant: undefined })).rejects.toThrow('the filter tenant')
+  expect(() => mq.queues(undefined)).toThrow('the names is undefined')
+  const put = async (path: string, body: object) => {
+    const init = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+    return (await fetch(`${broker.httpUrl}/v1/${path}`, init)).text()
+  }
+  expect(await put('jobs/retry-all', { queue: 'q', states: [] })).toContain('states is empty')
+  expect(await put('groups?tenant=acme', { name: '$queues/q', isPaused: true })).toContain(
+    'its fields belong in the body',
+  )
+  expect([await queue.isPaused(), (await queue.counts()).queued]).toEqual([false, 1])
+})
+
+test.for(['orders/*', 'orders/>', 'orders.*.private'])('a rule or a policy for %s is refused', async (filter) => {
+  const { users, roles, policies } = admin((await queueWorld({ http: true })).mq)
+  for (const run of [
+    () => roles.set('partner', { subscribe: ['orders/#'], deny: [filter] }),
+    () => users.add('root', { password: 'a long password', administer: ['#'], publish: [filter] }),
+    () => policies.set(filter, {}),
+  ])
+    await expect(run()).rejects.toThrow('are not wildcards here')
 })
 
 test.for([{ events: true }, {}])('a reader of events creates its queue, with the settings %j', async (settings) => {
@@ -86,17 +137,6 @@ test('a dry removal of an unknown schedule fails, as the real one does', async (
   const { schedules } = (await queueWorld()).mq
   const removal = Reflect.apply(schedules.remove, schedules, ['nightly', { dryRun: true }])
   await expect(removal).rejects.toMatchObject({ code: 'NO_SUCH_SCHEDULE' })
-})
-
-test('unknown names in retry, and options of calls that have none, get a warning each', async () => {
-  const { mq } = await queueWorld()
-  const warned = warnings()
-  const queue = mq.queue('backoff', { retry: { firstMs: 1, maxMs: 9, factor: 3 } as never })
-  await queue.work(() => {}).ready
-  const transaction = Reflect.apply(mq.transaction, mq, [{ isolation: 1 }])
-  transaction.add(queue, 1, { retry: { delaysMs: [1], spread: 1 } })
-  await transaction.commit({ chained: true })
-  expect(warned()).toEqual(['factor', 'isolation', 'spread', 'chained'].map((name) => expect.stringContaining(name)))
 })
 
 test('a second reader of events changes no setting', async () => {
@@ -146,14 +186,6 @@ test('a new queue gets events for a reader that names it, but not for a wildcard
     false,
     false,
   ])
-})
-
-test('an unknown name in the retry of a group gets a warning', async () => {
-  const { mq } = await queueWorld({ http: true })
-  const warned = warnings()
-  await mq.worker('t', { group: 'g', retry: { delaysMs: [1], multiplier: 2 } as never }, () => {}).ready
-  await admin(mq).groups.set('g', { retry: { delaysMs: [1], shuffle: 1 } as never })
-  expect(warned()).toEqual([expect.stringContaining('multiplier'), expect.stringContaining('shuffle')])
 })
 
 test('an open reader that connects again warns if the queue has lost its events', async () => {

@@ -157,14 +157,14 @@ test.each(['kind', 'tenant'])('a %s that is null or empty does not select all jo
   await queue.add(2)
   const states = ['queued'] as const
   const refused = { code: 'INVALID_ARGUMENT' }
-  await expect(queue.remove({ states, [name]: null })).rejects.toThrow(`Leave it out for every ${name}`)
+  await expect(queue.remove({ states, [name]: null })).rejects.toThrow(`the filter ${name} is null`)
   for (const value of [null, '']) {
     await expect(queue.remove({ states, [name]: value })).rejects.toMatchObject(refused)
     await expect(queue.jobs({ [name]: value }).next()).rejects.toMatchObject(refused)
   }
   const { jobs } = admin(mq)
   await expect(jobs.removeAll({ queue: 'q', states, [name]: null })).rejects.toMatchObject(refused)
-  expect(await jobs.removeAll({ queue: 'q', states, [name]: '' })).toEqual({ removed: 0, before: expect.any(Number) })
+  await expect(jobs.removeAll({ queue: 'q', states, [name]: '' })).rejects.toMatchObject(refused)
   expect(await queue.counts()).toEqual({ ...NO_JOBS, queued: 2 })
 })
 

@@ -31,8 +31,8 @@ export const ARRIVING: Record<string, readonly Sample[]> = {
   'an `Error`': [[new TypeError('no'), { name: 'TypeError', message: 'no' }]],
   'an object with `toJSON`': [[new URL('https://example.com'), 'https://example.com/']],
 }
-/** Inside a value, these arrive without some of their data. */
-export const WARNED: readonly unknown[] = [Promise.resolve(1), new Headers({ a: 'b' }), /a/, new Money()]
+/** Inside a value, these would arrive without some of their data, and are refused. */
+export const HOLLOW: readonly unknown[] = [Promise.resolve(1), new Headers({ a: 'b' }), /a/, new Money()]
 /** These are refused anywhere in a value. */
 export const REFUSED: readonly unknown[] = [Float32Array.of(1), 2n ** 64n + 1n, '🎉'.slice(1)]
 
@@ -67,11 +67,7 @@ export async function expectTable(paths: Paths): Promise<void> {
   await expectArrivals(paths, Object.values(ARRIVING).flat(), fc.oneof(fc.double(), fc.string({ unit: 'binary' })))
   expect(warnings).toEqual([])
   for (const [name, send] of Object.entries(paths)) {
-    for (const value of WARNED) {
-      await send({ [name]: [value, value] })
-      expect(warnings.splice(0)).toEqual([expect.stringContaining(`.${name}[0] is a`)])
-    }
-    for (const value of REFUSED)
+    for (const value of [...REFUSED, ...HOLLOW])
       if (name === 'result' && typeof value === 'string') expect(await send({ value })).toEqual({ value: '\ufffd' })
       else await expect(send({ bad: value }), name).rejects.toThrow('.bad ')
   }

@@ -14,7 +14,6 @@ import {
 } from '../parts/group-fields.js'
 import { QUEUE_WAITS, type QueueWaitInfo } from '../parts/job-wait.js'
 import { logPosition } from '../parts/log-position.js'
-import { refusingSeconds } from '../parts/time-unit.js'
 import { PROCESS_SHAPES } from '../parts/worker-process.js'
 import { boolean, count, list, literal, nullable, object, optional, type Shape, series, string } from '../shape.js'
 import type { LogPosition } from '../units.js'
@@ -310,7 +309,7 @@ export const seekGroup: Operation<{ readonly name: string; readonly to: LogPosit
     'Moves a consumer group to another position: every message from there on is delivered, even if it was delivered before. Answers when the change is committed.',
   input: {
     name: ONE_GROUP,
-    to: required(refusingSeconds(logPosition('Where the group continues.'))),
+    to: required(logPosition('Where the group continues.')),
     dryRun: flag('Only reports where the group would continue.'),
   },
   example: '{"name": "billing", "to": "earliest"}',

@@ -1,5 +1,5 @@
 import { TOMBSTONE_MS_DEFAULT } from '@gomq/protocol'
-import { flag, oneOf, required, topicFilter } from '../field.js'
+import { flag, oneOf, required, topicFilter, withoutForeignWildcards } from '../field.js'
 import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
 import type { Converted, DryRunInput, Operation } from '../operation.js'
 import { type Amount, amount } from '../parts/amount.js'
@@ -66,7 +66,7 @@ export const setPolicy: Operation<
   right: 'manage',
   summary: 'Stores a retention policy, and replaces one with the same filter. Answers when the change is committed.',
   input: {
-    filter: required(topicFilter('The topics that the policy governs.')),
+    filter: required(withoutForeignWildcards(topicFilter('The topics that the policy governs.'))),
     maxAgeMs: amount(
       1,
       parseDuration,

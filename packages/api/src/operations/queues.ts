@@ -1,4 +1,5 @@
 import {
+  checkTimeUnit,
   GROUP_PRIORITY_MAX,
   JOB_CHECKPOINT_BYTES_MAX,
   JOB_KIND_BYTES_MAX,
@@ -8,7 +9,18 @@ import {
   RECEIPT_LENGTH_MAX,
   TENANT_BYTES_MAX,
 } from '@gomq/protocol'
-import { anyValue, digits, type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
+import {
+  anyValue,
+  digits,
+  type Field,
+  flag,
+  oneOf,
+  refuse,
+  refuseEmpty,
+  text,
+  textFilter,
+  wholeNumber,
+} from '../field.js'
 import {
   type CheckedPage,
   type Listing,
@@ -39,7 +51,6 @@ import { QUEUE_WAITS, type QueueWaitInfo } from '../parts/job-wait.js'
 import type { MessageContent } from '../parts/message-fields.js'
 import { CONTENT_FIELDS } from '../parts/message-fields.js'
 import { TOPIC_FIELDS } from '../parts/publish-fields.js'
-import { refusingSeconds } from '../parts/time-unit.js'
 import { writtenOutput } from '../parts/written-output.js'
 import { boolean, count, literal, object, optional, type Shape, type Shapes, series, string } from '../shape.js'
 
@@ -108,7 +119,7 @@ export interface JobParent {
   readonly parent?: string | undefined
 }
 
-const parent = text(JOB_NAME_BYTES_MAX, 'Selects the children of the job with this id, instead of a `queue`.')
+const parent = textFilter(JOB_NAME_BYTES_MAX, 'Selects the children of the job with this id, instead of a `queue`.')
 
 /** Some jobs of a queue or a group. Without either, a list or a count covers all queues. */
 export interface JobQuery extends JobOwner {
@@ -129,18 +140,11 @@ export interface JobQuery extends JobOwner {
 }
 
 const states: Field<readonly JobState[]> = {
-  schema: { type: 'array', items: STATE.schema, description: 'Only jobs in one of these states.' },
-  parse: (value, name) => [...new Set([value].flat().map((each) => STATE.parse(each, name)))],
-}
-
-/** Every job has the empty text, so a change would take more jobs than its caller means. */
-function part(description: string): Field<string> {
-  const field = text(ERROR_KIND_LENGTH_MAX, description)
-  return {
-    ...field,
-    parse: (value, name) =>
-      field.parse(value, name) || refuse(`${name} is empty; give a part of the ${name}, or leave it out`),
-  }
+  schema: { type: 'array', items: STATE.schema, minItems: 1, description: 'Only jobs in one of these states.' },
+  parse: (value, name) =>
+    [value].flat().length === 0
+      ? refuseEmpty(name)
+      : [...new Set([value].flat().map((each) => STATE.parse(each, name)))],
 }
 
 function time(relation: string): Field<number | string> {
@@ -157,7 +161,7 @@ function time(relation: string): Field<number | string> {
         : /^\d{4}-.*T.*(Z|[+-]\d\d:\d\d)$/.test(given)
           ? Date.parse(given)
           : -1
-      return timeMs >= 0 ? timeMs : refuse(`${name} must be ${forms}`)
+      return timeMs >= 0 ? checkTimeUnit(name, timeMs) : refuse(`${name} must be ${forms}`)
     },
   }
 }
@@ -166,8 +170,8 @@ const FILTER_FIELDS = {
   ...OWNER_FIELDS,
   queue: queueName('The queue. By default all queues that the user may see.'),
   states,
-  kind: text(JOB_KIND_BYTES_MAX, 'Only jobs of this kind.'),
-  tenant: text(TENANT_BYTES_MAX, 'Only jobs of this tenant.'),
+  kind: textFilter(JOB_KIND_BYTES_MAX, 'Only jobs of this kind.'),
+  tenant: textFilter(TENANT_BYTES_MAX, 'Only jobs of this tenant.'),
   since: time('at or after'),
   until: time('before'),
 }
@@ -200,10 +204,11 @@ export const countJobs: Operation<JobCounting, JobCounts> = {
 
 const QUERY_FIELDS = {
   ...FILTER_FIELDS,
-  payload: part(
+  payload: textFilter(
+    ERROR_KIND_LENGTH_MAX,
     'Only jobs with this text in the first MiB of their payload, ignoring case. `order 7` also finds `order-7`.',
   ),
-  error: part('Only jobs with this text in their error or its causes, ignoring case.'),
+  error: textFilter(ERROR_KIND_LENGTH_MAX, 'Only jobs with this text in their error or its causes, ignoring case.'),
   errorKind: text(ERROR_KIND_LENGTH_MAX, 'Only jobs whose error has this `kind` of `GET /v1/groups/dead/causes`.'),
 }
 
@@ -389,8 +394,6 @@ function bulkChange<Answer>(path: string, summary: string, shapes: Shapes<Answer
       ...QUERY_FIELDS,
       queue: queueName('The queue. Give this, `group` or `allQueues`.'),
       allQueues: oneOf([true, false], 'Changes the matching jobs of all queues.', false),
-      since: refusingSeconds(QUERY_FIELDS.since),
-      until: refusingSeconds(QUERY_FIELDS.until),
       ids: jobIds(IDS_MAX, 'Only the jobs with these ids.'),
       before: wholeNumber(0, Number.MAX_SAFE_INTEGER, 'Only jobs that were enqueued below this offset.'),
       dryRun: flag('Only counts the jobs, and changes nothing.'),

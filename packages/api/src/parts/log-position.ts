@@ -1,3 +1,4 @@
+import { checkTimeUnit } from '@gomq/protocol'
 import { type Field, refuse } from '../field.js'
 import { objectSchema } from '../json-schema.js'
 import { type LogPosition, parsePosition } from '../units.js'
@@ -18,7 +19,7 @@ export function logPosition(description: string, byDefault?: 'new'): Field<LogPo
       const [[unit, number] = [], ...more] = typeof value === 'object' && value !== null ? Object.entries(value) : []
       if (more.length === 0 && Number.isSafeInteger(number) && (number as number) >= 0) {
         if (unit === 'offset') return { offset: number as number }
-        if (unit === 'time') return { time: number as number }
+        if (unit === 'time') return { time: checkTimeUnit(`${name}.time`, number as number) }
       }
       return refuse(`${name} is not one of ${EXPECTED}`)
     },

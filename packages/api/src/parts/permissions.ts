@@ -1,4 +1,4 @@
-import { type Field, type RequiredField, required, text, topicFilters } from '../field.js'
+import { type Field, type RequiredField, required, text, topicFilters, withoutForeignWildcards } from '../field.js'
 import type { Fields } from '../operation.js'
 import { list, optional, type Shapes, string } from '../shape.js'
 
@@ -25,16 +25,17 @@ export const PERMISSIONS: Shapes<TopicPermissions> = {
 
 const FILTERS_MAX = 1000
 
+const rules = (description: string): Field<string[]> => withoutForeignWildcards(topicFilters(FILTERS_MAX, description))
+
 const permission = (description: string): Field<string[]> =>
-  topicFilters(FILTERS_MAX, `${description} \`%u\` stands for the user's name and \`%c\` for the client id.`)
+  rules(`${description} \`%u\` stands for the user's name and \`%c\` for the client id.`)
 
 /** Fields of {@link SomePermissions}. */
 export const PERMISSION_FIELDS: Fields<SomePermissions> = {
   publish: permission('Topic filters that may be published to.'),
   subscribe: permission('Topic filters that may be read.'),
   administer: permission('Topic filters whose policies and topics may be changed; `#` makes an administrator.'),
-  deny: topicFilters(
-    FILTERS_MAX,
+  deny: rules(
     "Topic filters that may be neither published to nor read, whatever else allows it. `%u` stands for the user's name.",
   ),
 }

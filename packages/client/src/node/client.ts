@@ -37,7 +37,7 @@ import type { TrackedJob } from './jobs/tracked-job.js'
 import * as internal from './member-keys.js'
 import { CLOSE_RULES, type CloseOptions } from './options/close-options.js'
 import { checkExtraOptions } from './options/extra-options.js'
-import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './options/option-rules.js'
+import { checkOptions, flag, optionRules, refuse, refuseNames, warnOnce } from './options/option-rules.js'
 import {
   MESSAGE_RULES,
   type OutgoingMessage,
@@ -52,7 +52,6 @@ import {
   type PublishAllResult,
   type PublishSource,
   publishAll,
-  warnOfDeliverAt,
 } from './publishing/publish-all.js'
 import type { EncodedJob } from './publishing/publish-encoder.js'
 import { Requester, type RequestOptions } from './publishing/requester.js'
@@ -94,7 +93,8 @@ const NO_OPTIONS: PublishOptions = Object.freeze({})
 
 const PER_MESSAGE_NAMES = Object.keys(PUBLISH_RULES).filter((name) => name !== 'signal')
 
-const PUBLISH_ALL_RULES = optionRules<PublishAllOptions>(
+const PUBLISH_ALL_RULES = optionRules<PublishAllOptions & { hasDelays?: boolean }>(
+  // `hasDelays` has no effect. Programs of 0.12.0 pass it.
   { signal: PUBLISH_RULES.signal, hasDelays: flag },
   'publishAll(messages, options)',
   PER_MESSAGE_NAMES,
@@ -108,7 +108,11 @@ const newBatchPromises = () => new BatchPromises()
  */
 export class GomqClient {
   static {
-    checkExtraOptions('mq', GomqClient.prototype, { queues: null, group: null, transaction: null })
+    checkExtraOptions('mq', GomqClient.prototype, { queues: null, group: null, transaction: null }, [
+      'queues',
+      'group',
+      'transaction',
+    ])
   }
 
   readonly #options: ResolvedConnectOptions
@@ -333,10 +337,9 @@ export class GomqClient {
       return publishAll(second as PublishSource<unknown>, { publish, ...pace }, options.signal)
     }
     const options = checkOptions((second ?? NO_OPTIONS) as PublishAllOptions, PUBLISH_ALL_RULES)
-    warnOfIgnored('publishAll(messages, options)', options, PER_MESSAGE_NAMES, 'put it into each message')
+    refuseNames('publishAll(messages, options)', options, PER_MESSAGE_NAMES, 'put it into each message')
     const publish = (given: OutgoingMessage, waiter: Waiter<PublishAck>) => {
       const message = checkOptions(given, MESSAGE_RULES)
-      if (message.deliverAt != null && !options.hasDelays) warnOfDeliverAt()
       this.#publish(message.topic, message.value, message, waiter, clock.next(), added)
     }
     return publishAll(first, { publish, ...pace }, options.signal)
@@ -509,6 +512,9 @@ export class GomqClient {
    * @param names  by default all queues for which your user has permissions
    */
   queues(names?: readonly string[]): QueueSet {
+    // biome-ignore lint/complexity/noArguments: a variable that is not set must not select all queues
+    if (names === undefined && arguments.length > 0)
+      refuse('the names', names, "an array such as ['emails'], or no argument for all queues")
     return new QueueSet(this.#groupPort, names)
   }
 
@@ -666,7 +672,10 @@ export class GomqClient {
     try {
       const { timeoutMs } = checkOptions(options, CLOSE_RULES)
       if (!this.#driver.isClosed) this.#adder.sendAll()
-      return this.#driver.close(timeoutMs ?? this.#options.publishTimeoutMs, (timeoutMs ?? undefined) === undefined)
+      return this.#driver.close(
+        Math.max(0, timeoutMs ?? this.#options.publishTimeoutMs),
+        (timeoutMs ?? undefined) === undefined,
+      )
     } catch (error) {
       return Promise.reject(error)
     }

@@ -17,7 +17,7 @@ export {
   takesDeaths,
   target as targetKey,
 } from './member-keys.js'
-export { warnOfOthers } from './options/extra-options.js'
+export { refuseUnknown } from './options/extra-options.js'
 export { warnOnce } from './options/option-rules.js'
 export { warnedNames } from './options/warned-names.js'
 export { PublishEncoder } from './publishing/publish-encoder.js'

@@ -29,16 +29,10 @@ const WAY_OUT = 'read message.bytes instead, or skip the message with message.ac
  * header. Refuses values that {@link decodeValue} could not restore.
  *
  * @param bytesMax  largest msgpack value
- * @param onLoss    see `PackOptions.onLoss`
  * @throws GomqError INVALID_ARGUMENT   the value cannot be published; the error names the invalid part
  * @throws GomqError MESSAGE_TOO_LARGE  the msgpack value has more than `bytesMax` bytes
  */
-export function encodeValue(
-  value: unknown,
-  headers: Headers | null,
-  bytesMax: number,
-  onLoss?: (message: string) => void,
-): EncodedValue {
+export function encodeValue(value: unknown, headers: Headers | null, bytesMax: number): EncodedValue {
   if (typeof value === 'string') {
     if (isUnicode(value)) return { value, headers: withoutMsgpackType(headers) }
     throw new GomqError(
@@ -48,7 +42,7 @@ export function encodeValue(
   }
   const bytes = bytesOf(value)
   if (bytes !== undefined) return { value: bytes, headers }
-  const packed = packValue(value, { bytesMax, onLoss })
+  const packed = packValue(value, { bytesMax })
   if (headers === null) return { value: packed, headers: MSGPACK_HEADERS }
   return { value: packed, headers: { ...headers, [CONTENT_TYPE_HEADER]: MSGPACK_CONTENT_TYPE } }
 }

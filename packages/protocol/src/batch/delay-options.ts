@@ -23,6 +23,9 @@ const ISO_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(Z|UT
 /** The years 2001 to 2286 in seconds. As milliseconds they are some weeks of 1970, which no caller means. */
 const [SECONDS_MIN, SECONDS_END] = [1e9, 1e10]
 
+/** The years 2001 to 2096 in microseconds. The largest date and the largest integer, which mean "never", are above. */
+const [MICROSECONDS_MIN, MICROSECONDS_END] = [1e15, 4e15]
+
 /**
  * Converts the options to the delay that a batch stores, see `delayOf`. Returns undefined if the message is not
  * delayed.
@@ -71,7 +74,7 @@ export function timeOf(name: string, time: Date | number | string): number {
     )
   if (ms >= DELIVER_AT_MIN) {
     if (ms > Number.MAX_SAFE_INTEGER) refuse(`${name} is ${ms}; it counts milliseconds since 1970`)
-    return Math.ceil(ms)
+    return checkTimeUnit(name, Math.ceil(ms))
   }
   // A number this small is probably in the wrong unit. A Date cannot be, so it is a real time in the past.
   if (time instanceof Date) return DELIVER_AT_MIN
@@ -80,17 +83,15 @@ export function timeOf(name: string, time: Date | number | string): number {
   refuse(`${name} is ${ms}, a moment of ${year}; it counts milliseconds since 1970${fromNowHint(name)}`)
 }
 
-/** What to tell the user if a time that should be in milliseconds since 1970 is a date of our years in seconds. */
-export function secondsWarning(name: string, ms: number): string | undefined {
-  return ms >= SECONDS_MIN && ms < SECONDS_END
-    ? `${name} is ${ms}, which seems to be in seconds; it counts milliseconds since 1970: ${ms * 1000}`
-    : undefined
-}
-
-/** Returns a time that a user has given. @throws GomqError INVALID_ARGUMENT  it seems to be in seconds */
+/**
+ * Returns a time in ms since 1970 that a user has given.
+ * @throws GomqError INVALID_ARGUMENT  it is a date of our years in seconds or in microseconds
+ */
 export function checkTimeUnit(name: string, ms: number): number {
-  const warning = secondsWarning(name, ms)
-  return warning === undefined ? ms : refuse(warning)
+  const isSeconds = ms >= SECONDS_MIN && ms < SECONDS_END
+  if (!isSeconds && !(ms >= MICROSECONDS_MIN && ms < MICROSECONDS_END)) return ms
+  const [unit, meant] = isSeconds ? ['seconds', ms * 1000] : ['microseconds', Math.floor(ms / 1000)]
+  refuse(`${name} is ${ms}, which seems to be in ${unit}; it counts milliseconds since 1970: ${meant}`)
 }
 
 function timeOfText(name: string, text: string): number {

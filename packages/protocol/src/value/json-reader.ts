@@ -17,9 +17,8 @@ const UINT64_MAX = 2n ** 64n - 1n
 /**
  * Parses JSON like `JSON.parse`, but without losing precision: integers beyond 2^53 become a bigint.
  *
- * @param parse            parses the text first; it also decides whether the text is valid JSON
- * @param areExactNumbers  whether an integer beyond 2^53 stays a number if a double represents it exactly
- * @param allowsOverflow   whether an integer of more than 64 bits is left for `packValue` to refuse. It becomes a
+ * @param parse           parses the text first; it also decides whether the text is valid JSON
+ * @param allowsOverflow  whether an integer of more than 64 bits is left for `packValue` to refuse. It becomes a
  *   bigint of more than 64 bits, which may lack its last digits
  * @throws GomqError INVALID_ARGUMENT  a number does not fit into 64 bits or a double; the message says where it is
  * @throws SyntaxError  from `parse`: the text is not valid JSON
@@ -27,24 +26,21 @@ const UINT64_MAX = 2n ** 64n - 1n
 export function parseJson(
   text: string,
   parse: (text: string) => unknown = JSON.parse,
-  areExactNumbers = false,
   allowsOverflow = false,
 ): unknown {
   const value = parse(text)
-  return LARGE_NUMBER.test(text) ? new JsonReader(text, areExactNumbers, allowsOverflow).read(0) : value
+  return LARGE_NUMBER.test(text) ? new JsonReader(text, allowsOverflow).read(0) : value
 }
 
 /** Parses text that is known to be valid JSON. */
 class JsonReader {
   readonly #text: string
-  readonly #areExactNumbers: boolean
   readonly #allowsOverflow: boolean
   readonly #path: (string | number)[] = []
   #at = 0
 
-  constructor(text: string, areExactNumbers: boolean, allowsOverflow: boolean) {
+  constructor(text: string, allowsOverflow: boolean) {
     this.#text = text
-    this.#areExactNumbers = areExactNumbers
     this.#allowsOverflow = allowsOverflow
   }
 
@@ -109,8 +105,6 @@ class JsonReader {
     const number = Number(digits)
     if (!Number.isFinite(number)) return this.#overflow(digits, 'is beyond the range of a double')
     if (Number.isSafeInteger(number) || !/^-?\d+$/.test(digits)) return number
-    // JavaScript prints some exact doubles, such as 2^60, with rounded last digits.
-    if (this.#areExactNumbers && (BigInt(number) === BigInt(digits) || String(number) === digits)) return number
     if (digits.length <= PLAIN_DIGITS_MAX + 1) {
       const integer = BigInt(digits)
       if (integer >= INT64_MIN && integer <= UINT64_MAX) return integer

@@ -13,8 +13,8 @@ export interface PackOptions {
   readonly name?: string
   /** Whether half a surrogate pair becomes U+FFFD; by default it is refused. */
   readonly mendsText?: boolean
-  /** Gets a message, with the path, for each object that is encoded without its data, such as a promise. */
-  readonly onLoss?: ((message: string) => void) | undefined
+  /** For a copy that is only compared: a promise, or an instance with private fields, becomes its public fields. */
+  readonly allowsLoss?: boolean
 }
 
 /**
@@ -29,7 +29,7 @@ const HEAD_BYTES_MAX = 16
 /** Text up to this length is encoded directly into the buffer, with room for three bytes for each UTF-16 unit. */
 const IN_PLACE_LENGTH_MAX = 4096
 
-const UNAWAITED = 'is a promise, and arrives without its value; await it first'
+const UNAWAITED = 'is a Promise; await it first'
 
 const hasOwn = Object.prototype.hasOwnProperty
 
@@ -172,7 +172,7 @@ class ValueWriter {
         return this.#writeJsonOf(object, each as () => unknown)
       }
       if (isLeftOut(each)) {
-        if (name === 'then' && typeof each === 'function') this.#tellLoss(UNAWAITED, depth - 1)
+        if (name === 'then' && typeof each === 'function') this.#refuseLoss(UNAWAITED, depth - 1)
         continue
       }
       this.#writeName(name)
@@ -218,16 +218,12 @@ class ValueWriter {
     }
     if (kind === 'Number' || kind === 'String' || kind === 'Boolean' || kind === 'BigInt')
       return this.#write(value.valueOf())
-    if (this.#depth === 0 && kind === 'Promise') this.#refuse('is a Promise; await it first')
-    // An instance without fields is refused only as the whole value. If nested, it becomes `{}`, as in JSON.stringify.
+    if (typeof (value as { readonly then?: unknown }).then === 'function') this.#refuseLoss(UNAWAITED)
     const name = () => String((value.constructor as { readonly name?: unknown } | undefined)?.name || kind)
     if (this.#depth === 0 && Object.keys(value).length === 0)
       this.#refuse(`is a ${name()} without fields of its own; publish text or plain data in its place`)
-    if (this.#options.onLoss !== undefined) {
-      if (typeof (value as { readonly then?: unknown }).then === 'function') this.#tellLoss(UNAWAITED)
-      else if (hasHiddenData(value))
-        this.#tellLoss(`is a ${name()}, and arrives with only its public fields; send plain data, or give it a toJSON`)
-    }
+    if (hasHiddenData(value))
+      this.#refuseLoss(`is a ${name()}, whose data is not in public fields; send plain data, or give it a toJSON`)
     this.#writeFields(value)
   }
 
@@ -469,8 +465,8 @@ class ValueWriter {
     this.#start = 0
   }
 
-  #refuse(what: string): never {
-    throw new GomqError('INVALID_ARGUMENT', `${this.#where()} ${what}`)
+  #refuse(what: string, depth?: number): never {
+    throw new GomqError('INVALID_ARGUMENT', `${this.#where(depth)} ${what}`)
   }
 
   #checkUnicode(text: string): void {
@@ -478,8 +474,8 @@ class ValueWriter {
       this.#refuse('holds half a surrogate pair, which is not valid Unicode; call toWellFormed() on text that you cut')
   }
 
-  #tellLoss(what: string, depth?: number): void {
-    this.#options.onLoss?.(`${this.#where(depth)} ${what}`)
+  #refuseLoss(what: string, depth?: number): void {
+    if (!this.#options.allowsLoss) this.#refuse(what, depth)
   }
 
   #refuseSize(): never {

@@ -26,10 +26,8 @@ test('numbers stay exact, and digits inside text are not changed', () => {
   expect(parseJson(text)).toEqual(JSON.parse(text))
 })
 
-test('an integer above 2^53 may stay a number if a double represents it exactly', () => {
-  const text = `[${2n ** 53n}, ${2n ** 53n + 1n}, ${2n ** 60n}, ${2n ** 80n}]`
-  expect(parseJson(text, JSON.parse, true)).toEqual([2 ** 53, 2n ** 53n + 1n, 2 ** 60, 2 ** 80])
-  expect(parseJson(JSON.stringify([2 ** 60]), JSON.parse, true)).toEqual([2 ** 60])
+test('an integer above 2^53 is a bigint even if a double represents it, unless it has an exponent', () => {
+  expect(parseJson(`[${2n ** 53n}, ${2n ** 60n}, 1e18]`)).toEqual([2n ** 53n, 2n ** 60n, 1e18])
 })
 
 test('a number that would be rounded is refused with its path', () => {

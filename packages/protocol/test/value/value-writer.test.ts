@@ -12,19 +12,18 @@ const refusal = (message: string | RegExp) =>
 
 class Order {
   id = 7
-  #secret = 1
   get total() {
-    return this.#secret
+    return this.id
   }
 }
 
 const TYPE_ERROR = { error: { name: 'TypeError', message: 'bad' } }
 
-test('fields that JSON.stringify omits or empties inside a value are omitted or emptied here, too', () => {
+test('fields that JSON.stringify omits inside a value are omitted here, too', () => {
   const value = {
     ...{ id: 1, save: () => 0, tag: Symbol('x'), [Symbol('y')]: 2, none: undefined },
     list: [() => 0, Symbol('x'), undefined, Object.assign([], { a: 1 })],
-    odd: [new Date(Number.NaN), /x/, new WeakMap(), Promise.resolve(1), new URLSearchParams('a=1')],
+    odd: [new Date(Number.NaN)],
     boxed: [Object(1), Object('x'), Object(false)],
     given: { toJSON: () => undefined, id: 2 },
     // biome-ignore lint/suspicious/noSparseArray: programs have them.
@@ -178,6 +177,8 @@ describe('a value that would not be the same afterwards is refused with the path
     [{ '\ud800': 1 }, 'value["\\ud800"] holds half a surrogate pair'],
     [{ items: [0, { 'first name': 'x\ud800' }] }, 'value.items[1]["first name"] holds half'],
     [Promise.resolve(), 'value is a Promise; await it'],
+    [{ total: Promise.resolve() }, 'value.total is a Promise; await it'],
+    [{ a: [new Headers()] }, 'Headers, whose data is not in public fields'],
     [/x/, 'value is a RegExp'],
     [(function* () {})(), 'value is a Generator without fields'],
     [new URLSearchParams('a=1'), 'value is a URLSearchParams'],

@@ -1,4 +1,4 @@
-import { GomqError, optionText } from '@gomq/protocol'
+import { editDistance, GomqError, optionText } from '@gomq/protocol'
 import { homePath, withoutPasswords } from '@gomq/protocol/node'
 import { parse as parseToml, TomlError } from 'smol-toml'
 import { memoryPlan } from '../../memory-plan.js'
@@ -27,8 +27,7 @@ export interface LoadedConfiguration {
   /** Name of the configuration file if it sets no option, perhaps because copying it has failed. */
   readonly emptyFile?: string
   /**
-   * Variables that begin with `GOMQ_` but are not options of this broker. They may be typing errors, or belong to
-   * another program.
+   * Variables that begin with `GOMQ_` but are not options of this broker. They may belong to another program.
    */
   readonly unknownVariables: readonly string[]
 }
@@ -212,11 +211,23 @@ function checkCluster(configuration: Configuration): void {
     )
 }
 
+/**
+ * Other programs, and the service links of Kubernetes, set such variables too. So only a misspelt option is refused.
+ * @throws GomqError CONFIG_INVALID
+ */
 function unknownVariables(environment: ConfigurationSources['environment']): string[] {
   const known = new Set(OPTION_KEYS.map(environmentName))
   known.add('GOMQ_CONFIG')
+  const options = [...known]
   for (const variable of CLIENT_VARIABLES) known.add(variable)
-  return Object.keys(environment).filter((variable) => variable.startsWith('GOMQ_') && !known.has(variable))
+  const unknown = Object.keys(environment).filter((variable) => variable.startsWith('GOMQ_') && !known.has(variable))
+  for (const variable of unknown) {
+    // In a short name only one letter may differ. With two, unrelated names would match.
+    const meant = options.find((option) => editDistance(variable, option) <= (option.length < 12 ? 1 : 2))
+    if (meant !== undefined && environment[variable])
+      throw invalid(`the environment variable ${variable} is not an option; write ${meant}, or remove it`)
+  }
+  return unknown
 }
 
 function invalid(message: string, cause?: unknown): GomqError {

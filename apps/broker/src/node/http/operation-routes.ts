@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { type FieldTable, fieldsOf, isInQuery, OPERATIONS, type OperationName, readTimesOf } from '@gomq/api'
-import { exactJsonText, GomqError, secondsWarning } from '@gomq/protocol'
+import { type FieldTable, fieldsOf, isInQuery, OPERATIONS, type OperationName } from '@gomq/api'
+import { exactJsonText, GomqError, shown } from '@gomq/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Caller, Handlers } from '../operations/handler.js'
 import { DROPPING_JOBS } from '../operations/jobs/jobs-reviewed.js'
@@ -55,14 +55,15 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
             'INVALID_ARGUMENT',
             `this route takes no dryRun in a body, and has changed nothing; ${'dryRun' in query ? 'add dryRun=true to the query' : 'leave it out'}`,
           )
+        if (method !== 'GET') {
+          if (!hasQuery) refuseMisplaced(request.query, 'query', hasBody)
+          if (!hasBody) refuseMisplaced(request.body, 'body', hasQuery)
+        }
         const { exactIntegers, ...given }: Record<string, unknown> = {
-          // A route without parameters ignores its query.
           ...(hasQuery && parseQuery(request, query)),
           ...(hasBody && parseBody(body, request.body, example)),
         }
-        const [warning] = readTimesOf(name, given).flatMap((time) => secondsWarning(...time) ?? [])
         const caller = callerOf(request, reply, held, waiting, memory)
-        if (warning !== undefined) caller.warn?.(warning)
         const answering = handler(given, caller)
         return exactIntegers && operation.jobValuesIn === 'answer'
           ? answering.then((answer) => exactAnswer(reply, answer))
@@ -70,6 +71,14 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
       },
     }
   })
+}
+
+/** A change must not ignore a field, which may be a filter, because it is in the wrong part of the request. */
+function refuseMisplaced(fields: unknown, part: 'query' | 'body', hasOtherPart: boolean): void {
+  const name = Object.keys(typeof fields === 'object' ? (fields ?? {}) : {}).find((each) => each !== 'dryRun')
+  if (name === undefined) return
+  const advice = hasOtherPart ? `its fields belong in the ${part === 'query' ? 'body' : 'query'}` : 'leave it out'
+  throw new GomqError('INVALID_ARGUMENT', `this route takes no ${part}, but got ${shown(name)} there; ${advice}`)
 }
 
 function exactAnswer(reply: FastifyReply, answer: unknown): string {

@@ -129,9 +129,10 @@ describe('configuration', () => {
     expect(refusal({ file: '__proto__ = 1' })).toContain('is not an option')
     const commandLine = parseCommandLine([], '1.2.3')
     if (commandLine.kind !== 'run') throw new Error('unexpected')
-    const environment = { GOMQ_SEGMENT_BYTE: '1', GOMQ_CONNECT: 'b1:9000', PATH: '/bin', GOMQ_CONFIG: 'gomq.toml' }
+    const environment = { GOMQ_SERVICE_HOST: 'a', GOMQ_CONNECT: 'b1:9000', PATH: '/bin', GOMQ_CONFIG: 'gomq.toml' }
     const loaded = loadConfiguration(commandLine, { environment, readFile: () => '# nothing yet\n' })
-    expect(loaded).toMatchObject({ unknownVariables: ['GOMQ_SEGMENT_BYTE'], emptyFile: 'gomq.toml' })
+    expect(loaded).toMatchObject({ unknownVariables: ['GOMQ_SERVICE_HOST'], emptyFile: 'gomq.toml' })
+    expect(refusal({ environment: { GOMQ_USER_FILE: 'a' } })).toContain('is not an option; write GOMQ_USERS_FILE')
   })
 
   test.each([

@@ -208,7 +208,6 @@ consumers for messages that they still hold are ignored.
     .argument('<start>', FROM_OR_JOB_HELP, parseFromOrJob)
     .option('--dry-run', 'count the messages that would be delivered, and change nothing')
   addVerb(groups, 'purge', {
-    topicOption: 'refused',
     operation: 'purgeGroup',
     question: (name: string) => `Drop all unfinished ${isOfQueue(name) ? 'jobs' : 'messages'} of ${placeText(name)}?`,
     description: 'drop all unfinished messages and jobs of a group, including running ones',
@@ -306,7 +305,6 @@ The dead-letter topic keeps its copies.
     },
   })
   addMessageVerb(groups, 'discard', {
-    topicOption: 'refused',
     operation: 'discard',
     question: (name: string, offsets: number[]) =>
       offsets.length === 0 && `Discard all dead ${isOfQueue(name) ? 'jobs' : 'letters'} of ${placeText(name)}?`,

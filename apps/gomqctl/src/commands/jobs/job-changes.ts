@@ -67,7 +67,6 @@ export function addJobChanges(jobs: Command): void {
       operation: all,
       permissionRemark: CHANGE_PERMISSION,
       question: verb === 'remove' ? (named: string[]) => named.length === 0 && 'Remove all matching jobs?' : undefined,
-      topicOption: 'refused',
       aliases,
       description,
       help: `
@@ -101,7 +100,7 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
 }
 
 function addCancel(jobs: Command): void {
-  const command: Command = addAdminCommand(jobs, 'cancel', {
+  const command = addAdminCommand(jobs, 'cancel', {
     operation: 'cancelJob',
     permissionRemark: CHANGE_PERMISSION,
     question: (job: string | undefined) => job === undefined && 'Cancel all matching jobs?',
@@ -112,8 +111,6 @@ Examples:
   gomqctl jobs cancel --all-queues --state queued,running --payload acme.example --dry-run
 `,
     action: async ({ call, report, globals, reporter }, job: string | undefined, options: ChangeOptions) => {
-      if (job === undefined && command.getOptionValueSourceWithGlobals('topic') === 'cli')
-        throw usageError('--topic does not select jobs; leave it out')
       if (job === undefined) return changeMatching(CANCEL, options, globals, reporter)
       refuseSelection(options)
       const { children } = options

@@ -36,7 +36,6 @@ import {
   parseDurationMs,
   parseEach,
   parseHeader,
-  parseMaxAgeMs,
   parseQueueName,
   parseTtlMs,
 } from '../../program/options.js'
@@ -185,7 +184,7 @@ Then it enqueues up to 1,000 in each call.
       parseAgeMs,
     )
     .option('--ttl <time>', 'do not deliver it after this time: 500ms, 12h, 7d', parseTtlMs)
-    .option('--delay <time>', 'deliver it after this time: 10m, 12h, 7d', parseMaxAgeMs)
+    .option('--delay <time>', 'deliver it after this time: 10m, 12h, 7d', parseAgeMs)
     .option('--at <time>', 'deliver it at this time: 2027-03-01T09:00:00Z')
     .option('--after <id>', 'a job that must finish first; can be repeated', parseEach(String))
     .option(
@@ -318,7 +317,7 @@ To edit a payload and keep its dates, bytes and bigints:
       new Option('--typed-json', 'parse it as JSON with $date, $bytes and $bigint tags').conflicts('jsonValue'),
     )
     .option('--priority <n>', '0 to 9; higher priorities run first', parseLimit)
-    .option('--delay <time>', 'make it due after this time: 10m, 12h, 7d', parseMaxAgeMs)
+    .option('--delay <time>', 'make it due after this time: 10m, 12h, 7d', parseAgeMs)
     .option('--at <time>', 'make it due at this time: 2027-03-01T09:00:00Z')
 }
 

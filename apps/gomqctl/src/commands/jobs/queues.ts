@@ -113,7 +113,6 @@ A setting that no worker has declared gets the value that it would have without 
   addPausing(queues, 'resume', 'resume a queue, even if a worker paused it')
   addTenants(queues, 'queue')
   addVerb(queues, 'purge', {
-    topicOption: 'refused',
     operation: 'purgeGroup',
     question: (name: string) => `Cancel all unfinished jobs of the queue ${queueOf(name)}?`,
     description: 'cancel all unfinished jobs of a queue, including running ones; dead jobs stay',

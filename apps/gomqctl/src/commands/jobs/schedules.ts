@@ -9,9 +9,9 @@ import { print } from '../../output/output.js'
 import { distanceText } from '../../output/units.js'
 import { type AdminCommand, type AdminRun, addAdminCommand, addListedNoun } from '../../program/command.js'
 import {
+  parseAgeMs,
   parseCount,
   parseHeader,
-  parseMaxAgeMs,
   parseOffset,
   parseQueueName,
   parseTopicName,
@@ -201,7 +201,7 @@ Options that you leave out get their defaults. A paused schedule stays paused.
     .option('--kind <name>', 'with --queue: the kind of its jobs')
     .option('--cron <expression>', "minute, hour, day of month, month and day of week, such as '0 2 * * *'")
     .option('--time-zone <name>', 'time zone of --cron, such as Europe/Berlin (default: UTC)')
-    .option('--every <time>', 'an interval instead of --cron: 10s, 5m, 1h', parseMaxAgeMs)
+    .option('--every <time>', 'an interval instead of --cron: 10s, 5m, 1h', parseAgeMs)
     .addOption(
       new Option('--missed <what>', 'which missed runs are published late (default: last)').choices([
         'last',

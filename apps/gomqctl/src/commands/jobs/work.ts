@@ -31,7 +31,7 @@ interface WorkOptions extends ProgramOptions {
 /** Adds `work`. */
 export function addWork(program: Command): void {
   addCommand(program, 'work', {
-    topicOption: 'used',
+    uses: ['topic', 'session'],
     description: 'run a program for each job of a queue, or message of a group',
     needs: 'subscribe to the topics or the queue; for a queue also publish, or own it',
     advice: ([first]) => (first === undefined ? undefined : 'The options of gomqctl go before the program.'),

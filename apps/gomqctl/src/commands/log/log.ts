@@ -76,7 +76,7 @@ description.
       ),
     )
   addCommand(log, 'dump', {
-    topicOption: 'used',
+    uses: ['topic'],
     description: 'print the messages in the files of a log, or its batches or control records',
     needs: null,
     help: `
@@ -104,7 +104,7 @@ attributes, producer, file, position, topic.
       run(READ_BESIDE, (options, reporter) => dump({ directory, topics: topics(), ...flags }, options, reporter)),
     )
   addCommand(log, 'export', {
-    topicOption: 'used',
+    uses: ['topic'],
     description: 'print messages of a data directory, a backup or an archive, for import',
     needs: null,
     help: `
@@ -136,7 +136,7 @@ An archive also has what cleaning has removed, but gives delayed messages only o
       ),
     )
   addCommand(log, 'import', {
-    topicOption: 'used',
+    uses: ['topic', 'session'],
     description: "publish the output of 'log export'",
     needs: 'publish to the topics',
     help: `

@@ -19,6 +19,7 @@ export function addClearRetained(topics: Command): void {
   addCommand(topics, 'clear-retained', {
     description: 'clear the retained values of the topics that match a filter',
     needs: 'subscribe and publish to the topics',
+    uses: ['session'],
     help: `
 Examples:
   gomqctl topics clear-retained 'lamps/+/state' --dry-run   which topics have one

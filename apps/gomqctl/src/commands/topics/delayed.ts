@@ -29,7 +29,7 @@ export function addDelayed(program: Command): void {
     needs: null,
   })
   const add = (verb: string, description: string) =>
-    addCommand(delayed, verb, { description, needs: 'publish to the topic' }).argument(
+    addCommand(delayed, verb, { description, needs: 'publish to the topic', uses: ['session'] }).argument(
       '<topic>',
       'the topic that they were published to',
       parseTopicName,

@@ -29,7 +29,7 @@ const TABLE_ROWS_MAX = 1000
 /** Adds `list`. */
 export function addList(program: Command): void {
   addCommand(program, 'list', {
-    topicOption: 'used',
+    uses: ['topic', 'session'],
     aliases: ['ls'],
     description: 'print the stored messages; of all topics without --topic',
     summary: 'print the stored messages',

@@ -12,10 +12,8 @@ import { type Columns, cellOf, pageText } from '../../output/lists.js'
 import { print } from '../../output/output.js'
 import { yesOrNo } from '../../output/table.js'
 import { durationWords } from '../../output/units.js'
-import { hintAtWildcards } from '../../output/wildcards.js'
 import { addAdminCommand, addCommand, addListCommand } from '../../program/command.js'
-import { parseCount, parseFilter, parseMaxAgeMs, parseSizeBytes, parseTombstoneMs } from '../../program/options.js'
-import { reportsUnits, unitWarningsOf } from '../../program/unit-warnings.js'
+import { parseAgeMs, parseCount, parseFilter, parseSizeBytes, parseTombstoneMs } from '../../program/options.js'
 
 /** Options of `policy set`; times are in milliseconds. A limit that is not given does not apply. */
 interface PolicyOptions {
@@ -119,7 +117,7 @@ Messages that the broker has removed do not come back. Exits with 65 if there is
 }
 
 function addSet(policy: Command): void {
-  const set: Command = addAdminCommand(policy, 'set', {
+  addAdminCommand(policy, 'set', {
     operation: 'setPolicy',
     question: (filter: string) => `Set the policy of ${filter}, and remove the messages that it does not keep?`,
     description: 'create or replace the policy of a filter; without limits, messages are kept forever',
@@ -147,28 +145,19 @@ It warns of the unfinished messages that groups would lose.
         tombstoneMs: options.tombstone,
       }
       const answer = await call({ filter, ...settings, dryRun: options.dryRun })
-      hintAtWildcards([filter], reporter)
-      const isDry = 'dryRun' in answer
-      const text = isDry
-        ? `nothing is changed; the policy would be: ${policyWords(filter, settings)}`
-        : policyWords(filter, answer)
-      // What a policy removes never comes back. So its effect is a part of the warning, which --quiet does not hide.
-      const warnings = unitWarningsOf(set)
-      if (warnings.length > 0) reporter.warn(printable([...warnings, text].join('; ')))
-      else if (isDry) reporter.report(printable(text))
-      else return report(text, answer)
-      const lost = isDry ? lostWorkText(answer) : undefined
+      if (!('dryRun' in answer)) return report(policyWords(filter, answer), answer)
+      reporter.report(printable(`nothing is changed; the policy would be: ${policyWords(filter, settings)}`))
+      const lost = lostWorkText(answer)
       if (lost !== undefined) reporter.warn(printable(lost))
-      if (isDry) await print(`${pageText(PREVIEW_COLUMNS, [answer], globals.json)}\n`)
-      else if (globals.json) await print(`${JSON.stringify(answer)}\n`)
+      await print(`${pageText(PREVIEW_COLUMNS, [answer], globals.json)}\n`)
     },
   })
     .addArgument(filterArgument())
-    .option('--max-age <time>', 'keep messages for this time: 12h, 7d', parseMaxAgeMs)
+    .option('--max-age <time>', 'keep messages for this time: 12h, 7d', parseAgeMs)
     .option('--max-bytes <size>', 'keep this much, in all topics together: 500MiB, 1GiB', parseSizeBytes)
     .option('--max-count <n>', 'keep this many messages, in all topics together', parseCount)
     .option('--acked', 'remove messages that every durable subscription and every group is done with')
-    .option('--keep-acked <time>', 'like --acked, but only messages that are at least this old: 7d', parseMaxAgeMs)
+    .option('--keep-acked <time>', 'like --acked, but only messages that are at least this old: 7d', parseAgeMs)
     .option('--compact', 'keep the last message of each topic and key, and all without a key')
     .option('--compact-by-topic', 'like --compact, but the topic stands for a missing key')
     .option(
@@ -177,7 +166,6 @@ It warns of the unfinished messages that groups would lose.
       parseTombstoneMs,
     )
     .option('--dry-run', 'print what it would remove, and change nothing')
-  reportsUnits(set)
 }
 
 function filterArgument(): Argument {

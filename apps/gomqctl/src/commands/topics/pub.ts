@@ -16,10 +16,10 @@ import { addCommand } from '../../program/command.js'
 import {
   type GlobalOptions,
   oneTopic,
+  parseAgeMs,
   parseCount,
   parseDurationMs,
   parseHeader,
-  parseMaxAgeMs,
   parseTtlMs,
 } from '../../program/options.js'
 
@@ -49,7 +49,7 @@ interface PubOptions {
 /** Adds `pub`. */
 export function addPub(program: Command): void {
   addCommand(program, 'pub', {
-    topicOption: 'used',
+    uses: ['topic', 'qos', 'retain', 'session'],
     aliases: ['publish'],
     description: 'publish a message; without words, each line of standard input is one',
     summary: 'publish messages',
@@ -84,7 +84,7 @@ acknowledged all messages; otherwise gomqctl prints how many it has acknowledged
     .option('-k, --key <key>', 'key of the messages')
     .option('-H, --header <name=value>', 'header of the messages, may be repeated', parseHeader)
     .option('--ttl <time>', 'do not deliver the messages after this time: 500ms, 12h, 7d', parseTtlMs)
-    .option('--delay <time>', 'deliver the messages after this time: 10m, 12h, 7d', parseMaxAgeMs)
+    .option('--delay <time>', 'deliver the messages after this time: 10m, 12h, 7d', parseAgeMs)
     .option('--at <time>', 'deliver the messages at this time: 2027-03-01T09:00:00Z')
     .option('-n, --count <n>', 'publish the words, or -, this many times', parseCount)
     .option('--interval <time>', 'pause between messages: 500ms, 10s, 2m', parseDurationMs)

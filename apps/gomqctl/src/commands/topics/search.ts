@@ -69,7 +69,7 @@ function isOfJob({ job, copyOf }: FoundMessage): boolean {
 /** Adds `search`. */
 export function addSearch(program: Command): void {
   addAdminCommand(program, 'search', {
-    topicOption: 'used',
+    uses: ['topic'],
     operation: 'searchMessages',
     aliases: ['find'],
     description: 'print stored messages with a text, key or header, the newest first; of all topics without --topic',

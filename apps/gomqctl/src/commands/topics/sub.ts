@@ -43,7 +43,7 @@ const CLOSE_TIMEOUT_MS = 2000
 /** Adds `sub`. */
 export function addSub(program: Command): void {
   addCommand(program, 'sub', {
-    topicOption: 'used',
+    uses: ['topic', 'qos', 'session'],
     aliases: ['subscribe'],
     description: 'subscribe and print messages as they arrive',
     needs: 'subscribe to the topics',

@@ -40,7 +40,7 @@ test('the result of an action is described in a sentence', async () => {
 })
 
 test.each([
-  ['--every 10 --version 2', { everyMs: 10_000, version: 2 }],
+  ['--every 10s --version 2', { everyMs: 10_000, version: 2 }],
   [
     '--every 10m --version=2 -k a -H b=c --ttl 1h',
     { everyMs: 600_000, version: 2, key: 'a', headers: { b: 'c' }, ttlMs: 3_600_000 },

@@ -6,18 +6,10 @@ import {
   type ListName,
   OPERATIONS,
   type OperationName,
-  readTimesOf,
 } from '@gomq/api'
-import { warnOfNames } from '../options/extra-options.js'
+import { checkIfOptions } from '../options/extra-options.js'
 import { RETRY_RULES } from '../options/option-names.js'
-import {
-  abortSignal,
-  checkOptions,
-  refuse,
-  refuseOthers,
-  warnOfSeconds,
-  warnOfUndefined,
-} from '../options/option-rules.js'
+import { abortSignal, checkOptions, refuse, refuseEmptyFilters, refuseOthers } from '../options/option-rules.js'
 import type { AdminTransport, CallOptions } from './admin-transport.js'
 
 /** Options of a change that can say what it would do. */
@@ -41,15 +33,11 @@ type Options<Name extends OperationName, Given> = Given & {
 /** The iterators page by themselves, so these fields are no options. */
 const PAGING_FIELDS: readonly string[] = ['after', 'limit', 'timeoutMs']
 
-const JOB_FILTERS = ['kind', 'tenant', 'since', 'until', 'error', 'errorKind', 'payload', 'ids', 'before']
-
-/** The fields without which an operation removes more. */
-const REMOVING_FILTERS: Partial<Record<OperationName, readonly string[]>> = {
-  removeJobs: JOB_FILTERS,
-  cancelJobs: JOB_FILTERS,
-  discard: ['offsets', 'kind', 'before'],
-  cancelRetries: ['offsets'],
-}
+/** The fields by which a list or a change selects. Without one of them it would select more. */
+const FILTERS: readonly string[] = [
+  ...['queue', 'group', 'parent', 'states', 'kind', 'tenant', 'since', 'until', 'error', 'errorKind', 'payload', 'ids'],
+  ...['offsets', 'before', 'topic', 'state', 'text', 'key', 'header', 'offset', 'contains', 'clientId', 'user', 'name'],
+]
 
 /** Turns the arguments and options of a method into a call of an operation. */
 export class AdminCalls {
@@ -66,10 +54,7 @@ export class AdminCalls {
     options: Options<Name, Given> | undefined,
   ): Promise<AnswerOf<Name>> {
     const input = inputOf(name, given, options)
-    warnOfUndefined(name, options ?? {}, REMOVING_FILTERS[name] ?? [])
-    warnOfNames(Object(input).retry, RETRY_RULES)
-    // For a change, the broker's own warning is shown.
-    if (OPERATIONS[name].method === 'GET') for (const time of readTimesOf(name, input)) warnOfSeconds(...time)
+    checkIfOptions(Object(input).retry, RETRY_RULES)
     return await this.#transport.call(name, input, options)
   }
 
@@ -80,7 +65,6 @@ export class AdminCalls {
     options: CallOptions | undefined,
   ): AsyncGenerator<EntryOf<Name>, void, undefined> {
     const input = inputOf(name, given, options)
-    for (const time of readTimesOf(name, input)) warnOfSeconds(...time)
     for await (const { items } of this.#transport.pages(name, input, options)) yield* items
   }
 
@@ -148,5 +132,8 @@ function inputOf<Name extends OperationName>(
   const isPaging = (field: string) => PAGING_FIELDS.includes(field) && isInQuery(operation, field)
   const known = Object.keys(operation.input).filter((field) => !(field in given || isPaging(field)))
   refuseOthers(Object.keys(fields), [...known, 'signal'])
+  // The other operations store what they get, and there `undefined` means the default.
+  if (operation.method === 'GET' || operation.method === 'DELETE' || 'dryRun' in operation.input)
+    refuseEmptyFilters(fields, FILTERS)
   return { ...fields, ...given } as InputOf<Name>
 }

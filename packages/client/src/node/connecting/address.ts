@@ -1,5 +1,5 @@
 import { GomqError, type TlsCredentials } from '@gomq/protocol'
-import { refuse, warnOnce } from '../options/option-rules.js'
+import { refuse } from '../options/option-rules.js'
 
 /** The port if the address names none. */
 export const DEFAULT_PORT = 9000
@@ -52,17 +52,16 @@ export function parseAddress(text: string): Address {
     )
   }
   // The path is not shown, because it may be the rest of a password.
-  if (`${url.pathname}${url.search}`.length > 1)
-    warnOnce(
-      'path of an address',
-      "the path or query of a broker's address is ignored, so all clients of that broker share its queues; give each environment its own broker, or a prefix in the names of its queues",
+  if (`${url.pathname}${url.search}${url.hash}`.length > 1)
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      "a broker's address has no path or query, because all clients of a broker share its queues; leave it out, and give each environment its own broker, or a prefix in the names of its queues. In a password write / ? # as %2F %3F %23",
     )
   return {
     host: url.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: url.port === '' ? DEFAULT_PORT : Number(url.port),
     isTls: url.protocol === 'gomqs:',
-    // `shown` is the text after the last `@`. If that `@` is in the path, `shown` does not name the real host.
-    text: `${url.pathname}${url.search}${url.hash}`.includes('@') ? `${url.protocol}//${url.host}` : shown,
+    text: shown,
     ...(url.username !== '' && { credentials: credentialsOf(url) }),
   }
 }

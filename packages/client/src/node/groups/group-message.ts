@@ -10,7 +10,7 @@ import {
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { endsOf, type JobEnd, packProgress } from '../jobs/job-results.js'
 import * as internal from '../member-keys.js'
-import { checkExtraOptions, warnOfNames } from '../options/extra-options.js'
+import { checkExtraOptions, checkIfOptions } from '../options/extra-options.js'
 import { checkOptions, flag, optionRules, refuse, unchecked } from '../options/option-rules.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
@@ -39,7 +39,7 @@ const ACK_RULES = optionRules<AckOptions>({ result: unchecked }, 'ack')
 
 /** The result among the options of `ack`. As a callback, `ack` may get any other value. @internal */
 export function resultIn(options: AckOptions | undefined): unknown {
-  warnOfNames(options, ACK_RULES)
+  checkIfOptions(options, ACK_RULES)
   return options?.result
 }
 
@@ -146,7 +146,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   override ack<_None extends never = never>(options?: AckOptions): Promise<void>
   override ack(options?: AckOptions): Promise<void> {
-    return this.#attempt.ack(this.#attempt.packResult(resultIn(options)))
+    return this.#attempt.unlessRefused(() => this.#attempt.ack(this.#attempt.packResult(resultIn(options))))
   }
 
   /**

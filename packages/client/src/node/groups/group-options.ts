@@ -20,7 +20,7 @@ import {
 } from '@gomq/protocol'
 import type { MembershipRequest } from '../../session/groups/membership-request.js'
 import { GROUP_BYTES_MAX_DEFAULT, GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
-import { warnOfNames } from '../options/extra-options.js'
+import { checkIfOptions } from '../options/extra-options.js'
 import { RETRY_RULES } from '../options/option-names.js'
 import {
   checkOptions,
@@ -203,7 +203,7 @@ export function groupRequest(filters: string | readonly string[], given: GroupOp
 }
 
 function settingsOf(filters: readonly string[], options: SettingOptions): GroupSettingsPart {
-  warnOfNames(options.retry, RETRY_RULES)
+  checkIfOptions(options.retry, RETRY_RULES)
   return mapGroupSettings(({ kind }, name) => {
     if (name === 'filters') return filters.length === 0 ? null : filters
     if (name === 'priorities') return options.priorities == null ? null : prioritiesOf(filters, options.priorities)

@@ -28,7 +28,15 @@ import {
 } from '../jobs/job-lists.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
 import { checkExtraOptions } from '../options/extra-options.js'
-import { checkOptions, integer, listOf, optionRules, refuse, warnOnce } from '../options/option-rules.js'
+import {
+  checkOptions,
+  integer,
+  listOf,
+  optionRules,
+  refuse,
+  refuseEmptyFilters,
+  warnOnce,
+} from '../options/option-rules.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import type { TypedTopic } from '../typed/typed-topic.js'
@@ -286,6 +294,7 @@ export class Group {
    */
   async tenants(options: TenantListOptions = {}): Promise<TenantInfo[]> {
     const { tenant, limit } = checkOptions(options, TENANT_LIST_RULES)
+    refuseEmptyFilters(options, ['tenant'])
     const wanted = { tenant: tenant == null ? null : shortTenant(tenant), countMax: limit ?? LIST_DEFAULT }
     const answer = await this.#ask({ type: PacketType.TENANTREQ, group: this.name, ...wanted, change: null })
     return (answer as TenantrespPacket).tenants

@@ -21,8 +21,7 @@ import {
   listOf,
   oneOf,
   refuse,
-  warnOfSeconds,
-  warnOfUndefined,
+  refuseEmptyFilters,
 } from '../options/option-rules.js'
 import { after, atMost } from '../timer.js'
 import type { JobPort } from './job.js'
@@ -33,18 +32,21 @@ import type { JobWaitOptions } from './job-wait-options.js'
 /** The number of jobs in each state. */
 export type JobCounts = Readonly<Record<JobState, number>>
 
-/** Selects jobs for lists, counts, `retry` and `remove`. A job must meet all conditions. */
+/**
+ * Selects jobs for lists, counts, `retry` and `remove`. A job must meet all conditions. Leave out a field that you do
+ * not need: `undefined`, `null` and an empty value are refused.
+ */
 export interface JobFilter {
   /** Only jobs in one of these states; all by default. */
-  readonly states?: readonly JobState[] | undefined
+  readonly states?: readonly JobState[]
   /** Only jobs that were added with this `kind`. */
-  readonly kind?: string | undefined
+  readonly kind?: string
   /** Only jobs that were added with this `tenant`. */
-  readonly tenant?: string | undefined
+  readonly tenant?: string
   /** Only jobs that finished at or after this time. An open job counts from when it was added or last queued. */
-  readonly since?: Date | number | undefined
+  readonly since?: Date | number
   /** The same, before this time. A number is ms since 1970. */
-  readonly until?: Date | number | undefined
+  readonly until?: Date | number
 }
 
 /** Which jobs `remove` removes. */
@@ -108,9 +110,7 @@ export async function countJobs(port: Pick<JobPort, 'ask'>, scope: Scope, filter
     action: 'counts',
     selection: isPlain ? null : selection,
   })
-  return Object.fromEntries(
-    JOB_STATES.map((state, i) => [state, filter.states?.length === 0 ? 0 : counts[i]!]),
-  ) as JobCounts
+  return Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]!])) as JobCounts
 }
 
 /** A program may use `counts` as a callback, which then gets the result of a call such as `add` or `remove`. */
@@ -169,7 +169,7 @@ export async function pageOfJobs<Value, Result>(
     action: 'total',
     selection: selectionOf(scope, filter),
   })
-  return { jobs, total: filter.states?.length === 0 ? 0 : counts.reduce((sum, count) => sum + count) }
+  return { jobs, total: counts.reduce((sum, count) => sum + count) }
 }
 
 /** Lists jobs page by page. */
@@ -185,7 +185,6 @@ export async function* listJobs<Value, Result>(
   if (limit != null && !LIMIT.accepts(limit)) refuse('limit', limit, LIMIT.expected)
   let selection = { ...selectionOf(scope, options), isNewestFirst: order === 'newest', skip: skip || null }
   if (sortBy === 'ended') selection = { ...selection, isByEnd: true }
-  if (options.states != null && selection.states.length === 0) return
   let before: number | null | undefined
   for (let left = limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
     selection = { ...selection, limit: Math.min(left, PAGE_JOBS) }
@@ -205,9 +204,7 @@ export async function changeJobs(
   action: 'retry' | 'remove',
   filter: JobFilter,
 ): Promise<number> {
-  const selection = selectionOf(null, checkNames(action, filter ?? {}, FILTER_NAMES), checkTimeUnit)
-  if (action === 'remove') warnOfUndefined(action, filter ?? {}, FILTER_NAMES)
-  if (action === 'retry' && filter?.states?.length === 0) return 0
+  const selection = selectionOf(null, checkNames(action, filter === undefined ? {} : filter, FILTER_NAMES))
   let count = 0
   const explain = (cause: unknown) => {
     if (count === 0 || GomqError.from(cause).code !== 'TIMEOUT') throw cause
@@ -232,30 +229,22 @@ function groupIn(scope: Scope): string {
   return typeof scope === 'string' ? scope : ''
 }
 
-function timeOf(name: string, time: Date | number | undefined, checkUnit: typeof checkTimeUnit): number | null {
+function timeOf(name: string, time: Date | number | undefined): number | null {
   if (time === undefined) return null
   const timeMs = time instanceof Date || typeof time === 'number' ? Math.ceil(Number(time)) : Number.NaN
   return Number.isSafeInteger(timeMs)
-    ? checkUnit(name, Math.max(0, timeMs))
+    ? checkTimeUnit(name, Math.max(0, timeMs))
     : refuse(name, time, 'a Date, or milliseconds since 1970')
 }
 
-function selectionOf(
-  scope: Scope,
-  { states, kind, tenant, since, until }: JobFilter,
-  checkUnit = warnOfSeconds,
-): JobSelection {
-  // A job without a kind or a tenant shows null, and in a selection null stands for all.
-  for (const [name, value] of Object.entries({ kind, tenant }))
-    if (value === null)
-      refuse(
-        name,
-        value,
-        `text. Leave it out for every ${name}; to find the jobs without one, list all and look at each`,
-      )
+function selectionOf(scope: Scope, filter: JobFilter): JobSelection {
+  refuseEmptyFilters(filter, FILTER_NAMES)
+  const { states, kind, tenant, since, until } = filter
   // Refuses what no job can have.
   jobTopicOf('', { kind, tenant })
   const named = new Set(listOf('states', states ?? [], "an array such as ['dead']").map(checkState))
+  // Another iterable than an array may be empty too.
+  if (states !== undefined) refuseEmptyFilters({ states: [...named] }, ['states'])
   return {
     states: [...named],
     kind: kind ?? null,
@@ -263,8 +252,8 @@ function selectionOf(
     isNewestFirst: false,
     after: null,
     limit: 1,
-    sinceMs: timeOf('since', since, checkUnit),
-    untilMs: timeOf('until', until, checkUnit),
+    sinceMs: timeOf('since', since),
+    untilMs: timeOf('until', until),
     queues: typeof scope === 'string' ? null : scope,
   }
 }

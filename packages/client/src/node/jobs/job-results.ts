@@ -10,7 +10,7 @@ import {
   unpackValue,
 } from '@gomq/protocol'
 import type { PackedResult } from '../../session/groups/settlements.js'
-import { warnOfLoss, warnOnce } from '../options/option-rules.js'
+import { warnOnce } from '../options/option-rules.js'
 
 /** How one of the jobs in `after` has ended. `message.results()` yields it. */
 export interface JobEnd<Result = unknown> {
@@ -30,7 +30,7 @@ export interface JobEnd<Result = unknown> {
 export function packResult(result: unknown, bytesMax: number, name = 'result'): PackedResult {
   try {
     return {
-      value: packValue(result, { bytesMax, name, mendsText: true, onLoss: warnOfLoss }),
+      value: packValue(result, { bytesMax, name, mendsText: true }),
       code: null,
       error: null,
     }
@@ -47,7 +47,6 @@ export function packProgress(progress: unknown): Uint8Array | undefined {
       bytesMax: JOB_PROGRESS_BYTES_MAX,
       name: 'progress',
       mendsText: true,
-      onLoss: warnOfLoss,
     })
   } catch (error) {
     if (GomqError.from(error).code !== 'MESSAGE_TOO_LARGE') throw error
@@ -58,7 +57,7 @@ export function packProgress(progress: unknown): Uint8Array | undefined {
 
 /** Encodes a checkpoint. @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
 export function packCheckpoint(checkpoint: unknown): Uint8Array {
-  const bytes = packValue(checkpoint, { name: 'checkpoint', bytesMax: JOB_CHECKPOINT_BYTES_MAX, onLoss: warnOfLoss })
+  const bytes = packValue(checkpoint, { name: 'checkpoint', bytesMax: JOB_CHECKPOINT_BYTES_MAX })
   // The bytes may be a view of a large buffer.
   return new Uint8Array(bytes)
 }

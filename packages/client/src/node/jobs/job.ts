@@ -26,7 +26,7 @@ import type { BrokerAnswer, BrokerRequest, PageListener } from '../../session/pe
 import { encodeValue } from '../../session/value-codec.js'
 import { abortError, withSignal } from '../abort.js'
 import * as internal from '../member-keys.js'
-import { checkExtraOptions, isDryRun, warnOfNames } from '../options/extra-options.js'
+import { checkExtraOptions, checkIfOptions, isDryRun } from '../options/extra-options.js'
 import { checkNames } from '../options/option-names.js'
 import type { RulesOf } from '../options/option-rules.js'
 import {
@@ -37,7 +37,6 @@ import {
   type OptionRules,
   oneOf,
   optionRules,
-  warnOfLoss,
 } from '../options/option-rules.js'
 import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
 import {
@@ -354,7 +353,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    */
   async update(change: JobUpdateOptions<Value>): Promise<void> {
     const { value, priority, ...time } = checkNames('update', change, ['value', 'delayMs', 'deliverAt', 'priority'])
-    const content = value === undefined ? undefined : encodeValue(value, null, MESSAGE_BYTES_LIMIT, warnOfLoss)
+    const content = value === undefined ? undefined : encodeValue(value, null, MESSAGE_BYTES_LIMIT)
     const update = jobUpdateOf(content, time, priority)
     const checking = this.#port.checkValue?.(this, value)
     if (checking !== undefined) await checking
@@ -375,7 +374,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    */
   async complete(result?: Result): Promise<void> {
     const bytesMax = this.#port.messageBytesMax?.() ?? MESSAGE_BYTES_LIMIT
-    const options = { name: 'result', bytesMax, mendsText: true, onLoss: warnOfLoss }
+    const options = { name: 'result', bytesMax, mendsText: true }
     await this.#do('complete', { result: result === undefined ? null : new Uint8Array(packValue(result, options)) })
   }
 
@@ -614,9 +613,8 @@ function scopeOf(options: unknown): { withChildren?: true } {
 
 /** Reads a flag from an argument that may be anything, as that of a callback. */
 function isSet(options: unknown, name: string, rules: OptionRules): boolean {
-  if (isRecord(options) && Object.hasOwn(options!, name)) return Boolean(checkOptions(Object(options), rules)[name])
-  warnOfNames(options, rules)
-  return false
+  checkIfOptions(options, rules)
+  return isRecord(options) && Object.hasOwn(options!, name) && Boolean(Object(options)[name])
 }
 
 function statusOf<Progress>(job: ListedJob, childCounts: JobrespPacket['childCounts']): JobStatus<Progress> {

@@ -1,4 +1,4 @@
-import { duration, numberOf, optionRules, type RulesOf } from './option-rules.js'
+import { optionRules, type RulesOf } from './option-rules.js'
 
 /** Options of `client.close` and `worker.close`. */
 export interface CloseOptions {
@@ -13,10 +13,9 @@ export interface CloseOptions {
 export const CLOSE_RULES: RulesOf<CloseOptions> = optionRules<CloseOptions>(
   {
     timeoutMs: {
-      ...duration,
       expected: 'milliseconds, or Infinity',
-      accepts: (value) => typeof value === 'number' && value >= 0,
-      meaning: (value) => [Math.max(0, numberOf(value)) || 0],
+      // The time until a deadline that has passed is negative, and counts as 0.
+      accepts: (value) => typeof value === 'number' && !Number.isNaN(value),
     },
   },
   'close',

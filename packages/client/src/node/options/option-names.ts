@@ -1,5 +1,5 @@
 import { RETRY_NAMES } from '@gomq/protocol'
-import { warnOfNames } from './extra-options.js'
+import { checkIfOptions } from './extra-options.js'
 import { isRecord, type OptionRules, optionRules, refuse, refuseOthers } from './option-rules.js'
 
 /** The fields of the option `retry`. */
@@ -67,7 +67,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * Refuses the options that a call of a queue does not have. The calls of topics only warn.
+ * Refuses the options that a call of a queue does not have.
  * @throws GomqError INVALID_ARGUMENT  says what to write instead
  */
 export function checkNames<Options extends object>(call: string, options: Options, known: readonly string[]): Options {
@@ -79,7 +79,7 @@ export function checkNames<Options extends object>(call: string, options: Option
     (name) => !known.includes(name) && options[name as keyof Options] !== undefined,
   )
   refuseOthers(others, known, call, adviceOn)
-  warnOfNames((options as { readonly retry?: unknown }).retry, RETRY_RULES)
+  checkIfOptions((options as { readonly retry?: unknown }).retry, RETRY_RULES)
   return options
 }
 

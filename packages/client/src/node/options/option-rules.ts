@@ -1,4 +1,4 @@
-import { editDistance, GomqError, isUnicode, secondsWarning, shown, utf8Bytes } from '@gomq/protocol'
+import { editDistance, GomqError, isUnicode, shown, utf8Bytes } from '@gomq/protocol'
 import { FOREIGN_OPTIONS } from './foreign-options.js'
 import { warnedNames } from './warned-names.js'
 
@@ -7,11 +7,6 @@ export interface OptionRule {
   /** The end of the error message, after "expected". */
   readonly expected: string
   accepts(value: unknown): boolean
-  /**
-   * Handles invalid values that only get a warning. Returns `[value]` with the value to use instead,
-   * `[undefined]` to leave the option out, or undefined to refuse the value.
-   */
-  meaning?(value: unknown): readonly [unknown] | undefined
   /** Rules of the inner options, if the option is an object. */
   readonly rules?: OptionRules
   /** Whether error messages must not contain the value. */
@@ -31,8 +26,8 @@ const callByRules = new WeakMap<OptionRules, string>()
 /**
  * Registers the option names, and returns the rules without a prototype, as {@link checkOptions} needs them.
  *
- * @param call    names the call in warnings; none for the fields of one option
- * @param others  options of other calls that this call obeys, refuses or reports by itself
+ * @param call    names the call in errors; none for the fields of one option
+ * @param others  options of other calls that this call obeys or refuses by itself
  */
 export function optionRules<Options>(
   rules: RulesOf<Options>,
@@ -46,50 +41,29 @@ export function optionRules<Options>(
 }
 
 /**
- * Checks the options that a program gave. Ignores unknown names, and warns once of each. Also warns once about a
- * value that a rule's `meaning` replaces. Reads only the known names from an instance of a class.
+ * Checks the options that a program gave, and returns them. Reads only the known names from an instance of a class.
  *
  * @param where  name of the surrounding option with a dot, such as `prefetch.`
- * @returns the options to use: a copy if a value was replaced, or an option of another call was left out
- * @throws GomqError INVALID_ARGUMENT  names the option, its value, and what it accepts
+ * @throws GomqError INVALID_ARGUMENT  an option is unknown, belongs to another call, or has an invalid value
  */
 export function checkOptions<Options>(options: Options, rules: OptionRules, where = ''): Options {
-  if (!isRecord(options)) return optionsObject(options, where)
-  const given = options as Record<string, unknown>
+  const given = optionsObject(options, where) as Record<string, unknown>
   const prototype: unknown = Object.getPrototypeOf(options)
-  const isPlain = prototype === Object.prototype || prototype === null
-  let corrected: Record<string, unknown> | undefined
+  // A plain object may come from another realm, as it does in Jest.
+  const isPlain = prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null
   for (const name in isPlain ? given : rules) {
     const value = given[name]
-    if (value === undefined || value === null) continue
-    const rule = rules[name]
-    if (rule === undefined) {
-      if (!callsByName.has(name)) noteUnknown(where, name, rules)
-      else {
-        noteMisplaced(where, name, rules)
-        // A call that passes its options on must not warn a second time.
-        corrected ??= copyOf(given, rules)
-      }
-      continue
-    }
-    const meant = checkOption(where, name, value, rule)
-    if (meant === value) continue
-    corrected ??= copyOf(given, rules)
-    corrected[name] = meant
+    if (value !== undefined && value !== null)
+      checkOption(where, name, value, rules[name] ?? refuseName(where, name, rules))
   }
-  return (corrected as Options | undefined) ?? options
+  return options
 }
 
-/**
- * The argument if it is an object; otherwise an empty one, with a warning.
- * @throws GomqError INVALID_ARGUMENT  it is null
- */
+/** Returns the argument. @throws GomqError INVALID_ARGUMENT  it is not an object */
 export function optionsObject<Options>(options: Options, where = ''): Options {
-  if (isRecord(options)) return options
-  const name = where === '' ? 'the last argument' : where.slice(0, -1)
-  if (options === null) refuse(name, options, 'an object of options')
-  warnOnce(name, `${name} is ${describe(options)} and is ignored; expected an object of options`)
-  return {} as Options
+  return isRecord(options)
+    ? options
+    : refuse(where.slice(0, -1) || 'the last argument', options, 'an object of options')
 }
 
 /** Whether a value is an object with named fields. To copy the fields of text, lists or bytes can take seconds. */
@@ -113,33 +87,47 @@ export function numberOf(value: unknown): number {
   }
 }
 
-/** @returns the value to use */
-function checkOption(where: string, name: string, value: unknown, rule: OptionRule): unknown {
-  if (rule.rules !== undefined) return checkOptions(value, rule.rules, `${where}${name}.`)
-  if (rule.accepts(value)) return value
-  const meaning = rule.meaning?.(value)
-  if (meaning !== undefined) {
-    const effect = meaning[0] === undefined ? 'it is ignored' : `it counts as ${describe(meaning[0])}`
-    warnOnce(where + name, `${where}${name} is ${describe(value)}; expected ${rule.expected}; ${effect}`)
-    return meaning[0]
-  }
+function checkOption(where: string, name: string, value: unknown, rule: OptionRule): void {
+  if (rule.rules !== undefined) checkOptions(value, rule.rules, `${where}${name}.`)
+  if (rule.accepts(value)) return
   if (!rule.isSecret) refuse(where + name, value, rule.expected)
   throw new GomqError('INVALID_ARGUMENT', `${where}${name} is not valid; expected ${rule.expected}`)
 }
 
-function copyOf(given: Record<string, unknown>, rules: OptionRules): Record<string, unknown> {
-  const copy: Record<string, unknown> = {}
-  for (const name in rules) if (given[name] !== undefined) copy[name] = given[name]
-  return copy
+/** Refuses an option that the rules lack, and says where it belongs or what to write in its place. */
+function refuseName(where: string, name: string, rules: OptionRules): never {
+  const call = where.slice(0, -1) || (callByRules.get(rules) ?? 'this call')
+  const known = Object.keys(rules)
+  const outer = known.find((each) => rules[each]!.rules?.[name] !== undefined)
+  const calls = callsByName.get(name)?.toSorted().join(', ')
+  const advice =
+    (outer && `write ${outer}: { ${name} }`) ||
+    (calls && `it is an option of ${calls}`) ||
+    suggestionFor(name, known, where) ||
+    FOREIGN_OPTIONS.get(name) ||
+    (known.length > 0 ? `it has ${known.join(', ')}` : 'leave it out')
+  throw new GomqError('INVALID_ARGUMENT', `${call} has no option ${shown(name)}; ${advice}`)
+}
+
+/** Refuses `names` among the options of a call, with advice of its own. @throws GomqError INVALID_ARGUMENT */
+export function refuseNames(call: string, options: object, names: readonly string[], advice: string): void {
+  const name = names.find((each) => Reflect.get(options, each) != null)
+  if (name !== undefined) throw new GomqError('INVALID_ARGUMENT', `${call} has no option ${shown(name)}; ${advice}`)
 }
 
 /**
- * Refuses unknown options, for the calls that do not only warn of them.
+ * Refuses the filters that are present and have no value. A variable that is not set must not select everything.
  * @throws GomqError INVALID_ARGUMENT
  */
-export function refuseUnknown(options: object, rules: OptionRules): void {
-  const names = Object.keys(options).filter((name) => !callsByName.has(name))
-  if (names.length > 0) refuseOthers(names, Object.keys(rules))
+export function refuseEmptyFilters(filter: object, names: readonly string[]): void {
+  for (const name of names) {
+    const value: unknown = Reflect.get(filter, name)
+    if (name in filter && (value == null || (name === 'states' && Array.isArray(value) && value.length === 0)))
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        `the filter ${name} is ${value == null ? value : 'empty'}; give it a value, or leave the field out to select regardless of ${name}`,
+      )
+  }
 }
 
 /**
@@ -203,11 +191,8 @@ export function group<Options>(rules: RulesOf<Options>): OptionRule {
   return { expected: 'an object', accepts: () => true, rules: optionRules(rules) }
 }
 
-/**
- * Accepts true and false, and 1 and 0, which command lines give. Other values count as true or false by the rules of
- * JavaScript.
- */
-export const flag: OptionRule = { ...oneOf(true, false, 1, 0), meaning: (value) => [Boolean(value)] }
+/** Accepts true and false, and 1 and 0, which command lines give. */
+export const flag: OptionRule = oneOf(true, false, 1, 0)
 
 /** Accepts everything: the value is checked where it is used. */
 export const unchecked: OptionRule = { expected: 'anything', accepts: () => true }
@@ -218,13 +203,10 @@ export const textOrBytes: OptionRule = {
   accepts: (value) => (typeof value === 'string' ? isUnicode(value) : value instanceof Uint8Array),
 }
 
-/**
- * Accepts milliseconds above 0 and Infinity. A numeric string is converted, and any other value means the default.
- */
+/** Accepts milliseconds above 0 and Infinity. */
 export const duration: OptionRule = {
   expected: 'milliseconds above 0, or Infinity',
   accepts: (value) => typeof value === 'number' && value > 0,
-  meaning: (value) => [typeof value === 'string' && Number(value) > 0 ? Number(value) : undefined],
 }
 
 /** Accepts a Date, and milliseconds since 1970. */
@@ -264,54 +246,11 @@ const { options: reported, losses, misfits } = warnedNames
 const REPORTED_MAX = 1000
 const LOSSES_MAX = 50
 
-/** A program may use data as names, so these warnings must not use up the others' room. */
-const unknownNames = new Set<string>()
-const UNKNOWN_NAMES_MAX = 100
-
-function noteUnknown(where: string, name: string, rules: OptionRules): void {
-  // Checks each name only once, because a program usually passes the same names with every message.
-  if (unknownNames.has(name) || unknownNames.size >= UNKNOWN_NAMES_MAX) return
-  unknownNames.add(name)
-  const advice = suggestionFor(name, Object.keys(rules), where) ?? FOREIGN_OPTIONS.get(name)
-  const option = `${where}${describe(name).slice(1, -1)}`
-  warn(
-    `there is no option ${option}, and it is ignored; ${advice ?? `remove it from ${callByRules.get(rules) ?? 'the call'}`}`,
-  )
-}
-
-/** Warns once for each call about an option that belongs to another call, or into an option of this one. */
-function noteMisplaced(where: string, name: string, rules: OptionRules): void {
-  const call = where.slice(0, -1) || (callByRules.get(rules) ?? 'this call')
-  if (reported.has(`${call} ${name}`)) return
-  const outer = Object.keys(rules).find((each) => rules[each]!.rules?.[name] !== undefined)
-  const calls = callsByName.get(name)!
-  if (outer !== undefined) warnOfIgnoredName(call, name, `write ${outer}: { ${name} }`)
-  else if (calls.length > 0) warnOfIgnoredName(call, name, `it is an option of ${calls.toSorted().join(', ')}`)
-  else noteUnknown(where, name, rules)
-}
-
-/** Warns once about each of `names` among the options of a call that ignores it. */
-export function warnOfIgnored(call: string, options: object, names: readonly string[], advice: string): void {
-  for (const name of names)
-    if ((options as Record<string, unknown>)[name] != null) warnOfIgnoredName(call, name, advice)
-}
-
-function warnOfIgnoredName(call: string, name: string, advice: string): void {
-  warnOnce(`${call} ${name}`, `${call} ignores the option ${name}; ${advice}`)
-}
-
 /** Emits a process warning, unless there was one with this `name` before. */
 export function warnOnce(name: string, message: string): void {
   if (reported.has(name) || reported.size >= REPORTED_MAX) return
   reported.add(name)
   warn(message)
-}
-
-/** Returns a time in ms since 1970 unchanged, and warns once for each name if it seems to be in seconds. */
-export function warnOfSeconds(name: string, ms: number): number {
-  const warning = secondsWarning(name, ms)
-  if (warning !== undefined) warnOnce(`${name} in seconds`, warning)
-  return ms
 }
 
 /** Warns once for each field that is sent without its data. All items of an array count as one. */
@@ -323,16 +262,6 @@ export function warnOfLoss(message: string): void {
 /** Warns once for each queue or topic whose payloads will not fit its schema when they arrive. */
 export function warnOfMisfit(name: string, messageOf: () => string): void {
   if (misfits.size < LOSSES_MAX && !misfits.has(name) && misfits.add(name)) warn(messageOf())
-}
-
-/** Warns once for each of these fields that is `undefined` in the filter of a call that removes. */
-export function warnOfUndefined(call: string, filter: object, names: readonly string[]): void {
-  for (const [name, value] of Object.entries(filter))
-    if (value === undefined && names.includes(name))
-      warnOnce(
-        `${call} without ${name}`,
-        `${call} got ${name}: undefined, and so removes regardless of ${name}; check the value first, or leave the field out`,
-      )
 }
 
 /** Emits a process warning. */

@@ -1,11 +1,11 @@
 import {
+  checkTimeUnit,
   DEDUPE_ID_LENGTH_MAX,
   DEDUPE_MS_MAX,
   type Headers,
   isUnicode,
   JOB_HEADER,
   offset,
-  RECORD_HEADERS_MAX,
   type StartPosition,
   SUBSCRIPTION_NAME_BYTES_MAX,
   shown,
@@ -27,7 +27,6 @@ import {
   textOrBytes,
   time,
   unchecked,
-  warnOfSeconds,
 } from './option-rules.js'
 
 /** Options of `publish`, and of `publishAll` for all its messages. */
@@ -161,18 +160,11 @@ const CREDIT_MAX = 0x7fff_ffff
 const headers: OptionRule = {
   expected: 'an object of text and bytes',
   accepts: isRecord,
-  meaning: (value) => (Object(value).length > RECORD_HEADERS_MAX ? undefined : [{ ...Object(value) }]),
-}
-
-/** Views an ArrayBuffer, or another kind of view, as a Uint8Array without copying. */
-function bytesBehind(value: unknown): readonly [unknown] | undefined {
-  if (ArrayBuffer.isView(value)) return [new Uint8Array(value.buffer, value.byteOffset, value.byteLength)]
-  return value instanceof ArrayBuffer ? [new Uint8Array(value)] : undefined
 }
 
 const publishRules: RulesOf<PublishOptions> = {
   qos: oneOf(0, 1, 2),
-  key: { ...textOrBytes, meaning: bytesBehind },
+  key: textOrBytes,
   retain: flag,
   headers,
   ttlMs: integer(1, Number.MAX_SAFE_INTEGER),
@@ -216,7 +208,7 @@ export const SUBSCRIBE_RULES: RulesOf<SubscribeOptions> = optionRules<SubscribeO
           ('offset' in value ? value.offset != null : 'time' in value && value.time !== undefined)),
     },
     retained: flag,
-    ack: { ...oneOf('manual', 'auto'), meaning: () => ['manual'] },
+    ack: oneOf('manual', 'auto'),
     prefetch: group<NonNullable<SubscribeOptions['prefetch']>>({
       messages: integer(1, CREDIT_MAX),
       bytes: integer(1, CREDIT_MAX),
@@ -225,7 +217,6 @@ export const SUBSCRIBE_RULES: RulesOf<SubscribeOptions> = optionRules<SubscribeO
     parseJson: {
       expected: "true, false or 'always'",
       accepts: (value) => value === 'always' || flag.accepts(value),
-      meaning: (value) => [Boolean(value)],
     },
     signal: abortSignal,
   },
@@ -246,7 +237,10 @@ export function startPosition(from: SubscribeFrom): StartPosition {
   checkOptions(from, 'offset' in from ? offsetRules : timeRules, 'from.')
   return 'offset' in from
     ? { kind: 'offset', offset: offset(from.offset) }
-    : { kind: 'time', timeMs: warnOfSeconds('from.time', Number(from.time)) }
+    : {
+        kind: 'time',
+        timeMs: checkTimeUnit('from.time', Number(from.time)),
+      }
 }
 
 /**

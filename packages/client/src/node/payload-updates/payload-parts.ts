@@ -74,7 +74,7 @@ export function fieldOf(value: unknown, name: string | number): unknown {
 
 /** A key under which equal values meet in a map. */
 export function keyOf(value: unknown): string {
-  return Buffer.from(packValue(value ?? null)).toString('latin1')
+  return Buffer.from(packValue(value ?? null, { allowsLoss: true })).toString('latin1')
 }
 
 function traceableNames({ input, output }: Parsed): (string | number)[] {

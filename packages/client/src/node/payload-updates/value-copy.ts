@@ -47,7 +47,7 @@ export class ValueCopy {
         return new Map(Array.from(value as Map<unknown, unknown>, ([key, item]) => [key, this.#copy(item, depth)]))
       default:
         // In a list, because some instances are refused only as a whole value.
-        return (unpackValue(packValue([value])) as unknown[])[0]
+        return (unpackValue(packValue([value], { allowsLoss: true })) as unknown[])[0]
     }
   }
 }
@@ -60,7 +60,7 @@ export function isPublishedByField(value: object): boolean {
 
 /** A value as it comes off the wire. Top-level fields that cannot be published are left out. */
 export function snapshotOf(value: unknown): unknown {
-  return asFarAsPossible(value, (part) => unpackValue(packValue(part)))
+  return asFarAsPossible(value, (part) => unpackValue(packValue(part, { allowsLoss: true })))
 }
 
 /** Converts the whole value, or else those of its fields for which `convert` does not throw. */

@@ -2,7 +2,7 @@ import type { GomqError, Offset } from '@gomq/protocol'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { Waiter } from '../../session/waiter.js'
 import { abortError, onAbort } from '../abort.js'
-import { refuse, warnOnce } from '../options/option-rules.js'
+import { refuse } from '../options/option-rules.js'
 
 /** Where `publishAll` takes its messages from: an array, a generator, or any other sync or async iterable. */
 export type PublishSource<T> = Iterable<T> | AsyncIterable<T>
@@ -11,11 +11,6 @@ export type PublishSource<T> = Iterable<T> | AsyncIterable<T>
 export interface PublishAllOptions {
   /** Aborts the call with ABORTED. Messages already taken from the source may still be stored. */
   readonly signal?: AbortSignal
-  /**
-   * Says that `deliverAt` in the messages is meant as a delay, which turns off a warning. Rows of a database may have a
-   * column with that name.
-   */
-  readonly hasDelays?: boolean
 }
 
 /** What `publishAll` resolves with. */
@@ -125,14 +120,6 @@ export async function publishAll<T>(
     const bufferSpace = failure === undefined ? port.bufferSpace() : undefined
     return bufferSpace && unlessFailed(bufferSpace)
   }
-}
-
-/** Called for a message with `deliverAt`. */
-export function warnOfDeliverAt(): void {
-  warnOnce(
-    'publishAll deliverAt',
-    'publishAll holds messages with a field deliverAt back until that time; if you mean that, pass { hasDelays: true }, and if not, rename the field',
-  )
 }
 
 function isIterable(values: object): boolean {

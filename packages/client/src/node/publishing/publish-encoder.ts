@@ -2,6 +2,7 @@ import {
   Attribute,
   CONTENT_TYPE_HEADER,
   checkHeaderCount,
+  checkTimeUnit,
   dedupeFor,
   delayedTopicOf,
   delayFor,
@@ -22,7 +23,7 @@ import {
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'
-import { checkOptions, refuse, warnOfLoss, warnOfSeconds } from '../options/option-rules.js'
+import { checkOptions, refuse } from '../options/option-rules.js'
 import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options/options.js'
 
 /** Longer timeouts are shortened to this: 30,000 years. So sums of times stay exact. */
@@ -90,8 +91,8 @@ export class PublishEncoder {
     const dedupe = dedupeFor(nouns, options)
     if (dedupe !== undefined && options.qos === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message with a dedupeId must be stored; give it QoS 1 or 2')
-    const encoded = encodeValue(value, headers, this.messageBytesMax, warnOfLoss)
-    if (typeof options.timestamp === 'number') warnOfSeconds('timestamp', options.timestamp)
+    const encoded = encodeValue(value, headers, this.messageBytesMax)
+    if (typeof options.timestamp === 'number') checkTimeUnit('timestamp', options.timestamp)
     const request = {
       topic,
       attributes:

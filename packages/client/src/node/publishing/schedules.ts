@@ -28,9 +28,8 @@ import {
   optionRules,
   optionsObject,
   type RulesOf,
-  refuseUnknown,
+  refuseNames,
   unchecked,
-  warnOfIgnored,
   warnOnce,
 } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
@@ -185,9 +184,7 @@ export class Schedules {
     given: ScheduledMessageOptions,
   ): Promise<Schedule> {
     validateScheduleName(name)
-    // BullMQ's name. A call warns once of each option, so this replaces the general warning below.
-    warnOfIgnored(TIMES_CALL, optionsObject(when), ['limit'], 'write maxRuns to limit the number of runs')
-    refuseUnknown(optionsObject(when), SCHEDULE_RULES)
+    refuseNames(TIMES_CALL, optionsObject(when), ['limit'], 'write maxRuns to limit the number of runs')
     const checked = checkOptions(when, SCHEDULE_RULES)
     const msOf = (name: 'startAt' | 'endAt') => (checked[name] == null ? null : timeOf(name, checked[name]))
     // The options may be inherited, or getters of a class.
@@ -195,7 +192,7 @@ export class Schedules {
     const settings: ScheduleSettingsPart = { ...said, startAt: msOf('startAt'), endAt: msOf('endAt') }
     const { version } = completeScheduleSettings(settings)
     const options = checkOptions(given, MESSAGE_RULES)
-    warnOfIgnored(
+    refuseNames(
       'schedule',
       options,
       ['dedupeId'],

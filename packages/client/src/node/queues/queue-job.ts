@@ -18,7 +18,7 @@ import { packCheckpoint, packResult, unpacked } from '../jobs/job-results.js'
 import { printAs } from '../jobs/printing.js'
 import { type SuspendOptions, type SuspendWithChildren, splitChildren, suspensionOf } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
-import { isRecord, refuse, warnOfLoss } from '../options/option-rules.js'
+import { isRecord, refuse } from '../options/option-rules.js'
 import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/updated-payload.js'
 import { type Objects, type Origin, objectsIn, ValueHistory } from '../payload-updates/value-history.js'
 import { silent } from '../subscribing/silent.js'
@@ -295,7 +295,7 @@ export function messageClassOf(topic: string): typeof GroupMessage {
 }
 
 function updateTo(payload: unknown): JobUpdate {
-  const { value } = jobUpdateOf(encodeValue(payload, null, MESSAGE_BYTES_LIMIT, warnOfLoss), {}, undefined)
+  const { value } = jobUpdateOf(encodeValue(payload, null, MESSAGE_BYTES_LIMIT), {}, undefined)
   // The bytes may be the program's own, or a view of a large buffer.
   return { value: { ...value!, bytes: new Uint8Array(value!.bytes) }, delay: null, priority: null }
 }

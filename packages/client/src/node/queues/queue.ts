@@ -84,17 +84,22 @@ const SCHEDULED_NAMES = [...JOB_TRAIT_NAMES, 'key', 'headers', 'ttlMs']
  */
 export class Queue<Value = unknown, Result = unknown, Input = Value> {
   static {
-    checkExtraOptions('queue', Queue.prototype, {
-      addAll: null,
-      job: null,
-      find: null,
-      isPaused: null,
-      workers: null,
-      pause: null,
-      resume: null,
-      unpin: () => undefined,
-      delete: () => undefined,
-    })
+    checkExtraOptions(
+      'queue',
+      Queue.prototype,
+      {
+        addAll: null,
+        job: null,
+        find: null,
+        isPaused: null,
+        workers: null,
+        pause: null,
+        resume: null,
+        unpin: () => undefined,
+        delete: () => undefined,
+      },
+      ['job', 'find'],
+    )
   }
 
   /** The name that was passed to `client.queue`. */

@@ -7,7 +7,6 @@ import type { GroupMessageOwner, HeldState } from '../groups/group-message-owner
 import { diesOfRefusal } from '../groups/refused-saves.js'
 import { handlerThread } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
-import { warnOfLoss } from '../options/option-rules.js'
 import { messageClassOf, QueueJob } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
@@ -59,7 +58,7 @@ function withOwnBuffer(result: PackedResult | undefined): PackedResult | undefin
 
 /** The value as it will be stored. A copy for another thread would lose its `toJSON`. */
 function plainValue(value: unknown): unknown {
-  return typeof value === 'object' ? unpackValue(packValue(value, { onLoss: warnOfLoss }).slice()) : value
+  return typeof value === 'object' ? unpackValue(packValue(value).slice()) : value
 }
 
 function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Order): Work {

@@ -4,16 +4,7 @@ import type { GroupMessage } from '../groups/group-message.js'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
 import * as internal from '../member-keys.js'
-import {
-  callback,
-  checkOptions,
-  isRecord,
-  oneOf,
-  optionRules,
-  optionsObject,
-  refuse,
-  warnOnce,
-} from '../options/option-rules.js'
+import { callback, checkOptions, isRecord, oneOf, optionRules, optionsObject, refuse } from '../options/option-rules.js'
 import type { PublishOptions, SubscribeOptions } from '../options/options.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publishing/schedules.js'
 import type { Message } from '../subscribing/message.js'
@@ -103,8 +94,7 @@ export class TypedTopic<S extends StandardSchema> {
     this.schema = schema
     this.#port = port
     this.#order = order
-    if (typeof options === 'string')
-      warnOnce('text as options of topic', "mq.topic ignores a text as its options; write { payload: 'bytes' }")
+    if (typeof options === 'string') refuse('the last argument', options, "options such as { payload: 'bytes' }")
     this.#payload = isRecord(options) ? (checkOptions(options!, TOPIC_RULES).payload ?? undefined) : undefined
   }
 

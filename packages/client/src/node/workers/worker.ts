@@ -249,7 +249,8 @@ export class Worker<T = unknown> {
   async close(options: CloseOptions = {}): Promise<void> {
     const { timeoutMs } = checkOptions(options, CLOSE_RULES)
     this.#closing.begin()
-    if (typeof timeoutMs === 'number' && timeoutMs !== Number.POSITIVE_INFINITY) this.#closing.interruptAfter(timeoutMs)
+    if (typeof timeoutMs === 'number' && timeoutMs !== Number.POSITIVE_INFINITY)
+      this.#closing.interruptAfter(Math.max(0, timeoutMs))
     await this.done
   }
 

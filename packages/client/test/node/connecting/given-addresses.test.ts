@@ -21,7 +21,6 @@ test.each<[string | string[], string[]]>([
   ['ann:12,y@a:1', ['12,y a:1']],
   ['ann:x,y:z@a:1', ['x,y:z a:1']],
   ['ann:p@ss,w:d@a:1', ['p@ss,w:d a:1']],
-  ['gomq://a:1/?tags=x,y', ['a:1']],
 ])('%j names %j', (urls, expected) => {
   const shown = addressesOf('connect', urls, {}, parseAddress).map(({ isTls, credentials, host, port }) =>
     [isTls && 'tls', credentials?.password, `${host}:${port}`].filter(Boolean).join(' '),

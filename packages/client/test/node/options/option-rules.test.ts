@@ -1,4 +1,5 @@
-import { expect, test, vi } from 'vitest'
+import { runInNewContext } from 'node:vm'
+import { expect, test } from 'vitest'
 import {
   checkOptions,
   closest,
@@ -7,7 +8,7 @@ import {
   group,
   integer,
   optionRules,
-  refuseUnknown,
+  refuseEmptyFilters,
   text,
   time,
 } from '../../../src/node/options/option-rules.js'
@@ -41,45 +42,20 @@ test.each<[unknown]>([
   expect(checkOptions(options, rules)).toBe(options)
 })
 
-test('values that released clients accepted are accepted, and a probable mistake is reported once', () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  const calls: [unknown, unknown][] = [
-    [
-      { form: 'x', from: 'y' },
-      { form: 'x', from: 'y' },
-    ],
-    [{ customer_id: 1 }, { customer_id: 1 }],
-    [
-      { retain: 'true', from: 'x', other: 1 },
-      { retain: true, from: 'x' },
-    ],
-    [{ waitMs: '5000' }, { waitMs: 5000 }],
-    [
-      { waitMs: 0, from: 'x' },
-      { waitMs: undefined, from: 'x' },
-    ],
-    [{ sizes: false }, { sizes: {} }],
-    [5, {}],
-  ]
-  for (let round = 0; round < 2; round++)
-    for (const [given, counts] of calls) expect(checkOptions(given, rules)).toEqual(counts)
-  expect(warn.mock.calls.map(([message]) => message)).toEqual([
-    'there is no option form, and it is ignored; did you mean from?',
-    'there is no option customer_id, and it is ignored; remove it from the call',
-    'retain is "true"; expected true, false, 1 or 0; it counts as true',
-    'there is no option other, and it is ignored; remove it from the call',
-    'waitMs is "5000"; expected milliseconds above 0, or Infinity; it counts as 5000',
-    'sizes is false and is ignored; expected an object of options',
-    'the last argument is 5 and is ignored; expected an object of options',
-  ])
-  warn.mockRestore()
-})
-
 test.each<[unknown, string]>([
   [{ from: 5 }, 'from is 5; expected text of at most 5 bytes'],
   [{ from: '\ud800' }, 'from is'],
   [{ sizes: { messages: Number.NaN } }, 'sizes.messages is NaN; expected an integer from 1 to 9'],
   [{ at: '2026-01-01' }, 'at is "2026-01-01"; expected milliseconds since 1970 or a Date'],
+  [{ form: 'x' }, 'this call has no option "form"; did you mean from?'],
+  [{ customer_id: 1 }, 'no option "customer_id"; it has from, sizes, retain'],
+  [{ messages: 1 }, 'no option "messages"; write sizes: { messages }'],
+  [{ sizes: { message: 1 } }, 'sizes has no option "message"; did you mean sizes.messages?'],
+  [{ retain: 'false' }, 'retain is "false"; expected true, false, 1 or 0'],
+  [{ waitMs: '5000' }, 'waitMs is "5000"; expected milliseconds above 0'],
+  [{ waitMs: 0 }, 'waitMs is 0'],
+  [{ sizes: false }, 'sizes is false; expected an object of options'],
+  [5, 'the last argument is 5; expected an object of options'],
   [null, 'the last argument is null; expected an object of options'],
 ])('%j is refused', (options, message) => {
   expect(() => checkOptions(options, rules)).toThrow(refusal(message))
@@ -109,16 +85,8 @@ test('a name is close to another if one or two letters differ', () => {
   ]).toEqual(['retain', undefined, undefined, undefined, 'delayMs'])
 })
 
-test('an option of another queue is ignored with advice', () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  checkOptions({ retryLimit: 3 }, rules)
-  expect(warn.mock.calls.map(([message]) => message)).toEqual([
-    'there is no option retryLimit, and it is ignored; give maxAttempts to the worker, or to one job of mq.queue',
-  ])
-  warn.mockRestore()
-})
-
 test.each([
+  ['retryLimit', 'give maxAttempts'],
   ['limiter', 'give rate:'],
   ['lifo', 'priorities'],
   ['removeChildren', 'children: true'],
@@ -126,37 +94,25 @@ test.each([
   ['removeOnFail', 'keep: { dead'],
   ['opts', 'into the message itself'],
 ])("BullMQ's %s gets the advice '%s'", (name, advice) => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  checkOptions({ [name]: {} }, rules)
-  expect(warn.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining(advice)])
-  warn.mockRestore()
+  expect(() => checkOptions({ [name]: {} }, rules)).toThrow(refusal(advice))
 })
 
-test('an option of another call is left out, with one warning for each call that says where it belongs', () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+test('an option of another call is refused, and the error says where it belongs', () => {
   const paint = optionRules<{ colour?: string }>({ colour: text(5) }, 'paint')
-  const wash = optionRules<{ soap?: string }>({ soap: text(5) }, 'wash')
-  const dry = optionRules<object>({}, 'dry', ['soap'])
-  for (let round = 0; round < 2; round++) {
-    const both = { colour: 'red', soap: 'mild' }
-    expect([paint, wash, dry].map((each) => checkOptions(both, each))).toEqual([
-      { colour: 'red' },
-      { soap: 'mild' },
-      { soap: 'mild' },
-    ])
-    checkOptions({ messages: 1 }, rules)
-  }
-  expect(warn.mock.calls.map(([message]) => message)).toEqual([
-    'paint ignores the option soap; it is an option of wash',
-    'wash ignores the option colour; it is an option of paint',
-    'dry ignores the option colour; it is an option of paint',
-    'this call ignores the option messages; write sizes: { messages }',
-  ])
-  warn.mockRestore()
+  optionRules<{ soap?: string }>({ soap: text(5) }, 'wash')
+  expect(() => checkOptions({ soap: 'mild' }, paint)).toThrow('paint has no option "soap"; it is an option of wash')
+  checkOptions({ soap: 'mild' }, optionRules<object>({}, 'dry', ['soap']))
 })
 
-test('a new method refuses an unknown option', () => {
-  expect(() => refuseUnknown({ wait: 5 }, rules)).toThrow('there is no option wait; did you mean waitMs?')
-  expect(() => refuseUnknown({ tz: 'x' }, rules)).toThrow('there is no option tz; there are from, sizes, retain')
-  refuseUnknown({ waitMs: 5 }, rules)
+test('the names in a plain object of another realm are checked', () => {
+  expect(() => checkOptions(runInNewContext('({ form: 1 })'), rules)).toThrow(refusal('no option "form"'))
+})
+
+test('a filter without a value is refused, also if it is a getter of a class', () => {
+  class Filter {
+    get tenant() {
+      return undefined
+    }
+  }
+  expect(() => refuseEmptyFilters(new Filter(), ['kind', 'tenant'])).toThrow(refusal('the filter tenant is undefined'))
 })

@@ -1,5 +1,5 @@
 import { type Epoch, GomqError, type Offset } from '@gomq/protocol'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { publishAll } from '../../../src/node/publishing/publish-all.js'
 import type { PublishAck } from '../../../src/session/publishing/publish-batch.js'
 import type { Waiter } from '../../../src/session/waiter.js'
@@ -80,14 +80,11 @@ test('publishAll reports each time that it has waited for the source or the buff
   expect(await waits(source(), () => undefined)).toBe(3)
 })
 
-test('an option of publish that is given for all messages is ignored, with one warning', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  onTestFinished(() => warn.mockRestore())
+test('an option of publish that is given for all messages is refused', async () => {
   const { server, mq } = await loopbackClient()
   const options = { delayMs: 60_000, signal: new AbortController().signal }
-  for (let i = 0; i < 2; i++) await mq.publishAll([{ topic: 't', value: i }], options)
-  expect(server.batches('t')).toHaveLength(2)
-  expect(warn.mock.calls).toEqual([
-    ['publishAll(messages, options) ignores the option delayMs; put it into each message', 'GomqWarning'],
-  ])
+  await expect(mq.publishAll([{ topic: 't', value: 1 }], options)).rejects.toThrow(
+    '"delayMs"; put it into each message',
+  )
+  expect(server.batches('t')).toEqual([])
 })

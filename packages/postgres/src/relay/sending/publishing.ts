@@ -77,6 +77,10 @@ function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row,
   const { id, topic, value, options: given, job, settings = null, isCancelled = row.isCancelled } = entry as Sending
   const options = {
     ...given,
+    // Rows of releases before 0.13.0 may have a time in seconds, or flags as text. The client would refuse them.
+    ...(given.timestamp !== undefined && { timestamp: new Date(given.timestamp) }),
+    ...(given.retain !== undefined && { retain: Boolean(given.retain) }),
+    ...(given.replace !== undefined && { replace: Boolean(given.replace) }),
     ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: id, dedupeMs }),
     ...(given.delayMs ? { delayMs: Math.max(1, given.delayMs - Math.max(0, Math.floor(readMs - createdMs))) } : {}),
     ...(given.after && { after: childrenAtBroker(entry as Sending, outcomes.earlierJobs) }),

@@ -7,8 +7,8 @@ import type { RequestMemory } from './request-memory.js'
 
 /**
  * Accepts only JSON bodies. There is a size limit for each body, and one for all bodies together. A body must be valid
- * UTF-8, and must not have keys such as `__proto__`, which could change a prototype. An integer that a double cannot
- * represent exactly becomes a bigint. With the field `exactIntegers`, so does each integer beyond 2^53.
+ * UTF-8, and must not have keys such as `__proto__`, which could change a prototype. An integer beyond 2^53
+ * becomes a bigint.
  *
  * @param bytesMax  largest body
  */
@@ -29,7 +29,7 @@ export function takeJsonBodies(server: FastifyInstance, bytesMax: number, held: 
             const allowsOverflow = request.routeOptions.url === OPERATIONS.settleMessages.path
             done(
               null,
-              parseJson(text, () => value, Object(value).exactIntegers !== true, allowsOverflow),
+              parseJson(text, () => value, allowsOverflow),
             )
           } catch (refusal) {
             done(GomqError.from(refusal))

@@ -3,18 +3,19 @@ import { against, useCleanEnvironment } from '../harness/run.js'
 
 useCleanEnvironment()
 
-test.each(['groups purge g --topic a', '-t a groups discard g'])('%s is refused, and asks nothing', async (line) => {
+test.each([
+  ['groups purge g --topic a', '--topic'],
+  ['-t a groups seek g new', '--topic'],
+  ['jobs cancel --queue q --state queued -t a', '--topic'],
+  ['sub -t a --retain', '--retain'],
+  ['jobs add --queue q 1 --qos 2', '--qos'],
+  ['clients --client-id a', '--client-id'],
+  ['groups --no-clean-session', '--clean-session'],
+])('%s is refused, and asks nothing', async (line, flag) => {
   const { exitCode, stderr, requests } = await against(line, [])
   expect(exitCode).not.toBe(0)
-  expect(stderr).toContain('takes no --topic')
+  expect(stderr).toContain(`takes no ${flag}`)
   expect(requests).toEqual([])
-})
-
-test('another command that ignores --topic warns, also with --quiet, and runs', async () => {
-  expect(await against('--quiet groups redrive g --topic a', [{ redriven: 2 }])).toMatchObject({
-    exitCode: 0,
-    stderr: 'gomqctl: groups redrive ignores --topic, and runs as it would without it\n',
-  })
 })
 
 test('a topic from the environment is meant for other commands', async () => {
@@ -22,8 +23,8 @@ test('a topic from the environment is meant for other commands', async () => {
   expect(await against('--quiet groups discard g', [{ discarded: 2 }])).toMatchObject({ exitCode: 0, stderr: '' })
 })
 
-test('a command that uses --topic does not warn', async () => {
+test('a command that uses --topic runs', async () => {
   const { stderr, requests } = await against('search x --topic a', [])
   expect(requests).not.toEqual([])
-  expect(stderr).not.toContain('ignores')
+  expect(stderr).not.toContain('takes no')
 })
