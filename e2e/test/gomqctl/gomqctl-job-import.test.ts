@@ -424,7 +424,7 @@ test('an import creates the schedules that the broker lacks, with the runs that 
     { name: 'reminders#known' },
   ])
   const seen: unknown[] = []
-  other.queue('reminders').work(({ value, key, headers }) => void seen.push([value, key, headers['trace']]))
+  other.queue('reminders').work(({ value, key, headers }) => void seen.push([value, key, headers?.['trace']]))
   for (const name of ['ann', 'known']) await other.queue('reminders').schedules.run(name)
   await expect
     .poll(() => seen)
