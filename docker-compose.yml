@@ -40,6 +40,8 @@ services:
     environment:
       # Other containers reach HTTP under this name.
       GOMQ_HTTP_HOSTS: gomq
+      # No login. Before you publish the ports beyond loopback, replace this with GOMQ_ADMIN_PASSWORD_FILE.
+      GOMQ_INSECURE: "true"
     ports:
       # Loopback of the host only: clients need not authenticate.
       - 127.0.0.1:9000:9000
@@ -78,6 +80,7 @@ services:
     <<: *member
     environment:
       GOMQ_ETCD: http://etcd:2379
+      GOMQ_INSECURE: "true"
       GOMQ_CLUSTER: demo
       GOMQ_NODE_ID: b1
       GOMQ_REPLICATION: 0.0.0.0:9100
@@ -103,6 +106,7 @@ services:
     <<: *member
     environment:
       GOMQ_ETCD: http://etcd:2379
+      GOMQ_INSECURE: "true"
       GOMQ_CLUSTER: demo
       GOMQ_NODE_ID: b2
       GOMQ_REPLICATION: 0.0.0.0:9100
@@ -128,6 +132,7 @@ services:
     <<: *member
     environment:
       GOMQ_ETCD: http://etcd:2379
+      GOMQ_INSECURE: "true"
       GOMQ_CLUSTER: demo
       GOMQ_NODE_ID: b3
       GOMQ_REPLICATION: 0.0.0.0:9100
@@ -179,6 +184,7 @@ services:
       AWS_REGION: us-east-1
       GOMQ_ARCHIVE: s3://gomq/archive
       GOMQ_HTTP_HOSTS: gomq-archived
+      GOMQ_INSECURE: "true"
     ports:
       # Loopback of the host only: clients need not authenticate.
       - 127.0.0.1:9000:9000

@@ -18,15 +18,14 @@ COPY --from=build /gomq/apps/gomqctl/bin /gomqctl/bin
 RUN install -d -o node -g node /data
 RUN install -d -o node -g node /broker/node_modules/.cache/gomq /gomqctl/node_modules/.cache/gomq
 RUN ln -s /gomqctl/bin/gomqctl.js /usr/local/bin/gomqctl
-# A container has a network of its own, so that the broker must listen on all of its addresses for anybody to reach it. GOMQ_INSECURE lets
-# everybody in for as long as there are no users: add some, or publish the ports only where every client is trusted.
+# A container has its own network, so the broker must listen on all addresses. It starts only with users, or with GOMQ_INSECURE=true.
 ENV NODE_ENV=production \
     GOMQ_DATA_DIR=/data \
     GOMQ_TCP=0.0.0.0:9000 \
     GOMQ_HTTP=0.0.0.0:8000 \
     GOMQ_MQTT=0.0.0.0:1883 \
     GOMQ_READY_FILE=/tmp/gomq-ready \
-    GOMQ_INSECURE=true
+    GOMQ_REQUIRE_LOGIN=true
 USER node
 # One start fills the compile caches. Node.js reads only a cache of the same user.
 RUN set -e; gomqctl --version; data=$(mktemp -d); \

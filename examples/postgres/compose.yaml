@@ -10,6 +10,9 @@ services:
     build:
       context: ../..
       dockerfile: apps/broker/Dockerfile
+    environment:
+      # No login, so the port is published only on loopback.
+      GOMQ_INSECURE: "true"
     init: true
     # Longer than the broker's --shutdown-timeout-ms.
     stop_grace_period: 20s

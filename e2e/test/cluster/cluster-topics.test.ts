@@ -8,7 +8,7 @@ import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 skipWithoutEtcd()
 
 test('inboxes, failFast, the order of a key and copies per filter hold through a follower and a failover', async () => {
-  const args = ['--mqtt', '127.0.0.1:0', '--mqtt-copy-per-filter', 'on', '--cluster-secret', 's'.repeat(32)]
+  const args = ['--mqtt', '127.0.0.1:0', '--cluster-secret', 's'.repeat(32)]
   await using cluster = await ClusterProcesses.start({ args })
   const leader = await cluster.leader()
   const followers = cluster.others(leader)

@@ -96,7 +96,7 @@ test('Enter saves the settings of a queue, and a filter says Error once', async 
 
 test('a fleet without jobs sees its readers, retained values, charts and troubles', async () => {
   await using fleet = await BrokerProcess.start({ args: ['--mqtt', '127.0.0.1:0'] })
-  for (const line of ['-t lamps/state -q 1 pub --retain 1 lit', 'groups set meters readings'])
+  for (const line of ['-t lamps/state -q 1 pub --retain 1 lit', 'groups set meters readings --store-qos0 off'])
     await gomqctl(fleet, line.split(' '))
   await fleet.restart()
   const device = (clientId: string) => connectMqtt(fleet.mqttUrl, { clientId, reconnectPeriod: 0 })

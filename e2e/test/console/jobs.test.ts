@@ -383,7 +383,7 @@ test('a time narrows the counts, the list and its changes, and a search keeps to
 
 test('a group that misses QoS 0 gets the settings for devices, and its topics are compacted by topic', async () => {
   const { groups } = admin(broker.httpUrl)
-  await groups.set('meters', { filters: ['meters/+'] })
+  await groups.set('meters', { filters: ['meters/+'], storeQos0: false })
   await mq.publish('meters/a', 1, { qos: 0 })
   const page = await open('groups/meters')
   await see(page, /has missed .* with QoS 0. To get such messages/)

@@ -50,7 +50,7 @@ test('sessions and subscriptions show what the broker keeps for clients', async 
     clientId: 'reader',
     connected: false,
     subscriptions: 1,
-    expirySec: 604_800,
+    expirySec: 4_294_967_294,
   })
   expect(JSON.parse((await ask(['subscriptions', '--json'])).stdout)).toMatchObject({
     clientId: 'reader',

@@ -45,7 +45,7 @@ describe('gomqctl on a terminal', () => {
   })
 
   test('says when QoS 0 is stored, and says nothing if a message is stored or retained', async () => {
-    const hint = 'gomqctl: QoS 0: not stored unless a group of the topic has --store-qos0 on; --qos 1 stores it\n'
+    const hint = 'gomqctl: QoS 0: not stored unless a group reads the topic; --qos 1 stores it\n'
     expect((await onTerminal('-t', 'B', 'pub', 'x')).stderr).toBe(`${hint}1 message sent\n`)
     expect((await onTerminal('-t', 'B', '--quiet', 'pub', 'x')).stderr).toBe('')
     expect((await onTerminal('-t', 'B', '-r', '1', 'pub', 'x')).stderr).toBe('1 message sent\n')

@@ -24,7 +24,7 @@ async function mqttWorker(
   await client.subscribeAsync(`$share/${group}/${group}`, { qos: 2 })
 }
 
-test('an error in PUBACK discards a message, until the group asks for retries and dead letters', async () => {
+test('an error in PUBACK makes a dead letter, after retries if the group asks for them', async () => {
   await using mq = await connect(broker.url)
   const { groups } = admin(mq)
   await groups.set('fails', { filters: ['fails'], maxAttempts: 3, retry: { delaysMs: [0] } })
@@ -35,7 +35,8 @@ test('an error in PUBACK discards a message, until the group asks for retries an
     done(text === 'mends' && attempt === '2' ? 0 : 0x80)
   })
   await mq.publish('fails', 'dropped')
-  await expect.poll(() => groups.get('fails')).toMatchObject({ lag: 0, inWork: 0 })
+  await expect.poll(() => groups.get('fails')).toMatchObject({ lag: 0, inWork: 0, dead: 1 })
+  expect((await dead.next()).value!.text).toBe('dropped')
   await groups.set('fails', { mqttErrors: 'retry' })
   await mq.publish('fails', 'mends')
   await mq.publish('fails', 'broken')

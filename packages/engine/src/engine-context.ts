@@ -45,8 +45,8 @@ export interface EngineContext {
   isRemoved(topic: string, batch: Uint8Array): boolean
   /** Sends a packet to a connection. Does nothing if it has closed. @param record  must be stored first */
   send(connectionId: number, packet: EngineAnswer, record?: AwaitedRecord): void
-  /** Whether a group has the topic's QoS 0 messages stored. @internal */
-  storesQos0(topic: string): boolean
+  /** For how long the topic's QoS 0 messages are stored for groups; 0: not at all. */
+  qos0KeptMsOf(topic: string): number
   /** How many QoS 0 messages the group has missed under this leader, and when it missed the last. @internal */
   missedQos0(group: string): { readonly count: number; readonly atMs: number } | undefined
   /** Passes an unlogged batch to the groups of its topic. */

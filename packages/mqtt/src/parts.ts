@@ -10,8 +10,4 @@ export interface MqttParts {
   nowMs(): number
   /** Memory for the topics whose matching subscriptions are cached, of all clients. By default there is no limit. */
   readonly topicCacheBytes?: number
-  /** Whether a client gets a copy of a message for each subscription identifier. By default one copy lists them all. */
-  readonly copiesPerFilter?: boolean
-  /** Called once for each client that gets a message with several subscription identifiers. */
-  onIdentifierList?(clientId: string): void
 }

@@ -3,13 +3,12 @@ import { expect, test } from 'vitest'
 import { MqttBench } from './support/mqtt-bench.js'
 
 /** A kept session with the filters `a` and `#`, which have the identifiers 1 and 2. */
-async function overlapping(levels: readonly (0 | 1 | 2)[], copiesPerFilter = true) {
-  const warned: string[] = []
-  const bench = new MqttBench({}, { copiesPerFilter, onIdentifierList: (clientId) => warned.push(clientId) })
+async function overlapping(levels: readonly (0 | 1 | 2)[]) {
+  const bench = new MqttBench()
   const reader = await bench.connected5('r', KEPT)
   for (const [at, filter] of ['a', '#'].entries())
     await reader.subscribe(filter, { qos: levels[at]! }, { subscriptionIdentifier: at + 1 })
-  return { bench, reader, writer: await bench.connected5('w'), warned }
+  return { bench, reader, writer: await bench.connected5('w') }
 }
 
 /** The messages without packet ids, sorted. */
@@ -18,12 +17,11 @@ function copies(messages: string[]): string[] {
 }
 
 test.each([0, 1, 2] as const)('each identifier gets a copy with the QoS of its filter, at QoS %i', async (qos) => {
-  const { reader, writer, warned } = await overlapping([0, 2])
+  const { reader, writer } = await overlapping([0, 2])
   await reader.subscribe('a/#', { qos: 0 }, { subscriptionIdentifier: 1 })
   await reader.subscribe('+', { qos: 0 }, { subscriptionIdentifier: 2 })
   writer.say(message('a', 'x', { qos }))
   expect(copies(await reader.messages())).toEqual(['a x q0 1', `a x q${qos} 2`])
-  expect(warned).toEqual([])
 })
 
 test('a new filter gets a retained message that is in flight for others', async () => {
@@ -60,19 +58,6 @@ test.each([
   expect(await (await bench.connected5('r', KEPT)).messages()).toEqual([other.replace(' id', ' again id')])
 })
 
-test('by default one copy lists the identifiers, and that is reported once for each client', async () => {
-  const { bench, reader, writer, warned } = await overlapping([0, 0], false)
-  writer.say(message('b', 'x'))
-  expect([copies(await reader.messages()), warned]).toEqual([['b x q0 2'], []])
-  for (let i = 0; i < 2; i++) {
-    const again = await bench.connected5('r', KEPT)
-    await again.messages()
-    writer.say(message('a', 'x'))
-    expect(copies(await again.messages())).toEqual(['a x q0 [1,2]'])
-  }
-  expect(warned).toEqual(['r'])
-})
-
 test.each([1, 2] as const)('at QoS %i copies stay with their filters when these swap identifiers', async (qos) => {
   const { bench, reader, writer } = await overlapping([qos, qos])
   writer.say(message('a', 'x', { qos }))
@@ -84,19 +69,22 @@ test.each([1, 2] as const)('at QoS %i copies stay with their filters when these 
   expect((await (await bench.connected5('r', KEPT)).messages()).sort()).toEqual(swapped)
 })
 
-test('a resent message lists all its identifiers', async () => {
-  const { bench, reader, writer } = await overlapping([1, 1], false)
-  writer.say(message('a', 'x'))
-  await reader.next()
-  expect(copies(await (await bench.connected5('r', KEPT)).messages())).toEqual(['a x q1 again [1,2]'])
+test('a message that was in flight as one copy keeps its packet id when its filters get identifiers', async () => {
+  const { bench, reader, writer } = await overlapping([2, 2])
+  for (const filter of ['a', '#']) await reader.subscribe(filter, { qos: 2 })
+  writer.say(message('a', 'x', { qos: 2 }))
+  expect(await reader.messages()).toEqual(['a x q2 id 1'])
+  for (const filter of ['a', '#']) await reader.subscribe(filter, { qos: 2 }, { subscriptionIdentifier: 5 })
+  const again = await bench.connected5('r', KEPT)
+  expect(await again.messages()).toEqual(['a x q2 again id 1 subscriptionIdentifier=5'])
 })
 
 test('a new filter gets its own copy of a retained message, with its QoS, which is resent as retained', async () => {
-  const { bench, reader, writer } = await overlapping([2, 2], false)
+  const { bench, reader, writer } = await overlapping([2, 2])
   writer.say(message('a', 'x', { qos: 2, retain: true }))
-  await reader.next()
+  await reader.hear(2)
   await reader.subscribe('+', { qos: 1 }, { subscriptionIdentifier: 3 })
   expect(copies(await reader.messages())).toEqual(['a x q1 retained 3'])
   const again = await bench.connected5('r', KEPT)
-  expect(copies(await again.messages())).toEqual(['a x q1 retained again 3', 'a x q2 again [1,2]'])
+  expect(copies(await again.messages())).toEqual(['a x q1 retained again 3', 'a x q2 again 1', 'a x q2 again 2'])
 })

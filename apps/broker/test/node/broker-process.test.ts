@@ -62,6 +62,15 @@ test('an address that this machine does not have is refused with what to do', as
   })
 })
 
+test('with --require-login, a broker that other machines can reach starts only with users or --insecure', async () => {
+  const args = ['--tcp', '0.0.0.0:0', '--require-login']
+  await expect(startBroker(args)).rejects.toMatchObject({
+    code: 'CONFIG_INVALID',
+    message: expect.stringContaining('GOMQ_ADMIN_PASSWORD_FILE'),
+  })
+  await startBroker([...args, '--insecure'])
+})
+
 test('a directory that cannot be used is refused with what to do', async () => {
   const file = join(await temporaryDirectory(), 'file')
   await writeFile(file, '')

@@ -114,7 +114,7 @@ const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [
 ]
 
 function keptText({ closedAt, expirySec }: SessionInfo): string {
-  if (expirySec === 0xffff_ffff) return 'until it is deleted'
+  if (expirySec >= 0xffff_fffe) return 'without a time limit'
   if (closedAt !== null) return `until ${momentText(closedAt + 1000 * expirySec, brokerNowMs())}`
   return expirySec === 0 ? 'while it is connected' : `for ${spanText(expirySec)} after a disconnect`
 }

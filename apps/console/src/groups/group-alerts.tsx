@@ -8,7 +8,8 @@ import { messagesText, momentText } from '../words.js'
 
 /** What is wrong with a group, by the rules of the broker. */
 export function GroupAlerts({ group }: { readonly group: GroupInfo }): JSX.Element {
-  const { name, pausedUntil, missed, missedAt, missedQos0, storeQos0 } = group
+  const { name, pausedUntil, missed, missedAt, missedQos0 } = group
+  const storeQos0 = group.storeQos0 || group.qos0TtlMs !== undefined
   const troubles = usePolled(call('getTroubles', { group: name })).answer?.troubles ?? []
   return (
     <>

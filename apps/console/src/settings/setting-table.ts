@@ -89,7 +89,11 @@ const SETTINGS: Settings = {
   storeQos0: {
     title: 'Devices',
     hint: 'Workers get only stored messages.',
-    read: (fields, { storeQos0 }) => fields.choice('Store QoS 0', storeQos0 ? 'on' : 'off', ['off', 'on']) === 'on',
+    read: (fields, { storeQos0, qos0TtlMs }) => {
+      const byDefault = qos0TtlMs === undefined ? [] : ['for an hour']
+      const now = byDefault[0] ?? (storeQos0 ? 'on' : 'off')
+      return fields.choice('Store QoS 0', now, [...byDefault, 'off', 'on']) === 'on'
+    },
   },
   events: {
     title: 'Events',

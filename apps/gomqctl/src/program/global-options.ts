@@ -60,7 +60,7 @@ function connectionOptions(): readonly Option[] {
     new Option('--no-clean-session', 'the same as --clean-session 0; needs --client-id'),
     new Option(
       '--session-expiry <time>',
-      'how long the broker keeps the session: 3600s, 12h, 7d, never (default: 7d)',
+      'how long the broker keeps the session: 3600s, 12h, 7d, never (default: while it has room)',
     ).argParser(parseSessionExpiry),
     new Option(
       '--compression <how>',

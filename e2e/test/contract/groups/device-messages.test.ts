@@ -5,11 +5,11 @@ import { readAll } from '../../support/clients/read-all.js'
 import { collectWarnings } from '../../support/clients/warnings.js'
 import { embeddedBroker } from '../../support/processes/embedded-broker.js'
 
-test('a worker with storeQos0 gets QoS 0 messages of clients and of HTTP', async () => {
+test('a worker gets QoS 0 messages of clients and of HTTP', async () => {
   const broker = await embeddedBroker()
   await using mq = await connect(broker.url)
   const got: unknown[] = []
-  await mq.worker('meters/+', { group: 'g', storeQos0: true }, ({ value }) => void got.push(value)).ready
+  await mq.worker('meters/+', { group: 'g' }, ({ value }) => void got.push(value)).ready
   const body = JSON.stringify({ topic: 'meters/a', body: 'http', qos: 0 })
   await fetch(`${broker.httpUrl}/pub`, { method: 'POST', headers: { 'content-type': 'application/json' }, body })
   await mq.publish('meters/a', 'client', { qos: 0 })
@@ -19,6 +19,7 @@ test('a worker with storeQos0 gets QoS 0 messages of clients and of HTTP', async
 test('workers of groups and queues warn once of missed QoS 0 messages, unless they have declined them', async () => {
   await using mq = await connect((await embeddedBroker()).url)
   const warnings = collectWarnings()
+  await admin(mq).groups.set('unaware', { filters: ['meters'], storeQos0: false })
   await mq.worker('meters', { group: 'unaware' }, () => {}).ready
   await mq.worker('meters', { group: 'declining', storeQos0: false }, () => {}).ready
   await mq.queue('meters').work(() => {}).ready
@@ -26,7 +27,7 @@ test('workers of groups and queues warn once of missed QoS 0 messages, unless th
   await mq.publish('other', 'answered after the notices')
   expect(warnings.sort()).toEqual([
     expect.stringMatching(/the group "unaware" .* storeQos0: true/),
-    expect.stringMatching(/the queue "meters" .* storeQos0: true/),
+    expect.stringMatching(/the queue "meters" .* with a group/),
   ])
   expect(await admin(mq).groups.get('unaware')).toMatchObject({ missedQos0: 2, missedQos0At: expect.any(Number) })
 })

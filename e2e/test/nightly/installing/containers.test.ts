@@ -123,7 +123,9 @@ test.for([
   authority.issue('broker', { hosts: ['mq.test'] })
   chmodSync(authority.directory, 0o755)
   const mount = `--volume=${authority.directory}:/tls:ro`
-  const container = (await docker('create', '--health-interval=1s', mount, ...flags.split(' '), 'gomq')).trim()
+  const container = (
+    await docker('create', '--health-interval=1s', mount, '--env=GOMQ_INSECURE=true', ...flags.split(' '), 'gomq')
+  ).trim()
   onTestFinished(async () => void (await docker('rm', '--force', '--volumes', container)))
   for (let i = 0; i < 2; i++) {
     await docker('start', container)

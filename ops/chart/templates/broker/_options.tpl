@@ -6,7 +6,7 @@
   valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
 - name: GOMQ_NODE_ID
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
-# The image turns it on.
+# Images before 0.13.0 turn it on.
 - { name: GOMQ_INSECURE, value: "false" }
 - { name: GOMQ_USERS_FILE, value: /secrets/users.json }
 {{- $hosts := list }}

@@ -290,7 +290,7 @@ export const listSessions: Listing<ByClientId & { readonly absent?: boolean | un
       object<SessionInfo>({
         ...CLIENT_OWNER,
         connected: boolean(),
-        expirySec: count('Seconds that the session outlives its connection; 4294967295: until it is deleted.'),
+        expirySec: count('Seconds that the session outlives its connection; from 4294967294: no time limit.'),
         closedAt: nullable(
           count(
             "When the last connection ended, ms since 1970; null while connected. With a native durable subscription the broker's downtime is added.",

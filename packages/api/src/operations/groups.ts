@@ -40,6 +40,8 @@ export interface GroupInfo extends GroupSettings, Backlog {
   readonly missed?: number
   /** When that last happened. */
   readonly missedAt?: number
+  /** The time to live of the QoS 0 messages that are stored for it by default. Missing: `storeQos0` decides. */
+  readonly qos0TtlMs?: number
   /** Number of QoS 0 messages that it has missed under this leader, because they were not stored. Missing: none. */
   readonly missedQos0?: number
   /** When it last missed one. */
@@ -108,6 +110,7 @@ const GROUP = object<GroupInfo>({
   dead: count('Dead letters that can be redriven.'),
   missed: optional(count('Messages that a retention policy has removed before they were delivered. Missing: none.')),
   missedAt: optional(count('When that last happened, ms since 1970.')),
+  qos0TtlMs: optional(count('How long QoS 0 messages are stored for it by default. Missing: `storeQos0` decides.')),
   missedQos0: optional(count('QoS 0 messages missed under the current leader; see `storeQos0`. Missing: none.')),
   missedQos0At: optional(count('When it last missed one, ms since 1970.')),
   isAtRisk: optional(
@@ -276,7 +279,10 @@ export const setGroup: Operation<GroupChange, GroupInfo> = {
       ).schema,
       parse: validatePinNames,
     },
-    from: logPosition('Where a new group starts. Ignored if the group exists.', 'new'),
+    from: logPosition(
+      'Where a new group starts. In an existing group, `earliest` holds for the topics that are added.',
+      'new',
+    ),
   },
   example: '{"name": ..., "filters": [...]}',
   answer: { description: 'The group as it is now.', shape: GROUP },

@@ -138,9 +138,6 @@ export const PACKET_OVERHEAD_BYTES = 128
  */
 export const UNACKED_RANGES_MAX = 20_000
 
-/** Seconds for which the broker keeps the session of a client with an id, by default: 7 days. */
-export const SESSION_EXPIRY_SEC_DEFAULT: number = 7 * 24 * 60 * 60
-
 /** Largest will, in bytes. The first frame has a limit, and also needs space for credentials and names. */
 export const WILL_BYTES_MAX: number = 60 * 1024
 

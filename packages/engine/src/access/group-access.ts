@@ -10,6 +10,7 @@ import {
   queueOf,
   topicOf,
 } from '@gomq/protocol'
+import { hasDefault } from '../state/groups/group-defaults.js'
 import { type GroupHistory, type KnownGroup, withoutFormerFilters } from '../state/groups/group-history.js'
 import type { Group } from '../state/groups/groups.js'
 import type { Reader } from '../state/retention/retention-reasons.js'
@@ -88,12 +89,16 @@ export function mayWorkIn(principal: Principal, group: GuardedGroup): boolean {
 /** Checks the permission to join a group, and to take and settle its messages. @throws GomqError NOT_AUTHORIZED */
 export function checkWorksIn(principal: Principal, group: GuardedGroup): void {
   checkReadsGroup(principal, group)
-  if (isOpenTo(principal, group)) return
-  const queue = queueOf(group.name)
-  throw new GomqError(
+  if (!isOpenTo(principal, group)) throw notOwnerOf(group.name)
+}
+
+/** The error for a consumer that may read the topics of a group, but is not its owner. */
+export function notOwnerOf(name: string): GomqError {
+  const queue = queueOf(name)
+  return new GomqError(
     'NOT_AUTHORIZED',
     queue === undefined
-      ? `the group ${JSON.stringify(group.name)} has another owner; choose another name, or have it changed with gomqctl groups set --owner`
+      ? `the group ${JSON.stringify(name)} has another owner; choose another name, or have it changed with gomqctl groups set --owner, which also takes a role that several users share`
       : `to work on the queue ${JSON.stringify(queue)}, a user must also be allowed to publish to it, or be its owner; an administrator can set that with gomqctl queues set --owner`,
   )
 }
@@ -108,7 +113,8 @@ export function checkKeepsSettings(
   group: GuardedGroup & KnownGroup,
   wanted: GroupSettings,
 ): void {
-  if (isOwner(principal, group)) return
+  // Coming first gives a consumer no right to override a team.
+  if (hasDefault(group, 'owner') ? principal.mayManage(group.settings.filters) : isOwner(principal, group)) return
   const changed = group.history?.teamSettings?.find((name) =>
     differingSetting(group.settings, {
       [name]: wanted[name] ?? false,

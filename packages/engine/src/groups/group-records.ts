@@ -11,6 +11,7 @@ import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { changeBacklogs } from '../state/groups/group-backlogs.js'
+import { withDefaults } from '../state/groups/group-defaults.js'
 import type { KnownGroup } from '../state/groups/group-history.js'
 import type { GroupProgress } from '../state/groups/group-records.js'
 import { extraBytesOfGroup } from '../state/groups/groups.js'
@@ -234,7 +235,8 @@ export class GroupRecords {
     nowMs: number,
     onCommitted?: Reply<undefined>,
   ): void {
-    const { isPaused, history } = group
+    const { isPaused } = group
+    const history = withDefaults(name, group.history, given)
     const { jobPort } = this.#context
     const getsEvents = jobPort.of(name).rules.ownsMessages && given.events == null && jobPort.awaitsEvents(name)
     const settings = getsEvents ? { ...group.settings, events: true } : group.settings

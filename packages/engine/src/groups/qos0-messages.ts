@@ -1,5 +1,7 @@
 import { appendTimeMsOf, isOfQueue, ownerOfInbox, queueOf, recordCountOf, TopicCache } from '@gomq/protocol'
 import { TopicTrie } from '../delivery/topic-trie.js'
+import { QOS0_KEPT_MS } from '../limits.js'
+import { hasDefault } from '../state/groups/group-defaults.js'
 import type { Group } from '../state/groups/groups.js'
 import type { GroupCoordinator } from './group-coordinator.js'
 
@@ -13,6 +15,8 @@ interface Entry {
   /** For a queue: its name, which publishers may mistake for its topic. */
   readonly filters: readonly string[]
   readonly deadLetterTopic: string
+  /** See {@link qos0KeptMsOf}. */
+  readonly keptMs: number
   missed: number
   missedMs: number
 }
@@ -24,7 +28,7 @@ interface Entry {
 export class Qos0Messages {
   readonly #coordinatorOf: (name: string) => GroupCoordinator | undefined
   readonly #entries = new Map<string, Entry>()
-  /** Names of the groups with `storeQos0`. */
+  /** Names of the groups for which such messages are stored. */
   readonly #storing = new Set<string>()
   readonly #trie = new TopicTrie<Entry>()
   readonly #matches = new TopicCache<readonly Entry[]>(MATCHES_MAX)
@@ -33,10 +37,12 @@ export class Qos0Messages {
     this.#coordinatorOf = coordinatorOf
   }
 
-  /** Whether a group has the topic's QoS 0 messages stored. */
-  areStored(topic: string): boolean {
-    if (this.#storing.size === 0) return false
-    return this.#matching(topic).some(({ name }) => this.#storing.has(name)) && !isLiveOnly(topic)
+  /** For how long the topic's QoS 0 messages are stored: the longest {@link qos0KeptMsOf} of its groups. */
+  keptMsOf(topic: string): number {
+    if (this.#storing.size === 0) return 0
+    let keptMs = 0
+    for (const entry of this.#matching(topic)) keptMs = Math.max(keptMs, entry.keptMs)
+    return keptMs === 0 || isLiveOnly(topic) ? 0 : keptMs
   }
 
   /** What the group has missed under this leader; undefined: nothing. Storing it would make QoS 0 write to the log. */
@@ -53,12 +59,13 @@ export class Qos0Messages {
     this.#storing.delete(name)
     this.#matches.clear()
     if (group === undefined) return
-    const { deadLetterTopic, storeQos0 } = group.settings
+    const { deadLetterTopic } = group.settings
+    const keptMs = qos0KeptMsOf(group)
     const filters = isOfQueue(name) ? [queueOf(name)!] : group.settings.filters
-    const entry = { name, filters, deadLetterTopic, missed: known?.missed ?? 0, missedMs: known?.missedMs ?? 0 }
+    const entry = { name, filters, deadLetterTopic, keptMs, missed: known?.missed ?? 0, missedMs: known?.missedMs ?? 0 }
     for (const filter of filters) this.#trie.add(filter, entry)
     this.#entries.set(name, entry)
-    if (storeQos0) this.#storing.add(name)
+    if (keptMs > 0) this.#storing.add(name)
   }
 
   /** Hands out a batch that is not stored, and tells the workers that miss it. */
@@ -83,6 +90,12 @@ export class Qos0Messages {
     }
     return entries
   }
+}
+
+/** For how long QoS 0 messages are stored for a group; 0: not at all; infinite: as long as other messages. */
+export function qos0KeptMsOf(group: Group): number {
+  if (group.settings.storeQos0) return Number.POSITIVE_INFINITY
+  return hasDefault(group, 'storeQos0') ? QOS0_KEPT_MS : 0
 }
 
 /** Replies and the broker's own messages, such as the progress of jobs, are only for readers that are there. */

@@ -79,7 +79,7 @@ export class Routing {
 
   /** Whether a group has the topic's QoS 0 messages stored. */
   storesQos0(topic: string): boolean {
-    return this.#context.storesQos0(topic)
+    return this.#context.qos0KeptMsOf(topic) > 0
   }
 
   /** The filter of the policy that applies to a topic. */

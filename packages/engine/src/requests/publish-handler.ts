@@ -13,6 +13,7 @@ import {
   invariant,
   isDelayed,
   isOfQueue,
+  limitLife,
   nounsOf,
   type Offset,
   PacketType,
@@ -156,7 +157,9 @@ export class PublishHandler {
       if (requestId !== 0 || (attributes & Attribute.QOS_MASK) !== 0) throw refusal
       return this.#drop(connection, batch, refusal, nowMs)
     }
-    if ((attributes & (Attribute.QOS_MASK | Attribute.RETAIN | Attribute.DELAYED)) === 0 && !this.#storesQos0(topic)) {
+    const isPlainQos0 = (attributes & (Attribute.QOS_MASK | Attribute.RETAIN | Attribute.DELAYED)) === 0
+    // On a full disk the batch stays unlogged, so that a group takes no message from subscribers.
+    if (isPlainQos0 && (this.#context.reserve.noRoom !== undefined || !this.#keepForGroups(batch, topic))) {
       stampUnlogged(batch, nowMs, options.crc32)
       if (refusedTopic === undefined) liveTopics.handlePublished(batch, topic, publisherKeyOf(connection, user), nowMs)
       if (!this.#follows(connection, batch, topic)) this.#fanOut(batch, topic, connection.id)
@@ -226,7 +229,7 @@ export class PublishHandler {
     const topic = topicOf(batch)
     // The client has gone and cannot get an error, so the will loses its retain flag instead.
     if (this.#clearRetainBeyondLimit(batch, topic, partsOfSessionKey(sessionKey).user)) this.#unretained++
-    if ((attributesOf(batch) & (Attribute.QOS_MASK | Attribute.RETAIN)) === 0 && !this.#context.storesQos0(topic)) {
+    if ((attributesOf(batch) & (Attribute.QOS_MASK | Attribute.RETAIN)) === 0 && !this.#keepForGroups(batch, topic)) {
       stampUnlogged(batch, nowMs, options.crc32)
       liveTopics.handlePublished(batch, topic, sessionKey, nowMs)
       // Delivered after the messages that the client has sent before, which may still be pending.
@@ -438,9 +441,11 @@ export class PublishHandler {
     })
   }
 
-  /** On a full disk the batch stays unlogged, so that one group's setting takes no message from subscribers. */
-  #storesQos0(topic: string): boolean {
-    return this.#context.storesQos0(topic) && this.#context.reserve.noRoom === undefined
+  /** Gives a QoS 0 batch the time to live for which groups want it. @returns whether it must be stored */
+  #keepForGroups(batch: Uint8Array, topic: string): boolean {
+    const keptMs = this.#context.qos0KeptMsOf(topic)
+    if (keptMs > 0 && Number.isFinite(keptMs)) limitLife(batch, keptMs, this.#context.options.crc32)
+    return keptMs > 0
   }
 
   /**

@@ -26,6 +26,7 @@ import {
   POLICIES_MAX,
 } from '../limits.js'
 import type { AckHandler } from '../requests/ack-handler.js'
+import { isDormant } from '../sessions/dormancy.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
 import { formerFilters } from '../state/groups/topic-periods.js'
@@ -319,7 +320,8 @@ export class Retention {
     const acked = [...policies.values()].filter(({ policy }) => policy.isAckedRemoved)
     if (acked.length === 0) return []
     this.#keepCursors(nowMs)
-    const cursors = lowestCursors(all(durables.values(), groupCursors(groups.values(), nowMs), pending))
+    const awake = [...durables.values()].filter(({ clientId }) => !isDormant(state, clientId, nowMs))
+    const cursors = lowestCursors(all(awake, groupCursors(groups.values(), nowMs), pending))
     const lastCursors = this.#lastCursors
     this.#lastCursors = cursors
     const farBehind = delivery.highWatermark - this.#cursorOffsetsMax - 2 * groups.count

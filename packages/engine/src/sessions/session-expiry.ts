@@ -9,9 +9,7 @@ import type { ExpiredRecord } from '../state/sessions/expired-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Session } from '../state/sessions/sessions.js'
 import { signedUserOf } from '../state/users/signed-user.js'
-
-/** Every release begins the names of the subscriptions of MQTT sessions with this. */
-const MQTT_NAME_START = 'mqtt:'
+import { dormantAtMs, isNative } from './dormancy.js'
 
 /** Ends sessions whose time is over, and reports the durable subscriptions that lose messages by it. */
 export class SessionExpiry {
@@ -27,11 +25,13 @@ export class SessionExpiry {
     this.#reads = reads
   }
 
-  /** When the first of the sessions expires whose time runs only while a broker does; undefined: there is none. */
+  /** When the first session whose time runs only while a broker does expires or turns dormant; undefined: never. */
   get firstExpiryMs(): number | undefined {
     let firstMs: number | undefined
     for (const session of this.#context.state.sessions.values()) {
-      const atMs = (session.closedAtMs ?? 0) + 1000 * session.expirySec
+      const expiresMs = (session.closedAtMs ?? 0) + 1000 * session.expirySec
+      const atMs = Math.min(expiresMs, dormantAtMs(this.#context.state, session))
+      if (atMs < expiresMs && atMs <= this.#context.delivery.nowMs) continue
       if ((firstMs === undefined || atMs < firstMs) && this.#isCounting(session)) firstMs = atMs
     }
     return firstMs
@@ -56,7 +56,7 @@ export class SessionExpiry {
     const { state, queue, connections, delivery } = this.#context
     const forget = { kind: 'forgetSession', clientId } as const
     const durables = [...state.durables.ofClient(clientId)]
-    if (!this.#isNative(clientId)) {
+    if (!isNative(this.#context.state, clientId)) {
       queue.appendControl([forget], nowMs)
       // Every closed page leaves a session, and nobody misses its messages.
       if (signedUserOf(partsOfSessionKey(clientId).user)) return
@@ -70,12 +70,12 @@ export class SessionExpiry {
   }
 
   #isCounting({ clientId, closedAtMs, expirySec }: Session): boolean {
-    return closedAtMs !== null && expirySec > 0 && expirySec < SESSION_NEVER_EXPIRES && this.#isNative(clientId)
-  }
-
-  /** Whether the client has a durable subscription of the native protocol. */
-  #isNative(clientId: string): boolean {
-    return [...this.#context.state.durables.ofClient(clientId)].some(({ name }) => !name.startsWith(MQTT_NAME_START))
+    return (
+      closedAtMs !== null &&
+      expirySec > 0 &&
+      expirySec < SESSION_NEVER_EXPIRES &&
+      isNative(this.#context.state, clientId)
+    )
   }
 
   #report(found: readonly ExpiredRecord[]): void {

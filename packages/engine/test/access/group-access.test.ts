@@ -24,11 +24,28 @@ function shopBench() {
 }
 
 describe('a group without an owner', () => {
+  test.each([true, false])('belongs to its first consumer, also after a crash (made by an operator: %s)', (isMade) => {
+    const { bench, join, put } = shopBench()
+    if (isMade) put({ filters: ['shop/#'] })
+    expect(join(WORKER, { filters: ['shop/#'], owner: 'reader' })).toBe(JOINED)
+    expect(join(READER)).toBe(REFUSED)
+    bench.crash()
+    for (const [id, user] of [[WORKER, 'worker'] as const, [READER, 'reader'] as const]) bench.connectAs(user, id, user)
+    expect([join(READER), join(WORKER), join(WORKER)]).toEqual([REFUSED, JOINED, JOINED])
+  })
+
+  test('is open to all readers if an operator says so', () => {
+    const { join, put } = shopBench()
+    put({ filters: ['shop/#'] })
+    put({ owner: false })
+    expect([join(WORKER), join(READER)]).toEqual([JOINED, JOINED])
+  })
+
   test('lets a reader join and change what an administrator has set', () => {
     const { join, put, settings } = shopBench()
     put({ filters: ['shop/#'], maxAttempts: 10 })
-    expect(join(READER, { maxAttempts: 1, owner: 'reader' })).toBe(JOINED)
-    expect([settings().maxAttempts, settings().owner]).toEqual([1, undefined])
+    expect(join(READER, { maxAttempts: 1, owner: 'worker' })).toBe(JOINED)
+    expect([settings().maxAttempts, settings().owner]).toEqual([1, 'reader'])
   })
 
   test('keeps what a team has set from a reader, also after a crash, and leaves it the other settings', () => {

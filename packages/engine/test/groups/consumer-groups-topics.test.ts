@@ -163,14 +163,13 @@ test('a policy that removes what is acknowledged keeps the messages of a topic t
   expect(finish(bench, 4)).toEqual(['b1', 'b2'])
 })
 
-test('all workers of the program that creates a group from the earliest message begin there', () => {
+test('a topic that a worker adds with the earliest message begins there', () => {
   const bench = new GroupBench()
   for (const value of ['b1', 'a1']) bench.publishFrom(value[0]!, [value])
   start(bench, 1, 'a')
   expect(finish(bench, 1)).toEqual(['a1'])
-  bench.sendJoin(1, 'g', { subscriptionId: 2, settings: { filters: ['b'] } })
-  bench.commitAll()
-  expect(texts(bench.takeHanded(1))).toEqual(['b1'])
+  bench.join(2, 'g', { settings: { filters: ['a', 'b'] } })
+  expect(texts(bench.takeHanded(2))).toEqual(['b1'])
 })
 
 const TOPICS = ['a/1', 'a/2', 'b/1', 'b/2', 'c']

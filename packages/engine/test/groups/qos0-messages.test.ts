@@ -1,5 +1,16 @@
-import { GomqError, type GroupSettingsPart, inboxOf } from '@gomq/protocol'
+import {
+  completeGroupSettings,
+  epoch,
+  GomqError,
+  type GroupSettingsPart,
+  inboxOf,
+  type Offset,
+  stampLeader,
+} from '@gomq/protocol'
+import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
+import { QOS0_KEPT_MS } from '../../src/limits.js'
+import { encodeControlBatch } from '../../src/state/control-record.js'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, texts } from '../support/group-bench.js'
 
@@ -41,14 +52,14 @@ test('storeQos0 covers only the current topics of the group, and can be turned o
 })
 
 test('a group remembers when it last missed a message, also after a change of its settings', () => {
-  const bench = set(new GroupBench(), {})
+  const bench = set(new GroupBench(), { storeQos0: false })
   bench.publishFrom('jobs/a', ['x'], QOS_0)
   set(bench, { maxAttempts: 2 })
   expect(bench.engine.listing.group('g')!.missedQos0AtMs).toBe(bench.nowMs)
 })
 
 test('a group counts the messages that it misses, and tells each member once', () => {
-  const bench = set(new GroupBench(), {})
+  const bench = set(new GroupBench(), { storeQos0: false })
   bench.publishFrom('jobs/a', ['1', '2'], QOS_0)
   bench.join(1, 'g', { settings: { maxAttempts: 2 } })
   bench.take(1)
@@ -76,4 +87,35 @@ test('on a full disk subscribers still get the messages, and the group counts th
   bench.publishFrom('jobs/a', ['live'], QOS_0)
   expect(bench.takeTexts(1)).toEqual(['live'])
   expect(missedOf(bench)).toBe(1)
+})
+
+test.each([
+  ['by default expire after an hour', {}, ['young']],
+  ['with storeQos0 stay', { storeQos0: true }, ['old', 'young']],
+] as const)('messages that are stored %s', (_, change, expected) => {
+  const bench = set(set(new GroupBench(), change), { maxAttempts: 2 })
+  bench.publishFrom('jobs/a', ['old'], QOS_0)
+  bench.snapshot()
+  bench.crash()
+  bench.pass(QOS0_KEPT_MS / 2)
+  bench.publishFrom('jobs/a', ['young'], QOS_0)
+  bench.pass(QOS0_KEPT_MS / 2)
+  bench.join(1, 'g')
+  expect(texts(bench.takeHanded(1))).toEqual(expected)
+})
+
+test('a worker ends the default with storeQos0: false', () => {
+  const bench = set(new GroupBench(), {})
+  bench.join(1, 'g', { settings: { storeQos0: false } })
+  bench.publishFrom('jobs/a', ['x'], QOS_0)
+  expect([bench.stored('jobs/a'), missedOf(bench)]).toEqual([[], 1])
+})
+
+test('a group of an earlier release does not get the default, also after a change', () => {
+  const settings = completeGroupSettings('g', { filters: ['jobs/#'] })
+  const batch = encodeControlBatch([{ kind: 'group', name: 'g', settings, isPaused: false }], 1_000_000, crc32)
+  stampLeader(batch, 0 as Offset, epoch(0), 1_000_000)
+  const bench = set(new GroupBench({ log: [batch] }), { maxAttempts: 2 })
+  bench.publishFrom('jobs/a', ['x'], QOS_0)
+  expect([bench.stored('jobs/a'), missedOf(bench)]).toEqual([[], 1])
 })

@@ -1,7 +1,7 @@
 import { epoch, type Offset, PacketType, stampLeader } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
-import { SESSION_EXPIRY_SEC_MAX, SESSIONS_MAX, SESSIONS_OPENED_AT_ONCE } from '../../src/limits.js'
+import { SESSION_DORMANT_SEC, SESSIONS_MAX, SESSIONS_OPENED_AT_ONCE } from '../../src/limits.js'
 import { encodeControlBatch } from '../../src/state/control-record.js'
 import { EngineBench } from '../support/engine-bench.js'
 
@@ -120,12 +120,12 @@ describe('a session expires', () => {
     expect(bench.engine.stats).toMatchObject({ sessions: 0, durableSubscriptions: 0 })
   })
 
-  test('after the time in the last CONNECT, which the broker limits to 7 days for MQTT', () => {
+  test('after the time in the last CONNECT', () => {
     const bench = withSession(60)
-    bench.connect(2, 'c', { sessionExpirySec: 0xffff_ffff, agent: 'MQTT 3.1.1' })
-    expect(bench.takeConnack(2)?.sessionExpirySec).toBe(SESSION_EXPIRY_SEC_MAX)
+    bench.connect(2, 'c', { sessionExpirySec: 2 * SESSION_DORMANT_SEC })
+    expect(bench.takeConnack(2)?.sessionExpirySec).toBe(2 * SESSION_DORMANT_SEC)
     bench.lose(2)
-    bench.pass(SESSION_EXPIRY_SEC_MAX * 1000 - 1)
+    bench.pass(2 * SESSION_DORMANT_SEC * 1000 - 1)
     expect(bench.engine.stats['sessions']).toBe(1)
     bench.pass(1)
     expect(bench.engine.stats['sessions']).toBe(0)

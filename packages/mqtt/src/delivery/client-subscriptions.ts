@@ -16,10 +16,8 @@ export class ClientSubscriptions {
   readonly #byTopic: TopicCaches<readonly ClientSubscription[]>
   /** Subscriptions with acknowledgements or credit that may have to be sent to the engine. */
   readonly #touched = new Set<ClientSubscription>()
-  readonly #copiesPerFilter: boolean
 
-  constructor(byTopic: TopicCaches<readonly ClientSubscription[]>, copiesPerFilter = false) {
-    this.#copiesPerFilter = copiesPerFilter
+  constructor(byTopic: TopicCaches<readonly ClientSubscription[]>) {
     this.#byTopic = byTopic
   }
 
@@ -36,29 +34,33 @@ export class ClientSubscriptions {
   }
 
   /**
-   * Subscriptions of one lane share one PUBLISH of a message. With a copy per filter, the lane is the subscription
-   * identifier. Otherwise it is 0.
+   * Subscriptions of one lane share one PUBLISH of a message. The lane is the subscription identifier; 0: none.
    * @internal
    */
   laneOf({ options }: ClientSubscription): number {
-    return this.#copiesPerFilter ? options.subscriptionId : 0
+    return options.subscriptionId
   }
 
   /**
-   * Tells the subscription's copy of a message from other copies: the tag of its filter, or 0 if there is one copy for
-   * all filters. Each new subscription gets its own copy of a retained message [MQTT-3.8.4-4].
+   * Tells the subscription's copy of a message from other copies: the tag of its filter, or 0 for the one copy of all
+   * filters without an identifier. Each new subscription gets its own copy of a retained message [MQTT-3.8.4-4].
    * @internal
    */
   tagOf(subscription: ClientSubscription, offset: Offset): number {
-    return this.#copiesPerFilter || subscription.isRetained(offset) ? subscription.filterTag : 0
+    return this.laneOf(subscription) > 0 || subscription.isRetained(offset) ? subscription.filterTag : 0
   }
 
-  /** The tags under which a copy that {@link tagOf} names by its filter may be in flight, the best first. @internal */
+  /** The tags under which the subscription's copy may be in flight, the best first. @internal */
   tagsInFlightOf(subscription: ClientSubscription, topic: string, offset: Offset): number[] {
-    const sharing = subscription.isRetained(offset) ? NONE : this.#inLaneOf(subscription, topic)
+    const isRetained = subscription.isRetained(offset)
+    const sharing = isRetained ? NONE : this.#inLaneOf(subscription, topic)
     const tags = [subscription, ...sharing].map(({ filterTag }) => filterTag)
+    if (!subscription.isResumed) return tags
     // Releases up to 0.9.0 stored the lane with a packet id, and no filter tag.
-    if (subscription.isResumed) tags.push(this.#copiesPerFilter ? subscription.firstIdentifier : 0)
+    if (subscription.firstIdentifier > 0) tags.push(subscription.firstIdentifier)
+    // Earlier releases sent one copy for all filters. The lowest lane takes it over.
+    const lane = this.laneOf(subscription)
+    if (isRetained || this.#matching(topic).every((other) => this.laneOf(other) >= lane)) tags.push(0)
     return tags
   }
 
@@ -161,32 +163,8 @@ export class ClientSubscriptions {
     return qos
   }
 
-  /**
-   * Identifiers of the subscriptions that match the message [MQTT-3.3.4-3, MQTT-3.3.4-4, MQTT-3.3.4-5]. A retained
-   * message at the start of a subscription carries only that subscription's identifier.
-   * @param offset  -1 for a message that is not stored
-   */
-  identifiersFor(subscription: ClientSubscription, topic: string, offset: number, isOwn: boolean): number[] {
-    const isForAll =
-      !this.#copiesPerFilter && !subscription.isShared && (offset < 0 || !subscription.isRetained(offset as Offset))
-    const receivers = isForAll && this.#byId.size > 1 ? this.#matching(topic) : [subscription]
-    const identifiers: number[] = []
-    const isResent = offset < subscription.startOffset
-    for (const other of receivers) {
-      const { options, startOffset, isRetainedOnly, isResumed, qos } = other
-      const { subscriptionId, noLocal } = options
-      const resends = isResent && isResumed && qos > 0 && !other.isRetained(offset as Offset)
-      const covers = other === subscription || offset < 0 || startOffset <= offset || resends
-      const isReceiver = !isForAll || (!isRetainedOnly && covers && !(isOwn && noLocal))
-      if (subscriptionId > 0 && isReceiver) identifiers.push(subscriptionId)
-    }
-    return identifiers
-  }
-
   #inLaneOf(subscription: ClientSubscription, topic: string): readonly ClientSubscription[] {
-    const matching = this.#matching(topic)
-    if (!this.#copiesPerFilter) return matching
-    return matching.filter((other) => this.laneOf(other) === this.laneOf(subscription))
+    return this.#matching(topic).filter((other) => this.laneOf(other) === this.laneOf(subscription))
   }
 
   #matching(topic: string): readonly ClientSubscription[] {

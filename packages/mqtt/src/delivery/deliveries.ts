@@ -118,8 +118,6 @@ export class Deliveries {
    */
   readonly #restored: number[] = []
   #lastPacketId = 0
-  /** Called for each message with several subscription identifiers. @internal */
-  onIdentifierList: (() => void) | undefined
   /** The tag that identifies the client's own messages; undefined if the client cannot use `noLocal`. */
   ownTag: PublisherTag | undefined
   /** MQTT 5 only. */
@@ -279,7 +277,7 @@ export class Deliveries {
       else {
         const message = this.#messageOf(copy, records.topic, records.attributes, payload, isOwn)
         if (mqtt5 === undefined) this.#publish(copy, message)
-        else this.#publishTo5(copy, message, mqtt5, i, isOwn)
+        else this.#publishTo5(copy, message, mqtt5, i)
       }
     }
   }
@@ -309,7 +307,7 @@ export class Deliveries {
       }
       if (payload === undefined) this.#finishCopy(copy)
       else if (mqtt5 === undefined) this.#publish(copy, message)
-      else this.#publishTo5(copy, message, mqtt5, i, false)
+      else this.#publishTo5(copy, message, mqtt5, i)
     }
   }
 
@@ -380,7 +378,8 @@ export class Deliveries {
   /** The tag of the copy that is already on its way for this subscription, or else the tag for a new copy. */
   #tagOf(subscription: ClientSubscription, topic: string, offset: Offset): number {
     const own = this.#subscriptions.tagOf(subscription, offset)
-    if (own === 0) return own
+    const mayBeResent = subscription.isResumed && offset !== NO_OFFSET && offset < subscription.startOffset
+    if (own === 0 && !mayBeResent) return own
     const isKnown = (tag: number) => {
       const key = keyOf(offset, tag)
       return this.#packetIds.has(key) || this.#waitingByKey.has(key) || this.#remembered.has(key)
@@ -453,23 +452,17 @@ export class Deliveries {
     return { link, batch, expiresMs, attempt }
   }
 
-  #publishTo5(
-    copy: Copy,
-    message: MqttMessage,
-    { link, batch, expiresMs, attempt }: Mqtt5Batch,
-    index: number,
-    isOwn: boolean,
-  ): void {
+  #publishTo5(copy: Copy, message: MqttMessage, { link, batch, expiresMs, attempt }: Mqtt5Batch, index: number): void {
     const { subscription, offset } = copy
-    const subscriptionIds = this.#subscriptions.identifiersFor(subscription, message.topic, offset, isOwn)
-    if (subscriptionIds.length > 1) this.onIdentifierList?.()
+    // Each identifier gets its own copy [MQTT-3.3.4-3, MQTT-3.3.4-5].
+    const { subscriptionId } = subscription.options
     if (attempt !== undefined) {
       const common = batch.propertiesWithAttempt(index, attempt)
-      const counted: Mqtt5Message = { ...message, common, expiresMs, subscriptionIds }
+      const counted: Mqtt5Message = { ...message, common, expiresMs, subscriptionId }
       // The attempt is left out if the message fits only without it.
       if (link.fits(counted)) return this.#publish(copy, counted)
     }
-    const whole: Mqtt5Message = { ...message, common: batch.properties(index), expiresMs, subscriptionIds }
+    const whole: Mqtt5Message = { ...message, common: batch.properties(index), expiresMs, subscriptionId }
     if (link.fits(whole)) return this.#publish(copy, whole)
     // A message that is too large for the client is dropped and counts as delivered [MQTT-3.1.2-25]. In a shared
     // subscription it may go to another client instead (section 3.1.2.11.4).

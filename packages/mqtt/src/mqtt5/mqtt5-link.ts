@@ -17,8 +17,8 @@ export interface Mqtt5Message extends MqttMessage {
   readonly common: Uint8Array
   /** When the message expires, in ms since 1970; infinity: never. */
   readonly expiresMs: number
-  /** Identifiers of the subscriptions that match the message. */
-  readonly subscriptionIds: readonly number[]
+  /** Identifier of the subscription that this copy is for; 0: none. */
+  readonly subscriptionId: number
 }
 
 /** The MQTT 5 state of a connection: the limits of both sides, and topic aliases. */
@@ -150,13 +150,13 @@ export class Mqtt5Link {
   }
 
   /** Encodes all properties except the topic alias, without their length prefix. */
-  #propertiesOf({ common, expiresMs, subscriptionIds }: Mqtt5Message): Uint8Array {
-    if (expiresMs === Number.POSITIVE_INFINITY && subscriptionIds.length === 0) return common
+  #propertiesOf({ common, expiresMs, subscriptionId }: Mqtt5Message): Uint8Array {
+    if (expiresMs === Number.POSITIVE_INFINITY && subscriptionId === 0) return common
     const fields = new FieldWriter()
     fields.raw(common)
     if (expiresMs !== Number.POSITIVE_INFINITY)
       writeProperties(fields, { messageExpirySec: toExpirySec(expiresMs - this.#nowMs()) })
-    for (const subscriptionId of subscriptionIds) writeProperties(fields, { subscriptionId })
+    if (subscriptionId > 0) writeProperties(fields, { subscriptionId })
     return fields.take()
   }
 }

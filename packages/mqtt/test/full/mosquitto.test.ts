@@ -49,14 +49,12 @@ type StreamOf = (message: Received) => string
 
 async function compare(seed: number, program: readonly Step[], streamOf: StreamOf): Promise<void> {
   const theirs = await run(program, new TcpServer(await startMosquitto(CONFIGURATION)))
-  for (const copiesPerFilter of [false, true]) {
-    const ours = await run(program, new MqttBench({}, { copiesPerFilter }))
-    let story = `GOMQ_SEED=${seed}, copiesPerFilter: ${copiesPerFilter}\n`
-    for (const [at, step] of program.entries()) {
-      story += `${JSON.stringify(step).replaceAll('"', '').slice(0, STEP_LENGTH_MAX)}\n`
-      const expected = theirs[at]!.map((got) => ({ ...got, messages: merge(got.messages, copiesPerFilter) }))
-      expect(linesOf(step, ours[at]!, streamOf), story).toEqual(linesOf(step, expected, streamOf))
-    }
+  const ours = await run(program, new MqttBench())
+  let story = `GOMQ_SEED=${seed}\n`
+  for (const [at, step] of program.entries()) {
+    story += `${JSON.stringify(step).replaceAll('"', '').slice(0, STEP_LENGTH_MAX)}\n`
+    const expected = theirs[at]!.map((got) => ({ ...got, messages: merge(got.messages) }))
+    expect(linesOf(step, ours[at]!, streamOf), story).toEqual(linesOf(step, expected, streamOf))
   }
 }
 
@@ -92,11 +90,11 @@ async function run(program: readonly Step[], server: MqttServer): Promise<Got[][
   return results
 }
 
-/** Accepted difference: Mosquitto sends a copy for each filter, and GoMQ one in all or one for each identifier. */
-function merge(copies: readonly Received[], copiesPerFilter: boolean): Received[] {
+/** Accepted difference: Mosquitto sends a copy for each filter, and GoMQ one for each identifier. */
+function merge(copies: readonly Received[]): Received[] {
   const merged = new Map<string, Received>()
   for (const copy of copies) {
-    const key = `${copy.topic} ${copy.payload} ${copiesPerFilter ? copy.identifiers : ''}`
+    const key = `${copy.topic} ${copy.payload} ${copy.identifiers}`
     const { qos = 0, identifiers = [] } = merged.get(key) ?? {}
     merged.set(key, { ...copy, qos: Math.max(qos, copy.qos), identifiers: [...identifiers, ...copy.identifiers] })
   }

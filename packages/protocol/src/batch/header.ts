@@ -285,6 +285,14 @@ export function clearRetain(batch: Uint8Array, crc32: Crc32): void {
   writeU32(batch, BODY_CRC_AT, bodyCrc(batch, crc32))
 }
 
+/** Gives a batch without a time to live one, above 0 ms, and updates its checksum. */
+export function limitLife(batch: Uint8Array, ttlMs: number, crc32: Crc32): void {
+  if (attributesOf(batch) & Attribute.EXPIRING) return
+  writeU32(batch, ATTRIBUTES_AT, attributesOf(batch) | Attribute.EXPIRING)
+  writeU64(batch, TTL_AT, ttlMs)
+  writeU32(batch, BODY_CRC_AT, bodyCrc(batch, crc32))
+}
+
 /** Makes the next batch part of the same atomic unit, see {@link continuesUnit}. Calling it again changes nothing. */
 export function markUnitContinues(batch: Uint8Array, crc32: Crc32): void {
   writeU32(batch, ATTRIBUTES_AT, attributesOf(batch) | Attribute.ATOMIC_CONTINUES)

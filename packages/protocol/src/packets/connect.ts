@@ -192,3 +192,6 @@ export const CONNACK: PacketTable<ConnackPacket> = {
 
 /** The session expiry, in seconds, that stands for no expiry. */
 export const SESSION_NEVER_EXPIRES = 0xffff_ffff
+
+/** The session expiry of a client that states none. The session stays until the broker needs its room. */
+export const SESSION_WHILE_ROOM: number = SESSION_NEVER_EXPIRES - 1

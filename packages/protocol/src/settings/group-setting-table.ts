@@ -50,7 +50,8 @@ export interface GroupSettings {
   /** Seconds after which a group without consumers is removed; 0: never. */
   readonly idleExpirySec: number
   /**
-   * What a PUBACK with an error does. `discard`: the message is done, as MQTT 5 says. `retry`: the attempt has failed.
+   * What a PUBACK with an error does. `discard`: the message is not delivered again, as MQTT 5 says, and becomes a dead
+   * letter. `retry`: the attempt has failed.
    */
   readonly mqttErrors?: 'discard' | 'retry'
   /** The long form of `ratePerSec`, for any period. A group has at most one of the two. Missing: none. */
@@ -60,8 +61,8 @@ export interface GroupSettings {
   /** Limits for its ended jobs and its dead letters. Missing: each job has its `keepMs`, and dead letters stay. */
   readonly keep?: KeepSettings
   /**
-   * The user or role that may consume, besides the users who administer the topics. Missing: in a group every user who
-   * may subscribe, and in a queue no other user.
+   * The user or role that may consume, besides the users who administer the topics. The user of a group's first
+   * consumer becomes its owner. Missing: in a group every user who may subscribe, and in a queue no other user.
    */
   readonly owner?: string
   /**
@@ -73,7 +74,7 @@ export interface GroupSettings {
   readonly events?: boolean
   /** Texts by name, such as the tags and attributes of SQS. Missing: it has none. */
   readonly labels?: Labels
-  /** Whether the broker stores the QoS 0 messages of its topics, so that the group gets them. Missing: no. */
+  /** Whether the broker stores the QoS 0 messages of its topics. Missing: for an hour, unless it was turned off. */
   readonly storeQos0?: boolean
 }
 
@@ -293,12 +294,12 @@ export const GROUP_SETTINGS: {
     kind: 'switch',
     default: undefined,
     flag: 'store-qos0',
-    text: "whether the broker stores QoS 0 messages of the group's topics, so that the group gets them",
+    text: "whether the broker stores QoS 0 messages of the group's topics, so that the group gets them; by default for an hour",
   },
 }
 
 /** The slots in which the log stores other facts about a group. On the wire they are nil or missing. */
-export const GROUP_STATE_SLOTS = { history: 10, skipped: 11, formerTopics: 12, periods: 13 } as const
+export const GROUP_STATE_SLOTS = { history: 10, skipped: 11, formerTopics: 12, periods: 13, defaults: 23 } as const
 
 /** The names of the settings, in the order of the table. */
 export const GROUP_SETTING_NAMES = Object.keys(GROUP_SETTINGS) as readonly (keyof GroupSettings)[]

@@ -45,8 +45,9 @@ function configurationOf(variables: Record<string, string>): Configuration {
 
 describe('the image', () => {
   test('sets variables that are options, listens beyond the container and keeps its data in the volume', () => {
-    const { tcp, http, mqtt, dataDir, insecure, readyFile } = configurationOf(environment)
-    expect([tcp.host, http!.host, mqtt!.host, insecure]).toEqual(['0.0.0.0', '0.0.0.0', '0.0.0.0', true])
+    const { tcp, http, mqtt, dataDir, insecure, requireLogin, readyFile } = configurationOf(environment)
+    expect([tcp.host, http!.host, mqtt!.host]).toEqual(['0.0.0.0', '0.0.0.0', '0.0.0.0'])
+    expect({ insecure, requireLogin }).toEqual({ insecure: false, requireLogin: true })
     expect(lastStage(dockerfile, 'EXPOSE')).toEqual([`${tcp.port} ${http!.port} ${mqtt!.port}`])
     expect(lastStage(dockerfile, 'VOLUME')).toEqual([dataDir, dirname(readyFile!)])
     expect(lastStage(dockerfile, 'RUN')).toContain(`install -d -o node -g node ${dataDir}`)
@@ -89,7 +90,8 @@ describe('docker-compose.yml, one broker', () => {
   })
 
   test('sets variables that are options, in addition to those of the image', () => {
-    expect(configurationOf({ ...environment, ...service.environment }).httpHosts).toEqual(['gomq'])
+    const configuration = configurationOf({ ...environment, ...service.environment })
+    expect(configuration).toMatchObject({ httpHosts: ['gomq'], insecure: true })
     const [, profile] = /^COMPOSE_PROFILES=(.*)$/m.exec(read('.env'))!
     const started = Object.entries(compose.services).filter(([, { profiles }]) => profiles!.includes(profile!))
     expect(started.map(([name]) => name)).toEqual(['gomq'])

@@ -41,6 +41,10 @@ export function loadConfiguration(
   commandLine: Extract<CommandLine, { kind: 'run' }>,
   sources: ConfigurationSources,
 ): LoadedConfiguration {
+  if (sources.environment['GOMQ_ADMIN_PASSWORD'])
+    throw invalid(
+      'GOMQ_ADMIN_PASSWORD is not an option, and would protect nothing; put the password into a file, and name that in GOMQ_ADMIN_PASSWORD_FILE',
+    )
   const named = commandLine.configFile ?? sources.environment['GOMQ_CONFIG'] ?? ''
   const file = optionText(named) === '' ? undefined : homePath(named)
   const values = new Map<string, unknown>()

@@ -1,7 +1,4 @@
 import { MqttClients, type MqttParts } from '@gomq/mqtt'
-import type { BrokerLog } from '../../broker-log.js'
-import { pacedLog } from '../../paced-log.js'
-import { printable } from '../../printable.js'
 import type { Protocol } from '../protocol.js'
 
 /**
@@ -11,14 +8,4 @@ import type { Protocol } from '../protocol.js'
 export function mqttProtocol(parts: MqttParts): Protocol {
   const clients = new MqttClients(parts)
   return { name: 'mqtt', open: () => clients.open(), isForwarded: true }
-}
-
-/** Makes the `onIdentifierList` that tells the operator about the option. */
-export function identifierListWarning(log: BrokerLog, nowMs: () => number): (clientId: string) => void {
-  const paced = pacedLog(log, nowMs)
-  return (clientId) =>
-    paced.warn(
-      { clientId: printable(clientId) },
-      'an MQTT client with overlapping filters gets lists of subscription identifiers; if it discards such messages, as Node-RED does, set --mqtt-copy-per-filter on',
-    )
 }

@@ -48,6 +48,7 @@ describe('configuration', () => {
       connectionsMax: 10_000,
       logLevel: 'info',
       insecure: false,
+      requireLogin: false,
       httpHosts: [],
     })
   })
@@ -133,6 +134,12 @@ describe('configuration', () => {
     const loaded = loadConfiguration(commandLine, { environment, readFile: () => '# nothing yet\n' })
     expect(loaded).toMatchObject({ unknownVariables: ['GOMQ_SERVICE_HOST'], emptyFile: 'gomq.toml' })
     expect(refusal({ environment: { GOMQ_USER_FILE: 'a' } })).toContain('is not an option; write GOMQ_USERS_FILE')
+  })
+
+  test('refuses a password in the environment, which would protect nothing', () => {
+    const sources = { environment: { GOMQ_ADMIN_PASSWORD: 'a long password' }, readFile: () => '' }
+    const commandLine = { kind: 'run', configFile: undefined, values: new Map() } as const
+    expect(() => loadConfiguration(commandLine, sources)).toThrow('GOMQ_ADMIN_PASSWORD_FILE')
   })
 
   test.each([

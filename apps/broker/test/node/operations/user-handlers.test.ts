@@ -168,6 +168,19 @@ test('users do not share idempotency keys', async () => {
   expect([first.status, taken.status, again.json]).toEqual([200, 200, first.json])
 })
 
+test('a group belongs to the first user who takes from it', async () => {
+  const broker = await brokerWithUsers()
+  await call(broker, 'PUT', '/v1/groups', { name: 'g', filters: ['a'] }, ROOT)
+  for (const name of ['bob', 'eve'])
+    await call(broker, 'POST', '/v1/users', { name, password: 'correct horse', subscribe: ['a'] }, ROOT)
+  const statuses: number[] = []
+  for (const name of ['bob', 'eve', 'bob']) {
+    const login = { authorization: `Basic ${btoa(`${name}:correct horse`)}` }
+    statuses.push((await call(broker, 'POST', '/v1/groups/take', { name: 'g', waitMs: 0 }, login)).status)
+  }
+  expect(statuses).toEqual([200, 403, 200])
+})
+
 test('an idempotency key that another user guesses still belongs to its owner, before and after its first use', async () => {
   const broker = await brokerWithUsers()
   await call(broker, 'POST', '/v1/users', { name: 'bob', password: 'correct horse', publish: ['a'] }, ROOT)

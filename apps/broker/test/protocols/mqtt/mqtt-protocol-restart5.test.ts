@@ -27,21 +27,20 @@ test('[MQTT-3.3.4-3, MQTT-3.3.4-4, MQTT-3.3.4-5] a message names the subscriptio
   await reader.subscribe('a/b', { qos: 1 }, { subscriptionIdentifier: 268_435_455 })
   await reader.subscribe('+/b', { qos: 1 })
   writer.say(message('a/b', 'x'), message('a/c', 'y'))
-  expect((await reader.hear(2)).toSorted()).toEqual([
-    'a/b x q1 id 1 subscriptionIdentifier=[7,268435455]',
-    'a/c y q1 id 2 subscriptionIdentifier=7',
-  ])
-  reader.say({ cmd: 'puback', messageId: 1 }, { cmd: 'puback', messageId: 2 })
+  // After a crash, packet ids start at an arbitrary number.
+  const next = async (count: number) => (await reader.hear(count)).map((words) => words.replace(/ id \d+/, '')).sort()
+  const copies = (text: string, last: number) =>
+    ['', ...[7, last].map((id) => ` subscriptionIdentifier=${id}`)].map((end) => `a/b ${text} q1${end}`).sort()
+  expect(await next(4)).toEqual([...copies('x', 268_435_455), 'a/c y q1 subscriptionIdentifier=7'])
+  for (const messageId of [1, 2, 3, 4]) reader.say({ cmd: 'puback', messageId })
   await reader.messages()
   await bench.crash()
   reader = await bench.connected5('r', KEPT)
   ;(await bench.connected5('w')).say(message('a/b', 'z'))
-  // After a crash, packet ids start at an arbitrary number.
-  const next = async () => (await reader.next()).replace(/ id \d+/, '')
-  expect(await next()).toBe('a/b z q1 subscriptionIdentifier=[7,268435455]')
+  expect(await next(3)).toEqual(copies('z', 268_435_455))
   await reader.subscribe('a/b', { qos: 1 }, { subscriptionIdentifier: 9 })
   ;(await bench.connected5('w')).say(message('a/b', 'again'))
-  expect(await next(), '[MQTT-3.8.4-3]').toBe('a/b again q1 subscriptionIdentifier=[7,9]')
+  expect(await next(3), '[MQTT-3.8.4-3]').toEqual(copies('again', 9))
 })
 
 test('messages that a client has not acknowledged go to another one when it has gone, and its session joins again when it returns', async () => {

@@ -110,6 +110,7 @@ export function groupWords(group: GroupInfo): string {
     ...(group.rate ? [`its rate is ${rateText(group.rate)}`] : []),
     ...(group.tenants ? [`its tenants are ${(isOfQueue(name) ? queueTenantsText : tenantsText)(group.tenants)}`] : []),
     ...(group.owner ? [`its owner is ${group.owner}`] : []),
+    ...(group.qos0TtlMs ? [`QoS 0 messages are stored for ${durationWords(group.qos0TtlMs)}`] : []),
     ...(group.storeQos0 ? ['QoS 0 messages are stored for it'] : []),
     ...(group.events ? ['it publishes events'] : []),
     ...(isPaused ? ['it is paused'] : []),

@@ -148,7 +148,8 @@ Examples:
   gomqctl groups set mail mail/urgent 'mail/#' --priorities 9,0
   gomqctl groups set exporter 'exports/+' --tenants topic-level=2,in-work-max=5
 
-Other settings do not change. --from applies only to a new group. A worker that starts
+Other settings do not change. --from applies to a new group, and --from earliest also to
+added topics. A worker that starts
 with different settings changes the group again.
 `,
     action: async ({ call, report, reporter }, name: string, filters: string[], options: { from?: LogPosition }) => {
@@ -364,8 +365,8 @@ function backlogText(group: GroupInfo): string {
   ].join(', ')
 }
 
-function qos0Hint({ name, missedQos0, storeQos0 }: GroupInfo): string | undefined {
-  if (missedQos0 === undefined || storeQos0) return undefined
+function qos0Hint({ name, missedQos0, storeQos0, qos0TtlMs }: GroupInfo): string | undefined {
+  if (missedQos0 === undefined || storeQos0 || qos0TtlMs) return undefined
   return `${name} has missed ${missedQos0} of its messages, because QoS 0 is not stored; 'gomqctl groups set ${name} --store-qos0 on' stores such messages`
 }
 

@@ -69,7 +69,7 @@ Examples:
   gomqctl -t A pub -n 1000 --interval 100ms --template '{"n":{{n}},"at":"{{time}}"}'
 
 With --qos 0, the default, only connected subscribers get the message, unless it is retained
-or a group of its topic has --store-qos0 on.
+or a group reads its topic.
 The exit code is 0 if the broker has refused none. With --qos 1 it is 0 only if the broker has
 acknowledged all messages; otherwise gomqctl prints how many it has acknowledged.
 `,
@@ -126,7 +126,7 @@ async function pub(words: readonly string[], options: PubOptions, given: GlobalO
   await withBroker(globals, reporter, async (mq) => {
     using interruption = new Interruption(process)
     if (globals.qos === 0 && !globals.retain && !options.delay && options.at === undefined)
-      reporter.hint('QoS 0: not stored unless a group of the topic has --store-qos0 on; --qos 1 stores it')
+      reporter.hint('QoS 0: not stored unless a group reads the topic; --qos 1 stores it')
     const progress = new Progress(process.stderr)
     const publisher = new Publisher(mq, topic, publishOptions, (count) => progress.update(count))
     const stopListening = mq.on('refused', (error) => publisher.handleRefused(error))

@@ -76,7 +76,7 @@ message of a durable subscription or of a group after it has printed it.
     .option('--name <name>', 'durable subscription: continues where it stopped; needs --client-id')
     .option(
       '--group <name>',
-      'consumer group: each message goes to one of its consumers; --from applies only to a new group',
+      'consumer group: each message goes to one of its consumers; --from applies only to a new group or topic',
       parseGroupName,
     )
     .action((filters: string[], options: SubOptions, command: Command) =>

@@ -6,6 +6,7 @@ import {
   PLAIN_METHOD,
   type ProducerId,
   SESSION_NEVER_EXPIRES,
+  SESSION_WHILE_ROOM,
   type TlsCredentials,
 } from '@gomq/protocol'
 import { crc32, tlsCredentials } from '@gomq/protocol/node'
@@ -14,7 +15,6 @@ import {
   BUFFER_BYTES_MAX_DEFAULT,
   PUBLISH_TIMEOUT_MS_DEFAULT,
   REQUEST_TIMEOUT_MS_DEFAULT,
-  SESSION_EXPIRY_SEC_DEFAULT,
   WILL_BYTES_MAX,
 } from '../../session/limits.js'
 import { withOwnBytes } from '../../session/publishing/publish-request.js'
@@ -92,8 +92,9 @@ export interface ConnectOptions {
   readonly cleanSession?: boolean | undefined
   /**
    * Seconds for which the broker keeps durable subscriptions after the connection has ended, 0 to 4,294,967,295.
-   * `Infinity`: until somebody deletes them. Time in which no broker runs does not count. By default 604,800 (7 days)
-   * with a `clientId`, and 0 without one or with `cleanSession: true`.
+   * `Infinity`: until somebody deletes them. Time in which no broker runs does not count. By default they stay
+   * for at least 7 days, and then until the broker needs their room. Without a `clientId` or with `cleanSession: true`,
+   * the default is 0.
    */
   readonly sessionExpirySec?: number | undefined
   /** A message that the broker publishes if this client is lost. None by default. */
@@ -240,7 +241,7 @@ export function resolveConnectOptions(given: ConnectOptions): ResolvedConnectOpt
     throw new GomqError('INVALID_ARGUMENT', 'cleanSession: false keeps a session, and a session needs a clientId')
   if (username === undefined && password !== undefined)
     throw new GomqError('INVALID_ARGUMENT', 'a password needs a username')
-  const expirySecDefault = clientId === null || cleanSession === true ? 0 : SESSION_EXPIRY_SEC_DEFAULT
+  const expirySecDefault = clientId === null || cleanSession === true ? 0 : SESSION_WHILE_ROOM
   return {
     clientId,
     authMethod: username === undefined ? null : PLAIN_METHOD,

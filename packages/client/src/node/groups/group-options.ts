@@ -44,7 +44,7 @@ import { filterList } from '../subscribing/subscribe-request.js'
 export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson' | 'signal'> {
   /** Name of the group. All consumers with this name share its messages, whatever their client ids are. */
   readonly group: string
-  /** Where a new group starts reading; `'new'` by default. Ignored if the group exists. */
+  /** Where a new group starts reading; `'new'` by default. `'earliest'` also holds for topics that are added later. */
   readonly from?: SubscribeFrom
   /**
    * Milliseconds that a consumer has to settle a message before another consumer may get it, from 100 up to 24 hours;
@@ -80,8 +80,8 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
    */
   readonly orderBy?: 'none' | 'key' | 'keyOrTopic'
   /**
-   * Whether the broker stores the QoS 0 messages of the group's topics, wills included. By default the consumer
-   * misses them, and warns once. With `false` it misses them without a warning.
+   * Whether the broker stores the QoS 0 messages of the group's topics, wills included. By default it stores them for
+   * an hour, and with `true` as long as other messages. With `false` the consumer misses them.
    */
   readonly storeQos0?: boolean
   /**
@@ -100,7 +100,7 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   readonly idleExpirySec?: number
   /**
    * What happens to a message that an MQTT 5 consumer of the group answers with an error. `'discard'`, the default,
-   * counts it as done; `'retry'` fails the attempt.
+   * makes it a dead letter; `'retry'` fails the attempt.
    */
   readonly mqttErrors?: 'discard' | 'retry'
   /**

@@ -20,7 +20,7 @@ import { PUBLISH_RULES, type PublishOptions, type SubscribeOptions } from '../op
 import type { Message } from '../subscribing/message.js'
 import type { Subscription } from '../subscribing/subscription.js'
 
-/** Options of `request`. With `qos: 0`, a worker gets the request only if its group has `storeQos0`. */
+/** Options of `request`. */
 export interface RequestOptions extends Pick<PublishOptions, 'qos' | 'key' | 'headers' | 'signal'> {
   /**
    * Milliseconds to wait for an answer, 1 to 2,147,483,647; `requestTimeoutMs` by default. After that the broker no

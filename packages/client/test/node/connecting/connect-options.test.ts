@@ -1,8 +1,6 @@
-import { decodePlainCredentials } from '@gomq/protocol'
+import { decodePlainCredentials, SESSION_WHILE_ROOM } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type ConnectOptions, resolveConnectOptions } from '../../../src/node/connecting/connect-options.js'
-
-const WEEK_SEC = 7 * 24 * 60 * 60
 
 test('every option has the default that its documentation states', () => {
   expect(resolveConnectOptions({})).toEqual({
@@ -47,10 +45,10 @@ test.each<ConnectOptions>([
   expect(() => resolveConnectOptions(options)).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }))
 })
 
-test('without a session expiry, a session is kept for 7 days if the client has an id, and not at all if it is clean', () => {
+test('without a session expiry, a session is kept while there is room if the client has an id, and not at all if it is clean', () => {
   const expirySec = (options: ConnectOptions) => resolveConnectOptions(options).sessionExpirySec
-  expect(expirySec({ clientId: 'c' })).toBe(WEEK_SEC)
-  expect(expirySec({ clientId: 'c', cleanSession: false })).toBe(WEEK_SEC)
+  expect(expirySec({ clientId: 'c' })).toBe(SESSION_WHILE_ROOM)
+  expect(expirySec({ clientId: 'c', cleanSession: false })).toBe(SESSION_WHILE_ROOM)
   expect(expirySec({ clientId: 'c', cleanSession: true })).toBe(0)
   expect(expirySec({ clientId: 'c', cleanSession: true, sessionExpirySec: 5 })).toBe(5)
 })

@@ -1,10 +1,11 @@
 import { GomqError, isOfQueue, type JobResult, nounsOf, uncountedChargeWarning } from '@gomq/protocol'
-import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
+import { checkWorksIn, maySeeGroup, mayWorkIn, noSuchGroup, notOwnerOf } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { HttpSuspension } from '../job-port.js'
+import { becomeOwner } from '../members/first-consumer.js'
 import type { Holder, Verdict } from './http-leases.js'
 import { refusalToWork, type Taken, type TakeRequest, type Worker } from './long-polls.js'
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
@@ -92,15 +93,21 @@ export class HttpWorkerCommands {
       then(answer)
     }
     this.#open.add(end)
-    this.#groups.whenReady(name, (coordinator) => {
+    const whenReady = () => this.#groups.whenReady(name, poll)
+    const poll = (coordinator: GroupCoordinator | undefined) => {
       if (!this.#open.has(end)) return
       if (coordinator === undefined) return end(missingGroup(name))
+      // Another consumer may have become the owner meanwhile.
+      const ready = state.groups.get(name)!
+      if (ready.settings.owner !== undefined && !mayWorkIn(principal, ready)) return end(notOwnerOf(name))
+      if (becomeOwner(this.#groups.records, ready, principal, delivery.nowMs, whenReady)) return
       this.#groups.idling.handleJoin(name, delivery.nowMs)
       const waitMs = Math.max(0, nowMs + request.waitMs - delivery.nowMs)
       withdraw = coordinator.longPolls.add({ ...request, waitMs }, delivery.nowMs, end)
       // A request that does not wait must get the messages that are due, even if the group has only just been loaded.
       coordinator.handleTick(delivery.nowMs)
-    })
+    }
+    whenReady()
     return (atMs) => {
       // The broker may lead again by now, with another engine.
       if (this.#isStopped) return

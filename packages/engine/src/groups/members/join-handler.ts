@@ -8,6 +8,7 @@ import {
   type GroupSettings,
   type GroupSettingsPart,
   isExpired,
+  isOfQueue,
   type Offset,
   PacketType,
   type SessionJoinPacket,
@@ -22,6 +23,7 @@ import type { Connection } from '../../connections/connection.js'
 import { answerErrors } from '../../connections/late-errors.js'
 import type { EngineContext } from '../../engine-context.js'
 import { SPARSE_READ_BYTES_MAX, STORED_READS_MAX } from '../../limits.js'
+import { withoutStatedDefaults } from '../../state/groups/group-defaults.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GroupTopics, topicsOf } from '../../state/groups/group-topics.js'
 import type { Group } from '../../state/groups/groups.js'
@@ -29,6 +31,7 @@ import { withMergedLimits } from '../../state/groups/merged-limits.js'
 import { withAuthor, withoutAuthor } from '../../state/groups/setting-authors.js'
 import { changeUnderPins, isPinned, pinnedSettingsOf } from '../../state/groups/setting-pins.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
+import { becomeOwner } from './first-consumer.js'
 import { joinedSettings, returnedSettings } from './joined-settings.js'
 import type { Member } from './member.js'
 import { settingsForMembers } from './notices.js'
@@ -50,11 +53,6 @@ interface JoinProgress {
 export class JoinHandler {
   readonly #context: EngineContext
   readonly #consumerGroups: ConsumerGroups
-  /**
-   * The groups that each connection has created from the earliest message. The other workers of its program belong to
-   * the same first start, so their topics begin there too.
-   */
-  readonly #madeFromEarliest = new WeakMap<Connection, Set<string>>()
 
   constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
     this.#context = context
@@ -103,9 +101,11 @@ export class JoinHandler {
       ? ({ kind: 'offset', offset: delivery.highWatermark } as const)
       : packet.from
     const { records } = this.#consumerGroups
-    const settings = completeGroupSettings(name, { ...packet.settings, owner: null, labels: null })
+    const principal = new Principal(this.#context.authorizer, connection.identity)
+    const owner = isOfQueue(name) ? undefined : principal.user
+    const settings = completeGroupSettings(name, { ...packet.settings, owner, labels: null })
     this.#checkPermissions(connection, settings, deadLetterTopicOf(name))
-    checkWorksIn(new Principal(this.#context.authorizer, connection.identity), { name, settings })
+    checkWorksIn(principal, { name, settings })
     if (from.kind === 'time') {
       this.#consumerGroups.findOffset(from.timeMs, (result) =>
         answerErrors(this.#context, connection.id, requestId, () => {
@@ -126,13 +126,13 @@ export class JoinHandler {
       )
       return
     }
-    if (from.kind === 'earliest')
-      this.#madeFromEarliest.set(connection, (this.#madeFromEarliest.get(connection) ?? new Set<string>()).add(name))
     const made = { settings, isPaused: false }
     const first = historyOf(undefined, made, { by: clientNameOf(connection), atMs: nowMs }, progress.passedOver)
     const history = withAuthor(name, undefined, first, 'workers', packet.settings)
     const join = this.#afterChange(connection, packet, progress)
-    records.create(name, { ...made, history }, packet.settings, position, nowMs, join)
+    // An MQTT subscriber gets QoS 0 messages although they are not stored.
+    const given = { ...packet.settings, owner: null, ...(isSubscriber && { storeQos0: false }) }
+    records.create(name, { ...made, history }, given, position, nowMs, join)
   }
 
   #enter(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number, progress: JoinProgress): void {
@@ -142,20 +142,17 @@ export class JoinHandler {
     if (packet.isSubscriber && differingSetting(settings, { filters: packet.settings.filters ?? null }))
       throw new GomqError('INVALID_ARGUMENT', `the group ${JSON.stringify(name)} has other topics; choose another name`)
     // Checked first, because later errors name the topics of the group.
-    checkWorksIn(new Principal(this.#context.authorizer, connection.identity), group)
+    const principal = new Principal(this.#context.authorizer, connection.identity)
+    checkWorksIn(principal, group)
     if (packet.isSubscriber) checkAgreement(name, settings, packet.settings)
     else if (!progress.isAdopted && this.#adopt(connection, packet, group, nowMs)) return
+    const adopted = this.#later(connection, packet, { ...progress, isAdopted: true })
+    if (becomeOwner(this.#consumerGroups.records, group, principal, nowMs, adopted)) return
     const coordinator = this.#consumerGroups.coordinatorOf(name) ?? this.#consumerGroups.begin(group, nowMs)
     const older = coordinator.connectionOf(packet.member)
     if (older !== undefined && older !== connection)
       this.#context.disconnect(older, 'CONNECTION_LOST', 'the client has connected again', nowMs)
-    if (
-      !coordinator.holders.claims.knowsClaimed(
-        packet,
-        this.#later(connection, packet, { ...progress, isAdopted: true }),
-      )
-    )
-      return
+    if (!coordinator.holders.claims.knowsClaimed(packet, adopted)) return
     this.#consumerGroups.idling.handleJoin(name, nowMs)
     const { member, lost } = coordinator.holders.claims.admit(connection, packet, nowMs)
     this.#consumerGroups.enroll(connection, subscriptionId, { member, coordinator })
@@ -215,7 +212,8 @@ export class JoinHandler {
     )
     const signed = withAuthor(name, group, changed, 'workers', packet.settings)
     const { maxAttempts } = packet.settings
-    const history = withMergedLimits(name, group, { settings: wanted, history: signed }, { maxAttempts })
+    const merged = withMergedLimits(name, group, { settings: wanted, history: signed }, { maxAttempts })
+    const history = withoutStatedDefaults(group, merged, { ...packet.settings, owner: null })
     if (history === undefined) return false
     // A move of jobs writes labels without making JOINs wait.
     const latest = records.latest(name)!.settings
@@ -228,10 +226,9 @@ export class JoinHandler {
     const again = this.#later(connection, packet, {})
     if (losesTopics && (coordinator ?? this.#consumerGroups.begin(group, nowMs)).waitsForReturn(nowMs, again))
       return true
-    const isFirstStart = packet.from.kind === 'earliest' && this.#madeFromEarliest.get(connection)?.has(name)
-    const how = { isOperator: false, newFrom: isFirstStart ? this.#context.delivery.logStartOffset : undefined }
+    const newFrom = packet.from.kind === 'earliest' ? this.#context.delivery.logStartOffset : undefined
     const join = this.#afterChange(connection, packet, { isAdopted: true, topicsBefore: topicsOf(group) })
-    records.changeSettings(name, { settings: wanted, isPaused, history }, how, nowMs, join)
+    records.changeSettings(name, { settings: wanted, isPaused, history }, { isOperator: false, newFrom }, nowMs, join)
     return true
   }
 

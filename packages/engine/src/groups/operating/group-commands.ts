@@ -18,6 +18,7 @@ import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { LogReads } from '../../log/log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
+import { withoutStatedDefaults } from '../../state/groups/group-defaults.js'
 import { historyOf, withTeamSettings } from '../../state/groups/group-history.js'
 import type { Group } from '../../state/groups/groups.js'
 import { withImpliedLimit, withMergedLimits } from '../../state/groups/merged-limits.js'
@@ -74,7 +75,8 @@ export class GroupCommands {
 
   /**
    * Creates or changes a group.
-   * @param position  where a new group begins; the end of the log by default
+   * @param position  where a new group begins; the end of the log by default. If it is the start of the log, the topics
+   *   that are added to a group begin there too
    * @throws GomqError INVALID_ARGUMENT, INVALID_FILTER, INVALID_TOPIC, LIMIT_EXCEEDED
    */
   put(
@@ -98,13 +100,16 @@ export class GroupCommands {
       change.passedOver,
     )
     const signed = withAuthor(name, known, changed, 'operators', change.isImplicit ? {} : change)
-    const noted = withMergedLimits(name, known, { settings, history: signed }, change)
+    const merged = withMergedLimits(name, known, { settings, history: signed }, change)
+    const noted = withoutStatedDefaults(known, merged, change)
     const history = (change.isByTeam && withTeamSettings(noted ?? known?.history, change)) || noted
     const { isProvisional } = change
     const group = { settings, isPaused, history: isProvisional ? { ...history!, isProvisional } : history }
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
     const reply = this.#consumerGroups.afterRecall(name, onCommitted)
-    if (known !== undefined) return records.changeSettings(name, group, { isOperator: true, more }, nowMs, reply)
+    const newFrom = position !== undefined && position <= delivery.logStartOffset ? position : undefined
+    if (known !== undefined)
+      return records.changeSettings(name, group, { isOperator: true, more, newFrom }, nowMs, reply)
     const start = position === undefined || this.#ownsMessages(name) ? delivery.highWatermark : position
     records.create(name, group, change, start, nowMs, onCommitted)
   }

@@ -8,6 +8,7 @@ import { type Group, unfinished } from '../../state/groups/groups.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { type GroupCounts, NO_COUNTS } from '../coordinator/group-counts.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
+import { qos0KeptMsOf } from '../qos0-messages.js'
 
 /** A consumer of a group, as operators see it. */
 export interface MemberView {
@@ -83,7 +84,9 @@ export interface GroupView {
   readonly missed?: { readonly count: number; readonly atMs: number } | undefined
   /** Number of QoS 0 messages that it has missed since this broker became the leader; undefined: none. */
   readonly missedQos0?: number | undefined
-  /** When it last missed one, ms since 1970. */
+  /** For how long QoS 0 messages are stored for it; 0: not at all; infinite: as long as other messages. */
+  readonly qos0KeptMs: number
+  /** When it last missed a QoS 0 message, ms since 1970. */
   readonly missedQos0AtMs?: number | undefined
   /** Whether so many messages are unfinished that no new ones are handed out. */
   readonly isWindowFull: boolean
@@ -119,6 +122,7 @@ export function groupView(group: Group, coordinator: GroupCoordinator | undefine
     publishedJobs: rules.ownsMessages ? (counts?.published ?? 0) + cancelledInWork(state, coordinator) : undefined,
     dead: group.dead.size,
     missed: state.missed.get(group.name),
+    qos0KeptMs: qos0KeptMsOf(group),
     missedQos0: missedQos0(group.name)?.count,
     missedQos0AtMs: missedQos0(group.name)?.atMs,
     isWindowFull: coordinator?.window.isFull ?? false,

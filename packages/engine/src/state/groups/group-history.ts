@@ -28,6 +28,8 @@ export interface GroupHistory {
   readonly addedFilters: readonly string[]
   /** The settings that a team has given, which a consumer that may only read does not change. Missing: none. */
   readonly teamSettings?: readonly (keyof GroupSettings)[]
+  /** The defaults that still hold. Missing also if a broker before 0.13.0 has changed the group. */
+  readonly defaults?: readonly GroupDefault[]
   /** Only for a queue. Missing also if a broker before 0.6.0 has changed it last. */
   readonly setBy?: SettingAuthors | undefined
   /** What the workers of a queue have given last, in force or not. Read it with `declaredSettings`. */
@@ -39,6 +41,15 @@ export interface GroupHistory {
   /** @internal Only for a queue with a redrive policy. Read it with `mergedLimitsOf`. */
   readonly mergedLimits?: readonly LimitName[]
 }
+
+/**
+ * A default that a group gets when it is created. Groups of releases before 0.13.0 have none, and queues need none.
+ *
+ * - `owner`: the user of its first consumer becomes its owner.
+ * - `storeQos0`: QoS 0 messages are stored for it, and expire.
+ * - `refusalsDie`: a message that an MQTT consumer refuses, and that is not retried, becomes a dead letter.
+ */
+export type GroupDefault = 'owner' | 'storeQos0' | 'refusalsDie'
 
 /** The two limits on the attempts in a queue with a redrive policy. */
 export type LimitName = 'maxAttempts' | 'maxReceiveCount'
@@ -97,7 +108,8 @@ export function storedGroupFields(
     fields[SLOTS.formerTopics] = formerTopics
   }
   if (periods.length > 0) fields[SLOTS.periods] = storedPeriods(periods)
-  return fields
+  if (history?.defaults) fields[SLOTS.defaults] = history.defaults
+  return Array.from(fields, (field) => field ?? null)
 }
 
 /** The fields from {@link DECLARED_AT} on, up to the last one that is set. */
@@ -143,6 +155,7 @@ export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | unde
     true?,
     LimitName[]?,
   ]
+  const defaults = fields[SLOTS.defaults] as GroupDefault[] | null | undefined
   return {
     changedAtMs,
     changedBy,
@@ -150,6 +163,7 @@ export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | unde
     passedOver,
     addedFilters,
     ...(teamSettings && { teamSettings }),
+    ...(defaults && { defaults }),
     ...(workers && { setBy: { workers, operators } }),
     ...(declared?.some((value) => value !== null) && { declared: partIn(declared) }),
     ...(isProvisional && { isProvisional }),
@@ -191,6 +205,7 @@ export function historyOf(
     passedOver: known = passedOver,
     addedFilters: added = [],
     teamSettings,
+    defaults,
     setBy,
     declared,
   } = before?.history ?? {}
@@ -204,6 +219,7 @@ export function historyOf(
     passedOver: known,
     addedFilters,
     ...(teamSettings && { teamSettings }),
+    ...(defaults && { defaults }),
     ...(setBy && { setBy }),
     ...(declared && { declared }),
     ...(pins && { pins }),

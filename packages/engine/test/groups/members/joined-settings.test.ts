@@ -186,7 +186,7 @@ test('if the order changes, consumers keep their messages, and no message is ski
 test('a member is told if a topic that it adds begins after stored messages, and not if a topic returns', () => {
   const bench = new GroupBench()
   const toldOf = (connectionId: number, filters: string[]) => {
-    bench.join(connectionId, 'g', { settings: { filters } })
+    bench.join(connectionId, 'g', { settings: { filters }, from: { kind: 'new' } })
     const told = bench.take(connectionId).flatMap((packet) => ('passedOver' in packet && packet.passedOver) || [])
     bench.leave(connectionId)
     return told

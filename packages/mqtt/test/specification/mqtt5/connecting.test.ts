@@ -103,14 +103,11 @@ test('[MQTT-3.1.3-6, MQTT-3.1.3-7, MQTT-3.2.2-16] a client without a client id g
   expect(await bench.client(5).connect(ids[0]!, { clean: false, properties })).toBe('connack 0 session')
 })
 
-test('[MQTT-3.2.2-21, MQTT-3.2.2-22] CONNACK has the keep-alive and the session expiry if the broker has changed them', async () => {
+test('[MQTT-3.2.2-21, MQTT-3.2.2-22] CONNACK has the keep-alive if the broker has changed it, and grants any session expiry', async () => {
   const bench = new MqttBench()
   expect(await bench.client(5).connect('a', { keepalive: 60 })).toBe('connack 0')
   const properties = { sessionExpiryInterval: 0xffff_ffff }
-  const week = 7 * 24 * 3600
-  expect(await bench.client(5).connect('b', { keepalive: 0, properties })).toBe(
-    `connack 0 sessionExpiryInterval=${week} serverKeepAlive=3600`,
-  )
+  expect(await bench.client(5).connect('b', { keepalive: 0, properties })).toBe('connack 0 serverKeepAlive=3600')
 })
 
 test('[MQTT-3.1.2-23, MQTT-4.1.0-1, MQTT-4.1.0-2] a session lasts as long as its client has said, in CONNECT or in DISCONNECT', async () => {

@@ -26,6 +26,7 @@ export async function groupJson(view: GroupView, lags: LagCounter, requester: Re
     ...(done + failed > 0 && { failedInRow: failed - failedBeforeDone }),
     dead,
     ...(view.missed !== undefined && { missed: view.missed.count, missedAt: view.missed.atMs }),
+    ...(view.qos0KeptMs > 0 && Number.isFinite(view.qos0KeptMs) && { qos0TtlMs: view.qos0KeptMs }),
     ...(view.missedQos0 !== undefined && { missedQos0: view.missedQos0, missedQos0At: view.missedQos0AtMs! }),
     ...((await lags.isAtRisk(view.places)) && { isAtRisk: true }),
     isWindowFull,

@@ -31,7 +31,7 @@ describe('/v1/groups', () => {
       json: { detail: expect.stringContaining('give topic filters') },
     })
     const settings = { filters: ['orders/#'], priorities: [0], deadLetterTopic: 'dead/billing', maxAttempts: 3 }
-    const kept = { name: 'billing', ...NOTHING_DONE, ...GROUP_DEFAULTS, ...settings }
+    const kept = { name: 'billing', ...NOTHING_DONE, ...GROUP_DEFAULTS, ...settings, qos0TtlMs: 3_600_000 }
     expect(await putGroup(broker, { name: 'billing', filters: ['orders/#'], maxAttempts: 3 })).toMatchObject({
       status: 200,
       json: kept,

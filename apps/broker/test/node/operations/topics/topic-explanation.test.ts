@@ -33,7 +33,7 @@ test('groups come first, then connected subscriptions by their oldest message, t
 
 test('a topic with only QoS 0 messages says who misses them, and whether they are stored', async () => {
   const { send, get, publish } = await subscriberScene()
-  await send('PUT', '/v1/groups', { name: 'g', filters: ['shop/#'] })
+  await send('PUT', '/v1/groups', { name: 'g', filters: ['shop/#'], storeQos0: false })
   await publish('shop/orders', { qos: 0 })
   await expect
     .poll(() => get(WHY))

@@ -1,0 +1,54 @@
+import { SESSION_NEVER_EXPIRES, SESSION_WHILE_ROOM } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { SESSION_DORMANT_SEC } from '../../src/limits.js'
+import { EngineBench } from '../support/engine-bench.js'
+
+const DORMANT_MS = 1000 * SESSION_DORMANT_SEC
+
+function visit(bench: EngineBench, id: number, sessionExpirySec = SESSION_WHILE_ROOM, name = 's'): void {
+  bench.connect(id, `c${id}`, { sessionExpirySec })
+  bench.subscribe(id, 1, ['a'], { name })
+  bench.lose(id)
+}
+
+test('a client without a stated expiry resumes where it was after a month', () => {
+  const bench = new EngineBench()
+  visit(bench, 1)
+  bench.publishFrom('a', ['stored'])
+  bench.pass(4 * DORMANT_MS)
+  bench.connect(2, 'c1')
+  bench.subscribe(2, 1, ['a'], { name: 's' })
+  expect(bench.takeTexts(2)).toEqual(['stored'])
+})
+
+test('only dormant sessions make room, and the oldest go first', () => {
+  const bench = new EngineBench({ sessionsMax: 5 })
+  const sessions = () => [1, 2, 3, 4, 5].filter((id) => bench.engine.listing.session(`c${id}`) !== undefined)
+  visit(bench, 1, SESSION_NEVER_EXPIRES)
+  visit(bench, 2, SESSION_NEVER_EXPIRES, 'mqtt:a')
+  for (const id of [3, 4, 5]) {
+    bench.pass(1000)
+    visit(bench, id)
+  }
+  visit(bench, 6)
+  expect(sessions()).toEqual([1, 2, 3, 4, 5])
+  bench.pass(DORMANT_MS)
+  visit(bench, 7)
+  expect(sessions()).toEqual([1, 4, 5])
+})
+
+test('a dormant session holds back no policy', () => {
+  const bench = new EngineBench()
+  bench.putPolicy('a', { isAckedRemoved: true })
+  visit(bench, 1)
+  bench.publishFrom('a', ['x'])
+  const end = bench.logEnd
+  visit(bench, 2, SESSION_NEVER_EXPIRES)
+  const floorAfter = (ms: number) => {
+    bench.pass(ms)
+    bench.raise()
+    return bench.engine.listing.policies()[0]!.before
+  }
+  expect(floorAfter(DORMANT_MS - 1)).toBeLessThan(end)
+  expect(floorAfter(1)).toBeGreaterThanOrEqual(end)
+})
