@@ -194,7 +194,7 @@ test('the page of a job has its result, its stacks, one button to cancel, and wh
 test('a parent shows its children by state, the open ones first', async () => {
   const pages = mq.queue<number>('pages')
   const parts = await pages.addAll(Array.from({ length: 40 }, (_, value) => ({ value })))
-  const book = await mq.queue('books').add('the book', { after: parts })
+  const book = await mq.queue('books').add('the book', { after: parts, onChildFailure: 'run' })
   await Promise.all(parts.slice(0, -1).map((part) => part.cancel()))
   const page = await open('queues')
   await follow(page, '1 blocked job of books')

@@ -9,6 +9,7 @@ interface Options {
   readonly unique?: string
   readonly dedupeId?: string
   readonly after?: string[]
+  readonly onChildFailure?: 'run'
 }
 
 const LATER = { delayMs: 3_600_000 }
@@ -73,7 +74,7 @@ describe.for([
   test('a cancelled or removed job never runs, and a parent runs after its children', async () => {
     const { add, cancel, change, get, reaches, counts, ids, worker } = await open(home, door)
     const [cancelled, removed, hurried] = [await add('a', LATER), await add('b', LATER), await add('c', LATER)]
-    const parent = await add('parent', { after: [cancelled.id, hurried.id] })
+    const parent = await add('parent', { after: [cancelled.id, hurried.id], onChildFailure: 'run' })
     expect([await cancel(cancelled.id), await cancel(cancelled.id)]).toEqual([true, false])
     await change('remove', removed.id)
     await expect(get(removed.id)).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })

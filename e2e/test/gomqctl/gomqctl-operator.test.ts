@@ -118,7 +118,7 @@ test('a job shows its value, its attempts, who has cancelled it, and its open ch
   await queue.job(queued[0]!).cancel()
   expect((await run(`jobs show ${queued[0]}`)).out).toMatch(/value: \{"order":5\}.*cancelled by: client shop at /s)
   expect((await run(`jobs show ${dead[0]}`)).out).toMatch(/duration: .*attempt 1 failed .*: Error: no paper/s)
-  const parent = await add(9, { after: [...dead, running].map((id) => queue.job(id)) })
+  const parent = await add(9, { after: [...dead, running].map((id) => queue.job(id)), onChildFailure: 'run' })
   expect((await run(`jobs show ${parent}`)).out).toMatch(`children: 1 in progress, 3 dead\n    ${running} in progress`)
   expect((await run(`jobs list --parent ${parent}`)).rows.map(([id]) => id)).toEqual([running, ...dead])
 })

@@ -9,14 +9,18 @@ test('a suspended job that depends on a later job with its name finishes', async
   const { mq } = await start()
   const [syncs, helpers, answers] = [mq.queue<string>('syncs'), mq.queue<string>('helpers'), mq.queue('answers')]
   const viaHelper = (job: QueueJob, kind: string, value: string, checkpoint = 'last') =>
-    job.suspend({ children: [{ queue: 'helpers', kind, value }], checkpoint })
+    job.suspend({ children: [{ queue: 'helpers', kind, value }], checkpoint, exclusive: false })
   const viaNamesake = (job: QueueJob, name: string) =>
-    job.suspend({ children: [{ queue: 'syncs', value: 'plain', ...named(name) }], checkpoint: 'last' })
+    job.suspend({
+      children: [{ queue: 'syncs', value: 'plain', ...named(name) }],
+      checkpoint: 'last',
+      exclusive: false,
+    })
   const viaAnswer = (job: QueueJob<string>) => {
     const tx = mq.transaction()
     const answer = tx.add(answers, null, { delayMs: 3_600_000 })
     tx.add(syncs, answer.id, { kind: 'answer', ...named(job.value) })
-    return tx.suspend(job, { after: [answer], checkpoint: 'last' }).commit()
+    return tx.suspend(job, { after: [answer], checkpoint: 'last', exclusive: false }).commit()
   }
   /** By the job's name. */
   const flows: Record<string, (job: QueueJob<string>) => Promise<unknown>> = {

@@ -4,10 +4,10 @@ import { start } from '../support/loads/scenario.js'
 
 test('a job that shares its name while it is suspended lets later jobs run, also after a restart', async () => {
   const { broker, mq } = await start()
-  const orders = mq.queue<{ approval?: { exclusive?: false } }>('orders')
+  const orders = mq.queue<{ needsApproval?: true }>('orders')
   orders.work(async (job) => {
     const children = [{ queue: 'approvals', value: job.id, delayMs: 3_600_000 }]
-    if (job.value.approval) await job.suspend({ children, ...job.value.approval })
+    if (job.value.needsApproval) await job.suspend({ children, exclusive: false })
     return 'sent'
   })
   const named = (unique: string) => ({ unique, uniqueWhile: 'waiting' }) as const
@@ -15,8 +15,8 @@ test('a job that shares its name while it is suspended lets later jobs run, also
     for (const name of ['ann', 'bob']) expect(await (await orders.add({}, named(name))).result()).toBe('sent')
   }
 
-  await reaches(await orders.add({ approval: { exclusive: false } }, named('ann')), { state: 'blocked' })
-  await reaches(await orders.add({ approval: {} }, named('bob')), { state: 'blocked' })
+  await reaches(await orders.add({ needsApproval: true }, named('ann')), { state: 'blocked' })
+  await reaches(await orders.add({ needsApproval: true }, named('bob')), { state: 'blocked' })
   await expectLaterOrdersToRun()
   await broker.stop()
   await broker.restart()

@@ -249,7 +249,8 @@ test('no job is done that has not run, and one whose result is no JSON says so',
   const odd = ['object()', "float('nan')", '3 ** 80', "{'__proto__': 1}", "'x' * 5_000_000", "'x' * 20_000_000"]
   const jobs = await queue.addAll([...odd, "'fine'"].map((value) => ({ value })))
   expect(await jobs.pop()!.result()).toBe('fine')
-  for (const job of jobs) await expect(job.result()).rejects.toThrow('is done, but has no result')
+  for (const job of jobs) await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  for (const job of jobs) expect(await job.status()).toMatchObject({ attempt: 1 })
   expect(await resultOf(queue, 'chr(0x44f) * 1_100_000')).toHaveLength(1_100_000)
 })
 
@@ -433,7 +434,7 @@ attempt(later.complete)`)
     "[1, None, 3] [2, 'k', 0] done",
     String.raw`a [b'\x01']`,
     expect.stringMatching(/^JobDeadError JOB_DEAD .*no luck/),
-    expect.stringMatching(/^GomqError INVALID_ARGUMENT .*has no result/),
+    expect.stringMatching(/^JobDeadError JOB_DEAD .*result is a function/),
     'True',
     expect.stringMatching(/^WaitTimeoutError TIMEOUT .*it is delayed/),
     'True False',
@@ -549,7 +550,7 @@ test('results has all children, also beyond a page', async () => {
   expect(results).toEqual([...Array(501).keys()])
 })
 
-test('a parent that reads only the result of a child gets an error if a full disk has dropped it', async () => {
+test('a parent that reads only the result of a child gets an error if an earlier release has dropped it', async () => {
   const { run } = await scene()
   const lines = await run(`from gomq._children import children_of
 lost = {'id': 'a', 'state': 'done', 'attempt': 1, 'progress': None, 'result': None, 'error': 'no room'}
@@ -557,7 +558,7 @@ for code in ('DISK_FULL', 'INVALID_ARGUMENT'): attempt(lambda: [child.result for
 attempt(lambda: [(child.result, child.error) for child in children_of([{**lost, 'code': 'DISK_FULL'}])])`)
   expect(lines).toEqual([
     'GomqError DISK_FULL job a is done, but has no result: no room',
-    '[None]',
+    'GomqError INVALID_ARGUMENT job a is done, but has no result: no room',
     "[(None, 'no room')]",
   ])
 })

@@ -70,12 +70,12 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
     expect(await hopeless.status()).toMatchObject({ state: 'dead', attempt: 1 })
   })
 
-  test('a job whose result cannot be stored is done, and its caller hears why', async () => {
+  test('a job whose result cannot be stored is dead at once, and its caller hears why', async () => {
     const { add, start } = await scene(kind)
     const job = await add([['returnLong', 120_000]])
     start()
-    await expect(job.result()).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' })
-    expect(await job.status()).toMatchObject({ state: 'done', attempt: 1 })
+    await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD', cause: { code: 'MESSAGE_TOO_LARGE' } })
+    expect(await job.status()).toMatchObject({ state: 'dead', attempt: 1 })
   })
 
   test('a time limit stops the handler, and the next attempt begins when it has ended', async () => {

@@ -65,7 +65,9 @@ async function runStep(job: TurnJob, { mq, queues, history }: Services): Promise
   }
   await history.save(user, turn)
   // Without `exclusive`, the user's next turn would start while this one waits, and read half a history.
-  await tx.suspend(job, { after: Object.keys(step.calls), checkpoint: stepsDone + 1, exclusive: true }).commit()
+  // With `onChildFailure: 'run'`, the model hears of a failed tool and goes on.
+  const after = Object.keys(step.calls)
+  await tx.suspend(job, { after, checkpoint: stepsDone + 1, exclusive: true, onChildFailure: 'run' }).commit()
 }
 
 /** A retry gets the same children from `job.results()` again, so each result is stored by id, and not appended. */

@@ -121,6 +121,9 @@ const GROUPS_COUNTED_MAX = 10_000
 /** The longest `step` of `once`. Its note must fit into an entry of an index. */
 const STEP_LENGTH_MAX = 200
 
+const SECOND_WRITE =
+  "the handler has called once for this message before, in this attempt or before a suspension, so this write would be skipped; name each write: once(tx, job, { step: 'paid' })"
+
 const JOB_ADDRESSES =
   '{ group, id } of a job, as add returns them, { queue, id }, { queue, unique } or { group, unique }'
 
@@ -132,7 +135,8 @@ export class Outbox {
   readonly #notifies: boolean
   readonly #onceKeepMs: number
   readonly #onceCalls = new Map<string, number>()
-  #hasWarnedOfStep = false
+  /** By message, the groups for which its handler has called `once` without a step. */
+  readonly #unnamed = new WeakMap<object, Set<string>>()
 
   /** The same as {@link createOutbox}. */
   constructor(options: OutboxOptions = {}) {
@@ -249,6 +253,8 @@ export class Outbox {
    * @param options  `group` is needed for a message that is not from a group, and in a group's handler that runs in a
    *   thread. A job of a queue never needs it. `step` names one of several writes of a job, as before and after a
    *   suspension, in 1 to 200 characters. Each step has its own note
+   * @throws GomqError INVALID_ARGUMENT  a second write has no `step`: the handler has called `once` for this message
+   *   before, in this attempt or before a suspension
    */
   async once(
     transaction: Database,
@@ -279,8 +285,13 @@ export class Outbox {
       select ${group}, unnest(${textsOf([...identities, ...resumed])}) on conflict do nothing returning message`)
     const isResumed = noted.some((row) => row.message === resumed[0])
     const isFirst = noted.length - Number(isResumed) === identities.length
-    // An earlier release leaves that note out, so a later attempt proves nothing.
-    if (!isFirst && isResumed && source.attempt === 1) this.#warnOfEarlierStep()
+    // A plain object may stand for several deliveries, as in a test of a handler.
+    const isRepeated = step === undefined && 'ack' in source && this.#repeats(source, group)
+    if (!isFirst && (isResumed || isRepeated)) {
+      // A caller that commits all the same must not hide the second write from the next attempt.
+      if (isResumed) await run(sql`delete from ${handled} where consumer = ${group} and message = ${resumed[0]!}`)
+      throw new GomqError('INVALID_ARGUMENT', SECOND_WRITE)
+    }
     const calls = this.#onceCalls.get(group) ?? 0
     if (this.#onceCalls.size >= GROUPS_COUNTED_MAX) this.#onceCalls.clear()
     this.#onceCalls.set(group, (calls + 1) % CALLS_PER_CLEANING)
@@ -360,13 +371,12 @@ export class Outbox {
     return { waiting: Number(waiting), oldestMs: Math.ceil(Number(age) * 1000), refused: Number(refused) }
   }
 
-  #warnOfEarlierStep(): void {
-    if (this.#hasWarnedOfStep) return
-    this.#hasWarnedOfStep = true
-    process.emitWarning(
-      "outbox.once has returned false, because the job has used it before its suspension; name each step that has writes of its own: once(tx, job, { step: 'paid' })",
-      'GomqWarning',
-    )
+  /** Notes a call of `once` without a step. @returns whether this delivery has had one before */
+  #repeats(message: object, group: string): boolean {
+    const groups = this.#unnamed.get(message) ?? new Set<string>()
+    const isKnown = groups.has(group)
+    this.#unnamed.set(message, groups.add(group))
+    return isKnown
   }
 
   async #send(run: Run, message: Outgoing, transactionId?: string): Promise<Sending> {

@@ -1,9 +1,8 @@
 import type { JobDetails, Queue, QueueJob, StandardSchema } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { unpackValue } from '@gomq/protocol'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { nameOf, sql, textOf } from '../src/database/statement.js'
-import { identitiesOf } from '../src/entry.js'
 import { usePostgres } from './harness/setting.js'
 
 const setUp = usePostgres()
@@ -208,32 +207,26 @@ test('once knows a job over its attempts and a retry after its death, with and w
   expect(firsts).toEqual({ outbox: [true, false, false], direct: [true, false, false] })
 })
 
-/** Collects the warnings of `once`. */
-function onceWarnings(): () => unknown[] {
-  const emit = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  onTestFinished(() => emit.mockRestore())
-  return () => emit.mock.calls.map(([text]) => text).filter((text) => String(text).startsWith('outbox.once'))
-}
-
 test.for([
   ['outbox', true],
   ['outbox', false],
   ['direct', true],
   ['direct', false],
 ] as const)(
-  'once guards each step of a job, and warns of one without a name: %s, with a child: %s',
+  'once guards each step of a job, and refuses a second one without a name: %s, with a child: %s',
   async ([how, waits]) => {
     const { outbox, commit, relay, mq } = await setUp()
     const [queue, children] = [mq.queue('q', { retry: { delaysMs: [0] } }), mq.queue('children')]
-    const [warnings, seen] = [onceWarnings(), [] as unknown[]]
+    const seen: string[] = []
     children.work(() => {})
     const worker = queue.work(async (job: QueueJob<unknown, number>) => {
       const run = job.checkpoint ?? 0
-      const firsts = []
+      const firsts: unknown[] = []
       // The first run has no call without a step.
+      // The transaction commits even after a refusal.
       for (const step of [`step ${run}`, 'any', ...Array(run === 0 ? 0 : 2)])
-        firsts.push(await commit((tx) => outbox.once(tx, job, { step })))
-      seen.push([...firsts, warnings().length].map(Number).join(''))
+        firsts.push(await commit((tx) => outbox.once(tx, job, { step }).then(Number, () => '!')))
+      seen.push(firsts.join(''))
       if (job.attempt === 1) throw new Error('after the commit')
       if (run === 3) return
       const tx = mq.transaction()
@@ -243,24 +236,9 @@ test.for([
     relay()
     await (how === 'outbox' ? commit((tx) => outbox.add(tx, queue, 1)) : queue.add(1))
     await expect.poll(() => queue.counts()).toMatchObject({ done: 1 })
-    expect(seen).toEqual(['110', '000', '10100', '00000', '10001', '00001', '10001', '00001'])
+    expect(seen).toEqual(['11', '00', '101!', '000!', '10!!', '00!!', '10!!', '00!!'])
   },
 )
-
-test('once does not warn of a retry whose first attempt an earlier release has noted', async () => {
-  const { outbox, commit, mq, pool, schema } = await setUp()
-  const queue = mq.queue('q', { retry: { delaysMs: [0] } })
-  const warnings = onceWarnings()
-  const worker = queue.work(async (job) => {
-    if (!job.checkpoint) return job.suspend({ after: [], checkpoint: 1 })
-    if (job.attempt > 1) return commit((tx) => outbox.once(tx, job))
-    const note = `insert into ${nameOf(schema, 'gomq_handled').quoted} values ('$queues/q', $1)`
-    for (const identity of identitiesOf(job)) await pool.query(note, [identity])
-    throw new Error('after the commit')
-  })
-  worker.on('failed', () => {})
-  expect([await (await queue.add(1)).result(), warnings()]).toEqual([false, []])
-})
 
 test('once takes any short text as a step, and refuses other values before it writes', async () => {
   const { outbox, commit } = await setUp()

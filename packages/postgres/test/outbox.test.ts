@@ -180,7 +180,8 @@ test('what is cancelled in time never runs, however late the relay is', async ()
     const dated = await outbox.publish(client, 't/a', 'dated', { deliverAt: new Date(Date.now() + 60_000) })
     const due = await outbox.publish(client, 't/b', 'due before its cancellation', { delayMs: 1 })
     await client.query('select pg_sleep(0.01)')
-    await outbox.add(client, 'g', 't/job', 'parent', { after: [job.id] })
+    await outbox.add(client, 'g', 't/job', 'parent', { after: [job.id], onChildFailure: 'run' })
+    await outbox.add(client, 'g', 't/job', 'parent that fails', { after: [job.id] })
     // More than a round, so that the cancellations are not read with their targets.
     for (let i = 0; i < 1000; i++) await outbox.publish(client, 'other', i)
     for (const each of [job, old, dated, due]) await outbox.cancel(client, each)
@@ -204,7 +205,8 @@ test.each(['commit', 'rollback'])('of two overlapping attempts, one has the effe
   const message = (await (await mq.subscribe('t/a', { group: 'g', from: 'earliest' })).next()).value!
   const [first, second] = [await begin(), await begin()]
   expect(await outbox.once(first, message)).toBe(true)
-  const waiting = outbox.once(second, message)
+  const { headers, offset, timestamp } = message
+  const waiting = outbox.once(second, { headers, offset, timestamp }, { group: 'g' })
   await expect.poll(async () => (await pool.query('select from pg_locks where not granted')).rowCount).toBe(1)
   await first.query(end)
   expect(await waiting).toBe(end === 'rollback')
@@ -362,7 +364,11 @@ test('a child that is cancelled inside its flow frees its name for the next chil
       const children = [await add('a'), await add('old', { unique: 'u' })]
       await outbox.cancel(client, children[1]!)
       children.push(await add('new', { unique: 'u' }))
-      return outbox.add(client, 'g', 'parents', 'parent', { after: children.map(({ id }) => id), unique: 'n' })
+      return outbox.add(client, 'g', 'parents', 'parent', {
+        after: children.map(({ id }) => id),
+        unique: 'n',
+        onChildFailure: 'run',
+      })
     })
   const parent = await flow()
   relay()

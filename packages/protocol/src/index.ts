@@ -119,7 +119,7 @@ export {
 } from './jobs/attempt-limits.js'
 export { CANCEL_REASONS, jobErrorText } from './jobs/cancel-reasons.js'
 export { COPY_HEADERS } from './jobs/copy-headers.js'
-export { CHILD_FAILURE_RULES, type StoppingRule } from './jobs/flows.js'
+export { CHILD_FAILURE_RULES, type StoppingRule, stoppingRuleOf } from './jobs/flows.js'
 export { jobTopicOf, jobTraitsOf, promotedTopicOf, shortTopicOf, validateJobTopic } from './jobs/job-topics.js'
 export {
   JOB_KIND_BYTES_MAX,
@@ -399,7 +399,6 @@ export {
   countsCost,
   fromRateField,
   isQuota,
-  lostCostWarning,
   lostCostWarningOf,
   RATE_PER_MS_MAX,
   type Rate,

@@ -238,8 +238,8 @@ class _Child:
         try:
             encoded = None if result is None else encode(result, 'the result')
         except InvalidValueError as error:
-            log.error('job %s is done, but keeps no result: %s', job.id, error)
-            self._end(job, {'outcome': 'done', 'resultError': error.message, 'code': error.code})
+            log.error('job %s is dead, because its result cannot be stored: %s', job.id, error)
+            self._end(job, {'outcome': 'dead', 'reason': error.message, 'code': error.code})
         except Exception as error:
             self._fail(job, error)
         else:

@@ -8,7 +8,6 @@ from typing import Any
 
 from ._errors import GomqError
 from ._handle import JobStatus, status_of
-from ._transport import log
 
 
 class _WithoutResult(JobStatus):
@@ -24,8 +23,8 @@ class _WithoutResult(JobStatus):
 def children_of(items: Iterable[Mapping[str, Any] | None]) -> Iterator[JobStatus]:
     """Yields a page of children.
 
-    A parent that reads only the `result` of a child takes a lost result for none. So each loss is logged, and the
-    parent gets an error if the result was sound and a full disk lost it.
+    A parent that reads only the `result` of a child would take a result that an earlier release has dropped for
+    none. So it gets an error.
     """
     for item in items:
         if item is None:
@@ -37,8 +36,7 @@ def children_of(items: Iterable[Mapping[str, Any] | None]) -> Iterator[JobStatus
             yield status
             continue
         message = f'job {status.id} is done, but has no result: {status.error}'
-        log.warning('%s', message)
         child = _WithoutResult(*(getattr(status, field.name) for field in dataclasses.fields(status)))
         yield child
-        if status.code == 'DISK_FULL' and vars(child).get('_read') == {'result'}:
+        if vars(child).get('_read') == {'result'}:
             raise GomqError(message, status.code)

@@ -80,7 +80,7 @@ class Client:
         self.close()
 
     def queue(self, name: str, **settings: Unpack[QueueSettings]) -> Queue:
-        """Returns a queue, which its first job or worker creates. Only `work` applies the settings."""
+        """Returns a queue, which its first job or worker creates. A producer overwrites no setting."""
         return Queue(self._transport, self._timeout, name, fields_of(settings, QueueSettings.__annotations__))
 
     def close(self) -> None:
@@ -203,24 +203,26 @@ class Queue:
         return new
 
     def _add(self, job: NewJob) -> JobHandle:
-        request = job._item(queue=self.name, followUpOf=running_job.get(), exactIntegers=True)
+        request = job._item(queue=self.name, settings=self._settings or None, followUpOf=running_job.get(), exactIntegers=True)
         return self._handle_of(self._store('POST', 'jobs', request))
 
     def _add_all(self, jobs: list[NewJob]) -> list[JobHandle]:
         if not jobs:
             return []
         items = [job._item(followUpOf=running_job.get()) for job in jobs]
-        answer = self._store('POST', 'jobs/add-all', {'queue': self.name, 'jobs': items, 'exactIntegers': True})
+        request: dict[str, object] = {'queue': self.name, 'jobs': items, 'exactIntegers': True}
+        if self._settings:
+            request['settings'] = self._settings
+        answer = self._store('POST', 'jobs/add-all', request)
         return [self._handle_of(added) for added in answer['jobs']]
 
     def _schedule(self, request: object) -> None:
         if warning := self._store('PUT', 'schedules', request).get('warning'):
             log.warning('%s', with_python_names(warning))
+        check_settings(self._transport, self.name, self._settings)
 
     def _store(self, method: str, path: str, request: object) -> Any:
-        answer = self._change(method, path, encode(request))
-        check_settings(self._transport, self.name, self._settings)
-        return answer
+        return self._change(method, path, encode(request))
 
     def _change(self, method: str, path: str, content: bytes | Mapping[str, object]) -> Any:
         return self._transport.request(method, path, content, is_change=True, deadline=deadline_in(self._timeout))

@@ -149,7 +149,7 @@ class Leases:
             return False
         if settlement.result is not None:
             # Finished work must not run again because its result is refused.
-            log.error('job %s is done, but keeps no result: %s', id, detail)
+            log.error('job %s is dead, because its result cannot be stored: %s', id, detail)
             outcome = {**settlement.outcome, 'resultError': detail, 'code': code}
         else:
             outcome = {'outcome': 'retry', 'reason': detail, 'code': code, 'cost': settlement.outcome.get('cost')}

@@ -77,7 +77,7 @@ class ScheduledJobOptions(TypedDict, total=False):
 
 
 class QueueSettings(TypedDict, total=False):
-    """The settings that a worker gives its queue. False removes a setting."""
+    """The settings that a program gives its queue. False removes a setting."""
 
     max_attempts: int
     max_interruptions: int | Literal[False]

@@ -1,4 +1,4 @@
-"""Tells a producer if its queue lacks the settings that it was given. Only `Queue.work` applies them."""
+"""Tells the caller of `Queue.schedule` if its queue lacks the settings that it was given."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ def check_settings(transport: Transport, queue: str, settings: Mapping[str, obje
     try:
         [stored] = transport.request('GET', 'groups', {'name': f'$queues/{queue}'}, deadline=0)['items']
     except GomqError:
-        # The job is stored, so its `add` must not fail.
+        # The schedule is stored, so the call must not fail.
         stored = {}
     if names := ', '.join(name for name, value in settings.items() if not _holds(value, stored.get(name))):
         warn_once(
-            f'the settings of the queue {queue} have no effect in a producer: {with_python_names(names)}; '
-            'only work applies them, so start a worker that has them, or give add its own options'
+            f'the settings of the queue {queue} have no effect on a schedule: {with_python_names(names)}; '
+            'only work and add apply them, so start a worker that has them, or give schedule its own options'
         )
 
 

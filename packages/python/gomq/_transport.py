@@ -182,8 +182,7 @@ class Transport:
             connection.close()
         else:
             idle.append(connection)
-        if warning := response.getheader('Gomq-Warning'):
-            log.warning('%s', warning)
+        warn_once(response.getheader('Gomq-Warning'))
         return response.status, text
 
     def _connect(self, address: SplitResult, seconds: float) -> http.client.HTTPConnection:

@@ -55,13 +55,17 @@ class ProducerTest(unittest.TestCase):
         with self.assertRaisesRegex(gomq.InvalidValueError, '"ttlMs"'):
             new_queue().schedule('nightly', {'cron': '@daily', 'time_zone': 'ttlMs'})
 
-    def test_settings_without_effect_cause_one_warning(self):
+    def test_a_producer_applies_the_settings_that_nobody_has_stated(self):
         name = uuid.uuid4().hex
+        gomq.connect(URL).queue(name).add(1)
+        with self.assertNoLogs('gomq'):
+            gomq.connect(URL).queue(name, max_attempts=1, tenants={'in_work_max': 2}).add(1)
+            gomq.connect(URL).queue(name, in_work_max=3).add_all([1])
         with self.assertLogs('gomq') as logs:
             for _ in range(3):
-                gomq.connect(URL).queue(name, max_attempts=1).add(1)
+                gomq.connect(URL).queue(name, max_attempts=2, in_work_max=4).add(1)
         self.assertEqual(len(logs.output), 1)
-        self.assertIn('no effect in a producer: max_attempts;', logs.output[0])
+        self.assertIn('keeps its maxAttempts, inWorkMax', logs.output[0])
 
     def test_settings_that_the_queue_has_cause_no_warning(self):
         queue = new_queue(max_attempts=1, retry={'delays_ms': (5,)}, rate=False)

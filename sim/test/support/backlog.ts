@@ -161,7 +161,8 @@ export class Backlog {
     }
     const child = this.#newJob(plan.child === 'own' ? TURNS : TOOLS, 0)
     if (plan.suspends === 'calls') await this.#transact([child], [], held)
-    const suspension = { after: [child.id], borrowed: [], onChildFailure: null, checkpoint: plan.saves ? VALUE : null }
+    const checkpoint = plan.saves ? VALUE : null
+    const suspension = { after: [child.id], borrowed: [], onChildFailure: null, checkpoint, exclusive: false }
     const suspended = { ...membership.transacted(held), suspension }
     await this.#transact(plan.suspends === 'calls' ? [] : [child], [suspended], held)
     job.stepsLeft--

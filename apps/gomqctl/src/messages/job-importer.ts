@@ -57,7 +57,9 @@ export class JobImporter {
     if (own.unique !== undefined) this.#names.add(name)
     const borrowed = new Set(duplicates)
     const after = own.after && childrenWithIds(own.after, (i) => borrowed.has(own.after![i]!))
-    const added = withJobId({ ...options, ...own, after }, id, sharesName, undefined, reached)
+    // An export has a rule only if a child can stop the parent.
+    const onChildFailure = own.onChildFailure ?? ('run' as const)
+    const added = withJobId({ ...options, ...own, after, onChildFailure }, id, sharesName, undefined, reached)
     try {
       const job = await this.#mq.queue(queue).add(value, added)
       if (!job.isDuplicate) return true

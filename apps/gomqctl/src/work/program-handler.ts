@@ -117,14 +117,13 @@ export class ProgramHandler implements Disposable {
     throw cause
   }
 
-  /** The work is done, so output that is not JSON stays the result. */
-  #parsed(result: string | Uint8Array | undefined, { jobId }: GroupMessage): unknown {
+  /** The work is done, so a job whose output is not JSON is dead, and is not retried. */
+  #parsed(result: string | Uint8Array | undefined, message: GroupMessage): unknown {
     if (result === undefined || this.#options.jsonResult !== true) return result
     try {
       return plainValueOf(result, 'the output').value
     } catch (error) {
-      this.#reporter.warn(`job ${jobId} keeps its result unparsed: ${(error as Error).message}`)
-      return result
+      return void message.fail(error as Error)
     }
   }
 

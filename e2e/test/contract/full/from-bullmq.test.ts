@@ -103,7 +103,7 @@ async function parentResult({ mq, queue }: World, handler: (job: QueueJob) => un
   const parts = mq.queue<string>('parts', ONCE)
   const after = await parts.addAll(['a', 'bad', 'c'].map((value) => ({ value })))
   parts.work(({ value }) => (value === 'bad' ? fail() : value), { concurrency: 3 })
-  return (await handled(queue, handler, { after })).result()
+  return (await handled(queue, handler, { after, onChildFailure: 'run' })).result()
 }
 
 async function allOf<T>(items: AsyncIterable<T>): Promise<T[]> {
@@ -731,13 +731,14 @@ const FLOWS: Record<string, Check> = {
     })
     await expect.poll(() => ran).toEqual(['first step', 0, 1, 'last step'])
   },
-  failParentOnFailure: async (row, { queue }) => {
-    const parent = await handled(queue, () => {}, { after: [await handled(queue, fail, ONCE)], ...row.run() })
+  failParentOnFailure: async (_, { queue }) => {
+    const parent = await handled(queue, () => {}, { after: [await handled(queue, fail, ONCE)] })
     expect(await stateOf(parent)).toBe('dead')
   },
   'ignoreDependencyOnFailure, removeDependencyOnFailure': async (row, world) => {
+    expect(row.run()).toEqual({ onChildFailure: 'run' })
     const ends = await parentResult(world, (job) => allOf(job.results()))
-    expect(ends).toMatchObject(['done', 'dead', 'done'].map((state) => ({ [row.text()]: state })))
+    expect(ends).toMatchObject(['done', 'dead', 'done'].map((state) => ({ [row.text(1)]: state })))
   },
 }
 
@@ -774,11 +775,6 @@ const SMALLER_DIFFERENCES: Record<string, Check> = {
     )
     const [job] = await Promise.all([queue.add(data, SLOW_RETRY), expect(updated).rejects.toThrow()])
     expect(await job.get()).not.toHaveProperty('checkpoint')
-  },
-  'a result that cannot be encoded fails the job': async (row, { queue }) => {
-    const job = await handled(queue, () => Symbol('no data'))
-    expect(await stateOf(job)).toBe('done')
-    await expect(row.run({ job })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
   },
   'lists follow the priority': async (_, { queue }) => {
     for (const priority of [1, 9, 5]) await queue.add(priority, { priority })

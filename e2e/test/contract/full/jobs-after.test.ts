@@ -12,7 +12,7 @@ test('a parent runs once after every kind of end, holds no worker until then, an
   const { broker, mq, work, events } = await startJobWorld()
   const tx = mq.transaction()
   const [done, dead, cancelled] = ['done', 'fails', 'never'].map((text) => tx.add('g', 't', text))
-  const parent = tx.add('g', 't', 'parent', { after: [cancelled!, dead!.id, done!] })
+  const parent = tx.add('g', 't', 'parent', { after: [cancelled!, dead!.id, done!], onChildFailure: 'run' })
   await tx.commit()
   await cancelled!.cancel()
   work((message) => (message.text === 'fails' ? Promise.reject(new Error('no')) : join(message)), {

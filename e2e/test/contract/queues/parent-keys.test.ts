@@ -7,7 +7,7 @@ test('a queued parent keeps its turn while its child in another queue is retried
   const [parents, children] = [mq.queue('parents'), mq.queue('children')]
   const failing = children.work((job) => job.fail())
   const child = await children.add('child')
-  await reaches(await parents.add('parent', { key: 'k', after: [child] }), { state: 'queued' })
+  await reaches(await parents.add('parent', { key: 'k', after: [child], onChildFailure: 'run' }), { state: 'queued' })
   await failing.close()
   await child.retry()
   const later = await parents.add('later', { key: 'k' })

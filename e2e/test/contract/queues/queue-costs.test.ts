@@ -167,24 +167,22 @@ test('a reset refuses a tenant that is undefined, or of a queue without tenants'
   }
 })
 
-test('each way to replace a rate of cost by one of jobs warns, and stores that rate', async () => {
+test("a tenant's new rate inherits costPerJob, and a queue's new rate without it warns", async () => {
   const { mq } = await queueWorld()
   const warnings = collectWarnings()
   const queue = mq.queue('plans', { rate, tenants: { rate } })
   const { groups } = admin(mq)
-  const ofJobs = (count: number) => ({ count, perMs: DAY_MS })
-  await queue.setTenant('acme', { rate })
-  await queue.setTenant('acme', { inWorkMax: 2 })
-  await queue.setTenant('acme', { rate: false })
+  const plan = (count: number) => ({ count, perMs: DAY_MS })
+  const rateAfter = async (tenant: string, change: object) =>
+    (await groups.setTenant('$queues/plans', tenant, change)).rate
+  await queue.setTenant('acme', { rate: plan(100) })
+  expect(await rateAfter('acme', { inWorkMax: 2 })).toEqual({ ...plan(100), costPerJob: 10 })
+  await expect(queue.setTenant('acme', { rate: plan(1) })).rejects.toThrow('costPerJob is 10')
+  await queue.setTenant('own', { rate: { ...rate, costPerJob: 5 } })
+  expect(await rateAfter('own', { rate: plan(200) })).toEqual({ ...plan(200), costPerJob: 5 })
   expect(warnings).toEqual([])
-  await queue.setTenant('acme', { rate: ofJobs(1) })
-  expect((await groups.setTenant('$queues/plans', 'acme', { rate: ofJobs(2) })).rate).toEqual(ofJobs(2))
-  await queue.set({ rate: ofJobs(3) })
-  await groups.set('$queues/plans', { tenants: { by: 'key', rate: ofJobs(4) } })
-  await groups.setTenant('$queues/plans', 'own', { rate })
-  await groups.setTenant('$queues/plans', 'own', { rate: ofJobs(5) })
-  await groups.setTenant('$queues/plans', 'own', { rate: ofJobs(6) })
-  expect(warnings).toEqual(
-    [1, 2, 3, 4, 5].map((count) => expect.stringMatching(`allows ${count} jobs, .* add costPerJob: 10$`)),
-  )
+  await queue.set({ rate: plan(3) })
+  await groups.set('$queues/plans', { tenants: { by: 'key', rate: plan(4) } })
+  expect(warnings).toEqual([3, 4].map((count) => expect.stringMatching(`allows ${count} jobs, .* add costPerJob: 10$`)))
+  expect(await rateAfter('new', { rate: plan(5) })).toEqual(plan(5))
 })

@@ -16,6 +16,28 @@ async function flowWorld() {
   return { ...world, queue, broken, ran, dead, http: admin(world.mq).jobs }
 }
 
+test('by default a parent dies of its dead child, from a client, over HTTP and after a suspension', async () => {
+  const { mq, queue, ran, dead, http } = await flowWorld()
+  const suspending = mq.queue('suspending')
+  suspending.work((job) => job.checkpoint ?? job.suspend({ after: [dead], checkpoint: 1 }))
+  const { id } = await http.addToQueue({ queue: 'q', body: 'p', after: [dead.id] })
+  for (const parent of [await queue.add('p', { after: [dead] }), queue.job(id), await suspending.add('p')])
+    await expect(parent.result()).rejects.toThrow(`its child ${dead.id} is dead`)
+  expect(ran).toEqual([])
+})
+
+test('removing an unfinished child fails its parent, which runs only after a second removal and a retry', async () => {
+  const { mq, queue, ran } = await flowWorld()
+  const child = await mq.queue('idle').add('child')
+  const parent = await queue.add('parent', { after: [child] })
+  await child.remove()
+  await expect(parent.result()).rejects.toThrow(`its child ${child.id} is cancelled`)
+  await child.remove()
+  await parent.retry()
+  await parent.result()
+  expect(ran).toEqual(['parent'])
+})
+
 test("with 'wait' a parent names its dead child, outlasts a cleanup, and runs after the child's retry", async () => {
   const { queue, broken, ran, dead, http } = await flowWorld()
   const parent = await queue.add('parent', { after: [dead], onChildFailure: 'wait' })
@@ -123,7 +145,7 @@ test("'fail' holds for the job of a group", async () => {
 
 test('a queued parent is blocked while its child is retried', async () => {
   const { mq, queue, dead } = await flowWorld()
-  const parent = await mq.queue('idle').add('parent', { after: [dead] })
+  const parent = await mq.queue('idle').add('parent', { after: [dead], onChildFailure: 'run' })
   await reaches(parent, { state: 'queued' })
   await queue.pause()
   await dead.retry()
@@ -149,7 +171,7 @@ test.each([
   const tx = mq.transaction()
   const leaf = tx.add(idle, 'leaf', { dedupeId: 'leaf' })
   const shared = tx.add(idle, 'shared', { after: [tx.add(idle, 'below shared')] })
-  const middle = tx.add(idle, 'middle', { after: [leaf, dead, running, shared] })
+  const middle = tx.add(idle, 'middle', { after: [leaf, dead, running, shared], onChildFailure: 'run' })
   const top = tx.add(idle, 'top', { after: [leaf, middle], unique: 'top' })
   tx.add(idle, 'other', { after: [shared] })
   await tx.commit()
@@ -176,7 +198,7 @@ test('wrong options of flows are refused with advice', async () => {
   await expect(queue.add('x', { onChildFailure: 'wait' })).rejects.toThrow('an option of their parent')
   await expect(http.addToQueue({ queue: 'q', body: 'x', onChildFailure: 'fail' })).rejects.toThrow('is for a parent')
   await expect(queue.add('x', { after: [dead], onChildFailure: 'stop' as never })).rejects.toThrow('wait')
-  await expect(queue.add('x', { failParentOnFailure: true } as never)).rejects.toThrow("onChildFailure: 'fail'")
+  await expect(queue.add('x', { failParentOnFailure: true } as never)).rejects.toThrow('by default a parent fails')
   await expect(dead.remove({ children: 'yes' as never })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
 })
 

@@ -20,6 +20,33 @@ test('a change of keep leaves the other limits of a queue as they are', async ()
   expect(await keep()).toEqual({ done: { count: 100_000, ms: 24 * HOUR_MS } })
 })
 
+test('a producer applies each setting that nobody has stated, also over HTTP and in a transaction', async () => {
+  const { mq } = await queueWorld()
+  const { groups, jobs } = admin(mq)
+  const worker = mq.queue('q', { ackTimeoutMs: 30_000 }).work(() => Promise.reject(new Error('no answer')))
+  worker.on('dead', () => {})
+  await worker.ready
+  const job = await mq.queue('q', { maxAttempts: 1 }).add(1)
+  await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  expect(await job.status()).toMatchObject({ attempt: 1 })
+  const texts = warnings()
+  await jobs.addToQueue({ queue: 'q', body: 2, settings: { inWorkMax: 3, maxAttempts: 2, ackTimeoutMs: 5_000 } })
+  expect(texts).toEqual([expect.stringContaining('keeps its ackTimeoutMs, maxAttempts')])
+  const splitter = mq.queue('splitter')
+  splitter.work(async (own) => {
+    const tx = mq.transaction()
+    tx.add(mq.queue('q', { events: true }), 3)
+    await tx.ack(own).commit()
+  })
+  await (await splitter.add(0)).result()
+  expect(await groups.get('$queues/q')).toMatchObject({
+    maxAttempts: 1,
+    inWorkMax: 3,
+    ackTimeoutMs: 30_000,
+    events: true,
+  })
+})
+
 test('a deleted queue takes its schedules with it, and no others', async () => {
   const { broker, mq } = await queueWorld()
   const { groups } = admin(mq)
@@ -76,7 +103,7 @@ function warnings(): string[] {
 
 test('a program is warned once of each setting that is not in force', async () => {
   const [{ mq }, texts] = [await queueWorld(), warnings()]
-  await mq.queue('a').add(0)
+  await mq.queue('a', { inWorkMax: 1 }).add(0)
   const queue = mq.queue('a', { maxAttempts: 3, tenants: true, keep: { dead: { count: 5 } }, rate: false })
   await Promise.all([queue.add(1), queue.work(() => {}).ready, queue.add(2)])
   await queue.add(3)

@@ -21,7 +21,7 @@ test('a queue needs no declaration, is counted without a worker, and its first w
   expect(await emails.counts()).toEqual({ ...NO_JOBS, done: 2 })
 })
 
-test('only a worker changes the settings of an existing queue', async () => {
+test('a worker overwrites a setting of a queue, and a producer does not', async () => {
   const { mq } = await queueWorld()
   const maxAttempts = async () => (await admin(mq).groups.get('$queues/q')).maxAttempts
   await mq.queue('q', { maxAttempts: 2 }).add(1)

@@ -224,7 +224,7 @@ const SLOW_HANDLER = `export default async (work) => {
   await job.update({ value: 'ship' })
 }`
 
-test.for(['function', 'thread', 'batch'])('with strictCheckpoints, no attempt passes a slow %s', async (how) => {
+test.for(['function', 'thread', 'batch'])('no attempt passes a slow %s', async (how) => {
   const queue = (await queueWorld()).mq.queue('q', { retry, strictCheckpoints: true })
   const path = join(temporaryDirectory(), 'handler.mjs')
   writeFileSync(path, SLOW_HANDLER)
@@ -238,10 +238,10 @@ test.for(['function', 'thread', 'batch'])('with strictCheckpoints, no attempt pa
   }
 })
 
-test.for(['reconnect', 'crash', 'stop'] as const)('with strictCheckpoints, a hold outlasts a %s', async (fault) => {
+test.for(['reconnect', 'crash', 'stop'] as const)('a hold outlasts a %s', async (fault) => {
   const { mq, broker } = await queueWorld({ http: true })
   const waits: unknown[] = []
-  const queue = mq.queue('q', { strictCheckpoints: true })
+  const queue = mq.queue('q')
   const steps: unknown[] = []
   const handler = async (job: QueueJob) => {
     if (steps.push(job.value) > 1) return
@@ -258,9 +258,9 @@ test.for(['reconnect', 'crash', 'stop'] as const)('with strictCheckpoints, a hol
   expect(waits).toMatchObject([{ reason: 'busy', worker: expect.any(String) }])
 })
 
-test('with strictCheckpoints, a new amount that equals the stored input is refused', async () => {
+test('a new amount that equals the stored input is refused', async () => {
   const schema = z.object({ open: z.number().transform((euros) => 100 * euros) })
-  const queue = (await queueWorld()).mq.queue('q', { schema, strictCheckpoints: true })
+  const queue = (await queueWorld()).mq.queue('q', { schema })
   queue.work(async (job) => [await codeOf(job.update({ value: { open: 100 } })), job.value.open])
   expect(await (await queue.add({ open: 100 })).result()).toEqual(['INVALID_ARGUMENT', 10_000])
 })
@@ -305,11 +305,11 @@ test('a job that pauses its queue runs first afterwards, even if its handler has
   expect(runs).toEqual([0, 0, 1])
 })
 
-test('with strictCheckpoints, a postponement is stored when it resolves, and its hold ends with the client', async () => {
+test('a postponement is stored when it resolves, and its hold ends with the client', async () => {
   const { mq, broker } = await queueWorld()
   const [other, end, postponed] = [await connect(broker.url), gate(), gate()]
   const job = await mq.queue('q', { ackTimeoutMs: 3_600_000 }).add(0)
-  other.queue('q', { strictCheckpoints: true }).work(async (own) => {
+  other.queue('q').work(async (own) => {
     await own.postpone(3_600_000)
     postponed.open()
     await end.opened
@@ -328,7 +328,7 @@ test.for(['first', 'latest', 'older'])('computed fields refuse no save that star
   const schema = z
     .object({ step: z.number(), end: z.number().transform((ms) => ms + clock++) })
     .transform((value) => ({ ...value, now: clock++, twice: 2 * value.step }))
-  const queue = (await queueWorld()).mq.queue('q', { schema, strictCheckpoints: true })
+  const queue = (await queueWorld()).mq.queue('q', { schema })
   queue.work(async (job) => {
     const values = [job.value]
     for (const [step, index] of { first: [0, 1, 2, 0], latest: [0, 1, 2, 3], older: [0, 1, 1, 1] }[from]!.entries()) {
@@ -342,7 +342,7 @@ test.for(['first', 'latest', 'older'])('computed fields refuse no save that star
 })
 
 test('a handler saves bytes under a schema', async () => {
-  const queue = (await queueWorld()).mq.queue('q', { schema: z.instanceof(Uint8Array), strictCheckpoints: true })
+  const queue = (await queueWorld()).mq.queue('q', { schema: z.instanceof(Uint8Array) })
   queue.work((job) => job.update({ value: Buffer.of(2) }).then(() => [...job.value]))
   expect(await (await queue.add(Buffer.of(1))).result()).toEqual([2])
 })
@@ -400,7 +400,7 @@ test.for(['function', 'thread'])(
   'the records of a %s keep their stripped fields, though they look alike',
   async (how) => {
     const schema = z.object({ open: z.array(z.object({ cents: z.number() })) })
-    const queue = (await queueWorld()).mq.queue('q', { schema, strictCheckpoints: true })
+    const queue = (await queueWorld()).mq.queue('q', { schema })
     const path = join(temporaryDirectory(), 'handler.mjs')
     writeFileSync(path, PAYING_HANDLER)
     queue.work(how === 'thread' ? path : (await import(path)).default)
@@ -412,7 +412,7 @@ test.for(['function', 'thread'])(
 
 test.for(['function', 'thread'])('a %s edits one item after the other in place, and saves each', async (how) => {
   const schema = z.array(z.object({ isPaid: z.boolean() }))
-  const queue = (await queueWorld()).mq.queue('q', { schema, strictCheckpoints: true })
+  const queue = (await queueWorld()).mq.queue('q', { schema })
   const path = join(temporaryDirectory(), 'handler.mjs')
   writeFileSync(
     path,

@@ -6,7 +6,6 @@ import { gomqctl } from '../../support/clients/gomqctl.js'
 import { allOf, gate, reaches } from '../../support/clients/job-world.js'
 import { NO_JOBS, queueWorld } from '../../support/clients/queue-world.js'
 import { raceApprovals, resultsOf } from '../../support/clients/waiting-jobs.js'
-import { collectWarnings } from '../../support/clients/warnings.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const LATER = { delayMs: 3_600_000 }
@@ -89,19 +88,17 @@ test.for(['function', 'thread'])('a %s that suspends exclusively keeps its key a
   await expect.poll(() => completed).toEqual(['other', 'first', 'later', 'later'])
 })
 
-test('a queue whose jobs have keys, and do not say whether they keep them, gets one warning', async () => {
+test('a job with a key or a name must say whether it keeps them, or it cannot suspend', async () => {
   const { mq } = await queueWorld()
-  const warnings = collectWarnings()
   const run = async (name: string, options: object, exclusive?: boolean) => {
-    const queue = mq.queue(name)
-    queue.work((job) => job.checkpoint ?? job.suspend({ after: [], checkpoint: 1, exclusive }))
-    for (const value of [1, 2]) await (await queue.add(value, options)).result()
+    const queue = mq.queue(name, { maxAttempts: 1 })
+    queue.work((job) => job.checkpoint ?? job.suspend({ after: [], checkpoint: 1, exclusive })).on('dead', () => {})
+    return (await queue.add(1, options)).result()
   }
   await run('keyless', {})
   await run('said', { key: 'k' }, false)
-  await run('keyed', { key: 'k' })
-  await run('named', { unique: 'n' })
-  expect(warnings).toEqual([expect.stringMatching(/keyed.*exclusive/), expect.stringMatching(/named.*exclusive/)])
+  await expect(run('keyed', { key: 'k' })).rejects.toThrow(/keyed.*needs the option exclusive/)
+  await expect(run('named', { unique: 'n' })).rejects.toThrow(/named.*needs the option exclusive/)
 })
 
 test('completing a suspended job ends its readers, and leaves its child', async () => {

@@ -59,7 +59,7 @@ async function write(version: string, { pool, commit, drained }: Database): Prom
     const child = await add('unsent', value, VARIANTS[value])
     await add('delayed', value, { ...VARIANTS[value], delayMs: HOUR_MS })
     const { id } = await add('cancelled', value, VARIANTS[value])
-    await add('parent', value, { ...VARIANTS[value], after: [ids['sent']![i]!, child.id, id] })
+    await add('parent', value, { ...VARIANTS[value], after: [ids['sent']![i]!, child.id, id], onChildFailure: 'run' })
     await commit((tx) => outbox.cancel(tx, { queue: 'cancelled', id }))
   }
   await add('limited', 'slow', { attemptTimeoutMs: 20, maxAttempts: 1 })

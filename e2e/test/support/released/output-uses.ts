@@ -30,7 +30,7 @@ const ENDS: Readonly<Record<string, End>> = {
   failed: { end: (job) => job.nack(), state: 'retrying', last: REWOUND },
   dead: { end: (job) => job.fail('no such page'), state: 'dead', last: REWOUND },
   suspended: {
-    end: async (job, mq) => job.suspend({ after: [await mq.queue('children').add('child')] }),
+    end: async (job, mq) => job.suspend({ after: [await mq.queue('children').add('child')], exclusive: false }),
     state: 'blocked',
     last: [...FIRST_ATTEMPT, 'again'],
   },

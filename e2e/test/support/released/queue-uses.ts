@@ -107,7 +107,7 @@ async function leaveHalf(mq: GomqClient, half: string): Promise<void> {
     cancelled,
     await add('queued'),
   ]
-  await add('parent', { after: children.map((jobs) => jobs[1]!) })
+  await add('parent', { after: children.map((jobs) => jobs[1]!), onChildFailure: 'run' })
   await add('delayed', { delayMs: HOUR_MS })
   await add('released', { delayMs: 1 })
   await add('paused')

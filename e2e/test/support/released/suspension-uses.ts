@@ -42,7 +42,7 @@ async function leaveParent(mq: GomqClient, half: string, name: string, state: st
       tx.add(children, 'approval', { unique: `${name} approval`, delayMs: HOUR_MS }),
     ]
     const onChildFailure = name === 'strict' ? 'fail' : 'run'
-    return tx.suspend(job, { after, checkpoint: CHECKPOINT, onChildFailure }).commit()
+    return tx.suspend(job, { after, checkpoint: CHECKPOINT, onChildFailure, exclusive: false }).commit()
   })
   await expect.poll(() => parent.get(), { message: name }).toMatchObject({ state: 'blocked' })
   await worker.close()

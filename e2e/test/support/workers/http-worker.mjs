@@ -74,8 +74,7 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs = timeoutMs, ...ite
   await reports
   const settle = async (fields) =>
     (await request('POST', 'groups/settle', { items: [{ receipt, cost, ...fields }] })).items[0]
-  const { code, detail } = isSuspended ? {} : await settle(decided ?? own)
-  if (code === 'MESSAGE_TOO_LARGE') await settle({ outcome: 'done', resultError: detail, code, sequence })
+  if (!isSuspended) await settle(decided ?? own)
   clearInterval(keeping)
 }
 

@@ -41,13 +41,13 @@ export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<Check
     ),
     children: NEW_CHILDREN,
     duplicates: jobIds(JOB_AFTER_MAX, "The ids in `after` to spare when this job's flow is cancelled or removed."),
-    onChildFailure: oneOf(CHILD_FAILURE_RULES, 'As in `POST /v1/jobs`.', 'run'),
+    onChildFailure: oneOf(CHILD_FAILURE_RULES, 'As in `POST /v1/jobs`.', 'fail'),
     checkpoint: anyValue(`Any JSON value of up to ${JOB_CHECKPOINT_BYTES_MAX} bytes, which the next run gets.`),
     sequence: writtenOutput,
     cost: attemptCost,
     exclusive: oneOf(
       [true, false],
-      "Whether the job keeps its key and its `unique` name until it has finished. By default the job's last choice holds, or else `false`.",
+      'Whether the job keeps its key and its `unique` name until it has finished. A job that has either must give it, unless it is exclusive already.',
     ),
   },
   example: '{"receipt": ..., "children": [{"queue": ..., "body": ...}], "checkpoint": ...}',
@@ -55,11 +55,7 @@ export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<Check
     description: runJob.answer.description,
     shape: object<Suspended>({
       isChanged: literal([true]),
-      warning: optional(
-        string(
-          'Set if the job has a key or a `unique` name, and has never said whether it is `exclusive`; or if a `cost` holds back no job.',
-        ),
-      ),
+      warning: optional(string('Set if a `cost` holds back no job.')),
     }),
   },
   problems: [403, 404, 409, 507],

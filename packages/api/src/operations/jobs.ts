@@ -4,7 +4,15 @@ import type { Operation } from '../operation.js'
 import { queueName } from '../parts/group-fields.js'
 import { CHOICE_FIELDS, type FlowChoice, type JobChoice, VALUE_LENGTH, WITH_CHILDREN } from '../parts/job-choice.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
-import { type AnyJob, type CheckedJob, NEW_JOB_FIELDS, NEW_JOBS, type NewQueueJob } from '../parts/new-job.js'
+import {
+  type AnyJob,
+  type CheckedJob,
+  NEW_JOB_FIELDS,
+  NEW_JOBS,
+  type NewQueueJob,
+  QUEUE_SETTINGS,
+  type WithQueueSettings,
+} from '../parts/new-job.js'
 import { boolean, count, list, nullable, object, optional, string } from '../shape.js'
 
 /** A job that is stored. */
@@ -16,13 +24,13 @@ export interface AddedJob {
   readonly warning?: string
 }
 
-export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
+export const addJob: Operation<AnyJob & WithQueueSettings, AddedJob, CheckedJob & WithQueueSettings> = {
   method: 'POST',
   path: '/v1/jobs',
   jobValuesIn: 'request',
   right: 'publish',
   summary: 'Enqueues a job in a queue or a group: a message with an id, a state and a result.',
-  input: NEW_JOB_FIELDS,
+  input: { ...NEW_JOB_FIELDS, settings: QUEUE_SETTINGS },
   example: '{"queue": ..., "body": ...}',
   answer: {
     description: 'The job is stored durably.',
@@ -36,7 +44,7 @@ export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
 }
 
 /** Jobs to add to one queue. */
-export interface NewJobs<Job = Omit<NewQueueJob, 'queue'>> {
+export interface NewJobs<Job = Omit<NewQueueJob, 'queue'>> extends WithQueueSettings {
   readonly queue: string
   /** 1 to 1,000 jobs. */
   readonly jobs: readonly Job[]
@@ -51,6 +59,7 @@ export const addJobs: Operation<NewJobs, { readonly jobs: readonly AddedJob[] },
   input: {
     queue: required(queueName('The queue, created if needed.')),
     jobs: required(NEW_JOBS),
+    settings: QUEUE_SETTINGS,
   },
   example: '{"queue": ..., "jobs": [{"body": ...}]}',
   answer: {

@@ -133,7 +133,7 @@ export interface SettleItem {
   readonly late?: boolean | undefined
   /** For `done`: the result of a job, as any JSON value. */
   readonly result?: unknown
-  /** For `done`, in place of `result`: why it cannot be stored. */
+  /** For `done`, in place of `result`: why it cannot be stored. The job is dead. */
   readonly resultError?: string | undefined
   /** For `done`: the `sequence` from the answer to the last write of output. */
   readonly sequence?: number | undefined
@@ -246,10 +246,12 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
     [true, false],
     'For `done`: whether it counts although later attempts have begun. It does not while a worker with a connection has the message, or any worker has one with a key.',
   ),
-  result: anyValue('For `done`: the result of a job, as any JSON value. Ignored if the message is not a job.'),
+  result: anyValue(
+    'For `done`: the result of a job, as any JSON value. If it is too large, the job is dead. Ignored if the message is not a job.',
+  ),
   resultError: cutText(
     GROUP_REASON_LENGTH_MAX,
-    'For `done`, in place of `result`: why it cannot be stored. A caller that awaits the result gets this error',
+    'For `done`, in place of `result`: why it cannot be stored. The job is dead with this reason',
   ),
   sequence: writtenOutput,
   cost: attemptCost,

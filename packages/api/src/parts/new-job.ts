@@ -15,7 +15,7 @@ import {
 import { bodySchema, type Field, oneOf, parseFields, refuse, required, text, wholeNumber } from '../field.js'
 import type { Fields } from '../operation.js'
 import { milliseconds } from './amount.js'
-import { GROUP_SETTINGS_FIELDS, groupName, queueName } from './group-fields.js'
+import { GROUP_SETTINGS_FIELDS, groupName, queueName, type SomeGroupSettings } from './group-fields.js'
 import { type JobOwner, jobId, jobIds } from './job-choice.js'
 import { mapJobs } from './job-list.js'
 import { CONTENT_FIELDS, type MessageContent } from './message-fields.js'
@@ -35,7 +35,7 @@ export interface NewJob extends MessageContent {
   readonly after?: readonly string[] | undefined
   /** Those of `after` that an add has answered with `isDuplicate`. They do not end with this job's flow. */
   readonly duplicates?: readonly string[] | undefined
-  /** What the job does if one of `after` is dead or cancelled; `run` by default. */
+  /** What the job does if one of `after` is dead or cancelled; `fail` by default. */
   readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
   /** The id of the running job whose worker adds this one. A full broker keeps room for such jobs. */
   readonly followUpOf?: string | undefined
@@ -105,7 +105,7 @@ export const NEW_JOB_FIELDS: Fields<CheckedJob> = {
   onChildFailure: oneOf(
     CHILD_FAILURE_RULES,
     'If a job of `after` is dead or cancelled: `run` anyway, `wait` until it is retried or removed, or `fail`.',
-    'run',
+    'fail',
   ),
   followUpOf: jobId(
     'The id of the running job whose worker enqueues this one. A full broker keeps room for such jobs, and may raise their priority.',
@@ -113,6 +113,55 @@ export const NEW_JOB_FIELDS: Fields<CheckedJob> = {
 }
 
 const { queue: _queue, group: _group, topic: _topic, ...JOB_FIELDS } = NEW_JOB_FIELDS
+
+const { maxAttempts, maxInterruptions, retry, ackTimeoutMs, inWorkMax, rate, tenants, keep, deadLetterTopic, events } =
+  GROUP_SETTINGS_FIELDS
+const SETTING_FIELDS = {
+  maxAttempts,
+  maxInterruptions,
+  retry,
+  ackTimeoutMs,
+  inWorkMax,
+  rate,
+  tenants,
+  keep,
+  deadLetterTopic,
+  events,
+}
+
+/** The settings of a queue that a producer states. */
+export interface WithQueueSettings {
+  /** Settings of the queue. Each applies unless a worker, an operator or another producer has given it. */
+  readonly settings?:
+    | Pick<
+        SomeGroupSettings,
+        | 'maxAttempts'
+        | 'maxInterruptions'
+        | 'retry'
+        | 'ackTimeoutMs'
+        | 'inWorkMax'
+        | 'rate'
+        | 'tenants'
+        | 'keep'
+        | 'deadLetterTopic'
+        | 'events'
+      >
+    | undefined
+}
+
+/** The field `settings` of a request that adds jobs. The engine checks its values. */
+export const QUEUE_SETTINGS: Field<NonNullable<WithQueueSettings['settings']>> = {
+  schema: {
+    type: 'object',
+    description: `Settings of the queue, as in \`PUT /v1/groups\`: ${Object.keys(SETTING_FIELDS)
+      .map((name) => `\`${name}\``)
+      .join(', ')}. Each applies unless a worker, an operator or another producer has given it.`,
+  },
+  parse: (value, name) =>
+    typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? (parseFields(SETTING_FIELDS, value as Record<string, unknown>, 'field') as SomeGroupSettings)
+      : refuse(`${name} is not a JSON object; send {"maxAttempts": ...}`),
+}
 
 /** A list of jobs to add. @param purpose  ends the first sentence of the description */
 function newJobs<Job>(fields: Fields<Job>, countMin: number, purpose: string, advice: string): Field<readonly Job[]> {

@@ -759,10 +759,7 @@ export class GomqClient {
       const handleNoRoom = () => {
         for (const group of groupsOf(jobs)) this.#pendingAdds.handleNoRoom(group)
       }
-      const resolve = (packet: Transacted) => {
-        if (packet.warning) warnOnce(packet.warning, packet.warning)
-        return answer(this.#settingWarnings.handleAnswer(packet))
-      }
+      const resolve = (packet: Transacted) => answer(this.#settingWarnings.handleAnswer(packet))
       const nowMs = this.#driver.clock.nowMs()
       const followUp = running && {
         ...running,

@@ -47,8 +47,6 @@ export const isClosed: unique symbol = Symbol.for('gomq.member.isClosed')
 export const isHandedOver: unique symbol = Symbol.for('gomq.member.isHandedOver')
 /** A member of `GroupSubscription`. */
 export const isFlushDue: unique symbol = Symbol.for('gomq.member.isFlushDue')
-/** A member of `Worker`. */
-export const isStrict: unique symbol = Symbol.for('gomq.member.isStrict')
 /** A member of `GroupSubscription` and `Subscription`. */
 export const listener: unique symbol = Symbol.for('gomq.member.listener')
 /** A member of `Group`, `Queue` and `TypedTopic`. */

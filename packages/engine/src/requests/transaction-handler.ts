@@ -42,7 +42,7 @@ export type Stored = Pick<TransactedPacket, 'baseOffsets' | 'duplicates' | 'know
 
 /** A TRANSACT, or what a caller without a connection asks in its place. */
 type Checked = Omit<TransactPacket, 'type' | 'requestId' | 'suspensions'> & {
-  readonly suspensions?: readonly SuspensionTerms[] | null | undefined
+  readonly suspensions?: readonly (SuspensionTerms & { readonly subscriptionId?: number })[] | null | undefined
 }
 
 /** Messages of a group that a transaction settles. */
@@ -96,7 +96,6 @@ export class TransactionHandler {
     const { requestId } = packet
     const { epoch, durability } = this.#context.options
     const unapplied = () => (packet.jobs ? unappliedIn(this.#context.state.groups, packet.jobs) : undefined)
-    let warning: string | undefined
     const answerOf = (stored: Stored) => ({
       type: PacketType.TRANSACTED,
       requestId,
@@ -104,13 +103,10 @@ export class TransactionHandler {
       epoch,
       durability,
       unapplied: unapplied() ?? null,
-      warning: warning ?? null,
     })
     this.#context.calls.once(connection, packet, answerOf, (reply) =>
       this.#refused.watch(connection, packet, () =>
-        runFenced(connection, packet.fence, () =>
-          this.#store(connection, packet, nowMs, reply, (given) => (warning = given)),
-        ),
+        runFenced(connection, packet.fence, () => this.#store(connection, packet, nowMs, reply)),
       ),
     )
   }
@@ -159,13 +155,13 @@ export class TransactionHandler {
     const { nowMs } = this.#context.delivery
     const marks = { isFollowUp: true, addedBy: { group, offsets: [offset] } }
     const { given, checked } = this.#checkAdded(principal, added, { ...marks, suspensions: [terms] }, nowMs)
-    const { warning, suspend } = this.#suspender.prepare(principal, [{ ...terms, group, offset }], checked)
+    const suspend = this.#suspender.prepare(principal, [{ ...terms, group, offset }], checked)
     const store = () => {
       const filtered = this.#enqueuer.filter(principal, given, checked, { ...marks, heldMs: 0 }, nowMs)
       const records = [...filtered.records, ...suspend()]
       this.#consumerGroups.records.write(filtered.batches, nowMs, filtered.handleCommitted, records)
     }
-    return { warning, store }
+    return { store }
   }
 
   /** Checks the jobs of a caller without a connection. Follow-up jobs that find no room are promoted. */
@@ -212,7 +208,12 @@ export class TransactionHandler {
     const isAcked = suspensions?.length
       ? ({ kind, offset }: Job) => this.#isAmong(connection!, acks, kind.group, offset)
       : undefined
-    return { given, checked: this.#enqueuer.check(principal, given, { ...request, isAcked }, nowMs) }
+    const settlesIn = (group: string) =>
+      [...acks, ...(suspensions ?? [])].some(
+        ({ subscriptionId }) =>
+          connection && this.#consumerGroups.membershipOf(connection, subscriptionId!)?.coordinator.name === group,
+      )
+    return { given, checked: this.#enqueuer.check(principal, given, { ...request, isAcked, settlesIn }, nowMs) }
   }
 
   #isAmong(connection: Connection, acks: readonly TransactionAck[], group: string, offset: number): boolean {
@@ -234,13 +235,7 @@ export class TransactionHandler {
     })
   }
 
-  #store(
-    connection: Connection,
-    packet: TransactPacket,
-    nowMs: number,
-    reply: Reply<Stored>,
-    warn: (warning: string | undefined) => void,
-  ): void {
+  #store(connection: Connection, packet: TransactPacket, nowMs: number, reply: Reply<Stored>): void {
     const { ids, call, isRepeated, results, addedBy } = packet
     const principal = new Principal(this.#context.authorizer, connection.identity)
     const { given, checked } = this.#check(principal, connection, packet, nowMs)
@@ -257,7 +252,6 @@ export class TransactionHandler {
     const done = [...ofGroups.map((ack) => this.#checkHeld(connection, ack)), ...suspended]
     for (const [subscription, ranges] of own) this.#ackHandler.checkTransacted(subscription, ranges)
     const prepared = suspended.length > 0 ? this.#suspender.prepare(principal, suspended, checked) : undefined
-    warn(prepared?.warning)
     this.#refused.storeBefore(connection, packet, nowMs)
     for (const { batch } of given) this.#publisherRecorder.sign(batch, connection, nowMs)
     const { records } = this.#consumerGroups
@@ -292,7 +286,7 @@ export class TransactionHandler {
       duplicates: ids == null ? null : duplicates,
       knownJobs: knownJobs.length === 0 ? null : knownJobs,
     }
-    const more = [...cursors, ...filtered.records, ...(prepared?.suspend() ?? []), ...recordsOf(reply, stored)]
+    const more = [...cursors, ...filtered.records, ...(prepared?.() ?? []), ...recordsOf(reply, stored)]
     // Only duplicates, of a client that wants no answer remembered.
     if (filtered.batches.length + more.length + done.length === 0)
       return this.#context.queue.whenCommitted(() => reply(stored))

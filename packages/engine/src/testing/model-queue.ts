@@ -366,7 +366,8 @@ export class ModelQueue implements QueueCalls {
     for (const child of named) if (!children.some((job) => job.id === child)) this.#row(child)
     const added = this.add(children)
     const after = named.map((child) => added[children.findIndex((job) => job.id === child)] ?? child)
-    if (this.#withAncestors(row).some((each) => after.includes(each.id))) {
+    const mustChoose = (row.key ?? row.unique) !== undefined && (exclusive ?? row.exclusiveNumber) === undefined
+    if (mustChoose || this.#withAncestors(row).some((each) => after.includes(each.id))) {
       this.rows = rows
       refuse('INVALID_ARGUMENT')
     }
@@ -447,7 +448,8 @@ export class ModelQueue implements QueueCalls {
   change(action: Action, id: number, withChildren = false): void {
     const row = this.#row(id)
     const isStopping = row.state !== 'done' && this.#parentsOf(row).some((parent) => parent.onChildFailure)
-    const leavesFlow = action === 'remove' && !row.isRunning && isStopping
+    const failsParent = isOpen(row) && this.#parentsOf(row).some((parent) => parent.onChildFailure === 'fail')
+    const leavesFlow = action === 'remove' && !row.isRunning && isStopping && !failsParent
     if (!leavesFlow && !this.#allows(action, row)) refuse('WRONG_JOB_STATE')
     const below = withChildren ? this.#descendantsOf(row) : []
     this.#change(action, row)

@@ -85,7 +85,7 @@ test('a cancellation clears a refused job or message, and a parent sees a cancel
     for (const each of [large, orphan, message, name]) await outbox.cancel(client, each)
   })
   await relayAll()
-  const parent = await commit((client) => outbox.add(client, queue, '', { after: [large.id] }))
+  const parent = await commit((client) => outbox.add(client, queue, '', { after: [large.id], onChildFailure: 'run' }))
   await relayAll()
   expect(await outbox.status(pool)).toMatchObject({ refused: 0 })
   for (const each of [large, orphan, name])

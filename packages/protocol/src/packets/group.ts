@@ -389,7 +389,7 @@ export interface TransactedPacket {
   readonly knownJobs?: string[] | null | undefined
   /** The queues that have other settings than their jobs name. Missing: none. */
   readonly unapplied?: UnappliedSettings[] | null | undefined
-  /** For the programmer, about a suspension. Missing: none. */
+  /** Only a broker before 0.13.0 sets it. */
   readonly warning?: string | null | undefined
 }
 

@@ -15,7 +15,7 @@ export interface SuspensionTerms {
   readonly onChildFailure: StoppingRule | null
   /** As msgpack; nil: the job keeps the one that it has. */
   readonly checkpoint: Uint8Array | null
-  /** Whether the job keeps its key and its name until it ends. Missing: as in its last suspension, or else no. */
+  /** Whether the job keeps its key and its name until it ends. Missing: only if it has none, or keeps them already. */
   readonly exclusive?: boolean | null | undefined
 }
 

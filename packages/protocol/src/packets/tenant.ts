@@ -41,7 +41,7 @@ export interface TenantrespPacket {
   readonly requestId: number
   /** The busiest first. Empty after a change. */
   readonly tenants: TenantInfo[]
-  /** After a change that may be a mistake. */
+  /** Only a broker before 0.13.0 sets it. It keeps the place of the fields after it. */
   readonly warning?: string | null | undefined
   /** After a reset: the amount that was used. */
   readonly cleared?: number | null | undefined

@@ -60,7 +60,7 @@ export function uncountedChargeWarning(group: string, settings: WithRates): stri
 }
 
 /** What a program is told that replaces a rate of cost by one of jobs; undefined: it does not. It is ASCII. */
-export function lostCostWarning(before: WithRates['rate'], after: WithRates['rate']): string | undefined {
+function lostCostWarning(before: WithRates['rate'], after: WithRates['rate']): string | undefined {
   if (!before || !after || before.costPerJob == null || after.costPerJob != null) return undefined
   return `the new rate has no costPerJob, so it allows ${after.count} jobs, whatever they cost; to count cost, add costPerJob: ${before.costPerJob}`
 }

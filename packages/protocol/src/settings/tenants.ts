@@ -30,7 +30,7 @@ export interface TenantChange {
   readonly isPaused?: boolean | undefined
   /** Replaces `tenants.inWorkMax`; 0: any number. */
   readonly inWorkMax?: number | null | undefined
-  /** Replaces `tenants.rate`; false: any number. */
+  /** Replaces `tenants.rate`, and inherits a `costPerJob` that it leaves out; false: any number. */
   readonly rate?: Rate | false | null | undefined
 }
 

@@ -2,12 +2,11 @@ import { rateText, tenantHoldText, usedText } from '@gomq/api'
 import type { Rate, TenantChange, TenantInfo } from '@gomq/protocol'
 import { GROUP_NOUNS, type Nouns, nounsOf, placeText, QUEUE_NOUNS } from '@gomq/protocol'
 import type { Command } from 'commander'
-import { ask } from '../../connecting/admin.js'
 import { printable, timeText } from '../../output/format.js'
 import { printPages, timeCell } from '../../output/lists.js'
 import { addAdminCommand } from '../../program/command.js'
 import { parseCount, parseGroupName, parseQueueGroup } from '../../program/options.js'
-import { lostCostWarnings, parseLimitOrNone, parseRateOption } from './group-settings.js'
+import { parseLimitOrNone, parseRateOption } from './group-settings.js'
 
 /** Stands for the setting of the group. commander turns null into an empty text. */
 const AS_GROUP = 'group'
@@ -84,9 +83,7 @@ Examples:
 
 The change applies to the tenant's next ${message}, and stays when a worker changes the ${noun}.
 `,
-    action: async ({ call, report, reporter, globals }, name: string, tenant: string, options: TenantOptions) => {
-      // The change must not fail for a hint.
-      const before = options.rate && (await ask(globals, 'listTenants', { name, tenant }).catch(() => undefined))
+    action: async ({ call, report }, name: string, tenant: string, options: TenantOptions) => {
       const now = await call({ name, tenant, ...changeOf(options) })
       const inWork = now.inWorkMax === 0 ? 'any number' : `at most ${now.inWorkMax}`
       const rate = now.rate === null ? 'no rate' : `a rate of ${rateText(now.rate)}`
@@ -95,8 +92,6 @@ The change applies to the tenant's next ${message}, and stays when a worker chan
         printable(`tenant ${now.name} of ${placeText(name)} may have ${inWork} running, and has ${rate}${paused}`),
         now,
       )
-      for (const warning of lostCostWarnings(before ? before.items[0]?.rate : undefined, now.rate))
-        reporter.warn(warning)
     },
   })
     .argument('<name>', `name of the ${noun}`, parseName)

@@ -193,7 +193,7 @@ Then it enqueues up to 1,000 in each call.
       parseEach(String),
     )
     .addOption(
-      new Option('--on-child-failure <rule>', 'if a job of --after is dead or cancelled (default: run)').choices(
+      new Option('--on-child-failure <rule>', 'if a job of --after is dead or cancelled (default: fail)').choices(
         CHILD_FAILURE_RULES,
       ),
     )

@@ -14,7 +14,7 @@ import { type HeldMessage, reassigned } from '../../session/groups/membership.js
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { lacksRoom } from '../jobs/follow-ups.js'
-import { packResult } from '../jobs/job-results.js'
+import { packResult, refusalOf } from '../jobs/job-results.js'
 import type { ChildJob } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
 import { numberOf, refuse } from '../options/option-rules.js'
@@ -28,7 +28,7 @@ import { nextTurn } from '../timer.js'
 import type { GroupMessageOwner, GroupTraits, HeldState } from './group-message-owner.js'
 import { JobSaves } from './job-saves.js'
 import { OutputBuffer } from './output-buffer.js'
-import { exceedsOutputLimit, waitsForRoom } from './refused-saves.js'
+import { exceedsOutputLimit, markRefused, waitsForRoom } from './refused-saves.js'
 import { WatchedCall } from './watched-call.js'
 
 /** How a last attempt that has found no room is postponed. The broker chooses the delay. */
@@ -85,7 +85,6 @@ export class Attempt {
   #output: OutputBuffer | undefined
   #saves: JobSaves | undefined
   #hasSavedPastLimit = false
-  #isStrict = false
   #usesCheckpoints = false
   /** The last checkpoint that this attempt has stored. */
   #checkpoint: Uint8Array | undefined
@@ -128,9 +127,8 @@ export class Attempt {
    * Called before the handler starts. Keeps the message until the program settles it.
    * @param onCheckpoint  gets the message when a checkpoint is stored. The handler gets what it throws
    */
-  handleStarted<M extends AttemptedMessage>(isStrict = false, onCheckpoint?: (message: M) => void): void {
+  handleStarted<M extends AttemptedMessage>(onCheckpoint?: (message: M) => void): void {
     this.#onCheckpoint = onCheckpoint as ((message: AttemptedMessage) => void) | undefined
-    this.#isStrict = isStrict
     this.#handlerState = 'running'
     lateSaves.handleBegun(this.#message)
     this.#owner.extend(this.held, Number.POSITIVE_INFINITY)
@@ -166,7 +164,6 @@ export class Attempt {
     const next = message[internal.attempt]
     next.#original = this.#original
     next.#handlerState = 'running'
-    next.#isStrict = this.#isStrict
     next.#checkpoint = this.#checkpoint
     next.#onCheckpoint = this.#onCheckpoint
     next.#output = this.#output
@@ -282,12 +279,17 @@ export class Attempt {
     if (this.#outcome !== undefined) return
     const call = this.unheededCall
     if (call !== undefined) return void call.catch((error) => this.giveUp('retry', error))
-    if (this.#isOutputOpen) return void this.#report('done', undefined, undefined, this.packResult(result))
+    const packed = this.packResult(result)
+    if (packed?.value === null) return void this.ack(packed)
+    if (this.#isOutputOpen) return void this.#report('done', undefined, undefined, packed)
     this.#outcome = 'done'
-    this.#owner.acknowledge(this.held, this.packResult(result))
+    this.#owner.acknowledge(this.held, packed)
   }
 
+  /** If the result cannot be stored, the job is dead, and the promise rejects with the reason. */
   ack(result: PackedResult | undefined): Promise<void> {
+    const refusal = this.isSettled ? undefined : refusalOf(result)
+    if (refusal !== undefined) return silent(this.fail('dead', null, refusal).then(() => Promise.reject(refusal)))
     const stored = this.settle('done', undefined, undefined, result)
     return this.#isOutputOpen ? silent(stored.then(() => this.#output!.stored())) : stored
   }
@@ -306,7 +308,6 @@ export class Attempt {
     const { ackTimeoutMs = 0, retry } = this.traits
     this.#hold = new JobHold({
       worker: this.#owner,
-      isStrict: this.#isStrict,
       ackTimeoutMs,
       retry: jobTraitsOf(this.#message.topic).retry ?? retry,
       hold: (ms) => this.#owner.hold?.(this.held, this.#message.jobId!, ms),
@@ -374,7 +375,13 @@ export class Attempt {
 
   /** Wraps the message so that a transaction can acknowledge it. */
   transacted(result?: unknown): TransactedMessage {
-    const transacted = this.#owner.transacted(this.held, this.packResult(result))
+    const packed = this.packResult(result)
+    const refusal = refusalOf(packed)
+    if (refusal !== undefined) {
+      markRefused(this.#message, refusal)
+      throw refusal
+    }
+    const transacted = this.#owner.transacted(this.held, packed)
     const { reserve } = transacted
     return Object.assign(transacted, { reserve: () => !this.isGivenUp && !this.isSettled && reserve() })
   }
@@ -500,11 +507,6 @@ export class Attempt {
   }
 
   // Saves of a job's checkpoint or payload
-
-  /** The queue's option `strictCheckpoints`. */
-  get isStrict(): boolean {
-    return this.#isStrict
-  }
 
   /** As msgpack. */
   get checkpoint(): Uint8Array | undefined {

@@ -143,6 +143,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError MESSAGE_REASSIGNED  `ackTimeoutMs` has passed, or the connection was lost for too long. Another
    *   consumer has the message, or may get it
    * @throws GomqError JOB_CANCELLED       the job was cancelled first. The message is settled, and does not come again
+   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT  the result cannot be stored. The job is dead
    */
   override ack<_None extends never = never>(options?: AckOptions): Promise<void>
   override ack(options?: AckOptions): Promise<void> {

@@ -28,15 +28,7 @@ import {
 } from '../jobs/job-lists.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
 import { checkExtraOptions } from '../options/extra-options.js'
-import {
-  checkOptions,
-  integer,
-  listOf,
-  optionRules,
-  refuse,
-  refuseEmptyFilters,
-  warnOnce,
-} from '../options/option-rules.js'
+import { checkOptions, integer, listOf, optionRules, refuse, refuseEmptyFilters } from '../options/option-rules.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import type { TypedTopic } from '../typed/typed-topic.js'
@@ -314,8 +306,7 @@ export class Group {
     if (!TENANT_RULE.accepts(tenant)) refuse('the tenant', tenant, TENANT_RULE.expected)
     validateTenantChange(change)
     const about = { group: this.name, tenant: shortTenant(tenant), countMax: 1 }
-    const { warning } = (await this.#ask({ type: PacketType.TENANTREQ, ...about, change })) as TenantrespPacket
-    if (warning) warnOnce(`cost of tenants of ${this.name}`, `setTenant(${JSON.stringify(tenant)}): ${warning}`)
+    await this.#ask({ type: PacketType.TENANTREQ, ...about, change })
   }
 
   /**

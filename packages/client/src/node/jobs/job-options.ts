@@ -10,6 +10,7 @@ import {
   JOB_NAME_BYTES_MAX,
   JOB_TRAIT_NAMES,
   type StoppingRule,
+  stoppingRuleOf,
 } from '@gomq/protocol'
 import * as internal from '../member-keys.js'
 import {
@@ -53,8 +54,8 @@ export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
    */
   readonly after?: Iterable<Job | string> | undefined
   /**
-   * What the job does if one of `after` is dead or cancelled. `'run'` (default): it runs all the same. `'wait'`: it is
-   * `blocked` until that child is retried or removed. `'fail'`: it dies too, and its handler is not called.
+   * What the job does if one of `after` is dead or cancelled. `'fail'` (default): it dies too, and its handler is not
+   * called. `'wait'`: it is `blocked` until that child is retried or removed. `'run'`: it runs all the same.
    */
   readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
 }
@@ -130,8 +131,7 @@ export function jobRequest(
       'a job has unique or dedupeId, not both: unique holds until the job has ended, and dedupeId for dedupeMs',
     )
   if (name === null && options.uniqueWhile != null) refuse('unique', undefined, 'a name, because uniqueWhile is given')
-  const rule = options.onChildFailure ?? 'run'
-  if (rule !== 'run' && options.after == null)
+  if ((options.onChildFailure ?? 'run') !== 'run' && options.after == null)
     refuse('after', undefined, 'the children, because onChildFailure is an option of their parent')
   const id = chosenJobId(given) ?? newJobId()
   const children = options.after == null ? undefined : childrenIn(options.after, commit)
@@ -146,7 +146,7 @@ export function jobRequest(
     name,
     keepMs,
     after,
-    onChildFailure: after === null || rule === 'run' ? undefined : rule,
+    onChildFailure: (after && stoppingRuleOf(options.onChildFailure)) ?? undefined,
     borrowed: children?.borrowed.length ? children.borrowed : undefined,
     isUniqueWhileWaiting,
     sharesName: shares,

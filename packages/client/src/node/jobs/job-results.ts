@@ -26,7 +26,7 @@ export interface JobEnd<Result = unknown> {
   readonly code: string | null
 }
 
-/** Encodes what a handler returns or writes. Never throws: a job is done even if its result cannot be stored. */
+/** Encodes what a handler returns or writes. Never throws: see {@link refusalOf}. */
 export function packResult(result: unknown, bytesMax: number, name = 'result'): PackedResult {
   try {
     return {
@@ -38,6 +38,13 @@ export function packResult(result: unknown, bytesMax: number, name = 'result'): 
     const { code, message } = GomqError.from(error)
     return { value: null, code, error: message }
   }
+}
+
+/** Why a result cannot be stored, which is the death of its job; undefined: it can, or there is none. */
+export function refusalOf(result: PackedResult | undefined): GomqError | undefined {
+  if (result?.value !== null) return undefined
+  const advice = 'the job is not retried. If no caller needs a result, let the handler return nothing'
+  return new GomqError(result.code as ErrorCode, `${result.error}; ${advice}`, { retriable: false })
 }
 
 /** Encodes the progress of a job; undefined if it is too large. @throws GomqError INVALID_ARGUMENT */
@@ -79,8 +86,7 @@ export function resultOf({ id, state, result, error, code }: ListedJob, group: s
       `job ${id} was cancelled${error === null ? '' : `: ${jobErrorText({ group, state, error })}`}`,
     )
   if (result !== null || code === null) return unpacked(result)
-  const known = Object.hasOwn(ERROR_TABLE, code) ? (code as ErrorCode) : 'INVALID_ARGUMENT'
-  throw new GomqError(known, `job ${id} is done, but has no result: ${error}`, { retriable: false })
+  return throwNoResult({ id, code, error })
 }
 
 /**
@@ -108,22 +114,20 @@ export async function* endsOf<Result>(
 }
 
 /**
- * Yields a child that is done, but whose result was not stored, and warns. A parent that reads `result`, and neither
- * `error` nor `code`, takes the lost result for none. It gets an error if a full disk has dropped a sound result.
+ * Yields a child that is done, but whose result an earlier release has dropped. A parent that reads `result`, and
+ * neither `error` nor `code`, would take the lost result for none. So it gets an error.
  */
 function* withoutResult<Result>(child: JobEnd<Result>): Generator<JobEnd<Result>, void, undefined> {
   const read = new Set<string>()
   const note = (name: keyof JobEnd) => ({ enumerable: true, get: () => read.add(name) && child[name] })
-  const message = `job ${child.id} is done, but has no result: ${child.error}`
-  warnOnce(`lost result ${child.code}`, message)
   try {
     yield Object.defineProperties({ ...child }, { result: note('result'), error: note('error'), code: note('code') })
   } finally {
-    if (child.code === 'DISK_FULL' && read.size === 1 && read.has('result')) failParent(message)
+    if (read.size === 1 && read.has('result')) throwNoResult(child)
   }
 }
 
-/** Also reaches a parent that leaves its loop early. */
-function failParent(message: string): never {
-  throw new GomqError('DISK_FULL', message, { retriable: false })
+function throwNoResult({ id, code, error }: Pick<JobEnd, 'id' | 'code' | 'error'>): never {
+  const known = Object.hasOwn(ERROR_TABLE, code!) ? (code as ErrorCode) : 'INVALID_ARGUMENT'
+  throw new GomqError(known, `job ${id} is done, but has no result: ${error}`, { retriable: false })
 }

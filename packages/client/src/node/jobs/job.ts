@@ -236,7 +236,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    *
    * @throws GomqError JOB_DEAD       the last attempt has failed. `cause` has the handler's message and `code`
    * @throws GomqError JOB_CANCELLED  the job was cancelled or removed; the message says why
-   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT, DISK_FULL  the job is done, but its result is not stored
+   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT, DISK_FULL  a release before 0.13.0 has dropped the result
    * @throws GomqError NO_SUCH_JOB    the group has no such job, or no longer keeps it
    * @throws GomqError TIMEOUT, ABORTED, CLOSED  the wait has ended; the job goes on
    */
@@ -412,7 +412,8 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
 
   /**
    * Removes the job with its result. An open job never runs, and those that wait for its result get JOB_CANCELLED.
-   * A parent with `onChildFailure: 'wait'` or `'fail'` goes on without this child, even if the child has failed.
+   * An unfinished child fails a parent with `onChildFailure: 'fail'`, the default, and stays as cancelled. Any other
+   * child that stops its parent leaves the flow, so the parent can go on without it.
    *
    * @throws GomqError WRONG_JOB_STATE  the job is running, or has ended and its parent still needs it
    * @throws GomqError OUTCOME_UNKNOWN  the job is removed, but a silent worker had fetched it and may have started it

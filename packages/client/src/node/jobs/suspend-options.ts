@@ -1,4 +1,4 @@
-import { CHILD_FAILURE_RULES, type JobTraits, type SuspensionTerms } from '@gomq/protocol'
+import { CHILD_FAILURE_RULES, type JobTraits, type SuspensionTerms, stoppingRuleOf } from '@gomq/protocol'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { checkNames } from '../options/option-names.js'
 import { isRecord, listOf, refuse } from '../options/option-rules.js'
@@ -12,11 +12,12 @@ export interface SuspendOptions<State = unknown> {
   readonly after: Iterable<Job | string>
   /** What the next run gets as `job.checkpoint`, up to 64 KiB. Without it, the job keeps the checkpoint that it has. */
   readonly checkpoint?: State | undefined
-  /** What the job does if one of `after` is dead or cancelled, as in `add`. `'run'` by default. */
+  /** What the job does if one of `after` is dead or cancelled, as in `add`. `'fail'` by default. */
   readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
   /**
    * With `true` the job keeps its key and its `unique` name until it has finished, and only its own descendants may use
-   * them. With `false` other jobs may run meanwhile. By default the job's last choice holds, or else `false`.
+   * them. With `false` other jobs may run meanwhile. A job with a key or a name must give it, unless
+   * it is exclusive already.
    */
   readonly exclusive?: boolean | undefined
 }
@@ -72,13 +73,13 @@ function termsOf(options: SuspendOptions, commit: JobCommit | undefined): Suspen
     'onChildFailure',
     'exclusive',
   ])
-  const rule = onChildFailure ?? 'run'
-  if (!CHILD_FAILURE_RULES.includes(rule)) refuse('onChildFailure', rule, "'run', 'wait' or 'fail'")
+  if (onChildFailure != null && !CHILD_FAILURE_RULES.includes(onChildFailure))
+    refuse('onChildFailure', onChildFailure, "'run', 'wait' or 'fail'")
   if (exclusive != null && typeof exclusive !== 'boolean') refuse('exclusive', exclusive, 'true or false')
   return {
     exclusive,
     ...childrenIn(after, commit),
-    onChildFailure: rule === 'run' ? null : rule,
+    onChildFailure: stoppingRuleOf(onChildFailure),
     checkpoint: checkpoint === undefined ? null : packCheckpoint(checkpoint),
   }
 }

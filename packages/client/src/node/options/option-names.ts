@@ -36,12 +36,12 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['data', 'write value'],
   ['opts', 'put options such as delayMs beside the value'],
   ['parent', 'add the children first, and give after to the parent'],
-  ['failParentOnFailure', "give onChildFailure: 'fail' to the parent"],
+  ['failParentOnFailure', 'leave it out: by default a parent fails with its child'],
   ...['ignoreDependencyOnFailure', 'removeDependencyOnFailure', 'continueParentOnFailure'].map(
     (name) =>
       [
         name,
-        "leave it out: with its default onChildFailure: 'run', a parent runs when all children have ended, even if some failed",
+        "give onChildFailure: 'run' to the parent, which then runs when all children have ended, even if some failed",
       ] as const,
   ),
   ['repeat', 'use queue.schedule'],

@@ -242,9 +242,9 @@ export function closest(name: string, names: readonly string[]): string | undefi
   return best
 }
 
-const { options: reported, losses, misfits } = warnedNames
+const { options: reported, misfits } = warnedNames
 const REPORTED_MAX = 1000
-const LOSSES_MAX = 50
+const MISFITS_MAX = 50
 
 /** Emits a process warning, unless there was one with this `name` before. */
 export function warnOnce(name: string, message: string): void {
@@ -253,15 +253,9 @@ export function warnOnce(name: string, message: string): void {
   warn(message)
 }
 
-/** Warns once for each field that is sent without its data. All items of an array count as one. */
-export function warnOfLoss(message: string): void {
-  const name = message.replace(/\[\d+\]/g, '[]')
-  if (losses.size < LOSSES_MAX && !losses.has(name) && losses.add(name)) warn(message)
-}
-
 /** Warns once for each queue or topic whose payloads will not fit its schema when they arrive. */
 export function warnOfMisfit(name: string, messageOf: () => string): void {
-  if (misfits.size < LOSSES_MAX && !misfits.has(name) && misfits.add(name)) warn(messageOf())
+  if (misfits.size < MISFITS_MAX && !misfits.has(name) && misfits.add(name)) warn(messageOf())
 }
 
 /** Emits a process warning. */

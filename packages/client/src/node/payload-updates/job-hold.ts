@@ -3,10 +3,6 @@ import { clearTimeout, setTimeout } from '@gomq/protocol/node'
 import type { SettleDetails } from '../../session/groups/settlements.js'
 import { warnOnce } from '../options/option-rules.js'
 
-/** A delay of fewer milliseconds may end before a payload update that directly follows it reaches the broker. */
-export const SAVE_TIME_MS = 1_000
-/** Milliseconds after the outcome is stored within which a payload update counts as following directly. */
-const SAVE_START_MS = 50
 /** The least milliseconds after which the broker ends a hold by itself. They include the sync of the outcome. */
 const HOLD_MS_MIN = 5_000
 
@@ -16,8 +12,6 @@ const neededMs = new WeakMap<object, number>()
 /** What a {@link JobHold} needs to know of the attempt. */
 interface Attempt {
   readonly worker: object
-  /** The queue's option `strictCheckpoints`. */
-  readonly isStrict: boolean
   readonly ackTimeoutMs: number
   readonly retry: RetryDelays | undefined
   /** Asks the broker to hold the job for at most `ms`. Returns what ends that. */
@@ -28,28 +22,28 @@ interface Attempt {
 /** Lets the next attempt of a job wait for a payload update of the handler that gives the job back. */
 export class JobHold {
   readonly #attempt: Attempt
-  /** For how long the next attempt waits for the end of the handler; 0: it does not. */
+  /** For how long the next attempt waits for the end of the handler. */
   readonly #ms: number
   #end: (() => void) | undefined
 
   constructor(attempt: Attempt) {
     this.#attempt = attempt
-    this.#ms = neededMs.get(attempt.worker) ?? (attempt.isStrict ? this.#strictMs : 0)
+    this.#ms = neededMs.get(attempt.worker) ?? this.#usualMs
   }
 
   /** Calls `report`, under a hold if the outcome needs one. */
   around(details: SettleDetails | undefined, report: () => Promise<void>): Promise<void> {
     // A hold could cost a released or pausing job its place before the later ones. Only `release` has no details.
-    const isShort = details !== undefined && !details.pauses && (details.delayMs ?? this.#leastRetryMs) < SAVE_TIME_MS
-    if (this.#ms === 0 && !isShort) return report()
-    const unhold = this.#attempt.hold(this.#ms || HOLD_MS_MIN)
+    const isShort = details !== undefined && !details.pauses && (details.delayMs ?? this.#leastRetryMs) < this.#ms
+    if (!isShort && !neededMs.has(this.#attempt.worker)) return report()
+    const unhold = this.#attempt.hold(this.#ms)
     const ended = new Promise<void>((resolve) => {
       this.#end = resolve
     })
     const stored = report()
     void Promise.allSettled([stored]).then(async () => {
       // A handler that hangs must not keep the process alive after its client has closed.
-      const timer = setTimeout(() => this.end(), this.#ms || SAVE_START_MS).unref()
+      const timer = setTimeout(() => this.end(), this.#ms).unref()
       await ended
       clearTimeout(timer)
       await this.#attempt.pendingSaves()
@@ -65,15 +59,15 @@ export class JobHold {
 
   /** Called when the handler begins a payload update. Its worker's other handlers are likely to do the same. */
   handleSave(): void {
-    this.#need(this.#strictMs)
+    this.#need(this.#usualMs)
   }
 
   /** Called when a payload update has come too late. The worker's holds grow, or the step could repeat for ever. */
   handleOvertaken(queue: string): void {
-    this.#need(2 * this.#ms)
+    if (this.#end !== undefined) this.#need(2 * this.#ms)
     warnOnce(
       `late save of ${queue}`,
-      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun. From now on next attempts wait longer for this worker's handlers; call update first${this.#attempt.isStrict ? '' : ', or set strictCheckpoints'}`,
+      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun. From now on next attempts wait longer for this worker's handlers; call update first`,
     )
   }
 
@@ -87,7 +81,7 @@ export class JobHold {
     return 'delaysMs' in retry ? Math.min(...retry.delaysMs) : retry.firstMs
   }
 
-  get #strictMs(): number {
+  get #usualMs(): number {
     return Math.max(HOLD_MS_MIN, this.#attempt.ackTimeoutMs)
   }
 }

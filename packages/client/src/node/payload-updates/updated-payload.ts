@@ -1,19 +1,15 @@
 import { isDeepStrictEqual } from 'node:util'
 import { GomqError, pathText } from '@gomq/protocol'
 import { asArriving } from '../../session/value-codec.js'
-import { warnOfLoss } from '../options/option-rules.js'
 import type { SchemaResult, StandardSchema } from '../typed/standard-schema.js'
 import { InvalidValueError } from '../typed/typed-message.js'
 import { familyOf, PayloadMerge } from './payload-merge.js'
-import { columnOf, fieldOf, isObject, keyOf, type Parsed, type Path, typeOf } from './payload-parts.js'
+import { columnOf, fieldOf, isObject, keyOf, type Parsed, type Path } from './payload-parts.js'
 import { ReceivedParts } from './received-parts.js'
 import { snapshotOf } from './value-copy.js'
 import type { Origin } from './value-history.js'
 
 const WAY_OUT = 'keep the progress in a field that the schema does not convert'
-
-/** Tells a schema that rounds or limits a number from one that scales it. Both may leave 0 as it is. */
-const PROBE = 7
 
 /** How many choices of a merge are tried one by one. Each costs a run of the schema. */
 const CHOICES_MAX = 32
@@ -31,8 +27,6 @@ export interface UpdateRequest {
   readonly wanted: unknown
   /** Whether the handler gets a structured clone of the output. */
   readonly isInThread?: boolean
-  /** Whether a change is refused where it would get a warning. */
-  readonly isStrict?: boolean
 }
 
 /** The payload to store, and what the schema makes of it. */
@@ -62,7 +56,7 @@ interface Candidate extends Run {
 /**
  * Finds the payload from which the schema makes the handler's value. Returns a promise only if the schema is async.
  *
- * @throws GomqError INVALID_ARGUMENT  the schema would refuse a change, or convert it again
+ * @throws GomqError INVALID_ARGUMENT  the schema would refuse, strip or convert a change
  */
 export function updatedPayloadOf(
   schema: StandardSchema,
@@ -88,27 +82,22 @@ export function updatedPayloadOf(
 function* find(request: UpdateRequest): Parsing<UpdatedPayload> {
   const found = yield* bestCandidate(request)
   if (found.failure !== undefined) throw found.failure.error
-  const warnings: string[] = []
-  const warn = (problem: string, advice: string, wayOut: string, isRefused = request.isStrict) => {
-    const text = `the schema of '${request.queue}' ${problem}`
-    if (isRefused) throw new GomqError('INVALID_ARGUMENT', `${text}; nothing was saved; ${wayOut}`)
-    warnings.push(`${text}; ${advice}, or give the queue strictCheckpoints to refuse such a save`)
+  const refuse = (problem: string, wayOut: string): never => {
+    throw new GomqError('INVALID_ARGUMENT', `the schema of '${request.queue}' ${problem}; nothing was saved; ${wayOut}`)
   }
-  const harmful = yield* firstHarmful(request, found)
-  for (const path of harmful === undefined ? [...found.misses, ...(yield* scaledAnew(request, found))] : [harmful]) {
-    const verb = at(found.output, path) === undefined ? 'strips' : 'converts'
-    warn(
-      `${verb} ${pathText('value', path)}, so a job does not get back what job.update was given`,
-      verb === 'strips' ? 'add the field to the schema' : 'leave the field as job.value has it',
-      WAY_OUT,
-      request.isStrict || harmful !== undefined,
+  const miss = found.misses[0] ?? (yield* scaledAnew(request, found))[0]
+  if (miss !== undefined) {
+    const isStripped = at(found.output, miss) === undefined
+    refuse(
+      `${isStripped ? 'strips' : 'converts'} ${pathText('value', miss)}, so a job does not get back what job.update was given`,
+      isStripped ? 'add the field to the schema, or use job.saveCheckpoint' : WAY_OUT,
     )
   }
-  for (const column of found.lost) {
-    const advice = 'add the field to the schema, or keep the progress outside that object'
-    warn(`strips value${column}, and job.update drops it, because its object may be another now`, advice, advice)
-  }
-  for (const warning of warnings) warnOfLoss(warning)
+  for (const column of found.lost)
+    refuse(
+      `strips value${column}, and job.update drops it, because its object may be another now`,
+      'add the field to the schema, or keep the progress outside that object',
+    )
   return { payload: found.payload, value: found.value }
 }
 
@@ -184,33 +173,6 @@ function* run({ queue, isInThread }: UpdateRequest, payload: unknown): Parsing<R
   } catch (error) {
     return { payload, value: undefined, failure: { error, issueCount: 1 } }
   }
-}
-
-/**
- * The first miss that must be refused. A program may give a field in the form of the schema's input, or one that
- * the schema only tidies up or strips.
- */
-function* firstHarmful(request: UpdateRequest, { payload, output, misses }: Candidate): Parsing<Path | undefined> {
-  const { wanted } = request
-  const current = currentOf(request)
-  const untidy: Path[] = []
-  const unmoved: Path[] = []
-  for (const path of misses) {
-    const [given, got, stored] = [wanted, output, current.input].map((value) => at(value, path))
-    if (!isDeepStrictEqual(at(payload, path), given)) return path
-    const isUnmoved = got !== undefined && isDeepStrictEqual(got, at(current.output, path))
-    if (isUnmoved && isDeepStrictEqual(stored ?? got, got)) unmoved.push(path)
-    const isInput = typeOf(given) !== typeOf(got) || isDeepStrictEqual(given, stored) || isPartOf(given, stored)
-    if (!isInput) untidy.push(path)
-  }
-  const numbers = untidy.filter((path) => typeof at(wanted, path) === 'number')
-  const again = yield* outputWith(request, payload, untidy, (path) => at(output, path))
-  const probed = yield* outputWith(request, payload, numbers, () => PROBE)
-  const disturbed = yield* outputWith(request, payload, unmoved, (path) => (at(output, path) ? null : PROBE))
-  const convertedAgain = untidy.find((path) => !isDeepStrictEqual(at(again, path), at(output, path)))
-  const scaled = numbers.find((path) => at(probed, path) !== PROBE)
-  const ignored = unmoved.find((path) => isDeepStrictEqual(at(disturbed, path), at(output, path)))
-  return convertedAgain ?? scaled ?? ignored
 }
 
 /** The unchanged numbers that the schema scales only now, as the next branch of a union may. */

@@ -250,8 +250,7 @@ export class QueueJob<
     if (this.#schema === undefined) return undefined
     if (this.#history === undefined) return { payload: wanted, value: wanted }
     const versions = this.#history.versions((record) => this[internal.valueIn](record), isInThread)
-    const isStrict = this[internal.attempt].isStrict
-    return updatedPayloadOf(this.#schema, { queue: this.queue, versions, origins, wanted, isInThread, isStrict })
+    return updatedPayloadOf(this.#schema, { queue: this.queue, versions, origins, wanted, isInThread })
   }
 
   #watched(save: Promise<void>): Promise<void> {

@@ -53,12 +53,7 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   readonly schema?: StandardSchema
   /** In place of `schema`: the kinds of its jobs, each with a schema or with `jobKind<Value, Result>()`. */
   readonly kinds?: JobKinds
-  /**
-   * Despite its name, this concerns only payload updates with `job.update()`, and not `saveCheckpoint`. This program's
-   * handlers then refuse every update with a change that the schema converts or strips. By default some get only a
-   * warning. Also, after `postpone`, `nack` or `release` the next attempt waits until the handler ends, for up to
-   * `ackTimeoutMs`, so that an update can follow.
-   */
+  /** @ignore  Has no effect: every queue is strict. */
   readonly strictCheckpoints?: boolean
 }
 
@@ -95,7 +90,6 @@ export interface QueueTarget {
   readonly settings: GroupSettingsPart | null
   readonly schema: StandardSchema | undefined
   readonly kinds?: JobKinds | undefined
-  readonly strictCheckpoints?: boolean | undefined
 }
 
 const STORED_NAMES = [
@@ -119,8 +113,7 @@ export function queueTarget(name: string, options: QueueOptions): QueueTarget {
   const warning = queueNameWarning(name)
   if (warning !== undefined) warnOnce(warning, warning)
   if (Object(options)['~standard'] !== undefined) refuse('the last argument', 'a schema', 'options: write { schema }')
-  const { schema, kinds, strictCheckpoints, tenants, ...rest } = checkNames('queue', options, QUEUE_NAMES)
-  if (typeof (strictCheckpoints ?? false) !== 'boolean') refuse('strictCheckpoints', strictCheckpoints, 'true or false')
+  const { schema, kinds, strictCheckpoints: _, tenants, ...rest } = checkNames('queue', options, QUEUE_NAMES)
   if (schema != null && typeof schema['~standard']?.validate !== 'function')
     refuse('schema', schema, 'one of zod, valibot or any library with Standard Schema')
   if (kinds != null) checkKinds(kinds)
@@ -137,7 +130,6 @@ export function queueTarget(name: string, options: QueueOptions): QueueTarget {
     settings: isEmpty ? null : settings,
     schema: schema ?? undefined,
     kinds: kinds ?? undefined,
-    strictCheckpoints,
   }
 }
 

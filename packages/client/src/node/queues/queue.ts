@@ -192,7 +192,6 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     )
     const worker: Worker = this.#port.worker(all, checked)
     worker[internal.checksFirst] = checked !== handler
-    worker[internal.isStrict] = this[internal.target].strictCheckpoints === true
     worker[internal.parseDead] = async (job) => parseJob(this[internal.target], job)
     return worker as QueueWorker<Value, Result>
   }

@@ -145,8 +145,8 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked, runnin
     try {
       send({ kind: 'returned', id, result, packed })
     } catch {
-      // The result cannot be copied to another thread, for example because it is a function. The message counts as
-      // handled nevertheless.
+      // The result cannot be copied to another thread, for example because it has a method. The encoded one
+      // decides the outcome.
       send({ kind: 'returned', id, result: undefined, packed })
     }
   } catch (error) {

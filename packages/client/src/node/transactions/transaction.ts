@@ -205,6 +205,7 @@ export class Transaction {
    * transaction is stored. A job gets its `result` with it. Returns the transaction.
    *
    * @throws GomqError INVALID_ARGUMENT  the broker keeps no acknowledgement for this message
+   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT  the result cannot be stored
    */
   ack<_None extends never = never>(message: Message | TypedMessage<unknown>, options?: AckOptions): this
   ack(message: Message | TypedMessage<unknown>, options?: AckOptions): this {

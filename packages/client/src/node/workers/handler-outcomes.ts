@@ -32,6 +32,7 @@ interface OutcomeParts<T> {
  *     the message is lost                       none             lost
  *     it was stopped at a checkpoint            goes back
  *     interrupted, or it threw after an abort   see `abandon`
+ *     its result cannot be stored               dead letter      dead
  *     it returned, and its output is stored     done             completed
  *     a save or a write was refused for good    dead letter      dead
  *     it needs room                             postponed        failed
@@ -64,11 +65,12 @@ export class HandlerOutcomes<T> {
       if (attempt.outcome === undefined && attempt.lostBy === undefined)
         listeners.tell('completed', { message, result })
       else this.#emitFailure(message)
-    } else if (!hasListener) attempt.acknowledge(result)
-    else {
-      void message.ack({ result })
-      this.#whenStored(message, () => listeners.tell('completed', { message, result }))
+      return
     }
+    if (hasListener) void message.ack({ result })
+    else attempt.acknowledge(result)
+    if (attempt.outcome === 'dead') this.#emitFailure(message, { error: attempt.failure })
+    else if (hasListener) this.#whenStored(message, () => listeners.tell('completed', { message, result }))
   }
 
   /** Called when the handler has thrown, or has passed its time limit. */

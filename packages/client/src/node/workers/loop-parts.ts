@@ -25,8 +25,6 @@ export interface LoopParts<T> {
   readonly hooks: HookedDeliveries | undefined
   readonly outcomes: HandlerOutcomes<T>
   readonly drained: DrainedEvent<T>
-  /** The queue's option `strictCheckpoints`. */
-  isStrict(): boolean
   /** Emits `active`, unless a schema checks the job first. */
   announce(message: GroupMessage<T>): void
 }

@@ -61,7 +61,7 @@ export class MessageLoop<T> {
         const attempt = message[internal.attempt]
         running.slots[loop] = message
         // Keeps the message while the handler runs. A process that stops responding still loses it.
-        attempt.handleStarted(this.#parts.isStrict(), closing.handleCheckpoint)
+        attempt.handleStarted(closing.handleCheckpoint)
         outcomes.emitIfLost(message)
         runner.calls.renew(call, message)
         this.#parts.announce(message)

@@ -103,9 +103,7 @@ export class Worker<T = unknown> {
   /** Whether a listener for `dead` also gets jobs that die without a worker. Only one worker gets each. @internal */
   [internal.takesDeaths] = true;
   /** Whether a schema checks each job before the handler, and then calls {@link tellActive}. @internal */
-  [internal.checksFirst] = false;
-  /** The queue's option `strictCheckpoints`. @internal */
-  [internal.isStrict] = false
+  [internal.checksFirst] = false
   readonly #group: string
   /** The queue or group, as an error names it. */
   readonly #name: string
@@ -317,7 +315,6 @@ export class Worker<T = unknown> {
       hooks: this.#hooks,
       outcomes: this.#outcomes,
       drained: this.#drained,
-      isStrict: () => this[internal.isStrict],
       announce: (message) => {
         if (!this[internal.checksFirst]) this[internal.tellActive](message)
       },

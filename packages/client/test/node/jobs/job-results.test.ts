@@ -1,5 +1,5 @@
 import type { ListedJob } from '@gomq/protocol'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { endsOf, type JobEnd } from '../../../src/node/jobs/job-results.js'
 
 /** Reads a child that is done without a result, and then a sound one. @returns how many children were read */
@@ -34,9 +34,6 @@ test.for<[string, (child: JobEnd) => unknown]>([
   expect(await read('DISK_FULL', use)).toBe(2)
 })
 
-test('a result that could not be encoded is only warned of', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  onTestFinished(() => warn.mockRestore())
-  expect(await read('INVALID_ARGUMENT', ({ result }) => result)).toBe(2)
-  expect(String(warn.mock.calls[0]?.[0])).toContain('job a is done, but has no result')
+test('the same holds for a result that an older worker could not encode', async () => {
+  await expect(read('INVALID_ARGUMENT', ({ result }) => result)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
 })

@@ -1,17 +1,11 @@
 import fc from 'fast-check'
 import * as v from 'valibot'
-import { afterEach, expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { updatedPayloadOf } from '../../../src/node/payload-updates/updated-payload.js'
 import { objectsIn, ValueHistory } from '../../../src/node/payload-updates/value-history.js'
 import type { StandardSchema } from '../../../src/node/typed/standard-schema.js'
 import { asArriving } from '../../../src/session/value-codec.js'
-
-let testCount = 0
-afterEach(() => {
-  vi.restoreAllMocks()
-  testCount++
-})
 
 const toCents = (euros: number) => euros * 100
 const cents = z.number().transform(toCents)
@@ -19,18 +13,16 @@ const parse = async (schema: StandardSchema, payload: unknown) =>
   ((await schema['~standard'].validate(asArriving(payload))) as { value: Record<string, unknown> }).value
 
 /** @param wanted  the handler's value, or a function that makes it of the received one */
-async function save(schema: StandardSchema, input: unknown, wanted: unknown, isStrict = false) {
+async function save(schema: StandardSchema, input: unknown, wanted: unknown) {
   const value = await parse(schema, input)
   const history = new ValueHistory()
   history.addReceived(undefined as never, value)
   const given = typeof wanted === 'function' ? wanted(value) : wanted
   return updatedPayloadOf(schema, {
-    // Each warning is printed once for a queue.
-    queue: `payouts-${testCount}`,
+    queue: 'payouts',
     versions: history.versions(() => input, false),
     origins: history.originsOf(objectsIn(given)),
     wanted: asArriving(given),
-    isStrict,
   })
 }
 
@@ -261,7 +253,7 @@ test.for<[string, z.ZodType, unknown, unknown, unknown]>([
     { n: 2 },
   ],
 ])('a handler %s', async ([, schema, stored, wanted, payload]) => {
-  expect((await save(schema, stored, wanted, true)).payload).toEqual(payload)
+  expect((await save(schema, stored, wanted)).payload).toEqual(payload)
 })
 
 test.for<[string, z.ZodType, unknown, unknown, unknown]>([
@@ -299,15 +291,13 @@ test.for<[string, z.ZodType, unknown, unknown, unknown]>([
     { step: 1 },
     { step: 1 },
   ],
-])('a stripped field is dropped with a warning if a handler %s', async ([, schema, stored, wanted, payload]) => {
-  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
-  expect((await save(schema, stored, wanted)).payload).toEqual(payload)
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('.ref, and job.update drops it'), 'GomqWarning']])
-  await expect(save(schema, stored, wanted, true)).rejects.toThrow('nothing was saved; add the field')
+])('a save that would drop a stripped field is refused if a handler %s', async ([, schema, stored, wanted]) => {
+  await expect(save(schema, stored, wanted)).rejects.toThrow(
+    /\.ref, and job.update drops it.*nothing was saved; add the field/,
+  )
 })
 
 test('the next attempt gets the saved value, under defaults, unions, and computed and stripped fields', () => {
-  vi.spyOn(process, 'emitWarning').mockReturnValue()
   let clock = 0
   /** Each deployment has other defaults. */
   const schemaOf = (size: number) => {
@@ -341,13 +331,19 @@ test('the next attempt gets the saved value, under defaults, unions, and compute
       let payload = { step: 'charge', total: 12.5, trace: 7, next: next!, later }
       for (const [i, change] of steps.entries()) {
         let wanted: object | undefined
-        const saved = await save(deployed(i), payload, (value: Value) => (wanted = { ...value, ...change(value) }))
+        const saving = save(deployed(i), payload, (value: Value) => (wanted = { ...value, ...change(value) }))
+        const saved = await saving.catch((error: Error) => {
+          // The last two changes copy a record.
+          expect(changes.slice(-2)).toContain(change)
+          expect(error.message).toContain('job.update drops it')
+        })
+        if (saved === undefined) continue
         payload = saved.payload as typeof payload
         expect(await parse(deployed(i + 1), payload)).toEqual({ ...wanted, now: clock - 1 })
         expect(payload.trace).toBe(7)
         for (const payee of [payload.next, ...payload.later]) {
-          const own = payee.id < 100 && Reflect.get(payee, 'tries') === 0 ? payee.id : undefined
-          expect([payee.ref, payee.bank.iban]).toEqual([own, payee.id < 100 ? payee.id : undefined])
+          const own = payee.id < 100 ? payee.id : undefined
+          expect([payee.ref, payee.bank.iban]).toEqual([own, own])
         }
       }
     }),
@@ -395,9 +391,6 @@ test.for<[string, z.ZodType, object, object]>([
   ['converts value.amount', steps, paid(3), { amount: 3 }],
   ['converts value,', z.array(z.number()).transform((all) => all.toReversed()), [1, 2, 3], [2, 1]],
   ['strips value.extra', z.object({}), {}, { extra: 1 }],
-])('a save that worked in 0.7.0 gets a warning if the schema %s', async ([text, schema, stored, wanted]) => {
-  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
-  expect((await save(schema, stored, wanted)).payload).toEqual(wanted)
-  expect(warn.mock.calls).toEqual([[expect.stringContaining(text), 'GomqWarning']])
-  await expect(save(schema, stored, wanted, true)).rejects.toThrow(text)
+])('a save is refused if the schema %s', async ([text, schema, stored, wanted]) => {
+  await expect(save(schema, stored, wanted)).rejects.toThrow(text)
 })

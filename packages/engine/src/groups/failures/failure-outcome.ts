@@ -26,7 +26,8 @@ export function outcomeOf(failure: Failure, message: FailedMessage, random: Rand
   const { interruptions, limits } = message
   const isPostponed = isPostponement(reason)
   const failures = message.failures + (isPostponed ? 0 : 1)
-  const followsCrash = isInterruption(reason) && message.hasCrashed
+  // `lost` alone marks a stored suspect, but `lapsed` does not: a connected member may just be slow.
+  const followsCrash = (isInterruption(reason) && message.hasCrashed) || (reason === 'lapsed' && crash !== undefined)
   const ended = { reason, failures, dueMs: atMs, followsCrash, interruptions }
   const wait = waitAfter(ended, limits, message.isSpared)
   if (failure.isFinal || (isSpent(wait, limits) && !isPostponed))

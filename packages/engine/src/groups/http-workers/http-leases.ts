@@ -344,7 +344,7 @@ export class HttpLeases {
     for (const lease of this.#leases.values()) lease.extraMs += lostMs
   }
 
-  /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */
+  /** Ends the leases whose time is over. Their attempts count as failed, and the messages are suspects. */
   lapse(nowMs: number): void {
     while (this.nextMs <= nowMs) {
       if (this.#port.messages().progress.isRecordFull) {
@@ -374,9 +374,11 @@ export class HttpLeases {
       this.#port.messages().abandonDying(offset, offset + 1)
     } else {
       const { clientId } = partsOfSessionKey(httpWorker.connection.clientId)
-      const how = { reason: 'lapsed', isFinal: false, delayMs: 0 } as const
-      this.#port.counts.failed++
       const messages = this.#port.messages()
+      // The leases of a request lapse one by one, and the first still sees what was running together.
+      httpWorker.crash ??= messages.suspects.crashOf(offsetsOf(httpWorker.held), httpWorker.heldCount > 1)
+      const how = { reason: 'lapsed', crash: httpWorker.crash, isFinal: false, delayMs: 0 } as const
+      this.#port.counts.failed++
       messages.fail(this.#release(lease), { cause: messages.policy.worded(CAUSES.notSettled), clientId, atMs, ...how })
     }
     this.#end(lease, 'lapsed', nowMs)

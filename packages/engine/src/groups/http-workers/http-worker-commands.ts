@@ -1,4 +1,4 @@
-import { GomqError, isOfQueue, type JobResult, nounsOf, uncountedChargeWarning } from '@gomq/protocol'
+import { GomqError, isOfQueue, nounsOf, uncountedChargeWarning } from '@gomq/protocol'
 import { checkWorksIn, maySeeGroup, mayWorkIn, noSuchGroup, notOwnerOf } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -15,8 +15,6 @@ export interface Settlement extends Omit<Verdict, 'results'> {
   readonly receipt: string
   /** The result of a job, as msgpack. Ignored for other messages, and for other outcomes than `done`. */
   readonly result: Uint8Array | null
-  /** In place of `result`: why the job that is done has none. */
-  readonly resultError?: Pick<JobResult, 'code' | 'error'> | undefined
   /** Lines for the log of a job. */
   readonly log?: readonly string[] | undefined
 }
@@ -175,7 +173,7 @@ export class HttpWorkerCommands {
       }
       if (log !== undefined && coordinator.httpLeases.findToExtend(receipt, holder))
         this.#reports.addLines(coordinator.name, receipt.offset, log)
-      const result = resultOf(item, receipt.offset)
+      const result = item.result && { offset: receipt.offset, value: item.result, code: null, error: null }
       if (result && jobPort.changes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
       const verdict = {
         outcome,
@@ -242,8 +240,7 @@ export class HttpWorkerCommands {
       const isAcked = messages.jobs.isDone(receipt.offset) && messages.jobs.storedAt(receipt.offset)?.attempt !== 0
       return settle() ?? (isAcked ? httpLeases.refusalOf(receipt) : undefined)
     }
-    const { store, warning } = jobPort.prepareSuspension(worker.principal, name, receipt.offset, terms)
-    if (warning !== undefined) worker.warn?.(warning)
+    const { store } = jobPort.prepareSuspension(worker.principal, name, receipt.offset, terms)
     records.flush(delivery.nowMs)
     const refusal = settle()
     if (refusal === undefined) store()
@@ -316,11 +313,6 @@ function countdown(count: number, run: () => void): () => void {
 function warnOfCost({ warn }: Worker, { name, settings }: GroupCoordinator, cost: number | undefined): void {
   const warning = cost ? uncountedChargeWarning(name, settings) : undefined
   if (warning !== undefined) warn?.(warning)
-}
-
-function resultOf({ result: value, resultError }: Settlement, offset: number): JobResult | null {
-  if (resultError !== undefined) return { offset, value: null, code: resultError.code, error: resultError.error }
-  return value && { offset, value, code: null, error: null }
 }
 
 function holderOf({ principal: { user = '', identity }, remote }: Worker): Holder {

@@ -1,6 +1,7 @@
 import type { HandoutPacket, JobHolder } from '@gomq/protocol'
 import { Connection } from '../../connections/connection.js'
 import { sessionKeyOf } from '../../state/sessions/session-key.js'
+import type { Crash } from '../failures/failure-queue.js'
 import { Member } from '../members/member.js'
 
 /** The client id under which people see the workers that take messages over HTTP. */
@@ -38,6 +39,8 @@ export class HttpWorker extends Member {
   override readonly isRequest: boolean = true
   /** Set when it has leases. @internal */
   delivery: JobHolder | undefined
+  /** Set when a lease has lapsed. @internal */
+  crash: Crash | undefined
   #credit: HttpWorkerCredit | undefined
 
   /** @param credit  undefined: the request was answered earlier, perhaps by another leader */
@@ -58,6 +61,10 @@ export class HttpWorker extends Member {
 
   override takes(topic: string): boolean {
     return this.#credit?.takes(topic) ?? false
+  }
+
+  override separatesSuspects(): boolean {
+    return true
   }
 
   /** @internal */

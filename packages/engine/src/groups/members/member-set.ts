@@ -2,6 +2,7 @@ import { invariant, type OffsetRanges } from '@gomq/protocol'
 import { countOf } from '../../collections/flat-ranges.js'
 import { Ranking } from '../../collections/ranking.js'
 import type { Connection } from '../../connections/connection.js'
+import { ALONE } from '../messages/crash-suspects.js'
 import { HeldSuspects } from './held-suspects.js'
 import type { Member } from './member.js'
 
@@ -57,8 +58,11 @@ export class MemberSet {
   }
 
   /** How many more suspects with this limit the member's client may get; undefined stands for other messages. */
-  roomForSuspects({ connection }: Member, limit: number | undefined): number {
+  roomForSuspects(member: Member, limit: number | undefined): number {
     if (limit === undefined) return Number.POSITIVE_INFINITY
+    // A client lets a suspect wait for its other messages. An HTTP worker starts all that a request gets.
+    if (limit === ALONE && member.isRequest && member.heldCount > 0) return 0
+    const { connection } = member
     if (Number.isFinite(limit) && this.#doSuspectsWait(connection, limit)) return 0
     return HeldSuspects.roomAmong(
       this.#membersOf(connection).flatMap(({ suspects }) => suspects ?? []),

@@ -22,7 +22,7 @@ import { withoutStatedDefaults } from '../../state/groups/group-defaults.js'
 import { historyOf, withTeamSettings } from '../../state/groups/group-history.js'
 import type { Group } from '../../state/groups/groups.js'
 import { withImpliedLimit, withMergedLimits } from '../../state/groups/merged-limits.js'
-import { withAuthor } from '../../state/groups/setting-authors.js'
+import { unstatedIn, withAuthor } from '../../state/groups/setting-authors.js'
 import { changeByOperator } from '../../state/groups/setting-pins.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { type FindQueued, TenantCommands } from './tenant-commands.js'
@@ -150,6 +150,23 @@ export class GroupCommands {
     )
       checkCopiesJobs(principal, name, completeGroupSettings(name, settings).deadLetterTopic)
     this.put(name, { ...settings, owner: null, by, isImplicit: true }, undefined, nowMs)
+  }
+
+  /**
+   * Gives an existing queue those of a producer's settings that nobody has stated. They are in the log before what
+   * follows. A user who may only enqueue cannot have the jobs of others removed or copied.
+   * @throws GomqError  as {@link put}; NOT_AUTHORIZED
+   */
+  addSettings(name: string, given: GroupSettingsPart, principal: Principal, nowMs: number): void {
+    const { records } = this.#consumerGroups
+    const known = records.changing.has(name) ? records.latest(name) : this.#context.state.groups.get(name)
+    const unstated = unstatedIn(name, known!, { ...given, owner: null, labels: null })
+    if (Object.keys(unstated).length === 0 || !principal.mayPublish(name)) return
+    const { keep: _keep, deadLetterTopic, ...harmless } = unstated
+    const settings = principal.mayManage([name]) ? unstated : harmless
+    if (deadLetterTopic != null && settings === unstated) checkCopiesJobs(principal, name, deadLetterTopic)
+    if (Object.keys(settings).length > 0)
+      this.put(name, { ...settings, by: 'a producer', isImplicit: true }, undefined, nowMs)
   }
 
   /** Corrects the queues of earlier releases. In 0.5.0 a change could turn off the order of keys. */

@@ -151,11 +151,10 @@ export class GroupQueries {
       return this.listTenants(principal, { group: name, tenant: tenant ?? undefined, countMax }, (tenants) =>
         send(connection.id, { type, requestId, tenants }),
       )
-    const warning = this.#commands.tenants.warningOf(name, tenant ?? '', change)
     calls.once(
       connection,
       packet,
-      () => ({ type, requestId, tenants: [], warning }),
+      () => ({ type, requestId, tenants: [] }),
       (reply: Reply<number>) => {
         checkManagesGroup(principal, this.#groupOf(principal, name))
         if (tenant === null) throw new GomqError('INVALID_ARGUMENT', 'a change of limits needs the name of a tenant')

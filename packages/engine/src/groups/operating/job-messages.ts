@@ -168,8 +168,14 @@ export class JobMessages implements MessagesOfGroup {
     return now.coordinator?.handoutLoop.couldHandOut(topic, offset, nowMs) ? 'a free member does not get it' : undefined
   }
 
-  makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void {
+  makeQueue(
+    settings: Parameters<GroupCommands['makeQueue']>[1],
+    principal: Principal | undefined,
+    nowMs: number,
+  ): void {
     this.#commands.makeQueue(this.#name, { ...settings, labels: null }, principal, nowMs)
+    if (principal !== undefined && !settings.isProvisional && Object.keys(settings).length > 0)
+      this.#commands.addSettings(this.#name, settings, principal, nowMs)
   }
 
   set(settings: GroupSettingsPart & PinChange, principal: Principal, reply: Reply<undefined>): void {

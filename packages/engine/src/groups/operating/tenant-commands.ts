@@ -3,7 +3,6 @@ import {
   baseOffsetOf,
   GomqError,
   isOfQueue,
-  lostCostWarning,
   namedGroup,
   nounsOf,
   shortTenant,
@@ -103,11 +102,12 @@ export class TenantCommands {
    * @param onCommitted  called when the change has committed
    * @throws GomqError NO_SUCH_GROUP, INVALID_ARGUMENT, LIMIT_EXCEEDED
    */
-  set(name: string, given: string, change: TenantChange, nowMs: number, onCommitted?: Reply<number>): void {
-    validateTenantChange(change)
+  set(name: string, given: string, asked: TenantChange, nowMs: number, onCommitted?: Reply<number>): void {
     this.#check(name)
     const tenant = shortTenant(given)
     const known = this.#latest(name, tenant)
+    const change = this.#withCost(name, known, asked)
+    validateTenantChange(change)
     const { inWorkMax = known.inWorkMax, rate = known.rate, isPaused = known.isPaused } = change
     const own = this.#context.state.tenantLimits.ownOf(name)
     if (own.size >= TENANT_OWN_LIMITS_MAX && !own.has(tenant) && (inWorkMax !== null || rate !== null || isPaused))
@@ -123,10 +123,12 @@ export class TenantCommands {
     })
   }
 
-  /** The warning about a change that is not made yet; undefined: there is none. */
-  warningOf(name: string, tenant: string, { rate }: TenantChange): string | undefined {
-    const ofAll = this.#groups.records.latest(name)?.settings.tenants?.rate
-    return lostCostWarning(this.#latest(name, shortTenant(tenant)).rate, rate) ?? lostCostWarning(ofAll, rate)
+  /** A tenant's new rate counts cost if the rate that it replaces, or that of all tenants, does. */
+  #withCost(name: string, known: OwnLimits, change: TenantChange): TenantChange {
+    const costPerJob =
+      (known.rate || undefined)?.costPerJob ?? this.#groups.records.latest(name)?.settings.tenants?.rate?.costPerJob
+    if (costPerJob == null || !change.rate || change.rate.costPerJob != null) return change
+    return { ...change, rate: { ...change.rate, costPerJob } }
   }
 
   /**

@@ -60,6 +60,8 @@ interface AddRequest extends JobSender {
   readonly heldMs: number
   readonly hasAcks: boolean
   readonly isAcked?: ((job: Job) => boolean) | undefined
+  /** Whether the request also settles messages of this group. */
+  readonly settlesIn?: (group: string) => boolean
 }
 
 /** The jobs of one transaction so far. */
@@ -111,7 +113,7 @@ export class JobEnqueuer {
   check(
     principal: Principal,
     given: readonly JobBatch[],
-    { heldMs, hasAcks, isAcked, connection, isFollowUp, isUrgent, addedBy }: AddRequest,
+    { heldMs, hasAcks, isAcked, settlesIn, connection, isFollowUp, isUrgent, addedBy }: AddRequest,
     nowMs: number,
   ): CheckedJobs | undefined {
     this.#freeIds(given)
@@ -147,9 +149,15 @@ export class JobEnqueuer {
     const byGroup = usageOf(given, stored === jobs.size ? undefined : jobs)
     if (stored > 0)
       this.#capacity.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
-    for (const { jobs: each } of given)
-      if (each !== null && jobRulesOf(each.group).ownsMessages)
+    let last: BatchJobs | undefined
+    for (const { jobs: each } of given) {
+      if (each === null || !jobRulesOf(each.group).ownsMessages) continue
+      if (each.group === last?.group && last.settings) continue
+      last = each
+      // A group whose settings are changing stores no outcomes. This worker has given its settings when it joined.
+      if (!each.settings || !settlesIn?.(each.group))
         this.#groups.of(each.group).makeQueue(each.settings ?? {}, principal, nowMs)
+    }
     return hasAcks && !isAcked ? undefined : jobs
   }
 

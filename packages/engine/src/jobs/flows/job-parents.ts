@@ -49,6 +49,11 @@ export class JobParents {
     return [...this.parentsOf(child)].some((key) => this.#parents.get(key)!.failed)
   }
 
+  /** Whether the failure of this job is the death of a parent. */
+  canFailParent(child: number): boolean {
+    return [...this.parentsOf(child)].some((key) => this.#parents.get(key)!.wait.onChildFailure === 'fail')
+  }
+
   /** Counts in `ending`, by child, the references that {@link release} would end. */
   planRelease(parent: number, ending: Map<number, number>): void {
     const children = this.#parents.get(parent)?.wait.after

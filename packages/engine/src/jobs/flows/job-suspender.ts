@@ -53,13 +53,13 @@ interface JobSuspenderParts {
  *
  *     1. the caller settles the message of "report", which frees the worker's slot and the lease
  *     2. the caller adds the two children
- *     3. `suspend` saves the checkpoint, and makes "report" wait for the children
+ *     3. the prepared suspension saves the checkpoint, and makes "report" wait for the children
  *
  * The log gets all three or nothing. When both children have finished, the group hands out the same message again (see
  * `resume-in-place.ts`), so the job keeps its place in the queue. A job without children, or whose children had all
  * finished before it suspended, gets a new message at the back of the queue.
  *
- * A suspended job gives up its {@link Locks}, unless the suspension is `exclusive`.
+ * A suspended job keeps its {@link Locks} if the suspension is `exclusive`, and else gives them up.
  */
 export class JobSuspender {
   readonly #context: EngineContext
@@ -83,13 +83,7 @@ export class JobSuspender {
     const keptLocks = new Map([...byKey].map(([key, terms]) => [key, this.#locksToKeep(key, terms)]))
     // If the request adds jobs, their check has just shown that the table has room.
     if (added.size === 0) for (const [key, { after }] of byKey) this.#reserveMemory(key, after.length)
-    const losesLocksUnasked = [...byKey].find(
-      ([key, { exclusive }]) => exclusive == null && !keptLocks.get(key) && this.#locksOf(key),
-    )
-    return {
-      warning: losesLocksUnasked && warningOf(losesLocksUnasked[1].group),
-      suspend: () => [...byKey].flatMap(([key, terms]) => this.#suspend(key, terms, added, keptLocks.get(key))),
-    }
+    return () => [...byKey].flatMap(([key, terms]) => this.#suspend(key, terms, added, keptLocks.get(key)))
   }
 
   /**
@@ -108,9 +102,14 @@ export class JobSuspender {
     return (orderName ?? name) === undefined ? undefined : { orderName }
   }
 
-  /** Undefined: none. Without the option `exclusive`, a job keeps its locks if an earlier suspension has kept them. */
-  #locksToKeep(key: number, { exclusive }: SuspensionTerms): Locks | undefined {
-    return (exclusive ?? this.#context.jobs.exclusive.has(key)) ? this.#locksOf(key) : undefined
+  /** Undefined: none. A job with locks must state `exclusive`, unless an earlier suspension has kept them. */
+  #locksToKeep(key: number, { exclusive, group }: SuspendedMessage): Locks | undefined {
+    const locks = exclusive === false ? undefined : this.#locksOf(key)
+    if (locks === undefined || exclusive || this.#context.jobs.exclusive.has(key)) return locks
+    // Neither value is a safe default: one breaks the order of a key, and the other can deadlock a flow.
+    return refuse(
+      `a job of the queue ${shown(queueOf(group))} has a key or a unique name, so it needs the option exclusive to suspend; nothing is stored. Pass true to make other jobs with that key or name wait until it has finished, or false to let them run meanwhile`,
+    )
   }
 
   #checkedJobOf({ group, offset, checkpoint }: SuspendedMessage): JobRow {
@@ -246,8 +245,4 @@ export class JobSuspender {
     const payloadOffset = jobs.savedValues.get(key) ?? jobs.stored.updates.sourceOf(offset)
     return [...new Set([offset, payloadOffset])].filter((copy) => copy !== key)
   }
-}
-
-function warningOf(group: string): string {
-  return `a job of the queue ${shown(queueOf(group))} has a key or a unique name, and suspends without the option exclusive, so other jobs with that key or name can run before it has finished; pass exclusive: true to make them wait, or false to allow it`
 }

@@ -307,9 +307,13 @@ export class JobCommands {
     return hasMessage && this.#parts.parents.isHeld(job.key)
   }
 
-  /** Whether a removed child is forgotten at once, so that its parent goes on. A cleanup must not start a parent. */
+  /**
+   * Whether a removed child is forgotten at once, so that its parent goes on. A cleanup must not start a parent. An
+   * unfinished child first fails the parents that ask for that.
+   */
   #leavesFlow({ key, state }: JobRow, { isNamed }: Facts): boolean {
-    return isNamed && state !== 'done' && this.#parts.parents.canStopParent(key)
+    const { parents } = this.#parts
+    return isNamed && state !== 'done' && parents.canStopParent(key) && (isJobEnd(state) || !parents.canFailParent(key))
   }
 
   /** Makes dead, delayed and retrying jobs ready for a worker. */

@@ -1,4 +1,6 @@
 import {
+  completeGroupSettings,
+  differingSetting,
   GROUP_SETTING_NAMES,
   type GroupSettings,
   type GroupSettingsPart,
@@ -48,6 +50,21 @@ export function withAuthor(
 export function withoutAuthor(queue: KnownGroup | undefined, own: GroupSettingsPart): GroupSettingsPart {
   const taken: readonly string[] = Object.values(authorsOf(queue)).flat()
   return Object.fromEntries(Object.entries(own).filter(([name, value]) => value != null && !taken.includes(name)))
+}
+
+/**
+ * Those of a producer's settings that would change a queue, and that nobody has stated: they have no author and no pin,
+ * and are still at their defaults.
+ */
+export function unstatedIn(name: string, queue: KnownGroup, own: GroupSettingsPart): GroupSettingsPart {
+  const differing = unappliedSettings(queue.settings, withoutAuthor(queue, own))
+  if (differing.length === 0) return {}
+  const defaults = completeGroupSettings(name, {})
+  const isDefault = (each: keyof GroupSettings) =>
+    !differingSetting(queue.settings, { [each]: defaults[each] ?? false })
+  return Object.fromEntries(
+    differing.flatMap((each) => (isDefault(each) && !isPinned(queue, each) ? [[each, own[each]]] : [])),
+  )
 }
 
 /**

@@ -84,6 +84,8 @@ function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row,
     ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: id, dedupeMs }),
     ...(given.delayMs ? { delayMs: Math.max(1, given.delayMs - Math.max(0, Math.floor(readMs - createdMs))) } : {}),
     ...(given.after && { after: childrenAtBroker(entry as Sending, outcomes.earlierJobs) }),
+    // A row has a rule only if a child can stop the parent.
+    ...(given.after && { onChildFailure: given.onChildFailure ?? 'run' }),
     ...(row.isReplaced && dueMsOf(row) < readMs + REVISION_MS && { delayMs: REVISION_MS, deliverAt: undefined }),
     // It waits for its cancellation. To leave it out would fail those who await the job, or name it in `after`.
     ...(isCancelled && { delayMs: YEAR_MS, deliverAt: undefined, maxWaitMs: undefined }),

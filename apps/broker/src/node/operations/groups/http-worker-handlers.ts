@@ -12,6 +12,7 @@ import {
   packValue,
   processName,
   queueTopics,
+  stoppingRuleOf,
   TAKE_BYTES_MAX,
   tenantOf,
 } from '@gomq/protocol'
@@ -26,6 +27,11 @@ import { messageJson } from '../messages/message-json.js'
 import { storedRecords } from '../messages/stored-records.js'
 
 type Worker = Parameters<Commands['taking']['settle']>[0]
+
+/** Set if the broker stores another outcome than the worker has sent. The worker gets it as the answer. */
+interface Overruled {
+  readonly refusal?: GomqError
+}
 
 /** The operations of workers in other languages. The engine checks their permissions to each group. */
 export function httpWorkerHandlers(
@@ -94,7 +100,7 @@ export function httpWorkerHandlers(
       return progress === bytes ? answers : { ...answers, warning }
     },
     suspendJob: async (
-      { receipt, after: known, children, duplicates, onChildFailure = 'run', checkpoint, sequence, exclusive, cost },
+      { receipt, after: known, children, duplicates, onChildFailure, checkpoint, sequence, exclusive, cost },
       caller,
     ) => {
       if ((known ?? children) === undefined) refuse('the field after is missing; send after, children or both')
@@ -109,7 +115,7 @@ export function httpWorkerHandlers(
         added,
         after,
         borrowed: after.flatMap((id, i) => (spared.has(id) ? i : [])),
-        onChildFailure: onChildFailure === 'run' ? null : onChildFailure,
+        onChildFailure: stoppingRuleOf(onChildFailure),
         checkpoint: checkpoint === undefined ? null : packValue(checkpoint, { name: 'checkpoint' }),
         written: sequence,
         exclusive,
@@ -179,7 +185,7 @@ function keyAt(records: DeliveredRecords, index: number): string | Uint8Array | 
   }
 }
 
-function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | InvalidItem {
+function settlementOf(item: SettleItem, resultBytesMax: number): (Settlement & Overruled) | InvalidItem {
   const { receipt, outcome, delayMs = null, reason = null, code, stack, causes, result, resultError } = item
   const { wholeTenant, wholeGroup, handOver } = item
   const pauses = wholeGroup ? 'group' : wholeTenant ? 'tenant' : null
@@ -191,7 +197,7 @@ function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | In
     if (resultError !== undefined && (outcome !== 'done' || result !== undefined))
       refuse('resultError needs the outcome "done", and no result')
     const isKept = outcome === 'done' && result !== undefined
-    return {
+    const settlement = {
       receipt,
       outcome,
       delayMs,
@@ -205,27 +211,26 @@ function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | In
       pauses,
       log: item.log,
       cost: item.cost,
-      result: isKept ? packed(result, 'result', resultBytesMax) : null,
-      resultError: resultError === undefined ? undefined : { code: code || 'INVALID_ARGUMENT', error: resultError },
-    }
+      result: isKept ? packValue(result, { name: 'result', mendsText: true }) : null,
+    } as const
+    if (resultError !== undefined) return deathOf(settlement, code || 'INVALID_ARGUMENT', resultError)
+    const bytes = settlement.result?.byteLength ?? 0
+    if (bytes <= resultBytesMax) return settlement
+    const text = `result has ${bytes} bytes, and ${resultBytesMax} is the limit, so the job is dead; store large data elsewhere, and send where it is`
+    return { ...deathOf(settlement, 'MESSAGE_TOO_LARGE', text), refusal: new GomqError('MESSAGE_TOO_LARGE', text) }
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
     return { receipt, error }
   }
 }
 
-/** @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
-function packed(value: unknown, name: string, bytesMax: number): Uint8Array {
-  const bytes = packValue(value, { name, mendsText: true })
-  if (bytes.byteLength <= bytesMax) return bytes
-  throw new GomqError(
-    'MESSAGE_TOO_LARGE',
-    `${name} has ${bytes.byteLength} bytes, and ${bytesMax} is the limit; store large data elsewhere, and send where it is`,
-  )
+/** A job whose result cannot be stored is dead. */
+function deathOf(settlement: Settlement, code: string, reason: string): Settlement {
+  return { ...settlement, outcome: 'dead', reason, details: { code, causes: null, stack: null }, result: null }
 }
 
 /** Runs a command for the valid items, and answers for all. */
-async function answersFor<Item extends { readonly receipt: string }>(
+async function answersFor<Item extends { readonly receipt: string } & Overruled>(
   broker: Broker,
   caller: Caller,
   items: readonly (Item | InvalidItem)[],
@@ -247,7 +252,7 @@ async function answersFor<Item extends { readonly receipt: string }>(
     ...(warning !== undefined && { warning }),
     items: items.map((item) => {
       const { receipt } = item
-      const error = 'error' in item ? item.error : errors[next++]
+      const error = 'error' in item ? item.error : (errors[next++] ?? item.refusal)
       return error === undefined
         ? { receipt, ok: true }
         : { receipt, ok: false, code: error.code, detail: error.message }

@@ -24,15 +24,11 @@ export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | '
       )
     },
 
-    setTenant: async ({ name, tenant, ...change }, { requester, memory, warn }) => {
+    setTenant: async ({ name, tenant, ...change }, { requester, memory }) => {
       checkManages(broker, name, requester)
-      const warning = await commandAnswer<string | undefined>(broker, ({ groups }, _nowMs, then) =>
-        then(groups.tenants.warningOf(name, tenant, change)),
-      )
       await changeGroupOnce(broker, name, memory, ({ groups }, nowMs, reply) =>
         groups.tenants.set(name, tenant, change, nowMs, reply),
       )
-      if (warning !== undefined) warn?.(warning)
       // Another request may have removed the tenants meanwhile.
       const now = await tenantNamed(broker, name, tenant, requester)
       return now ?? refuse(`${namedGroup(name)} has no tenants any more`)

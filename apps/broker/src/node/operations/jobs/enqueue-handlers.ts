@@ -1,6 +1,6 @@
 import { type AddedJob, type CheckedInputOf, mapJobs } from '@gomq/api'
 import type { Commands } from '@gomq/engine'
-import { queueNameWarning, queueOf } from '@gomq/protocol'
+import { completeGroupSettings, queueNameWarning, queueOf, unappliedSettings } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
 import type { Caller, Handlers } from '../handler.js'
@@ -16,8 +16,8 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
     newJobOf(broker, messageBytesMax, group, job, caller)
   return {
     addJob: async (job, caller) => store([batchOf(groupNamedBy(job), job, caller)], caller, ([added]) => added!),
-    addJobs: async ({ queue, jobs }, caller) => {
-      const batches = mapJobs(jobs, (job) => batchOf(groupNamedBy({ queue }), job, caller))
+    addJobs: async ({ queue, jobs, settings }, caller) => {
+      const batches = mapJobs(jobs, (job) => batchOf(groupNamedBy({ queue }), { ...job, settings }, caller))
       return store(batches, caller, (added) => ({ jobs: added }))
     },
   }
@@ -25,10 +25,11 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
   /** Stores jobs of one group as an atomic unit. */
   async function store<Answer>(
     batches: readonly NewJob[],
-    { requester, memory }: Caller,
+    { requester, memory, warn }: Caller,
     answerOf: (added: AddedJob[]) => Answer,
   ): Promise<Answer> {
-    const { group } = batches[0]!.jobs
+    const { group, settings } = batches[0]!.jobs
+    const stated = settings && completeGroupSettings(group, settings)
     const warning = queueNameWarning(queueOf(group) ?? '')
     const warns = warning !== undefined && broker.listing.settingsOf(group) === undefined
     const outcomeOf = ({ knownJobs }: Stored) => {
@@ -49,6 +50,14 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
       jobs.add(requester, batches, nowMs, reply, { isFollowUp: addedBy !== undefined, addedBy })
     })
     for (const { batch } of batches) broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
+    const inForce = stated && broker.listing.settingsOf(group)
+    const ignored = inForce
+      ? unappliedSettings(inForce, { ...settings, tenants: settings!.tenants && stated!.tenants })
+      : []
+    if (ignored.length > 0)
+      warn?.(
+        `the queue ${encodeURI(queueOf(group)!)} keeps its ${ignored.join(', ')}, because a producer does not overwrite a setting; give it to the worker, or to PUT /v1/groups`,
+      )
     return answer
   }
 }

@@ -12,6 +12,7 @@ import {
   NO_PRODUCER,
   promotedTopicOf,
   RECORD_HEADERS_MAX,
+  stoppingRuleOf,
 } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Caller } from '../handler.js'
@@ -34,15 +35,11 @@ export function newJobOf(
   { requester, traced }: Caller,
 ): NewJob {
   const topic = topicFor(group, fields.topic, fields)
-  const {
-    unique,
-    uniqueWhile,
-    keepMs = isOfQueue(group) ? 0 : JOB_KEEP_MS_DEFAULT,
-    after,
-    onChildFailure = 'run',
-  } = fields
-  if (onChildFailure !== 'run' && after === undefined)
+  const { unique, uniqueWhile, keepMs = isOfQueue(group) ? 0 : JOB_KEEP_MS_DEFAULT, after, onChildFailure } = fields
+  if ((onChildFailure ?? 'run') !== 'run' && after === undefined)
     refuse('onChildFailure is for a parent; name its children in after')
+  if (fields.settings !== undefined && !isOfQueue(group))
+    refuse('only a queue takes settings with a job; set those of a group with PUT /v1/groups')
   const [named, duplicates] = [new Set(after), new Set(fields.duplicates)]
   for (const id of duplicates) if (!named.has(id)) refuse(`the duplicate ${id} is not a child; name it in after too`)
   if (uniqueWhile !== undefined && unique === undefined) refuse('uniqueWhile needs a name in unique')
@@ -70,9 +67,10 @@ export function newJobOf(
     keepMs,
     names: unique === undefined ? null : [unique],
     after: children,
-    onChildFailure: children === null || onChildFailure === 'run' ? null : onChildFailure,
+    onChildFailure: children && stoppingRuleOf(onChildFailure),
     borrowed: children?.flatMap((child, i) => (duplicates.has(child) ? i : [])),
     isUniqueWhileWaiting: uniqueWhile === 'waiting',
+    settings: fields.settings,
   }
   return { batch: batchWith(topic), ids, jobs, followUpOf: fields.followUpOf, promoted }
 }

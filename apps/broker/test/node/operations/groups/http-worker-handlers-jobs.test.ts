@@ -41,8 +41,20 @@ test('handOver and resultError are refused with another outcome, and the job sta
   ] as const)
     expect(codeOf(await settle(item, outcome, more))).toBe('INVALID_ARGUMENT')
   await settle(item, 'done', { resultError: 'it is a set' })
-  const ended = { state: 'done', result: null, error: 'it is a set', code: 'INVALID_ARGUMENT' }
-  expect(await read(`/v1/jobs?id=${id}`)).toMatchObject(ended)
+  const ended = { state: 'dead', attempt: 1, result: null, error: 'it is a set', code: 'INVALID_ARGUMENT' }
+  expect(await read(`/v1/jobs?id=${id}&waitMs=20000`)).toMatchObject(ended)
+})
+
+test('jobs whose leases expire together are suspects, and each has its last attempt alone', async () => {
+  const { add, send } = await scene()
+  for (const _ of [1, 2, 3]) await add({ maxAttempts: 2 })
+  const take = async (leaseMs: number) =>
+    (await send('POST', '/v1/groups/take', { queue: 'q', max: 10, waitMs: 20_000, leaseMs }))['items']
+  expect(await take(1_000)).toHaveLength(3)
+  expect(await take(60_000)).toMatchObject([{ attempt: 2 }])
+  await add({ priority: 9 })
+  expect(await take(60_000)).toMatchObject([{ attempt: 1 }])
+  expect(await take(60_000)).toMatchObject([{ attempt: 2 }])
 })
 
 test("graceMs keeps a job with its worker after the job's time limit", async () => {

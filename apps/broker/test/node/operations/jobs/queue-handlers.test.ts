@@ -423,7 +423,7 @@ test.for([true, false])('a producer cannot update its job once it has suspended;
   expect([await update(producer), await update(root)]).toMatchObject([{ code: 'NOT_AUTHORIZED' }, { isChanged: true }])
 })
 
-test('an HTTP worker keeps the key of its job, or is warned if it does not say', async () => {
+test('an HTTP worker keeps the key of its job, and cannot suspend it without saying so', async () => {
   const { send, read, add, take, settle } = await scene()
   const [first, second] = [await add({ key: 'a' }), await add({ key: 'a' })]
   const suspend = ({ receipt }: Item, more = {}) => send('POST', '/v1/jobs/suspend', { receipt, after: [], ...more })
@@ -436,5 +436,7 @@ test('an HTTP worker keeps the key of its job, or is warned if it does not say',
   expect(await read(`/v1/jobs?id=${second}`)).toMatchObject({ wait: { reason: 'key', heldBy: first } })
   await settle(await take(), 'done')
   expect(await read(`/v1/jobs?id=${first}`)).toMatchObject({ state: 'done' })
-  expect(await suspend(await take())).toMatchObject({ warning: expect.stringContaining('exclusive') })
+  const last = await take()
+  expect(await suspend(last)).toMatchObject({ code: 'INVALID_ARGUMENT', detail: expect.stringContaining('exclusive') })
+  expect(await suspend(last, { exclusive: false })).toEqual({ isChanged: true })
 })

@@ -38,7 +38,7 @@ export class JobsAdmin {
   }
 
   /** Like {@link add}, with `queue` in place of `group` and `topic`. The queue is made if it is missing. */
-  addToQueue(job: NewQueueJob & CallOptions): Promise<AddedJob> {
+  addToQueue(job: NewQueueJob & Pick<NewJobs, 'settings'> & CallOptions): Promise<AddedJob> {
     return this.#add(job)
   }
 

@@ -48,7 +48,7 @@ export class BatchLoop<T> {
 
   /** Makes one attempt for each of the messages. @param first  the first slot of this loop in `running.slots` */
   async #workOnBatch(taken: GroupMessage<T>[], first: number): Promise<void> {
-    const { subscription, running, closing, turns, outcomes, isStrict, announce } = this.#parts
+    const { subscription, running, closing, turns, outcomes, announce } = this.#parts
     const slotOf = new Map<HeldState, number>()
     const putInSlot = (message: GroupMessage<T>) => {
       const { held } = message[internal.attempt]
@@ -75,7 +75,7 @@ export class BatchLoop<T> {
       // The error would end the call for all its jobs.
       if (closing.hasBegun && !begun.some(runsOnce)) closing.handleCheckpoint(job)
     }
-    for (const message of begun) putInSlot(message)[internal.attempt].handleStarted(isStrict(), onCheckpoint)
+    for (const message of begun) putInSlot(message)[internal.attempt].handleStarted(onCheckpoint)
     for (const message of begun) announce(message)
 
     // Call the handler. If it throws, call it with smaller parts to find the bad messages.
