@@ -521,7 +521,6 @@ export const samplePackets: [name: string, packet: Packet][] = [
       duplicates: null,
       knownJobs: null,
       unapplied: null,
-      warning: null,
       epoch: epoch(3),
       durability: 'synced',
     },

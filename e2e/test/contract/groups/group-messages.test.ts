@@ -36,7 +36,7 @@ test.for(['one broker', 'the next broker'])(
     const welcome = await mq.publish('mails/welcome', 'early')
     const reset = await mq.publish('mails/reset', 'early')
     await (await mq.subscribe('mails/welcome', { group: 'mailer' })).close()
-    await mq.subscribe(['mails/welcome', 'mails/reset'], { group: 'mailer', from: 'earliest' })
+    await mq.subscribe(['mails/welcome', 'mails/reset'], { group: 'mailer' })
     const skips = ({ offset }: { offset: number }) => `the group "mailer" skips messages from offset ${offset} on`
     await expect.poll(() => warnings).toEqual([skips(welcome), skips(reset)])
   },

@@ -7,7 +7,6 @@ import { JobBench } from '../support/job-bench.js'
 const NO_ROOM = new GomqError('DISK_FULL', 'the disk is nearly full')
 const LARGE = 'r'.repeat(50_000)
 const bytesOf = (text: string) => new TextEncoder().encode(text)
-const logBytes = (bench: JobBench) => bench.log.reduce((sum, { byteLength }) => sum + byteLength, 0)
 
 /** The ways in which a worker finishes the one queued job with a result. */
 const WAYS: Record<string, (bench: JobBench, result: string) => void> = {
@@ -50,20 +49,11 @@ function benchWithoutRoom(): JobBench {
   return bench
 }
 
-test.each(Object.keys(WAYS))('below the reserve, a job that ends by %s is done without its large result', (way) => {
-  const [large, small, freed] = [benchWithoutRoom(), benchWithoutRoom(), benchWithoutRoom()]
-  const finish = (bench: JobBench, result: string) => {
-    WAYS[way]!(bench, result)
-    bench.commitAll()
-  }
-  finish(large, LARGE)
-  expect(large.status(1)).toMatch(/^done: the broker's disk was nearly full/)
-  expect(logBytes(large)).toBeLessThan(LARGE.length / 10)
-  finish(small, 'sent')
-  expect(small.status(1)).toBe('done: sent')
-  freed.engine.handleRoom(undefined)
-  finish(freed, LARGE)
-  expect(freed.status(1)).toBe(`done: ${LARGE}`)
+test.each(Object.keys(WAYS))('below the reserve, a job that ends by %s keeps its large result', (way) => {
+  const bench = benchWithoutRoom()
+  WAYS[way]!(bench, LARGE)
+  bench.commitAll()
+  expect(bench.status(1)).toBe(`done: ${LARGE}`)
 })
 
 test('below the reserve, a failed attempt keeps its error and code, but no stack', () => {

@@ -389,8 +389,6 @@ export interface TransactedPacket {
   readonly knownJobs?: string[] | null | undefined
   /** The queues that have other settings than their jobs name. Missing: none. */
   readonly unapplied?: UnappliedSettings[] | null | undefined
-  /** Only a broker before 0.13.0 sets it. */
-  readonly warning?: string | null | undefined
 }
 
 /** A flat array of triples: a handout and a half-open range of offsets. */
@@ -605,6 +603,5 @@ export const TRANSACTED: PacketTable<TransactedPacket> = {
     duplicates: addedLater(list(duplicatesField, TRANSACTION_JOBS_MAX)),
     knownJobs: addedLater(knownJobsField),
     unapplied: addedLater(unappliedField),
-    warning: addedLater(message(GROUP_DETAIL_LENGTH_MAX)),
   },
 }
