@@ -1,5 +1,7 @@
-import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
+import { GomqError, type GroupSettingsPart, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
+import { allowAll } from '../../src/access/authorizer.js'
+import { Principal } from '../../src/access/principal.js'
 import type { GroupChange } from '../../src/groups/operating/group-commands.js'
 import { textOf } from '../support/job-bench.js'
 import { team, teamBench } from '../support/team-bench.js'
@@ -32,6 +34,24 @@ describe('a group without an owner', () => {
     bench.crash()
     for (const [id, user] of [[WORKER, 'worker'] as const, [READER, 'reader'] as const]) bench.connectAs(user, id, user)
     expect([join(READER), join(WORKER), join(WORKER)]).toEqual([REFUSED, JOINED, JOINED])
+  })
+
+  test('belongs to the first of two users who take over HTTP at the same moment', () => {
+    const { bench, put, settings } = shopBench()
+    put({ filters: ['shop/#'] })
+    const answers: Record<string, string> = {}
+    for (const user of ['worker', 'reader']) {
+      const principal = new Principal(
+        { ...allowAll, mayAdminister: () => new GomqError('NOT_AUTHORIZED', 'no') },
+        { user },
+      )
+      const request = { principal, remote: user, messagesMax: 1, bytesMax: 1e6, waitMs: 0, leaseMs: undefined }
+      bench.engine.commands.taking.take('g', request, bench.nowMs, (taken) => {
+        answers[user] = taken instanceof GomqError ? taken.code : JOINED
+      })
+    }
+    bench.commitAll()
+    expect([settings().owner, answers]).toEqual(['worker', { worker: JOINED, reader: REFUSED }])
   })
 
   test('is open to all readers if an operator says so', () => {

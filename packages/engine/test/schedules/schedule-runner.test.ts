@@ -8,6 +8,8 @@ import {
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
+import { allowAll } from '../../src/access/authorizer.js'
+import { Principal } from '../../src/access/principal.js'
 import type { Schedule } from '../../src/state/delays/schedules.js'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
@@ -188,6 +190,18 @@ test.each([
   b.command(({ schedules }, nowMs) => schedules.put(wanted, undefined, anywhere, nowMs))
   b.pass(5500)
   expect(b.state.jobs.openCount).toBe(jobs)
+})
+
+test('each run of a queue becomes a job while an HTTP worker has a lease', () => {
+  const b = new QueueBench()
+  const wanted = { name: 's', settings: { everyMs: 1000 }, message: batchOf(jobTopicOf(QUEUE, {}), ['go']) }
+  b.command(({ schedules }, nowMs) => schedules.put(wanted, undefined, anywhere, nowMs))
+  b.pass(1500)
+  const worker = { principal: new Principal(allowAll, { user: null }), remote: 'worker' }
+  const request = { ...worker, messagesMax: 1, bytesMax: 1e6, waitMs: 0, leaseMs: MINUTE_MS }
+  b.engine.commands.taking.take(QUEUE, request, b.nowMs, () => {})
+  b.pass(4000)
+  expect(b.state.jobs.openCount).toBe(5)
 })
 
 test('a run that is late by a moment happens, with its planned time', () => {
