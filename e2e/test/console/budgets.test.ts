@@ -43,7 +43,7 @@ test('at 1,280 px the box of waits shows two budgets whole', async () => {
   expect(await box.evaluate((element) => element.scrollHeight - element.clientHeight)).toBe(0)
 })
 
-test('an operator resets what a tenant and the queue have used, and is warned of a rate without a cost', async () => {
+test('an operator resets what a tenant and the queue have used, and a rate without a cost inherits it', async () => {
   const [waiting] = await spentQueue('plans', ['acme'])
   const page = await open('queues/plans?view=tenants&tenant=acme')
   await change(page, 'Reset usage', 'Discard what this tenant has used')
@@ -51,7 +51,9 @@ test('an operator resets what a tenant and the queue have used, and is warned of
   await waiting!.result()
   await page.getByLabel('Its rate cost per job').fill('')
   await change(page, 'Save limits', 'Yes')
-  await see(page, /The limits are saved. Note: the new rate has no costPerJob/)
+  await see(page, 'The limits are saved.')
+  await page.reload()
+  await expect.poll(() => page.getByLabel('Its rate cost per job').inputValue()).toBe('250')
   await page.getByRole('link', { name: 'Settings' }).click()
   await page.getByRole('button', { name: 'Save settings' }).waitFor()
   await change(page, 'Reset usage', 'Discard what plans has used')

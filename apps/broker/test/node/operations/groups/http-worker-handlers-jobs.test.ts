@@ -57,6 +57,15 @@ test('jobs whose leases expire together are suspects, and each has its last atte
   expect(await take(60_000)).toMatchObject([{ attempt: 2 }])
 })
 
+test('a request gets half of the jobs whose leases have expired together twice', async () => {
+  const { add, send } = await scene()
+  for (const _ of [1, 2, 3, 4]) await add()
+  for (const count of [4, 4, 2]) {
+    const { items } = await send('POST', '/v1/groups/take', { queue: 'q', max: 10, waitMs: 20_000, leaseMs: 1_000 })
+    expect(items).toHaveLength(count)
+  }
+})
+
 test("graceMs keeps a job with its worker after the job's time limit", async () => {
   const { add, take, settle, read } = await scene()
   const id = await add({ attemptTimeoutMs: 1, maxAttempts: 1 })
