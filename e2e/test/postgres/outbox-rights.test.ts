@@ -53,7 +53,8 @@ test('rows without a right wait, block no other topic, and go on in their order'
   await expect.poll(() => ann.queue('bills').counts()).toMatchObject({ cancelled: 1 })
 
   refused.length = 0
-  const addParent = (client: object, after: string[]) => outbox.add(client, { queue: 'bills' }, '', { after })
+  const addParent = (client: object, after: string[]) =>
+    outbox.add(client, { queue: 'bills' }, '', { after, onChildFailure: 'run' })
   const child = await commit(async (client) => {
     const { id } = await outbox.add(client, { queue: 'parts' }, '')
     await addParent(client, [id])

@@ -83,6 +83,7 @@ test('a filter without a value is refused by the client, the admin client and HT
     for (const method of ['removeAll', 'cancelAll', 'retryAll', 'counts'])
       await expect(call(jobs, method, { queue: 'q', ...filter })).rejects.toThrow(name)
   }
+  await expect(call(queue, 'remove', { states, tenantId: undefined })).rejects.toThrow('tenantId')
   await expect(jobs.counts({ queue: undefined })).rejects.toThrow('the filter queue is undefined')
   await expect(groups.discard('$queues/q', { offsets: undefined })).rejects.toThrow('the filter offsets is undefined')
   await expect(call(mq.group('$queues/q'), 'tenants', { tenant: undefined })).rejects.toThrow('the filter tenant')

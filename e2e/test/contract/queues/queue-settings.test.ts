@@ -26,10 +26,10 @@ test('a producer applies each setting that nobody has stated, also over HTTP and
   const worker = mq.queue('q', { ackTimeoutMs: 30_000 }).work(() => Promise.reject(new Error('no answer')))
   worker.on('dead', () => {})
   await worker.ready
+  const texts = warnings()
   const job = await mq.queue('q', { maxAttempts: 1 }).add(1)
   await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
   expect(await job.status()).toMatchObject({ attempt: 1 })
-  const texts = warnings()
   await jobs.addToQueue({ queue: 'q', body: 2, settings: { inWorkMax: 3, maxAttempts: 2, ackTimeoutMs: 5_000 } })
   expect(texts).toEqual([expect.stringContaining('keeps its ackTimeoutMs, maxAttempts')])
   const splitter = mq.queue('splitter')

@@ -91,7 +91,7 @@ test.for(['function', 'thread'])('a %s that suspends exclusively keeps its key a
 test('a job with a key or a name must say whether it keeps them, or it cannot suspend', async () => {
   const { mq } = await queueWorld()
   const run = async (name: string, options: object, exclusive?: boolean) => {
-    const queue = mq.queue(name, { maxAttempts: 1 })
+    const queue = mq.queue(name, { retry: { delaysMs: [3_600_000] } })
     queue.work((job) => job.checkpoint ?? job.suspend({ after: [], checkpoint: 1, exclusive })).on('dead', () => {})
     return (await queue.add(1, options)).result()
   }

@@ -277,6 +277,11 @@ export class GroupRecords {
     return group
   }
 
+  /** As {@link latest}, but the positions may be behind. It decodes no record unless the group is changing. */
+  latestSettings(name: string): LatestGroup | undefined {
+    return this.changing.has(name) ? this.latest(name) : this.#context.state.groups.get(name)
+  }
+
   /**
    * Changes the settings of an existing group. If its topics or priorities change, each topic continues where it was.
    * @throws GomqError  as {@link change}

@@ -95,7 +95,9 @@ export class TransactionHandler {
     if (this.#defers(connection, packet, again)) return
     const { requestId } = packet
     const { epoch, durability } = this.#context.options
-    const unapplied = () => (packet.jobs ? unappliedIn(this.#context.state.groups, packet.jobs) : undefined)
+    // The answer is made before the settings that this request has added are committed.
+    const groups = { get: (name: string) => this.#consumerGroups.records.latestSettings(name) }
+    const unapplied = () => (packet.jobs ? unappliedIn(groups, packet.jobs) : undefined)
     const answerOf = (stored: Stored) => ({
       type: PacketType.TRANSACTED,
       requestId,

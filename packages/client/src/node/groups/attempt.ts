@@ -28,7 +28,7 @@ import { nextTurn } from '../timer.js'
 import type { GroupMessageOwner, GroupTraits, HeldState } from './group-message-owner.js'
 import { JobSaves } from './job-saves.js'
 import { OutputBuffer } from './output-buffer.js'
-import { exceedsOutputLimit, markRefused, waitsForRoom } from './refused-saves.js'
+import { exceedsOutputLimit, isPermanent, markRefused, waitsForRoom } from './refused-saves.js'
 import { WatchedCall } from './watched-call.js'
 
 /** How a last attempt that has found no room is postponed. The broker chooses the delay. */
@@ -412,7 +412,10 @@ export class Attempt {
     const commit = async () => {
       const earlier = this.storedBeforeCommit()
       if (earlier !== undefined) await earlier
-      await this.#owner.commit!(this.suspending(terms), children)
+      await this.#owner.commit!(this.suspending(terms), children).catch((error: unknown) => {
+        if (isPermanent(error)) markRefused(this.#message, error)
+        throw error
+      })
     }
     this.#suspension ??= 'asked'
     const call = WatchedCall.of(this.#owner.passSuspension?.(terms, children) ?? commit())

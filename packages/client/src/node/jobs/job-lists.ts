@@ -205,6 +205,8 @@ export async function changeJobs(
   filter: JobFilter,
 ): Promise<number> {
   const selection = selectionOf(null, checkNames(action, filter === undefined ? {} : filter, FILTER_NAMES))
+  // A mistaken name without a value has passed the check of the names.
+  if (filter !== undefined) refuseEmptyFilters(filter, Object.keys(filter))
   let count = 0
   const explain = (cause: unknown) => {
     if (count === 0 || GomqError.from(cause).code !== 'TIMEOUT') throw cause

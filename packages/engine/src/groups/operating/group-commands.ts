@@ -141,7 +141,7 @@ export class GroupCommands {
     by: string = settings.isProvisional ? 'a reader of its events' : 'its first job',
   ): void {
     const { records } = this.#consumerGroups
-    const known = records.changing.has(name) ? records.latest(name) : this.#context.state.groups.get(name)
+    const known = records.latestSettings(name)
     if (known !== undefined && (!known.history?.isProvisional || settings.isProvisional)) return
     if (
       principal !== undefined &&
@@ -159,7 +159,7 @@ export class GroupCommands {
    */
   addSettings(name: string, given: GroupSettingsPart, principal: Principal, nowMs: number): void {
     const { records } = this.#consumerGroups
-    const known = records.changing.has(name) ? records.latest(name) : this.#context.state.groups.get(name)
+    const known = records.latestSettings(name)
     const unstated = unstatedIn(name, known!, { ...given, owner: null, labels: null })
     if (Object.keys(unstated).length === 0 || !principal.mayPublish(name)) return
     const { keep: _keep, deadLetterTopic, ...harmless } = unstated

@@ -11,7 +11,6 @@ import {
 } from '@gomq/protocol'
 import { jobRulesOf } from '../jobs/job-rules.js'
 import type { GroupHistory, KnownGroup, SettingAuthors } from './group-history.js'
-import type { Groups } from './groups.js'
 import { declaredSettings, isPinned } from './setting-pins.js'
 
 /**
@@ -72,7 +71,7 @@ export function unstatedIn(name: string, queue: KnownGroup, own: GroupSettingsPa
  * For `set`, these are the settings that a pin keeps out.
  */
 export function unappliedIn(
-  groups: Groups,
+  groups: { get(name: string): KnownGroup | undefined },
   named: readonly ({
     readonly group: string
     readonly action?: string
