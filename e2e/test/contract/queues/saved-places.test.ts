@@ -270,7 +270,8 @@ test('after a restart of the broker, only the last handler that has postponed a 
   await using anonymous = await connect(broker.url)
   const [calls, end] = [[] as QueueJob[], gate()]
   const handler = (own: QueueJob) => own.postpone(calls.push(own) === 1 ? 0 : 3_600_000).then(() => end.opened)
-  anonymous.queue('q').work(handler, { concurrency: 2 })
+  // The second attempt waits for the first handler, for 5 s or this timeout.
+  anonymous.queue('q', { ackTimeoutMs: 5_000 }).work(handler, { concurrency: 2 })
   const job = await mq.queue('q').add('first')
   await expect.poll(() => calls.length).toBe(2)
   await reaches(job, { state: 'delayed' })

@@ -332,7 +332,7 @@ test.for(['key', 'first offset', 'last offset'])('an erasure by %s finds each ru
   const first = (await broker.call('getJob', { id })).offset
   for (let run = 0; run < 4; run++) {
     const { receipt } = (await broker.call('takeMessages', { queue: 'q', leaseMs: 600_000 })).items[0]!
-    await broker.call('suspendJob', { receipt, after: [], checkpoint: `secret ${run}` })
+    await broker.call('suspendJob', { receipt, after: [], exclusive: false, checkpoint: `secret ${run}` })
     await broker.call('startScrub', {})
     await broker.pass(1000)
   }
