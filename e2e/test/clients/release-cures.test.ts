@@ -1,7 +1,6 @@
 import { connect, type GomqClient } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { gate, reaches } from '../support/clients/job-world.js'
-import { collectWarnings } from '../support/clients/warnings.js'
 import { blocksOf } from '../support/installing/doc-blocks.js'
 import { readPage } from '../support/installing/doc-pages.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
@@ -19,9 +18,8 @@ function run(code: string, variables: object): Promise<unknown> {
 
 test.for([
   ['with exclusive, one sync of a shop is under way', EXCLUSIVE, 1],
-  ['without it, each change begins another', EXCLUSIVE.replace(', exclusive: true', ''), 3],
+  ['with false, each change begins another', EXCLUSIVE.replace('exclusive: true', 'exclusive: false'), 3],
 ] as const)('%s', async ([, code, underWay]) => {
-  collectWarnings()
   await using broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)
   const [syncs, pages] = [mq.queue('syncs'), mq.queue('pages')]

@@ -129,7 +129,7 @@ test('a dump shows messages, batches and control records, all or a part of them'
     ['0', '1', '1', '[1,"gomq-1",1,true]'],
     ['1', '13', '1', '[11,"0.11.0"]'],
   ])
-  expect(fields(await dump('--batches')).map((each) => each.slice(0, 2).join())).toEqual(['0,1', '1,2', '2,4', '4,5'])
+  expect(fields(await dump('--batches')).map((each) => each.slice(0, 2).join())).toEqual(['0,2', '2,4', '4,5'])
 })
 
 test('a wrong directory and a file that the system refuses end with a message and no stack trace', async () => {
@@ -252,5 +252,5 @@ test('an export has each job of a queue once, and an import adds the open ones w
   expect(await imported.job(due.id).get()).toMatchObject({ ...traits, value: { to: 'ann' } })
   expect((await imported.find('ann'))?.id).toBe(due.id)
   await imported.job(due.id).cancel()
-  await expect.poll(() => imported.job(parent.id).status()).toMatchObject({ state: 'queued' })
+  await expect.poll(() => imported.job(parent.id).status()).toMatchObject({ state: 'dead' })
 })

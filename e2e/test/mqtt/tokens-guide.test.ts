@@ -79,6 +79,8 @@ test("the guide's page and its Paho client get each QoS 1 message once and cause
     const expiries = history.filter((entry) => entry.user === `page:${user}` && entry.reason === 'expired')
     expect(expiries.reduce((sum, { count }) => sum + count, 0)).toBeGreaterThanOrEqual(EXPIRIES)
   }
+  // Acknowledgements are appended when the pending batch has committed, so they are stored after two more commits.
+  for (const _ of [1, 2]) await mq.publish('commits', '', { qos: 1 })
   await leader.kill()
   await Promise.all(notices.map((each) => each.exchange()))
   expect(wills).toEqual([])
@@ -104,7 +106,7 @@ class Notices {
     this.#door = door
   }
 
-  /** Publishes some messages, and expects just these by the time that the broker has stored their acknowledgements. */
+  /** Publishes some messages, and expects just these by the time that the broker has their acknowledgements. */
   async exchange(): Promise<void> {
     const { user } = this.#reader
     const topic = `notices/${user}/parcels`
@@ -113,8 +115,10 @@ class Notices {
     const expected = values.map((value) => `${topic} ${value}`)
     await until(`${user} has acknowledged the notices`, async () => {
       const all = await list<{ user: string; position: number; unacked: number }>(this.#door, 'subscriptions')
-      const isStored = all.some((one) => one.user === `page:${user}` && one.position > offset && one.unacked === 0)
-      return isStored && this.#newLines().includes(expected.at(-1)!)
+      const isAcknowledged = all.some(
+        (one) => one.user === `page:${user}` && one.position > offset && one.unacked === 0,
+      )
+      return isAcknowledged && this.#newLines().includes(expected.at(-1)!)
     })
     const lines = this.#newLines()
     this.#checkedLines += lines.length
