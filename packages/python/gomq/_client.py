@@ -203,7 +203,9 @@ class Queue:
         return new
 
     def _add(self, job: NewJob) -> JobHandle:
-        request = job._item(queue=self.name, settings=self._settings or None, followUpOf=running_job.get(), exactIntegers=True)
+        request = job._item(
+            queue=self.name, settings=self._settings or None, followUpOf=running_job.get(), exactIntegers=True
+        )
         return self._handle_of(self._store('POST', 'jobs', request))
 
     def _add_all(self, jobs: list[NewJob]) -> list[JobHandle]:

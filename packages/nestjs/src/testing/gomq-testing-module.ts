@@ -27,7 +27,7 @@ export class GomqTestingModule implements OnApplicationShutdown {
     for (const module of modules.values()) if (module.metatype === GomqTestingModule) module.distance = Infinity
   }
 
-  /** @internal */
+  /** Called by NestJS. */
   onApplicationShutdown(): Promise<void> {
     return this.#broker.stop()
   }

@@ -78,7 +78,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     return this.#isInitialised
   }
 
-  /** @internal */
+  /** Called by NestJS. */
   async onApplicationBootstrap(): Promise<void> {
     if (!this.#isBootstrapDeferred) await this.bootstrap()
   }
@@ -137,7 +137,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     return this.#moduleRef.get(getGomqToken(name) as string, { strict: false })
   }
 
-  /** @internal */
+  /** Called by NestJS. */
   onModuleDestroy(): Promise<void> {
     return this.#end(() => true)
   }
