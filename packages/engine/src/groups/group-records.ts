@@ -322,8 +322,8 @@ export class GroupRecords {
   }
 
   #checkCapacity(name: string, settings: GroupSettings): void {
-    const { state, budget } = this.#context
-    const known = this.changing.has(name) ? this.latest(name) : state.groups.get(name)
+    const { budget } = this.#context
+    const known = this.latestSettings(name)
     const extraBytes = extraBytesOfGroup(settings) - extraBytesOfGroup(known?.settings)
     if (extraBytes <= 0) return
     const refusal = budget.rooms.groups.book(null, { count: Number(known === undefined), extraBytes })

@@ -48,7 +48,7 @@ export class JobMessages implements MessagesOfGroup {
 
   get topics(): GroupTopics | undefined {
     const [{ records }, name] = [this.#groups, this.#name]
-    const group = records.changing.has(name) ? records.latest(name) : this.#context.state.groups.get(name)
+    const group = records.latestSettings(name)
     return group && topicsOf(group)
   }
 
