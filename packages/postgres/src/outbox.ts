@@ -3,6 +3,7 @@ import type {
   GomqClient,
   JobKinds,
   JobOptions,
+  KindQueue,
   Message,
   PublishOptions,
   Queue,
@@ -18,6 +19,7 @@ import {
   jobRequest,
   lastSuspensionOf,
   NAME_RULE,
+  newJobsIn,
   PublishEncoder,
   type QueueTarget,
   queueJobRequest,
@@ -32,25 +34,18 @@ import {
   JOB_ID_PATTERN,
   laneOf,
   NO_OFFSET,
+  TRANSACTION_JOBS_MAX,
   validateGroupName,
   validateTopicName,
 } from '@gomq/protocol'
 import { type Database, runnerInside, runnerOf, unreadableRows } from './database/libraries.js'
-import { definitionsOf, migrate, ROW_SETTING } from './database/migration.js'
+import { definitionsOf, migrate } from './database/migration.js'
 import { type Run, sql, textOf, textsOf } from './database/statement.js'
 import { CANCELLED, Tables } from './database/tables.js'
 import { withTimeout } from './database/waiting.js'
-import {
-  type Entry,
-  handlesOf,
-  identitiesOf,
-  type JobCancellation,
-  nameOfEntry,
-  type Outgoing,
-  packEntry,
-  type Sending,
-  sendingOf,
-} from './entry.js'
+import { identitiesOf, type JobCancellation, type Outgoing, type Sending, sendingOf } from './entry.js'
+import { EntryWriter } from './entry-writer.js'
+import { CALLS_PER_CLEANING, GROUPS_COUNTED_MAX, STEP_LENGTH_MAX } from './limits.js'
 import { positive } from './positive.js'
 import { cancelRefused } from './relay/cancelled-rows.js'
 import { type Relay, type RelayOptions, startRelay } from './relay/relay.js'
@@ -112,15 +107,6 @@ export interface OutboxStatus {
   readonly refused: number
 }
 
-/** One of so many calls of `once` for a group removes old notes of that group, and up to ten times as many. */
-const CALLS_PER_CLEANING = 100
-
-/** The most groups for which the calls are counted. It bounds the memory. */
-const GROUPS_COUNTED_MAX = 10_000
-
-/** The longest `step` of `once`. Its note must fit into an entry of an index. */
-const STEP_LENGTH_MAX = 200
-
 const SECOND_WRITE =
   "the handler has called once for this message before, in this attempt or before a suspension, so this write would be skipped; name each write: once(tx, job, { step: 'paid' })"
 
@@ -132,7 +118,7 @@ export class Outbox {
   readonly #tables: Tables
   readonly #encoder = new PublishEncoder(Number.POSITIVE_INFINITY)
   readonly #hooks: readonly ClientHook[]
-  readonly #notifies: boolean
+  readonly #writer: EntryWriter
   readonly #onceKeepMs: number
   readonly #onceCalls = new Map<string, number>()
   /** By message, the groups for which its handler has called `once` without a step. */
@@ -143,7 +129,7 @@ export class Outbox {
     refuseUnknown(options, ['schema', 'hooks', 'notify', 'onceKeepMs', 'messageBytesMax'])
     this.#tables = new Tables(options.schema ?? 'gomq')
     this.#hooks = options.hooks ?? []
-    this.#notifies = options.notify ?? true
+    this.#writer = new EntryWriter(this.#tables, options.notify ?? true)
     this.#onceKeepMs = positive('onceKeepMs', options.onceKeepMs ?? 30 * 86_400_000)
     this.#encoder.messageBytesMax = positive(
       'messageBytesMax',
@@ -174,8 +160,8 @@ export class Outbox {
     value: unknown,
     options: PublishOptions = {},
   ): Promise<OutboxMessage> {
-    const { id } = await this.#send(runnerInside(transaction), { topic, value, options })
-    return { topic, dedupeId: options.dedupeId ?? id }
+    const [sending] = await this.#send(runnerInside(transaction), [{ topic, value, options }])
+    return { topic, dedupeId: options.dedupeId ?? sending!.id }
   }
 
   /**
@@ -202,20 +188,41 @@ export class Outbox {
   /** Adds a job for a group if the transaction commits, as `group.add` does. Its id is known at once. */
   add(transaction: Database, group: string, topic: string, value: unknown, options?: JobOptions): Promise<OutboxJob>
   async add(transaction: Database, to: object | string, ...given: unknown[]): Promise<OutboxJob> {
-    const run = runnerInside(transaction)
-    const target = targetOf(to)
-    if (target === undefined) {
-      const [topic, value, options = {}] = given as [string, unknown, JobOptions?]
-      return (await this.#send(run, { topic, value, ...jobRequest(to as string, options) })).job!
-    }
-    const [value, options = {}] = given as [unknown, QueueJobOptions?]
-    const request = queueJobRequest(target, options)
-    warnOfOtherLog(this.#tables.schema, to)
-    const checking = checkJob(target, value, options)
-    if (checking === undefined) return (await this.#send(run, { ...request, value })).job!
-    // The caller may end the transaction during the check, for example after another call has failed.
-    const [[began]] = await Promise.all([run<{ id: string }>(sql`select txid_current()::text as id`), checking])
-    return (await this.#send(run, { ...request, value }, began!.id)).job!
+    const [job] = await this.#add(transaction, to, given, (value, options = {}) => [
+      { value, options: options as JobOptions },
+    ])
+    return job!
+  }
+
+  /**
+   * Adds all these jobs to a queue if the transaction commits, as `queue.addAll` does: up to 20,000, each with its own
+   * options, and 128 MiB with these. If one is invalid, none is added. Returns the jobs in the same order.
+   *
+   *     await outbox.addAll(client, emails, [{ value: { to: 'bob@example.com' }, delayMs: 60_000 }])
+   *
+   * @throws GomqError LIMIT_EXCEEDED  the jobs are too many or too large
+   * @throws GomqError  as {@link add}
+   */
+  addAll<To extends Pick<Queue, 'name' | 'counts' | 'schedules'> | OutboxQueue>(
+    transaction: Database,
+    queue: To,
+    jobs: Iterable<QueueJobOptions & { readonly value: InputOf<To> }>,
+  ): Promise<OutboxJob[]>
+  /** Adds all these jobs to a queue with kinds if the transaction commits. */
+  addAll<K extends JobKinds>(
+    transaction: Database,
+    queue: (Pick<Queue, 'name' | 'schedules'> | Omit<OutboxQueue, 'kinds'>) & { readonly kinds: K },
+    jobs: Parameters<KindQueue<NoInfer<K>>['addAll']>[0],
+  ): Promise<OutboxJob[]>
+  /** Adds all these jobs for a group if the transaction commits. */
+  addAll(
+    transaction: Database,
+    group: string,
+    topic: string,
+    jobs: Iterable<JobOptions & { readonly value: unknown }>,
+  ): Promise<OutboxJob[]>
+  addAll(transaction: Database, to: object | string, ...given: unknown[]): Promise<OutboxJob[]> {
+    return this.#add(transaction, to, given, (jobs) => newJobsIn(jobs as Iterable<{ value: unknown }>))
   }
 
   /**
@@ -233,7 +240,7 @@ export class Outbox {
         'the outbox cancels single jobs; cancel the parent and then each child, or call job.cancel({ children: true }) on a client',
       )
     const job = jobAt(what)
-    if (job !== undefined) return this.#insert(run, job.group, job)
+    if (job !== undefined) return this.#writer.insert(run, [job])
     const { seq } = Object(what)
     if (isSeq(seq) && !('dedupeId' in what)) return cancelRefused(run, this.#tables, String(seq))
     const { topic, dedupeId } = Object(what) as OutboxMessage
@@ -243,7 +250,7 @@ export class Outbox {
         `cancel takes ${JOB_ADDRESSES}, { seq } of a refused row, or { topic, dedupeId } of a delayed message`,
       )
     validateTopicName(topic)
-    await this.#insert(run, topic, { kind: 'cancelDelayed', topic, dedupeId })
+    await this.#writer.insert(run, [{ kind: 'cancelDelayed', topic, dedupeId }])
   }
 
   /**
@@ -379,42 +386,57 @@ export class Outbox {
     return isKnown
   }
 
-  async #send(run: Run, message: Outgoing, transactionId?: string): Promise<Sending> {
-    const { topic, options, job } = message
-    const call = new HookedPublish(
-      this.#hooks,
-      { clientId: 'outbox', topic, ...(job && { jobId: job.id }) },
-      options.headers,
+  /**
+   * @param given   the arguments after `to`. For a group, the first is the topic
+   * @param jobsIn  finds the jobs in the other arguments
+   */
+  async #add(
+    transaction: Database,
+    to: object | string,
+    given: unknown[],
+    jobsIn: (...rest: unknown[]) => { readonly value: unknown; readonly options: QueueJobOptions }[],
+  ): Promise<OutboxJob[]> {
+    const run = runnerInside(transaction)
+    const target = targetOf(to)
+    const jobs = jobsIn(...given.slice(target === undefined ? 1 : 0))
+    if (jobs.length === 0) return []
+    if (jobs.length > TRANSACTION_JOBS_MAX)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `addAll got ${jobs.length} jobs, and takes at most ${TRANSACTION_JOBS_MAX}; call it several times in the transaction`,
+      )
+    const messages = jobs.map(({ value, options }) =>
+      target === undefined
+        ? { topic: given[0] as string, value, ...jobRequest(to as string, options) }
+        : { value, ...queueJobRequest(target, options) },
     )
-    const insert = async () => {
-      const sending = sendingOf(this.#encoder, message, call.headers)
-      await this.#insert(run, laneOf(topic), sending, transactionId)
-      return sending
-    }
-    return call.settle(insert(), () => ({ count: 1, lastOffset: NO_OFFSET }))
+    if (target !== undefined) warnOfOtherLog(this.#tables.schema, to)
+    const checks = jobs.flatMap(({ value, options }) => (target && checkJob(target, value, options)) ?? [])
+    // The caller may end the transaction during a check, for example after another call has failed.
+    const [began] =
+      checks.length === 0
+        ? []
+        : await Promise.all([run<{ id: string }>(sql`select txid_current()::text as id`), Promise.all(checks)])
+    return (await this.#send(run, messages, began?.[0]?.id)).map(({ job }) => job!)
   }
 
-  /** @param transactionId  the only transaction in which the row may be written */
-  async #insert(run: Run, target: string, entry: Entry, transactionId?: string): Promise<void> {
-    const { outbox, channel } = this.#tables
-    const packed = packEntry(entry)
-    const cancels =
-      entry.kind === 'send'
-        ? sql`${entry.options.after === undefined ? 'row' : 'parent'} || ' ' || txid_current()`
-        : sql`${handlesOf(entry)[0]!}`
-    const name = nameOfEntry(entry) ?? ''
-    const isTimed = entry.kind !== 'send' || name.startsWith('id:') || 'ttlMs' in entry.options
-    const facts = [entry.kind === 'send' ? entry.job?.id : '', name, isTimed ? 'timed' : ''].join(' ')
-    const notifying = this.#notifies ? sql`, pg_notify(${channel}, '')` : sql``
-    const guard = transactionId && sql`where txid_current()::text = ${transactionId} returning target`
-    const written = await run(sql`insert into ${outbox} (target, entry, cancels)
-      select ${target}, decode(${packed}, 'base64'), ${cancels} from set_config(${ROW_SETTING}, ${facts}, true) ${notifying}
-      ${guard || sql``}`)
-    if (guard && written.length === 0)
-      throw new GomqError(
-        'INVALID_ARGUMENT',
-        'the transaction has ended while the schema checked the value, so the job is not added; await add before the commit',
-      )
+  /** Writes all messages or none. The hooks see each message as a call of its own. */
+  async #send(run: Run, messages: readonly Outgoing[], transactionId?: string): Promise<Sending[]> {
+    const calls: HookedPublish[] = []
+    const insert = async () => {
+      const sendings = messages.map((message) => {
+        const { topic, options, job } = message
+        const source = { clientId: 'outbox', topic, ...(job && { jobId: job.id }) }
+        const call = new HookedPublish(this.#hooks, source, options.headers)
+        calls.push(call)
+        return sendingOf(this.#encoder, message, call.headers)
+      })
+      await this.#writer.insert(run, sendings, transactionId)
+      return sendings
+    }
+    const inserting = insert()
+    await Promise.allSettled(calls.map((call) => call.settle(inserting, () => ({ count: 1, lastOffset: NO_OFFSET }))))
+    return inserting
   }
 }
 

@@ -73,6 +73,20 @@ test.each(Object.keys(LIBRARIES))('%s migrates, publishes, notes and relays', as
   await close()
 })
 
+test.each(Object.keys(LIBRARIES))('%s adds many jobs at once', async (name) => {
+  const { server, outbox, mq, relayAll } = await setUp()
+  // PgBouncer refuses the startup parameters of Prisma.
+  const url = name === 'Prisma' ? server.url : await server.startBouncer('transaction')
+  const [db, transact, close] = await LIBRARIES[name]!(url)
+  const queue = mq.queue<string>('q')
+  const jobs = ['a', 'b', 'c'].map((value) => ({ value, unique: value }))
+  await expect(outbox.addAll(db, queue, jobs)).rejects.toThrow('this is a pool')
+  await transact(async (transaction) => void (await outbox.addAll(transaction, queue, jobs)))
+  await close()
+  await relayAll()
+  expect(await Array.fromAsync(queue.jobs())).toMatchObject(jobs)
+})
+
 const LISTENING = ['postgres.js', 'Drizzle', 'Drizzle over postgres.js', 'TypeORM']
 
 test.each(LISTENING)('a commit wakes the relay of %s on a direct connection', async (name) => {

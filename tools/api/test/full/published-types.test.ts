@@ -36,6 +36,10 @@ mail.page({ kind: 'c' }) // refused
 mail.retry({ kind: 'c' }) // refused
 outbox.add(anything, mail, 1, { kind: 'b' })
 outbox.add(anything, mail, 1, { kind: 'a' }) // refused
+outbox.addAll(anything, mail, [{ value: 1, kind: 'b' }])
+outbox.addAll(anything, mail, [{ value: 1, kind: 'a' }]) // refused
+outbox.addAll(anything, typed, [{ value: 'text', delayMs: 1 }])
+outbox.addAll(anything, typed, [{ value: 1 }]) // refused
 `
 
 test('the published types hide internal members and check kinds, for import and for require', () => {

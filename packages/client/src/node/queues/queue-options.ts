@@ -17,7 +17,7 @@ import type { GroupOptions } from '../groups/group-options.js'
 import type { Job, JobCommit } from '../jobs/job.js'
 import { JOB_OPTION_NAMES, type JobOptions, jobRequest } from '../jobs/job-options.js'
 import { checkNames } from '../options/option-names.js'
-import { isRecord, refuse, warnOnce } from '../options/option-rules.js'
+import { isRecord, listOf, refuse, warnOnce } from '../options/option-rules.js'
 import { checkValue } from '../typed/check-value.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
 import type { WorkerOptions } from '../workers/worker.js'
@@ -158,6 +158,17 @@ export function queueJobRequest(
   const topic = jobTopicOf(queue.group, checkNames('add', given, ADD_NAMES))
   const { job, options } = jobRequest(queue.group, given, commit, queue)
   return { topic, options, job }
+}
+
+/** The value and the unchecked options of each job that `addAll` got. @throws GomqError INVALID_ARGUMENT */
+export function newJobsIn<Value>(
+  jobs: Iterable<QueueJobOptions & { readonly value: Value }>,
+): { readonly value: Value; readonly options: QueueJobOptions }[] {
+  return listOf('the jobs', jobs, 'an array of jobs, such as [{ value }]').map((job, i) => {
+    if (!('value' in Object(job))) refuse(`the job at index ${i}`, job, 'an object such as { value, delayMs }')
+    const { value, ...options } = job
+    return { value, options }
+  })
 }
 
 /**

@@ -18,7 +18,7 @@ import type { JobWaitOptions } from '../jobs/job-wait-options.js'
 import * as internal from '../member-keys.js'
 import { checkExtraOptions } from '../options/extra-options.js'
 import { checkNames } from '../options/option-names.js'
-import { listOf, refuse } from '../options/option-rules.js'
+import { refuse } from '../options/option-rules.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from '../publishing/schedules.js'
 import type { HandlerFile } from '../threads/handler-file.js'
 import type { Transaction } from '../transactions/transaction.js'
@@ -31,6 +31,7 @@ import type { QueueJob } from './queue-job.js'
 import {
   changedSettings,
   checkJob,
+  newJobsIn,
   type QueueJobOptions,
   type QueueOptions,
   type QueueTarget,
@@ -149,11 +150,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    */
   async addAll(jobs: Iterable<QueueJobOptions & { readonly value: Input }>): Promise<Job<Result, unknown, Input>[]> {
     const transaction = this.#port.transaction()
-    const added = listOf('the jobs', jobs, 'an array of jobs, such as [{ value }]').map((job, i) => {
-      if (!('value' in Object(job))) refuse(`the job at index ${i}`, job, 'an object such as { value, delayMs }')
-      const { value, ...options } = job
-      return transaction.add(this, value, options)
-    })
+    const added = newJobsIn(jobs).map(({ value, options }) => transaction.add(this, value, options))
     if (added.length > 0) await transaction.commit()
     return added
   }
