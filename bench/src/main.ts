@@ -43,6 +43,7 @@ Workloads about what the broker keeps, which run only when they are named: ${Obj
 
   --log-bytes n        bytes of the log                             (default: 10737418240)
   --entries n          entries of the state                         (default: 100000)
+  --rows a,b           only the rows of features with one of these texts
   --round-trip-ms n    added to each round trip in network; even    (default: 2)
   --sync-ms n          added to each sync in network                (default: 2)
   --read-ms n          added to each read of a cold backlog         (default: 0)
@@ -147,7 +148,8 @@ if (beside !== '') process.stdout.write(`${BESIDE_ABOUT}\n\n${beside}\n`)
 const results = saveResults()
 if (options.report) writeReport(options.workloads ? orUsage(() => withReplaced(readReported(), results)) : results)
 const failed = comparisons.flatMap(({ gaps }) => gaps).filter(({ reason }) => reason.startsWith('failed:'))
-process.exit(failed.length > 0 ? 1 : 0)
+const hasFailedRow = Object.values(tables).some((rows) => rows.some((row) => 'failed' in row))
+process.exit(failed.length > 0 || hasFailedRow ? 1 : 0)
 
 function saveResults(): Results {
   const all = toResults({ systems: measured, missing, comparisons, tables, run })

@@ -28,6 +28,8 @@ export interface Options {
   readonly mayInstall: boolean
   readonly logBytes: number
   readonly entries: number
+  /** Texts that select rows of `features`; undefined means all. */
+  readonly rows: readonly string[] | undefined
   readonly roundTripMs: number
   readonly syncMs: number
   readonly readMs: number
@@ -57,6 +59,7 @@ export function parseOptions(args: readonly string[]): Options {
       'no-install': { type: 'boolean', default: false },
       'log-bytes': { type: 'string', default: `${10 * 2 ** 30}` },
       entries: { type: 'string', default: '100000' },
+      rows: { type: 'string' },
       'round-trip-ms': { type: 'string', default: '2' },
       'sync-ms': { type: 'string', default: '2' },
       'read-ms': { type: 'string', default: '0' },
@@ -71,6 +74,7 @@ export function parseOptions(args: readonly string[]): Options {
   const unreported = workloads?.find((name) => !REPORTED_WORKLOADS.includes(name))
   if (values.report && unreported !== undefined)
     throw new Error(`the report has no workload '${unreported}'; one of: ${REPORTED_WORKLOADS.join(', ')}`)
+  if (values.report && values.rows !== undefined) throw new Error('a --report has all rows; leave out --rows')
   return {
     help: values.help,
     workloads,
@@ -89,6 +93,7 @@ export function parseOptions(args: readonly string[]): Options {
     mayInstall: !values['no-install'],
     logBytes: numberOf('--log-bytes', values['log-bytes'], 0),
     entries: numberOf('--entries', values.entries, 1),
+    rows: values.rows?.split(','),
     roundTripMs: numberOf('--round-trip-ms', values['round-trip-ms'], 0),
     syncMs: numberOf('--sync-ms', values['sync-ms'], 0, false),
     readMs: numberOf('--read-ms', values['read-ms'], 0, false),

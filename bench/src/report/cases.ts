@@ -73,6 +73,8 @@ const CASES: readonly Case[] = [
 export const REPORTED_TABLES: Readonly<Record<string, readonly number[]>> = {
   network: [0],
   recovery: [0],
+  'flows-and-queues': [0],
+  features: [100_000],
   'cold-backlog': [20_000],
   // The fastest system needs more than a second for these.
   'long-replay': [750_000],

@@ -52,6 +52,11 @@ export function renderPage(results: Results): Map<string, string> {
       tables['recovery'],
     ),
     ...sectionOf(
+      'Flows and many queues',
+      'New workers with a concurrency of 10 run jobs that wait already. In a chain, each job waits for the one before. The backlog was added to its queues in turn, and each queue has a worker. BullMQ runs on a Redis that syncs. With a ratio above 1, GoMQ is better.',
+      tables['flows-and-queues'],
+    ),
+    ...sectionOf(
       'A backlog after a restart',
       'Each job and message of 450 bytes was stored by itself, between those of other topics, and is read by a restarted broker. The others have an easier task: they hold only that backlog, and are not restarted. BullMQ runs plain jobs on a Redis that syncs. A ratio is the median of the ratios of paired runs, so it can differ from the ratio of the two medians beside it. The last row is a time, so a lower ratio is better.',
       tables['cold-backlog'],
@@ -85,6 +90,11 @@ export function renderPage(results: Results): Map<string, string> {
       'The outbox',
       '20 writers add jobs to a new PostgreSQL, each in a transaction of its own. GoMQ gets them through [its outbox](../guides/postgres.md), as messages for a group. Writers, database and workers share the cores. Each row is measured once.',
       tables['outbox'],
+    ),
+    ...sectionOf(
+      'Ten times the work',
+      "Each feature runs at a usual _size_, and at ten times that. _Pause_ is the longest of the broker's event loop at the larger size. The last column marks a ratio above 15, and a pause above 50 ms. The times of gomqctl and Python include their start. A change is measured once, and a read three times.",
+      tables['features'],
     ),
     '## Method',
     ...methodOf(results),

@@ -12,7 +12,7 @@ export function withReplaced(stored: Results, newer: Results): Results {
     ...newer.comparisons
       .flatMap(({ gaps }) => gaps.map(({ reason }) => reason))
       .filter((each) => each.startsWith('failed:')),
-    ...Object.values(newer.tables).flatMap((rows) => rows.flatMap((row) => row['missing'] ?? [])),
+    ...Object.values(newer.tables).flatMap((rows) => rows.flatMap((row) => row['missing'] ?? row['failed'] ?? [])),
   ]
   if (faults.length > 0) throw new Error(`the report stays as it is: ${faults.join('; ')}`)
   const replaced = new Set(newer.comparisons.map(({ workload }) => workload))

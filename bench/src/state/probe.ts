@@ -21,6 +21,8 @@ export type ProbeAnswer =
        * The longest pause, minus the time in which the thread waited for a core. Only known on Linux; elsewhere NaN.
        */
       readonly ownMaxMs: number
+      /** The most CPU time that the thread has used in one pause. It leaves out waits for the disk and other threads. */
+      readonly cpuMaxMs: number
       /**
        * Number of pauses of the garbage collector, and the longest one of each kind: 1 young, 4 full, 8 incremental, 16
        * weak callbacks.
@@ -36,21 +38,32 @@ let delays = monitorEventLoopDelay({ resolution: RESOLUTION_MS })
 let collections = createHistogram()
 let longestByKind: Record<string, number> = {}
 let ownMaxMs = 0
+let cpuMaxMs = 0
 let ticker: NodeJS.Timeout | undefined
 
 /** Measures each millisecond how late the event loop is, and how much of that time it waited for a core. */
 function watchOwn(): void {
   clearInterval(ticker)
   ownMaxMs = 0
+  cpuMaxMs = 0
+  let lastCpuMs = threadCpuMs()
   let lastMs = performance.now()
   let lastWaitedMs = waitedMs(process.pid)
   const tick = () => {
     const [nowMs, nowWaitedMs] = [performance.now(), waitedMs(process.pid)]
     ownMaxMs = Math.max(ownMaxMs, nowMs - lastMs - RESOLUTION_MS - (nowWaitedMs - lastWaitedMs))
+    const nowCpuMs = threadCpuMs()
+    cpuMaxMs = Math.max(cpuMaxMs, nowCpuMs - lastCpuMs)
+    lastCpuMs = nowCpuMs
     lastMs = nowMs
     lastWaitedMs = nowWaitedMs
   }
   ticker = setInterval(tick, RESOLUTION_MS).unref()
+}
+
+function threadCpuMs(): number {
+  const { user, system } = process.threadCpuUsage()
+  return (user + system) / 1000
 }
 
 new PerformanceObserver((list) => {
@@ -84,6 +97,7 @@ function answer(request: ProbeRequest): ProbeAnswer {
     p999Ms: beyond(delays.percentile(99.9)),
     maxMs: beyond(delays.max),
     ownMaxMs,
+    cpuMaxMs,
     gcCount: collections.count,
     gcMaxMs: collections.max / 1e6,
     gcMaxMsByKind: longestByKind,

@@ -89,7 +89,7 @@ async function sqsRound(api: SqsCalls, QueueName: string): Promise<Round> {
 }
 
 /** A broker without users accepts any signature. */
-function plainSqs(calls: JsonCalls): SqsCalls {
+export function plainSqs(calls: JsonCalls): SqsCalls {
   const action = (name: string) => (input: object) =>
     calls.send<never>('POST', '/', input, {
       'content-type': 'application/x-amz-json-1.0',

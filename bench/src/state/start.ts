@@ -1,16 +1,13 @@
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { median } from '../statistics.js'
-import { BROKER_URL, CLIENT_URL } from '../systems/gomq-build.js'
+import { CLIENT_URL, GOMQCTL } from '../systems/gomq-build.js'
 import { BrokerRun } from './broker-run.js'
 import type { Row, StateContext } from './state-context.js'
 
 /** Number of measured starts of each program. */
 const STARTS = 11
-
-const GOMQCTL = fileURLToPath(new URL('../../gomqctl/bin/gomqctl.js', BROKER_URL))
 
 /** Measures the start of each program, including that of Node.js. The programs take turns. */
 export async function start(context: StateContext): Promise<Row[]> {

@@ -7,6 +7,9 @@ export interface StateContext {
   readonly logBytes: number
   readonly entries: number
   readonly runs: number
+  /** The workload `features` shows only rows with one of these texts; undefined means all. */
+  readonly rows: readonly string[] | undefined
+  readonly timeLimitSec: number
   /** Names or name prefixes of peers; undefined means all. */
   readonly peers: readonly string[] | undefined
   /** Whether missing programs of peers may be installed. */

@@ -3,7 +3,8 @@ import { backlogStart } from './backlog-start.js'
 import { capacity } from './capacity.js'
 import { coldBacklog, longReplay } from './cold-backlog/cold-backlog.js'
 import { delayed } from './delayed.js'
-import { growth } from './growth/growth.js'
+import { flowsAndQueues } from './features/beside-bullmq.js'
+import { features } from './features/features.js'
 import { httpWorkers } from './http-workers.js'
 import { ids } from './ids.js'
 import { jobOutput } from './job-output.js'
@@ -40,7 +41,8 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   'snapshot-pauses': snapshotPauses,
   pauses,
   previews,
-  growth,
+  features,
+  'flows-and-queues': flowsAndQueues,
   memory,
   capacity,
   'write-amplification': writeAmplification,
