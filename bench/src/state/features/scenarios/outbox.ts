@@ -3,7 +3,7 @@ import { PostgresServer } from '@gomq/test-support/postgres'
 import pg from 'pg'
 import { change, type Scenario } from '../scenario.js'
 import type { Stage } from '../stage.js'
-import { inParallel, leaves, orderOf, runJobs } from '../steps.js'
+import { inParallel, leaves, orderOf, runJobs, times } from '../steps.js'
 
 const WRITERS = 10
 
@@ -30,6 +30,7 @@ export const OUTBOX: Scenario = {
       IN_OUTBOX,
     ),
     change('outbox', 'relay, and run with once', relayOnce, { ...leaves('done'), expected: (size) => 2 * size }),
+    change('outbox', 'addAll', addAll, IN_OUTBOX),
   ],
 }
 
@@ -50,6 +51,11 @@ async function transact<T>(stage: Stage, work: (tx: pg.PoolClient) => Promise<T>
   } finally {
     tx.release()
   }
+}
+
+function addAll(stage: Stage): Promise<unknown> {
+  const jobs = times(stage.size, (i) => ({ value: orderOf(i) }))
+  return transact(stage, (tx) => outbox.addAll(tx, stage.queue, jobs))
 }
 
 function relay(stage: Stage, handler?: Parameters<typeof runJobs>[2]): Promise<number> {
