@@ -21,7 +21,7 @@ export type ProbeAnswer =
        * The longest pause, minus the time in which the thread waited for a core. Only known on Linux; elsewhere NaN.
        */
       readonly ownMaxMs: number
-      /** The most CPU time that the thread has used in one pause. It leaves out waits for the disk and other threads. */
+      /** The most CPU time of the thread in one pause. It leaves out waits for the disk and other threads. */
       readonly cpuMaxMs: number
       /**
        * Number of pauses of the garbage collector, and the longest one of each kind: 1 young, 4 full, 8 incremental, 16

@@ -20,7 +20,7 @@ const CASES: readonly { readonly work: string; readonly sides: readonly [Side, S
   { work: `a backlog of 30,000 jobs in ${QUEUES} queues`, sides: [gomqBacklog, bullmqBacklog] },
 ]
 
-/** Times flows and many queues beside BullMQ on a Redis that syncs. The systems take turns, after a run that warms up. */
+/** Times flows and many queues beside BullMQ on a Redis that syncs. The systems take turns, after a warm-up. */
 export async function flowsAndQueues({ workDirectory, runs, mayInstall, onProgress }: StateContext): Promise<Row[]> {
   const missing = bullmqAlways.missing(mayInstall)
   if (missing !== undefined) return [{ missing }]

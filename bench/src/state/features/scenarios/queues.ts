@@ -57,10 +57,10 @@ export const QUEUES: readonly Scenario[] = [
     name: 'unwanted jobs',
     size: 50_000,
     features: [
+      change('HTTP', 'delete the queue', (s) => affected(s.admin.groups.delete(s.group)), { prepare: fill }),
       change('HTTP', 'cancel', async (s) => (await s.admin.jobs.cancelAll(queued(s))).cancelled, { prepare: fill }),
       change('Node.js', 'remove', ({ queue }) => queue.remove({ states: ['queued'] }), { prepare: fill }),
       change('HTTP', 'purge', (s) => affected(s.admin.groups.purge(s.group)), { prepare: fill }),
-      change('HTTP', 'delete the queue', (s) => affected(s.admin.groups.delete(s.group)), { prepare: fill }),
     ],
   },
   {
