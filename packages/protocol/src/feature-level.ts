@@ -4,6 +4,9 @@ export const FEATURE_LEVEL_MIN = 1
 /** The lowest feature level that this version writes. A leader raises a log of a lower level to it when it starts. */
 export const FEATURE_LEVEL_WRITTEN_MIN = 11
 
+/** From this feature level on, the lease of an HTTP worker may be one for a prefetched message. */
+export const FEATURE_LEVEL_HTTP_PREFETCH = 12
+
 /**
  * For each feature level from 1 on: the first release that can read such logs. A release raises the level by one if it
  * adds any kinds of control records, batch attributes or packets between brokers (docs/decisions/0031).
@@ -20,6 +23,7 @@ const RELEASES: readonly string[] = [
   '0.9.0',
   '0.10.0',
   '0.11.0',
+  '0.13.0',
 ]
 
 /** The highest feature level that this version can read. */

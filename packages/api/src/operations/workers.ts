@@ -53,6 +53,8 @@ export interface TakeInput {
   readonly kinds?: readonly string[] | undefined
   /** The most messages, 1 to 100; 1 by default. */
   readonly max?: number | undefined
+  /** The most further messages, which the worker starts later or returns; 0 by default. */
+  readonly prefetch?: number | undefined
   /** How long to wait for a first message, up to 20,000 ms; 0 by default. */
   readonly waitMs?: number | undefined
   /** How long the worker has each message; the group's `ackTimeoutMs` by default. */
@@ -75,6 +77,8 @@ export interface TakenItem extends MessageJson {
   readonly maxAttempts?: number
   /** Present if the message runs at most once, so that a hand-over would make it dead. */
   readonly runsOnce?: true
+  /** Present if the message is prefetched: it may start only within so many ms after the request was sent. */
+  readonly startWithinMs?: number
   /** Present if the payload was sent as bytes, and `value` is their text in UTF-8. */
   readonly isBytes?: true
   /** Present if the message is a job. */
@@ -92,6 +96,13 @@ export interface TakenItem extends MessageJson {
   /** After so many ms the attempt counts as failed, unless the message is settled or its lease is extended. */
   readonly leaseMs: number
   readonly topic: string
+}
+
+/** The answer to a request that takes messages. */
+export interface TakenItems {
+  readonly items: readonly TakenItem[]
+  /** Present if the next request may get prefetched messages. */
+  readonly mayPrefetch?: true | undefined
 }
 
 /** Leases to extend. */
@@ -274,11 +285,7 @@ const RECEIPT_ANSWERS: Shape<ReceiptAnswers> = object<ReceiptAnswers>({
   ),
 })
 
-export const takeMessages: Operation<
-  TakeInput,
-  { readonly items: readonly TakenItem[] },
-  Defaulted<TakeInput, 'max' | 'waitMs'>
-> = {
+export const takeMessages: Operation<TakeInput, TakenItems, Defaulted<TakeInput, 'max' | 'waitMs'>> = {
   method: 'POST',
   path: '/v1/groups/take',
   jobValuesIn: 'answer',
@@ -297,6 +304,11 @@ export const takeMessages: Operation<
       ),
       1,
     ),
+    prefetch: wholeNumber(
+      0,
+      TAKE_MESSAGES_MAX,
+      `Maximum number of further messages, which the worker starts later or returns. They follow the first \`max\`, and have \`startWithinMs\`. An answer has at most ${TAKE_MESSAGES_MAX} messages in all.`,
+    ),
     waitMs: withDefault(milliseconds(0, TAKE_WAIT_MS_MAX, 'Milliseconds to wait for a first message.'), 0),
     leaseMs: leaseMs("the group's `ackTimeoutMs`"),
     graceMs: milliseconds(
@@ -310,13 +322,19 @@ export const takeMessages: Operation<
   example: '{"name": ..., "max": 10, "waitMs": 20000}',
   answer: {
     description: 'The leased messages; none if the wait timed out.',
-    shape: object<{ readonly items: readonly TakenItem[] }>({
+    shape: object<TakenItems>({
+      mayPrefetch: optional(literal([true], 'Set if `prefetch` has an effect for this group now.')),
       items: list(
         object<TakenItem>({
           receipt: string('Names this delivery when it is extended or settled.'),
           attempt: count('1 for the first attempt.'),
           maxAttempts: optional(count('The `attempt` whose failure is final.')),
           runsOnce: optional(literal([true], 'Set if it runs at most once, so that a hand-over would make it dead.')),
+          startWithinMs: optional(
+            count(
+              'Set if the message is prefetched. Start it within so many milliseconds after you sent the request, or settle it as `returned`. Its attempt counts once you extend its lease, or settle it in another way.',
+            ),
+          ),
           leaseMs: count('Milliseconds until the lease ends.'),
           topic: string(),
           id: optional(string('The id of the job. Missing: the message is not a job.')),

@@ -9,6 +9,11 @@ interface GateContext {
 /** A broker without a cluster can read everything that it writes itself. */
 const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version reads no higher level' }
 
+/** Whether {@link needFeatureLevel} would succeed now. */
+export function allowsFeatureLevel({ queue, options }: GateContext, level: number): boolean {
+  return queue.featureLevel >= level || (options.readableLevel?.() ?? OWN).level >= level
+}
+
 /**
  * Raises the log's feature level to `level` if it is lower, with a record that older versions cannot skip. Call it
  * before appending a record above `FEATURE_LEVEL_WRITTEN_MIN`. The level rises only when a feature needs it, so an

@@ -382,10 +382,28 @@ export class EngineQueue implements QueueCalls {
     this.rest()
   }
 
-  /** An HTTP or SQS worker asks for one job. */
+  /** An HTTP or SQS worker asks for one job. What it prefetches and returns must change nothing. */
   receive(): ReturnType<EngineQueue['begin']> {
-    const request = { ...SQS_WORKER, messagesMax: 1, bytesMax: 1e6, waitMs: 0, leaseMs: undefined }
-    const [item] = itemsOf(this.#command(({ taking }, reply) => taking.take(QUEUE, request, this.bench.nowMs, reply)))
+    const request = {
+      ...SQS_WORKER,
+      messagesMax: 1,
+      prefetch: this.receipts.size % 3,
+      bytesMax: 1e6,
+      waitMs: 0,
+      leaseMs: undefined,
+    }
+    const [item, ...prefetched] = itemsOf(
+      this.#command(({ taking }, reply) => taking.take(QUEUE, request, this.bench.nowMs, reply)),
+    )
+    const returned = prefetched.map(({ receipt }) => ({
+      receipt,
+      outcome: 'returned' as const,
+      delayMs: null,
+      reason: null,
+      result: null,
+    }))
+    if (returned.length > 0)
+      this.#command(({ taking }, reply) => taking.settle(SQS_WORKER, returned, this.bench.nowMs, reply))
     if (item === undefined) return undefined
     const id = Number(item.text.split(' ')[1])
     this.receipts.set(id, [item, ...(this.receipts.get(id) ?? [])])

@@ -16,6 +16,7 @@ export interface Item {
   readonly offset: number
   readonly text: string
   readonly checkpoint?: string | undefined
+  readonly isPrefetched?: true | undefined
 }
 
 /** A request whose answer may come later: its content, or the code of its error. */
@@ -26,6 +27,7 @@ export interface Asked<T> {
 interface TakeOptions {
   readonly name?: string
   readonly max?: number
+  readonly prefetch?: number
   readonly bytesMax?: number
   readonly waitMs?: number
   readonly leaseMs?: number
@@ -59,15 +61,19 @@ export class TakingBench extends GroupBench {
   sendTake({
     name = 'g',
     max = 100,
+    prefetch,
     bytesMax = 1_000_000,
     waitMs = 0,
     leaseMs,
-  }: TakeOptions = {}): Asked<Item[]> & { hangUp(): void } {
-    const request = { ...WORKER, messagesMax: max, bytesMax, waitMs, leaseMs }
-    const asked: Asked<Item[]> = {}
+  }: TakeOptions = {}): Asked<Item[]> & { taken?: Taken; hangUp(): void } {
+    const request = { ...WORKER, messagesMax: max, prefetch, bytesMax, waitMs, leaseMs }
+    const asked: Asked<Item[]> & { taken?: Taken } = {}
     const undo = this.engine.command(this.nowMs, ({ taking }) =>
       taking.take(name, request, this.nowMs, (answer) => {
-        asked.answer = answer instanceof GomqError ? answer.code : itemsOf(answer)
+        Object.assign(
+          asked,
+          answer instanceof GomqError ? { answer: answer.code } : { answer: itemsOf(answer), taken: answer },
+        )
       }),
     )
     return Object.assign(asked, { hangUp: () => undo(this.nowMs) })

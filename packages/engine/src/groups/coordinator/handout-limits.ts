@@ -55,6 +55,12 @@ export class HandoutLimits {
     return pauses.lastEndMs <= delivery.nowMs && state.tenantLimits.ownOf(name).size === 0
   }
 
+  /** Like {@link mayFetchAhead}, for workers that start their messages in order, and so cannot be fair to tenants. */
+  get mayPrefetchOverHttp(): boolean {
+    const { tenants, inWorkMax, rate, ratePerSec } = this.#parts.settings()
+    return !(tenants || inWorkMax || rate || ratePerSec)
+  }
+
   /** How many more messages `inWorkMax` allows. */
   get #slotsLeft(): number {
     return (this.#parts.settings().inWorkMax || Number.POSITIVE_INFINITY) - this.#parts.holders.slotsInUse

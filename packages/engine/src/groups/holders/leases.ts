@@ -8,9 +8,9 @@ import type { PendingProgress } from '../messages/pending-progress.js'
 
 /**
  * `unbegun`: the member has not reported a start. `begun`: the attempt counts. `awaited`: it counts, and the member
- * waits for the record.
+ * waits for the record. `prefetched`: it does not count, and the member waits for the record.
  */
-export type LeaseKind = 'unbegun' | 'begun' | 'awaited'
+export type LeaseKind = 'unbegun' | 'begun' | 'awaited' | 'prefetched'
 
 /** The parts of a group that {@link Leases} updates. */
 export interface LeasesParts {
@@ -61,15 +61,17 @@ export class Leases {
   grant(ranges: readonly number[], untilMs: number, kind: LeaseKind): void {
     if (ranges.length === 0) return
     const { attempts, pending, perRecord } = this.#parts
+    const isAwaited = kind === 'awaited' || kind === 'prefetched'
+    const counts = kind === 'awaited' || kind === 'begun'
     for (const offset of offsetsOf(ranges)) {
-      if (this.#notedCount >= perRecord && kind !== 'awaited') break
+      if (this.#notedCount >= perRecord && !isAwaited) break
       this.#notedCount++
       this.#leased.set(offset, this.#leased.get(offset) ?? Number(attempts.endsInLetter(offset)))
       const [failures, followsCrash] = [attempts.failuresOf(offset), attempts.hasCrashed(offset)]
       const lease = { dueMs: untilMs, followsCrash, interruptions: attempts.interruptionsOf(offset) }
       // The count must not exceed the member's attempt, or the next leader would refuse the member's claim.
-      if (kind === 'unbegun') pending.wait(offset, { reason: 'reserved', failures, ...lease })
-      else pending.wait(offset, { reason: 'running', failures: attempts.attemptOf(offset), ...lease })
+      if (counts) pending.wait(offset, { reason: 'running', failures: attempts.attemptOf(offset), ...lease })
+      else pending.wait(offset, { reason: 'reserved', failures, ...lease })
       attempts.hold(offset, failures, followsCrash)
     }
     this.#parts.handleProgress()

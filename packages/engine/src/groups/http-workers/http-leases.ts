@@ -1,14 +1,16 @@
 import {
   bearsNoInterruption,
+  FEATURE_LEVEL_HTTP_PREFETCH,
   GomqError,
   lastAttemptOf,
   nounsOf,
   randomIdentity,
   type SettlePacket,
+  START_PERMIT_MS,
 } from '@gomq/protocol'
 import type { Identity } from '../../access/authorizer.js'
 import { Deadlines } from '../../collections/deadlines.js'
-import { offsetsOf } from '../../collections/flat-ranges.js'
+import { countOf, offsetsOf } from '../../collections/flat-ranges.js'
 import { TAKE_POLL_MS } from '../../limits.js'
 import {
   keyOfLease,
@@ -16,6 +18,7 @@ import {
   type LeasesRecord,
   type TakenDelivery,
 } from '../../state/groups/stored-http-leases.js'
+import type { WaitReason } from '../../state/groups/waits.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES } from '../failures/causes.js'
 import { httpDelivery } from '../holders/deliveries.js'
@@ -35,6 +38,8 @@ export interface TakenMessage {
   readonly maxAttempts?: number | undefined
   /** Set if the message must not begin again after a hand-over. */
   readonly runsOnce?: true | undefined
+  /** Set if the worker starts the message later, or returns it. */
+  readonly isPrefetched?: true | undefined
 }
 
 /** How a worker settles a message. */
@@ -75,18 +80,27 @@ interface Lease {
 /** The handout of a message that was taken under an earlier leader, or whose lease had lapsed. */
 const RESTORED_HANDOUT = 1
 
+/** The waits that a lease leaves behind if its start was never reported. They have not counted its attempt. */
+const UNSTARTED_WAITS: readonly (WaitReason | undefined)[] = ['reserved', 'returned', 'requeued']
+
 /**
  * The messages of a group that workers have taken over HTTP. For the group they are in work at a {@link HttpWorker}.
  * The log lists each as it lists any message with a lease, and has the number of its delivery. So the next leader holds
  * it for the same receipt.
+ *
+ * The lease of a prefetched message counts no attempt until its worker extends it, which reports the start.
  */
 export class HttpLeases {
+  /** Whether workers may have prefetched messages from an earlier leader. */
+  readonly mayInheritPrefetched: boolean
   readonly #port: HttpWorkersPort
   readonly #leases = new Map<number, Lease>()
   /** The leases that a seek has ended. Each keeps its place until its worker settles it, or its time is over. */
   readonly #revoked = new Map<number, Lease>()
   /** By the number of the delivery. Each holds at least one message. */
   readonly #workers = new Map<number, { readonly httpWorker: HttpWorker; readonly delivery: TakenDelivery }>()
+  /** The prefetched messages without a report of their start, and until when their workers may start them. */
+  readonly #unstarted = new Map<Lease, number>()
   readonly #deadlines = new Deadlines<Lease>()
   readonly #pending = new PendingLeases()
   #salt: number | undefined
@@ -99,6 +113,8 @@ export class HttpLeases {
     this.#port = port
     this.#salt = stored?.salt
     this.#lastDelivery = stored?.lastDelivery ?? 0
+    this.mayInheritPrefetched =
+      Boolean(stored?.leases.size) && port.context.queue.featureLevel >= FEATURE_LEVEL_HTTP_PREFETCH
     if (stored?.leases.size) port.messages().load(this.#recover(stored.leases))
   }
 
@@ -140,6 +156,16 @@ export class HttpLeases {
     )
   }
 
+  /**
+   * A worker cannot be asked for its prefetched messages, but soon starts or returns them by itself.
+   * @returns a function that tells whether one of those that are affected now can still start
+   */
+  watchPrefetched(isAffected: (offset: number) => boolean): () => boolean {
+    const { delivery } = this.#port.context
+    const leases = [...this.#unstarted.keys()].filter(({ offset }) => isAffected(offset))
+    return () => leases.some((lease) => delivery.nowMs < (this.#unstarted.get(lease) ?? 0))
+  }
+
   /** When {@link lapse} must be called; infinity: never. */
   get nextMs(): number {
     return Math.max(this.#deadlines.nextMs ?? Number.POSITIVE_INFINITY, this.#pausedUntilMs)
@@ -169,9 +195,15 @@ export class HttpLeases {
         leases.push(this.#add(offset, delivery, httpWorker, handout))
         this.#pending.begin(delivery, offset)
       }
-    for (const lease of leases) lease.extraMs = graceMs
+    for (const lease of leases) {
+      const isPrefetched = !httpWorker.hasBegun(lease.offset)
+      lease.extraMs = isPrefetched ? graceMs + START_PERMIT_MS : graceMs
+      if (isPrefetched) this.#unstarted.set(lease, nowMs + START_PERMIT_MS)
+    }
     this.#port.messages().jobs.handleDelivered(httpWorker.held, httpDelivery(delivery.number))
-    this.#port.messages().jobs.handleBegun(httpWorker.held, this.#port.outcomeHandler.runOf(httpWorker, nowMs))
+    this.#port
+      .messages()
+      .jobs.handleBegun(httpWorker.heldByStart.begun, this.#port.outcomeHandler.runOf(httpWorker, nowMs))
     this.renew(leases, leaseMs, nowMs)
     this.afterCommit(() => {
       const messages = this.#port.messages()
@@ -189,6 +221,7 @@ export class HttpLeases {
             attempt,
             maxAttempts: lastAttemptOf({ attempt, interruptions }, limits.maxAttempts),
             runsOnce: bearsNoInterruption(limits) || undefined,
+            isPrefetched: this.#unstarted.has(lease) || undefined,
             postponements: messages.jobs.postponementsAt(offset) || undefined,
           })
         }
@@ -204,9 +237,11 @@ export class HttpLeases {
     // A lapsed lease does not tell when its attempt began.
     if (this.#limitMsOf(offset) < Number.POSITIVE_INFINITY) return undefined
     const end = this.#endOf(delivery, offset)
-    if (end?.outcome !== 'lapsed' || this.#port.messages().attempts.waitOf(offset)?.dueMs !== end.dueMs)
-      return undefined
-    return this.#claim(offset, { number: delivery, user, remote, sinceMs: end.dueMs })
+    const wait = this.#port.messages().attempts.waitOf(offset)
+    if (end?.outcome !== 'lapsed' || wait?.dueMs !== end.dueMs) return undefined
+    const isUnstarted = UNSTARTED_WAITS.includes(wait.reason)
+    const sinceMs = isUnstarted ? Math.floor(this.#port.context.delivery.nowMs) : end.dueMs
+    return this.#claim(offset, { number: delivery, user, remote, sinceMs }, isUnstarted)
   }
 
   /**
@@ -230,14 +265,16 @@ export class HttpLeases {
 
   /** Records that the leases end `leaseMs` from now. This leader counts from the commit, when their worker is told. */
   renew(leases: readonly Lease[], leaseMs: number, nowMs: number): void {
-    const ranges: number[] = []
+    const [started, unstarted]: [number[], number[]] = [[], []]
     for (const lease of leases) {
+      const ranges = this.#unstarted.has(lease) ? unstarted : started
       ranges.push(lease.offset, lease.offset + 1)
       lease.untilMs = Math.ceil(nowMs) + leaseMs
       this.#deadlines.delete(lease)
     }
     const versions = leases.map((lease) => ++lease.version)
-    this.#port.messages().lease(ranges, Math.ceil(nowMs) + leaseMs, 'awaited')
+    this.#port.messages().lease(started, Math.ceil(nowMs) + leaseMs, 'awaited')
+    this.#port.messages().lease(unstarted, Math.ceil(nowMs) + leaseMs, 'prefetched')
     this.afterCommit(() => {
       const untilMs = Math.ceil(this.#port.context.delivery.nowMs) + leaseMs
       for (const [i, lease] of leases.entries())
@@ -247,14 +284,19 @@ export class HttpLeases {
   }
 
   /**
-   * Like {@link renew}, for a lease that {@link findToExtend} has returned.
+   * Like {@link renew}, for a lease that {@link findToExtend} has returned. A prefetched message has now started.
    * @param askedMs  undefined: the group's `ackTimeoutMs`, or the rest of the lease if that is longer
    */
   extend(lease: Lease, askedMs: number | undefined, nowMs: number): GomqError | undefined {
     const leaseMs = askedMs ?? Math.max(this.#port.settings().ackTimeoutMs, lease.untilMs - Math.ceil(nowMs))
-    this.#pending.begin(lease.delivery, lease.offset)
+    const { httpWorker, offset } = lease
+    this.#pending.begin(lease.delivery, offset)
+    if (this.#unstarted.delete(lease)) {
+      httpWorker.handleStarted(offset, nowMs)
+      this.#port.messages().jobs.handleBegun([offset, offset + 1], this.#port.outcomeHandler.runOf(httpWorker, nowMs))
+    }
     this.renew([lease], leaseMs, nowMs)
-    return this.#port.messages().isCancelled(lease.offset) ? cancelled(this.#port.name) : undefined
+    return this.#port.messages().isCancelled(offset) ? cancelled(this.#port.name) : undefined
   }
 
   /** Counts what the attempt of a receipt has cost so far, if it has a lease. */
@@ -302,7 +344,7 @@ export class HttpLeases {
       // A spread would take longer than the settling.
       const packet = Object.assign({ requestId: 0, messages: [handout, offset, offset + 1] }, verdict)
       if (verdict.outcome === 'returned' && verdict.delayMs === null)
-        Object.assign(packet, this.#returnOf(offset, verdict))
+        Object.assign(packet, this.#returnOf(lease, verdict))
       this.#port.outcomeHandler.settle(httpWorker, packet, nowMs, onNoted)
       this.#end(lease, verdict.outcome, nowMs)
       return undefined
@@ -316,10 +358,10 @@ export class HttpLeases {
   }
 
   /** How a client reports a message that it gives back: only a hand-over has a reason, and may be the message's end. */
-  #returnOf(offset: number, { handOver, reason }: Verdict): Pick<Verdict, 'outcome' | 'reason'> {
-    if (!handOver) return { outcome: 'returned', reason: null }
+  #returnOf(lease: Lease, { handOver, reason }: Verdict): Pick<SettlePacket, 'outcome' | 'reason' | 'isUnbegun'> {
+    if (!handOver) return { outcome: 'returned', reason: null, isUnbegun: this.#unstarted.has(lease) }
     const { policy } = this.#port.messages()
-    const outcome = bearsNoInterruption(policy.limitsOf(offset)) ? 'dead' : 'returned'
+    const outcome = bearsNoInterruption(policy.limitsOf(lease.offset)) ? 'dead' : 'returned'
     return { outcome, reason: reason ?? policy.worded(CAUSES.closed) }
   }
 
@@ -344,7 +386,7 @@ export class HttpLeases {
     for (const lease of this.#leases.values()) lease.extraMs += lostMs
   }
 
-  /** Ends the leases whose time is over. Their attempts count as failed, and the messages are suspects. */
+  /** Ends the leases whose time is over. Attempts that have started count as failed, and make suspects. */
   lapse(nowMs: number): void {
     while (this.nextMs <= nowMs) {
       if (this.#port.messages().progress.isRecordFull) {
@@ -353,8 +395,18 @@ export class HttpLeases {
       }
       const lease = this.#deadlines.takeDue(nowMs)!
       if (this.#revoked.has(lease.offset)) this.#endRevoked(lease)
+      else if (this.#unstarted.has(lease)) this.#lapseUnstarted(lease, nowMs)
       else this.#lapse(lease, nowMs)
     }
+  }
+
+  /** The message may have started all the same, and killed its worker. So it is not prefetched again. */
+  #lapseUnstarted(lease: Lease, nowMs: number): void {
+    const messages = this.#port.messages()
+    const ranges = this.#release(lease)
+    messages.suspects.add(ranges, 'unknown')
+    messages.giveBack(ranges, nowMs)
+    this.#end(lease, 'lapsed', nowMs, messages.attempts.waitOf(lease.offset)?.dueMs)
   }
 
   #lapse(lease: Lease, nowMs: number): void {
@@ -376,12 +428,13 @@ export class HttpLeases {
       const { clientId } = partsOfSessionKey(httpWorker.connection.clientId)
       const messages = this.#port.messages()
       // The leases of a request lapse one by one, and the first still sees what was running together.
-      httpWorker.crash ??= messages.suspects.crashOf(offsetsOf(httpWorker.held), httpWorker.heldCount > 1)
+      const { begun } = httpWorker.heldByStart
+      httpWorker.crash ??= messages.suspects.crashOf(offsetsOf(begun), countOf(begun) > 1)
       const how = { reason: 'lapsed', crash: httpWorker.crash, isFinal: false, delayMs: 0 } as const
       this.#port.counts.failed++
       messages.fail(this.#release(lease), { cause: messages.policy.worded(CAUSES.notSettled), clientId, atMs, ...how })
     }
-    this.#end(lease, 'lapsed', nowMs)
+    this.#end(lease, 'lapsed', nowMs, atMs)
   }
 
   /** Calls `run` when all changes so far have committed. */
@@ -422,8 +475,8 @@ export class HttpLeases {
   *#recover(stored: ReadonlyMap<number, TakenDelivery>): Generator<void> {
     const { attempts } = this.#port.messages()
     for (const [offset, delivery] of stored) {
-      const untilMs = attempts.waitOf(offset)?.dueMs ?? 0
-      const lease = this.#claim(offset, delivery)
+      const { dueMs: untilMs = 0, reason } = attempts.waitOf(offset) ?? {}
+      const lease = this.#claim(offset, delivery, reason === 'reserved')
       // The worker may have finished within its time limit, while there was no broker to tell.
       const graceMs = Math.min(this.#limitMsOf(offset), this.#port.settings().ackTimeoutMs)
       if (lease !== undefined) this.#schedule(lease, untilMs, Math.ceil(this.#port.context.delivery.nowMs) + graceMs)
@@ -435,12 +488,12 @@ export class HttpLeases {
     }
   }
 
-  /** Puts a message in work again, whose attempt the log counts as failed. */
-  #claim(offset: number, known: TakenDelivery): Lease | undefined {
+  /** Puts a message in work again. The log counts its attempt as failed, unless its start was never reported. */
+  #claim(offset: number, known: TakenDelivery, isUnstarted = false): Lease | undefined {
     const { memberSet } = this.#port
     const messages = this.#port.messages()
     if (messages.jobs.isSuperseded(offset, httpDelivery(known.number))) return undefined
-    if (!messages.claim(offset, messages.attempts.failuresOf(offset))) return undefined
+    if (!messages.claim(offset, messages.attempts.failuresOf(offset) + Number(isUnstarted))) return undefined
     const { number, user, remote, sinceMs } = known
     const origin = { user, remote, process: messages.jobs.processAt(offset) }
     const { httpWorker, delivery } = this.#workers.get(number) ?? {
@@ -450,8 +503,12 @@ export class HttpLeases {
     this.#workers.set(number, { httpWorker, delivery })
     memberSet.restore(httpWorker, RESTORED_HANDOUT, [offset, offset + 1])
     memberSet.update(httpWorker)
-    messages.reportHeld({ begun: [offset, offset + 1], unbegun: [] })
-    return this.#add(offset, delivery, httpWorker, RESTORED_HANDOUT)
+    const lease = this.#add(offset, delivery, httpWorker, RESTORED_HANDOUT)
+    if (isUnstarted) {
+      httpWorker.handlePrefetched(offset)
+      this.#unstarted.set(lease, 0)
+    } else messages.reportHeld({ begun: [offset, offset + 1], unbegun: [] })
+    return lease
   }
 
   #add(offset: number, delivery: TakenDelivery, httpWorker: HttpWorker, handout: number): Lease {
@@ -492,17 +549,19 @@ export class HttpLeases {
     const { offset, delivery, httpWorker } = lease
     this.#port.messages().endRevoked(this.#release(lease))
     this.#revoked.delete(offset)
+    this.#unstarted.delete(lease)
     this.#deadlines.delete(lease)
     if (httpWorker.heldCount === 0) this.#workers.delete(delivery.number)
   }
 
-  #end(lease: Lease, outcome: LeaseEnd['outcome'], nowMs: number): void {
-    const { offset, delivery, httpWorker, untilMs } = lease
+  /** @param dueMs  see {@link LeaseEnd.dueMs} */
+  #end(lease: Lease, outcome: LeaseEnd['outcome'], nowMs: number, dueMs = 0): void {
+    const { offset, delivery, httpWorker } = lease
     this.#leases.delete(offset)
+    this.#unstarted.delete(lease)
     this.#deadlines.delete(lease)
     if (httpWorker.heldCount === 0) this.#workers.delete(delivery.number)
     if (outcome !== 'done') this.#port.recordFirst(offset)
-    const dueMs = outcome === 'lapsed' ? untilMs : 0
     this.#pending.end(delivery, { delivery: delivery.number, offset, outcome, dueMs })
     this.#port.handleProgress()
     this.#port.handleLeft(httpWorker, nowMs)

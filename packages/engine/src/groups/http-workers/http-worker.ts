@@ -1,8 +1,10 @@
 import type { HandoutPacket, JobHolder } from '@gomq/protocol'
+import { filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
 import { Connection } from '../../connections/connection.js'
 import { sessionKeyOf } from '../../state/sessions/session-key.js'
 import type { Crash } from '../failures/failure-queue.js'
-import { Member } from '../members/member.js'
+import { type HeldByStart, Member } from '../members/member.js'
+import type { BatchSlice } from '../messages/batch-slice.js'
 
 /** The client id under which people see the workers that take messages over HTTP. */
 export const HTTP_WORKER_CLIENT_ID = 'http'
@@ -24,9 +26,12 @@ interface HttpWorkerOrigin {
 /** What an HTTP worker may get. */
 export interface HttpWorkerCredit {
   readonly messages: number
+  /** How many of them the worker starts at once. The later ones are prefetched. */
+  readonly starts: number
   readonly bytes: number
   readonly kinds: string[] | undefined
   takes(topic: string): boolean
+  mayPrefetch(offset: number): boolean
   /** Called with each handout. */
   receive(part: TakenPart): void
 }
@@ -42,6 +47,8 @@ export class HttpWorker extends Member {
   /** Set when a lease has lapsed. @internal */
   crash: Crash | undefined
   #credit: HttpWorkerCredit | undefined
+  /** For each prefetched message that it holds: when its start was reported; undefined: not yet. */
+  readonly #prefetched = new Map<number, number | undefined>()
 
   /** @param credit  undefined: the request was answered earlier, perhaps by another leader */
   constructor({ user, remote, process }: HttpWorkerOrigin, nowMs: number, credit?: HttpWorkerCredit) {
@@ -70,6 +77,57 @@ export class HttpWorker extends Member {
   /** @internal */
   override deliveryOf(): JobHolder | undefined {
     return this.delivery
+  }
+
+  /** Whether the request has all messages that its worker starts at once, so that further ones are prefetched. */
+  get isPrefetching(): boolean {
+    return this.#credit !== undefined && this.heldCount >= this.#credit.starts
+  }
+
+  /** How many messages of the slice it takes in one handout. These are all prefetched, or none is. */
+  countIn(slice: BatchSlice, countMax: number): number {
+    const { starts, mayPrefetch } = this.#credit!
+    return this.isPrefetching ? slice.countWhile(mayPrefetch, countMax) : Math.min(countMax, starts - this.heldCount)
+  }
+
+  /** Records that the worker has not reported the start of a message that it holds. */
+  handlePrefetched(offset: number): void {
+    this.#prefetched.set(offset, undefined)
+  }
+
+  handleStarted(offset: number, nowMs: number): void {
+    this.#prefetched.set(offset, nowMs)
+  }
+
+  override hold(ranges: readonly number[], handout?: number): number {
+    if (this.isPrefetching) for (const offset of offsetsOf(ranges)) this.handlePrefetched(offset)
+    return super.hold(ranges, handout)
+  }
+
+  override release(handout: number, from: number, to: number): number[] {
+    const ranges = super.release(handout, from, to)
+    if (this.#prefetched.size > 0) for (const offset of offsetsOf(ranges)) this.#prefetched.delete(offset)
+    return ranges
+  }
+
+  override releaseAll(): number[] {
+    this.#prefetched.clear()
+    return super.releaseAll()
+  }
+
+  override hasBegun(offset: number): boolean {
+    return this.#prefetched.has(offset) ? this.#prefetched.get(offset) !== undefined : this.has(offset)
+  }
+
+  override get heldByStart(): HeldByStart {
+    if (this.#prefetched.size === 0) return super.heldByStart
+    const where = (isBegun: boolean) => filterRanges(this.held, (offset) => this.hasBegun(offset) === isBegun)
+    return { begun: where(true), unbegun: where(false) }
+  }
+
+  /** An HTTP worker settles one message at a time. A prefetched one without a report of its start counts 0. */
+  override runMsOf([offset]: readonly number[], nowMs: number): number | undefined {
+    return this.#prefetched.has(offset!) ? nowMs - (this.#prefetched.get(offset!) ?? nowMs) : undefined
   }
 
   receive(part: TakenPart): void {

@@ -16,6 +16,8 @@ export interface HttpWorkersPort {
   messages(): MessageStates
   /** Whether a free message is known to break neither the order of keys nor a limit if it is in work again. */
   hasSlotFor(offset: number): boolean
+  /** See `HandoutLimits.mayPrefetchOverHttp`. */
+  mayPrefetch(): boolean
   /** See `GroupCoordinator.charge`. */
   charge(member: Member, offset: number, charge: Charge): void
   wants(topic: string): boolean

@@ -1,8 +1,15 @@
-import { GomqError, type TenantSettings } from '@gomq/protocol'
+import {
+  FEATURE_LEVEL_HTTP_PREFETCH,
+  GomqError,
+  START_PERMIT_MS,
+  TAKE_MESSAGES_MAX,
+  type TenantSettings,
+} from '@gomq/protocol'
 import { checkWorksIn, type GuardedGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../collections/deadlines.js'
 import { TAKE_BUFFER_KEPT_MS, TAKE_GATHER_MS, TAKE_POLL_MS, TAKE_SEARCH_MS } from '../../limits.js'
+import { allowsFeatureLevel, needFeatureLevel } from '../../log/feature-gate.js'
 import type { Member } from '../members/member.js'
 import type { HttpLeases, TakenMessage } from './http-leases.js'
 import { HttpWorker, type TakenPart } from './http-worker.js'
@@ -23,7 +30,10 @@ export interface TakeRequest extends Worker {
   readonly process?: string
   /** See `JoinPacket.kinds`. */
   readonly kinds?: readonly string[] | undefined
+  /** The most messages that the worker starts at once. */
   readonly messagesMax: number
+  /** The most further messages, which it starts later or returns. Their attempts count only once it has said so. */
+  readonly prefetch?: number | undefined
   /** The most bytes of all messages together, unless there is only one. */
   readonly bytesMax: number
   readonly waitMs: number
@@ -40,6 +50,10 @@ export interface Taken {
   /** By offset. A message of the parts that is missing here was cancelled, and must not reach the worker. */
   readonly messages: ReadonlyMap<number, TakenMessage>
   readonly leaseMs: number
+  /** For how long after the request has arrived its worker may start the prefetched messages. */
+  readonly startWithinMs: number
+  /** Whether the next request may get prefetched messages. */
+  readonly mayPrefetch: boolean
   /** Of the group; undefined: it has none. */
   readonly tenants?: TenantSettings | undefined
 }
@@ -48,6 +62,9 @@ interface Waiting {
   readonly request: TakeRequest
   readonly httpWorker: HttpWorker
   readonly parts: TakenPart[]
+  /** The most messages, with the prefetched ones. */
+  readonly messagesMax: number
+  readonly sinceMs: number
   /** Until then it waits for a first message. */
   readonly untilMs: number
   /** Until then it also waits while the group searches for messages. */
@@ -82,8 +99,11 @@ export class LongPolls {
    * @returns a function that withdraws the request. It does nothing once the leases are being recorded
    */
   add(request: TakeRequest, nowMs: number, then: Waiting['then']): () => void {
-    const { principal, remote, process, messagesMax: messages, bytesMax: bytes, waitMs } = request
+    const { principal, remote, process, messagesMax: starts, bytesMax: bytes, waitMs } = request
     const { context, memberSet, wants } = this.#port
+    const prefetch = this.#mayPrefetch ? (request.prefetch ?? 0) : 0
+    if (prefetch > 0) needFeatureLevel(context, FEATURE_LEVEL_HTTP_PREFETCH, 'prefetching over HTTP', nowMs)
+    const messages = Math.max(starts, Math.min(starts + prefetch, TAKE_MESSAGES_MAX))
     const receive = (part: TakenPart) => {
       if (waiting.parts.push(part) === 1) waiting.searchUntilMs = context.delivery.nowMs + TAKE_GATHER_MS
       this.#due.add(waiting)
@@ -91,14 +111,25 @@ export class LongPolls {
     const origin = { user: principal.user ?? '', remote, process }
     const httpWorker = new HttpWorker(origin, nowMs, {
       messages,
+      starts,
       bytes,
       kinds: request.kinds?.slice(),
       takes: wants,
+      mayPrefetch: (offset) => this.#mayPrefetchMessage(offset),
       receive,
     })
     httpWorker.connection.identity = principal.identity
     const [untilMs, searchUntilMs] = [nowMs + waitMs, nowMs + TAKE_SEARCH_MS]
-    const waiting: Waiting = { request, httpWorker, parts: [], untilMs, searchUntilMs, then }
+    const waiting: Waiting = {
+      request,
+      httpWorker,
+      parts: [],
+      messagesMax: messages,
+      sinceMs: nowMs,
+      untilMs,
+      searchUntilMs,
+      then,
+    }
     this.#waiting.add(waiting)
     this.#deadlines.set(waiting, untilMs)
     memberSet.add(httpWorker)
@@ -151,22 +182,40 @@ export class LongPolls {
     }
   }
 
-  #beginAgain({ httpWorker, request, parts }: Waiting): void {
+  get #mayPrefetch(): boolean {
+    return this.#port.mayPrefetch() && allowsFeatureLevel(this.#port.context, FEATURE_LEVEL_HTTP_PREFETCH)
+  }
+
+  /**
+   * The start of a prefetched message is stored late, or never if its worker dies. So it must not be the last start
+   * that the settings allow, nor that of a message which may have killed a worker before.
+   */
+  #mayPrefetchMessage(offset: number): boolean {
+    const { suspects } = this.#port.messages()
+    return this.#port.mayPrefetch() && suspects.hintOf(offset) === undefined && !suspects.isAtLastStart(offset)
+  }
+
+  #beginAgain({ httpWorker, request, parts, messagesMax }: Waiting): void {
     parts.length = 0
-    httpWorker.creditMessages = request.messagesMax
+    httpWorker.creditMessages = messagesMax
     httpWorker.creditBytes = request.bytesMax
     this.#port.memberSet.update(httpWorker)
   }
 
   #answer(waiting: Waiting, nowMs: number): void {
     if (this.#isRefused(waiting, nowMs)) return
-    const { request, httpWorker, parts, then } = waiting
+    const { request, httpWorker, parts, sinceMs, then } = waiting
     const leaseMs = request.leaseMs ?? this.#port.settings().ackTimeoutMs
+    const terms = {
+      leaseMs,
+      startWithinMs: Math.floor(nowMs - sinceMs) + START_PERMIT_MS,
+      mayPrefetch: this.#mayPrefetch,
+    }
     this.#remove(waiting, nowMs)
-    if (httpWorker.heldCount === 0) return then({ parts: [], messages: new Map(), leaseMs })
+    if (httpWorker.heldCount === 0) return then({ parts: [], messages: new Map(), ...terms })
     const { tenants } = this.#port.settings()
     const handouts = parts.map(({ handout }) => handout)
-    const answer = (messages: Taken['messages']) => then({ parts, messages, leaseMs, tenants })
+    const answer = (messages: Taken['messages']) => then({ parts, messages, tenants, ...terms })
     this.#leases.grant(httpWorker, handouts, leaseMs, nowMs, answer, request.graceMs)
     this.#port.wake()
   }

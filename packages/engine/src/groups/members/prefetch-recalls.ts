@@ -16,6 +16,8 @@ export interface RecallsPort {
   inheritedUntilMs(): number
   /** Takes back what an HTTP request has gathered and has not answered. */
   emptyRequest(member: Member): void
+  /** See `HttpLeases.watchPrefetched`. */
+  watchPrefetched(isAffected: (offset: number) => boolean): () => boolean
 }
 
 interface Recall {
@@ -52,7 +54,10 @@ export class PrefetchRecalls {
   recall(isAffected?: (offset: number) => boolean): void {
     const port = this.#port
     const nowMs = port.nowMs()
-    const unsure: (() => boolean)[] = [() => port.nowMs() < port.inheritedUntilMs()]
+    const unsure: (() => boolean)[] = [
+      () => port.nowMs() < port.inheritedUntilMs(),
+      port.watchPrefetched(isAffected ?? (() => true)),
+    ]
     for (const member of [...port.members, ...port.disconnected()]) {
       const ranges = isAffected ? filterRanges(member.held, isAffected) : member.held
       if (ranges.length === 0) continue

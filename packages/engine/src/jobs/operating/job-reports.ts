@@ -193,7 +193,7 @@ export class JobReports {
     const { state, jobs } = this.#context
     const { member, isBegun } = this.#groups.of(kind.group).holderOf(offset)
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
-    const taken = member !== undefined && !member.reportsStarts && member.heldFrom(offset, 1)[0]
+    const taken = member !== undefined && !member.reportsStarts && isBegun && member.heldFrom(offset, 1)[0]
     const run = taken
       ? {
           begunMs: taken.sinceMs,

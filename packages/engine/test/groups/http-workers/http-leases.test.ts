@@ -95,7 +95,12 @@ class Workers {
 
   #take(): void {
     const [leaseMs, sentMs] = [100 + this.#below(2000), this.bench.nowMs]
-    const asked = this.bench.sendTake({ max: 1 + this.#below(4), waitMs: this.#below(1000), leaseMs })
+    const asked = this.bench.sendTake({
+      max: 1 + this.#below(3),
+      prefetch: this.#below(4),
+      waitMs: this.#below(1000),
+      leaseMs,
+    })
     this.#hangUps.push(() => asked.answer ?? asked.hangUp())
     this.#await(asked, (items) => {
       for (const item of items) {

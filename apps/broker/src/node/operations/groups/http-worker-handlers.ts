@@ -39,7 +39,7 @@ export function httpWorkerHandlers(
   messageBytesMax: number,
 ): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages' | 'suspendJob'> {
   return {
-    takeMessages: async ({ name: group, queue, kinds, max, waitMs, leaseMs, graceMs, host, pid }, caller) => {
+    takeMessages: async ({ name: group, queue, kinds, max, prefetch, waitMs, leaseMs, graceMs, host, pid }, caller) => {
       const name = groupNamedBy({ queue, group }, 'name')
       if (kinds !== undefined && !isOfQueue(name))
         throw new GomqError('INVALID_ARGUMENT', 'only the jobs of a queue have kinds; give queue, or leave out kinds')
@@ -57,6 +57,7 @@ export function httpWorkerHandlers(
         process,
         kinds,
         messagesMax: max,
+        prefetch,
         bytesMax: TAKE_BYTES_MAX,
         waitMs,
         leaseMs,
@@ -75,7 +76,8 @@ export function httpWorkerHandlers(
           undo = taking.take(name, request, nowMs, then)
         })
         caller.ifUnanswered?.(giveUp)
-        return { items: itemsOf(await taking, caller) }
+        const taken = await taking
+        return { items: itemsOf(taken, caller), mayPrefetch: taken.mayPrefetch || undefined }
       } catch (error) {
         giveUp()
         // The worker's next request can go to the new leader.
@@ -143,7 +145,7 @@ function workerOf({ requester, address }: Caller): Worker {
   return { principal: requester, remote: address }
 }
 
-function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller): TakenItem[] {
+function itemsOf({ parts, messages, leaseMs, startWithinMs, tenants }: Taken, { hold }: Caller): TakenItem[] {
   const items: TakenItem[] = []
   for (const { header, ranges, payload } of parts) {
     hold(payload.byteLength)
@@ -151,7 +153,7 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
     for (let index = 0; index < records.count; index++) {
       const taken = messages.get(records.offsetAt(index))
       if (taken === undefined) continue
-      const { receipt, attempt, maxAttempts, runsOnce, postponements } = taken
+      const { receipt, attempt, maxAttempts, runsOnce, isPrefetched, postponements } = taken
       const message = messageJson(header ?? payload, records, index)
       const { kind, tenant: own, attemptTimeoutMs } = jobTraitsOf(records.topic)
       const tenant = tenants ? tenantOf(tenants.by, records.topic, keyAt(records, index)) : own
@@ -161,6 +163,7 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
         attempt,
         maxAttempts,
         runsOnce,
+        startWithinMs: isPrefetched && startWithinMs,
         postponements,
         leaseMs: Math.min(leaseMs, attemptTimeoutMs ?? leaseMs),
         attemptTimeoutMs,
