@@ -65,6 +65,8 @@ class Attempt:
     Attributes:
         is_lost: Whether the lease has ended without this worker.
         has_begun: Whether the job has reached its child.
+        is_prefetched: Whether the broker does not know yet that the job has started.
+        handler_seconds: How long the handler has run, once it has ended.
         child: The process that has got the job.
         is_suspended: Whether the broker has stored its suspension.
         runs_once: Whether a hand-over would make the job dead.
@@ -83,7 +85,9 @@ class Attempt:
         self.id: str = item['id']
         self.receipt: str = item['receipt']
         self.lease_seconds: float = item['leaseMs'] / 1000
-        self.extended_at = time.monotonic()
+        self.extended_at = self.held_at = time.monotonic()
+        self.is_prefetched = 'startWithinMs' in item
+        self.handler_seconds = 0.0
         self.is_lost = self.has_begun = self.runs_alone = False
         self.runs_once: bool = item.get('runsOnce', False)
         self._limit_ms: float = item.get('attemptTimeoutMs', math.inf)
@@ -141,6 +145,11 @@ class Attempt:
     def stopping_seconds(self) -> float:
         """For how long the handler has been told to stop; below 0 if it has not."""
         return time.monotonic() - self._stopped_at
+
+    @property
+    def owes_start(self) -> bool:
+        """Whether the handler runs, and the broker must be told so."""
+        return self.is_prefetched and self.has_begun and not self._is_reported
 
     @property
     def is_stopping(self) -> bool:

@@ -342,7 +342,7 @@ class _Child:
             sys.stdout.flush()
         job.stop.close()
         del self._jobs[job._receipt]
-        self._send(End(job._receipt, outcome, result))
+        self._send(End(job._receipt, outcome, result, job._handler_seconds))
 
 
 class _FunctionRun:
@@ -373,13 +373,16 @@ class _Watch:
     def __init__(self, job: BaseJob[Any], pid: int) -> None:
         self.error: BaseException | None = None
         self._job, self._pid = job, pid
+        self._begun_at = 0.0
 
     def __enter__(self) -> None:
+        self._begun_at = time.monotonic()
         self._job.stop.open(sys._getframe(1))
         self._job.stop.raise_if_due()
 
     def __exit__(self, _: object, error: BaseException | None, __: object) -> None:
         self._job.stop.close()
+        self._job._handler_seconds = time.monotonic() - self._begun_at
         if error is not None and os.getpid() == self._pid:
             self.error = error
             _log_failure(self._job, error)

@@ -89,6 +89,7 @@ class BaseJob(Generic[_Done, _Value]):
         self._unconfirmed_bytes = 0
         # Each attempt would get these errors again, after it has repeated its step.
         self._refusals: list[BaseException] = []
+        self._handler_seconds = 0.0
 
     def __repr__(self) -> str:
         return f'<Job {self.id} of {self.queue}, attempt {self.attempt}>'

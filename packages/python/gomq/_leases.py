@@ -2,39 +2,32 @@
 
 from __future__ import annotations
 
-import queue
 import threading
 import time
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from ._attempt import Attempt
 from ._errors import GomqError, InvalidValueError, NoRoomError, UnavailableError
 from ._outcomes import Outcome
 from ._transport import PATIENCE_SECONDS, Transport, is_crowded, log, warn_once
+from ._unsent import ITEMS_MAX, Settlement, Unsent
 from ._values import encode, json_list, json_object, request_body
 
 # A worker hears of a cancellation only when it extends a lease, so it does that this often.
 _EXTEND_SECONDS = 1.0
 _CHECK_SECONDS = 0.05
-_GATHER_SECONDS = 0.01
-_ITEMS_MAX = 100
-_BATCH_BYTES_MAX = 64 * 1024
+# A prefetched job that ends sooner needs no report of its start.
+_REPORT_SECONDS = 0.01
+# An outcome must not wait for the answer to an earlier one, so several requests may be under way.
+SETTLERS = 8
 # A broker with a full disk holds back jobs only when it has seen their results.
 _UNSETTLED_BYTES_MAX = 1024 * 1024
 _LARGE_RESULT_BYTES = 1024
 
 
-@dataclass(frozen=True)
-class _Settlement:
-    attempt: Attempt
-    outcome: Outcome
-    result: bytes | None
-    is_second_try: bool = False
-
-
 class Leases:
-    """Holds each lease until the broker has stored its outcome. Extending and settling each have a thread."""
+    """Holds each lease until the broker has stored its outcome. Extending and settling have their own threads."""
 
     def __init__(
         self,
@@ -45,7 +38,11 @@ class Leases:
     ) -> None:
         self._transport, self._slots, self._on_free, self._on_stored = transport, slots, on_free, on_stored
         self._held: dict[str, Attempt] = {}
-        self._unsettled: queue.SimpleQueue[_Settlement | None] = queue.SimpleQueue()
+        self._unsent = Unsent()
+        # Held by the settler that sends the next request.
+        self._next_settler = threading.Lock()
+        # The requests that are under way.
+        self._settling: list[None] = []
         # By receipt, for the large results that are not stored yet.
         self._result_bytes: dict[str, int] = {}
         self._closed = threading.Event()
@@ -56,7 +53,9 @@ class Leases:
 
     @property
     def room(self) -> int:
-        """How many more jobs the worker may take. While large results wait, that is one more for each slot."""
+        """How many more jobs the worker may start. While large results wait, that is one more for each slot."""
+        if len(self._settling) == SETTLERS and len(self._unsent) >= self._slots:
+            return 0
         is_limited = sum(list(self._result_bytes.values())) >= _UNSETTLED_BYTES_MAX
         return 2 * self._slots - len(self._held) if is_limited else self._slots
 
@@ -66,7 +65,7 @@ class Leases:
 
     def close(self) -> None:
         self._closed.set()
-        self._unsettled.put(None)
+        self._unsent.close()
         for attempt in list(self._held.values()):
             attempt.is_lost = True
 
@@ -81,30 +80,33 @@ class Leases:
         else:
             if result is not None and len(result) >= _LARGE_RESULT_BYTES:
                 self._result_bytes[attempt.receipt] = len(result)
-            self._unsettled.put(_Settlement(attempt, outcome, result))
+            self._unsent.add(Settlement(attempt, outcome, result))
 
     def extend_all(self) -> None:
         """Runs until `close`."""
         while not self._closed.wait(_CHECK_SECONDS):
             held = [attempt for attempt in list(self._held.values()) if not attempt.is_lost]
             now = time.monotonic()
-            if any(now - each.extended_at >= min(_EXTEND_SECONDS, each.lease_seconds / 3) for each in held):
-                for start in range(0, len(held), _ITEMS_MAX):
-                    self._extend(held[start : start + _ITEMS_MAX])
+            if all(now - each.extended_at < min(_EXTEND_SECONDS, each.lease_seconds / 3) for each in held):
+                held = [each for each in held if each.owes_start and now - each.extended_at >= _REPORT_SECONDS]
+            for start in range(0, len(held), ITEMS_MAX):
+                self._extend(held[start : start + ITEMS_MAX])
 
     def settle_all(self) -> None:
-        """Runs until `close`. Outcomes that come faster than the broker answers share requests."""
-        while (first := self._unsettled.get()) is not None:
-            batch, size = [first], len(first.result or b'')
-            while len(batch) < _ITEMS_MAX and size < _BATCH_BYTES_MAX and not self._unsettled.empty():
-                if (settlement := self._unsettled.get()) is None:
-                    return
-                batch.append(settlement)
-                size += len(settlement.result or b'')
+        """Runs until `close`, in each of `SETTLERS` threads."""
+        while batch := self._next_batch():
             self._settle(batch)
+            self._settling.pop()
             self._on_free()
-            if 1 < len(batch) + self._unsettled.qsize() < _ITEMS_MAX and size < _BATCH_BYTES_MAX:
-                time.sleep(_GATHER_SECONDS)
+
+    def _next_batch(self) -> list[Settlement]:
+        with self._next_settler:
+            was_full = len(self._unsent) >= self._slots
+            batch = self._unsent.take()
+            self._settling.append(None)
+        if was_full:
+            self._on_free()
+        return batch
 
     def _extend(self, attempts: list[Attempt]) -> None:
         # A broker that hangs must leave time to ask the next one.
@@ -122,11 +124,11 @@ class Leases:
             answers = [{'ok': False, 'code': error.code, 'detail': error.message}] * len(attempts)
         self._slowness = 1
         for attempt, answer in zip(attempts, answers, strict=True):
-            attempt.extended_at = now
+            attempt.extended_at, attempt.is_prefetched = now, False
             if not answer['ok']:
                 attempt.handle_refusal(answer['code'], answer['detail'])
 
-    def _settle(self, batch: list[_Settlement]) -> None:
+    def _settle(self, batch: list[Settlement]) -> None:
         items = (json_object({'receipt': each.attempt.receipt, **each.outcome}, result=each.result) for each in batch)
         body = request_body({}, items=json_list(items))
         try:
@@ -149,7 +151,7 @@ class Leases:
                 del self._held[settlement.attempt.receipt]
                 self._result_bytes.pop(settlement.attempt.receipt, None)
 
-    def _handle_refusal(self, settlement: _Settlement, code: str, detail: str) -> bool:
+    def _handle_refusal(self, settlement: Settlement, code: str, detail: str) -> bool:
         """Returns whether another outcome takes the place of this one."""
         id = settlement.attempt.id
         if settlement.is_second_try or code not in ('INVALID_ARGUMENT', 'MESSAGE_TOO_LARGE'):
@@ -162,7 +164,7 @@ class Leases:
             outcome = {**settlement.outcome, 'resultError': detail, 'code': code}
         else:
             outcome = {'outcome': 'retry', 'reason': detail, 'code': code, 'cost': settlement.outcome.get('cost')}
-        self._unsettled.put(replace(settlement, outcome=outcome, result=None, is_second_try=True))
+        self._unsent.add(replace(settlement, outcome=outcome, result=None, is_second_try=True))
         return True
 
 

@@ -96,6 +96,7 @@ class End:
     receipt: str
     outcome: Outcome
     result: bytes | None
+    handler_seconds: float
 
 
 class Pong:

@@ -157,9 +157,10 @@ class Process:
                     attempt.handle_request(request, number)
                 else:
                     self.send(Refusal(number, JobStopped('the handler of this job has ended')))
-            case End(receipt, outcome, result):
+            case End(receipt, outcome, result, handler_seconds):
                 if (attempt := self.attempts.pop(receipt, None)) is not None:
                     self.stuck.discard(receipt)
+                    attempt.handler_seconds = handler_seconds
                     attempt.end(outcome, result)
                 self._on_free()
             case HookEnded():

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import math
 import os
 import socket
+import time
+from collections import deque
 from collections.abc import Callable, Mapping
 from typing import Any
 
 from ._errors import GomqError
+from ._outcomes import RETURNED
 from ._program import Program
 from ._transport import PATIENCE_SECONDS, Transport, is_crowded
 from ._values import encode, request_body
@@ -17,16 +21,34 @@ POLL_SECONDS = 1
 # The broker ends a lease so long after the job's time limit, and allows no more. Until then a stuck handler cannot
 # meet the retry.
 _GRACE_MS = 60_000
+# A prefetched job that has not started by then goes back, because another worker may be idle.
+_WAIT_SECONDS = 0.1
 
 
 class Source:
-    """Its requests outlast the broker's troubles, and raise UnavailableError once `gives_up()`."""
+    """Its requests outlast the broker's troubles, and raise UnavailableError once `gives_up()`.
+
+    Attributes:
+        prefetched: The jobs that wait for a slot, in their order.
+    """
 
     def __init__(self, transport: Transport, name: str, settings: Mapping[str, object], program: Program) -> None:
         self.transport, self.name, self.program = transport, name, program
         self._settings = settings
         kinds = None if None in program.handlers else list(program.handlers)
         self._poll = {'queue': name, 'kinds': kinds, 'host': socket.gethostname(), 'pid': os.getpid()}
+        self.prefetched: deque[dict[str, Any]] = deque()
+        self._start_by = 0.0
+        self._may_prefetch = False
+
+    @property
+    def start_by(self) -> float:
+        """Until when the prefetched jobs may start; infinity if there are none."""
+        return self._start_by if self.prefetched else math.inf
+
+    def stop_prefetched(self) -> None:
+        """Lets none of them start."""
+        self._start_by = 0.0
 
     def apply_settings(self, gives_up: Callable[[], bool]) -> None:
         if not self._settings:
@@ -39,10 +61,25 @@ class Source:
             advice = 'to work on a queue and give it settings, a user must be allowed to publish and subscribe to it'
             raise GomqError(f'{advice}; the broker has refused the settings: {error}', error.code) from None
 
-    def take(self, count: int, waits: bool, gives_up: Callable[[], bool]) -> list[dict[str, Any]]:
+    def take(self, count: int, prefetch: int, waits: bool, gives_up: Callable[[], bool]) -> list[dict[str, Any]]:
+        """Returns the jobs that start at once. Call it only while none is prefetched."""
         fields = {**self._poll, 'max': count, 'waitMs': POLL_SECONDS * 1000 if waits else 0, 'graceMs': _GRACE_MS}
-        items: list[dict[str, Any]] = self._request('POST', 'groups/take', request_body(fields), gives_up)['items']
-        return [self._with_limits(item) for item in items]
+        body = request_body({**fields, 'prefetch': prefetch if self._may_prefetch else None})
+        sent_at = time.monotonic()
+        answer = self._request('POST', 'groups/take', body, gives_up)
+        self._may_prefetch = answer.get('mayPrefetch', False)
+        items = [self._with_limits(item) for item in answer['items']]
+        if later := [item for item in items if 'startWithinMs' in item]:
+            # A pause waits for these jobs only so long.
+            self._start_by = min(sent_at + later[0]['startWithinMs'] / 1000, time.monotonic() + _WAIT_SECONDS)
+            self.prefetched.extend(later)
+        return items[: len(items) - len(later)]
+
+    def return_prefetched(self, gives_up: Callable[[], bool]) -> None:
+        """Waits for the answer, so that the next `take` gets no later job before these."""
+        if items := [{'receipt': item['receipt'], **RETURNED} for item in self.prefetched]:
+            self.prefetched.clear()
+            self._request('POST', 'groups/settle', encode({'items': items}), gives_up)
 
     def _with_limits(self, item: dict[str, Any]) -> dict[str, Any]:
         """A job that `add` or another language has enqueued lacks the options of its task."""

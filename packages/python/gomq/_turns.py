@@ -7,7 +7,7 @@ import time
 from collections import deque
 from collections.abc import Callable
 
-_TAKE_MAX = 100
+TAKE_MAX = 100
 # A broker that does not answer holds up the other queues no longer.
 _RESERVE_SECONDS = 1.0
 
@@ -20,23 +20,26 @@ class Turns:
         self._line: deque[object] = deque()
         self._reserved: dict[object, tuple[int, float]] = {}
 
-    def reserve(self, queue: object, gather: Callable[[], object], gives_up: Callable[[], bool]) -> int:
-        """Waits for the queue's turn, and returns its number of slots; 0 once `gives_up()`.
+    def reserve(
+        self, queue: object, gather: Callable[[], object] | None, gives_up: Callable[[], bool], deadline: float
+    ) -> int:
+        """Waits for the queue's turn, and returns its number of slots; 0 after the deadline, or once `gives_up()`.
 
         Args:
             gather: Waits a moment for more slots.
         """
         self._line.append(queue)
         try:
-            while not gives_up():
+            while not gives_up() and (seconds := deadline - time.monotonic()) > 0:
                 if self._line[0] is queue and self._unreserved() > 0:
-                    gather()
-                    if (count := min(self._unreserved(), _TAKE_MAX)) > 0:
+                    if gather is not None:
+                        gather()
+                    if (count := min(self._unreserved(), TAKE_MAX)) > 0:
                         self._reserved[queue] = count, time.monotonic() + _RESERVE_SECONDS
                         return count
                 else:
                     # Nothing notifies when a reservation, or the wait for the suspects, is over.
-                    self._changed.wait(_RESERVE_SECONDS)
+                    self._changed.wait(min(seconds, _RESERVE_SECONDS))
             return 0
         finally:
             self._line.remove(queue)

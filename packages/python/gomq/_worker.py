@@ -19,14 +19,15 @@ from ._child import Code, loading
 from ._deaths import Deaths
 from ._errors import GomqError, UnavailableError
 from ._handle import deadline_in
-from ._leases import Leases
+from ._leases import SETTLERS, Leases
 from ._outcomes import HANDED_OVER, Outcome
+from ._pace import Pace
 from ._process import Process
 from ._program import OnDead
 from ._source import POLL_SECONDS, Source
 from ._suspects import Suspects
 from ._transport import PATIENCE_SECONDS, Transport, log
-from ._turns import Turns
+from ._turns import TAKE_MAX, Turns
 
 _CHECK_SECONDS = 0.05
 # Time that a handler has to end after `close_timeout`, and a child to exit.
@@ -80,6 +81,7 @@ class Worker:
             )
             for source in sources
         }
+        self._pace = Pace(processes * concurrency)
         self._suspects = Suspects()
         # Guards the children and the suspects, and is notified when there may be room for a job.
         self._changed = threading.Condition()
@@ -108,7 +110,8 @@ class Worker:
                 takers = [self._start_thread(self._take_all, index) for index in range(len(self._sources))]
                 for leases in self._leases.values():
                     self._start_thread(leases.extend_all)
-                    self._start_thread(leases.settle_all)
+                    for _ in range(SETTLERS):
+                        self._start_thread(leases.settle_all)
                 self._start_thread(self._watch_suspects)
                 while not self._is_closing() and not (until and until.is_set()):
                     self._start_children()
@@ -339,16 +342,42 @@ class Worker:
     # Taking
 
     def _take_all(self, index: int) -> None:
-        """No job is fetched ahead. One of several queues waits for a job without slots, which the others may need."""
+        """One of several queues waits for a job without slots, which the others may need."""
         source, is_alone = self._sources[index], len(self._sources) == 1
         take = functools.partial(source.take, gives_up=self._is_closing)
         with contextlib.suppress(UnavailableError):
             source.apply_settings(self._is_closing)
             while slots := self._reserve(source):
-                items = take(slots, waits=is_alone)
+                items = take(slots, self._prefetch_count(), waits=is_alone)
                 self._start_all(index, items)
-                if not (items or is_alone or self._is_closing()):
-                    self._start_all(index, take(1, waits=True))
+                if not (items or source.prefetched or is_alone or self._is_closing()):
+                    self._start_all(index, take(1, 0, waits=True))
+                self._start_prefetched(index)
+                source.return_prefetched(self._is_closing)
+
+    def _prefetch_count(self) -> int:
+        """The queues that have prefetched jobs share the slots."""
+        return min(TAKE_MAX, self._pace.prefetch_count // (1 + sum(bool(each.prefetched) for each in self._sources)))
+
+    def _start_prefetched(self, index: int) -> None:
+        """Returns when all have started, or the rest must go back."""
+        source = self._sources[index]
+
+        def gives_up() -> bool:
+            return self._is_closing() or time.monotonic() >= source.start_by
+
+        with self._changed:
+            while source.prefetched and (slots := self._turns.reserve(source, None, gives_up, source.start_by)):
+                start_by, count = source.start_by, min(slots, len(source.prefetched))
+                self._start_all(index, [source.prefetched.popleft() for _ in range(count)], start_by)
+
+    def _handle_end(self, source: Source, attempt: Attempt, outcome: Outcome | None, result: bytes | None) -> None:
+        if outcome is not None and outcome.get('wholeGroup'):
+            source.stop_prefetched()
+            self._pace.reset()
+        else:
+            self._pace.handle_ended(time.monotonic() - attempt.held_at)
+        self._leases[source.transport].settle(attempt, outcome, result)
 
     def _reserve(self, source: Source) -> int:
         """Returns 0 when the worker is closing."""
@@ -357,7 +386,7 @@ class Worker:
             self._changed.wait_for(lambda: not any(each.attempts for each in self._children), _GATHER_SECONDS)
 
         with self._changed:
-            return self._turns.reserve(source, gather, self._is_closing)
+            return self._turns.reserve(source, gather, self._is_closing, math.inf)
 
     def _free_slots(self) -> int:
         room = min(leases.room for leases in self._leases.values())
@@ -376,11 +405,11 @@ class Worker:
         }
         return {child: count for child, count in slots.items() if count > 0}
 
-    def _start_all(self, index: int, items: list[dict[str, Any]]) -> None:
-        source, deadline = self._sources[index], time.monotonic() + _PLACE_SECONDS
-        leases = self._leases[source.transport]
+    def _start_all(self, index: int, items: list[dict[str, Any]], start_by: float = math.inf) -> None:
+        source, deadline = self._sources[index], min(start_by, time.monotonic() + _PLACE_SECONDS)
+        leases, settle = self._leases[source.transport], functools.partial(self._handle_end, source)
         attempts = [
-            Attempt({**self._defaults, **item}, source.name, source.transport, leases.settle, self._is_closing)
+            Attempt({**self._defaults, **item}, source.name, source.transport, settle, self._is_closing)
             for item in items
         ]
         for attempt in attempts:
