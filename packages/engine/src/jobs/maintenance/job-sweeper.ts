@@ -22,6 +22,9 @@ import type { TableWatcher } from '../job-table.js'
 import { FinishedJobRetention } from './finished-job-retention.js'
 import { fateOf, isAhead, type JobFate, nextFateMs, retentionEndMs } from './job-fate.js'
 
+/** The name of a new leader's sweep of all jobs. */
+const FIRST_SWEEP = Symbol('first sweep')
+
 /** The reasons that end a job although a worker has it, or may have it from an earlier leader. */
 const OPERATORS_REASONS: readonly JobFate[] = ['erased', 'topicDeleted', 'groupDeleted', 'skipped', 'withParent']
 
@@ -73,7 +76,7 @@ export class JobSweeper implements Timed, TableWatcher {
   #ledSinceMs = 0
   /** The last turn whose portion was used up. */
   #spentTurn = -1
-  /** When the sweep of all jobs last took a portion. */
+  /** When a new leader's sweep of all jobs last took a portion. */
   #sweptMs = 0
   /** Whether that sweep has left its portion to a replay. */
   #isResting = false
@@ -125,7 +128,7 @@ export class JobSweeper implements Timed, TableWatcher {
     for (const [key, exclusion] of [...jobs.suspensions.exclusions].sort(([, a], [, b]) => a.since - b.since))
       this.#context.jobs.exclusive.add(jobs.get(key)!, exclusion)
     this.hasFiledAll = jobs.count === 0
-    if (jobs.count > 0) this.#sweeps.set(jobs, allKeys(jobs))
+    if (jobs.count > 0) this.#sweeps.set(FIRST_SWEEP, allKeys(jobs))
   }
 
   /** Called when this broker is no longer the leader. */
@@ -150,8 +153,8 @@ export class JobSweeper implements Timed, TableWatcher {
     let left = portion
     this.#isResting = this.#yieldsToReplay(nowMs)
     for (const [name, keys] of this.#sweeps)
-      while (left > 0 && this.#sweeps.has(name) && !(name === state.jobs && this.#isResting)) {
-        if (name === state.jobs) this.#sweptMs = nowMs
+      while (left > 0 && this.#sweeps.has(name) && !(name === FIRST_SWEEP && this.#isResting)) {
+        if (name === FIRST_SWEEP) this.#sweptMs = nowMs
         const { done, value } = keys.next()
         if (done) this.#sweeps.delete(name)
         else this.#check(value, records, nowMs)
@@ -180,8 +183,8 @@ export class JobSweeper implements Timed, TableWatcher {
 
   /** A reader waits for its replay, but usually nobody waits for a new leader's sweep of all jobs. */
   #yieldsToReplay(nowMs: number): boolean {
-    const { state, budget, delivery } = this.#context
-    if (this.hasFiledAll || !this.#sweeps.has(state.jobs)) return false
+    const { budget, delivery } = this.#context
+    if (!this.#sweeps.has(FIRST_SWEEP)) return false
     if (this.#waiting.length > 0 || budget.keptJobs.isFull) return false
     return nowMs < Math.min(this.#sweptMs, delivery.replayedMs) + SWEEP_REST_MS
   }
@@ -229,8 +232,11 @@ export class JobSweeper implements Timed, TableWatcher {
       case 'seekGroup':
       case 'forgetGroup':
         // A seek and a deletion may remove dead letters without naming them.
-        if ((this.#hasNewKeep(record.name) || record.kind !== 'group') && state.jobs.ofGroup(record.name))
+        if ((this.#hasNewKeep(record.name) || record.kind !== 'group') && state.jobs.ofGroup(record.name)) {
+          // This sweep does the work of the first one too, and does not rest.
+          this.#sweeps.delete(FIRST_SWEEP)
           this.#sweeps.set(state.jobs, allKeys(state.jobs))
+        }
         // Of the settings only the topics change a job's fate, and those of a queue are fixed.
         return record.kind === 'group' && jobRulesOf(record.name).ownsMessages
           ? undefined

@@ -51,3 +51,9 @@ test('the sweep of a deleted queue does not rest', () => {
   bench.command(({ groups }, nowMs) => groups.remove(QUEUE, nowMs))
   expect(bench.state.jobs.ofGroup(QUEUE)?.open.size ?? 0).toBe(0)
 })
+
+test('the sweep that a new `keep` starts does not rest, although the first one has not ended', () => {
+  const { bench, swept } = replaying()
+  bench.command(({ groups }, nowMs) => groups.put(QUEUE, { keep: { done: { count: 1 } } }, undefined, nowMs))
+  expect(swept()).toBe(10)
+})
