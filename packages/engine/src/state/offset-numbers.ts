@@ -70,8 +70,7 @@ export class OffsetNumbers {
       if (page === undefined) continue
       const first = Math.max(from, start)
       const end = Math.min(to, start + PAGE_OFFSETS)
-      if (end - first === PAGE_OFFSETS) count += page.count
-      else for (let offset = first; offset < end; offset++) if (valueIn(page, offset) !== undefined) count++
+      count += end - first === PAGE_OFFSETS ? page.count : this.keysIn(first, end).length
     }
     return count
   }

@@ -45,6 +45,7 @@ import { HeldMessages } from './held-messages.js'
 import type { DeathListener, MembershipListener, MembershipRequest } from './membership-request.js'
 import { Prefetch } from './prefetch.js'
 import { ProgressReports } from './progress-reports.js'
+import type { PromptReports } from './prompt-reports.js'
 import {
   cancelledError,
   type NumberedHandout,
@@ -142,7 +143,7 @@ export class Membership {
   // What waits to be sent
   readonly #settlements = new Settlements()
   /** Also decides whether a start needs the broker's permission. */
-  readonly #startReports = new StartReports<HeldMessage>()
+  readonly #startReports: StartReports<HeldMessage>
   readonly #progressReports = new ProgressReports()
   readonly #chargeReports = new ChargeReports()
   /** Number of the broker's recalls that are obeyed and not confirmed. */
@@ -161,7 +162,7 @@ export class Membership {
   #end: GomqError | null | undefined
 
   constructor(
-    { id, key }: { readonly id: number; readonly key: number },
+    { id, key, starts }: { readonly id: number; readonly key: number; readonly starts?: PromptReports },
     request: MembershipRequest,
     listener: MembershipListener,
     onDirty: (membership: Membership) => void,
@@ -171,6 +172,7 @@ export class Membership {
     this.#nouns = nounsOf(request.group)
     this.request = request
     this.#listener = listener
+    this.#startReports = new StartReports(starts)
     this.#onDirty = onDirty
     this.#prefetch = new Prefetch(this, this.#held, this.#settlements, () => this.#markDirty())
   }

@@ -20,6 +20,7 @@ import type { Waiter } from '../waiter.js'
 import { HoldRequests } from './hold-requests.js'
 import { type HeldMessage, Membership, reassigned } from './membership.js'
 import type { MembershipListener, MembershipRequest } from './membership-request.js'
+import { PromptReports } from './prompt-reports.js'
 import { type Settlement, settlePacket } from './settlements.js'
 import type { StartReport } from './start-reports.js'
 
@@ -77,6 +78,7 @@ export class Memberships {
   readonly #entries = new Map<number, Entry>()
   readonly #asked = new Map<number, Asked>()
   readonly #dirty = new Set<Membership>()
+  readonly #starts = new PromptReports()
   #nextId = FIRST_ID
 
   constructor(port: MembershipsPort) {
@@ -116,7 +118,9 @@ export class Memberships {
     nowMs: number,
   ): Membership {
     const names = { id: this.#nextId++, key: this.#port.nextMemberKey() }
-    const membership = new Membership(names, request, listener, (each) => this.#dirty.add(each))
+    const membership = new Membership({ ...names, starts: this.#starts }, request, listener, (each) =>
+      this.#dirty.add(each),
+    )
     const opening = { waiter, deadlineMs: nowMs + this.#port.requestTimeoutMs }
     const entry: Entry = { membership, isStanding: false, opening, leaving: null, nextSignMs: 0, isListening: false }
     this.#entries.set(membership.id, entry)

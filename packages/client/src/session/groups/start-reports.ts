@@ -8,16 +8,11 @@ import {
   START_PERMIT_MS,
 } from '@gomq/protocol'
 import { GROUP_DRAIN_MS_MAX, GROUP_KEPT_MS_MAX, GROUP_KEPT_MS_MIN } from '../limits.js'
+import { PromptReports } from './prompt-reports.js'
 import type { NumberedHandout } from './settlements.js'
 
-/** Starts that may be reported at once in a row. One more is allowed for each millisecond that passes. */
-const PROMPT_REPORTS_MAX = 100
-
-/**
- * A start that is not reported at once takes a part of a report, up to a debt. So a worker stops writing for single
- * starts while it is too fast to report more than a few of them.
- */
-const UNREPORTED_COST = 1 / 4
+/** A member's first start after so many ms is reported at once, however busy the other members are. */
+const RESTED_MS = 10
 
 /** Share of the time for which a broker keeps a member's messages that the client relies on. */
 const SURE_SHARE = 3 / 4
@@ -93,8 +88,13 @@ export class StartReports<M extends Startable> {
   #stalls: number | undefined
   /** Whether a message has started since {@link takeOverdue} was last true. */
   #hasStarted = true
-  #promptReports = PROMPT_REPORTS_MAX
-  #promptMs = Number.NEGATIVE_INFINITY
+  readonly #ofMember = new PromptReports()
+  readonly #ofClient: PromptReports
+
+  /** @param ofClient  shared by all members of a client, so that many queues cause no more writes than one */
+  constructor(ofClient: PromptReports = new PromptReports()) {
+    this.#ofClient = ofClient
+  }
 
   /** Whether nothing is to be sent. */
   get isEmpty(): boolean {
@@ -175,12 +175,11 @@ export class StartReports<M extends Startable> {
     return this.#unreported.push(message)
   }
 
-  /** Whether one more report may have a write of its own. A write costs more than a quick handler. */
+  /** Whether one more report may have a write of its own. */
   takePromptReport(nowMs: number): boolean {
-    const left = Math.min(PROMPT_REPORTS_MAX, this.#promptReports + nowMs - this.#promptMs)
-    this.#promptMs = nowMs
-    this.#promptReports = left >= 1 ? left - 1 : Math.max(left - UNREPORTED_COST, -PROMPT_REPORTS_MAX)
-    return left >= 1
+    const hasRested = nowMs - this.#ofMember.lastMs >= RESTED_MS
+    const isClientFree = this.#ofClient.take(nowMs)
+    return this.#ofMember.take(nowMs) && (isClientFree || hasRested)
   }
 
   /**

@@ -128,3 +128,19 @@ test('a worker names more slots before it uses them, and gives back what it has 
     { type: PacketType.BEGIN },
   ])
 })
+
+test('the members of a client share the starts that are reported with a write of their own', () => {
+  const pair = connectedPair()
+  const writes = ['g', 'h'].map((group) => {
+    const request = { group, settings: NAMED, from: { kind: 'new' }, heldMax: 1000, bytesMax: 1_000_000 } as const
+    const membership = pair.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), 1000)
+    const { requestId } = pair.takeOnly(PacketType.JOIN)
+    pair.receive({ type: PacketType.JOINED, requestId, subscriptionId: membership.id, settings: SETTINGS })
+    membership.handleAnswer(1000)
+    pair.receive(handoutOf(membership, 1, 1, batchAt(0, 't', ...Array<string>(100).fill('x'))))
+    const answers = Array.from({ length: 100 }, () => membership.begin(membership.take(1000)!))
+    pair.take()
+    return answers.filter((answer) => answer === 'after a flush').length
+  })
+  expect(writes).toEqual([100, 1])
+})

@@ -1,6 +1,7 @@
 import { type CrashHint, type GroupSettings, PacketType, START_PERMIT_MS } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
+import { PromptReports } from '../../../src/session/groups/prompt-reports.js'
 import { StartReports } from '../../../src/session/groups/start-reports.js'
 import { GROUP_DRAIN_MS_MAX, GROUP_QUEUED_MS_MAX } from '../../../src/session/limits.js'
 import { handoutOf, SETTINGS } from '../../harness/group-member.js'
@@ -283,4 +284,16 @@ describe('a worker that has been idle for four seconds', () => {
     expect(story.flushed(PacketType.CREDIT)).toMatchObject([{ messages: 0, clockMs: story.nowMs }])
     expect(begin(4000)).toBe('later')
   })
+})
+
+test('many fast workers of a client write no more than one, and a slow one among them reports each start', () => {
+  const ofClient = new PromptReports()
+  const [slow, ...fast] = Array.from({ length: 33 }, () => new StartReports(ofClient))
+  const writes = { slow: 0, fast: 0 }
+  for (let ms = 0; ms < 400; ms += 2) {
+    if (ms === 200) Object.assign(writes, { slow: 0, fast: 0 })
+    writes.fast += fast.filter((starts) => starts.takePromptReport(ms)).length
+    if (ms % 10 === 0) writes.slow += Number(slow!.takePromptReport(ms))
+  }
+  expect(writes).toEqual({ slow: 20, fast: 0 })
 })
