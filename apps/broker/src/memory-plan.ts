@@ -41,6 +41,8 @@ export interface MemoryPlan {
   readonly topicCacheBytes: number
   /** For one count of the disk use by topic. */
   readonly censusBytesMax: number
+  /** For the counts of dead letters by their kind of error, between two requests. */
+  readonly deadTalliesBytesMax: number
 }
 
 /**
@@ -68,5 +70,6 @@ export function memoryPlan(memoryBytes: number = Number.POSITIVE_INFINITY): Memo
     outputBytesMax: part(1 / 10),
     topicCacheBytes: part(1 / 32),
     censusBytesMax: part(1 / 10, 128 * MIB),
+    deadTalliesBytesMax: part(1 / 32, 32 * MIB),
   }
 }

@@ -33,6 +33,7 @@ import type { PublisherRecorder } from '../requests/publisher-recorder.js'
 import { type AnsweredSchedule, scheduleWarning } from '../schedules/schedule-warning.js'
 import type { ScheduleRun } from '../state/delays/schedule-runs.js'
 import type { Schedule } from '../state/delays/schedules.js'
+import type { DeadWatcher } from '../state/groups/dead-messages.js'
 import type { FailedAttempt } from '../state/groups/failed-attempts.js'
 import { unfinishedWithin } from '../state/groups/groups.js'
 import { resultOffsetOf } from '../state/jobs/job.js'
@@ -253,9 +254,12 @@ export class Listing {
     return this.#context.state.durables.clientIds()
   }
 
-  /** Topics with a retained message, each with its offset. There may be a million or more. */
-  retained(): Iterable<readonly [topic: string, offset: Offset]> {
-    return this.#context.state.retained.entries()
+  /**
+   * Topics with a retained message, each with its offset. There may be a million or more.
+   * @param wantsMore  whether further topics with a prefix, such as `a/b/`, are needed
+   */
+  retained(wantsMore?: (prefix: string) => boolean): Iterable<readonly [topic: string, offset: Offset]> {
+    return this.#context.state.retained.entries(wantsMore)
   }
 
   /** Whether a caller has completed the job of the message at `offset`. */
@@ -530,15 +534,26 @@ export class Listing {
   /** Dead messages of a group, ordered by offset, from `from` on; at most `countMax`. */
   deadOf(name: string, from: number, countMax: number): DeadMessageView[] {
     const found: DeadMessageView[] = []
-    const group = this.#context.state.groups.get(name)
     // The loop stops early, because there may be many more dead messages than `countMax`.
-    for (const [offset, letterOffset] of group?.dead.ascendingFrom(from) ?? []) {
+    for (const [offset] of this.#context.state.groups.get(name)?.dead.ascendingFrom(from) ?? []) {
       if (found.length === countMax) break
-      const last = group!.failed.of(offset).at(-1)
-      const { error, details } = last?.isWithheld ? last : {}
-      found.push({ offset: offset as Offset, letterOffset: letterOffset as Offset, error, ...(details && { details }) })
+      found.push(this.deadAt(name, offset as Offset)!)
     }
     return found
+  }
+
+  /** Undefined: the message is not dead in this group. */
+  deadAt(name: string, offset: Offset): DeadMessageView | undefined {
+    const group = this.#context.state.groups.get(name)
+    const letterOffset = group?.dead.get(offset) as Offset | undefined
+    const last = group?.failed.of(offset).at(-1)
+    const { error, details } = last?.isWithheld ? last : {}
+    return letterOffset === undefined ? undefined : { offset, letterOffset, error, ...(details && { details }) }
+  }
+
+  /** Reports each change of what {@link deadAt} returns. @returns a function that ends this; call it once */
+  watchDead(name: string, watcher: DeadWatcher): () => void {
+    return this.#context.state.groups.watchDead(name, watcher)
   }
 
   /** Deliveries of a group's message that have failed, the oldest first, as far as the broker remembers them. */

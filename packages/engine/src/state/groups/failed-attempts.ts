@@ -2,8 +2,8 @@ import type { FailureDetails } from '@gomq/protocol'
 import { BoundedMap } from '@gomq/protocol'
 import { GROUP_ERRORS_MAX } from '../../limits.js'
 import { Evictable } from '../evictable.js'
-import { Inheritance } from '../inheritance.js'
-import { MemoryPart, SharedMemory } from '../shared-memory.js'
+import type { Inheritance } from '../inheritance.js'
+import { MemoryPart, type SharedMemory } from '../shared-memory.js'
 import { bytesOfTexts } from '../usage-by-user.js'
 
 /** Number of attempts that are remembered for each message. These are the newest ones. */
@@ -46,9 +46,12 @@ export class FailedAttempts {
   readonly #memory: MemoryPart
   readonly #evictable = new Evictable<number>()
   readonly #inheritance: Inheritance
+  readonly #onChange: (offset: number) => void
   #hasForgotten = false
 
-  constructor(memory: SharedMemory = new SharedMemory(), inheritance: Inheritance = new Inheritance()) {
+  /** @param onChange  called with each message whose attempts change */
+  constructor(memory: SharedMemory, inheritance: Inheritance, onChange: (offset: number) => void) {
+    this.#onChange = onChange
     this.#memory = new MemoryPart(memory)
     this.#inheritance = inheritance
   }
@@ -116,12 +119,14 @@ export class FailedAttempts {
     else this.#evictable.set(offset, bytesOf(attempts))
     this.#memory.bytes = this.#evictable.bytes
     this.#byOffset.set(offset, attempts)
+    this.#onChange(offset)
   }
 
   #delete(offset: number): void {
     this.#evictable.delete(offset)
     this.#memory.bytes = this.#evictable.bytes
     this.#byOffset.delete(offset)
+    this.#onChange(offset)
   }
 }
 

@@ -19,6 +19,7 @@ import { skippedAfterMove } from '../skipped-ranges.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
 import { bytesOfFilters, bytesOfTexts } from '../usage-by-user.js'
 import { CancelledRanges } from './cancelled-ranges.js'
+import { DeadMessages, type DeadWatcher } from './dead-messages.js'
 import {
   FailedAttempts,
   type FailedDelivery,
@@ -140,6 +141,7 @@ export class Groups implements Feature {
   readonly #inheritance: Inheritance
   readonly #isErased: (offset: number) => boolean
   readonly #byName = new Map<string, Group>()
+  readonly #deadWatchers = new Map<string, Set<DeadWatcher>>()
   #extraBytes = 0
 
   /** @param pins  pins the messages that wait for a retry or are dead */
@@ -151,6 +153,16 @@ export class Groups implements Feature {
     this.#pins = pins
     this.#isErased = isErased
     this.#inheritance = inheritance
+  }
+
+  /** Watches the dead messages of any group with this name. @returns a function that ends this; call it once */
+  watchDead(name: string, watcher: DeadWatcher): () => void {
+    const watchers = this.#deadWatchers.get(name) ?? new Set()
+    this.#deadWatchers.set(name, watchers.add(watcher))
+    return () => {
+      watchers.delete(watcher)
+      if (watchers.size === 0) this.#deadWatchers.delete(name)
+    }
   }
 
   handleInheritance(): void {
@@ -217,7 +229,7 @@ export class Groups implements Feature {
     const [skipped, formerTopics] = [storedSkippedOf(fields), storedFormerTopicsOf(fields)]
     this.#extraBytes += extraBytesOfGroup(settings) - extraBytesOfGroup(this.#byName.get(name)?.settings)
     const places = { positions, periods: storedPeriodsOf(fields) ?? [], skipped, formerTopics }
-    this.#byName.set(name, { name, settings, history, isPaused, ...places, ...this.#noMessages() })
+    this.#byName.set(name, { name, settings, history, isPaused, ...places, ...this.#noMessages(name) })
   }
 
   /**
@@ -289,7 +301,7 @@ export class Groups implements Feature {
     if (known === undefined) {
       const positions = Array<number>(levels).fill(position)
       const places = { positions, periods: periods ?? [], skipped: skippedAfterMove([], 0, position), formerTopics: [] }
-      this.#byName.set(name, { name, settings, history, isPaused, ...places, ...this.#noMessages() })
+      this.#byName.set(name, { name, settings, history, isPaused, ...places, ...this.#noMessages(name) })
       return
     }
     const { filters, priorities } = known.settings
@@ -308,15 +320,23 @@ export class Groups implements Feature {
     if (levels !== known.positions.length) known.positions = Array<number>(levels).fill(Math.min(...known.positions))
   }
 
-  #noMessages(): Pick<Group, 'open' | 'waiting' | 'dead' | 'failed' | 'reasons' | 'cancelled'> {
+  #noMessages(name: string): Pick<Group, 'open' | 'waiting' | 'dead' | 'failed' | 'reasons' | 'cancelled'> {
+    const dead = new DeadMessages(this.#pins, (from, to) => this.#tellWatchers(name, from, to))
+    const onChange = (offset: number) => {
+      if (dead.has(offset)) this.#tellWatchers(name, offset, offset + 1)
+    }
     return {
       open: new ScatteredOffsets(),
-      failed: new FailedAttempts(this.errorMemory, this.#inheritance),
+      failed: new FailedAttempts(this.errorMemory, this.#inheritance, onChange),
       reasons: new WaitReasons(),
       cancelled: new CancelledRanges(),
       waiting: new PinningMap(this.#pins),
-      dead: new PinningMap(this.#pins),
+      dead,
     }
+  }
+
+  #tellWatchers(name: string, from: number, to: number): void {
+    for (const watcher of this.#deadWatchers.get(name) ?? []) watcher(from, to)
   }
 
   #forget(name: string): void {

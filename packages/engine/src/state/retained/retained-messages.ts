@@ -123,9 +123,12 @@ export class RetainedMessages implements Feature {
     for (const walk = this.walk(); walk.next();) yield walk.offset
   }
 
-  /** Every topic with its offset; see {@link walk}. */
-  *entries(): Generator<readonly [topic: string, offset: Offset]> {
-    for (const walk = this.walk(); walk.next();) yield [walk.topic, walk.offset]
+  /** Every topic with its offset; see {@link walk}. @param wantsMore  see {@link RetainedWalk.leaveUnless} */
+  *entries(wantsMore?: (prefix: string) => boolean): Generator<readonly [topic: string, offset: Offset]> {
+    for (const walk = this.walk(); walk.next();) {
+      yield [walk.topic, walk.offset]
+      if (wantsMore !== undefined) walk.leaveUnless(wantsMore)
+    }
   }
 
   /**

@@ -48,6 +48,12 @@ export class RetainedWalk {
     return false
   }
 
+  /** Skips the rest of each level above the current message that is not wanted. @param wants  gets `a/` or `a/b/` */
+  leaveUnless(wants: (prefix: string) => boolean): void {
+    for (let depth = 1; depth <= this.#depthHere && depth < this.#depth; depth++)
+      if (!wants(this.#prefix(depth))) this.#depth = depth
+  }
+
   #enter(level: RetainedLevel): void {
     if (this.#depth === this.#cursors.length) this.#cursors.push(new LevelCursor())
     level.begin(this.#cursors[this.#depth]!)

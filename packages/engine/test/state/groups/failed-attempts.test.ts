@@ -76,3 +76,17 @@ test('a withheld error keeps the kind that release 0.3.0 knows when its message 
   const [, numbers] = storedDeliveries([{ ...failure(1, 1), isWithheld: true, isRedriven: true }])
   expect(numbers.at(-1)).toBe(1)
 })
+
+test('a watcher learns when the error of a dead message is stored or forgotten, until it ends the watch', () => {
+  const state = stateOf({ kind: 'featureLevel', level: 3, release: '0.3.0' }, GROUP)
+  const apply = (record: ControlRecord) => state.replay(encodeControlBatch([record], 1, crc32))
+  const changes: number[] = []
+  const close = state.groups.watchDead('g', (from) => changes.push(from))
+  apply({ ...progress(failure(1, 1), failure(2, 1)), dead: [1, 8] } as ControlRecord)
+  expect(new Set(changes.splice(0))).toEqual(new Set([1]))
+  state.groups.get('g')!.failed.forget(() => true)
+  expect(changes.splice(0)).toEqual([1])
+  close()
+  apply({ ...progress(), done: [1, 2] } as ControlRecord)
+  expect(changes).toEqual([])
+})

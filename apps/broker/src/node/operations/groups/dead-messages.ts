@@ -1,6 +1,6 @@
 import type { DeadLetterInfo } from '@gomq/api'
 import { DEAD_LETTER_HEADERS, type DeadMessageView, maySeeMessage } from '@gomq/engine'
-import { type Offset, topicOf } from '@gomq/protocol'
+import { appendTimeMsOf, isExpired, type Offset, topicOf, ttlMsOf } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
@@ -11,6 +11,8 @@ const NO_LETTER = { topic: null, key: null, cause: null, attempts: null, diedAt:
 
 /** Reads the content of dead letters. */
 export class DeadLetters {
+  /** The first time at which one of the descriptions so far changes, because a message expires. */
+  expiresMs: number = Number.POSITIVE_INFINITY
   readonly #broker: Broker
   readonly #requester: Requester
   readonly #batches: StoredBatches
@@ -26,10 +28,10 @@ export class DeadLetters {
    * topic, which can happen if the group had other topics when the message died.
    */
   async describe({ offset, letterOffset, error, details }: DeadMessageView): Promise<DeadLetterInfo> {
-    const batch = await this.#batches.at(letterOffset)
+    const batch = await this.#batchAt(letterOffset)
     let letter = batch === undefined ? NO_LETTER : this.#letterOf(offset, letterOffset, batch)
     // The topic of the letter was deleted, or a policy removed it under an earlier release. The message is still kept.
-    const own = letter.topic === null ? await this.#batches.at(offset) : undefined
+    const own = letter.topic === null ? await this.#batchAt(offset) : undefined
     if (own !== undefined && !this.#broker.listing.isDeleted(topicOf(own), own))
       letter = this.#letterOf(offset, offset, own)
     // The message may be the dead letter of a denied one.
@@ -43,6 +45,12 @@ export class DeadLetters {
       letterOffset,
       ...(isShown ? { ...letter, cause: error ?? letter.cause, ...(details && { details }) } : NO_LETTER),
     }
+  }
+
+  async #batchAt(offset: Offset): Promise<Uint8Array | undefined> {
+    const batch = await this.#batches.at(offset)
+    if (batch !== undefined && isExpired(batch, this.expiresMs)) this.expiresMs = appendTimeMsOf(batch) + ttlMsOf(batch)
+    return batch
   }
 
   #letterOf(offset: Offset, letterOffset: Offset, batch: Uint8Array): Omit<DeadLetterInfo, 'offset' | 'letterOffset'> {
