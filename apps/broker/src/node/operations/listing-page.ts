@@ -72,25 +72,53 @@ export function sortedAbove<Entry>(
  *
  * @param names  yields undefined for each skipped name, so that the loop can also pause while names are skipped
  */
-export async function smallestAbove(
+export function smallestAbove(
   names: Iterable<string | undefined>,
   after: string | undefined,
   count: number,
   compare: NameOrder = byCodeUnit,
 ): Promise<string[]> {
-  const kept = new Set<string>()
-  let bound: string | undefined
-  let checked = 0
-  const work = new LongWork()
-  for (const name of names) {
-    if (++checked % NAMES_PER_STEP === 0 && work.isPauseDue) await work.pause()
-    if (name === undefined || (after !== undefined && compare(name, after) <= 0)) continue
-    if (bound !== undefined && compare(name, bound) >= 0) continue
-    kept.add(name)
-    if (kept.size < 2 * count) continue
-    bound = cut(kept, count, compare).at(-1)
+  return new SmallestNames(after, count, compare).among(names)
+}
+
+/** The search of {@link smallestAbove}, for a caller that asks first whether a name is worth its other checks. */
+export class SmallestNames {
+  readonly #after: string | undefined
+  readonly #count: number
+  readonly #compare: NameOrder
+  readonly #kept = new Set<string>()
+  #bound: string | undefined
+
+  constructor(after: string | undefined, count: number, compare: NameOrder = byCodeUnit) {
+    this.#after = after
+    this.#count = count
+    this.#compare = compare
   }
-  return cut(kept, count, compare)
+
+  /** Whether the name could change the result. Once this is false for a name, it stays false. */
+  wants(name: string): boolean {
+    if (this.#after !== undefined && this.#compare(name, this.#after) <= 0) return false
+    return (this.#bound === undefined || this.#compare(name, this.#bound) < 0) && !this.#kept.has(name)
+  }
+
+  async among(names: Iterable<string | undefined>): Promise<string[]> {
+    let checked = 0
+    const work = new LongWork()
+    for (const name of names) {
+      if (++checked % NAMES_PER_STEP === 0 && work.isPauseDue) await work.pause()
+      if (name === undefined || !this.wants(name)) continue
+      this.#kept.add(name)
+      if (this.#kept.size >= 2 * this.#count) this.#bound = this.#cut().at(-1)
+    }
+    return this.#cut()
+  }
+
+  /** Keeps only the smallest names, and returns them in order. */
+  #cut(): string[] {
+    const sorted = [...this.#kept].sort(this.#compare)
+    for (const name of sorted.slice(this.#count)) this.#kept.delete(name)
+    return sorted.slice(0, this.#count)
+  }
 }
 
 /** Yields the wanted names, and undefined for each other, as {@link smallestAbove} takes them. */
@@ -99,13 +127,6 @@ export function* onlyIf(
   isWanted: (name: string) => boolean,
 ): Generator<string | undefined> {
   for (const name of names) yield name !== undefined && isWanted(name) ? name : undefined
-}
-
-/** Leaves only the smallest names in the set, and returns them in order. */
-function cut(names: Set<string>, count: number, compare: NameOrder): string[] {
-  const sorted = [...names].sort(compare)
-  for (const name of sorted.slice(count)) names.delete(name)
-  return sorted.slice(0, count)
 }
 
 /** Compares by UTF-16 code units. */

@@ -3,7 +3,7 @@ import type { TopicInfo, TopicLevel } from '@gomq/api'
 import { DELAYED_PREFIX, isOfQueue, RESULTS_PREFIX } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
-import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
+import { answerPage, nameOf, onlyIf, SmallestNames, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import { type FoundNames, PagedNames } from '../paged-names.js'
 import type { Requester } from '../requester.js'
@@ -21,6 +21,18 @@ const LEARNING_MS_MAX = 1000
  * is both has its two entries next to each other.
  */
 const [IS_TOPIC, HAS_LEVELS] = ['\0', '\u0001']
+
+/** Number of unwanted topics that are passed over in one step. */
+const SKIPPED_AT_ONCE = 64
+
+type TopicTest = (topic: string) => boolean
+
+/** The topics that a list still needs. It is asked before all other checks, so it should be quick. */
+interface TopicSearch {
+  readonly wants: TopicTest
+  /** Whether it may want a topic with this prefix, which ends with a slash. */
+  readonly wantsBelow?: (prefix: string) => boolean
+}
 
 /** An order of names, as keys that are sorted by code units. */
 interface NameOrder {
@@ -65,17 +77,16 @@ export function topicListHandlers(
     listTopicLevels: ({ under = '', prefix = '', numbers, live, after, limit }, { requester, hold }) =>
       answerPage(limit, hold, nameOf, async (countMax) => {
         const census = numbers ? await censuses.recent() : undefined
-        const { names } = await findTopics(broker, census)
-        const liveTopics = live ? new LiveTopicView(broker, requester) : undefined
         const order = live ? NATURAL_ORDER : PLAIN_ORDER
-        const marked = markedLevels(
-          [onlyIf(names, visibleTo(requester)), liveTopics?.names() ?? []],
-          under,
-          prefix,
-          order,
-        )
         const above = after === undefined ? undefined : order.keyOf(after) + HAS_LEVELS
-        const found = await smallestAbove(marked, above, 2 * countMax)
+        const smallest = new SmallestNames(above, 2 * countMax)
+        const search = levelSearch(smallest, under, prefix, order)
+        const { names } = await findTopics(broker, census, search)
+        const liveTopics = live ? new LiveTopicView(broker, requester) : undefined
+        const topics = [onlyIf(names, visibleTo(requester)), onlyIf(liveTopics?.names() ?? [], search.wants)]
+        const found = await smallest.among(
+          Iterator.concat(...topics).map((topic) => (topic === undefined ? topic : markedLevel(topic, under, order))),
+        )
         const levels = new Map<string, TopicLevel>()
         for (const each of found) {
           const name = order.nameOf(each.slice(0, -1))
@@ -93,12 +104,16 @@ export function topicListHandlers(
 
 const cursorOfTopic = ({ topic }: Pick<TopicInfo, 'topic'>): string => topic
 
-function visibleTo(requester: Requester): (topic: string) => boolean {
+function visibleTo(requester: Requester): TopicTest {
   const { isAdministrator } = requester
   return (topic) => isAdministrator || requester.maySee(topic)
 }
 
-async function findTopics(broker: Broker, census?: Census): Promise<FoundNames> {
+async function findTopics(
+  broker: Broker,
+  census?: Census,
+  search: TopicSearch = { wants: () => true },
+): Promise<FoundNames> {
   const endMs = performance.now() + LEARNING_MS_MAX
   const work = new LongWork()
   await broker.learnTopics(
@@ -107,17 +122,28 @@ async function findTopics(broker: Broker, census?: Census): Promise<FoundNames> 
       if (work.isPauseDue) await work.pause()
     },
   )
-  return { names: topicNames(broker, census), isComplete: performance.now() <= endMs }
+  return { names: topicNames(broker, census, search), isComplete: performance.now() <= endMs }
 }
 
-function* topicNames(broker: Broker, census: Census | undefined): Generator<string | undefined> {
+function* topicNames(
+  broker: Broker,
+  census: Census | undefined,
+  { wants, wantsBelow }: TopicSearch,
+): Generator<string | undefined> {
   const { listing } = broker
   // A topic whose messages count in the sums must be listed, even if they are delayed or only a group keeps them.
-  for (const [topic, { messages }] of census?.topics ?? [])
-    yield messages > 0 && !isInternal(publishedTopicOf(topic)) ? publishedTopicOf(topic) : undefined
-  for (const [topic] of listing.retained()) yield topic
+  for (const [stored, { messages }] of census?.topics ?? []) {
+    const topic = publishedTopicOf(stored)
+    yield messages > 0 && wants(topic) && !isInternal(topic) ? topic : undefined
+  }
+  for (const [topic] of listing.retained(wantsBelow)) yield wants(topic) ? topic : undefined
   const isGone = new Map<string, boolean>()
+  let skipped = 0
   for (const topic of broker.knownTopics()) {
+    if (!wants(topic)) {
+      if (++skipped % SKIPPED_AT_ONCE === 0) yield undefined
+      continue
+    }
     // The index keeps the name of a topic until its segments are removed, even if the topic was deleted.
     const before = listing.ownFloorOf(topic)
     if (before > 0 && !isGone.has(topic)) isGone.set(topic, !broker.knowsTopicFrom(topic, before))
@@ -131,22 +157,24 @@ function isInternal(topic: string): boolean {
   return topic.startsWith(RESULTS_PREFIX) || isOfQueue(topic)
 }
 
-function* markedLevels(
-  sources: readonly Iterable<string | undefined>[],
-  under: string,
-  prefix: string,
-  { keyOf }: NameOrder,
-): Generator<string | undefined> {
+/** Wants the topics that could add a level to the page. */
+function levelSearch(smallest: SmallestNames, under: string, prefix: string, order: NameOrder): TopicSearch {
   const start = under + prefix
-  for (const topics of sources)
-    for (const topic of topics) {
-      if (topic?.startsWith(start) !== true) {
-        yield undefined
-        continue
-      }
-      const end = topic.indexOf('/', under.length)
-      yield end < 0 ? keyOf(topic.slice(under.length)) + IS_TOPIC : keyOf(topic.slice(under.length, end)) + HAS_LEVELS
-    }
+  /** The last level that had nothing to add, up to its slash. Neighbouring topics often share it. */
+  let passed: string | undefined
+  const wants = (topic: string) => {
+    if (!topic.startsWith(start) || (passed !== undefined && topic.startsWith(passed))) return false
+    if (smallest.wants(markedLevel(topic, under, order))) return true
+    const end = topic.indexOf('/', under.length)
+    if (end >= 0) passed = topic.slice(0, end + 1)
+    return false
+  }
+  return { wants, wantsBelow: (above) => start.startsWith(above) || wants(above) }
+}
+
+function markedLevel(topic: string, under: string, { keyOf }: NameOrder): string {
+  const end = topic.indexOf('/', under.length)
+  return end < 0 ? keyOf(topic.slice(under.length)) + IS_TOPIC : keyOf(topic.slice(under.length, end)) + HAS_LEVELS
 }
 
 function* keysOf(names: Iterable<string | undefined>): Generator<string | undefined> {
