@@ -13,6 +13,9 @@ export type JobChooser = (key: number, kind: JobAttributes) => boolean
 /** Whether any job with a time in this closed range may be wanted. */
 export type TimeChooser = (earliestMs: number, latestMs: number) => boolean
 
+/** The times of those of some jobs that have one. */
+type TimesOf = (keys: readonly number[]) => [key: number, timeMs: number][]
+
 interface Chunk {
   readonly keys: number[]
   readonly kinds: JobAttributes[]
@@ -39,7 +42,7 @@ export class SortedJobs {
   readonly #earliestMsOf: (key: number) => number
   #count = 0
 
-  /** @param earliestMsOf  gives the bound of {@link add} again, when a chunk is split */
+  /** @param earliestMsOf  gives the bound of {@link add} again, for a job in the list */
   constructor(earliestMsOf: (key: number) => number = () => 0) {
     this.#earliestMsOf = earliestMsOf
   }
@@ -162,17 +165,29 @@ export class SortedJobs {
    * The key of the job with the earliest time. It mostly reads one chunk. If {@link EARLIEST_CHUNKS_MAX} are too few,
    * it returns the earliest job of those, and the next call reads other chunks.
    */
-  earliest(timesOf: (keys: readonly number[]) => [key: number, timeMs: number][]): number | undefined {
+  earliest(timesOf: TimesOf): number | undefined {
     let [found, foundMs] = [undefined as number | undefined, Number.POSITIVE_INFINITY]
     for (const chunk of this.#chunks.toSorted((a, b) => a.earliestMs - b.earliestMs).slice(0, EARLIEST_CHUNKS_MAX)) {
       if (foundMs <= chunk.earliestMs) break
+      const times = this.#firstTimesIn(chunk, timesOf)
       chunk.earliestMs = Number.MAX_SAFE_INTEGER
-      for (const [key, timeMs] of timesOf(chunk.keys)) {
+      for (const [key, timeMs] of times) {
         chunk.earliestMs = Math.min(chunk.earliestMs, timeMs)
         if (timeMs < foundMs) [found, foundMs] = [key, timeMs]
       }
     }
     return found
+  }
+
+  /** The times of some jobs of a chunk, with the earliest. Usually that is the job with the lowest bound. */
+  #firstTimesIn({ keys, earliestMs }: Chunk, timesOf: TimesOf): ReturnType<TimesOf> {
+    let [lowest, lowestMs] = [keys[0]!, Number.POSITIVE_INFINITY]
+    for (let at = 0; at < keys.length && lowestMs > earliestMs; at++) {
+      const boundMs = this.#earliestMsOf(keys[at]!)
+      if (boundMs < lowestMs) [lowest, lowestMs] = [keys[at]!, boundMs]
+    }
+    const times = timesOf([lowest])
+    return times.some(([, timeMs]) => timeMs <= lowestMs) ? times : timesOf(keys)
   }
 
   /** The number of jobs whose kinds are wanted. */

@@ -10,6 +10,8 @@ import { type MeasuredWaits, measureWaits } from './waits/wait-json.js'
 const STEPS_MAX = 500_000
 /** Batches checked for each position even after {@link STEPS_MAX}. Usually enough to find the oldest message. */
 const STEPS_MIN = 1_000
+/** After so many open jobs in one answer, further queues get small samples. One queue uses at most half. */
+const JOBS_EXAMINED = 1_000
 /** Ranges of a subscription's unacknowledged offsets in which its oldest message is searched. */
 const RANGES_MAX = 100
 
@@ -31,6 +33,7 @@ export class LagCounter {
   readonly #broker: Broker
   readonly #work = new LongWork()
   #stepsLeft = STEPS_MAX
+  #jobsLeft = JOBS_EXAMINED
 
   constructor(broker: Broker) {
     this.#broker = broker
@@ -54,7 +57,10 @@ export class LagCounter {
   /** See {@link measureWaits}. */
   async waitsOf(group: string): Promise<MeasuredWaits | undefined> {
     if (this.#work.isPauseDue) await this.#work.pause()
-    return measureWaits(this.#broker, group)
+    const measured = measureWaits(this.#broker, group, this.#jobsLeft)
+    const open = measured?.waits.reduce((sum, { count }) => sum + count, 0) ?? 0
+    this.#jobsLeft -= Math.min(open, JOBS_EXAMINED / 2)
+    return measured
   }
 
   /** Finds only the age of the oldest waiting message, which takes less work. */

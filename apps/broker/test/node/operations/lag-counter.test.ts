@@ -59,3 +59,14 @@ test('each reader may use some steps, also after others have used up all', async
   expect(allowed[0]).toBeGreaterThan(100_000)
   expect(allowed.slice(1)).toEqual([1000, 1000])
 })
+
+test('the first queues of an answer get large samples, and one long queue does not use them up', async () => {
+  const wanted: number[] = []
+  const ofQueue = (group: string, _: number, jobs: number) => {
+    wanted.push(jobs)
+    return [{ reason: 'busy', since: NOW_MS, count: Number(group.split('/')[1]) }]
+  }
+  const counter = new LagCounter({ nowMs: () => NOW_MS, listing: { waits: { ofQueue } } } as unknown as Broker)
+  for (const jobs of [9000, 100, 400, 1]) await counter.waitsOf(`$queues/${jobs}`)
+  expect(wanted).toEqual([1000, 500, 400, 0])
+})

@@ -1,4 +1,4 @@
-import { firstFrom, pairsOf } from '../../collections/flat-ranges.js'
+import { firstFrom } from '../../collections/flat-ranges.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { Member } from '../members/member.js'
 
@@ -25,8 +25,12 @@ export class MessageBlockers {
 
   #note<Value>(found: Map<number, Value>, ranges: readonly number[], value: Value): void {
     const offsets = this.#offsets
-    for (const [from, to] of pairsOf(ranges))
-      for (let at = firstFrom(offsets, from); at < offsets.length && offsets[at]! < to; at++)
-        found.set(offsets[at]!, value)
+    // The line of a key may have a range for each message. Each step skips ahead in one of the two lists.
+    for (let at = 0; at < offsets.length;) {
+      const bound = firstFrom(ranges, offsets[at]! + 1)
+      if (bound === ranges.length) return
+      if (bound % 2 === 1) found.set(offsets[at++]!, value)
+      else at = firstFrom(offsets, ranges[bound]!)
+    }
   }
 }

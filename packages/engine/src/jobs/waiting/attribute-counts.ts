@@ -2,7 +2,7 @@ import type { JobTraits } from '@gomq/protocol'
 import { JOB_SAMPLE_MAX } from '../../limits.js'
 import type { JobAttributes } from '../../state/jobs/job.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
-import type { CountedWait } from './wait-counts.js'
+import { type CountedWait, causeOf } from './wait-counts.js'
 
 /** With fewer hits, the sample says little about a kind. */
 const RARE_HITS = 4
@@ -22,6 +22,7 @@ export class AttributeCounts {
   readonly #jobs: Jobs
   /** Whether the sample has each name of a kind. */
   #hasAllNames = true
+  #hasAllKinds = true
 
   constructor(counts: ReadonlyMap<JobAttributes, { readonly count: number }>, jobs: Jobs) {
     this.#counts = counts
@@ -31,8 +32,9 @@ export class AttributeCounts {
   /**
    * The kinds of which more jobs must join the sample: those that it has hardly hit, and some of the others.
    * @param sample  keys, each with the number of jobs that it stands for
+   * @param size  the size that the sample was meant to have
    */
-  rareIn(sample: ReadonlyMap<number, number>): JobAttributes[] {
+  rareIn(sample: ReadonlyMap<number, number>, size: number): JobAttributes[] {
     const sampled = new Map<JobAttributes, number>()
     for (const [key, count] of sample) {
       const kind = this.#jobs.kindAt(key)
@@ -44,12 +46,19 @@ export class AttributeCounts {
       if (sampled.has(kind)) continue
       const name = this.#traitsOf(kind).kind
       const chosen = names.has(name) ? others : named
-      if (chosen.length < JOB_SAMPLE_MAX / 2) {
+      if (chosen.length < (chosen === named ? JOB_SAMPLE_MAX : size) / 2) {
         chosen.push(kind)
         names.add(name)
       } else if (chosen === named) this.#hasAllNames = false
     }
+    this.#hasAllKinds = sampled.size + named.length + others.length === this.#counts.size
     return [...[...sampled].flatMap(([kind, hits]) => (hits < RARE_HITS ? [kind] : [])), ...named, ...others]
+  }
+
+  /** Whether the sample has each kind, and these waits of it differ only from kind to kind. */
+  explain(waits: readonly CountedWait[]): boolean {
+    const byKind = Map.groupBy(waits, ({ key }) => this.#jobs.kindAt(key))
+    return this.#hasAllKinds && byKind.values().every((own) => new Set(own.map(causeOf)).size === 1)
   }
 
   /** Gives the waits of the sample their counts. A tenant or a kind gets only jobs that have its name. */

@@ -10,14 +10,14 @@ import {
 } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
-import { JOB_ATTRIBUTES_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'
+import { JOB_ATTRIBUTES_COUNTED_MAX, JOB_SAMPLE_MAX, JOB_SAMPLE_MIN } from '../../limits.js'
 import { isOpen } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { recentFailuresOf } from '../operating/job-errors.js'
 import type { SortedJobs } from '../sorted-jobs.js'
 import { AttributeCounts } from './attribute-counts.js'
 import { JobReasons } from './job-reasons.js'
-import { type CountedWait, countWaits } from './wait-counts.js'
+import { type CountedWait, causeOf, countWaits } from './wait-counts.js'
 
 const OPEN_STATES = JOB_STATES.filter((state) => !isJobEnd(state))
 
@@ -29,6 +29,20 @@ const HOLDERS_MAX = 3
 
 /** Number of tenants, kinds and priorities outside of planned holds whose oldest job is in each sample. */
 const FREE_KINDS_SAMPLED = 10
+
+/** Factor by which a sample grows if its jobs wait for different reasons. */
+const SAMPLE_GROWTH = 6
+
+type JobList = Omit<SortedJobs, 'add' | 'delete' | 'retime'>
+
+/** The waits of all jobs in a list. */
+interface Estimate {
+  readonly waits: readonly CountedWait[]
+  /** Number of jobs that were examined. */
+  readonly keys: number
+  /** Whether the jobs that were not examined may wait for several reasons. */
+  readonly isMixed: boolean
+}
 
 /** Tells why the jobs of queues wait. It checks no permissions, and waits for no commit. */
 export class QueueWaitReasons {
@@ -51,10 +65,15 @@ export class QueueWaitReasons {
     return new Map(waits.map(([key, wait]) => [jobs.idOf(key)!, wait]))
   }
 
-  /** The entries of {@link countWaits}. Due jobs come first, then the longest wait. */
-  ofQueue(group: string, nowMs: number): QueueWait[] {
+  /**
+   * The entries of {@link countWaits}. Due jobs come first, then the longest wait.
+   * @param jobsWanted  how many jobs of a state to examine even if they wait alike, within the limits of a sample
+   */
+  ofQueue(group: string, nowMs: number, jobsWanted: number = JOB_SAMPLE_MAX): QueueWait[] {
     const { jobs } = this.#context
-    const counted = OPEN_STATES.map((state) => this.#ofState(group, state, nowMs))
+    const counted = OPEN_STATES.flatMap(
+      (state) => this.#ofState(group, state, nowMs, Math.max(JOB_SAMPLE_MIN, jobsWanted)) ?? [],
+    )
     const checkedAt = counted.reduce((sum, { keys }) => sum + keys, 0)
     const isExact = checkedAt >= (jobs.stored.ofGroup(group)?.open.size ?? 0)
     return countWaits(counted.flatMap(({ waits }) => waits))
@@ -69,36 +88,58 @@ export class QueueWaitReasons {
     return last && { error: last.error }
   }
 
-  /** The waits of a sample, and its number of keys. */
-  #ofState(group: string, state: JobState, nowMs: number): { waits: CountedWait[]; keys: number } {
-    const { stored, states } = this.#context.jobs
-    const list = states.listOf(group, state)
-    const sample = new Map(list?.sample(JOB_SAMPLE_MAX))
-    const waitsOfSample = () => this.#withPlans(group, [...sample.keys()], nowMs)
-    const scaled = () => waitsOfSample().map(([key, wait]) => ({ ...wait, key, count: sample.get(key)! }))
-    if (list === undefined || sample.size === list.count || state === 'blocked' || state === 'delayed')
-      return { waits: scaled(), keys: sample.size }
+  /** Takes a larger sample while the last one is mixed. Undefined: no job has this state. */
+  #ofState(group: string, state: JobState, nowMs: number, size: number): Estimate | undefined {
+    const list = this.#context.jobs.states.listOf(group, state)
+    if (list === undefined || list.count === 0) return undefined
+    const estimate = this.#estimate(group, state, list, nowMs, Math.min(size, JOB_SAMPLE_MAX))
+    return estimate.isMixed && size < JOB_SAMPLE_MAX
+      ? this.#ofState(group, state, nowMs, SAMPLE_GROWTH * size)
+      : estimate
+  }
 
+  #estimate(group: string, state: JobState, list: JobList, nowMs: number, size: number): Estimate {
+    const { stored } = this.#context.jobs
+    const sample = new Map(list.sample(size))
+    const scaled = () =>
+      this.#withPlans(group, [...sample.keys()], nowMs).map(([key, wait]) => ({
+        key,
+        count: sample.get(key)!,
+        ...wait,
+      }))
+    if (sample.size === list.count) return { waits: scaled(), keys: sample.size, isMixed: false }
+
+    // The sample has all jobs up to this one.
+    const headEnd = [...sample.keys()][(size >> 1) - 1]!
+    const mayBeDue = state !== 'blocked' && state !== 'delayed'
     // Alerts need the job that was due first.
-    const first = list.earliest((keys) =>
-      this.ofKeys(group, keys, nowMs).map(([key, wait]) => [key, wait.reason === 'retry' ? wait.until! : wait.since]),
-    )
-    for (const key of [first, ...this.#oldestUnplanned(group, list, nowMs)]) {
+    const first = state === 'blocked' ? undefined : this.#firstDue(group, list, nowMs)
+    for (const key of [first, ...(mayBeDue ? this.#oldestUnplanned(group, list, nowMs) : [])]) {
       if (key === undefined || sample.has(key)) continue
-      const [shared, count] = [...sample].find(([, each]) => each > 1)!
-      sample.set(shared, count - 1).set(key, 1)
+      const shared = sample.entries().find(([, each]) => each > 1)
+      if (shared !== undefined) sample.set(shared[0], shared[1] - 1).set(key, 1)
     }
-    if (list.kinds.size > JOB_ATTRIBUTES_COUNTED_MAX) return { waits: scaled(), keys: sample.size }
-    const kinds = new AttributeCounts(list.kinds, stored)
-    const rare = kinds.rareIn(sample)
+    const isCounted = mayBeDue && list.kinds.size <= JOB_ATTRIBUTES_COUNTED_MAX
+    const kinds = isCounted ? new AttributeCounts(list.kinds, stored) : undefined
+    const rare = kinds?.rareIn(sample, size) ?? []
     // The first job of a kind tells its longest wait. Workers may have that one, so the last stands for the others.
     for (const key of list.endsOf(rare, 'last')) sample.set(key, Math.max(2, sample.get(key) ?? 0))
     for (const key of list.endsOf(rare, 'first')) sample.set(key, sample.get(key) ?? 1)
-    return { waits: kinds.weigh(scaled()), keys: sample.size }
+    const waits = scaled()
+    // A single job that a worker has fetched says nothing about the next ones.
+    const later = waits.filter(({ key, count, worker }) => key === headEnd || (key > headEnd && (count > 1 || !worker)))
+    const isMixed = !kinds?.explain(later) && new Set(later.map(causeOf)).size > 1
+    return { waits: kinds?.weigh(waits) ?? waits, keys: sample.size, isMixed }
+  }
+
+  #firstDue(group: string, list: JobList, nowMs: number): number | undefined {
+    const dueMsOf = ({ reason, until, since }: JobWaitFacts) =>
+      reason === 'retry' || reason === 'delay' ? until! : since
+    return list.earliest((keys) => this.ofKeys(group, keys, nowMs).map(([key, wait]) => [key, dueMsOf(wait)]))
   }
 
   /** The jobs with which a small backlog may begin that a sample would miss among many planned waits. */
-  #oldestUnplanned(name: string, list: Omit<SortedJobs, 'add' | 'delete' | 'retime'>, nowMs: number): number[] {
+  #oldestUnplanned(name: string, list: JobList, nowMs: number): number[] {
     const group = this.#groups.of(name)
     const planned = group.plannedHolds(nowMs)
     const { kinds } = this.#context.jobs.stored

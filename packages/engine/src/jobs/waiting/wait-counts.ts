@@ -1,4 +1,4 @@
-import type { JobWaitFacts, QueueWait } from '@gomq/protocol'
+import { JOB_WAIT_REASONS, type JobWaitFacts, type QueueWait } from '@gomq/protocol'
 
 /** Number of tenants or kinds that are named for one reason, if there are more. */
 const NAMED_MAX = 5
@@ -24,12 +24,14 @@ export function countWaits(waits: readonly CountedWait[]): CountedWait[] {
   })
 }
 
-function causeOf(wait: JobWaitFacts): string {
+/** A number that is equal for waits that share an entry, or differ only in their tenant or kind. */
+export function causeOf(wait: JobWaitFacts): number {
   const { reason, tenant, kind, postponements, isIsolating, rate, isPlanned, heldBy } = wait
   // A key or a name always has a holder, even if the job does not know it. Other holders have failed or are cancelled.
   const isHeldByEnded = heldBy !== undefined && reason !== 'key' && reason !== 'name'
   const isSpecial = (tenant ?? kind ?? postponements ?? isIsolating) !== undefined
-  return `${reason} ${isSpecial} ${rate !== undefined} ${isPlanned} ${isHeldByEnded}`
+  const flags = [isSpecial, rate !== undefined, isPlanned === true, isHeldByEnded]
+  return flags.reduce((cause, flag) => 2 * cause + Number(flag), JOB_WAIT_REASONS.indexOf(reason))
 }
 
 function sumOf(waits: readonly CountedWait[]): CountedWait {
@@ -40,8 +42,6 @@ function sumOf(waits: readonly CountedWait[]): CountedWait {
   return { ...oldest, count: waits.reduce((sum, { count }) => sum + count, 0) }
 }
 
-function splitBy(waits: readonly CountedWait[], nameOf: (wait: CountedWait) => string | undefined): CountedWait[][] {
-  const parts = new Map<string | undefined, CountedWait[]>()
-  for (const wait of waits) if (!parts.get(nameOf(wait))?.push(wait)) parts.set(nameOf(wait), [wait])
-  return [...parts.values()]
+function splitBy(waits: readonly CountedWait[], nameOf: (wait: CountedWait) => unknown): CountedWait[][] {
+  return [...Map.groupBy(waits, nameOf).values()]
 }

@@ -1,12 +1,21 @@
-import { GomqError, isUnplannedWait, NO_ROOM_FOR_JOBS, tenantLevelOf } from '@gomq/protocol'
+import { GomqError, isDueWait, isUnplannedWait, NO_ROOM_FOR_JOBS, type QueueWait, tenantLevelOf } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Window } from '../../../src/groups/window.js'
 import { JobReasons } from '../../../src/jobs/waiting/job-reasons.js'
-import { JOB_SAMPLE_MAX } from '../../../src/limits.js'
+import { JOB_SAMPLE_MAX, JOB_SAMPLE_MIN } from '../../../src/limits.js'
 import { idOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
-const waitsOf = ({ engine, nowMs }: QueueBench) => engine.listing.waits.ofQueue(QUEUE, nowMs)
+/** Also checks that a sample which begins small finds the same reasons, and the same longest waits of due jobs. */
+function waitsOf(bench: QueueBench): QueueWait[] {
+  const waits = bench.engine.listing.waits.ofQueue(QUEUE, bench.nowMs)
+  const reasonsIn = (some: QueueWait[]) => new Set(some.map(({ reason }) => reason))
+  expect(reasonsIn(briefWaitsOf(bench))).toEqual(reasonsIn(waits))
+  for (const isWanted of [isDueWait, isUnplannedWait])
+    expect(briefWaitsOf(bench).find(isWanted)?.since).toBe(waits.find(isWanted)?.since)
+  return waits
+}
+const briefWaitsOf = ({ engine, nowMs }: QueueBench) => engine.listing.waits.ofQueue(QUEUE, nowMs, 0)
 const reasonOf = ({ engine, nowMs }: QueueBench, number: number) =>
   engine.listing.waits.ofJobs(QUEUE, [idOf(number)], nowMs).get(idOf(number))?.reason
 
@@ -138,12 +147,16 @@ test('a long queue is sampled, and all its jobs count', () => {
     expect(waitsOf(bench)).toMatchObject([{ count: first + 99, since, job: idOf(1), isExact: first < JOB_SAMPLE_MAX }])
     bench.pass(10)
   }
-  const looks = vi.spyOn(JobReasons.prototype, 'of')
-  onTestFinished(() => looks.mockRestore())
-  waitsOf(bench)
-  // The sample, and the chunk that has the oldest job.
-  expect(looks).toHaveBeenCalledTimes(JOB_SAMPLE_MAX + 256)
+  // The sample, and the oldest job.
+  expect(examined(() => bench.engine.listing.waits.ofQueue(QUEUE, bench.nowMs))).toBe(JOB_SAMPLE_MAX + 1)
 })
+
+/** The number of jobs whose reason is worked out. */
+function examined(work: () => unknown): number {
+  using looks = vi.spyOn(JobReasons.prototype, 'of')
+  work()
+  return looks.mock.calls.length
+}
 
 /** Adds the jobs 1 to 2,000. */
 function addMany(bench: QueueBench, jobOf: (number: number) => ReturnType<typeof queueJob>): void {
@@ -338,4 +351,77 @@ test.for([
   bench.add(...[1, 2].map((number) => queueJob(number, {}, { tenant: 't' })))
   bench.pass(1_000)
   expect(waitsOf(bench).find(({ job }) => job === idOf(2))!.isPlanned === true).toBe(isPlanned)
+})
+
+const SHAPES: Record<string, (bench: QueueBench) => void> = {
+  plain: (bench) => addMany(bench, queueJob),
+  delayed: (bench) => addMany(bench, (number) => queueJob(number, { delay: 60_000 + number })),
+  retrying(bench) {
+    bench.work(1, { settings: {}, messages: 2000 }, QUEUE)
+    addMany(bench, queueJob)
+    bench.settle(1, bench.takeHanded(1), 'retry', { reason: 'down', delayMs: 600_000 })
+  },
+  'behind keys'(bench) {
+    bench.work(1, { settings: {}, messages: 10 }, QUEUE)
+    addMany(bench, (number) => queueJob(number, { keys: [`k${number % 3}`] }))
+  },
+  'of a kind without a worker'(bench) {
+    bench.work(1, { settings: {}, kinds: ['a'], messages: 1 }, QUEUE)
+    addMany(bench, (number) => queueJob(number, {}, { kind: number % 7 === 0 ? 'b' : 'a' }))
+  },
+  'of limited tenants'(bench) {
+    bench.work(1, { settings: { tenants: BY_TENANT } }, QUEUE)
+    addMany(bench, (number) => queueJob(number, {}, { tenant: number % 10 === 0 ? 'small' : 'large' }))
+  },
+  'whose oldest has left'(bench) {
+    for (let number = 1; number <= 600; number++) {
+      bench.add(queueJob(number))
+      bench.pass(1)
+    }
+    bench.cancel(1)
+  },
+}
+
+const countsIn = (waits: QueueWait[]) =>
+  Object.fromEntries(waits.map(({ reason, tenant, kind, count }) => [`${reason} ${tenant ?? kind}`, count]))
+
+test.for(Object.keys(SHAPES))('a small sample is enough for jobs that wait alike: %s', (shape) => {
+  const bench = new QueueBench()
+  SHAPES[shape]!(bench)
+  expect(examined(() => briefWaitsOf(bench))).toBeLessThan(2 * JOB_SAMPLE_MIN)
+  expect(countsIn(briefWaitsOf(bench))).toEqual(countsIn(waitsOf(bench)))
+  expect(briefWaitsOf(bench)[0]!.isExact).toBe(false)
+})
+
+test.for([
+  { due: 'the first 40', isDue: (index: number) => index < 40, most: 200 },
+  { due: 'every fifth', isDue: (index: number) => index % 5 === 0, most: 700 },
+  { due: 'three', isDue: (index: number) => index % 100 === 99, most: 700 },
+])('a small sample grows if jobs wait for different reasons: $due retries are due', ({ isDue, most }) => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, messages: 300 }, QUEUE)
+  for (const base of [1, 101, 201]) bench.add(...Array.from({ length: 100 }, (_, i) => queueJob(base + i)))
+  const handed = bench.takeHanded(1)
+  for (const [delayMs, some] of Map.groupBy(handed, (_, index) => (isDue(index) ? 1_000 : 600_000)))
+    bench.settle(1, some, 'retry', { reason: 'down', delayMs })
+  bench.leave(1)
+  bench.pass(2_000)
+  expect(countsIn(briefWaitsOf(bench))).toEqual(countsIn(waitsOf(bench)))
+  expect(examined(() => briefWaitsOf(bench))).toBeLessThan(most)
+})
+
+test('a small sample grows if it lacks some tenants, and the others wait for different reasons', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: { tenants: BY_TENANT }, messages: 100 }, QUEUE)
+  for (const base of [0, 100, 200, 300])
+    bench.add(...Array.from({ length: 100 }, (_, i) => queueJob(base + i + 1, {}, { tenant: `t${(base + i) % 300}` })))
+  expect(briefWaitsOf(bench)).toEqual(waitsOf(bench))
+})
+
+test('a sample has the one delayed job that a full disk holds up', () => {
+  const bench = new QueueBench()
+  addMany(bench, (number) => queueJob(number, { delay: number === 1_777 ? 1_000 : 600_000 }))
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.pass(5_000)
+  expect(waitsOf(bench)).toMatchObject([{ reason: 'disk', count: 1, job: idOf(1_777) }, { count: 1_999 }])
 })

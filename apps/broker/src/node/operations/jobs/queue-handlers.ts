@@ -38,6 +38,7 @@ import { commandAnswer } from '../command-answer.js'
 import { givenBy } from '../given-by.js'
 import { groupOf, visibleGroupNames } from '../groups/group-lookup.js'
 import type { Caller, Handlers } from '../handler.js'
+import { LagCounter } from '../lag-counter.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import { contentOf, MSGPACK_HEADERS } from '../messages/publish-request.js'
@@ -46,7 +47,7 @@ import { TextPattern } from '../messages/text-pattern.js'
 import { jobConsequences, withEffect } from '../plans/effect.js'
 import type { Requester } from '../requester.js'
 import { storedChange } from '../stored-change.js'
-import { measureWaits, startableJobs, waitsJson, withWaits } from '../waits/wait-json.js'
+import { startableJobs, waitsJson, withWaits } from '../waits/wait-json.js'
 import { addressOf, groupNamedBy } from './job-address.js'
 import { wholeJobJson, withShortValues } from './job-json.js'
 
@@ -115,12 +116,12 @@ export function queueHandlers(
           queues.push(...(await Promise.all(some.map((name) => queueJson(broker, requester, name)))))
         }
         const items: QueueInfo[] = []
+        const lags = new LagCounter(broker)
         for (const queue of queues) {
-          if (work.isPauseDue) await work.pause()
           if (queue)
             items.push({
               ...queue,
-              waits: waitsJson(requester, queue.group, measureWaits(broker, queue.group)!),
+              waits: waitsJson(requester, queue.group, (await lags.waitsOf(queue.group))!),
               ...(recent && { recent: histories?.recentOf(queue.group, broker.nowMs()) }),
             })
         }

@@ -22,11 +22,11 @@ export interface MeasuredWaits {
   readonly logFault?: string | undefined
 }
 
-/** Undefined: the group is no queue. */
-export function measureWaits(broker: Broker, group: string): MeasuredWaits | undefined {
+/** Undefined: the group is no queue. @param jobsWanted  see `QueueWaitReasons.ofQueue` */
+export function measureWaits(broker: Broker, group: string, jobsWanted?: number): MeasuredWaits | undefined {
   if (!isOfQueue(group)) return undefined
   const nowMs = broker.nowMs()
-  const waits = broker.listing.waits.ofQueue(group, nowMs)
+  const waits = broker.listing.waits.ofQueue(group, nowMs, jobsWanted)
   const secOf = (wait: QueueWait | undefined) => Math.max(0, Math.floor((nowMs - (wait?.since ?? nowMs)) / 1000))
   return {
     waits,
