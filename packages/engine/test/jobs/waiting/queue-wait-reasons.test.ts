@@ -9,10 +9,11 @@ import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 /** Also checks that a sample which begins small finds the same reasons, and the same longest waits of due jobs. */
 function waitsOf(bench: QueueBench): QueueWait[] {
   const waits = bench.engine.listing.waits.ofQueue(QUEUE, bench.nowMs)
+  const brief = briefWaitsOf(bench)
   const reasonsIn = (some: QueueWait[]) => new Set(some.map(({ reason }) => reason))
-  expect(reasonsIn(briefWaitsOf(bench))).toEqual(reasonsIn(waits))
+  expect(reasonsIn(brief)).toEqual(reasonsIn(waits))
   for (const isWanted of [isDueWait, isUnplannedWait])
-    expect(briefWaitsOf(bench).find(isWanted)?.since).toBe(waits.find(isWanted)?.since)
+    expect(brief.find(isWanted)?.since).toBe(waits.find(isWanted)?.since)
   return waits
 }
 const briefWaitsOf = ({ engine, nowMs }: QueueBench) => engine.listing.waits.ofQueue(QUEUE, nowMs, 0)

@@ -112,7 +112,7 @@ test('each user has the counts that its current permissions allow', async () => 
   const as = (name: string) => new Requester(authorizer, authorizer.identify(name, null))
   expect(await counts(as('root'))).toEqual({ down: 2, secret: 1 })
   expect(await counts(as('ann'))).toEqual({ down: 2, '': 1 })
-  await broker.call('setUser', { name: 'ann', subscribe: ['#'] })
+  await broker.call('changeUser', { name: 'ann', subscribe: ['#'] })
   expect(await counts(as('ann'))).toEqual({ down: 2, secret: 1 })
 })
 
@@ -123,7 +123,7 @@ test('a new term as leader begins a new tally, and ends the watch of the old one
   const close = vi.fn()
   vi.spyOn(listing, 'watchDead').mockReturnValue(close)
   await reads()
-  vi.spyOn(broker.broker, 'listing', 'get').mockReturnValue(new Proxy(listing, { get: boundMember }))
+  vi.spyOn(broker.broker, 'listing', 'get').mockReturnValue(new Proxy<typeof listing>(listing, { get: boundMember }))
   expect([await reads(), close.mock.calls.length]).toEqual([2, 1])
 })
 
