@@ -19,8 +19,8 @@ export class JobImporter {
   /** The `unique` names so far, each with its queue. A running and a waiting job may have had the same. */
   readonly #names = new Set<string>()
   readonly #queues = new Map<string, Queue>()
-  /** The ids of admitted jobs that the broker has, and that have not ended. */
-  readonly #open = new Set<string>()
+  /** The ids of admitted jobs that the broker has, unless it has them as cancelled. */
+  readonly #kept = new Set<string>()
   /** The jobs that are being added, by id. */
   readonly #underWay = new Map<string, Promise<unknown>>()
   /** Settles when the last parent so far has been sent. */
@@ -48,14 +48,16 @@ export class JobImporter {
     if (job.origin.notInto?.length === 0 || this.#isAskedFor(job.queue)) return true
     if (!(await this.#log.mayHaveHad(job))) return true
     const status = await this.#statusOf(this.#queueOf(job.queue).job(job.id))
-    if (!(status instanceof GomqError) && !isJobEnd(status.state)) {
-      this.#open.add(job.id)
+    const [state, refusal] = status instanceof GomqError ? [undefined, status.code] : [status.state, undefined]
+    // The broker refuses to show the job of another user only if it has that job.
+    const isKept = state !== undefined || refusal === 'NOT_AUTHORIZED'
+    const isOpen = state !== undefined && !isJobEnd(state)
+    const fate = isOpen ? 'safe' : isKept || refusal === 'NO_SUCH_JOB' ? await this.#log.fateOf(job) : 'unknown'
+    if (fate === 'safe' || (fate === 'unknown' && isKept)) {
+      // A cancelled job may be added again, as after the deletion of its queue.
+      if (isKept && state !== 'cancelled') this.#kept.add(job.id)
       return true
     }
-    const fate = await this.#log.fateOf(job)
-    // The broker refuses to show the job of another user only if it has that job.
-    const isKept = !(status instanceof GomqError) || status.code === 'NOT_AUTHORIZED'
-    if (fate === 'safe' || (fate === 'unknown' && isKept)) return true
     this.#leftOut[fate]++
     if (fate === 'unknown') this.isComplete = false
     return false
@@ -88,8 +90,8 @@ export class JobImporter {
     const name = `${queue}\0${own.unique}`
     const sharesName = this.#names.has(name)
     if (own.unique !== undefined) this.#names.add(name)
-    // It is not sent, because it may finish and be forgotten meanwhile, and would then run again.
-    if (this.#open.delete(id)) {
+    // It is not sent, because the broker may have forgotten it meanwhile, and would then run it again.
+    if (this.#kept.delete(id)) {
       this.#knownCount++
       return false
     }

@@ -2,22 +2,26 @@ import { type GomqClient, GomqError } from '@gomq/client'
 import { expect, test, vi } from 'vitest'
 import type { ImportedJob } from '../../src/messages/exported-message.js'
 import { JobImporter } from '../../src/messages/job-importer.js'
-import type { TargetLog } from '../../src/messages/target-log.js'
+import type { JobFate, TargetLog } from '../../src/messages/target-log.js'
 import type { Reporter } from '../../src/output/reporter.js'
 
 const jobOf = (id: string, after?: string[]) =>
   ({ queue: 'q', id, state: 'queued', origin: {}, reached: {}, after }) as unknown as ImportedJob
 
 /** An importer whose broker has jobs in these states, and stores a job when the test says so. */
-function importer(states: Record<string, string> = {}) {
+function importer(states: Record<string, string | GomqError> = {}, fate: JobFate = 'finished') {
   const sent = new Map<string, PromiseWithResolvers<object>>()
   const queue = {
     add: (id: string) => sent.getOrInsert(id, Promise.withResolvers()).promise,
     job: (id: string) => ({
-      status: async () => (states[id] ? { state: states[id] } : Promise.reject(new GomqError('NO_SUCH_JOB', id))),
+      async status() {
+        const state = states[id] ?? new GomqError('NO_SUCH_JOB', id)
+        if (state instanceof GomqError) throw state
+        return { state }
+      },
     }),
   }
-  const log = { mayHaveHad: async () => true, fateOf: vi.fn(async () => 'finished') }
+  const log = { mayHaveHad: async () => true, fateOf: vi.fn(async () => fate) }
   const mq = { queue: () => queue } as unknown as GomqClient
   const jobs = new JobImporter(mq, {} as Reporter, log as unknown as TargetLog, () => false)
   const add = (id: string, after?: string[]) => jobs.add(jobOf(id, after), { topic: 't', value: id })
@@ -34,6 +38,22 @@ test('a job that is still open in the broker is neither sent nor looked up in th
   expect(log.fateOf).not.toHaveBeenCalled()
   expect([await jobs.admits(jobOf('ended')), await jobs.admits(jobOf('forgotten'))]).toEqual([false, false])
 })
+
+test.for([
+  ['safe', 'cancelled forgotten', ['unanswered']],
+  ['unknown', 'cancelled', ['forgotten', 'unanswered']],
+] as const)(
+  'a job that the broker may keep is sent only if it is cancelled: its fate is %s',
+  async ([fate, sent, leftOut]) => {
+    const refused = { foreign: new GomqError('NOT_AUTHORIZED', 'no'), unanswered: new GomqError('TIMEOUT', 'late') }
+    const { jobs, add, sentIds } = importer({ done: 'done', dead: 'dead', cancelled: 'cancelled', ...refused }, fate)
+    const others: string[] = []
+    for (const id of ['done', 'dead', 'cancelled', 'foreign', 'forgotten', 'unanswered'])
+      if (await jobs.admits(jobOf(id))) add(id)
+      else others.push(id)
+    expect([await sentIds(), others, jobs.isComplete]).toEqual([sent, leftOut, false])
+  },
+)
 
 test('a parent waits for its children and for earlier parents, and other jobs do not wait for it', async () => {
   const { add, sent, sentIds } = importer()
