@@ -97,6 +97,12 @@ export const HANDOVER_TIMEOUT_MS = 5_000
 /** Time that a stopping leader gives the HTTP requests that it has begun. Keeps a slow one from delaying a handover. */
 export const HTTP_DRAIN_MS_MAX = 1_000
 
+/**
+ * Time that a stopping broker waits for the first request of an HTTP connection. The answer 503 tells the client that
+ * nothing was done, which a closed connection does not. The limit keeps a silent connection from delaying the stop.
+ */
+export const HTTP_FIRST_REQUEST_MS_MAX = 250
+
 /** Time that an HTTP request waits for a leader. After it, the client should try another broker. */
 export const LEADER_WAIT_MS_MAX = 5_000
 

@@ -1,9 +1,10 @@
 import type { DropArgument, Server, Socket } from 'node:net'
+import { performance } from 'node:perf_hooks'
 import { TLSSocket } from 'node:tls'
 import { ADMIN_PREAMBLE, GomqError } from '@gomq/protocol'
 import { clearInterval, setInterval, sleep } from '@gomq/protocol/node'
 import type { FastifyInstance } from 'fastify'
-import { HTTP_CONNECTIONS_MAX, HTTP_DRAIN_MS_MAX } from '../../limits.js'
+import { HTTP_CONNECTIONS_MAX, HTTP_DRAIN_MS_MAX, HTTP_FIRST_REQUEST_MS_MAX } from '../../limits.js'
 import type { Endpoint } from '../configuration/option-parsers.js'
 import { AlertMonitor } from '../operations/alerts/alert-monitor.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
@@ -50,6 +51,7 @@ export class HttpEndpoints {
   readonly #recorder: StatsRecorder
   readonly #nativePort = new NativePortClients()
   readonly #waiting: WaitingRequests
+  readonly #closeAnswered: () => void
   #openRequests = 0
   #isClosed = false
 
@@ -91,11 +93,11 @@ export class HttpEndpoints {
       }).serve(http)
     loadBalancers.standBefore(http, true)
     const message = `the HTTP port has ${connectionsMax} connections, its limit; raise --http-connections-max or close some`
-    const closeIdle = idleCloserOf(http)
+    this.#closeAnswered = idleCloserOf(http)
     const handleDrop = (from?: DropArgument) => {
       recordRefusal(`${from?.remoteAddress}:${from?.remotePort}`, { code: 'LIMIT_EXCEEDED', message })
       // Makes room for the client's next attempt.
-      closeIdle()
+      this.#closeAnswered()
     }
     http.on('drop', handleDrop)
     if (certificates === undefined) return
@@ -158,8 +160,13 @@ export class HttpEndpoints {
   async close(): Promise<void> {
     this.#isClosed = true
     this.#recorder.close()
+    const http = this.#server.server
+    const closeIdle = http.closeIdleConnections.bind(http)
+    const sparedUntilMs = performance.now() + HTTP_FIRST_REQUEST_MS_MAX
+    // Node.js calls this method in `close`, and its own version also closes connections before their first request.
+    http.closeIdleConnections = () => (performance.now() < sparedUntilMs ? this.#closeAnswered() : closeIdle())
     // A connection whose request is answered from now on would be kept alive. Workers that wait always have one.
-    const closing = setInterval(() => this.#server.server.closeIdleConnections(), IDLE_CHECK_INTERVAL_MS)
+    const closing = setInterval(() => http.closeIdleConnections(), IDLE_CHECK_INTERVAL_MS)
     try {
       await Promise.all([this.#server.close(), this.#https?.close(), this.#untilNativePortIsFree()])
     } finally {
