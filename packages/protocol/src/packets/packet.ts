@@ -283,7 +283,12 @@ export function encodeFrame(packet: Packet): Uint8Array {
 export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutPacket): Uint8Array {
   const payload = packet.type === PacketType.PUBLISH ? packet.batch : packet.payload
   const { names } = layouts[packet.type]!
-  const start = encodeMsgpack(toArray(packet, names.indexOf(packet.type === PacketType.PUBLISH ? 'batch' : 'payload')))
+  return headOf(toArray(packet, names.indexOf(packet.type === PacketType.PUBLISH ? 'batch' : 'payload')), payload)
+}
+
+/** @param before  the elements before the payload */
+function headOf(before: readonly unknown[], payload: Uint8Array): Uint8Array {
+  const start = encodeMsgpack(before)
   const head = new Uint8Array(FRAME_LENGTH_BYTES + start.byteLength + BIN32_BYTES)
   writeU32(head, 0, start.byteLength + BIN32_BYTES + payload.byteLength)
   head.set(start, FRAME_LENGTH_BYTES)
@@ -301,9 +306,10 @@ export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutP
 
 /** Encodes the parts of a HANDOUT's frame before and after its payload, so that the payload need not be copied. */
 export function encodeAroundPayload(packet: HandoutPacket): readonly [head: Uint8Array, tail: Uint8Array] {
-  const short = encodeFrameHead(packet)
   const all = toArray(packet, Number.POSITIVE_INFINITY)
-  const later = all.slice(2 + layouts[packet.type]!.names.indexOf('payload'))
+  const at = 1 + layouts[packet.type]!.names.indexOf('payload')
+  const short = headOf(all.slice(0, at), packet.payload)
+  const later = all.slice(at + 1)
   // These elements continue the array of the head, so they lose their own tag.
   const tail = new Uint8Array(encodeMsgpack(later).subarray(1))
   // From 16 elements on, the array has a tag of three bytes.
