@@ -71,6 +71,8 @@ const FORMATS_BY_TYPE: ReadonlyMap<number, RecordFormat<unknown>> = new Map(
 export const CONTROL_VERSION = 1
 /** Unknown record types from this number on are skipped. */
 const SKIPPABLE_FROM = 128
+/** All control batches share it, because its buffer costs more than a small batch. */
+const builder = new BatchBuilder('', Attribute.CONTROL)
 
 /** The feature level that the log must have before this record is appended. */
 export function levelOf(record: ControlRecord): number {
@@ -129,7 +131,6 @@ export function changedControlBatch(
 }
 
 function batchOf(values: readonly Uint8Array[], nowMs: number, crc32: Crc32): Uint8Array {
-  const builder = new BatchBuilder('', Attribute.CONTROL)
   for (const value of values) builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
   return builder.finish({ baseTimestampMs: nowMs, ...NO_PRODUCER }, crc32)
 }
