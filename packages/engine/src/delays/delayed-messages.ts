@@ -118,7 +118,9 @@ export class DelayedMessages implements Timed {
   handleTick(nowMs: number): void {
     const { delays } = this.#context.state
     this.#readAtMs = 0
-    if (this.#isOver || delays.firstMs === undefined || delays.firstMs > nowMs + DELAYED_AHEAD_MS) return
+    // The commit of a release calls this method again.
+    if (this.#isOver || this.#isReleasing) return
+    if (delays.firstMs === undefined || delays.firstMs > nowMs + DELAYED_AHEAD_MS) return
     if (nowMs < this.#notBeforeMs && nowMs >= this.#notBeforeMs - DELAYED_RETRY_MS) return
     const due: number[] = []
     const unread: number[] = []
@@ -141,7 +143,6 @@ export class DelayedMessages implements Timed {
       else if (dueMs <= nowMs && unread.length === 0 && due.length < DELAYED_AT_ONCE) due.push(offset)
     }
     if (unread.length > 0) this.#ahead.read(unread, due.length === 0)
-    if (this.#isReleasing) return
     if (due.length > 0 && this.#spareBytes > 0) this.#release(due)
     else if (due.length > 0) this.#notBeforeMs = nowMs + DELAYED_RETRY_MS
     else if (delays.firstMs <= nowMs && unread.length === 0)

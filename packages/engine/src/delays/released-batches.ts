@@ -61,7 +61,9 @@ export function releasedBatches(messages: readonly DueMessage[], crc32: Crc32): 
     } else if (source !== undefined && publisherNumberOf(source) !== publisherNumberOf(batch)) source = undefined
     const record = storedRecord(batch, (updated?.source ?? offset) - baseOffsetOf(batch))
     const timestampDeltaMs = record.timestampDeltaMs + baseTimestampMsOf(batch) - baseTimestampMs
-    builder.append({ ...record, timestampDeltaMs, origin: offset })
+    const { key, value, isText, headers, checkpoint } = record
+    // A spread would make the copy much slower to write.
+    builder.append({ timestampDeltaMs, key, value, isText, headers, origin: offset, checkpoint })
   }
   finish()
   return released

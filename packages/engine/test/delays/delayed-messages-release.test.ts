@@ -1,5 +1,6 @@
 import { baseOffsetOf, GomqError, type Offset, PacketType } from '@gomq/protocol'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { Delays } from '../../src/state/delays/delays.js'
 import { batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
 import { GroupBench } from '../support/group-bench.js'
@@ -82,6 +83,23 @@ test('a limited number of messages is read before they are due, also if they are
   bench.commitAll()
   bench.pass(5000)
   expect(bench.takeTexts(2)).toEqual(Array.from({ length: 500 }, (_, i) => `${499 - i}`))
+})
+
+test('the waiting messages are not searched while a release is being written', () => {
+  const bench = started()
+  for (let i = 0; i < 10; i++) bench.sendPublish(1, 'jobs', Array(500).fill('x'), { delay: 1000 })
+  bench.commitAll()
+  bench.nowMs += 1000
+  bench.engine.handleTick(bench.nowMs)
+  bench.answerRead()
+  expect([bench.highWatermark < bench.logEnd, bench.reads.length], 'it writes and reads').toEqual([true, 1])
+  using earliest = vi.spyOn(Delays.prototype, 'earliest')
+  bench.answerRead()
+  bench.engine.handleTick(bench.nowMs)
+  expect(earliest).not.toHaveBeenCalled()
+  bench.commitAll()
+  bench.pass(1000)
+  expect(bench.takeTexts(2)).toHaveLength(5000)
 })
 
 test('listing a few of many messages takes a few reads', () => {

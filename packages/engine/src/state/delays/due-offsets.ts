@@ -73,7 +73,7 @@ export class DueOffsets {
       yield this.#offsets[index]!
       const last = next.pop()!
       if (next.length > 0) this.#sink(next, last)
-      for (const child of [2 * index + 1, 2 * index + 2]) if (child < this.count) this.#rise(next, child)
+      for (let child = 2 * index + 1; child <= 2 * index + 2 && child < this.count; child++) this.#rise(next, child)
     }
   }
 
@@ -82,7 +82,7 @@ export class DueOffsets {
     let at = indexes.length
     for (; at > 0; at = (at - 1) >> 1) {
       const parent = indexes[(at - 1) >> 1]!
-      if (!this.#isBefore(this.#times[index]!, this.#offsets[index]!, parent)) break
+      if (!this.#precedes(index, parent)) break
       indexes[at] = parent
     }
     indexes[at] = index
@@ -94,11 +94,9 @@ export class DueOffsets {
     for (;;) {
       let child = 2 * at + 1
       if (child >= indexes.length) break
-      const [left, right] = [indexes[child]!, indexes[child + 1]]
-      if (right !== undefined && this.#isBefore(this.#times[right]!, this.#offsets[right]!, left)) child++
-      const first = indexes[child]!
-      if (this.#isBefore(this.#times[index]!, this.#offsets[index]!, first)) break
-      indexes[at] = first
+      if (child + 1 < indexes.length && this.#precedes(indexes[child + 1]!, indexes[child]!)) child++
+      if (this.#precedes(index, indexes[child]!)) break
+      indexes[at] = indexes[child]!
       at = child
     }
     indexes[at] = index
@@ -116,7 +114,7 @@ export class DueOffsets {
     for (;;) {
       let child = 2 * at + 1
       if (child >= this.count) break
-      if (child + 1 < this.count && this.#isBefore(this.#times[child + 1]!, this.#offsets[child + 1]!, child)) child++
+      if (child + 1 < this.count && this.#precedes(child + 1, child)) child++
       if (this.#isBefore(dueMs, offset, child)) break
       this.#put(at, this.#times[child]!, this.#offsets[child]!)
       at = child
@@ -128,6 +126,11 @@ export class DueOffsets {
     this.#times[index] = dueMs
     this.#offsets[index] = offset
     this.#indexes.set(offset, index)
+  }
+
+  /** Whether the entry at `index` sorts before the entry at `other`. */
+  #precedes(index: number, other: number): boolean {
+    return this.#isBefore(this.#times[index]!, this.#offsets[index]!, other)
   }
 
   /** Whether an entry sorts before the entry at index `index`. */
