@@ -46,13 +46,15 @@ test('addAll writes the rows that calls of add write', async () => {
     return { ...rest, ...options, headers: options.headers.h, name, cancels, isTimed: committed_at !== null }
   })
   expect(facts.slice(all.length)).toEqual(facts.slice(0, all.length))
-  expect(facts.slice(all.length).map(({ name, cancels, isTimed }) => [name?.[0], cancels[0], isTimed])).toEqual([
-    ['i', 'r', true],
-    [undefined, 'r', false],
-    ['u', 'r', false],
-    [undefined, 'r', true],
-    [undefined, 'p', false],
-    [undefined, 'r', false],
+  expect(
+    facts.slice(all.length).map(({ name, cancels, isTimed }) => [name?.[0], /^(\w+) \d+$/.exec(cancels)?.[1], isTimed]),
+  ).toEqual([
+    ['i', 'row', true],
+    [undefined, 'row', false],
+    ['u', 'row', false],
+    [undefined, 'row', true],
+    [undefined, 'parent', false],
+    [undefined, 'row', false],
   ])
 })
 
@@ -78,8 +80,11 @@ test('20,000 jobs with their own options take one statement, and reach the broke
 test('addAll adds no job if one is invalid, or if the transaction rolls back', async () => {
   const { outbox, commit, begin, pool } = await setUp()
   const misfit = { issues: [{ message: 'it is odd' }] }
-  // The promise of the first job rejects after the second job has been refused.
-  const schema = schemaOf((value) => (value === 1 ? Promise.resolve(misfit) : value === 3 ? misfit : { value }))
+  // Values below 3 are checked asynchronously.
+  const schema = schemaOf((value) => {
+    const result = value === 1 || value === 3 ? misfit : { value }
+    return typeof value === 'number' && value < 3 ? Promise.resolve(result) : result
+  })
   const queue = { queue: 'q', schema }
   await commit(async (tx) => {
     const add = (jobs: unknown) => expect(outbox.addAll(tx, queue, jobs as never)).rejects
