@@ -36,3 +36,9 @@ test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed
     expect(jobs.endsOf(kinds, 'last')).toEqual(own.map((keys) => Math.max(...keys)))
   }
 })
+
+test('the earliest job is found also if another has a lower bound', () => {
+  const list = new SortedJobs((key) => key)
+  for (const key of [1, 2, 3]) list.add(key, { group: 'g', topic: 't' } as JobAttributes, key)
+  expect(list.earliest((keys) => keys.map((key) => [key, key === 1 ? 9 : key]))).toBe(2)
+})

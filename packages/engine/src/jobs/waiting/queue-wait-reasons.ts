@@ -113,8 +113,8 @@ export class QueueWaitReasons {
     const headEnd = [...sample.keys()][(size >> 1) - 1]!
     const mayBeDue = state !== 'blocked' && state !== 'delayed'
     // Alerts need the job that was due first.
-    const first = state === 'blocked' ? undefined : this.#firstDue(group, list, nowMs)
-    for (const key of [first, ...(mayBeDue ? this.#oldestUnplanned(group, list, nowMs) : [])]) {
+    const oldest = mayBeDue ? [this.#firstDue(group, list, nowMs), ...this.#oldestUnplanned(group, list, nowMs)] : []
+    for (const key of oldest) {
       if (key === undefined || sample.has(key)) continue
       const shared = sample.entries().find(([, each]) => each > 1)
       if (shared !== undefined) sample.set(shared[0], shared[1] - 1).set(key, 1)
@@ -133,8 +133,7 @@ export class QueueWaitReasons {
   }
 
   #firstDue(group: string, list: JobList, nowMs: number): number | undefined {
-    const dueMsOf = ({ reason, until, since }: JobWaitFacts) =>
-      reason === 'retry' || reason === 'delay' ? until! : since
+    const dueMsOf = ({ reason, until, since }: JobWaitFacts) => (reason === 'retry' ? until! : since)
     return list.earliest((keys) => this.ofKeys(group, keys, nowMs).map(([key, wait]) => [key, dueMsOf(wait)]))
   }
 

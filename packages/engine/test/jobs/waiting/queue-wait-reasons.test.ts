@@ -395,13 +395,16 @@ test.for(Object.keys(SHAPES))('a small sample is enough for jobs that wait alike
 })
 
 test.for([
+  { due: 'the first 12', isDue: (index: number) => index < 12, most: 200 },
   { due: 'the first 40', isDue: (index: number) => index < 40, most: 200 },
   { due: 'every fifth', isDue: (index: number) => index % 5 === 0, most: 700 },
+  { due: 'every fifth tenant', isDue: (index: number) => index % 5 === 0, most: 700, tenants: 300 },
   { due: 'three', isDue: (index: number) => index % 100 === 99, most: 700 },
-])('a small sample grows if jobs wait for different reasons: $due retries are due', ({ isDue, most }) => {
+])('a small sample grows if jobs wait for different reasons: retries due: $due', ({ isDue, most, tenants = 1 }) => {
   const bench = new QueueBench()
   bench.work(1, { settings: {}, messages: 300 }, QUEUE)
-  for (const base of [1, 101, 201]) bench.add(...Array.from({ length: 100 }, (_, i) => queueJob(base + i)))
+  const jobOf = (number: number) => queueJob(number, {}, { tenant: `t${number % tenants}` })
+  for (const base of [1, 101, 201]) bench.add(...Array.from({ length: 100 }, (_, i) => jobOf(base + i)))
   const handed = bench.takeHanded(1)
   for (const [delayMs, some] of Map.groupBy(handed, (_, index) => (isDue(index) ? 1_000 : 600_000)))
     bench.settle(1, some, 'retry', { reason: 'down', delayMs })
@@ -409,14 +412,6 @@ test.for([
   bench.pass(2_000)
   expect(countsIn(briefWaitsOf(bench))).toEqual(countsIn(waitsOf(bench)))
   expect(examined(() => briefWaitsOf(bench))).toBeLessThan(most)
-})
-
-test('a small sample grows if it lacks some tenants, and the others wait for different reasons', () => {
-  const bench = new QueueBench()
-  bench.work(1, { settings: { tenants: BY_TENANT }, messages: 100 }, QUEUE)
-  for (const base of [0, 100, 200, 300])
-    bench.add(...Array.from({ length: 100 }, (_, i) => queueJob(base + i + 1, {}, { tenant: `t${(base + i) % 300}` })))
-  expect(briefWaitsOf(bench)).toEqual(waitsOf(bench))
 })
 
 test('a sample has the one delayed job that a full disk holds up', () => {

@@ -165,3 +165,16 @@ test('a kind is listed although its first messages have left since the count', a
   const { causes } = await broker.call('getDeadCauses', { name: 'g' })
   expect(causes).toMatchObject([{ kind: 'down', messages: [{ offset: last }] }])
 })
+
+test('a part that changes while it is read is read again', async () => {
+  const { broker, kill, reads } = await scene()
+  await kill(2, 'down')
+  const watch = vi.spyOn(broker.broker.listing, 'watchDead')
+  const tally = new DeadTally(broker.broker.listing, 'g')
+  const newReader = () => {
+    watch.mock.lastCall![1](0, 1)
+    return new DeadLetters(broker.broker, new Requester())
+  }
+  const count = () => tally.count({ before: 1000, nowMs: 1, newReader, mayKeep: () => true })
+  expect([await reads(count), await reads(count)]).toEqual([2, 2])
+})
