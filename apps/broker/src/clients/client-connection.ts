@@ -5,6 +5,7 @@ import {
   PENDING_OUTPUT_BYTES_LOW,
   PENDING_OUTPUT_BYTES_MAX,
   RECEIVING_INTERVAL_MS,
+  TURN_MS,
 } from '../limits.js'
 import { messageCountOf, type Traffic } from '../measuring/traffic.js'
 import type { Translator } from '../protocols/protocol.js'
@@ -314,6 +315,7 @@ export class ClientConnection implements Peer, WireHandler {
     const translator = this.#translator
     try {
       const nowMs = this.#host.nowMs()
+      const beganMs = this.#host.monotonicMs()
       let isNews = isHeard
       let commands = 0
       for (;;) {
@@ -321,12 +323,14 @@ export class ClientConnection implements Peer, WireHandler {
         if (this.#isPaused) return
         const packet = this.#checking?.packet ?? translator.next()
         if (packet === undefined) break
-        if (isNews) this.#heardMs = this.#host.monotonicMs()
+        if (isNews) this.#heardMs = beganMs
         isNews = false
         if (!this.#checkSome(packet, nowMs)) continue
         this.#host.handlePacket(this, packet, nowMs)
         if (!this.#isOpen) return
-        if (isJobCommand(packet) && ++commands === JOB_COMMANDS_PER_TURN) this.#host.handleTurnOver(this)
+        const hasManyCommands = isJobCommand(packet) && ++commands === JOB_COMMANDS_PER_TURN
+        const hasTakenLong = translator.bufferedBytes > 0 && this.#host.monotonicMs() - beganMs >= TURN_MS
+        if (hasManyCommands || hasTakenLong) this.#host.handleTurnOver(this)
       }
       if (translator.hasOutput) this.#host.handleDirty(this)
       this.#tellRefusal()

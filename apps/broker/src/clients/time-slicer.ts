@@ -1,7 +1,5 @@
+import { TURN_MS } from '../limits.js'
 import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
-
-/** Milliseconds of work in one turn of the event loop. With more, all other clients would have to wait. */
-const TURN_MS = 5
 
 /** Number of times that {@link TimeSlicer.mayRunUntimed} returns true before the next turn must begin. */
 const UNTIMED_MAX = 64

@@ -29,7 +29,7 @@ export interface Protocol {
  * The first request must be CONNECT, and the engine answers it with CONNACK or DISCONNECT.
  */
 export interface Translator {
-  /** Bytes of a request that is not complete yet. They count towards the limits of the connection. */
+  /** Received bytes that {@link next} has not decoded yet. They count towards the limits of the connection. */
   readonly bufferedBytes: number
   /**
    * Whether the translator has made a request of its own because of an answer. For example, it gives new credit after a

@@ -1,7 +1,8 @@
 import { concatBytes, encodeFrame, type Packet, PacketType } from '@gomq/protocol'
 import { nativeConnectPacket } from '@gomq/protocol/testing'
-import { describe, expect, test } from 'vitest'
-import { JOB_COMMANDS_PER_TURN } from '../../src/limits.js'
+import { describe, expect, test, vi } from 'vitest'
+import { EngineDriver } from '../../src/clients/engine-driver.js'
+import { JOB_COMMANDS_PER_TURN, TURN_MS } from '../../src/limits.js'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
 import { openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
@@ -44,6 +45,34 @@ describe('a connection', () => {
     expect((await watcher.queue.messages(2)).map(({ value }) => value)).toEqual(['other', 'last'])
     expect(client.isPaused && how === 'stays').toBe(false)
   })
+
+  test.for([
+    { msEach: 0, turns: 1 },
+    { msEach: 1, turns: 4 },
+    { msEach: TURN_MS, turns: 20 },
+  ])(
+    'whose 20 requests take $msEach ms each gets $turns turns for them, and keeps their order',
+    async ({ msEach, turns }) => {
+      const scheduler = new ManualScheduler()
+      const broker = await openBroker({ scheduler })
+      const client = await MemoryClient.connect(broker)
+      const { handlePacket } = EngineDriver.prototype
+      using _slow = vi.spyOn(EngineDriver.prototype, 'handlePacket').mockImplementation(function (
+        this: EngineDriver,
+        ...args
+      ) {
+        scheduler.stall(msEach)
+        handlePacket.apply(this, args)
+      })
+      using pauses = vi.spyOn(EngineDriver.prototype, 'handleTurnOver')
+      const ids = Array.from({ length: 20 }, (_, i) => i + 1)
+      client.sendBytes(concatBytes(ids.map((requestId) => encodeFrame({ type: PacketType.PINGREQ, requestId }))))
+      expect(client.isPaused).toBe(turns > 1)
+      scheduler.advance(1_000)
+      expect(pauses).toHaveBeenCalledTimes(turns - 1)
+      for (const id of ids) expect((await client.queue.take(PacketType.PINGRESP)).requestId).toBe(id)
+    },
+  )
 
   test('that has waited before the broker got it has only the rest of the 10 seconds', async () => {
     const scheduler = new ManualScheduler()
