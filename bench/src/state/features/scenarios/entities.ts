@@ -31,10 +31,11 @@ export const ENTITIES: readonly Scenario[] = [
       await device.subscribe(`${stage.name}/${i}`, { name: 'commands' })
     }),
   ),
-  many('retained values', 10_000, 'subscribe to each', async ({ mq, name }, i) => {
+  many('retained values', 5_000, 'subscribe to each', async ({ mq, name }, i) => {
     await mq.publish(`${name}/${i}`, i, { retain: true })
     return async () => {
-      for await (const message of await mq.subscribe(`${name}/${i}`, { retained: true })) return message
+      await using subscription = await mq.subscribe(`${name}/${i}`, { retained: true })
+      for await (const message of subscription) return message
       throw new Error(`${name}/${i} has no retained value`)
     }
   }),
@@ -50,7 +51,7 @@ export const ENTITIES: readonly Scenario[] = [
       await user.publish('orders', i)
     }
   }),
-  many('connected workers', 1_000, 'await as many results', async (stage) => {
+  many('connected workers', 500, 'await as many results', async (stage) => {
     const worker = stage.resources.use(await stage.connect())
     await worker.queue(stage.name).work(() => 'sent').ready
     return async () => (await stage.queue.add('hello')).result()

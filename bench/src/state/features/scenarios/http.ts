@@ -31,7 +31,7 @@ export const HTTP: readonly Scenario[] = [
   },
   {
     name: 'bulk requests',
-    size: 50_000,
+    size: 30_000,
     features: [
       change('HTTP', 'add', (s) => addAll(s, () => ({})), leaves('queued')),
       change('HTTP', 'take and settle 100 at a time', (s) => takeAndSettle(s, 100), leaves('done')),
@@ -47,7 +47,7 @@ export const HTTP: readonly Scenario[] = [
   },
   {
     name: 'batches of ten',
-    size: 10_000,
+    size: 5_000,
     features: [
       ...sqsFeatures('standard', () => ({})),
       ...sqsFeatures('FIFO', (i) => ({ MessageGroupId: `customer-${i % 100}`, MessageDeduplicationId: `${i}` })),

@@ -10,7 +10,7 @@ const WINDOW = 100
 export const MQTT: readonly Scenario[] = [
   {
     name: 'devices',
-    size: 20_000,
+    size: 10_000,
     features: [
       change('MQTT', 'publish and receive with QoS 1', (s) => passOn(s, 1, '')),
       change('MQTT', 'publish and receive with QoS 2', (s) => passOn(s, 2, '')),

@@ -154,5 +154,6 @@ async function fillEach(stage: Stage): Promise<void> {
 
 function addInTurn(stage: Stage): Promise<number> {
   const queues = queuesOf(stage)
-  return inParallel(stage.size * JOBS_PER_QUEUE, 200, (i) => queues[i % stage.size]!.add(orderOf(i)))
+  // With more callers than queues, calls would share a transaction only at the smaller size.
+  return inParallel(stage.size * JOBS_PER_QUEUE, Math.min(stage.size, 50), (i) => queues[i % stage.size]!.add(orderOf(i)))
 }
