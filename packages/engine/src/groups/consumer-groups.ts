@@ -85,8 +85,8 @@ export class ConsumerGroups {
   #isDraining = false
   /** When a worker was last closing, in ms since the drain began. */
   #drainGraceFromMs = 0
-  /** Groups that have yet to move past messages that are not for them or are gone. */
-  readonly #passing = new Set<GroupCoordinator>()
+  /** Names of the groups that have yet to move past messages that are not for them or are gone. */
+  readonly #passing = new Set<string>()
   readonly #trie = new TopicTrie<GroupCoordinator>()
   readonly #matches = new TopicCache<readonly GroupCoordinator[]>(MATCHES_MAX)
   readonly #deadlines = new Deadlines<GroupCoordinator>()
@@ -578,7 +578,7 @@ export class ConsumerGroups {
 
   /** Called in another turn of the event loop. Continues the work of one group. */
   handleWake(nowMs: number): void {
-    this.#passSome()
+    this.#passSome(nowMs)
     const [coordinator] = this.#turns
     if (coordinator === undefined) return
     this.#turns.delete(coordinator)
@@ -596,26 +596,26 @@ export class ConsumerGroups {
     const offsetsMax = ACKED_CURSOR_OFFSETS + 2 * state.groups.count
     for (const group of state.groups.values()) {
       const position = Math.min(...group.positions)
-      let coordinator = this.#coordinators.get(group.name)
-      if (coordinator === undefined && delivery.highWatermark - position > offsetsMax)
-        coordinator = this.begin(group, nowMs)
-      if (coordinator === undefined) continue
+      const coordinator = this.#coordinators.get(group.name)
       // A group without members still moves past messages that are not for it or are gone.
-      if (coordinator.members.size === 0) this.#passing.add(coordinator)
+      if (coordinator ? coordinator.members.size === 0 : delivery.highWatermark - position > offsetsMax)
+        this.#passing.add(group.name)
+      if (coordinator === undefined) continue
       const isFar = Math.min(...coordinator.positions) - position > offsetsMax
       if (isFar || coordinator.messages.progress.openRanges > 0) this.records.dirty.add(coordinator)
     }
-    this.#passSome()
+    this.#passSome(nowMs)
     this.records.flush(nowMs)
   }
 
-  #passSome(): void {
+  #passSome(nowMs: number): void {
     let left = GROUPS_PASSING_PER_TURN
-    for (const coordinator of this.#passing) {
+    for (const name of this.#passing) {
       if (left-- === 0) return this.#context.turns.wake()
-      this.#passing.delete(coordinator)
-      if (coordinator.members.size === 0 && this.#coordinators.get(coordinator.name) === coordinator)
-        coordinator.messages.ready.passGone()
+      this.#passing.delete(name)
+      const group = this.#context.state.groups.get(name)
+      const coordinator = group && (this.#coordinators.get(name) ?? this.begin(group, nowMs))
+      if (coordinator?.members.size === 0) coordinator.messages.ready.passGone()
     }
   }
 

@@ -1,6 +1,7 @@
 import { baseOffsetOf, type Offset } from '@gomq/protocol'
-import { describe, expect, test } from 'vitest'
-import { GROUPS_PASSING_PER_TURN } from '../../src/limits.js'
+import { describe, expect, test, vi } from 'vitest'
+import { ConsumerGroups } from '../../src/groups/consumer-groups.js'
+import { ACKED_CURSOR_OFFSETS, GROUPS_PASSING_PER_TURN } from '../../src/limits.js'
 import { GroupBench } from '../support/group-bench.js'
 
 /** A bench with a policy that removes finished jobs, and a group with one consumer. */
@@ -271,4 +272,24 @@ test('a survey reads for a few groups without members in each turn, and for all 
   expect(bench.reads).toHaveLength(2 * GROUPS_PASSING_PER_TURN)
   while (bench.wakes > 0) bench.wake()
   expect(bench.reads).toHaveLength(40)
+})
+
+test('a survey loads a few groups that are far behind in each turn, but none that is deleted meanwhile', () => {
+  const bench = new GroupBench()
+  for (let id = 1; id <= 40; id++) {
+    bench.join(id, `g${id}`, { settings: { filters: ['jobs/#'], idleExpirySec: 0 } })
+    bench.leave(id)
+  }
+  bench.publishFrom('other', Array(ACKED_CURSOR_OFFSETS + 100).fill('x'))
+  bench.crash()
+  using loads = vi.spyOn(ConsumerGroups.prototype, 'begin')
+  bench.engine.commands.policies.handleSurvey([], bench.engine.retentionRules().version, bench.nowMs)
+  expect(loads).toHaveBeenCalledTimes(GROUPS_PASSING_PER_TURN)
+  bench.engine.commands.groups.remove('g40', bench.nowMs, () => undefined)
+  bench.commitAll()
+  while (bench.wakes > 0) bench.wake()
+  expect(loads.mock.calls.filter(([{ name }]) => name !== 'g40')).toHaveLength(39)
+  expect(bench.engine.listing.group('g40')).toBeUndefined()
+  bench.survey()
+  expect(bench.engine.listing.group('g39')!.position).toBeGreaterThan(ACKED_CURSOR_OFFSETS)
 })

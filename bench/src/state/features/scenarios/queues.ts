@@ -155,5 +155,7 @@ async function fillEach(stage: Stage): Promise<void> {
 function addInTurn(stage: Stage): Promise<number> {
   const queues = queuesOf(stage)
   // With more callers than queues, calls would share a transaction only at the smaller size.
-  return inParallel(stage.size * JOBS_PER_QUEUE, Math.min(stage.size, 50), (i) => queues[i % stage.size]!.add(orderOf(i)))
+  return inParallel(stage.size * JOBS_PER_QUEUE, Math.min(stage.size, 50), (i) =>
+    queues[i % stage.size]!.add(orderOf(i)),
+  )
 }
