@@ -140,7 +140,7 @@ export const HTTP_SILENCE_MS_MAX: number = Math.max(JOB_WAIT_MS_MAX, TAKE_WAIT_M
 export const HTTP_CONNECTIONS_MAX = 2_000
 
 /**
- * Milliseconds of one kind of work, or of one client's requests, in one turn of the event loop. With more, all other
+ * Milliseconds of one kind of work, or of one consumer's requests, in one turn of the event loop. With more, all other
  * clients would have to wait.
  */
 export const TURN_MS = 5

@@ -80,6 +80,8 @@ export class ClientConnection implements Peer, WireHandler {
   #isGone = false
   /** Whether the translator may still contain requests that must wait. */
   #isPaused = false
+  /** True during {@link takeWaiting}. */
+  #isHurried = false
   /** A large packet that is checked over several turns. Later packets wait behind it. */
   #checking: { readonly packet: EngineRequest; readonly checks: Iterator<void> } | undefined
   /** When output was last sent, or when the unsent output last exceeded the limit. */
@@ -285,6 +287,13 @@ export class ClientConnection implements Peer, WireHandler {
     this.#wire.resume()
   }
 
+  /** Takes the requests that wait for a later turn now. Called within a step. */
+  takeWaiting(): void {
+    this.#isHurried = true
+    this.#takeRequests(false)
+    this.#isHurried = false
+  }
+
   abandon(code: ErrorCode, message: string, leader: LeaderAddress | null): void {
     if (!this.#isOpen) return
     this.#isOpen = false
@@ -299,7 +308,8 @@ export class ClientConnection implements Peer, WireHandler {
    * closed, the remaining requests are taken at once.
    */
   get #mustWait(): boolean {
-    return !this.#isGone && (this.#pauseReasons & (PauseReason.SUBSCRIBER | PauseReason.TURN)) !== 0
+    const reasons = PauseReason.SUBSCRIBER | (this.#isHurried ? 0 : PauseReason.TURN)
+    return !this.#isGone && (this.#pauseReasons & reasons) !== 0
   }
 
   #take(chunk: Uint8Array): void {
@@ -329,7 +339,8 @@ export class ClientConnection implements Peer, WireHandler {
         this.#host.handlePacket(this, packet, nowMs)
         if (!this.#isOpen) return
         const hasManyCommands = isJobCommand(packet) && ++commands === JOB_COMMANDS_PER_TURN
-        const hasTakenLong = translator.bufferedBytes > 0 && this.#host.monotonicMs() - beganMs >= TURN_MS
+        const mayYield = isOfConsumer(packet) && translator.bufferedBytes > 0
+        const hasTakenLong = mayYield && this.#host.monotonicMs() - beganMs >= TURN_MS
         if (hasManyCommands || hasTakenLong) this.#host.handleTurnOver(this)
       }
       if (translator.hasOutput) this.#host.handleDirty(this)
@@ -377,4 +388,9 @@ export class ClientConnection implements Peer, WireHandler {
 /** These packets are tiny, but each may read the log or write records of its own. */
 function isJobCommand(packet: EngineRequest): boolean {
   return packet.type === PacketType.QUEUEREQ || (packet.type === PacketType.JOBREQ && packet.action === 'cancel')
+}
+
+/** These packets are tiny, but a JOIN may create a group, and the others may each concern a thousand jobs. */
+function isOfConsumer({ type }: EngineRequest): boolean {
+  return type === PacketType.JOIN || type === PacketType.BEGIN || type === PacketType.SETTLE
 }

@@ -6,7 +6,7 @@ import { JOB_COMMANDS_PER_TURN, TURN_MS } from '../../src/limits.js'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
 import { openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
-import { batchOf, publishPacket, subscribePacket } from '../harness/packets.js'
+import { batchOf, joinPacket, publishPacket, subscribePacket } from '../harness/packets.js'
 
 describe('a connection', () => {
   test('that never completes CONNECT is closed after 10 seconds, even if it sends a byte each second', async () => {
@@ -51,7 +51,7 @@ describe('a connection', () => {
     { msEach: 1, turns: 4 },
     { msEach: TURN_MS, turns: 20 },
   ])(
-    'whose 20 requests take $msEach ms each gets $turns turns for them, and keeps their order',
+    'whose 20 joins take $msEach ms each gets $turns turns for them, and keeps their order',
     async ({ msEach, turns }) => {
       const scheduler = new ManualScheduler()
       const broker = await openBroker({ scheduler })
@@ -66,11 +66,27 @@ describe('a connection', () => {
       })
       using pauses = vi.spyOn(EngineDriver.prototype, 'handleTurnOver')
       const ids = Array.from({ length: 20 }, (_, i) => i + 1)
-      client.sendBytes(concatBytes(ids.map((requestId) => encodeFrame({ type: PacketType.PINGREQ, requestId }))))
+      client.sendBytes(concatBytes(ids.map((requestId) => encodeFrame(joinPacket(requestId)))))
       expect(client.isPaused).toBe(turns > 1)
       scheduler.advance(1_000)
       expect(pauses).toHaveBeenCalledTimes(turns - 1)
-      for (const id of ids) expect((await client.queue.take(PacketType.PINGRESP)).requestId).toBe(id)
+      for (const id of ids) expect((await client.queue.take(PacketType.JOINED)).requestId).toBe(id)
+    },
+  )
+
+  const report = { requestId: 0, subscriptionId: 1, messages: [1, 0, 1] }
+  test.for<[string, Packet, boolean]>([
+    ['outcomes', { type: PacketType.SETTLE, ...report, outcome: 'done', delayMs: null, reason: null }, true],
+    ['starts', { type: PacketType.BEGIN, ...report, isStored: false }, true],
+    ['publishes', publishPacket(0, batchOf('n', ['x'], { qos: 0 })), false],
+  ])(
+    'waits for the next turn after slow requests of a consumer, and after no others: %s',
+    async ([, packet, waits]) => {
+      const scheduler = new ManualScheduler()
+      const client = await MemoryClient.connect(await openBroker({ scheduler }))
+      using _slow = vi.spyOn(EngineDriver.prototype, 'handlePacket').mockImplementation(() => scheduler.stall(TURN_MS))
+      client.send(packet, packet)
+      expect(client.isPaused).toBe(waits)
     },
   )
 

@@ -5,7 +5,7 @@ import { NodeScheduler } from '../../src/node/clock/node-scheduler.js'
 import { memoryDisk, openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
 import { openMember } from '../harness/memory-replication.js'
-import { batchOf, publishPacket, subscribePacket } from '../harness/packets.js'
+import { batchOf, joinPacket, publishPacket, subscribePacket } from '../harness/packets.js'
 
 // A busy broker may spread its work over several turns of the event loop. Clients must not notice.
 
@@ -20,6 +20,9 @@ class SlowClock extends NodeScheduler {
 
 const textsOf = (count: number) => Array.from({ length: count }, (_, i) => `m${i}`)
 
+/** So many that the requests behind them wait for a later turn. */
+const JOINS = Array.from({ length: 20 }, (_, i) => joinPacket(1_000 + i))
+
 test('a client that disconnects in an orderly way and connects again at once leaves no will, and loses no message', async () => {
   const broker = await openBroker({ scheduler: new SlowClock() })
   const watcher = await MemoryClient.connect(broker)
@@ -27,7 +30,7 @@ test('a client that disconnects in an orderly way and connects again at once lea
   await watcher.queue.take(PacketType.TAIL)
   const first = await MemoryClient.connect(broker, 'c', { will: batchOf('will', ['lost']) })
   const goodbye: Packet = { type: PacketType.DISCONNECT, code: null, message: '' }
-  first.send(...textsOf(20).map((text) => publishPacket(0, batchOf('n', [text], { qos: 0 }))), goodbye)
+  first.send(...JOINS, ...textsOf(20).map((text) => publishPacket(0, batchOf('n', [text], { qos: 0 }))), goodbye)
   const second = new MemoryClient(broker)
   second.send(nativeConnectPacket({ clientId: 'c' }))
   await second.queue.take(PacketType.CONNACK)
@@ -40,7 +43,7 @@ test('a broker that stops stores and acknowledges every publish that it has read
   const disk = memoryDisk()
   const broker = await openBroker({ disk, scheduler: new SlowClock() })
   const client = await MemoryClient.connect(broker, 'c')
-  client.send(...textsOf(200).map((text, i) => publishPacket(i + 1, batchOf('n', [text]))))
+  client.send(...JOINS, ...textsOf(200).map((text, i) => publishPacket(i + 1, batchOf('n', [text]))))
   await broker.shutdown()
   expect(client.queue.packets.filter(({ type }) => type === PacketType.PUBACK)).toHaveLength(200)
   const reader = await MemoryClient.connect(await openBroker({ disk }))

@@ -81,3 +81,17 @@ export function lyingBatchOf(topic: string, values: string[]): Uint8Array {
   stampProducer(batch, { producerId: 0 as ProducerId, producerEpoch: 0, firstSequence: 0 }, crc32)
   return batch
 }
+
+/** Joins a group of its own, which reads a topic of the same name. */
+export function joinPacket(id: number): Packet {
+  const group = { group: `g${id}`, settings: { filters: [`g${id}`] }, from: { kind: 'new' } } as const
+  return {
+    type: PacketType.JOIN,
+    requestId: id,
+    subscriptionId: id,
+    ...group,
+    creditMessages: 0,
+    creditBytes: 0,
+    claims: null,
+  }
+}
