@@ -67,8 +67,8 @@ class Source:
         body = request_body({**fields, 'prefetch': prefetch if self._may_prefetch else None})
         sent_at = time.monotonic()
         answer = self._request('POST', 'groups/take', body, gives_up)
-        self._may_prefetch = answer.get('mayPrefetch', False)
-        items = [self._with_limits(item) for item in answer['items']]
+        if items := [self._with_limits(item) for item in answer['items']]:
+            self._may_prefetch = answer.get('mayPrefetch', False)
         if later := [item for item in items if 'startWithinMs' in item]:
             # A pause waits for these jobs only so long.
             self._start_by = min(sent_at + later[0]['startWithinMs'] / 1000, time.monotonic() + _WAIT_SECONDS)

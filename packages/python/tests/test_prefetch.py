@@ -57,10 +57,10 @@ class SourceTest(unittest.TestCase):
 
     def test_it_asks_to_prefetch_only_while_the_broker_offers_that(self):
         self.take()
-        self.answer = {'items': []}
-        self.take()
-        self.take()
-        self.assertEqual([each.get('prefetch') for each in self.asked], [None, 5, None])
+        for items in [], [{'receipt': 'c'}], []:
+            self.answer = {'items': items}
+            self.take()
+        self.assertEqual([each.get('prefetch') for each in self.asked], [None, 5, 5, None])
 
 
 class UnsentTest(unittest.TestCase):

@@ -101,7 +101,7 @@ export interface TakenItem extends MessageJson {
 /** The answer to a request that takes messages. */
 export interface TakenItems {
   readonly items: readonly TakenItem[]
-  /** Present if the next request may get prefetched messages. */
+  /** Present if there are items, and the next request may get prefetched messages. */
   readonly mayPrefetch?: true | undefined
 }
 
@@ -323,7 +323,7 @@ export const takeMessages: Operation<TakeInput, TakenItems, Defaulted<TakeInput,
   answer: {
     description: 'The leased messages; none if the wait timed out.',
     shape: object<TakenItems>({
-      mayPrefetch: optional(literal([true], 'Set if `prefetch` has an effect for this group now.')),
+      mayPrefetch: optional(literal([true], 'Set if the answer has messages, and the next request may prefetch.')),
       items: list(
         object<TakenItem>({
           receipt: string('Names this delivery when it is extended or settled.'),

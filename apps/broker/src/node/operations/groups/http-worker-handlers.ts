@@ -77,7 +77,8 @@ export function httpWorkerHandlers(
         })
         caller.ifUnanswered?.(giveUp)
         const taken = await taking
-        return { items: itemsOf(taken, caller), mayPrefetch: taken.mayPrefetch || undefined }
+        const items = itemsOf(taken, caller)
+        return { items, mayPrefetch: (items.length > 0 && taken.mayPrefetch) || undefined }
       } catch (error) {
         giveUp()
         // The worker's next request can go to the new leader.

@@ -107,6 +107,14 @@ describe.each(['the same leader', 'a new leader'])('under %s', (leader) => {
     expect(shown(bench.takeNow().toSorted((x, y) => x.offset - y.offset))).toBe('a2 b2 c1')
   })
 
+  test('only a message whose start was not reported can be cancelled as unstarted', () => {
+    const { bench, a, b, c } = prefetched((bench, [, b]) => bench.extend([b!]))
+    const counts: number[] = []
+    for (const { offset } of [a, b, c])
+      bench.command(({ groups }) => groups.cancelUnbegun('g', [offset], (count) => void counts.push(count)))
+    expect(counts).toEqual([0, 0, 1])
+  })
+
   test('a start that is reported later counts too', () => {
     const { bench, a, b, c } = prefetched()
     expect([bench.extend([b]), bench.finish([a, c])]).toEqual([['ok'], ['ok', 'ok']])
@@ -150,7 +158,45 @@ describe.each(['the same leader', 'a new leader'])('under %s', (leader) => {
   })
 })
 
+test('a new leader knows all prefetched messages, even more than usually fit into a record', () => {
+  const bench = benchOf({}, { groupMessagesPerTurn: 1 })
+  const items = bench.takeNow(AHEAD)
+  bench.crash()
+  bench.pass(100)
+  expect([shown(items), bench.takeNow(), bench.finish(items)]).toEqual(['a1 b1? c1?', [], ['ok', 'ok', 'ok']])
+})
+
+test('prefetched messages share no blame for a crash', () => {
+  const bench = benchOf({ maxInterruptions: 1 })
+  for (const prefetch of [0, 2]) {
+    expect(bench.takeNow({ ...AHEAD, prefetch })).toHaveLength(1 + prefetch)
+    bench.pass(2 * LEASE_MS)
+  }
+  expect([bench.view.dead, shown(bench.takeNow())]).toEqual([1, 'b1 c1'])
+})
+
 describe('a pause', () => {
+  test('makes a request that is still gathering begin again, with a message that starts at once', () => {
+    const bench = benchOf()
+    bench.finish(bench.takeNow(), 'retry', 0)
+    bench.publishFrom('jobs/a', ['d'])
+    const asked = bench.sendTake({ ...AHEAD, waitMs: 10_000 })
+    bench.answerRead()
+    expect(bench.view.inWork).toBe(3)
+    pause(bench)
+    bench.command(({ groups }) => groups.cancelUnbegun('g', [bench.stored('jobs/a')[0]!.offset], () => {}))
+    bench.command(({ groups }, nowMs) => groups.pause('g', false, nowMs))
+    expect(shown(asked.answer as Item[])).toBe('b2 c2? d1?')
+  })
+
+  test('does not wait for a message that a seek has taken, once its worker has returned it', () => {
+    const bench = benchOf()
+    const items = bench.takeNow(AHEAD)
+    bench.command(({ groups }, nowMs) => groups.seek('g', bench.highWatermark, nowMs))
+    bench.finish(items, 'returned')
+    expect(pause(bench)()).toBe(true)
+  })
+
   test('is answered as soon as each prefetched message has started or is back', () => {
     const bench = benchOf()
     const [, b, c] = bench.takeNow(AHEAD)
@@ -217,15 +263,14 @@ describe('a prefetched job', () => {
   })
 
   test('keeps its place, however often it is returned', () => {
-    const { bench, first, second, take, settle } = prefetched()
+    const { bench, second, take, settle } = prefetched()
     settle(second, 'returned')
-    settle(first, 'done')
-    bench.add(...Array.from({ length: 15 }, (_, i) => queueJob(3 + i)))
-    for (let number = 2; number < 15; number++) {
-      const [next, ...rest] = take(40)
-      expect(next!.text).toBe(`job ${number}`)
-      for (const each of rest) settle(each, 'returned')
-      settle(next!, 'done')
+    bench.add(queueJob(3))
+    for (let number = 4; number < 20; number++) {
+      bench.add(queueJob(number, {}, { priority: 1 }))
+      const [urgent, next] = take(1) as [Item, Item]
+      expect([urgent.text, next.text]).toEqual([`job ${number}`, 'job 2'])
+      settle(next, 'returned')
     }
   })
 
