@@ -67,6 +67,8 @@ export class DelayedMessages implements Timed {
    * copy.
    */
   readonly #leaving = new Set<number>()
+  /** Parents that a pending record makes due. */
+  readonly #unblocked = new Set<number>()
   #isReleasing = false
   /** Callbacks that answer the pending calls of {@link settle}. */
   readonly #asked = new Set<(result: number | GomqError) => void>()
@@ -95,8 +97,9 @@ export class DelayedMessages implements Timed {
       handleRead: (error) => {
         const { nowMs } = context.delivery
         // A read error is not reported here, because the log reports it itself.
-        if (error === undefined) this.handleTick(nowMs)
-        else this.#notBeforeMs = nowMs + DELAYED_RETRY_MS
+        if (error !== undefined) return void (this.#notBeforeMs = nowMs + DELAYED_RETRY_MS)
+        this.handleTick(nowMs)
+        this.#releaseUnblocked()
       },
       handleDamaged: (offset, error) => {
         this.#leaving.add(offset)
@@ -147,6 +150,33 @@ export class DelayedMessages implements Timed {
     else if (due.length > 0) this.#notBeforeMs = nowMs + DELAYED_RETRY_MS
     else if (delays.firstMs <= nowMs && unread.length === 0)
       this.#notBeforeMs = Math.min(nextMs, nowMs + DELAYED_CHECK_MS)
+  }
+
+  /** Called when a record that makes these parents due now is appended. They may be published right behind it. */
+  handleUnblocked(keys: readonly number[]): void {
+    for (const key of keys) this.#unblocked.add(key)
+    if (keys.length > 0) this.#releaseUnblocked()
+  }
+
+  /** Called when that record has committed. Those that are not published yet are due like any other message. */
+  forgetUnblocked(keys: readonly number[]): void {
+    for (const key of keys) this.#unblocked.delete(key)
+  }
+
+  /** Only saves time, so it yields to the messages that are due already, and to the rules for a full disk. */
+  #releaseUnblocked(): void {
+    const { state, delivery } = this.#context
+    if (this.#isOver || this.#isReleasing || Number.isFinite(this.#spareBytes)) return
+    if (this.#unblocked.size === 0 || state.delays.firstMs! <= delivery.nowMs) return
+    const due = [
+      ...this.#unblocked
+        .values()
+        .filter((key) => !this.#leaving.has(key))
+        .take(DELAYED_AT_ONCE),
+    ]
+    const unread = due.filter((key) => this.#ahead.get(key) === undefined)
+    if (unread.length > 0) this.#ahead.read(unread, true)
+    else if (due.length > 0) this.#release(due)
   }
 
   /** Called when this broker is no longer the leader. */

@@ -45,6 +45,8 @@ export interface TableWatcher {
   restore(job: Job, member?: null): PassingEvent
   /** Asks for a look at a job at this time, or earlier. */
   checkJob(key: number, atMs: number): void
+  /** Called when a job that a parent keeps is done, before that has committed. */
+  handleChildDone(key: number): void
   /** Whether the group is a queue with a retention period. */
   hasRetention(group: string): boolean
   /** Whether a queued job is older than that period. */
@@ -257,8 +259,10 @@ export class JobTable {
       this.expiredMs.set(job.kind.group, this.#nowMs())
     if (event.type === 'log') this.results.addLines(transition(job, event, this.#nowMs()), event, this.#nowMs())
     else this.#unwritten.set(job.key, this.#change(job, event))
-    this.#hasChild ||= this.parents.isHeld(job.key)
     this.#isUrgent = true
+    if (!this.parents.isHeld(job.key)) return
+    this.#hasChild = true
+    if (event.type === 'finish') this.watcher.handleChildDone(job.key)
   }
 
   /** Retries a parent that has died of a child. Like a requeued job, it waits under its key and is published again. */

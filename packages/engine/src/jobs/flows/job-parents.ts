@@ -141,8 +141,11 @@ export class JobParents {
     }
   }
 
-  /** Whether a job must wait for a child. One that {@link isDoomed} goes on, to die. */
-  waits(job: Job): boolean {
+  /**
+   * Whether a job must wait for a child. One that {@link isDoomed} goes on, to die.
+   * @param hasEnded  by default only a committed end counts
+   */
+  waits(job: Job, hasEnded: (child: number) => boolean = this.#hasEnded): boolean {
     const { key } = job
     const parent = this.#parents.get(key)
     if (parent === undefined || this.isDoomed(job)) return false
@@ -150,7 +153,7 @@ export class JobParents {
     if (this.failedChildOf(key) !== undefined) return true
     // It goes round once, because a dead child that it has passed may have been redriven.
     for (let left = after.length; left > 0; left--, parent.place = (parent.place + 1) % after.length)
-      if (!this.#hasEnded(after[parent.place]!)) return true
+      if (!hasEnded(after[parent.place]!)) return true
     return false
   }
 

@@ -72,6 +72,10 @@ export class JobSweeper implements Timed, TableWatcher {
   readonly #waiting: (() => void)[] = []
   /** What must be done when the jobs that this portion has resumed have committed. */
   readonly #resumed: (() => void)[] = []
+  /** The parents that this portion has unblocked, and that are due at once. */
+  readonly #unblocked: number[] = []
+  /** The parents of the jobs that this step of the engine has made done. */
+  readonly #parentsOfDone = new Set<number>()
   #isLeading = false
   #ledSinceMs = 0
   /** The last turn whose portion was used up. */
@@ -169,16 +173,40 @@ export class JobSweeper implements Timed, TableWatcher {
       this.#spentTurn = turns.count
       turns.wake()
     }
-    const resumed = this.#resumed.splice(0)
+    const [resumed, unblocked] = [this.#resumed.splice(0), this.#unblocked.splice(0)]
     this.#parts.cancelling.flush(records, () => {
+      this.#parts.delayed.forgetUnblocked(unblocked)
       for (const handleCommitted of resumed) handleCommitted()
       // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
       if (records.length > 0) this.#parts.delayed.handleTick(this.#context.delivery.nowMs)
     })
+    this.#parts.delayed.handleUnblocked(unblocked)
     if (this.#sweeps.size > Number(this.#isResting) || isCheckDue()) return turns.wake()
     if (this.#isResting) return
     this.hasFiledAll = true
     if (this.#overdue.size === 0) for (const then of this.#waiting.splice(0)) queue.whenCommitted(then)
+  }
+
+  /** Lets the parents go on whose last child this step has made done, so that one sync stores both. */
+  endStep(nowMs: number): void {
+    if (this.#parentsOfDone.size === 0) return
+    const free = [...this.#parentsOfDone].filter((key) => {
+      const job = this.#context.jobs.get(key)
+      return job?.stage === 'blocked' && !this.#waits(job)
+    })
+    this.#parentsOfDone.clear()
+    for (const key of free) this.checkJob(key, 0)
+    if (free.length > 0) this.handleTick(nowMs)
+  }
+
+  handleChildDone(key: number): void {
+    for (const parent of this.#parts.parents.parentsOf(key)) this.#parentsOfDone.add(parent)
+  }
+
+  /** A child that is done counts before its commit: it stays done, and its record precedes that of its parent. */
+  #waits(job: Job): boolean {
+    const { jobs } = this.#context
+    return this.#parts.parents.waits(job, (child) => jobs.hasEnded(child) || jobs.get(child)?.state === 'done')
   }
 
   /** A reader waits for its replay, but usually nobody waits for a new leader's sweep of all jobs. */
@@ -514,7 +542,7 @@ export class JobSweeper implements Timed, TableWatcher {
   #unblock(job: JobRow, records: ControlRecord[], nowMs: number): boolean {
     const { jobs } = this.#context
     const { key, wait } = job
-    const waits = this.#parts.parents.waits(job)
+    const waits = this.#waits(job)
     const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
     if (waits && !isSkipped) return true
     if (this.#parts.delayed.isLeaving(key)) return false
@@ -528,6 +556,7 @@ export class JobSweeper implements Timed, TableWatcher {
     else {
       jobs.step(job, { type: 'unblock', isDoomed })
       records.push({ kind: 'delays', due: [key, key + 1, isDoomed ? nowMs : Math.max(nowMs, wait!.dueMs)] })
+      if (!isDoomed && wait!.dueMs <= nowMs) this.#unblocked.push(key)
     }
     return true
   }

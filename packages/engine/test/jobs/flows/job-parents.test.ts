@@ -1,8 +1,8 @@
-import { topicOf } from '@gomq/protocol'
-import { expect, test } from 'vitest'
+import { jobTopicOf, topicOf } from '@gomq/protocol'
+import { describe, expect, test } from 'vitest'
 import { allowAll } from '../../../src/access/authorizer.js'
 import { Principal } from '../../../src/access/principal.js'
-import { idOf, numberOf } from '../../support/job-bench.js'
+import { idOf, type NewJob, numberOf } from '../../support/job-bench.js'
 import { ALL_JOBS, OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 /** Job 1 is dead, and its worker takes no other. */
@@ -265,4 +265,74 @@ test("a parent's error includes that of its child while the child is dead, for u
   expect(bench.get(3, reader).job.error).toBe(ofParents)
   bench.change('retry', 1)
   expect(bench.get(3).job.error).toBe(ofParents)
+})
+
+describe('the end of a last child that has not committed', () => {
+  /** Job 1 runs, and job 2 waits for it. */
+  function running(parent: Partial<NewJob> = {}) {
+    const bench = new QueueBench()
+    bench.work(1, { settings: {}, messages: 5 }, QUEUE)
+    bench.add(queueJob(1), queueJob(2, { after: [1], ...parent }))
+    const [child] = bench.takeHanded(1)
+    bench.pass(5)
+    return { bench, child: child!, started: () => bench.takeHanded(1).map(numberOf) }
+  }
+
+  test('is stored by the same commit that gives the parent to a worker, and no sooner', () => {
+    const { bench, child, started } = running()
+    bench.sendDone(1, child, 'result')
+    bench.answerRead()
+    expect(started()).toEqual([])
+    bench.commit(bench.log.length)
+    expect([started(), bench.highWatermark]).toEqual([[2], bench.logEnd])
+  })
+
+  test('is lost in a crash together with the step of its parent', () => {
+    const { bench, child } = running()
+    bench.sendDone(1, child, 'result')
+    bench.answerRead()
+    bench.crash()
+    bench.pass(5_000)
+    expect(statesOf(bench, 1, 2)).toEqual([expect.not.stringMatching('done'), 'blocked'])
+  })
+
+  test('publishes the parent once, also if its message is read only after that commit', () => {
+    const { bench, child, started } = running()
+    bench.sendDone(1, child, 'result')
+    bench.commit(bench.log.length)
+    bench.pass(1_000)
+    expect(started()).toEqual([2])
+    bench.add(queueJob(3), queueJob(4, { after: [3] }))
+    bench.pass(5)
+    bench.sendDone(1, bench.takeHanded(1)[0]!, 'result')
+    bench.answerRead()
+    bench.pass(1_000)
+    expect([started(), bench.stored(jobTopicOf(QUEUE, {})).length]).toEqual([[4], 4])
+  })
+
+  test('does not start a parent before its own time', () => {
+    const { bench, child, started } = running({ delay: 60_000 })
+    bench.sendDone(1, child, 'result')
+    bench.answerRead()
+    bench.pass(1_000)
+    expect([started(), statesOf(bench, 2)]).toEqual([[], ['delayed']])
+  })
+
+  test('does not save a parent from the erasure of that child', () => {
+    const { bench, child, started } = running({ onChildFailure: 'fail' })
+    const { offset, kind } = bench.state.jobs.get(child.offset)!
+    bench.engine.command(bench.nowMs, ({ erasing }) => erasing.erase([{ offset, topic: kind.topic }], bench.nowMs))
+    bench.sendDone(1, child, 'result')
+    bench.pass(1_000)
+    expect([started(), statesOf(bench, 2)]).toEqual([[], ['dead']])
+  })
+
+  test('does not save a parent from a purge', () => {
+    const { bench, child, started } = running()
+    bench.sendDone(1, child, 'result')
+    bench.engine.command(bench.nowMs, ({ groups }) => groups.purge(QUEUE, bench.nowMs))
+    bench.answerRead()
+    bench.pass(1_000)
+    expect([started(), statesOf(bench, 2)]).toEqual([[], ['cancelled']])
+  })
 })
