@@ -116,7 +116,7 @@ class Attempt:
     def start(self, queue_index: int, child: Child) -> None:
         with self._changed:
             self.child = child
-            child.send(Start(queue_index, marshal.dumps(self._item)))
+            child.send(Start(queue_index, marshal.dumps(self._item), self._item.get('permitEnd', math.inf)))
             if self._stop_reason is not None:
                 child.send(Stop(self.receipt, self._stop_reason, interrupts=True))
 

@@ -49,7 +49,7 @@ from ._messages import (
     ToParent,
 )
 from ._options import running_job
-from ._outcomes import Outcome, failure_of
+from ._outcomes import RETURNED, Outcome, failure_of
 from ._program import OnDead, Program, is_async
 from ._stop import listen_for_stops
 from ._transport import log
@@ -180,6 +180,8 @@ class _Child:
 
     def _handle(self, message: ToChild) -> None:
         match message:
+            case Start(_, item, start_by) if time.monotonic() >= start_by:
+                self._send(End(marshal.loads(item)['receipt'], RETURNED, None, 0))
             case Start(index, item):
                 self._handle_job(*self._code.programs[index], marshal.loads(item))
             case Stop(receipt, reason, interrupts):

@@ -114,8 +114,11 @@ ToParent = Ready | Tell | Ask | End | Pong | HookEnded
 
 @dataclass
 class Start:
+    """The job goes back if this arrives after `start_by`. All processes share the clock `time.monotonic`."""
+
     queue_index: int
     marshalled_item: bytes
+    start_by: float
 
 
 @dataclass

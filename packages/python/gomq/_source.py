@@ -70,9 +70,10 @@ class Source:
         if items := [self._with_limits(item) for item in answer['items']]:
             self._may_prefetch = answer.get('mayPrefetch', False)
         if later := [item for item in items if 'startWithinMs' in item]:
-            # A pause waits for these jobs only so long.
-            self._start_by = min(sent_at + later[0]['startWithinMs'] / 1000, time.monotonic() + _WAIT_SECONDS)
-            self.prefetched.extend(later)
+            # A pause waits for these jobs only so long. The child checks that too, since either process may freeze.
+            permit_end = sent_at + later[0]['startWithinMs'] / 1000
+            self._start_by = min(permit_end, time.monotonic() + _WAIT_SECONDS)
+            self.prefetched.extend({**item, 'permitEnd': permit_end} for item in later)
         return items[: len(items) - len(later)]
 
     def return_prefetched(self, gives_up: Callable[[], bool]) -> None:

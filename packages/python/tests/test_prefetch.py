@@ -1,8 +1,12 @@
 import json
 import math
+import time
 import unittest
 from unittest import mock
 
+from gomq._attempt import Attempt
+from gomq._child import Code, _Child
+from gomq._messages import End
 from gomq._pace import Pace
 from gomq._source import Source
 from gomq._unsent import Settlement, Unsent
@@ -47,6 +51,15 @@ class SourceTest(unittest.TestCase):
         self.round_trip = 2
         self.take()
         self.assertEqual(self.source.start_by, 101)
+
+    def test_a_child_that_gets_it_after_that_time_returns_it(self):
+        self.now = time.monotonic() - 2
+        self.take()
+        item = {**self.source.prefetched[0], 'id': 'b', 'leaseMs': 30_000}
+        child = _Child(pipe := mock.Mock(), Code([], None), 1)
+        self.addCleanup(child._loop.close)
+        Attempt(item, 'scans', mock.Mock(), mock.Mock(), bool).start(0, mock.Mock(send=child._handle))
+        pipe.send.assert_called_once_with(End('b', {'outcome': 'returned'}, None, 0))
 
     def test_the_jobs_go_back_in_one_request(self):
         self.take()

@@ -206,9 +206,11 @@ export class LongPolls {
     if (this.#isRefused(waiting, nowMs)) return
     const { request, httpWorker, parts, sinceMs, then } = waiting
     const leaseMs = request.leaseMs ?? this.#port.settings().ackTimeoutMs
+    // A worker must have time to report a start before the lease ends.
+    const permitMs = Math.min(START_PERMIT_MS, leaseMs / 3)
     const terms = {
       leaseMs,
-      startWithinMs: Math.floor(nowMs - sinceMs) + START_PERMIT_MS,
+      startWithinMs: Math.floor(nowMs - sinceMs + permitMs),
       mayPrefetch: this.#mayPrefetch,
     }
     this.#remove(waiting, nowMs)

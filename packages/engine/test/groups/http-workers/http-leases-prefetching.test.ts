@@ -41,6 +41,13 @@ describe('what a request gets', () => {
     expect(asked.taken).toMatchObject({ startWithinMs: 3_000 + START_PERMIT_MS, mayPrefetch: true })
   })
 
+  test('that time leaves two thirds of a short lease to report the start', () => {
+    const bench = benchOf()
+    const asked = bench.sendTake({ ...AHEAD, leaseMs: 300 })
+    bench.commitAll()
+    expect(asked.taken!.startWithinMs).toBe(100)
+  })
+
   test.each<GroupChange>([
     { inWorkMax: 10 },
     { ratePerSec: 1_000_000 },
