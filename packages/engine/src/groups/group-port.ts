@@ -219,6 +219,8 @@ export interface WaitCause extends Omit<JobWaitFacts, 'since' | 'heldBy'> {
 
 /** Why some messages wait at one moment. */
 export interface WaitFacts {
+  /** Whether any message of the group may wait for a lost worker, for disk space or for memory. */
+  readonly hasFault: boolean
   stateOf(offset: number): HandedState | undefined
   /** Whether it waits because its handler has asked for that. */
   isPostponed(offset: number): boolean

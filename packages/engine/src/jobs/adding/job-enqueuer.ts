@@ -369,7 +369,7 @@ export class JobEnqueuer {
       adding.onCommitted.push(changes.expect(record, ownsMessages ? hashes : undefined))
       if (wait !== undefined) {
         if (dueMs !== 0) adding.due.push(baseOffset, baseOffset + 1, BLOCKED_DUE_MS)
-        this.#parents.register(baseOffset, wait)
+        this.#parents.register(baseOffset, wait, group)
       } else if (columns && isDelayed(batch))
         for (const [n, i] of stored.entries())
           if (!adding.debounced.has(baseOffset + n))

@@ -5,6 +5,7 @@ const NO_JOBS: readonly number[] = []
 
 /** A job that keeps its children. */
 interface Parent {
+  readonly group: string
   readonly wait: JobWait
   /** Its committed dead and cancelled children; undefined: they do not stop it. */
   readonly failed: Set<number> | undefined
@@ -28,6 +29,8 @@ export class JobParents {
   readonly #parents = new Map<number, Parent>()
   /** By child, the parents that keep it. Most have one, which needs no set. */
   readonly #parentsByChild = new Map<number, number | Set<number>>()
+  /** By group, the parents that have a child in `failed`. */
+  readonly #withFailedChild = new Map<string, Set<number>>()
 
   /** @param hasEnded  whether the end of a job has committed, and it is not being retried */
   constructor(state: CommittedState, hasEnded: (key: number) => boolean) {
@@ -63,11 +66,12 @@ export class JobParents {
   }
 
   /** Does nothing if the parent keeps its children already. */
-  register(parent: number, wait: JobWait): void {
+  register(parent: number, wait: JobWait, group: string): void {
     if (this.#parents.has(parent)) return
     const failed = wait.onChildFailure && new Set(wait.after.filter((child) => hasFailed(this.#state.jobs.get(child))))
     const hasErasedChild = wait.after.some((child) => this.#isErased(child))
-    this.#parents.set(parent, { wait, failed, hasErasedChild, place: 0, free: undefined })
+    this.#parents.set(parent, { group, wait, failed, hasErasedChild, place: 0, free: undefined })
+    if (failed?.size) this.#setHasFailedChild(parent, group, true)
     for (const child of wait.after) {
       const parents = this.#parentsByChild.get(child)
       this.#parentsByChild.set(
@@ -80,7 +84,8 @@ export class JobParents {
   /** Ends the parent's references, if it has any. @returns the children that no parent keeps now */
   release(parent: number): readonly number[] {
     if (this.#parents.size === 0) return NO_JOBS
-    const { wait, free } = this.#parents.get(parent) ?? {}
+    const { group, wait, free } = this.#parents.get(parent) ?? {}
+    if (group !== undefined) this.#setHasFailedChild(parent, group, false)
     this.#parents.delete(parent)
     free?.()
     return (wait?.after ?? NO_JOBS).filter((child) => {
@@ -88,6 +93,17 @@ export class JobParents {
       const isLast = typeof parents !== 'object' || (parents.delete(parent) && parents.size === 0)
       return isLast && this.#parentsByChild.delete(child)
     })
+  }
+
+  /** The parents in a group that a dead or cancelled child may stop, in any state; undefined: there is none. */
+  withFailedChild(group: string): ReadonlySet<number> | undefined {
+    return this.#withFailedChild.get(group)
+  }
+
+  #setHasFailedChild(parent: number, group: string, hasFailedChild: boolean): void {
+    const parents = this.#withFailedChild.get(group)
+    if (hasFailedChild) this.#withFailedChild.set(group, (parents ?? new Set()).add(parent))
+    else if (parents?.delete(parent) && parents.size === 0) this.#withFailedChild.delete(group)
   }
 
   /** A dead or cancelled child that stops the parent. */
@@ -175,6 +191,7 @@ export class JobParents {
     for (const key of keys) {
       const parent = this.#parents.get(key)!
       parent.failed?.[hasFailed(this.#state.jobs.get(child)) ? 'add' : 'delete'](child)
+      if (parent.failed) this.#setHasFailedChild(key, parent.group, parent.failed.size > 0)
       parent.hasErasedChild ||= this.#isErased(child)
     }
     return keys

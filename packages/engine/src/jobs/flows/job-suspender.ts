@@ -202,7 +202,7 @@ export class JobSuspender {
     jobs.step(job, { type: 'suspend', wait })
     // The children of an earlier suspension need not be kept for this job any more.
     this.#parts.sweep.release(key)
-    if (hasChildren) jobs.parents.register(key, wait)
+    if (hasChildren) jobs.parents.register(key, wait, kind.group)
     else jobs.step(jobs.get(key)!, { type: 'unblock' })
     const exclusion = this.#keepLocks(job, keptLocks, wait.suspendedAt)
     const polls = this.#waitsOnlyForTime(wait.after) ? (jobs.stored.suspensions.polls.get(key) ?? 0) + 1 : 0

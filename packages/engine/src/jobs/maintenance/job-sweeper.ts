@@ -127,8 +127,10 @@ export class JobSweeper implements Timed, TableWatcher {
     this.#ledSinceMs = this.#context.delivery.nowMs
     for (const { name } of groups.values()) this.#hasNewKeep(name)
     // First, so that no child is forgotten before its parent is looked at.
-    for (const key of jobs.parents)
-      if (needsChildren(jobs.get(key)!)) this.#parts.parents.register(key, jobs.get(key)!.wait!)
+    for (const key of jobs.parents) {
+      const job = jobs.get(key)!
+      if (needsChildren(job)) this.#parts.parents.register(key, job.wait!, job.kind.group)
+    }
     for (const [key, exclusion] of [...jobs.suspensions.exclusions].sort(([, a], [, b]) => a.since - b.since))
       this.#context.jobs.exclusive.add(jobs.get(key)!, exclusion)
     this.hasFiledAll = jobs.count === 0

@@ -88,14 +88,22 @@ export class QueueWaitReasons {
     return last && { error: last.error }
   }
 
-  /** Takes a larger sample while the last one is mixed. Undefined: no job has this state. */
+  /** Takes a larger sample while the last one is mixed, or could hide a fault. Undefined: no job has this state. */
   #ofState(group: string, state: JobState, nowMs: number, size: number): Estimate | undefined {
     const list = this.#context.jobs.states.listOf(group, state)
     if (list === undefined || list.count === 0) return undefined
+    if (size < Math.min(list.count, JOB_SAMPLE_MAX) && this.#mayNeedOperator(group, state, nowMs))
+      return this.#ofState(group, state, nowMs, JOB_SAMPLE_MAX)
     const estimate = this.#estimate(group, state, list, nowMs, Math.min(size, JOB_SAMPLE_MAX))
     return estimate.isMixed && size < JOB_SAMPLE_MAX
       ? this.#ofState(group, state, nowMs, SAMPLE_GROWTH * size)
       : estimate
+  }
+
+  /** Whether a few jobs in this state may wait for an operator. A kind without a worker is in every sample anyway. */
+  #mayNeedOperator(group: string, state: JobState, nowMs: number): boolean {
+    if (state === 'blocked') return this.#context.jobs.parents.withFailedChild(group) !== undefined
+    return this.#context.state.groups.get(group) !== undefined && this.#groups.of(group).waitsOf([], nowMs).hasFault
   }
 
   #estimate(group: string, state: JobState, list: JobList, nowMs: number, size: number): Estimate {
@@ -114,7 +122,7 @@ export class QueueWaitReasons {
     const mayBeDue = state !== 'blocked' && state !== 'delayed'
     // Alerts need the job that was due first.
     const oldest = mayBeDue ? [this.#firstDue(group, list, nowMs), ...this.#oldestUnplanned(group, list, nowMs)] : []
-    for (const key of oldest) {
+    for (const key of state === 'blocked' ? [this.#stoppedParent(group)] : oldest) {
       if (key === undefined || sample.has(key)) continue
       const shared = sample.entries().find(([, each]) => each > 1)
       if (shared !== undefined) sample.set(shared[0], shared[1] - 1).set(key, 1)
@@ -135,6 +143,13 @@ export class QueueWaitReasons {
   #firstDue(group: string, list: JobList, nowMs: number): number | undefined {
     const dueMsOf = ({ reason, until, since }: JobWaitFacts) => (reason === 'retry' ? until! : since)
     return list.earliest((keys) => this.ofKeys(group, keys, nowMs).map(([key, wait]) => [key, dueMsOf(wait)]))
+  }
+
+  /** A blocked job that waits for a dead or cancelled child. */
+  #stoppedParent(group: string): number | undefined {
+    const { jobs } = this.#context
+    const keys = jobs.parents.withFailedChild(group)?.values().take(JOB_SAMPLE_MAX)
+    return keys?.find((key) => jobs.get(key)?.state === 'blocked' && jobs.parents.failedChildOf(key) !== undefined)
   }
 
   /** The jobs with which a small backlog may begin that a sample would miss among many planned waits. */

@@ -421,3 +421,66 @@ test('a sample has the one delayed job that a full disk holds up', () => {
   bench.pass(5_000)
   expect(waitsOf(bench)).toMatchObject([{ reason: 'disk', count: 1, job: idOf(1_777) }, { count: 1_999 }])
 })
+
+/** Job 1 is queued and job 2 is cancelled later. The jobs from 3 on are parents, and `stopped` wait for job 2. */
+function parentsQueue(count: number, stopped: readonly number[]): QueueBench {
+  const bench = new QueueBench()
+  bench.add(queueJob(1), queueJob(2))
+  const parentOf = (number: number) =>
+    queueJob(number, { after: [stopped.includes(number) ? 2 : 1], onChildFailure: 'wait' })
+  for (let first = 3; first < count; first += 100)
+    bench.add(...Array.from({ length: 100 }, (_, i) => parentOf(first + i)))
+  return bench
+}
+
+const stoppedIn = (bench: QueueBench) => briefWaitsOf(bench).find(({ heldBy }) => heldBy === idOf(2))
+
+test.for([
+  { count: 400, stopped: [133, 233, 333] },
+  { count: 2000, stopped: [1_777] },
+])('a list shows the few of $count parents that a failed child stops', ({ count, stopped }) => {
+  const bench = parentsQueue(count, stopped)
+  const expectSmallSample = () => expect(examined(() => briefWaitsOf(bench))).toBeLessThan(2 * JOB_SAMPLE_MIN)
+  expectSmallSample()
+  bench.cancel(2)
+  const wait = { reason: 'children', count: stopped.length, job: idOf(stopped[0]!) }
+  expect(stoppedIn(bench)).toMatchObject(wait)
+  bench.crash()
+  bench.pass(1_000)
+  expect(stoppedIn(bench)).toMatchObject(wait)
+  for (const number of stopped) bench.cancel(number)
+  expectSmallSample()
+})
+
+test('the sample of parents is small again when their dead child is retried', () => {
+  const bench = parentsQueue(400, [133])
+  bench.work(1, { settings: {}, messages: 2 }, QUEUE)
+  bench.settle(1, bench.takeHanded(1).slice(1), 'dead', { reason: 'down' })
+  expect(stoppedIn(bench)).toMatchObject({ count: 1 })
+  bench.change('retry', 2)
+  expect(examined(() => briefWaitsOf(bench))).toBeLessThan(2 * JOB_SAMPLE_MIN)
+})
+
+test.for(['lose', 'freeze', 'crash'] as const)('a list takes a full sample while a worker is lost: %s', (how) => {
+  const bench = new QueueBench()
+  const start = (id: number, first: number, count: number) => {
+    bench.work(id, { settings: {}, messages: count }, QUEUE)
+    bench.add(...Array.from({ length: count }, (_, i) => queueJob(first + i)))
+    bench.sendBegin(id, bench.takeHanded(id), 'stored')
+  }
+  start(1, 1, 100)
+  start(2, 101, 1)
+  start(3, 102, 100)
+  expect(examined(() => briefWaitsOf(bench))).toBeLessThan(2 * JOB_SAMPLE_MIN)
+  if (how === 'lose') bench.lose(2)
+  else if (how === 'crash') bench.crash()
+  else bench.pass(6_000)
+  expect(briefWaitsOf(bench).find(({ reason }) => reason === 'lostWorker')).toMatchObject({ isExact: true })
+})
+
+test('a list takes a full sample while the disk is full', () => {
+  const bench = new QueueBench()
+  bench.add(...Array.from({ length: 100 }, (_, i) => queueJob(i + 1, { delay: 60_000 })))
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  expect(briefWaitsOf(bench)).toMatchObject([{ count: 100, isExact: true }])
+})
