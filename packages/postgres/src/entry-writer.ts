@@ -1,6 +1,6 @@
 import { GomqError, laneOf } from '@gomq/protocol'
 import { ROW_SETTING } from './database/migration.js'
-import { type Run, sql, textsOf } from './database/statement.js'
+import { type Run, type Statement, sql, textsOf } from './database/statement.js'
 import type { Tables } from './database/tables.js'
 import { type Entry, handlesOf, nameOfEntry, packEntry } from './entry.js'
 import { INSERT_BYTES_MAX } from './limits.js'
@@ -17,8 +17,7 @@ export class EntryWriter {
   }
 
   /**
-   * Writes a row for each entry, in order. It is one statement, so it writes all rows or none. Each column is one
-   * parameter, because PostgreSQL takes only 65,535.
+   * Writes a row for each entry, in order. It is one statement, so it writes all rows or none.
    *
    * @param transactionId  the only transaction in which the rows may be written
    * @throws GomqError LIMIT_EXCEEDED    the entries have more than {@link INSERT_BYTES_MAX}
@@ -30,11 +29,8 @@ export class EntryWriter {
     const guard = transactionId && sql`and txid_current()::text = ${transactionId} returning target`
     // As a filter, `set_config` runs just before the defaults and the trigger of its row read the setting.
     const written = await run(sql`insert into ${outbox} (target, entry, cancels)
-      select target, decode(packed, 'base64'),
-        case when mark in ('row', 'parent') then mark || ' ' || txid_current() else mark end
-      from (select unnest(${textsOf(entries.map(targetOf))}) as target,
-        unnest(string_to_array(${packAll(entries)}, ',')) as packed, unnest(${textsOf(entries.map(markOf))}) as mark,
-        unnest(${textsOf(entries.map(factsOf))}) as facts) as given
+      select target, decode(packed, 'base64'), format(mark, txid_current())
+      from (${rowsOf(entries)}) as given (target, packed, mark, facts)
       where set_config(${ROW_SETTING}, facts, true) is not null ${notifying} ${guard || sql``}`)
     if (guard && written.length === 0)
       throw new GomqError(
@@ -42,6 +38,17 @@ export class EntryWriter {
         'the transaction has ended while the schema checked a value, so no job is added; await add and addAll before the commit',
       )
   }
+}
+
+/** A query with a row for each entry. Each column is one parameter, because PostgreSQL takes only 65,535. */
+function rowsOf(entries: readonly Entry[]): Statement {
+  const packed = packAll(entries)
+  // PostgreSQL plans a single row faster without arrays.
+  const isSingle = entries.length === 1
+  const column = (textOf: (entry: Entry) => string) =>
+    isSingle ? textOf(entries[0]!) : sql`unnest(${textsOf(entries.map(textOf))})`
+  return sql`select ${column(targetOf)}, ${isSingle ? packed : sql`unnest(string_to_array(${packed}, ','))`},
+    ${column(markOf)}, ${column(factsOf)}`
 }
 
 function targetOf(entry: Entry): string {
@@ -65,10 +72,10 @@ function packAll(entries: readonly Entry[]): string {
   return entries.map(pack).join()
 }
 
-/** The column `cancels`, without the id of the transaction. See {@link Tables}. */
+/** The column `cancels`, with `%s` for the id of the transaction. See {@link Tables}. */
 function markOf(entry: Entry): string {
   if (entry.kind !== 'send') return handlesOf(entry)[0]!
-  return entry.options.after === undefined ? 'row' : 'parent'
+  return entry.options.after === undefined ? 'row %s' : 'parent %s'
 }
 
 /** The value of {@link ROW_SETTING}. */
