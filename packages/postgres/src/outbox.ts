@@ -13,6 +13,7 @@ import type {
   StandardSchema,
 } from '@gomq/client'
 import {
+  checkIfOptions,
   checkJob,
   groupKey,
   HookedPublish,
@@ -20,6 +21,7 @@ import {
   lastSuspensionOf,
   NAME_RULE,
   newJobsIn,
+  optionRules,
   PublishEncoder,
   type QueueTarget,
   queueJobRequest,
@@ -106,6 +108,9 @@ export interface OutboxStatus {
   /** Number of rows that the broker has refused. */
   readonly refused: number
 }
+
+/** Each job of `addAll` has its own options, and the call has none. */
+const ADD_ALL_RULES = optionRules({}, 'outbox.addAll')
 
 const SECOND_WRITE =
   "the handler has called once for this message before, in this attempt or before a suspension, so this write would be skipped; name each write: once(tx, job, { step: 'paid' })"
@@ -222,7 +227,11 @@ export class Outbox {
     jobs: Iterable<JobOptions & { readonly value: unknown }>,
   ): Promise<OutboxJob[]>
   addAll(transaction: Database, to: object | string, ...given: unknown[]): Promise<OutboxJob[]> {
-    return this.#add(transaction, to, given, (jobs) => newJobsIn(jobs as Iterable<{ value: unknown }>))
+    const jobsIn = (jobs: unknown, options: unknown) => {
+      checkIfOptions(options, ADD_ALL_RULES)
+      return newJobsIn(jobs as Iterable<{ value: unknown }>)
+    }
+    return this.#add(transaction, to, given, jobsIn, withIndex)
   }
 
   /**
@@ -395,6 +404,7 @@ export class Outbox {
     to: object | string,
     given: unknown[],
     jobsIn: (...rest: unknown[]) => { readonly value: unknown; readonly options: QueueJobOptions }[],
+    forJob: ForJob = withoutIndex,
   ): Promise<OutboxJob[]> {
     const run = runnerInside(transaction)
     const target = targetOf(to)
@@ -405,31 +415,40 @@ export class Outbox {
         'LIMIT_EXCEEDED',
         `addAll got ${jobs.length} jobs, and takes at most ${TRANSACTION_JOBS_MAX}; call it several times in the transaction`,
       )
-    const messages = jobs.map(({ value, options }) =>
-      target === undefined
-        ? { topic: given[0] as string, value, ...jobRequest(to as string, options) }
-        : { value, ...queueJobRequest(target, options) },
+    const messages = jobs.map(({ value, options }, index) =>
+      forJob(index, () =>
+        target === undefined
+          ? { topic: given[0] as string, value, ...jobRequest(to as string, options) }
+          : { value, ...queueJobRequest(target, options) },
+      ),
     )
     if (target !== undefined) warnOfOtherLog(this.#tables.schema, to)
-    const checks = jobs.flatMap(({ value, options }) => (target && checkJob(target, value, options)) ?? [])
+    const checks = jobs.flatMap(
+      ({ value, options }, index) => (target && forJob(index, () => checkJob(target, value, options))) ?? [],
+    )
     // The caller may end the transaction during a check, for example after another call has failed.
     const [began] =
       checks.length === 0
         ? []
         : await Promise.all([run<{ id: string }>(sql`select txid_current()::text as id`), Promise.all(checks)])
-    return (await this.#send(run, messages, began?.[0]?.id)).map(({ job }) => job!)
+    return (await this.#send(run, messages, began?.[0]?.id, forJob)).map(({ job }) => job!)
   }
 
   /** Writes all messages or none. The hooks see each message as a call of its own. */
-  async #send(run: Run, messages: readonly Outgoing[], transactionId?: string): Promise<Sending[]> {
+  async #send(
+    run: Run,
+    messages: readonly Outgoing[],
+    transactionId?: string,
+    forJob: ForJob = withoutIndex,
+  ): Promise<Sending[]> {
     const calls: HookedPublish[] = []
     const insert = async () => {
-      const sendings = messages.map((message) => {
+      const sendings = messages.map((message, index) => {
         const { topic, options, job } = message
         const source = { clientId: 'outbox', topic, ...(job && { jobId: job.id }) }
         const call = new HookedPublish(this.#hooks, source, options.headers)
         calls.push(call)
-        return sendingOf(this.#encoder, message, call.headers)
+        return forJob(index, () => sendingOf(this.#encoder, message, call.headers))
       })
       await this.#writer.insert(run, sendings, transactionId)
       return sendings
@@ -437,6 +456,29 @@ export class Outbox {
     const inserting = insert()
     await Promise.allSettled(calls.map((call) => call.settle(inserting, () => ({ count: 1, lastOffset: NO_OFFSET }))))
     return inserting
+  }
+}
+
+/** Runs a step for one of the jobs of a call. */
+type ForJob = <Result>(index: number, step: () => Result) => Result
+
+const withoutIndex: ForJob = (_, step) => step()
+
+/** Names the job in a GomqError that the step throws or rejects with. The error keeps its class and its fields. */
+function withIndex<Result>(index: number, step: () => Result): Result {
+  const nameJob = (error: unknown) => {
+    if (!(error instanceof GomqError)) return
+    const { message, stack = '' } = error
+    error.message = `the job at index ${index}: ${message}`
+    error.stack = stack.replace(message, () => error.message)
+  }
+  try {
+    const result = step()
+    if (result instanceof Promise) result.catch(nameJob)
+    return result
+  } catch (error) {
+    nameJob(error)
+    throw error
   }
 }
 

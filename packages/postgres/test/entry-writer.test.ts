@@ -150,3 +150,41 @@ test('a hook sees each job of addAll, and its outcome', async () => {
   await relayAll()
   expect(await Array.fromAsync(queue.jobs(), ({ headers }) => headers?.['job'])).toEqual(added.map(({ id }) => id))
 })
+
+test('addAll refuses options for the whole call, as queue.addAll does', async () => {
+  const { outbox, commit, pool, mq } = await setUp()
+  const [jobs, options] = [jobsOf(1), { delayMs: HOUR_MS }]
+  const refusal = await Reflect.apply(mq.queue('q').addAll, mq.queue('q'), [jobs, options]).catch(Object)
+  const error = { code: 'INVALID_ARGUMENT', message: refusal.message.replace('queue.addAll', 'outbox.addAll') }
+  await commit(async (tx) => {
+    for (const to of [[{ queue: 'q' }], ['g', 't']])
+      await expect(Reflect.apply(outbox.addAll, outbox, [tx, ...to, jobs, options])).rejects.toMatchObject(error)
+  })
+  expect(await outbox.status(pool)).toMatchObject({ waiting: 0 })
+})
+
+test('addAll gives the error of add, with the index of the job', async () => {
+  const { outbox, commit } = await setUp()
+  const misfit = { issues: [{ message: 'it does not fit' }] }
+  const schema = schemaOf((value) => {
+    if (value === 'throws') throw new Error('by the schema')
+    return value === 'sync' ? misfit : value === 'async' ? Promise.resolve(misfit) : { value }
+  })
+  const queue = { queue: 'q', schema }
+  const invalid = [
+    { value: 1, delay: 5 },
+    { value: 1, priority: 99 },
+    ...jobsOf<unknown>(undefined, 'x'.repeat(5 << 20), 'sync', 'async'),
+  ]
+  await commit(async (tx) => {
+    for (const { value, ...options } of invalid) {
+      const { code, message, issues } = await outbox.add(tx, queue, value, options).catch(Object)
+      expect(message).not.toContain('index')
+      const error = await outbox.addAll(tx, queue, [{ value: 0 }, { value, ...options }]).catch(Object)
+      expect([error.code, error.message, error.issues]).toEqual([code, `the job at index 1: ${message}`, issues])
+      expect(error.stack).toContain(error.message)
+    }
+    await expect(outbox.addAll(tx, 'g', 't', jobsOf(0, 1, undefined))).rejects.toThrow('the job at index 2: value is')
+    await expect(outbox.addAll(tx, queue, jobsOf('throws'))).rejects.toThrow(/^by the schema$/)
+  })
+})

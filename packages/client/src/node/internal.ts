@@ -17,8 +17,8 @@ export {
   takesDeaths,
   target as targetKey,
 } from './member-keys.js'
-export { refuseUnknown } from './options/extra-options.js'
-export { warnOnce } from './options/option-rules.js'
+export { checkIfOptions, refuseUnknown } from './options/extra-options.js'
+export { optionRules, warnOnce } from './options/option-rules.js'
 export { warnedNames } from './options/warned-names.js'
 export { PublishEncoder } from './publishing/publish-encoder.js'
 export { checkJob, newJobsIn, type QueueTarget, queueJobRequest, queueTarget } from './queues/queue-options.js'
