@@ -1,4 +1,10 @@
-import { FEATURE_LEVEL_HTTP_PREFETCH, FEATURE_LEVEL_WRITTEN_MIN, GomqError, START_PERMIT_MS } from '@gomq/protocol'
+import {
+  FEATURE_LEVEL_HTTP_PREFETCH,
+  FEATURE_LEVEL_WRITTEN_MIN,
+  GomqError,
+  type Offset,
+  START_PERMIT_MS,
+} from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { GroupChange } from '../../../src/groups/operating/group-commands.js'
 import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
@@ -199,7 +205,7 @@ describe('a pause', () => {
   test('does not wait for a message that a seek has taken, once its worker has returned it', () => {
     const bench = benchOf()
     const items = bench.takeNow(AHEAD)
-    bench.command(({ groups }, nowMs) => groups.seek('g', bench.highWatermark, nowMs))
+    bench.command(({ groups }, nowMs) => groups.seek('g', bench.highWatermark as Offset, nowMs))
     bench.finish(items, 'returned')
     expect(pause(bench)()).toBe(true)
   })
