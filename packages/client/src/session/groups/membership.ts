@@ -479,7 +479,7 @@ export class Membership {
     late: readonly number[] | null,
     nowMs: number = this.#nowMs,
   ): void {
-    this.#startReports.handleAllowed(nowMs)
+    this.#startReports.handleAllowed(nowMs, asked)
     if (late !== null)
       this.#loseAmong(asked, late, reassigned(`the ${this.#nouns.group} has taken it back`, this.#nouns))
     const allowed = asked.filter(({ isSettled }) => !isSettled)
@@ -778,6 +778,7 @@ export class Membership {
     const wasFrozen = this.#prefetch.handleTick(nowMs)
     this.#startReports.handleTick(nowMs)
     this.#enforceDeadlines(nowMs)
+    if (this.#startReports.awaitsPermit) this.#prefetch.handleHeldUp(nowMs)
     if (wasFrozen || this.#prefetch.hasWaitedTooLong(nowMs)) this.#prefetch.giveBack()
     const hasReports = !this.#startReports.isEmpty || !this.#progressReports.isEmpty
     if (this.#prefetch.wantsCredit || this.#isClockReadingDue || hasReports) this.#markDirty()

@@ -42,6 +42,8 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
   #lastTickMs: number | undefined
   /** Since when a message has been waiting here without a loop that wants it. */
   #waitingSinceMs: number | undefined
+  /** See {@link handleHeldUp}. */
+  #heldUpMs = Number.NEGATIVE_INFINITY
 
   /** Messages and bytes that the broker may still send. */
   #grantedMessages = 0
@@ -199,6 +201,15 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
     return wasFrozen
   }
 
+  /**
+   * Called while no message may start before the broker has answered. The messages then wait for the broker and not for
+   * the program, so their wait begins anew. Handing them out again would only make a busy broker busier.
+   */
+  handleHeldUp(nowMs: number): void {
+    this.#heldUpMs = nowMs
+    if (this.#waitingSinceMs !== undefined) this.#waitingSinceMs = nowMs
+  }
+
   hasWaitedTooLong(nowMs: number): boolean {
     const hasWaited = this.#waitingSinceMs !== undefined && nowMs - this.#waitingSinceMs >= GROUP_WAIT_MS_MAX
     return hasWaited || this.#mayHoldUpUrgent(nowMs)
@@ -226,7 +237,8 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
     const { oldest } = this.#inbox
     const waitedMs = oldest === undefined ? 0 : nowMs - oldest.arrivedMs
     if (this.#tenantShares.isAhead) return waitedMs >= GROUP_WAIT_MS_MAX
-    return waitedMs >= GROUP_QUEUED_MS_MAX && new Set(this.#member.settings?.priorities).size > 1
+    const queuedMs = Math.min(waitedMs, nowMs - this.#heldUpMs)
+    return queuedMs >= GROUP_QUEUED_MS_MAX && new Set(this.#member.settings?.priorities).size > 1
   }
 
   /** Whether this process was stopped for so long that the group may have given the waiting messages to others. */

@@ -55,7 +55,7 @@ export interface StartReport<M> {
   readonly messages: number[]
   readonly isStored: boolean
   /** The messages that wait for the answer; empty: no answer is wanted. */
-  readonly asked: readonly M[]
+  readonly asked: M[]
 }
 
 /**
@@ -70,6 +70,8 @@ export interface StartReport<M> {
 export class StartReports<M extends Startable> {
   #unreported: M[] = []
   #unasked: M[] = []
+  /** The messages that wait for the answer to the last BEGIN which only asks. Empty once it is answered. */
+  #awaiting: M[] = []
   /**
    * The earliest time at which the broker can have made its latest answer or handout. It counts the client's silence
    * from no earlier time, and has told it of all earlier losses.
@@ -101,6 +103,11 @@ export class StartReports<M extends Startable> {
     return this.#unreported.length === 0 && this.#unasked.length === 0
   }
 
+  /** Whether no message may start before the broker has answered a BEGIN that is on its way. */
+  get awaitsPermit(): boolean {
+    return this.#awaiting.some(({ isSettled }) => !isSettled)
+  }
+
   /** Called when the broker has answered a request of this member that was sent at `sentMs` or later. */
   handleAnswer(sentMs: number): void {
     this.#reachedMs = Math.max(this.#reachedMs, sentMs)
@@ -127,8 +134,9 @@ export class StartReports<M extends Startable> {
     this.#hasStarted = true
   }
 
-  /** Called when the answer to a BEGIN is read. */
-  handleAllowed(nowMs: number): void {
+  /** Called when the answer to a BEGIN is read. @param asked  of its report */
+  handleAllowed(nowMs: number, asked?: readonly M[]): void {
+    if (asked === this.#awaiting) this.#awaiting = []
     this.#noteStall(nowMs)
     if (nowMs - this.#reachedMs < START_PERMIT_MS) this.#lateAnswers = 0
     // Answers that were held up together count as one.
@@ -150,6 +158,7 @@ export class StartReports<M extends Startable> {
 
   /** Called when earlier answers prove nothing any more: the connection is lost, or the machine has slept. */
   doubt(): void {
+    this.#awaiting = []
     this.#reachedMs = Number.NEGATIVE_INFINITY
   }
 
@@ -203,13 +212,24 @@ export class StartReports<M extends Startable> {
         'told',
       ),
       ...reportsOf(asked.filter(mustStore), 'stored'),
-      ...reportsOf(
-        asked.filter((message) => !mustStore(message)),
-        'answered',
-      ),
+      ...this.#askForPermit(asked.filter((message) => !mustStore(message))),
     ]
     this.#unreported = []
     this.#unasked = unasked.filter(waitsForOthers)
+    return reports
+  }
+
+  /**
+   * A permit is for all messages of the member. So those that come while a question is on its way wait for its answer,
+   * and {@link mustAsk} then decides again. A BEGIN for each of them would slow a busy broker down further.
+   */
+  #askForPermit(messages: readonly M[]): StartReport<M>[] {
+    if (this.awaitsPermit) {
+      for (const message of messages) this.#awaiting.push(message)
+      return []
+    }
+    const reports = [...reportsOf(messages, 'answered')]
+    this.#awaiting = reports.at(-1)?.asked ?? []
     return reports
   }
 }

@@ -297,3 +297,51 @@ test('many fast workers of a client write no more than one, and a slow one among
   }
   expect(writes).toEqual({ slow: 20, fast: 0 })
 })
+
+describe('while a busy broker has not answered whether messages may start', () => {
+  /** A member whose permit has run out. It has asked about its first message, and two more are in its inbox. */
+  function asking(settings: Partial<GroupSettings> = { priorities: [0, 1] }, handout = {}) {
+    const story = new Story(settings)
+    story.live(START_PERMIT_MS)
+    const first = story.next({ count: 3, ...handout })
+    expect(story.begin(first)).toBe('later')
+    const [question] = story.flushed(PacketType.BEGIN)
+    const answer = () => story.receive({ type: PacketType.SETTLED, requestId: question!.requestId, late: null })
+    return { story, first, answer }
+  }
+
+  test('the fetched messages stay, and go back if they then wait for the program', () => {
+    const { story, first, answer } = asking()
+    story.live(2 * GROUP_QUEUED_MS_MAX)
+    expect(story.flushed(PacketType.SETTLE)).toEqual([])
+    answer()
+    expect(story.begin(first)).toBe('after a flush')
+    story.live(100)
+    expect(story.flushed(PacketType.SETTLE)).toMatchObject([{ outcome: 'returned', messages: [10, 11, 13] }])
+  })
+
+  test('the fetched messages go back if the broker only has to store a start', () => {
+    const { story } = asking({ maxAttempts: 1, maxInterruptions: 0 })
+    story.live(100)
+    expect(story.flushed(PacketType.SETTLE)).toMatchObject([{ outcome: 'returned', messages: [10, 11, 13] }])
+  })
+
+  test('later messages share the answer, and ask anew after it', () => {
+    const { story, answer } = asking()
+    const second = story.membership.take(story.nowMs)!
+    expect(story.begin(second)).toBe('later')
+    expect(story.flushed(PacketType.BEGIN)).toEqual([])
+    answer()
+    expect(second.start).toBe('allowed')
+    story.nowMs += START_PERMIT_MS
+    expect(story.begin(second)).toBe('later')
+    expect(story.answer().messages).toEqual([10, 11, 12])
+  })
+
+  test('a message asks for itself if those before it have gone back', () => {
+    const { story, first } = asking()
+    story.membership.putBack(first)
+    expect(story.begin(story.next())).toBe('later')
+    expect(story.flushed(PacketType.BEGIN)).toMatchObject([{ messages: [13, 13, 14] }])
+  })
+})
