@@ -331,8 +331,8 @@ export class JobQueries {
   checkMayAsk(principal: Principal, name: string): void {
     this.#checkKnown(name)
     const { groups, jobs } = this.#context.state
-    const [someKey] = jobs.ofGroup(name)?.open.values() ?? []
     const { ownsMessages } = jobRulesOf(name)
+    const [someKey] = ownsMessages ? [] : (jobs.ofGroup(name)?.open.values() ?? [])
     const some = ownsMessages ? jobTopicOf(name, {}) : jobs.get(someKey ?? -1)?.kind.topic
     if (some !== undefined && (principal.mayPublish(some) || principal.maySee(some))) return
     const group = groups.get(name)
