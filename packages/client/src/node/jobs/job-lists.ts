@@ -6,6 +6,7 @@ import {
   type JobSelection,
   type JobState,
   jobTopicOf,
+  LISTED_JOBS_MAX,
   type QueuerespPacket,
   shown,
   stateNamed,
@@ -84,7 +85,7 @@ const LIST_NAMES = [...FILTER_NAMES, 'order', 'sortBy', 'skip', 'limit']
 /** The longest pause between two counts of `whenEmpty`, in ms. */
 const COUNT_AGAIN_MS_MAX = 250
 
-/** Number of jobs that one request lists. */
+/** Number of jobs in a page by default, and in one request to a single queue. */
 const PAGE_JOBS = 100
 
 const ORDER = oneOf('oldest', 'newest')
@@ -185,9 +186,11 @@ export async function* listJobs<Value, Result>(
   if (limit != null && !LIMIT.accepts(limit)) refuse('limit', limit, LIMIT.expected)
   let selection = { ...selectionOf(scope, options), isNewestFirst: order === 'newest', skip: skip || null }
   if (sortBy === 'ended') selection = { ...selection, isByEnd: true }
+  // The broker looks at each queue for each request, so several queues are listed with few requests.
+  const pageJobs = typeof scope === 'string' ? PAGE_JOBS : LISTED_JOBS_MAX
   let before: number | null | undefined
   for (let left = limit ?? Number.POSITIVE_INFINITY; left > 0;) {
-    selection = { ...selection, limit: Math.min(left, PAGE_JOBS) }
+    selection = { ...selection, limit: Math.min(left, pageJobs) }
     const { jobs, next, ...page } = await askAboutQueue(port, groupIn(scope), { action: 'list', selection, before })
     before = page.before
     for (const job of jobs) yield detailsOf(job)

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { changeJobs, whenEmpty } from '../../../src/node/jobs/job-lists.js'
+import { changeJobs, listJobs, whenEmpty } from '../../../src/node/jobs/job-lists.js'
 
 test.each([
   [0, 'TIMEOUT'],
@@ -21,4 +21,19 @@ test.each([
   const answers = Array(count).fill({ counts: [1] })
   const ask = async () => answers.pop() ?? Promise.reject(new GomqError('TIMEOUT', 'no answer'))
   await expect(whenEmpty({ ask, nowMs: () => 0 }, 'g', { timeoutMs: 1 })).rejects.toThrow(text)
+})
+
+test.each([
+  ['a', undefined, 100],
+  [['a', 'b'], undefined, 500],
+  [null, undefined, 500],
+  [['a', 'b'], 7, 7],
+])('a list of the queues %j with the limit %s asks for %i jobs at a time', async (scope, limit, asked) => {
+  const requests: unknown[] = []
+  const ask = async (request: unknown) => {
+    requests.push(request)
+    return { jobs: [], next: null }
+  }
+  await listJobs({ ask } as never, scope, limit === undefined ? {} : { limit }).next()
+  expect(requests).toMatchObject([{ selection: { limit: asked } }])
 })
