@@ -300,10 +300,10 @@ test('many fast workers of a client write no more than one, and a slow one among
 
 describe('while a busy broker has not answered whether messages may start', () => {
   /** A member whose permit has run out. It has asked about its first message, and two more are in its inbox. */
-  function asking(settings: Partial<GroupSettings> = { priorities: [0, 1] }, handout = {}) {
+  function asking(settings: Partial<GroupSettings> = { priorities: [0, 1] }) {
     const story = new Story(settings)
     story.live(START_PERMIT_MS)
-    const first = story.next({ count: 3, ...handout })
+    const first = story.next({ count: 3 })
     expect(story.begin(first)).toBe('later')
     const [question] = story.flushed(PacketType.BEGIN)
     const answer = () => story.receive({ type: PacketType.SETTLED, requestId: question!.requestId, late: null })
@@ -336,6 +336,13 @@ describe('while a busy broker has not answered whether messages may start', () =
     story.nowMs += START_PERMIT_MS
     expect(story.begin(second)).toBe('later')
     expect(story.answer().messages).toEqual([10, 11, 12])
+  })
+
+  test('a message does not share a question from before a sleep', () => {
+    const { story } = asking()
+    story.membership.handleSlept()
+    expect(story.begin(story.membership.take(story.nowMs)!)).toBe('later')
+    expect(story.flushed(PacketType.BEGIN)).toMatchObject([{ messages: [10, 11, 12] }])
   })
 
   test('a message asks for itself if those before it have gone back', () => {
