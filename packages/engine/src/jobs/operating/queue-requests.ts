@@ -21,6 +21,7 @@ import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { unappliedIn } from '../../state/groups/setting-authors.js'
 import { workerNameOf } from '../../state/sessions/session-key.js'
+import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import type { OutputWrites } from '../output/output-writes.js'
 import type { ComingStarts } from '../waiting/coming-starts.js'
 import type { ChangeReply, JobCommands } from './job-commands.js'
@@ -43,6 +44,7 @@ export interface QueueRequestParts {
   readonly holds: JobHolds
   readonly outputWrites: OutputWrites
   readonly groups: GroupPort
+  readonly sweep: Pick<JobSweeper, 'whenSwept'>
 }
 
 /** Handles QUEUEREQ. */
@@ -151,7 +153,7 @@ export class QueueRequests {
 
   #change(principal: Principal, packet: QueuereqPacket, nowMs: number, reply: ChangeReply): void {
     const { action, group, settings, pin, unpin } = packet
-    const { groups } = this.#parts
+    const { groups, sweep } = this.#parts
     const queue = guardedQueue(action, group)
     const done = { count: 1, next: null }
     if (action === 'create') principal.publishes(jobTopicOf(group, {}))
@@ -163,9 +165,11 @@ export class QueueRequests {
       if (small !== undefined) throw new GomqError('INVALID_ARGUMENT', small)
       return groups.of(group).set(change, principal, answer)
     }
+    // Until the jobs of a deleted queue are cancelled, they still have their ids and names.
+    const afterSweep = Object.assign(() => sweep.whenSwept(() => answer(undefined)), answer)
     if (action === 'delete')
       return groups.of(group).whenReady(() => {
-        if (groups.of(group).topics !== undefined) return orFail(reply, () => groups.of(group).delete(answer))
+        if (groups.of(group).topics !== undefined) return orFail(reply, () => groups.of(group).delete(afterSweep))
         // The answer is stored, or a resent call would delete a queue that was made meanwhile.
         const records = recordsOf(reply, done)
         if (records.length === 0) reply(done)
