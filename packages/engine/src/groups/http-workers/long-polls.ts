@@ -188,11 +188,13 @@ export class LongPolls {
 
   /**
    * The start of a prefetched message is stored late, or never if its worker dies. So it must not be the last start
-   * that the settings allow, nor that of a message which may have killed a worker before.
+   * that the settings allow, nor that of a message which may have killed a worker before. A message that has come back
+   * in another way would lose its due time if it were returned.
    */
   #mayPrefetchMessage(offset: number): boolean {
-    const { suspects } = this.#port.messages()
-    return this.#port.mayPrefetch() && suspects.hintOf(offset) === undefined && !suspects.isAtLastStart(offset)
+    const { attempts, suspects } = this.#port.messages()
+    if (!this.#port.mayPrefetch() || attempts.endsInLetter(offset)) return false
+    return suspects.hintOf(offset) === undefined && !suspects.isAtLastStart(offset)
   }
 
   #beginAgain({ httpWorker, request, parts, messagesMax }: Waiting): void {

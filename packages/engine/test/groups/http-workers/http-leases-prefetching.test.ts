@@ -75,8 +75,12 @@ describe('what a request gets', () => {
     expect(shown(asked.answer as Item[])).toBe('a1')
   })
 
-  test('a last attempt is never prefetched, and no later message passes it', () => {
-    const bench = benchOf({ maxAttempts: 2 })
+  test('a message that runs at most once is never prefetched', () => {
+    expect(shown(benchOf({ maxAttempts: 1 }).takeNow(AHEAD))).toBe('a1')
+  })
+
+  test('nor is a retry, and no later message passes it', () => {
+    const bench = benchOf()
     const [a, b] = bench.takeNow({ max: 2 })
     bench.finish([b!], 'retry', 0)
     bench.finish([a!], 'returned')
@@ -143,7 +147,7 @@ describe.each(['the same leader', 'a new leader'])('under %s', (leader) => {
       'ok',
     ])
     bench.pass(100)
-    expect(shown(bench.takeNow(AHEAD))).toBe('b1 c2?')
+    expect(shown(bench.takeNow())).toBe('b1 c2')
   })
 
   test('a message whose worker fell silent is not prefetched again, because it may have killed that worker', () => {
@@ -191,7 +195,7 @@ test('prefetched messages share no blame for a crash', () => {
 describe('a pause', () => {
   test('makes a request that is still gathering begin again, with a message that starts at once', () => {
     const bench = benchOf()
-    bench.finish(bench.takeNow(), 'retry', 0)
+    bench.finish(bench.takeNow(), 'returned')
     bench.publishFrom('jobs/a', ['d'])
     const asked = bench.sendTake({ ...AHEAD, waitMs: 10_000 })
     bench.answerRead()
@@ -199,7 +203,7 @@ describe('a pause', () => {
     pause(bench)
     bench.command(({ groups }) => groups.cancelUnbegun('g', [bench.stored('jobs/a')[0]!.offset], () => {}))
     bench.command(({ groups }, nowMs) => groups.pause('g', false, nowMs))
-    expect(shown(asked.answer as Item[])).toBe('b2 c2? d1?')
+    expect(shown(asked.answer as Item[])).toBe('b1 c1? d1?')
   })
 
   test('does not wait for a message that a seek has taken, once its worker has returned it', () => {
