@@ -1,10 +1,10 @@
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { sharedBroker } from '../support/processes/shared-broker.js'
-import { pythonScene } from '../support/workers/python-scene.js'
+import { pythonScene, resultOf } from '../support/workers/python-scene.js'
 import { skipWithoutPython } from '../support/workers/worker-process.js'
 
 const broker = sharedBroker()
@@ -29,7 +29,7 @@ interface Exchange {
 /** Stands between a worker and the broker. It notes their requests, and can keep answers from the worker. */
 async function relay() {
   const seen = { url: '', exchanges: [] as Exchange[], hides: (_: Exchange) => false }
-  const server = createServer(async (request, response) => {
+  const pass = async (request: IncomingMessage, response: ServerResponse) => {
     const body = await text(request)
     const exchange: Exchange = { route: request.url!.split('/').at(-1)!, asked: JSON.parse(body || '{}') }
     seen.exchanges.push(exchange)
@@ -37,7 +37,10 @@ async function relay() {
     const answer = await fetch(broker.httpUrl + request.url, { method: request.method!, headers, body: body || null })
     exchange.answer = (await answer.json()) as NonNullable<Exchange['answer']>
     if (!seen.hides(exchange)) response.writeHead(answer.status, headers).end(JSON.stringify(exchange.answer))
-  }).listen(0, '127.0.0.1')
+  }
+  // The broker stops while a poll of the last test still waits.
+  const server = createServer((request, response) => pass(request, response).catch(() => response.destroy()))
+  server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => void server.close().closeAllConnections())
   return Object.assign(seen, { url: `127.0.0.1:${(server.address() as AddressInfo).port}` })
@@ -80,6 +83,19 @@ test('an idle worker gets the jobs that wait behind a long one', async () => {
   await expect.poll(prefetched).toHaveLength(2)
   work()
   expect(await Promise.all(jobs.map((job) => job.result()))).toEqual([1, 1])
+})
+
+test('a child that reads nothing does not block its parent', async () => {
+  const { queue, start } = await pythonScene(broker)
+  const worker = start(`def run(job): return os.getpid()
+if __name__ == '__main__': queue.work(run, concurrency=500, close_timeout=0)`)
+  const child = (await resultOf(queue, 0)) as number
+  process.kill(child, 'SIGSTOP')
+  await queue.addAll(Array(400).fill({ value: 'x'.repeat(4_000) }))
+  await expect.poll(async () => (await queue.counts()).queued).toBe(0)
+  process.kill(child, 'SIGCONT')
+  await expect.poll(async () => (await queue.counts()).done).toBe(401)
+  expect(worker.stderr).toBe('')
 })
 
 test('a handler that pauses the queue makes its worker return all prefetched jobs', async () => {

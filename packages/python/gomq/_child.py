@@ -164,8 +164,9 @@ class _Child:
         return answer
 
     def _send(self, message: ToParent) -> None:
+        data = pickle.dumps(message)
         with self._sending:
-            self._pipe.send(message)
+            self._pipe.send_bytes(data)
 
     def _read(self) -> None:
         try:

@@ -6,7 +6,9 @@ import contextlib
 import math
 import multiprocessing
 import os
+import pickle
 import queue
+import select
 import signal
 import sys
 import threading
@@ -27,6 +29,8 @@ _SPAWN = multiprocessing.get_context('spawn')
 _DRAIN_SECONDS = 5.0
 # A stuck handler may hold the interpreter lock or the event loop. The other jobs of its process then cannot end.
 _FROZEN_SECONDS = 30.0
+# Linux calls a local socket writable while three quarters of its buffer are free, which is far more than this.
+_AT_ONCE_BYTES_MAX = 8 * 1024
 
 
 class Process:
@@ -59,8 +63,12 @@ class Process:
         self.was_killed = False
         self._has_hung_up = False
         self._on_free = on_free
-        self._outgoing: queue.SimpleQueue[ToChild | None] = queue.SimpleQueue()
+        self._outgoing: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
+        # Guards the number of messages that were left to the writing thread.
+        self._sending = threading.Lock()
+        self._unwritten = 0
         self._pipe, theirs = _SPAWN.Pipe()
+        self._descriptor = self._pipe.fileno()
         with theirs:
             arguments = (theirs, os.getpid(), concurrency, setup, _Pickled(code))
             self._process = _SPAWN.Process(target=serve, args=arguments, name='gomq worker')
@@ -104,7 +112,22 @@ class Process:
 
     def send(self, message: ToChild | None) -> None:
         """Never blocks. None asks the child to exit."""
-        self._outgoing.put(message)
+        data = None if message is None else pickle.dumps(message)
+        with self._sending:
+            # Waking the other thread takes as long as a quick job.
+            if data is not None and not self._unwritten and self._has_room_for(data):
+                with contextlib.suppress(OSError):
+                    self._pipe.send_bytes(data)
+            else:
+                self._unwritten += 1
+                self._outgoing.put(data)
+
+    def _has_room_for(self, data: bytes) -> bool:
+        if sys.platform != 'linux' or len(data) > _AT_ONCE_BYTES_MAX:
+            return False
+        writable = select.poll()
+        writable.register(self._descriptor, select.POLLOUT)
+        return bool(writable.poll(0))
 
     def kill(self) -> None:
         """Also kills the programs that its handlers have started."""
@@ -130,8 +153,10 @@ class Process:
 
     def _write(self) -> None:
         with contextlib.suppress(OSError):
-            while (message := self._outgoing.get()) is not None:
-                self._pipe.send(message)
+            while (data := self._outgoing.get()) is not None:
+                self._pipe.send_bytes(data)
+                with self._sending:
+                    self._unwritten -= 1
             self._pipe.send(None)
 
     def _read(self) -> None:

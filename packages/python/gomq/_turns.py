@@ -46,8 +46,12 @@ class Turns:
             self._changed.notify_all()
 
     def release(self, queue: object) -> None:
-        self._reserved.pop(queue, None)
-        self._changed.notify_all()
+        if self._reserved.pop(queue, None):
+            self._changed.notify_all()
+
+    def is_only(self, queue: object) -> bool:
+        """Whether a slot is free, and no other queue waits for it."""
+        return len(self._line) == 1 and self._line[0] is queue and self._unreserved() > 0
 
     def _unreserved(self) -> int:
         now = time.monotonic()

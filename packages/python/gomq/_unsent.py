@@ -17,7 +17,7 @@ _BATCH_BYTES_MAX = 64 * 1024
 # less than this time together, as in Node.js. It is also the shortest time between two requests.
 _WORK_SECONDS = 0.001
 # The outcomes of even quicker handlers wait at most until this time after the last request.
-_GATHER_SECONDS = 0.005
+_GATHER_SECONDS = 0.012
 
 
 @dataclass(frozen=True)

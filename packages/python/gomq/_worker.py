@@ -187,6 +187,14 @@ class Worker:
         with self._changed:
             self._changed.notify_all()
 
+    def _handle_free(self) -> None:
+        """Starts the next prefetched job in this thread, which saves a switch. The last one wakes its taker."""
+        with self._changed:
+            for index, source in enumerate(self._sources):
+                if len(source.prefetched) > 1 and self._turns.is_only(source) and not self._must_return(source):
+                    return self._start_next(index, 1)
+            self._changed.notify_all()
+
     def _close(self, takers: list[threading.Thread], deadline: float) -> None:
         """A second signal ends the wait for running jobs. A broker that is away cannot hold up the exit for long."""
         log.info('the worker of %s is closing', self._name)
@@ -222,7 +230,7 @@ class Worker:
         lacks_slots = self._idle_slots() > sum(max(0, self._concurrency - child.load) for child in fresh)
         is_needed = len(self._children) < self._count or (len(fresh) < self._count and lacks_slots)
         if is_needed and time.monotonic() >= self._start_at:
-            child = Process(self._concurrency, self._setup, self._code, self._notify)
+            child = Process(self._concurrency, self._setup, self._code, self._handle_free)
             with self._changed:
                 self._children.append(child)
                 self._changed.notify_all()
@@ -362,14 +370,18 @@ class Worker:
     def _start_prefetched(self, index: int) -> None:
         """Returns when all have started, or the rest must go back."""
         source = self._sources[index]
-
-        def gives_up() -> bool:
-            return self._is_closing() or time.monotonic() >= source.start_by
-
+        gives_up = functools.partial(self._must_return, source)
         with self._changed:
             while source.prefetched and (slots := self._turns.reserve(source, None, gives_up, source.start_by)):
-                start_by, count = source.start_by, min(slots, len(source.prefetched))
-                self._start_all(index, [source.prefetched.popleft() for _ in range(count)], start_by)
+                self._start_next(index, slots)
+
+    def _must_return(self, source: Source) -> bool:
+        return self._is_closing() or time.monotonic() >= source.start_by
+
+    def _start_next(self, index: int, slots: int) -> None:
+        source = self._sources[index]
+        start_by, count = source.start_by, min(slots, len(source.prefetched))
+        self._start_all(index, [source.prefetched.popleft() for _ in range(count)], start_by)
 
     def _handle_end(self, source: Source, attempt: Attempt, outcome: Outcome | None, result: bytes | None) -> None:
         if outcome is not None and outcome.get('wholeGroup'):
@@ -431,7 +443,8 @@ class Worker:
                     child.job_count += 1
                     attempt.start(index, child)
                 self._unplaced -= 1
-            self._changed.notify_all()
+            if self._idle_slots() > 0:
+                self._changed.notify_all()
 
     def _wait_for_child(self, deadline: float) -> Process | None:
         while not self._is_closing():

@@ -1,5 +1,6 @@
 import json
 import math
+import pickle
 import time
 import unittest
 from unittest import mock
@@ -59,7 +60,7 @@ class SourceTest(unittest.TestCase):
         child = _Child(pipe := mock.Mock(), Code([], None), 1)
         self.addCleanup(child._loop.close)
         Attempt(item, 'scans', mock.Mock(), mock.Mock(), bool).start(0, mock.Mock(send=child._handle))
-        pipe.send.assert_called_once_with(End('b', {'outcome': 'returned'}, None, 0))
+        self.assertEqual(pickle.loads(*pipe.send_bytes.call_args.args), End('b', {'outcome': 'returned'}, None, 0))
 
     def test_the_jobs_go_back_in_one_request(self):
         self.take()
@@ -97,7 +98,7 @@ class UnsentTest(unittest.TestCase):
 
     def test_outcomes_wait_for_others_only_until_they_are_worth_a_millisecond_of_work(self):
         sent = [self.send(1, 0.0001), self.send(9, 0.0001), self.send(11, 0.0001), self.send(1, 0.0001)]
-        self.assertEqual(sent, [(1, 0), (9, 5), (11, 1), (1, 5)])
+        self.assertEqual(sent, [(1, 0), (9, 12), (11, 1), (1, 12)])
 
     def test_the_rest_of_a_full_request_does_not_wait(self):
         self.assertEqual([self.send(150, 0), self.send(0, 0)], [(100, 0), (50, 0)])
