@@ -20,6 +20,10 @@ class Turns:
         self._line: deque[object] = deque()
         self._reserved: dict[object, tuple[int, float]] = {}
 
+    @property
+    def waiting_count(self) -> int:
+        return len(self._line)
+
     def reserve(
         self, queue: object, gather: Callable[[], object] | None, gives_up: Callable[[], bool], deadline: float
     ) -> int:

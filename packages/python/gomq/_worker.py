@@ -364,8 +364,8 @@ class Worker:
                 source.return_prefetched(self._is_closing)
 
     def _prefetch_count(self) -> int:
-        """The queues that have prefetched jobs share the slots."""
-        return min(TAKE_MAX, self._pace.prefetch_count // (1 + sum(bool(each.prefetched) for each in self._sources)))
+        """Each queue that waits for a slot takes turns with this one, and its turn may need a request and a job."""
+        return min(TAKE_MAX, self._pace.prefetch_count // (1 + 2 * self._turns.waiting_count))
 
     def _start_prefetched(self, index: int) -> None:
         """Returns when all have started, or the rest must go back."""
