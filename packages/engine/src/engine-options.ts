@@ -1,10 +1,10 @@
 import type { Crc32, Durability, Epoch, Inflate, LogRun, Offset, Random, ReadableLevel } from '@gomq/protocol'
 import type { Authorizer } from './access/authorizer.js'
-import type { TableLimits } from './memory/tables.js'
 import type { Outbox } from './outbox.js'
-import type { NextRun, ReadCron } from './schedules/run-times.js'
 import type { CommittedState } from './state/committed-state.js'
 import type { SkippedOffsets } from './state/skipped-offsets.js'
+import type { TableLimits } from './state/tables.js'
+import type { NextRun, ReadCron } from './time/run-times.js'
 
 /** Options and dependencies of an engine. */
 export interface EngineOptions {

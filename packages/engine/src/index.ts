@@ -17,6 +17,8 @@ export {
 export { Principal, type Right } from './access/principal.js'
 export { refusalToAsk } from './access/reply-access.js'
 export { mayChangeSchedule, maySeeSchedule, scheduleGuard } from './access/schedule-access.js'
+export { ROLE_REMOVED } from './access/signed-permissions.js'
+export { UserAuthorizer } from './access/user-authorizer.js'
 export { withheldAnswer } from './access/withheld-answer.js'
 export type { Reply } from './calls/reply.js'
 export { countOf } from './collections/flat-ranges.js'
@@ -28,15 +30,14 @@ export type { OpenSubscription } from './delivery/open-subscription.js'
 export { Engine } from './engine.js'
 export type { EngineOptions } from './engine-options.js'
 export type { BatchesAtRisk } from './groups/batches-at-risk.js'
-export { DEAD_LETTER_HEADERS } from './groups/failures/dead-letter.js'
 export type { ReceiptErrors, Settlement } from './groups/http-workers/http-worker-commands.js'
 export type { Taken } from './groups/http-workers/long-polls.js'
 export { parseReceipt } from './groups/http-workers/receipt.js'
-export type { AddedBatch } from './groups/job-port.js'
 export type { GroupView } from './groups/operating/group-view.js'
 export type { MessageStanding } from './groups/operating/message-standing.js'
-export type { JobLine } from './jobs/job-results.js'
-export { resultsIn } from './jobs/job-results.js'
+export type { AddedBatch } from './job-table/job-port.js'
+export type { JobLine } from './job-table/job-results.js'
+export { resultsIn } from './job-table/job-results.js'
 export type { BulkChange } from './jobs/operating/job-commands.js'
 export { type JobConsequence, JobEffect } from './jobs/operating/job-effect.js'
 export type { ChangedJobs, JobFilter } from './jobs/operating/job-filter.js'
@@ -44,28 +45,20 @@ export type { JobPage } from './jobs/operating/job-queries.js'
 export type { JobDetails } from './jobs/operating/job-reports.js'
 export type { JobsView } from './jobs/operating/jobs-view.js'
 export { LIVE_RECORD_BYTES_MAX, TABLE_RESERVE_SHARE } from './limits.js'
-export type { EngineStatName } from './listing/engine-stats.js'
 export type { ClientView, DeadMessageView, Listing, PolicyView, SubscriptionView } from './listing/listing.js'
 export type { Removal } from './listing/removal.js'
 export type { Tally } from './listing/removal-tally.js'
 export { type ConnectionDetails, isFor, type SubscriptionProgress } from './listing/routing.js'
 export type { DiskCredit } from './log/disk-reserve.js'
 export { reserveDepthOf, TableReserve } from './memory/table-reserve.js'
-export {
-  defaultCountMax,
-  LIMIT_KEYS,
-  TABLES,
-  type TableLimits,
-  type TableName,
-  tableLimitsOf,
-} from './memory/tables.js'
 export type { DiedMessages, EngineRead, LostConsumer, Outbox } from './outbox.js'
+export { DEAD_LETTER_HEADERS } from './records/dead-letter.js'
 export type { WantedFloor } from './retention/retention.js'
-export type { CronTimes, NextRun, ReadCron } from './schedules/run-times.js'
 export type { AnsweredSchedule } from './schedules/schedule-warning.js'
 export { SCHEDULE_HEADERS } from './schedules/scheduled-message.js'
 export { CommittedState } from './state/committed-state.js'
 export type { Schedule } from './state/delays/schedules.js'
+export type { EngineStatName } from './state/engine-stats.js'
 export type { GroupHistory } from './state/groups/group-history.js'
 export { mergedLimitsOf } from './state/groups/merged-limits.js'
 export {
@@ -97,6 +90,14 @@ export { jobsInSnapshot, type SnapshotJob } from './state/retention/snapshot-job
 export { redactedEntry } from './state/retention/snapshot-redaction.js'
 export { partsOfSessionKey, sessionKeyOf } from './state/sessions/session-key.js'
 export { countSkipped } from './state/skipped-offsets.js'
+export {
+  defaultCountMax,
+  LIMIT_KEYS,
+  TABLES,
+  type TableLimits,
+  type TableName,
+  tableLimitsOf,
+} from './state/tables.js'
 export { UsageByUser } from './state/usage-by-user.js'
 export { accountOf, signedUserOf } from './state/users/signed-user.js'
 export {
@@ -110,8 +111,7 @@ export {
   type User,
 } from './state/users/user.js'
 export type { Users } from './state/users/users.js'
+export type { CronTimes, NextRun, ReadCron } from './time/run-times.js'
 export { PACKET_PERMISSIONS } from './users/packet-permissions.js'
-export { ROLE_REMOVED } from './users/signed-permissions.js'
-export { UserAuthorizer } from './users/user-authorizer.js'
 export type { UserChange } from './users/user-commands.js'
 export { checkRole, checkUser, fitName, nameTaken, signedNameOf } from './users/user-rules.js'

@@ -57,13 +57,42 @@ export const ALLOWED_IMPORTS: { readonly [home: string]: readonly string[] } = {
   'apps/gomqctl': ['@gomq/protocol', '@gomq/api', '@gomq/client', '@gomq/storage', '@gomq/engine'],
 }
 
-/** Layers of folders that build on each other. A folder may import its own layer and later ones, but no earlier one. */
-export const LAYERS: readonly (readonly string[])[] = [
-  ['requests', 'sessions', 'retention'],
-  ['jobs'],
-  ['groups'],
-  ['state'],
-].map((layer) => layer.map((folder) => `packages/engine/src/${folder}/`))
+/** The engine's source. */
+export const ENGINE = 'packages/engine/src/'
+
+/** Every folder and file at the top of {@link ENGINE}. Each may import only itself and those that follow it. */
+export const LAYERS: readonly string[] = [
+  'testing/',
+  'index.ts',
+  'engine.ts',
+  'commands.ts',
+  'users/',
+  'retention/',
+  'listing/',
+  'schedules/',
+  'requests/',
+  'sessions/',
+  'jobs/',
+  'groups/',
+  'dedupe/',
+  'delays/',
+  'publishing/',
+  'context/',
+  'job-table/',
+  'calls/',
+  'memory/',
+  'connections/',
+  'delivery/',
+  'log/',
+  'engine-options.ts',
+  'time/',
+  'outbox.ts',
+  'access/',
+  'records/',
+  'state/',
+  'collections/',
+  'limits.ts',
+]
 
 /**
  * Frameworks that several files may import, each with the paths of those files. Any other dependency may be imported by

@@ -6,6 +6,7 @@ import { directions } from './rules/directions.js'
 import { documented } from './rules/documented.js'
 import { entryPoints } from './rules/entry-points.js'
 import { honesty } from './rules/honesty.js'
+import { layers } from './rules/layers.js'
 import { mirror } from './rules/mirror.js'
 import { names } from './rules/names.js'
 import { owners } from './rules/owners.js'
@@ -17,6 +18,7 @@ import type { Rule, Violation } from './violation.js'
 export const RULES: { readonly [name: string]: Rule } = {
   rings,
   directions,
+  layers,
   owners,
   cycles,
   entryPoints,

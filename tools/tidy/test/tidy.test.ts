@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
-import { NODE_FOLDERS, PURE_FOLDERS, SHARED_DEPENDENCIES } from '../src/layout.js'
+import { ENGINE, LAYERS, NODE_FOLDERS, PURE_FOLDERS, SHARED_DEPENDENCIES } from '../src/layout.js'
 import { format, RULES } from '../src/tidy.js'
 import { readTree } from '../src/tree.js'
 
@@ -13,7 +13,7 @@ describe('the repository keeps the house style', () => {
   })
 
   test('groups know jobs only through their port', () => {
-    const groups = [...tree.values()].filter(({ path }) => /engine\/src\/groups\/(?!job-port)/.test(path))
+    const groups = [...tree.values()].filter(({ path }) => path.startsWith(`${ENGINE}groups/`))
     const past = /\/jobs\/|(state|context)\.jobs\b|\bjobs\b.*\} = \S*(state|context)$/m
     expect(groups.length).toBeGreaterThan(0)
     expect(groups.filter(({ text }) => past.test(text)).map(({ path }) => path)).toEqual([])
@@ -44,6 +44,7 @@ describe('the repository keeps the house style', () => {
     const paths = [...tree.values()].map(({ path }) => path)
     const named = [...PURE_FOLDERS, ...NODE_FOLDERS, ...Object.values(SHARED_DEPENDENCIES)]
     expect(named.filter((folder) => !paths.some((path) => folder.test(path)))).toEqual([])
+    expect(LAYERS.filter((layer) => !paths.some((path) => path.startsWith(ENGINE + layer)))).toEqual([])
   })
 
   // Only a campaign has the machine to itself.

@@ -1,4 +1,4 @@
-import { mayBeLetters, originsOf } from '../groups/failures/dead-letter.js'
+import { mayBeLetters, originsOf } from '../records/dead-letter.js'
 import type { Authorizer, Identity } from './authorizer.js'
 
 /** Says whether a reader must not get the record with this index. */

@@ -1,9 +1,9 @@
 import { GomqError, isReplyTopic } from '@gomq/protocol'
 import { type SignedUser, signedUserOf } from '../state/users/signed-user.js'
 import type { Users } from '../state/users/users.js'
-import { isForeignAddress } from '../users/foreign-address.js'
-import { isOwnTopic } from '../users/signed-permissions.js'
+import { isForeignAddress } from './foreign-address.js'
 import type { Principal } from './principal.js'
+import { isOwnTopic } from './signed-permissions.js'
 
 /**
  * The error if a message asks for replies on a topic to which its sender has no right. A service that replies may have

@@ -22,9 +22,9 @@ import {
 } from '@gomq/protocol'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connections/connection.js'
-import type { EngineContext } from '../engine-context.js'
-import { type PublishHandler, publisherKeyOf, publisherOf } from '../requests/publish-handler.js'
-import type { PublisherRecorder } from '../requests/publisher-recorder.js'
+import type { EngineContext } from '../context/engine-context.js'
+import { type PublishHandler, publisherKeyOf, publisherOf } from '../publishing/publish-handler.js'
+import type { PublisherRecorder } from '../publishing/publisher-recorder.js'
 import { type ControlRecord, encodeControlBatch } from '../state/control-record.js'
 import type { IdentifiedBatch, IdFilter } from './id-filter.js'
 

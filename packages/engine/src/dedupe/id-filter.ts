@@ -20,8 +20,8 @@ import {
   recordCountOf,
   valueAt,
 } from '@gomq/protocol'
+import type { EngineContext } from '../context/engine-context.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
-import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { encodeControlBatch } from '../state/control-record.js'
 import type { Job, JobAttributes } from '../state/jobs/job.js'

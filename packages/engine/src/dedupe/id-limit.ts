@@ -1,4 +1,4 @@
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import {
   DEDUPE_SWEEP_IDS,
   DEDUPE_SWEEP_MS,

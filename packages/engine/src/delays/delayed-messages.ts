@@ -19,12 +19,12 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
+import { checkChangesJob, maySeeJob } from '../access/job-access.js'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connections/connection.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { ReadableBatches } from '../delivery/readable-batches.js'
-import type { EngineContext } from '../engine-context.js'
-import { checkChangesJob, maySeeJob } from '../jobs/operating/job-access.js'
 import {
   DELAYED_AHEAD_MAX,
   DELAYED_AHEAD_MS,
@@ -36,8 +36,8 @@ import {
   READ_BYTES_MAX,
 } from '../limits.js'
 import type { LogReads } from '../log/log-reads.js'
-import type { PublishHandler } from '../requests/publish-handler.js'
-import type { PublisherRecorder } from '../requests/publisher-recorder.js'
+import type { PublishHandler } from '../publishing/publish-handler.js'
+import type { PublisherRecorder } from '../publishing/publisher-recorder.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
 import { DOOMED, doomedTopicOf } from '../state/jobs/job.js'

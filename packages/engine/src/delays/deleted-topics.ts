@@ -1,5 +1,5 @@
 import { baseOffsetOf, delayedTopicOf, GomqError, nextOffsetOf, topicOf, topicOfDelayed } from '@gomq/protocol'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { DELAYED_REMOVED_MAX, KEYS_READ_BYTES_MAX } from '../limits.js'
 import type { LogReads } from '../log/log-reads.js'
 import { type DeletedDelaysRecord, endOfWait } from '../state/delays/delays.js'

@@ -10,7 +10,7 @@ import {
   topicOfDelayed,
   ttlMsOf,
 } from '@gomq/protocol'
-import { storedRecord } from '../log/stored-record.js'
+import { storedRecord } from '../records/stored-record.js'
 import { publisherNumberOf } from '../state/producers/publisher-names.js'
 
 /** A delayed message that is due. */

@@ -8,7 +8,7 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { offsetsOf } from '../collections/flat-ranges.js'
-import { recordAt } from '../groups/messages/message-key.js'
+import { recordAt } from '../records/message-key.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { ReadableBatches } from './readable-batches.js'
 

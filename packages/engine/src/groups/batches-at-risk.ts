@@ -1,9 +1,9 @@
 import { baseOffsetOf, isExpired, nextOffsetOf, type Offset, presentRanges, topicOf } from '@gomq/protocol'
 import { filterRanges, offsetsOf, pairsOf } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { DOOMED_RANGES_MAX, READ_BYTES_MAX } from '../limits.js'
 import type { EngineRead } from '../outbox.js'
-import { type MessageKey, orderNameOf } from './messages/message-key.js'
+import { type MessageKey, orderNameOf } from '../records/message-key.js'
 
 /** What a {@link BatchesAtRisk} searches. */
 export interface DoomedRange {

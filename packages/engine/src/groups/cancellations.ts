@@ -1,6 +1,6 @@
 import { pairsOf } from '../collections/flat-ranges.js'
 import { ScatteredOffsets } from '../collections/scattered-offsets.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Member } from './members/member.js'
 import type { Notices } from './members/notices.js'

@@ -11,10 +11,10 @@ import type {
 import type { Principal } from '../access/principal.js'
 import type { Reply } from '../calls/reply.js'
 import type { Connection } from '../connections/connection.js'
+import type { TakenChanges, WorkerRun } from '../job-table/job-port.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { GroupTopics } from '../state/groups/group-topics.js'
 import type { Timed } from '../time/timed.js'
-import type { TakenChanges, WorkerRun } from './job-port.js'
 
 /** All that jobs know of groups. Jobs have the rows, and ask here about their messages. */
 export interface GroupPort {

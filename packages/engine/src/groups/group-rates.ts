@@ -1,7 +1,7 @@
 import type { GroupSettings, Rate } from '@gomq/protocol'
 import { isBudget, isQuota, type JobHolder } from '@gomq/protocol'
 import { countOf, offsetsOf } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { GROUP_LOST_MEMBERS_MAX } from '../limits.js'
 import type { AwaitedRecord } from '../log/awaited-record.js'
 import type { Group } from '../state/groups/groups.js'

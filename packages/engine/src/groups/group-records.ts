@@ -9,7 +9,7 @@ import {
   recordCountOf,
 } from '@gomq/protocol'
 import { type Reply, recordsOf } from '../calls/reply.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { SEEK_KEPT_RETRIES_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { changeBacklogs } from '../state/groups/group-backlogs.js'

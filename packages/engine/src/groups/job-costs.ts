@@ -1,9 +1,9 @@
 import type { Charge } from '@gomq/protocol'
 import { offsetsOf } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
+import type { JobsOfGroup } from '../job-table/job-port.js'
 import type { JobAccount } from '../state/groups/spent-rates.js'
 import type { GroupRates } from './group-rates.js'
-import type { JobsOfGroup } from './job-port.js'
 import type { Member } from './members/member.js'
 import type { TenantsInWork } from './tenants/tenants-in-work.js'
 

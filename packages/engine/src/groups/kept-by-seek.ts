@@ -1,6 +1,6 @@
 import { OffsetRanges } from '@gomq/protocol'
 import { pairsOf } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { GroupProgress } from '../state/groups/group-records.js'
 import { deleteOffsets, type Group } from '../state/groups/groups.js'
 import { storedWaitOf } from '../state/groups/stored-wait.js'

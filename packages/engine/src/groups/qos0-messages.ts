@@ -1,5 +1,5 @@
 import { appendTimeMsOf, isOfQueue, ownerOfInbox, queueOf, recordCountOf, TopicCache } from '@gomq/protocol'
-import { TopicTrie } from '../delivery/topic-trie.js'
+import { TopicTrie } from '../collections/topic-trie.js'
 import { QOS0_KEPT_MS } from '../limits.js'
 import { hasDefault } from '../state/groups/group-defaults.js'
 import type { Group } from '../state/groups/groups.js'

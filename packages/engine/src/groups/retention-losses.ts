@@ -1,7 +1,8 @@
 import { filtersOverlap, type Offset, PacketType } from '@gomq/protocol'
 import { pairsOf } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { MISSED_SPANS_MAX } from '../limits.js'
+import type { MessageKey } from '../records/message-key.js'
 import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group } from '../state/groups/groups.js'
 import type { Missed, MissedRecord, MissedSpan } from '../state/groups/missed-messages.js'
@@ -9,7 +10,6 @@ import { lowestOf, NO_FLOOR } from '../state/retention/policy-floor.js'
 import { firstNewIn } from './backlogs/first-new.js'
 import { BatchesAtRisk } from './batches-at-risk.js'
 import type { GroupCoordinator } from './group-coordinator.js'
-import type { MessageKey } from './messages/message-key.js'
 
 /** The floor that a survey wants for the policy with this filter. */
 interface Floor {

@@ -1,6 +1,6 @@
 import type { RunningMessages } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../limits.js'
 import type { TableCapacity } from '../memory/table-capacity.js'

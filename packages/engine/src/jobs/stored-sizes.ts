@@ -1,4 +1,4 @@
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { SizeName } from '../state/jobs/backlog-sizes.js'
 import { NOTHING, type TableUsage } from '../state/usage-by-user.js'
 

@@ -4,8 +4,8 @@ import { offsetsOf } from '../collections/flat-ranges.js'
 import type { EngineOptions } from '../engine-options.js'
 import { READ_BYTES_MAX } from '../limits.js'
 import type { FoundMessages, LogReads } from '../log/log-reads.js'
-import { storedRecord } from '../log/stored-record.js'
 import type { EngineReadResult } from '../outbox.js'
+import { storedRecord } from '../records/stored-record.js'
 import type { CommittedState } from '../state/committed-state.js'
 
 type Read = Exclude<EngineReadResult, { readonly error: unknown }>

@@ -1,11 +1,11 @@
 import { isJobEnd, JOB_STATES } from '@gomq/protocol'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'
+import { isPassing } from '../job-table/job-states.js'
 import { hasFailed, isOpen, type Job } from '../state/jobs/job.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
 import type { JobRow } from '../state/jobs/job-transition.js'
 import { describeJob } from '../state/jobs/verify-job-table.js'
-import { isPassing } from './job-states.js'
 import type { JobQueryParts } from './operating/job-queries.js'
 
 /**

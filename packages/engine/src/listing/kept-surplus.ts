@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
 
 /** The finished work of a group that a setting `keep` does not keep. */

@@ -11,7 +11,7 @@ import {
 } from '@gomq/protocol'
 import type { Principal } from '../access/principal.js'
 import { isWithin, offsetsOf } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { firstNewIn } from '../groups/backlogs/first-new.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { GroupCoordinator } from '../groups/group-coordinator.js'

@@ -1,5 +1,5 @@
 import { delayedTopicOf, filtersOverlap, type RetentionPolicy, topicMatches } from '@gomq/protocol'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { Policies } from '../state/retention/policies.js'
 import { lowestOf, NO_FLOOR } from '../state/retention/policy-floor.js'
 

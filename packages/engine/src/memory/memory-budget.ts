@@ -1,12 +1,12 @@
 import type { EngineOptions } from '../engine-options.js'
 import { BUDGET_RESERVE_SHARE, GROUP_WORK_SHARE, HELD_SHARE } from '../limits.js'
-import type { EngineStats } from '../listing/engine-stats.js'
 import type { CommittedState } from '../state/committed-state.js'
+import type { EngineStats } from '../state/engine-stats.js'
 import { SharedMemory } from '../state/shared-memory.js'
+import { defaultCountMax, LIMIT_KEYS, TABLES, type TableName } from '../state/tables.js'
 import { type SharedUsage, sumOf, type TableUsage, UsageByUser } from '../state/usage-by-user.js'
 import { UsageByAccount } from '../state/users/signed-user.js'
 import { TableCapacity, type TableCapacityPort } from './table-capacity.js'
-import { defaultCountMax, LIMIT_KEYS, TABLES, type TableName } from './tables.js'
 
 type TableOverLimit = Parameters<NonNullable<EngineOptions['outbox']['tableOverLimit']>>[0]
 

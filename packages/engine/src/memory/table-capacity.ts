@@ -1,10 +1,10 @@
 import { GomqError } from '@gomq/protocol'
 import { tableFull } from '../connections/fenced-request.js'
 import { SIGNED_USER_ENTRIES_MIN, SIGNED_USER_SHARE_MAX, TABLE_FLOOR_SHARE, TABLE_RESERVE_SHARE } from '../limits.js'
+import { countWithin, defaultCountMax, type Table } from '../state/tables.js'
 import { type SharedUsage, sumOf, type TableUsage } from '../state/usage-by-user.js'
 import { signedUserOf, UsageByAccount } from '../state/users/signed-user.js'
 import { reserveDepthOf, TableReserve } from './table-reserve.js'
-import { countWithin, defaultCountMax, type Table } from './tables.js'
 
 /** What a {@link TableCapacity} needs from the budget and the log. */
 export interface TableCapacityPort {

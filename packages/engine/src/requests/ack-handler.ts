@@ -1,6 +1,6 @@
 import { type AckPacket, GomqError, OUTSTANDING_RANGES_MAX, PacketType } from '@gomq/protocol'
+import type { EngineContext } from '../context/engine-context.js'
 import type { Subscription } from '../delivery/subscription.js'
-import type { EngineContext } from '../engine-context.js'
 import { CURSOR_PERSIST_OFFSETS, RECORDS_PER_BATCH } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { CursorRecord } from '../state/sessions/durable-subscriptions.js'

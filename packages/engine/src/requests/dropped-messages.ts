@@ -1,7 +1,7 @@
 import { baseOffsetOf, isExpired, presentRanges, topicMatches, topicOf } from '@gomq/protocol'
 import { type Identity, mayRead } from '../access/authorizer.js'
 import { countOf, pairsOf, shifted } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { rangeSetOf } from '../groups/range-sets.js'
 import { READ_BYTES_MAX } from '../limits.js'
 import type { LogReads } from '../log/log-reads.js'

@@ -20,9 +20,8 @@ import {
   ttlMsOf,
 } from '@gomq/protocol'
 import { filterRanges } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { GroupCoordinator } from '../groups/group-coordinator.js'
-import type { MessageKey } from '../groups/messages/message-key.js'
 import { type MessageStanding, messageStanding } from '../groups/operating/message-standing.js'
 import {
   FAIL_FAST_CHECK_MS,
@@ -30,7 +29,8 @@ import {
   FAIL_FAST_OFFSETS_MAX,
   FAIL_FAST_UNANSWERED_MAX,
 } from '../limits.js'
-import { headerOf, storedRecord } from '../log/stored-record.js'
+import type { MessageKey } from '../records/message-key.js'
+import { headerOf, storedRecord } from '../records/stored-record.js'
 import type { Timed } from '../time/timed.js'
 
 /** The broker's own report. It does not quote the consumer, which may lack the permission to publish to the inbox. */

@@ -1,6 +1,6 @@
 import { FENCE_RANGES_MAX, type FencereqPacket, GomqError, PacketType } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { FENCES_PER_CONNECTION_MAX } from '../limits.js'
 import type { OutboxLookback } from './outbox-lookback.js'
 

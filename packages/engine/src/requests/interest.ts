@@ -2,7 +2,7 @@ import type { InterestreqPacket } from '@gomq/protocol'
 import { PacketType, validateTopicName } from '@gomq/protocol'
 import { Principal } from '../access/principal.js'
 import type { Connection } from '../connections/connection.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 
 /** Handles INTERESTREQ. @throws GomqError INVALID_TOPIC, NOT_AUTHORIZED */
 export function answerInterest(

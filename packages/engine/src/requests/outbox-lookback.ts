@@ -1,6 +1,6 @@
 import { baseOffsetOf, DeliveredRecords, GomqError, outboxIdOf } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { LEADER_CLOCK_AHEAD_MS_MAX, LOOKUPS_PER_CONNECTION_MAX } from '../limits.js'
 import type { LogReads } from '../log/log-reads.js'

@@ -13,10 +13,10 @@ import {
 import type { Readable } from '../access/authorizer.js'
 import { Principal } from '../access/principal.js'
 import type { Connection } from '../connections/connection.js'
-import { answerErrors } from '../connections/late-errors.js'
+import type { EngineContext } from '../context/engine-context.js'
+import { answerErrors } from '../context/late-errors.js'
 import { Subscription } from '../delivery/subscription.js'
 import { type UnackedWait, waitAtEnd } from '../delivery/unacked-wait.js'
-import type { EngineContext } from '../engine-context.js'
 import {
   ENDED_PER_TURN,
   PENDING_SUBSCRIPTIONS_MAX,

@@ -1,7 +1,7 @@
 import { OffsetRanges } from '@gomq/protocol'
 import { type Reply, recordsOf } from '../calls/reply.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
-import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'

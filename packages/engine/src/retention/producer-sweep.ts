@@ -1,4 +1,4 @@
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { CLIENTS_LOST_GRACE_MS, PRODUCER_SWEEP_MS, PRODUCERS_FORGOTTEN_AT_ONCE } from '../limits.js'
 import type { Timed } from '../time/timed.js'
 

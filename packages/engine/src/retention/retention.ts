@@ -14,8 +14,8 @@ import {
   validatePolicy,
 } from '@gomq/protocol'
 import { type Reply, recordsOf } from '../calls/reply.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
-import type { EngineContext } from '../engine-context.js'
 import type { BatchesAtRisk } from '../groups/batches-at-risk.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { ACKED_CURSOR_OFFSETS, DELETION_FLOORS_MAX, GROUP_TOPIC_AWAY_MS, POLICIES_MAX } from '../limits.js'

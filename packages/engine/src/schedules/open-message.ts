@@ -1,6 +1,6 @@
 import { firstNewIn } from '../groups/backlogs/first-new.js'
 import type { GroupCoordinator } from '../groups/group-coordinator.js'
-import type { MessageKey } from '../groups/messages/message-key.js'
+import type { MessageKey } from '../records/message-key.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { Group } from '../state/groups/groups.js'
 import { isOpen } from '../state/jobs/job.js'

@@ -14,16 +14,17 @@ import {
 import { mappedReply, type Reply, recordsOf } from '../calls/reply.js'
 import { Deadlines } from '../collections/deadlines.js'
 import type { Connection } from '../connections/connection.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { ScheduleChanges } from '../groups/operating/group-commands.js'
 import type { JobEnqueuer } from '../jobs/adding/job-enqueuer.js'
 import { newJobId } from '../jobs/adding/job-id.js'
 import { RUN_LATE_MS, RUN_RETRY_MS, SCHEDULES_PER_TURN } from '../limits.js'
-import type { PublishHandler } from '../requests/publish-handler.js'
+import type { PublishHandler } from '../publishing/publish-handler.js'
 import type { ScheduleContent } from '../state/delays/schedule-pin.js'
 import type { ScheduleProgress, ScheduleRecord } from '../state/delays/schedule-records.js'
 import type { Schedule } from '../state/delays/schedules.js'
 import { extraBytesOfSchedule } from '../state/delays/schedules.js'
+import { isByWrongClock, type NextRun, RunTimes } from '../time/run-times.js'
 import { CatchUp } from './catch-up.js'
 import { changedFields, droppedFields } from './dropped-fields.js'
 import {
@@ -34,7 +35,6 @@ import {
   type PinnedContent,
   type PinRequest,
 } from './pinned-parts.js'
-import { isByWrongClock, type NextRun, RunTimes } from './run-times.js'
 import type { AnsweredSchedule } from './schedule-warning.js'
 import { messageOfRun, type Run, scheduledMessage } from './scheduled-message.js'
 

@@ -1,6 +1,6 @@
 import { Attribute, attributesOf, clearRetain, decodeRecord, equalBytes, recordsStartOf, topicOf } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { Session } from '../state/sessions/sessions.js'
 
 interface Payload {

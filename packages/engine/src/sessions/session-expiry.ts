@@ -1,6 +1,6 @@
 import { baseOffsetOf, isExpired, nextOffsetOf, SESSION_NEVER_EXPIRES, topicMatches, topicOf } from '@gomq/protocol'
 import { pairsOf } from '../collections/flat-ranges.js'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { SPARSE_READ_BYTES_MAX } from '../limits.js'
 import type { LogReads } from '../log/log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'

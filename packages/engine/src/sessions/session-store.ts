@@ -7,9 +7,9 @@ import {
   SessionPacketType,
 } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
+import type { EngineContext } from '../context/engine-context.js'
 import type { DedupePublisher } from '../dedupe/dedupe-publisher.js'
-import type { EngineContext } from '../engine-context.js'
-import type { PublishHandler } from '../requests/publish-handler.js'
+import type { PublishHandler } from '../publishing/publish-handler.js'
 import { lastLossEnd } from '../state/skipped-offsets.js'
 import type { SessionLifecycle } from './session-lifecycle.js'
 

@@ -1,4 +1,4 @@
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from '../context/engine-context.js'
 import { holderRecordsAfterOutage } from '../groups/holders/outage-records.js'
 import type { Idling } from '../groups/idling.js'
 import { RECORDS_PER_BATCH, UPTIME_RECORD_MS_MAX, UPTIME_RECORD_MS_MIN } from '../limits.js'

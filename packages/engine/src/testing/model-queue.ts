@@ -10,8 +10,8 @@ import {
   QUEUE_NOUNS,
   type RetryDelays,
 } from '@gomq/protocol'
-import { CAUSES } from '../groups/failures/causes.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
+import { CAUSES } from '../records/causes.js'
 import type { CancelReason } from '../state/jobs/job.js'
 import type {
   Action,

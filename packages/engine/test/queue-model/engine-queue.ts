@@ -31,7 +31,7 @@ import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-co
 import { JobEffect } from '../../src/jobs/operating/job-effect.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../src/jobs/operating/job-queries.js'
-import { storedRecord } from '../../src/log/stored-record.js'
+import { storedRecord } from '../../src/records/stored-record.js'
 import type {
   Action,
   Details,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { EventValue } from '@gomq/protocol'
 import { continuesUnit, isControl, recordCountOf, topicOf, unpackValue } from '@gomq/protocol'
-import { storedRecord } from '../../src/log/stored-record.js'
+import { storedRecord } from '../../src/records/stored-record.js'
 import { decodeControlBatch } from '../../src/state/control-record.js'
 import type { EngineBench } from './engine-bench.js'
 

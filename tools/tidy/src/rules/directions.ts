@@ -1,4 +1,4 @@
-import { ALLOWED_IMPORTS, isEntryPoint, isShipped, LAYERS, mayUseNode } from '../layout.js'
+import { ALLOWED_IMPORTS, isEntryPoint, isShipped, mayUseNode } from '../layout.js'
 import { resolveImport } from '../source-file.js'
 import type { Rule, Violation } from '../violation.js'
 
@@ -53,9 +53,6 @@ export const directions: Rule = (tree) => {
         refuse(`'${specifier}' leaves ${file.home}; import the other package by its name`)
       if (!isShipped(file)) continue
       if (!target.inner.startsWith('src/')) refuse(`'${specifier}' imports from outside src`)
-      const [own, other] = [layerOf(file.path), layerOf(target.path)]
-      if (own && other && other.depth < own.depth)
-        refuse(`'${specifier}': ${other.folder} builds on ${own.folder}, not the reverse`)
       if (isEntryPoint(target))
         refuse(`'${specifier}' goes through an entry point of the own package; import the file itself`)
       if (target.inner.startsWith('src/node/') && !mayUseNode(file))
@@ -70,11 +67,4 @@ export const directions: Rule = (tree) => {
 /** Whether a file is published, but only for tests of other programs. */
 function isTesting(inner: string): boolean {
   return /^src\/(node\/)?testing\//.test(inner)
-}
-
-/** The folder of `LAYERS` that has the file, and the index of its layer. */
-function layerOf(path: string): { readonly folder: string; readonly depth: number } | undefined {
-  for (const [depth, layer] of LAYERS.entries())
-    for (const folder of layer) if (path.startsWith(folder)) return { folder, depth }
-  return undefined
 }

@@ -1,10 +1,9 @@
+import { ENGINE } from '../layout.js'
 import { lineAt, resolveImport } from '../source-file.js'
 import type { Rule, Violation } from '../violation.js'
 
-const ENGINE = 'packages/engine/src/'
-
 /** What jobs ask of groups, and what they answer to them. */
-const PORTS = ['groups/group-port.ts', 'groups/job-port.ts'].map((path) => ENGINE + path)
+const PORTS = ['groups/group-port.ts', 'job-table/job-port.ts'].map((path) => ENGINE + path)
 
 /** The writer of the record `cancelled`, and its format. */
 const CANCELLING = ['groups/cancellations.ts', 'state/groups/cancelled-messages.ts'].map((path) => ENGINE + path)

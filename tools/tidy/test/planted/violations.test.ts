@@ -223,6 +223,22 @@ describe('planted violations', () => {
     expect(found('owners', texts)).toHaveLength(count)
   })
 
+  test.for([
+    ['groups/x', '../jobs/y', 1],
+    ['state/jobs/x', '../../groups/y', 1],
+    ['log/x', '../engine', 1],
+    ['jobs/x', '../groups/y', 0],
+    ['jobs/x', './y', 0],
+    ['unlisted/x', '../groups/y', 1],
+  ] as const)('%s breaks the layers of the engine if it imports %s: %i', ([from, to, count]) => {
+    const others = ['jobs/y', 'groups/y', 'engine'].map((path) => [`packages/engine/src/${path}.ts`, ''])
+    const texts = {
+      ...Object.fromEntries(others),
+      [`packages/engine/src/${from}.ts`]: `import type { Y } from '${to}.js'`,
+    }
+    expect(found('layers', texts)).toHaveLength(count)
+  })
+
   test('a test file that is named after neither a source nor a theme is found', () => {
     const sources = { 'packages/storage/src/log.ts': '', 'packages/storage/src/node/lock.ts': '' }
     const testAt = (path: string) => found('mirror', { ...sources, [`packages/storage/test/${path}`]: '' }).length

@@ -1,10 +1,10 @@
 import type { GroupSettings } from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol'
+import { type MessageKey, orderNameOf } from '../../records/message-key.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { BacklogPlaces, FormerBacklogs } from '../../state/groups/group-backlogs.js'
 import { GroupTopics } from '../../state/groups/group-topics.js'
 import type { Group } from '../../state/groups/groups.js'
-import { type MessageKey, orderNameOf } from '../messages/message-key.js'
 
 /** Where a leader stands in a group. It may be ahead of the log. */
 export interface LeaderPlaces {

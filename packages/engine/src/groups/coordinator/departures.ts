@@ -1,9 +1,9 @@
 import { bearsNoInterruption, GROUP_NOUNS, isOfQueue } from '@gomq/protocol'
 import { countOf, differenceOf, filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
+import type { WorkerRun } from '../../job-table/job-port.js'
 import { GROUP_AWAY_MS, SETTLE_DOUBT_MS } from '../../limits.js'
+import { CAUSES, type CauseText } from '../../records/causes.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
-import { CAUSES, type CauseText } from '../failures/causes.js'
-import type { WorkerRun } from '../job-port.js'
 import type { HeldByStart, Member } from '../members/member.js'
 import type { GroupParts } from './group-parts.js'
 

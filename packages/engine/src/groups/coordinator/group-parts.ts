@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { SharedLosses } from '../failures/shared-losses.js'
 import type { GroupMemory } from '../group-memory.js'

@@ -1,6 +1,6 @@
 import { Deadlines } from '../../collections/deadlines.js'
 import { pairsOf } from '../../collections/flat-ranges.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { DEAD_CHECK_MS_MAX, DEAD_CHECK_MS_MIN, GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'

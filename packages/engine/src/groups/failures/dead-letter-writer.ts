@@ -1,11 +1,11 @@
 import { baseOffsetOf, deadLetterTopicOf, type GroupSettings } from '@gomq/protocol'
 import { pairsOf } from '../../collections/flat-ranges.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
+import type { TakenChanges } from '../../job-table/job-port.js'
 import { SPARSE_READ_BYTES_MAX } from '../../limits.js'
+import { authorOf, type DeadMessage, deadLetterBatches } from '../../records/dead-letter.js'
 import { type FoundAgain, type GroupReads, rangesIn } from '../group-reads.js'
-import type { TakenChanges } from '../job-port.js'
 import type { MessageStates } from '../messages/message-states.js'
-import { authorOf, type DeadMessage, deadLetterBatches } from './dead-letter.js'
 
 /** What {@link DeadLetterWriter} needs from the group. */
 export interface DeadLetterWriterPort {

@@ -1,7 +1,7 @@
 import type { AttemptLimits, Random, RetryDelays } from '@gomq/protocol'
+import type { Cause } from '../../records/causes.js'
 import { isInterruption, isPostponement, isSpent, type Wait, withInterruption } from '../../state/groups/waits.js'
 import { delayMsAfter } from '../messages/crash-suspects.js'
-import type { Cause } from './causes.js'
 import type { Failure } from './failure-queue.js'
 import { retryDelayMs } from './retry-delay.js'
 

@@ -1,6 +1,6 @@
 import { offsetsOf } from '../../collections/flat-ranges.js'
+import type { Cause } from '../../records/causes.js'
 import type { WaitReason } from '../../state/groups/waits.js'
-import type { Cause } from './causes.js'
 import type { Loss } from './shared-losses.js'
 
 /** Why and how a delivery has failed. */

@@ -3,9 +3,9 @@ import { offsetsOf } from '../../collections/flat-ranges.js'
 import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import { DEAD_LETTERS_AT_ONCE, READ_BYTES_MAX } from '../../limits.js'
+import { CAUSES, type Cause } from '../../records/causes.js'
+import type { DeadMessage } from '../../records/dead-letter.js'
 import type { FoundAgain } from '../group-reads.js'
-import { CAUSES, type Cause } from './causes.js'
-import type { DeadMessage } from './dead-letter.js'
 
 /** Messages that a group has given up. They are read from the log again and become dead letters. */
 export class PendingDeadLetters {

@@ -1,9 +1,9 @@
 import type { GroupSettings } from '@gomq/protocol'
 import { type AttemptLimits, attemptsMaxOf, nounsOf } from '@gomq/protocol'
+import type { JobsOfGroup } from '../../job-table/job-port.js'
+import type { Cause, CauseText } from '../../records/causes.js'
 import type { Group } from '../../state/groups/groups.js'
-import type { JobsOfGroup } from '../job-port.js'
 import type { Attempts } from './attempts.js'
-import type { Cause, CauseText } from './causes.js'
 
 type FailFastOffsets = Pick<ReadonlySet<number>, 'has'>
 

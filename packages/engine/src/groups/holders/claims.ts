@@ -1,7 +1,7 @@
 import { OffsetRanges, type SessionJoinPacket } from '@gomq/protocol'
 import { pairsOf } from '../../collections/flat-ranges.js'
 import type { Connection } from '../../connections/connection.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { GROUP_CLAIMED_MAX } from '../../limits.js'
 import type { Group } from '../../state/groups/groups.js'
 import { isPostponement } from '../../state/groups/waits.js'

@@ -1,5 +1,5 @@
 import { isOfQueue } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { RosterRecord } from '../../state/groups/rosters.js'
 
 /**

@@ -1,6 +1,6 @@
 import { offsetsOf } from '../../collections/flat-ranges.js'
+import { CAUSES } from '../../records/causes.js'
 import { isSpent, NO_CRASHES, type Wait } from '../../state/groups/waits.js'
-import { CAUSES } from '../failures/causes.js'
 import { waitAfter } from '../failures/failure-outcome.js'
 import type { Crash } from '../failures/failure-queue.js'
 import type { Retries, RetriesPort } from '../failures/retries.js'

@@ -11,7 +11,9 @@ import {
 import type { Identity } from '../../access/authorizer.js'
 import { Deadlines } from '../../collections/deadlines.js'
 import { countOf, offsetsOf } from '../../collections/flat-ranges.js'
+import { outputLost } from '../../job-table/job-port.js'
 import { TAKE_POLL_MS } from '../../limits.js'
+import { CAUSES } from '../../records/causes.js'
 import {
   keyOfLease,
   type LeaseEnd,
@@ -20,9 +22,7 @@ import {
 } from '../../state/groups/stored-http-leases.js'
 import type { WaitReason } from '../../state/groups/waits.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
-import { CAUSES } from '../failures/causes.js'
 import { httpDelivery } from '../holders/deliveries.js'
-import { outputLost } from '../job-port.js'
 import { HttpWorker } from './http-worker.js'
 import type { HttpWorkersPort } from './http-workers-port.js'
 import { PendingLeases } from './pending-leases.js'

@@ -1,5 +1,5 @@
 import type { Charge, GroupSettings } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { Member } from '../members/member.js'
 import type { MemberSet } from '../members/member-set.js'
 import type { MessageStates } from '../messages/message-states.js'

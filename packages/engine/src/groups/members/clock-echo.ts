@@ -1,5 +1,5 @@
 import type { HandoutPacket } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 
 /** A reading of a member's clock. Handouts repeat it, so that the member can tell how old they are at most. */
 export class ClockEcho {

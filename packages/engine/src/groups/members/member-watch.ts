@@ -1,4 +1,4 @@
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { GROUP_SILENCE_MS_MIN, WORKER_FROZEN_MS } from '../../limits.js'
 import type { Member } from './member.js'
 import type { MemberSet } from './member-set.js'

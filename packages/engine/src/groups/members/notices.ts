@@ -1,5 +1,5 @@
 import { ACK_RANGES_MAX, attemptsMaxOf, type GroupSettings, type JoinedPacket, PacketType } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { Member } from './member.js'
 
 /** Sends members the JOINED packets that answer no request. Each has the current settings of the group. */

@@ -1,6 +1,6 @@
 import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
 import { Ranking } from '../../collections/ranking.js'
-import type { JobsOfGroup } from '../job-port.js'
+import type { JobsOfGroup } from '../../job-table/job-port.js'
 import type { Demand } from '../tenants/aside-lanes.js'
 import type { TenantQueues } from '../tenants/tenant-queues.js'
 

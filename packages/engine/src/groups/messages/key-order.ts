@@ -1,7 +1,7 @@
 import { baseOffsetOf, OffsetRanges } from '@gomq/protocol'
 import { countOf, filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
 import { ScatteredOffsets } from '../../collections/scattered-offsets.js'
-import type { KeyHolder } from '../job-port.js'
+import type { KeyHolder } from '../../job-table/job-port.js'
 
 /** Number of offsets in a page, and so the most keys that the search for a parked message checks. */
 const PAGE_OFFSETS = 256

@@ -1,9 +1,9 @@
 import { baseOffsetOf, HEADER_BYTES, isExpired, nextOffsetOf } from '@gomq/protocol'
 import { offsetsOf } from '../../collections/flat-ranges.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
+import type { JobsOfGroup } from '../../job-table/job-port.js'
 import type { TopicBatch } from '../group-reads.js'
 import type { Roster } from '../holders/roster.js'
-import type { JobsOfGroup } from '../job-port.js'
 import type { BatchSlice } from './batch-slice.js'
 
 /** What {@link MessageExpiry} needs from the group. */

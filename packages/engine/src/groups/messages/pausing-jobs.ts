@@ -1,5 +1,5 @@
 import { offsetsOf } from '../../collections/flat-ranges.js'
-import type { JobsOfGroup } from '../job-port.js'
+import type { JobsOfGroup } from '../../job-table/job-port.js'
 import { type BackOfQueue, LAST_MS } from './back-of-queue.js'
 
 /** A job keeps its place for this many pauses in a row. Then a later job gets a try, and the count begins again. */

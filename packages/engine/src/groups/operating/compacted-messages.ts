@@ -10,7 +10,7 @@ import {
 } from '@gomq/protocol'
 import { offsetsOf } from '../../collections/flat-ranges.js'
 import { PREVIEW_KEY_BYTES_MAX } from '../../limits.js'
-import { orderNameOf, recordAt } from '../messages/message-key.js'
+import { orderNameOf, recordAt } from '../../records/message-key.js'
 
 /** Memory of a key besides its characters and those who need it. */
 const KEY_OVERHEAD_BYTES = 128

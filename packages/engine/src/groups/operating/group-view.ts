@@ -1,7 +1,7 @@
 import type { GroupSettings, Offset } from '@gomq/protocol'
 import { partsOfProcess } from '@gomq/protocol'
 import { countOf, pairsOf } from '../../collections/flat-ranges.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupHistory } from '../../state/groups/group-history.js'
 import { GroupTopics } from '../../state/groups/group-topics.js'
 import { type Group, unfinished } from '../../state/groups/groups.js'

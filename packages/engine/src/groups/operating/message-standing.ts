@@ -1,9 +1,9 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
 import { isWithin } from '../../collections/flat-ranges.js'
+import type { JobPort } from '../../job-table/job-port.js'
+import type { MessageKey } from '../../records/message-key.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
 import { firstNewIn } from '../backlogs/first-new.js'
-import type { JobPort } from '../job-port.js'
-import type { MessageKey } from '../messages/message-key.js'
 import { type GroupNow, messageState } from './message-state.js'
 import { consumerOf, type MessageInWork, type MessageWaiting, retryOf } from './message-views.js'
 

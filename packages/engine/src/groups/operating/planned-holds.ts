@@ -1,6 +1,6 @@
+import { tenantOfOrderName } from '../../records/message-key.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
-import { tenantOfOrderName } from '../messages/message-key.js'
 import { limitsOf } from '../tenants/tenant-scheduler.js'
 
 /**

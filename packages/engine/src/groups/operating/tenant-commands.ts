@@ -17,18 +17,18 @@ import {
 } from '@gomq/protocol'
 import { maySeeAllTenants, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
-import { readVisible } from '../../access/visible-messages.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import { Ranking } from '../../collections/ranking.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
+import type { QueuedOfTopic } from '../../job-table/job-port.js'
 import { TENANT_OWN_LIMITS_MAX } from '../../limits.js'
 import type { LogReads } from '../../log/log-reads.js'
 import { resetRecordOf } from '../../state/groups/spent-rates.js'
 import { NO_OWN_LIMITS, type OwnLimits, type TenantRecord } from '../../state/groups/tenant-limits.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
-import type { QueuedOfTopic } from '../job-port.js'
 import { sampleOffsets, type TenantView, tenantViews, withOutsideCauses, withoutMessages } from './tenant-views.js'
+import { readVisible } from './visible-messages.js'
 
 /** Finds the queued jobs of a queue. */
 export type FindQueued = (group: string, then: (queued: readonly QueuedOfTopic[]) => void) => void

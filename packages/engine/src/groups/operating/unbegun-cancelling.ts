@@ -1,11 +1,11 @@
 import { baseOffsetOf, isExpired, isHole, nextOffsetOf, topicOf } from '@gomq/protocol'
 import { type Reply, recordsOf } from '../../calls/reply.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { LogReads } from '../../log/log-reads.js'
+import type { MessageKey } from '../../records/message-key.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
-import type { MessageKey } from '../messages/message-key.js'
 import { messageState } from './message-state.js'
 
 /** What the log says about a stored batch. */

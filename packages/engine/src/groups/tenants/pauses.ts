@@ -1,4 +1,4 @@
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { Pause, TenantRecord } from '../../state/groups/tenant-limits.js'
 
 /** The pauses that the consumers of a group have asked for: of one tenant, or of the whole group, which is null. */

@@ -20,8 +20,8 @@ import {
   validateJobTopic,
 } from '@gomq/protocol'
 import type { IdentifiedBatch } from '../../dedupe/id-filter.js'
+import { checkCheckpointSize } from '../../job-table/job-results.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
-import { checkCheckpointSize } from '../job-results.js'
 
 /** A batch of a transaction, with the jobs that its messages are. */
 export interface JobBatch extends IdentifiedBatch {

@@ -1,7 +1,7 @@
 import { laneOf, publishedTopicOf, valueAt } from '@gomq/protocol'
 import type { IdFilter } from '../../dedupe/id-filter.js'
+import { type JobTable, nameIn } from '../../job-table/job-table.js'
 import type { Job } from '../../state/jobs/job.js'
-import { type JobTable, nameIn } from '../job-table.js'
 import type { JobBatch } from './job-batch.js'
 
 const NO_CHILDREN: readonly string[] = []

@@ -1,11 +1,11 @@
 import { GomqError } from '@gomq/protocol'
+import { checkChangesJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
+import type { JobTable } from '../../job-table/job-table.js'
 import { ENDED_FLOW_CHILDREN_MAX } from '../../limits.js'
 import type { FlowEndedRecord } from '../../state/jobs/ending-jobs.js'
 import { isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
-import type { JobTable } from '../job-table.js'
-import { checkChangesJob } from '../operating/job-access.js'
 
 /**
  * The descendants that end with a job. The caller must have flushed the pending changes.

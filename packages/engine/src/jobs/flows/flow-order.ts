@@ -1,4 +1,4 @@
-import type { JobParents } from './job-parents.js'
+import type { JobParents } from '../../job-table/job-parents.js'
 
 /**
  * Puts the ancestors of each job before it, up to the age of the first job. A suspended job is older than its

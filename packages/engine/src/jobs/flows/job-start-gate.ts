@@ -1,9 +1,9 @@
 import { offsetsOf } from '../../collections/flat-ranges.js'
-import type { Admission, KeyHolder } from '../../groups/job-port.js'
+import type { Admission, KeyHolder } from '../../job-table/job-port.js'
+import type { JobTable } from '../../job-table/job-table.js'
 import type { JobWait } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
-import type { JobTable } from '../job-table.js'
 
 /**
  * A job waits while another with its `unique` name is in work, which happens after a redrive and while the handler of

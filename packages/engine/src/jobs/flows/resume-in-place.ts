@@ -1,4 +1,4 @@
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { MessagesOfGroup } from '../../groups/group-port.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { endOfWait } from '../../state/delays/delays.js'

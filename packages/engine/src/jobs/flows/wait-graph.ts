@@ -1,8 +1,8 @@
 import { isDelayed } from '@gomq/protocol'
+import { idOfKey, idOfName } from '../../job-table/exclusive-jobs.js'
+import type { JobTable } from '../../job-table/job-table.js'
 import { needsChildren } from '../../state/jobs/job.js'
 import type { NewJob } from '../adding/job-duplicates.js'
-import type { JobTable } from '../job-table.js'
-import { idOfKey, idOfName } from './exclusive-jobs.js'
 import { oldPlaceOf } from './resume-in-place.js'
 
 /** The place of a job that is not in the queue yet. */

@@ -1,5 +1,5 @@
 import { JOB_KEEP_MS_MIN, type RunningMessages } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../../limits.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'

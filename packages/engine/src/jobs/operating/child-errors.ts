@@ -1,8 +1,8 @@
 import type { ListedJob } from '@gomq/protocol'
+import { maySeeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
 import { failedChildIn } from '../flows/child-failure.js'
-import { maySeeJob } from './job-access.js'
 import type { JobErrors } from './job-errors.js'
 
 /** Most levels of a flow whose errors a parent shows. Each level may cost a read. */

@@ -1,6 +1,6 @@
 import type { JobState } from '@gomq/protocol'
 import { isJobEnd } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { FETCHED_WAIT_MS, JOB_CHECK_MS } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { Timed } from '../../time/timed.js'

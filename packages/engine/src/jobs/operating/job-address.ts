@@ -1,9 +1,9 @@
 import { GomqError, type JobreqPacket, queueOf, shown } from '@gomq/protocol'
+import { mayNameJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
+import type { JobTable } from '../../job-table/job-table.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
-import type { JobTable } from '../job-table.js'
-import { mayNameJob } from './job-access.js'
 
 /** Explains a missing job, if a full broker may have dropped it. */
 export const DROPPED_EARLY =

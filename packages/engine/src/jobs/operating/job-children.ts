@@ -1,7 +1,7 @@
 import type { JobState } from '@gomq/protocol'
+import type { JobTable } from '../../job-table/job-table.js'
+import type { JobChooser } from '../../job-table/sorted-jobs.js'
 import type { Job } from '../../state/jobs/job.js'
-import type { JobTable } from '../job-table.js'
-import type { JobChooser } from '../sorted-jobs.js'
 
 /** What a parent still waits for comes first. */
 const ORDER: readonly JobState[] = ['inWork', 'retrying', 'queued', 'blocked', 'delayed', 'dead', 'cancelled', 'done']

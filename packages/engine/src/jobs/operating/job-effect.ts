@@ -1,9 +1,9 @@
 import type { JobState } from '@gomq/protocol'
+import { maySeeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
+import type { JobTable } from '../../job-table/job-table.js'
 import { isOpen, type Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
-import type { JobTable } from '../job-table.js'
-import { maySeeJob } from './job-access.js'
 
 /** What a change does to the jobs of one group in one state. */
 export interface JobConsequence {

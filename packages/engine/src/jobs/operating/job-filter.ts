@@ -1,8 +1,8 @@
 import type { DecodedRecord, JobState } from '@gomq/protocol'
 import { JOB_STATES, type JobSelection, jobTraitsOf } from '@gomq/protocol'
+import type { JobChooser } from '../../job-table/sorted-jobs.js'
 import type { JobAttributes } from '../../state/jobs/job.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
-import type { JobChooser } from '../sorted-jobs.js'
 
 /** A selection of jobs, with the conditions that only the admin API has. A job must meet all. */
 export interface JobFilter extends JobSelection {

@@ -2,7 +2,7 @@ import type { JobHolder, QueuereqPacket } from '@gomq/protocol'
 import { checkWorksIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connections/connection.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { CommandWaits } from './command-waits.js'
 

@@ -1,5 +1,5 @@
 import { type DecodedRecord, GomqError } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { KEYS_READ_BYTES_MAX } from '../../limits.js'
 import { decodedAt, type RecordReads } from './record-reads.js'
 

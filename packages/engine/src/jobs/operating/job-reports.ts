@@ -8,17 +8,17 @@ import {
   jobTraitsOf,
   type ListedJob,
 } from '@gomq/protocol'
+import { mayChangeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
+import { type JobLine, lineIn } from '../../job-table/job-results.js'
 import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../../limits.js'
-import { headerOf, storedRecord } from '../../log/stored-record.js'
+import { headerOf, storedRecord } from '../../records/stored-record.js'
 import { type Job, NO_DETAIL } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
-import { type JobLine, lineIn } from '../job-results.js'
 import { ChildErrors } from './child-errors.js'
-import { mayChangeJob } from './job-access.js'
 import type { ErrorSources, JobErrors } from './job-errors.js'
 import { decodedAt, type Find, type RecordReads } from './record-reads.js'
 

@@ -1,8 +1,8 @@
 import type { JobSelection, JobState } from '@gomq/protocol'
 import { Ranking } from '../../collections/ranking.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
+import type { JobChooser, TimeChooser } from '../../job-table/sorted-jobs.js'
 import { JOBS_SCANNED_AT_ONCE } from '../../limits.js'
-import type { JobChooser, TimeChooser } from '../sorted-jobs.js'
 
 /** A search through the lists of jobs. */
 export interface Scan extends Pick<JobSelection, 'isNewestFirst' | 'after'> {

@@ -1,7 +1,7 @@
 import { GomqError, isJobEnd, type ListedJob } from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../collections/deadlines.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { JOB_CHECK_MS, READ_BYTES_MAX } from '../../limits.js'
 import type { Timed } from '../../time/timed.js'
 import { noLongerKept } from './job-refusals.js'

@@ -17,7 +17,7 @@ import { checkManagesGroup, type GuardedGroup, maySeeConsumers } from '../../acc
 import { Principal } from '../../access/principal.js'
 import { mappedReply, recordsOf } from '../../calls/reply.js'
 import type { Connection } from '../../connections/connection.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { unappliedIn } from '../../state/groups/setting-authors.js'
 import { workerNameOf } from '../../state/sessions/session-key.js'

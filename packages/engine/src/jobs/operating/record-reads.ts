@@ -1,8 +1,8 @@
 import { baseOffsetOf, type DecodedRecord, GomqError, isHole } from '@gomq/protocol'
+import type { EngineContext } from '../../context/engine-context.js'
 import { ReadableBatches } from '../../delivery/readable-batches.js'
-import type { EngineContext } from '../../engine-context.js'
 import type { LogReads } from '../../log/log-reads.js'
-import { storedRecord } from '../../log/stored-record.js'
+import { storedRecord } from '../../records/stored-record.js'
 import { NO_DETAIL } from '../../state/jobs/job.js'
 
 /** Finds a record that was to be read. Null: it is no longer in the log. Undefined: it was not read. */

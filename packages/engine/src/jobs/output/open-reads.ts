@@ -2,7 +2,7 @@ import type { JobreqPacket } from '@gomq/protocol'
 import { PacketType } from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connections/connection.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { OUTPUT_PAGE_BYTES } from '../../limits.js'
 import type { OpenRead, OutputReads } from './output-reads.js'
 

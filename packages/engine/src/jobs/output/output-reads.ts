@@ -7,10 +7,10 @@ import {
   type OutputPage,
   offsetOfCursor,
 } from '@gomq/protocol'
+import { checkSeesJob, refusalToSeeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { OUTPUT_PAGE_BYTES, READ_BYTES_MAX } from '../../limits.js'
-import { checkSeesJob, refusalToSeeJob } from '../operating/job-access.js'
 import { findJob, type JobAddress } from '../operating/job-address.js'
 import { noLongerKept, orFail } from '../operating/job-refusals.js'
 import type { JobWaiter, JobWaiters } from '../operating/job-waiters.js'

@@ -20,17 +20,17 @@ import {
   retentionOf,
   topicOf,
 } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
-import type { JobPort, TakenChanges } from '../../groups/job-port.js'
-import { headerOf, storedRecord } from '../../log/stored-record.js'
+import type { JobPort, TakenChanges } from '../../job-table/job-port.js'
+import { checkpointBatch } from '../../job-table/job-results.js'
+import { headerOf, storedRecord } from '../../records/stored-record.js'
 import { isOpen, type Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { JobEnqueuer } from '../adding/job-enqueuer.js'
 import { newJobId } from '../adding/job-id.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { JobCapacity } from '../job-capacity.js'
-import { checkpointBatch } from '../job-results.js'
 import type { RecordReads } from '../operating/record-reads.js'
 import { findUnlinkedCopies } from './unlinked-copies.js'
 

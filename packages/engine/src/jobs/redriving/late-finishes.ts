@@ -1,4 +1,4 @@
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { isOpen, KEYLESS_FINISHER } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'

@@ -1,8 +1,8 @@
 import type { DecodedRecord } from '@gomq/protocol'
+import type { JobTable } from '../../job-table/job-table.js'
 import { READ_BYTES_MAX } from '../../limits.js'
-import { headerOf } from '../../log/stored-record.js'
+import { headerOf } from '../../records/stored-record.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
-import type { JobTable } from '../job-table.js'
 import { decodedAt, type RecordReads } from '../operating/record-reads.js'
 
 /** Most jobs of one state that are looked at for one dead job. One receive copied at most ten. */

@@ -1,4 +1,4 @@
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { Timed } from '../../time/timed.js'
 
 /** Milliseconds between two records. The first change after a quiet time is stored at once. */

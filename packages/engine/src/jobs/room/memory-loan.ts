@@ -1,4 +1,4 @@
-import type { Hold } from '../../groups/job-port.js'
+import type { Hold } from '../../job-table/job-port.js'
 
 /** So many tenants may reach their limit before their whole kind waits, and so many kinds before the queue does. */
 const LIMITS_MAX = 16

@@ -1,5 +1,5 @@
 import { type JobState, type JobWaitFacts, jobTraitsOf } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { JOB_SAMPLE_MAX } from '../../limits.js'
 import type { JobAttributes } from '../../state/jobs/job.js'
 import type { JobScans } from '../operating/job-scans.js'

@@ -1,6 +1,6 @@
 import { type JobWaitFacts, partsOfProcess, workerText } from '@gomq/protocol'
 import { workerNameOf } from '../../connections/worker-name.js'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { MessagesOfGroup, WaitFacts, Worker } from '../../groups/group-port.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'

@@ -8,13 +8,13 @@ import {
   type JobWaitReason,
   type QueueWait,
 } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
+import type { SortedJobs } from '../../job-table/sorted-jobs.js'
 import { JOB_ATTRIBUTES_COUNTED_MAX, JOB_SAMPLE_MAX, JOB_SAMPLE_MIN } from '../../limits.js'
 import { isOpen } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { recentFailuresOf } from '../operating/job-errors.js'
-import type { SortedJobs } from '../sorted-jobs.js'
 import { AttributeCounts } from './attribute-counts.js'
 import { JobReasons } from './job-reasons.js'
 import { type CountedWait, causeOf, countWaits } from './wait-counts.js'

@@ -1,5 +1,5 @@
 import type { JobState } from '@gomq/protocol'
-import type { EngineContext } from '../../engine-context.js'
+import type { EngineContext } from '../../context/engine-context.js'
 import { JOB_PAGE_BYTES_MAX, KEY_COUNT } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { decodedAt, type RecordReads } from '../operating/record-reads.js'

@@ -1,6 +1,6 @@
 import { DELAYED_PREFIX, isOfQueue, laneOf, queueTopics, RESULTS_PREFIX, type RetentionPolicy } from '@gomq/protocol'
 import { offsetsOf } from '../../collections/flat-ranges.js'
-import { TopicTrie } from '../../delivery/topic-trie.js'
+import { TopicTrie } from '../../collections/topic-trie.js'
 import type { CommittedState } from '../committed-state.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { partsOfSessionKey } from '../sessions/session-key.js'

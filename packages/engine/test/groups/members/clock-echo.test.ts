@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { EngineContext } from '../../../src/engine-context.js'
+import type { EngineContext } from '../../../src/context/engine-context.js'
 import { ClockEcho } from '../../../src/groups/members/clock-echo.js'
 
 test.each([

@@ -1,8 +1,8 @@
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import type { EngineContext } from '../../../src/engine-context.js'
+import type { EngineContext } from '../../../src/context/engine-context.js'
+import { SortedJobs } from '../../../src/job-table/sorted-jobs.js'
 import { JobScans, type Scan } from '../../../src/jobs/operating/job-scans.js'
-import { SortedJobs } from '../../../src/jobs/sorted-jobs.js'
 import type { JobAttributes } from '../../../src/state/jobs/job.js'
 
 const JOBS = 20_000

@@ -2,7 +2,7 @@ import type { JobrespPacket } from '@gomq/protocol'
 import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { JOB_CHECK_MS } from '../../../src/limits.js'
-import { countWithin, TABLES } from '../../../src/memory/tables.js'
+import { countWithin, TABLES } from '../../../src/state/tables.js'
 import { JobBench, textOf } from '../../support/job-bench.js'
 import { team, teamBench } from '../../support/team-bench.js'
 

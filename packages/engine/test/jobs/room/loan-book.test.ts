@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { EngineContext } from '../../../src/engine-context.js'
+import type { EngineContext } from '../../../src/context/engine-context.js'
 import { LoanBook } from '../../../src/jobs/room/loan-book.js'
 import { Loans, type LoansRecord } from '../../../src/state/jobs/loans.js'
 

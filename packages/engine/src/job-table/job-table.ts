@@ -1,0 +1,469 @@
+import {
+  BLOCKED_DUE_MS,
+  BoundedMap,
+  type Crc32,
+  invariant,
+  isJobEnd,
+  isOfQueue,
+  type JobHolder,
+  type JobResult,
+} from '@gomq/protocol'
+import { GROUPS_MAX, JOB_COPIES_MAX, PENDING_RESULTS_BYTES_MAX } from '../limits.js'
+import type { Outbox } from '../outbox.js'
+import type { CommittedState } from '../state/committed-state.js'
+import type { ControlRecord } from '../state/control-record.js'
+import type { EarlyDrops } from '../state/jobs/early-drops.js'
+import { afterStep, isOpen, type Job, NO_DETAIL } from '../state/jobs/job.js'
+import type { DropperRecord } from '../state/jobs/job-droppers.js'
+import type { KeptLocation } from '../state/jobs/job-records.js'
+import { attributesOf, type JobChange, type JobsAddedRecord } from '../state/jobs/job-records.js'
+import {
+  allows,
+  type JobEvent,
+  type JobRow,
+  type PassingEvent,
+  rowOf,
+  transition,
+} from '../state/jobs/job-transition.js'
+import type { Jobs } from '../state/jobs/jobs.js'
+import { NO_ROW } from '../state/producers/row-index.js'
+import { ExclusiveJobs } from './exclusive-jobs.js'
+import { JobParents } from './job-parents.js'
+import type { TakenChanges } from './job-port.js'
+import { bytesOfResult, JobResults } from './job-results.js'
+import { JobStates } from './job-states.js'
+import { PendingJobRuns } from './pending-job-runs.js'
+import { PendingOutputs } from './pending-outputs.js'
+import type { QueueEvents } from './queue-events.js'
+
+/** What the table needs from the rest of the leader. */
+export interface TableWatcher {
+  /**
+   * The state that delays and leases give a job which is delayed or queued in the log.
+   * @param member  null: no member has begun it
+   */
+  restore(job: Job, member?: null): PassingEvent
+  /** Asks for a look at a job at this time, or earlier. */
+  checkJob(key: number, atMs: number): void
+  /** Called when a job that a parent keeps is done, before that has committed. */
+  handleChildDone(key: number): void
+  /** Whether the group is a queue with a retention period. */
+  hasRetention(group: string): boolean
+  /** Whether a queued job is older than that period. */
+  isOutlived(job: Job): boolean
+  /** Whether there is memory for more failed attempts of the job, and lines of its log. */
+  admitHistory(job: Job, count: number): boolean
+  /** @internal See `MessagesOfGroup.reviewKey`. */
+  reviewKey(group: string, orderName: string, offsets: readonly number[]): void
+  /** See {@link JobsOfGroup.handlePassed}. */
+  handlePassed(group: string, ranges: readonly number[], level: number | undefined): void
+}
+
+/** A job as it will be when its pending records have committed; undefined: it will be forgotten. */
+interface PendingJob {
+  readonly job: Job | undefined
+  /** Only for a job whose adding has not committed. */
+  readonly id: string | undefined
+  /** For a job that will be forgotten: its last change, if no record has that yet. */
+  readonly last: Job | undefined
+  /** The offset of its result, when {@link JobTable.takeChanges} has placed that. */
+  resultOffset: number
+}
+
+/**
+ * The jobs as the leader has them. Each changes by {@link transition}, and its list with it. Decisions go by
+ * {@link get}, which includes the pending steps. Callers learn of a stored step only when it has {@link committed}.
+ */
+export class JobTable {
+  readonly stored: Jobs
+  readonly states: JobStates
+  readonly runs: PendingJobRuns
+  /** @internal */
+  readonly outputs: PendingOutputs
+  readonly events: QueueEvents
+  readonly parents: JobParents
+  /** @internal */
+  readonly exclusive: ExclusiveJobs
+  readonly results: JobResults = new JobResults()
+  /** By key, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
+  readonly withheld: Map<number, { count: number; readonly waiting: (() => void)[] }> = new Map()
+  /** By id, the jobs that are withheld because a handler has given them back, and may still save. */
+  readonly holds: Map<string, { readonly holder: JobHolder; readonly connectionId: number; release(): void }> =
+    new Map()
+  /** @internal By key: the offset of a value that the job's worker has saved, until that has committed. */
+  readonly savedValues: Map<number, number> = new Map()
+  /** By queue: when this leader has last cancelled a job because it had expired. */
+  readonly expiredMs: Map<string, number> = new BoundedMap(GROUPS_MAX)
+  /** Set before the first input. */
+  watcher!: TableWatcher
+  readonly #earlyDrops: EarlyDrops
+  readonly #crc32: Crc32
+  readonly #nowMs: () => number
+  readonly #outbox: Pick<Outbox, 'jobsMeasured'>
+  readonly #pending = new Map<number, PendingJob>()
+  /** The keys of pending new jobs by id, and those of new and retried ones by group and name. */
+  readonly #pendingIds = new Map<string, number>()
+  readonly #pendingNames = new Map<string, number>()
+  /** The hashes of the keys of pending new jobs. */
+  readonly #pendingKeyHashes = new Map<number, number>()
+  /** The last change of each job that is in no record yet. */
+  #unwritten = new Map<number, PendingJob>()
+  /** Those for which {@link blockAgain} was called, as they were before. */
+  readonly #blockedAgain: Job[] = []
+  #isUrgent = false
+  /** Whether a parent needs one of the {@link #unwritten} jobs. */
+  #hasChild = false
+
+  constructor(
+    state: CommittedState,
+    crc32: Crc32,
+    nowMs: () => number,
+    outbox: Pick<Outbox, 'jobsMeasured'>,
+    events: QueueEvents,
+  ) {
+    const { jobs: stored, delays, earlyDrops } = state
+    this.events = events
+    this.stored = stored
+    this.parents = new JobParents(state, (key) => this.hasEnded(key))
+    this.exclusive = new ExclusiveJobs({
+      parents: this.parents,
+      get: (key) => (this.isPending(key) ? this.#pending.get(key)!.job : stored.get(key)),
+      keyAt: (offset) => stored.keyAt(offset),
+      keyHashOf: (key) => this.keyHashOf(key),
+      withName: (group, name) => this.withName(group, name),
+      reviewKey: (...change) => this.watcher.reviewKey(...change),
+    })
+    this.states = new JobStates(stored.rows, delays)
+    this.runs = new PendingJobRuns(stored.runs, nowMs, outbox)
+    this.outputs = new PendingOutputs(stored, crc32, nowMs)
+    this.#earlyDrops = earlyDrops
+    this.#outbox = outbox
+    this.#crc32 = crc32
+    this.#nowMs = nowMs
+  }
+
+  get(key: number): JobRow | undefined {
+    const pending = this.#pending.get(key)
+    if (pending === undefined) return this.committed(key)
+    if (pending.job === undefined) return undefined
+    const isStored = this.stored.rows.rowOfKey(key) !== NO_ROW
+    return isStored ? this.#withState(pending.job) : rowOf(pending.job)
+  }
+
+  committed(key: number): JobRow | undefined {
+    const job = this.stored.get(key)
+    return job && this.#withState(job)
+  }
+
+  idOf(key: number): string | undefined {
+    return this.#pending.get(key)?.id ?? this.stored.idOf(key)
+  }
+
+  /** @internal Whether a handler has ever suspended the job, or is doing so. */
+  hasSuspended(key: number): boolean {
+    return this.stored.hasSuspended(key) || this.#pending.get(key)?.job?.wait?.suspendedAt !== undefined
+  }
+
+  /** @internal The hash of a queue's job in `Jobs.orderKeys`, also before that has committed. */
+  keyHashOf(key: number): number | undefined {
+    return this.#pendingKeyHashes.get(key) ?? this.stored.orderKeys.get(key)
+  }
+
+  /** Whether a change of the job has not committed. */
+  isPending(key: number): boolean {
+    return this.#pending.has(key)
+  }
+
+  /** Whether the end of the job has committed, and it is not being retried. */
+  hasEnded(key: number): boolean {
+    return !isOpen(this.stored.get(key)) && !isOpen(this.#pending.get(key)?.job)
+  }
+
+  /** Whether a delayed message is that of a job which is cancelled or removed, so that it must not be published. */
+  isWithdrawn(offset: number): boolean {
+    const job = this.get(offset)
+    return job === undefined ? this.isPending(offset) : !allows(job.state, 'publish')
+  }
+
+  withId(id: string): JobRow | undefined {
+    const key = this.#pendingIds.get(id) ?? this.stored.keyOfId(id)
+    return key === undefined ? undefined : this.get(key)
+  }
+
+  /** The open jobs with a name, the newest first, and the newest ended one that is wanted. */
+  withName(group: string, name: string, isWanted: (ended: Job) => boolean = () => true): JobRow[] {
+    const pending = this.get(this.#pendingNames.get(nameIn(group, name)) ?? -1)
+    const found = pending === undefined ? [] : [pending]
+    for (const key of this.stored.ofGroup(group)?.names.keysOf(name) ?? []) {
+      const job = this.get(key)
+      if (job === undefined || (isJobEnd(job.state) && !isWanted(job))) continue
+      found.push(job)
+      if (this.hasEnded(key)) break
+    }
+    return found.sort((a, b) => Number(isJobEnd(a.state)) - Number(isJobEnd(b.state)) || b.key - a.key)
+  }
+
+  /** The job whose message is, or was, at this committed offset. */
+  at(offset: number): JobRow | undefined {
+    return this.stored.count === 0 ? undefined : this.get(this.stored.keyAt(offset))
+  }
+
+  /** The job of the group whose message is at this committed offset. */
+  ofMessage(group: string, offset: number): JobRow | undefined {
+    const job = this.at(offset)
+    // A requeued or suspended job waits under its key, which may be the offset of the message that it has left.
+    if (job === undefined || job.stage === 'delayed' || job.stage === 'blocked') return undefined
+    return job.kind.group === group && job.offset === offset ? job : undefined
+  }
+
+  /** See {@link EarlyDrops.has}. */
+  hasDroppedEarly(group: string): boolean {
+    return this.#earlyDrops.has(group, this.#nowMs())
+  }
+
+  /** Whether a job, committed or pending, may name the group. */
+  mayName(group: string): boolean {
+    return this.#pendingIds.size > 0 || this.stored.ofGroup(group) !== undefined
+  }
+
+  /**
+   * Must be called with a record that is about to be appended.
+   * @param keyHashes  of the record `orderKeys` that follows it
+   * @returns a function to call at its commit
+   */
+  expect(record: JobsAddedRecord, keyHashes?: readonly number[]): () => void {
+    const { jobKind, offset: first, stage, atMs, ids, names, wait } = record
+    const kinds = attributesOf(record)
+    this.#outbox.jobsMeasured?.(jobKind.group, 'added', ids.length)
+    const added = ids.map((id, i) => {
+      const key = first + i
+      const step = { stage, offset: key, atMs, attempt: 0, detail: NO_DETAIL }
+      this.#pendingIds.set(id, key)
+      if (keyHashes?.[i]) this.#pendingKeyHashes.set(key, keyHashes[i])
+      return this.#expect(key, afterStep({ key, kind: kinds[i]!, name: names?.[i] ?? undefined, wait }, step), id)
+    })
+    return () => {
+      for (const pending of added) {
+        this.#settle(pending.job!.key, pending)
+        this.#pendingIds.delete(pending.id!)
+        if (keyHashes) this.#pendingKeyHashes.delete(pending.job!.key)
+      }
+    }
+  }
+
+  /** Takes a step of a job as {@link get} has it. After a cancel the caller must keep its message from running. */
+  step(job: JobRow, event: JobEvent): void {
+    if (event.type === 'begin' || event.type === 'wait') return void this.#pass(job, event)
+    if (event.type === 'cancel') this.runs.keepProgress(job.key)
+    if (event.type === 'cancel' && event.reason === 'expired' && isOfQueue(job.kind.group))
+      this.expiredMs.set(job.kind.group, this.#nowMs())
+    if (event.type === 'log') this.results.addLines(transition(job, event, this.#nowMs()), event, this.#nowMs())
+    else this.#unwritten.set(job.key, this.#change(job, event))
+    this.#isUrgent = true
+    if (!this.parents.isHeld(job.key)) return
+    this.#hasChild = true
+    if (event.type === 'finish') this.watcher.handleChildDone(job.key)
+  }
+
+  /** Retries a parent that has died of a child. Like a requeued job, it waits under its key and is published again. */
+  blockAgain(job: JobRow, childLetterOffset: number | undefined): void {
+    this.step(job, { type: 'block', kind: job.kind, dueMs: job.wait!.dueMs, childLetterOffset })
+    this.#blockedAgain.push(job)
+  }
+
+  /** The job after an event. A published parent is `blocked` in place of `queued` while it waits for a child again. */
+  after(job: JobRow, event: JobEvent, nowMs: number = this.#nowMs()): JobRow {
+    const next = transition(job, event, nowMs)
+    const isBlocked = next.wait && next.state === 'queued' && next.stage === 'queued' && this.parents.waits(next)
+    return isBlocked ? rowOf(next, 'blocked') : next
+  }
+
+  /** Like {@link step}, for the jobs among delayed messages. The caller stores this with the end of their wait. */
+  stepDelayed(offsets: readonly number[], eventOf: (index: number) => JobEvent): TakenChanges {
+    const { endCount } = this.events
+    const changed = offsets.flatMap((key, i) => {
+      const job = this.at(key)
+      return job === undefined || isJobEnd(job.state) ? [] : this.#change(job, eventOf(i))
+    })
+    const handleCommitted = () => {
+      for (const each of changed) this.#settle(each.job!.key, each)
+    }
+    const changes = changed.map(({ job }) => job!)
+    const batches = this.events.take(endCount)
+    return { batches, records: changes.length === 0 ? [] : [{ kind: 'jobsChanged', changes }], handleCommitted }
+  }
+
+  /** Called when the time of a delayed job has come. Ignores any other key. */
+  handleDue(key: number): void {
+    const job = this.stored.count === 0 ? undefined : this.get(key)
+    if (job?.state === 'delayed') this.step(job, { type: 'wait', failures: 0, dueMs: 0 })
+  }
+
+  /** Gives a job whose adding has just committed its first state. */
+  handleAdded(job: Job): void {
+    const row = rowOf(job)
+    this.states.set(row)
+    this.addToList(row)
+  }
+
+  /** Puts a {@link committed} job into the list of its state. @returns false if it is being forgotten */
+  addToList(job: JobRow): boolean {
+    const pending = this.#pending.get(job.key)
+    if (pending !== undefined && pending.job === undefined) return false
+    this.states.file(job, job.state, job.dueMs)
+    return true
+  }
+
+  /** The record that says who drops the jobs of a group or a topic; none if there are no jobs. */
+  droppedBy(scope: DropperRecord['scope'], name: string, by: string | undefined): DropperRecord[] {
+    return this.stored.count + this.#pendingIds.size > 0 ? [{ kind: 'jobsDroppedBy', scope, name, by: by ?? null }] : []
+  }
+
+  /** Forgets a job that has ended, or whose end is noted. */
+  forget(job: Job): void {
+    invariant(!isOpen(this.get(job.key)), 'a job ends before it is forgotten')
+    this.states.file(job, undefined)
+    const last = this.#unwritten.get(job.key)?.job
+    this.#unwritten.set(job.key, this.#expect(job.key, undefined, undefined, last))
+    this.#isUrgent = true
+  }
+
+  // `JobPort.changes`.
+
+  get hasChanges(): boolean {
+    return this.#unwritten.size + this.results.bytes > 0 || this.runs.isFull || this.outputs.hasChanges
+  }
+
+  get hasUrgentChanges(): boolean {
+    return this.#isUrgent || this.runs.isFull || this.outputs.hasChanges
+  }
+
+  get areAwaited(): boolean {
+    return this.#hasChild || this.events.endCount > 0
+  }
+
+  get resultBytes(): number {
+    return this.results.bytes + this.outputs.unwrittenBytes
+  }
+
+  isFullWith(results?: readonly JobResult[] | null): boolean {
+    return (
+      (results ?? []).reduce((sum, each) => sum + bytesOfResult(each), this.resultBytes) > PENDING_RESULTS_BYTES_MAX
+    )
+  }
+
+  putOff(): void {
+    this.#isUrgent = false
+  }
+
+  takeChanges(first: number): TakenChanges | undefined {
+    if (!this.hasChanges && !this.runs.hasChanges && !this.events.hasFailures) return undefined
+    const noted = this.#unwritten
+    const locations: Record<'failure' | 'line' | 'checkpoint', KeptLocation[]> = {
+      failure: [],
+      line: [],
+      checkpoint: [],
+    }
+    let next = first
+    const batches = this.results.take(this.#nowMs(), this.#crc32, ({ key, result, is }) => {
+      if (is !== 'result') locations[is].push([key, result.offset, next++])
+      else noted.get(key)!.resultOffset = next++
+    })
+    this.#isUrgent = false
+    this.#hasChild = false
+    this.#unwritten = new Map()
+    const runs = this.runs.hasChanges ? this.runs.take() : undefined
+    const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
+    const output = this.outputs.hasChanges ? this.outputs.take(next) : undefined
+    // A reader must get the last chunks before it hears of the job's end.
+    if (output !== undefined) records.push(...output.records)
+    if (locations.failure.length > 0) records.push({ kind: 'jobsFailed', failures: locations.failure })
+    if (locations.line.length > 0) records.push({ kind: 'jobsLogged', lines: locations.line })
+    for (const [key, offset, at] of locations.checkpoint) records.push({ kind: 'jobCheckpoint', key, offset, at })
+    records.push(...this.#takeBlockedAgain(first), ...recordsOfPending(noted))
+    const handleCommitted = () => {
+      runs?.handleCommitted()
+      noted.forEach((pending, key) => void this.#settle(key, pending))
+      output?.handleCommitted()
+    }
+    return { batches: [...batches, ...(output?.batches ?? []), ...this.events.take()], records, handleCommitted }
+  }
+
+  /** Called when this broker is no longer the leader. */
+  clear(): void {
+    this.takeChanges(0)
+    for (const map of [this.#pending, this.#pendingIds, this.#pendingNames, this.#pendingKeyHashes]) map.clear()
+  }
+
+  /** These jobs are placed anew, so that a purge before their retry does not drop them. */
+  *#takeBlockedAgain(placedAt: number): Generator<ControlRecord> {
+    for (const { key, offset } of this.#blockedAgain.splice(0)) {
+      const job = this.#pending.get(key)?.job
+      if (job?.stage !== 'blocked') continue
+      const copies = [...this.stored.updates.copiesOf(key), offset].sort((a, b) => a - b).slice(-JOB_COPIES_MAX)
+      yield { kind: 'delays', due: [key, key + 1, BLOCKED_DUE_MS] }
+      yield { kind: 'jobUpdated', key, topic: job.kind.topic, copies, placedAt, dueMs: job.wait!.dueMs }
+    }
+  }
+
+  /** A new leader restores the state of a job when it first needs it. */
+  #withState(job: Job): JobRow {
+    return this.states.rowOf(job) ?? this.#pass(rowOf(job), this.watcher.restore(job, null))
+  }
+
+  #pass(job: JobRow, event: PassingEvent): JobRow {
+    const next = this.after(job, event)
+    this.states.set(next)
+    this.addToList(this.isPending(job.key) ? this.committed(job.key)! : next)
+    // A postponed job is queued again when it is due, also if no worker is free.
+    if (next.state === 'delayed' && next.stage === 'queued') this.watcher.checkJob(next.key, next.dueMs)
+    return next
+  }
+
+  #change(job: JobRow, event: JobEvent): PendingJob {
+    const next = this.after(job, event)
+    if (isJobEnd(next.state) && next.state !== job.state) {
+      this.#outbox.jobsMeasured?.(job.kind.group, next.state, 1)
+      this.events.handleEnded(next)
+    } else this.states.set(next)
+    return this.#expect(job.key, next, this.#pending.get(job.key)?.id)
+  }
+
+  #expect(key: number, job: Job | undefined, id: string | undefined, last?: Job): PendingJob {
+    const pending = { job, id, last, resultOffset: NO_DETAIL }
+    this.#pending.set(key, pending)
+    if (job?.name !== undefined && isOpen(job) && !isOpen(this.stored.get(key))) {
+      this.#pendingNames.set(nameIn(job.kind.group, job.name), key)
+      this.exclusive.handleOpened(job)
+    }
+    return pending
+  }
+
+  #settle(key: number, pending: PendingJob): void {
+    const job = pending.job ?? pending.last
+    if (this.#pending.get(key) === pending) this.#pending.delete(key)
+    const name = job?.name && nameIn(job.kind.group, job.name)
+    if (name && this.#pendingNames.get(name) === key) this.#pendingNames.delete(name)
+  }
+}
+
+/** The last step of each job, with the place of its result, and then the jobs to forget. */
+function* recordsOfPending(noted: ReadonlyMap<number, PendingJob>): Generator<ControlRecord> {
+  const changes: JobChange[] = []
+  const keys: number[] = []
+  noted.forEach((pending, key) => {
+    if (pending.job === undefined) keys.push(key)
+    const job = pending.job ?? pending.last
+    if (job === undefined) return
+    const { stage, offset, atMs, attempt, finisher } = job
+    const detail = pending.resultOffset
+    changes.push(detail === NO_DETAIL ? job : afterStep(job, { stage, offset, atMs, attempt, detail, finisher }))
+  })
+  if (changes.length > 0) yield { kind: 'jobsChanged', changes }
+  if (keys.length > 0) yield { kind: 'jobsForgotten', keys }
+}
+
+/** Unique, since names of groups do not contain NUL. */
+export function nameIn(group: string, name: string): string {
+  return `${group}\0${name}`
+}

@@ -1,0 +1,147 @@
+import {
+  BatchBuilder,
+  CHUNK_OVERHEAD_BYTES,
+  type Crc32,
+  countedBytesOf,
+  type JobHolder,
+  NO_PRODUCER,
+  OUTPUT_START,
+  RESULTS_PREFIX,
+} from '@gomq/protocol'
+import { AwaitedRecord } from '../log/awaited-record.js'
+import type { Job } from '../state/jobs/job.js'
+import type { OutputStep, OutputWriter } from '../state/jobs/job-outputs.js'
+import type { Jobs } from '../state/jobs/jobs.js'
+import type { TakenChanges } from './job-port.js'
+import { RESULT_OVERHEAD_BYTES, RESULT_TTL_MS } from './job-results.js'
+import { RecentChunks } from './recent-chunks.js'
+
+/** An output with its pending steps. */
+interface LatestOutput {
+  readonly writer: OutputWriter
+  /** What it counts against the limit. A rewind lowers that only when it has committed. */
+  readonly bytes: number
+  /** The record of its last step; undefined: that has committed. */
+  readonly record?: AwaitedRecord
+}
+
+interface PendingStep extends LatestOutput {
+  readonly job: Job
+  readonly chunks: readonly Uint8Array[]
+  /** For a rewind: the first offset to discard. */
+  readonly from: number | undefined
+}
+
+/** The steps of outputs that have not committed. Those of all jobs share the next record of the groups. */
+export class PendingOutputs {
+  readonly recent: RecentChunks = new RecentChunks()
+  /** Upper bound for the size in the log of the steps that are in no record yet. */
+  unwrittenBytes = 0
+  readonly #stored: Jobs
+  readonly #crc32: Crc32
+  readonly #nowMs: () => number
+  /** By key. */
+  readonly #latest = new Map<number, PendingStep>()
+  /** By group. */
+  #unwritten = new Map<string, PendingStep[]>()
+  #nextRecord = new AwaitedRecord()
+
+  constructor(stored: Jobs, crc32: Crc32, nowMs: () => number) {
+    this.#stored = stored
+    this.#crc32 = crc32
+    this.#nowMs = nowMs
+  }
+
+  /** Whether any job has written. */
+  get isUsed(): boolean {
+    return this.#latest.size + this.#stored.outputs.count > 0
+  }
+
+  get hasChanges(): boolean {
+    return this.#unwritten.size > 0
+  }
+
+  /** Undefined: the job has never written. */
+  of(key: number): LatestOutput | undefined {
+    return this.#latest.get(key) ?? this.#stored.outputs.of(key)
+  }
+
+  /** Whether the job's output belongs to another delivery than this one. */
+  isOfAnother(key: number, { member, handout }: JobHolder): boolean {
+    const writer = this.of(key)?.writer
+    return writer !== undefined && (writer.member !== member || writer.handout !== handout)
+  }
+
+  /** Whether its last attempt has written, and none since the log lost its end and went on at `lossEnd`. */
+  mayLackChunks(key: number, lossEnd: number): boolean {
+    const { last = -1, writer } = this.#stored.outputs.of(key) ?? {}
+    return Boolean(writer?.sequence) && last >= 0 && last < lossEnd && !this.#latest.has(key)
+  }
+
+  /** Whether a worker has had more steps confirmed than the output has. @param written  its next sequence */
+  lacks(key: number, written: number): boolean {
+    return written > (this.of(key)?.writer.sequence ?? 0)
+  }
+
+  /** @param writer  as it is after the step */
+  append(job: Job, writer: OutputWriter, chunks: readonly Uint8Array[]): AwaitedRecord {
+    return this.#add(job, writer, chunks, undefined)
+  }
+
+  /**
+   * Discards the chunks behind the job's last checkpoint or suspension, or all if it has neither. All are in one log,
+   * so offsets are the marks. They have committed, because no handler starts before that.
+   */
+  rewind(job: Job, writer: OutputWriter): AwaitedRecord {
+    const checkpointAt = this.#stored.checkpoints.byKey.get(job.key) ?? OUTPUT_START
+    return this.#add(job, writer, [], Math.max(checkpointAt, job.wait?.suspendedAt ?? OUTPUT_START))
+  }
+
+  /** Takes the steps, with one batch for each group that has new chunks. @param first  where the first will be */
+  take(first: number): TakenChanges {
+    const [byGroup, record] = [this.#unwritten, this.#nextRecord]
+    this.#unwritten = new Map()
+    this.#nextRecord = new AwaitedRecord()
+    this.unwrittenBytes = 0
+    const steps: OutputStep[] = []
+    const batches: TakenChanges['batches'][number][] = []
+    let next = first
+    for (const [group, pending] of byGroup) {
+      const builder = new BatchBuilder(RESULTS_PREFIX + group, 1, RESULT_TTL_MS)
+      for (const { job, writer, chunks, from = next } of pending) {
+        const { member, handout, sequence } = writer
+        steps.push({ key: job.key, offset: job.offset, member, handout, sequence, from, sizes: chunks.map(sizeOf) })
+        for (const value of chunks) {
+          builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
+          this.recent.add(next++, value)
+        }
+      }
+      if (builder.recordCount === 0) continue
+      const batch = builder.finish({ baseTimestampMs: this.#nowMs(), ...NO_PRODUCER }, this.#crc32)
+      batches.push({ topic: builder.topic, batch })
+    }
+    const handleCommitted = () => {
+      for (const { key } of steps) if (this.#latest.get(key)?.record === record) this.#latest.delete(key)
+      record.handleStored(this.#nowMs())
+    }
+    return { batches, records: [{ kind: 'jobsOutput', steps }], handleCommitted }
+  }
+
+  #add(job: Job, writer: OutputWriter, chunks: readonly Uint8Array[], from: number | undefined): AwaitedRecord {
+    const bytes = (this.of(job.key)?.bytes ?? 0) + countedBytesOf(chunks)
+    const step = { job, writer, chunks, from, bytes, record: this.#nextRecord }
+    this.#latest.set(job.key, step)
+    if (!this.#unwritten.get(job.kind.group)?.push(step)) this.#unwritten.set(job.kind.group, [step])
+    this.unwrittenBytes += loggedBytesOf(chunks)
+    return step.record
+  }
+}
+
+/** Upper bound for the bytes that these chunks need in the log. */
+export function loggedBytesOf(chunks: readonly Uint8Array[]): number {
+  return chunks.reduce((sum, chunk) => sum + RESULT_OVERHEAD_BYTES + chunk.byteLength, 0)
+}
+
+function sizeOf(chunk: Uint8Array): number {
+  return CHUNK_OVERHEAD_BYTES + chunk.byteLength
+}

@@ -1,0 +1,44 @@
+import { SeededRandom } from '@gomq/protocol/testing'
+import { expect, test } from 'vitest'
+import { SortedJobs } from '../../src/job-table/sorted-jobs.js'
+import type { JobAttributes } from '../../src/state/jobs/job.js'
+
+const KINDS = ['a', 'b', 'c'].map((topic) => ({ topic }) as JobAttributes)
+
+test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed %i', (seed) => {
+  const random = new SeededRandom(seed)
+  const [jobs, twin] = [new SortedJobs(), new Set<number>()]
+  for (let step = 0; step < 20_000; step++) {
+    // It grows to several chunks, and then shrinks to a few keys.
+    const key = random.below(4_000)
+    if (twin.has(key) && step > 5_000) {
+      jobs.delete(key)
+      twin.delete(key)
+    } else if (!twin.has(key) && step < 10_000) {
+      jobs.add(key, KINDS[key % 3]!)
+      twin.add(key)
+    }
+    if (step % 100 > 0) continue
+    const [after, count, direction] = [random.below(4_100) - 50, 1 + random.below(700), random.pick([1, -1] as const)]
+    const passed = [...twin]
+      .filter((each) => direction * (each - after) > 0)
+      .sort((a, b) => direction * (a - b))
+      .slice(0, count)
+    expect(jobs.find(after, direction, count, (_, { topic }) => topic !== 'a')).toEqual({
+      found: passed.filter((each) => each % 3 > 0),
+      last: passed[count - 1],
+    })
+    expect(jobs.count).toBe(twin.size)
+    const kinds = [...jobs.kinds.keys()]
+    const own = kinds.map((kind) => [...twin].filter((each) => KINDS[each % 3] === kind))
+    expect([...jobs.kinds.values()].map((each) => each.count)).toEqual(own.map(({ length }) => length))
+    expect(jobs.endsOf(kinds, 'first')).toEqual(own.map((keys) => Math.min(...keys)))
+    expect(jobs.endsOf(kinds, 'last')).toEqual(own.map((keys) => Math.max(...keys)))
+  }
+})
+
+test('the earliest job is found also if another has a lower bound', () => {
+  const list = new SortedJobs((key) => key)
+  for (const key of [1, 2, 3]) list.add(key, { group: 'g', topic: 't' } as JobAttributes, key)
+  expect(list.earliest((keys) => keys.map((key) => [key, key === 1 ? 9 : key]))).toBe(2)
+})
