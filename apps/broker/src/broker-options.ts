@@ -82,7 +82,7 @@ export interface BrokerOptions extends TableLimits {
   /** Memory that the process may use; no limit by default. The limits of the tables follow from it. */
   readonly memoryBytes?: number | undefined
   /** For an embedded broker: whether the group member with this key runs in the broker's process. */
-  readonly isLocalMember?: ((key: number) => boolean) | undefined
+  readonly isLocalMember?: ((memberId: number) => boolean) | undefined
   /** For tests: limits that make small groups behave like large ones. */
   readonly groupLimits?: {
     readonly groupMessagesPerTurn?: number

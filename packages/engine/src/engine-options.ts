@@ -64,8 +64,8 @@ export interface EngineOptions {
   readonly logEndOffset: Offset
   /** Ranges of offsets that the log has skipped, ascending; none by default. */
   readonly skippedOffsets?: readonly SkippedOffsets[]
-  /** For an embedded broker: whether the group member with this key runs in the broker's process. */
-  readonly isLocalMember?: ((key: number) => boolean) | undefined
+  /** For an embedded broker: whether the group member with this id runs in the broker's process. */
+  readonly isLocalMember?: ((memberId: number) => boolean) | undefined
   readonly lastAppendTimeMs: number
   /** No batch gets an earlier append time than this, ms since 1970; 0 by default. */
   readonly appendTimeMsMin?: number

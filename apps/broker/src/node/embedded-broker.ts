@@ -62,7 +62,7 @@ export async function startBroker(options: EmbeddedBrokerOptions): Promise<Embed
   )
   const { log } = createStderrLogger(configuration)
   const running = await BrokerProcess.start(configuration, log, onFailure, {
-    isLocalMember: (key) => localMembers().has(key),
+    isLocalMember: (memberId) => localMembers().has(memberId),
     hasAdmin: options.http === undefined,
   })
   const urlOf = <E extends Endpoint | undefined>(scheme: string, endpoint: E) =>

@@ -38,12 +38,12 @@ export interface FoundJob {
  */
 export function exportedJobAt(state: CommittedState, offset: number, nowMs: number): FoundJob | undefined {
   const { jobs, delays } = state
-  const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.keyAt(offset))
-  if (row === undefined || (row.offset !== offset && row.offset !== row.key)) return undefined
-  const { key, kind, stage, name, wait } = row
+  const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.rowIdAt(offset))
+  if (row === undefined || (row.offset !== offset && row.offset !== row.rowId)) return undefined
+  const { rowId, kind, stage, name, wait } = row
   const job = {
     queue: queueOf(kind.group)!,
-    id: jobs.idOf(key)!,
+    id: jobs.idOf(rowId)!,
     state: stage,
     ...jobTraitsOf(kind.topic),
     unique: name,
@@ -62,8 +62,8 @@ export function exportedJobAt(state: CommittedState, offset: number, nowMs: numb
           ? nextAttemptMs(state, kind.group, row.offset, nowMs)
           : delays.dueMsOf(row.offset),
     source: jobs.updates.sourceOf(row.offset),
-    checkpointAt: jobs.checkpoints.byKey.get(key),
-    ...suspensionOf(jobs, key),
+    checkpointAt: jobs.checkpoints.byRowId.get(rowId),
+    ...suspensionOf(jobs, rowId),
   }
 }
 

@@ -36,7 +36,7 @@ export class WaitingMessages {
   /** The offsets of the values that have replaced those of jobs, and of checkpoints. */
   get sources(): Set<number> {
     const { updates, checkpoints } = this.#state.jobs
-    return new Set([...Array.from(updates.sources, ([, source]) => source), ...checkpoints.byKey.values()])
+    return new Set([...Array.from(updates.sources, ([, source]) => source), ...checkpoints.byRowId.values()])
   }
 
   get schedules(): Iterable<Schedule> {

@@ -16,7 +16,7 @@ import type { SubscribeOptions } from './options/options.js'
 import type { SettingWarnings } from './queues/setting-warnings.js'
 import { Subscription, type SubscriptionOwner } from './subscribing/subscription.js'
 
-const endedMembers = new FinalizationRegistry<number>((key) => localMembers().delete(key))
+const endedMembers = new FinalizationRegistry<number>((memberId) => localMembers().delete(memberId))
 
 /** What subscriptions need from their client, besides its connection. */
 export interface ConsumersPort extends Pick<SubscriptionOwner, 'publish'> {
@@ -144,8 +144,8 @@ export class Consumers {
         this.#driver.clock.nowMs(),
       )
       subscription[internal.attach](membership)
-      localMembers().add(membership.key)
-      endedMembers.register(membership, membership.key)
+      localMembers().add(membership.memberId)
+      endedMembers.register(membership, membership.memberId)
     })
     await untilAborted(subscription, joining, signal, () => void leave(membership))
     const { filters: topics = [], deadLetterTopic = '' } = subscription.settings ?? {}

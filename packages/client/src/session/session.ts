@@ -115,7 +115,7 @@ export class ClientSession {
       nextRequestId: this.#nextRequestId,
       nowMs: () => this.#nowMs,
       openCall: () => calls.open(),
-      nextMemberKey: () => randomIdentity(options.random),
+      nextMemberId: () => randomIdentity(options.random),
       send: (packet) => this.#send(packet),
       expectAnswer: (withinMs) => this.#keepAlive.expect(this.#nowMs + withinMs),
       holdInOrder: (topics, onDue) => this.producer.holdInOrder(topics, onDue),

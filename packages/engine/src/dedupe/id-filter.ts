@@ -186,13 +186,13 @@ export class IdFilter {
     const { dedupeIds } = state
     // Each job of an outbox has a name or a `dedupeId`, which a cancellation may have freed.
     const named = [...removed].filter(
-      ([{ key, name, stage }]) => name !== undefined || stage === 'cancelled' || dedupeIds.has(key),
+      ([{ rowId, name, stage }]) => name !== undefined || stage === 'cancelled' || dedupeIds.has(rowId),
     )
-    const keys = named.map(([{ key }]) => key)
-    const records: ControlRecord[] = dedupeIds.freeing(keys)
+    const rowIds = named.map(([{ rowId }]) => rowId)
+    const records: ControlRecord[] = dedupeIds.freeing(rowIds)
     if (reserve.noRoom !== undefined || !this.#limit.isFarFrom(this.#pendingNew.size + named.length)) return records
-    for (const [{ key, kind }, id] of named) {
-      const known = dedupeIds.ofMessage(key)
+    for (const [{ rowId, kind }, id] of named) {
+      const known = dedupeIds.ofMessage(rowId)
       const untilMs = Math.max(nowMs + DEDUPE_MS_DEFAULT, known === undefined || known.isReplacing ? 0 : known.untilMs)
       // Each id needs an offset of its own. No other id has one of this unit.
       const place = { topic: kind.group, id: removedId(id), offset: queue.logEndOffset + records.length }

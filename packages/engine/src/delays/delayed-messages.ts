@@ -153,14 +153,14 @@ export class DelayedMessages implements Timed {
   }
 
   /** Called when a record that makes these parents due now is appended. They may be published right behind it. */
-  handleUnblocked(keys: readonly number[]): void {
-    for (const key of keys) this.#unblocked.add(key)
-    if (keys.length > 0) this.#releaseUnblocked()
+  handleUnblocked(rowIds: readonly number[]): void {
+    for (const rowId of rowIds) this.#unblocked.add(rowId)
+    if (rowIds.length > 0) this.#releaseUnblocked()
   }
 
   /** Called when that record has committed. Those that are not published yet are due like any other message. */
-  forgetUnblocked(keys: readonly number[]): void {
-    for (const key of keys) this.#unblocked.delete(key)
+  forgetUnblocked(rowIds: readonly number[]): void {
+    for (const rowId of rowIds) this.#unblocked.delete(rowId)
   }
 
   /** Only saves time, so it yields to the messages that are due already, and to the rules for a full disk. */
@@ -171,10 +171,10 @@ export class DelayedMessages implements Timed {
     const due = [
       ...this.#unblocked
         .values()
-        .filter((key) => !this.#leaving.has(key))
+        .filter((rowId) => !this.#leaving.has(rowId))
         .take(DELAYED_AT_ONCE),
     ]
-    const unread = due.filter((key) => this.#ahead.get(key) === undefined)
+    const unread = due.filter((rowId) => this.#ahead.get(rowId) === undefined)
     if (unread.length > 0) this.#ahead.read(unread, true)
     else if (due.length > 0) this.#release(due)
   }

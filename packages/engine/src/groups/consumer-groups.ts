@@ -374,7 +374,7 @@ export class ConsumerGroups {
     this.records.flushIfUrgent(nowMs)
     const answer = () => this.#context.send(connection.id, { type: PacketType.UNSUBACK, requestId })
     // Until the roster has it, a next leader would hold messages back for the member.
-    if (membership.member.key === undefined) answer()
+    if (membership.member.memberId === undefined) answer()
     else this.#context.queue.whenCommitted(answer)
     return true
   }

@@ -30,7 +30,7 @@ export class GroupRates {
   readonly #delivery: EngineContext['delivery']
   readonly #name: string
   readonly #inheritedMs: number
-  /** The handouts that lost members may not have received, by the member's key and their number. */
+  /** The handouts that lost members may not have received, by the member's id and their number. */
   readonly #inDoubt = new Map<number, Map<number, Usage>>()
   #settings: GroupSettings
 
@@ -168,13 +168,13 @@ export class GroupRates {
 
   /** Must be called when a member is cut off or silent, while it still holds its messages. @internal */
   handleLost(member: Member, tenants: TenantsInWork | undefined): void {
-    if (member.key === undefined || (!this.#mayRefund && this.ofTenants.size === 0)) return
+    if (member.memberId === undefined || (!this.#mayRefund && this.ofTenants.size === 0)) return
     const sent = [...member.unbegunHandouts()].filter(
       ({ number, ranges }) => number >= member.sentFrom && ranges.length > 0,
     )
     if (sent.length === 0) return
     this.#inDoubt.set(
-      member.key,
+      member.memberId,
       new Map(sent.map(({ number, ranges, handedMs }) => [number, this.#usageOf(ranges, handedMs, tenants)])),
     )
     if (this.#inDoubt.size > GROUP_LOST_MEMBERS_MAX) this.#inDoubt.delete(this.#inDoubt.keys().next().value!)
@@ -186,11 +186,11 @@ export class GroupRates {
    * @returns the tenants of these messages
    * @internal
    */
-  handleJoined({ key }: Member, lastHandout: number = Number.POSITIVE_INFINITY): Set<string> {
-    const missed = [...(this.#inDoubt.get(key!) ?? [])].flatMap(([number, usage]) =>
+  handleJoined({ memberId }: Member, lastHandout: number = Number.POSITIVE_INFINITY): Set<string> {
+    const missed = [...(this.#inDoubt.get(memberId!) ?? [])].flatMap(([number, usage]) =>
       number > lastHandout ? usage : [],
     )
-    this.#inDoubt.delete(key!)
+    this.#inDoubt.delete(memberId!)
     for (const usage of missed) this.#refund(usage)
     return new Set(missed.flatMap(({ tenants }) => tenants))
   }

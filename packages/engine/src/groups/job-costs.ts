@@ -40,11 +40,11 @@ export class JobCosts {
       const tenant = messages().ready.tenantQueues?.inWork.nameOf(offset) ?? null
       const prepaid = payersOf(tenant).map((payer) => rates.prepaymentOf(payer))
       if (!prepaid.some(Boolean)) continue
-      const key = messages().jobs.keyAt(offset)
+      const rowId = messages().jobs.rowIdAt(offset)
       // Its last worker may have been lost.
-      this.#release(key)
-      const charged = rates.bursts.accounts.get(key)?.charged ?? 0
-      rates.bursts.noteAccount(key, { tenant, charged, startMs: nowMs, prepaid })
+      this.#release(rowId)
+      const charged = rates.bursts.accounts.get(rowId)?.charged ?? 0
+      rates.bursts.noteAccount(rowId, { tenant, charged, startMs: nowMs, prepaid })
       for (const [i, payer] of payersOf(tenant).entries())
         this.#refund(payer, Number(charged >= prepaid[i]!), nowMs, Math.min(charged, prepaid[i]!))
     }
@@ -55,14 +55,14 @@ export class JobCosts {
     const { context, counts, rates, messages } = this.#port
     const reported = member.raiseCost(handout, offset, total)
     if (reported === undefined) return
-    const [delivery, key] = [member.deliveryOf(handout), messages().jobs.keyAt(offset)]
+    const [delivery, rowId] = [member.deliveryOf(handout), messages().jobs.rowIdAt(offset)]
     this.#withTenant(offset, (tenant) => {
       const { nowMs } = context.delivery
       const before = Math.max(reported, rates.totalOf(offset, delivery) ?? 0)
       if (total <= before) return
       counts.cost += total - before
-      const account = rates.bursts.accounts.get(key)
-      if (account) rates.bursts.noteAccount(key, { ...account, charged: account.charged + total - before })
+      const account = rates.bursts.accounts.get(rowId)
+      if (account) rates.bursts.noteAccount(rowId, { ...account, charged: account.charged + total - before })
       if (delivery !== undefined) rates.bursts.noteTotal(offset, delivery, total, nowMs)
       for (const [i, payer] of payersOf(tenant).entries())
         if (rates.charge(payer, before, total, account ? heldIn(account, i) : 0, nowMs)) this.#port.handleUsage(payer)
@@ -71,28 +71,28 @@ export class JobCosts {
 
   /** Gives the budgets back what these jobs hold. The jobs will start again. */
   release(ranges: readonly number[]): void {
-    for (const key of this.#keysOf(ranges)) this.#release(key)
+    for (const rowId of this.#rowIdsOf(ranges)) this.#release(rowId)
   }
 
   /** The budgets keep what these jobs hold. If one starts again, it prepays as a new job does. */
   keep(ranges: readonly number[]): void {
-    for (const key of this.#keysOf(ranges)) this.#port.rates.bursts.noteAccount(key, undefined)
+    for (const rowId of this.#rowIdsOf(ranges)) this.#port.rates.bursts.noteAccount(rowId, undefined)
   }
 
   /** Must be called before the usage of a tenant, or with null of the group, is reset. Jobs then hold none of it. */
   handleReset(payer: string | null): void {
     const { bursts } = this.#port.rates
-    for (const [key, account] of [...bursts.accounts]) {
+    for (const [rowId, account] of [...bursts.accounts]) {
       const i = payersOf(account.tenant).indexOf(payer)
-      if (account.prepaid[i]) bursts.noteAccount(key, { ...account, prepaid: account.prepaid.with(i, 0) })
+      if (account.prepaid[i]) bursts.noteAccount(rowId, { ...account, prepaid: account.prepaid.with(i, 0) })
     }
   }
 
-  #release(key: number): void {
+  #release(rowId: number): void {
     const { bursts } = this.#port.rates
-    const account = bursts.accounts.get(key)
+    const account = bursts.accounts.get(rowId)
     if (!account?.prepaid.length) return
-    bursts.noteAccount(key, { ...account, prepaid: [] })
+    bursts.noteAccount(rowId, { ...account, prepaid: [] })
     for (const [i, payer] of payersOf(account.tenant).entries())
       this.#refund(payer, 1, account.startMs, heldIn(account, i))
   }
@@ -104,12 +104,12 @@ export class JobCosts {
     this.#port.handleUsage(payer)
   }
 
-  /** The keys of those of the jobs that have an account. */
-  #keysOf(ranges: readonly number[]): number[] {
+  /** The row ids of those of the jobs that have an account. */
+  #rowIdsOf(ranges: readonly number[]): number[] {
     const { accounts } = this.#port.rates.bursts
     if (accounts.size === 0) return []
     const { jobs } = this.#port.messages()
-    return Array.from(offsetsOf(ranges), (offset) => jobs.keyAt(offset)).filter((key) => accounts.has(key))
+    return Array.from(offsetsOf(ranges), (offset) => jobs.rowIdAt(offset)).filter((rowId) => accounts.has(rowId))
   }
 
   /** Calls `run` with the tenant of a message in work, which may have to be read first; null: it has none. */

@@ -10,7 +10,7 @@ const CHARGES_STORED_EVERY_MS = 250
 
 /** Stores what a group and its tenants have used of their bursts and quotas, so that no leader grants it again. */
 export class PendingRateUsage {
-  /** By the key of the job, with the changes that are not stored yet. @internal */
+  /** By the row id of the job, with the changes that are not stored yet. @internal */
   readonly accounts: Map<number, JobAccount>
   readonly #changedAccounts = new Set<number>()
   readonly #spent: SpentRates
@@ -74,9 +74,9 @@ export class PendingRateUsage {
   }
 
   /** The same for the account of a job; undefined: it has ended. It asks for no record. @internal */
-  noteAccount(key: number, account: JobAccount | undefined): void {
-    setAccount(this.accounts, key, account)
-    this.#changedAccounts.add(key)
+  noteAccount(rowId: number, account: JobAccount | undefined): void {
+    setAccount(this.accounts, rowId, account)
+    this.#changedAccounts.add(rowId)
   }
 
   /** The latest total of an attempt that is not stored yet. @internal */
@@ -111,7 +111,7 @@ export class PendingRateUsage {
     const totals = this.#totals.size === 0 ? undefined : this.#totals
     this.#pendingTotals.push(totals)
     if (totals !== undefined) this.#totals = new Map()
-    const accounts = Array.from(this.#changedAccounts, (key) => [key, this.accounts.get(key)] as const)
+    const accounts = Array.from(this.#changedAccounts, (rowId) => [rowId, this.accounts.get(rowId)] as const)
     this.#changedAccounts.clear()
     const ofJobs = (totals || accounts.length > 0) && { totals: [...(totals?.values() ?? [])].flat(), accounts }
     if (!ofJobs && this.#noted.size === 0) return []

@@ -8,11 +8,11 @@ import type { KeyHolder } from './job-port.js'
 interface ExclusiveJobsPort {
   readonly parents: JobParents
   /** With pending changes. */
-  get(key: number): Job | undefined
-  /** The key of the job whose message is at this offset. */
-  keyAt(offset: number): number
+  get(rowId: number): Job | undefined
+  /** The row id of the job whose message is at this offset. */
+  rowIdAt(offset: number): number
   /** As in {@link Exclusion}; undefined: the job has no key. */
-  keyHashOf(key: number): number | undefined
+  keyHashOf(rowId: number): number | undefined
   /** At least the open jobs with this name. */
   withName(group: string, name: string): readonly Job[]
   /** Tells a queue that other messages may use one of its keys now, perhaps these. */
@@ -23,7 +23,7 @@ interface ExclusiveJobsPort {
 interface Lock {
   readonly id: string
   readonly group: string
-  /** The keys of the jobs that keep it. Each later one has borrowed it from the one before. */
+  /** The row ids of the jobs that keep it. Each later one has borrowed it from the one before. */
   readonly holders: number[]
   /** For a key: the queue's name for it; undefined: the queue has not met it under this leader. */
   orderName: string | undefined
@@ -52,8 +52,8 @@ export class ExclusiveJobs {
     return this.#byJob.size === 0
   }
 
-  has(key: number): boolean {
-    return this.#byJob.has(key)
+  has(rowId: number): boolean {
+    return this.#byJob.has(rowId)
   }
 
   /**
@@ -68,23 +68,23 @@ export class ExclusiveJobs {
   }
 
   /** Gives a job its locks. It must have none. */
-  add({ key, kind: { group }, name }: Job, { keyHash }: Exclusion, orderName?: string): void {
+  add({ rowId, kind: { group }, name }: Job, { keyHash }: Exclusion, orderName?: string): void {
     const locks: Lock[] = []
     if (keyHash !== undefined) locks.push(this.#lock(idOfKey(group, keyHash), group, orderName))
     if (name !== undefined) locks.push(this.#lock(idOfName(group, name), group))
-    for (const lock of locks) lock.holders.push(key)
-    this.#byJob.set(key, locks)
+    for (const lock of locks) lock.holders.push(rowId)
+    this.#byJob.set(rowId, locks)
     if (name !== undefined) for (const job of this.#port.withName(group, name)) this.handleOpened(job)
   }
 
   /** Must be called when a job with a name is added or retried. */
   handleOpened(job: Job): void {
     const lock = this.#nameLockOf(job)
-    const keyHash = lock && this.#port.keyHashOf(job.key)
+    const keyHash = lock && this.#port.keyHashOf(job.rowId)
     if (keyHash === undefined) return
     const id = idOfKey(job.kind.group, keyHash)
-    lock!.namesakes.set(job.key, id)
-    this.#namesakes.set(id, (this.#namesakes.get(id) ?? new Set<number>()).add(job.key))
+    lock!.namesakes.set(job.rowId, id)
+    this.#namesakes.set(id, (this.#namesakes.get(id) ?? new Set<number>()).add(job.rowId))
   }
 
   /** The jobs that keep a lock, in the order in which they have taken it. */
@@ -98,21 +98,21 @@ export class ExclusiveJobs {
   }
 
   /** Ends the locks of a job, if it has any. */
-  delete(key: number): void {
-    const locks = this.#byJob.get(key) ?? []
-    this.#byJob.delete(key)
+  delete(rowId: number): void {
+    const locks = this.#byJob.get(rowId) ?? []
+    this.#byJob.delete(rowId)
     for (const lock of locks) {
-      lock.holders.splice(lock.holders.indexOf(key), 1)
+      lock.holders.splice(lock.holders.indexOf(rowId), 1)
       if (lock.holders.length === 0) this.#end(lock)
       this.#review(lock, lock.holders.at(-1))
     }
   }
 
   /** Must be called when a job has new children. They may be waiting for a lock of this job, or of an ancestor. */
-  handleSuspended(key: number): void {
+  handleSuspended(rowId: number): void {
     if (this.isEmpty) return
-    for (const holder of this.#withAncestors(key))
-      for (const lock of this.#byJob.get(holder) ?? []) this.#review(lock, key)
+    for (const holder of this.#withAncestors(rowId))
+      for (const lock of this.#byJob.get(holder) ?? []) this.#review(lock, rowId)
   }
 
   /** Undefined: no job keeps this key of the queue. */
@@ -126,7 +126,7 @@ export class ExclusiveJobs {
   /** The job that keeps this job from using its name; undefined: there is none. */
   holderOfName(job: Job): KeyHolder | undefined {
     const lock = this.#nameLockOf(job)
-    return lock === undefined || this.#withAncestors(job.key).has(lock.holders.at(-1)!)
+    return lock === undefined || this.#withAncestors(job.rowId).has(lock.holders.at(-1)!)
       ? undefined
       : this.#holderOf(lock)
   }
@@ -137,11 +137,11 @@ export class ExclusiveJobs {
   }
 
   #holderOf({ holders, group }: Lock): KeyHolder {
-    const key = holders.at(-1)!
+    const rowId = holders.at(-1)!
     return {
-      jobKey: key,
-      allows: (offset) => this.#withAncestors(this.#port.keyAt(offset)).has(key),
-      allowed: () => this.#messagesOfFlow(key, group),
+      rowId: rowId,
+      allows: (offset) => this.#withAncestors(this.#port.rowIdAt(offset)).has(rowId),
+      allowed: () => this.#messagesOfFlow(rowId, group),
     }
   }
 
@@ -169,8 +169,8 @@ export class ExclusiveJobs {
       this.#port.reviewKey(group, orderName, root === undefined ? [] : this.#messagesOfFlow(root, group))
   }
 
-  #withAncestors(key: number): ReadonlySet<number> {
-    const found = new Set([key])
+  #withAncestors(rowId: number): ReadonlySet<number> {
+    const found = new Set([rowId])
     for (const each of found) for (const parent of this.#port.parents.parentsOf(each)) found.add(parent)
     return found
   }
@@ -179,8 +179,8 @@ export class ExclusiveJobs {
   #messagesOfFlow(root: number, group: string): number[] {
     const flow = new Set([root])
     const offsets: number[] = []
-    for (const key of flow) {
-      const job = this.#port.get(key)
+    for (const rowId of flow) {
+      const job = this.#port.get(rowId)
       if (job === undefined || !needsChildren(job)) continue
       if (job.stage === 'queued' && job.kind.group === group) offsets.push(job.offset)
       for (const child of job.wait?.after ?? []) flow.add(child)

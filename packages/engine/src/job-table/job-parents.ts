@@ -25,7 +25,7 @@ export class JobParents {
   /** The jobs in the records `flowEnded` that have not committed. */
   readonly soonEnding: Set<number> = new Set()
   readonly #state: CommittedState
-  readonly #hasEnded: (key: number) => boolean
+  readonly #hasEnded: (rowId: number) => boolean
   readonly #parents = new Map<number, Parent>()
   /** By child, the parents that keep it. Most have one, which needs no set. */
   readonly #parentsByChild = new Map<number, number | Set<number>>()
@@ -33,7 +33,7 @@ export class JobParents {
   readonly #withFailedChild = new Map<string, Set<number>>()
 
   /** @param hasEnded  whether the end of a job has committed, and it is not being retried */
-  constructor(state: CommittedState, hasEnded: (key: number) => boolean) {
+  constructor(state: CommittedState, hasEnded: (rowId: number) => boolean) {
     this.#state = state
     this.#hasEnded = hasEnded
   }
@@ -51,12 +51,12 @@ export class JobParents {
 
   /** Whether the failure of this job stops a parent. */
   canStopParent(child: number): boolean {
-    return [...this.parentsOf(child)].some((key) => this.#parents.get(key)!.failed)
+    return [...this.parentsOf(child)].some((rowId) => this.#parents.get(rowId)!.failed)
   }
 
   /** Whether the failure of this job is the death of a parent. */
   canFailParent(child: number): boolean {
-    return [...this.parentsOf(child)].some((key) => this.#parents.get(key)!.wait.onChildFailure === 'fail')
+    return [...this.parentsOf(child)].some((rowId) => this.#parents.get(rowId)!.wait.onChildFailure === 'fail')
   }
 
   /** Counts in `ending`, by child, the references that {@link release} would end. */
@@ -109,7 +109,7 @@ export class JobParents {
   /** A dead or cancelled child that stops the parent. */
   failedChildOf(parent: number): number | undefined {
     const [child] = this.#failedChildrenOf(parent)
-    return child?.key
+    return child?.rowId
   }
 
   /** Whether an open job is about to die because of a child. */
@@ -118,10 +118,10 @@ export class JobParents {
   }
 
   /** A parent waits for the children that were already dead when it was retried. */
-  #hasFatalChild({ key, wait, detail }: Job): boolean {
+  #hasFatalChild({ rowId, wait, detail }: Job): boolean {
     if (wait?.onChildFailure !== 'fail') return false
-    if (this.hasErasedChild(key)) return true
-    for (const child of this.#failedChildrenOf(key)) if (child.stage !== 'dead' || child.detail > detail) return true
+    if (this.hasErasedChild(rowId)) return true
+    for (const child of this.#failedChildrenOf(rowId)) if (child.stage !== 'dead' || child.detail > detail) return true
     return false
   }
 
@@ -162,11 +162,11 @@ export class JobParents {
    * @param hasEnded  by default only a committed end counts
    */
   waits(job: Job, hasEnded: (child: number) => boolean = this.#hasEnded): boolean {
-    const { key } = job
-    const parent = this.#parents.get(key)
+    const { rowId } = job
+    const parent = this.#parents.get(rowId)
     if (parent === undefined || this.isDoomed(job)) return false
     const { after } = parent.wait
-    if (this.failedChildOf(key) !== undefined) return true
+    if (this.failedChildOf(rowId) !== undefined) return true
     // It goes round once, because a dead child that it has passed may have been redriven.
     for (let left = after.length; left > 0; left--, parent.place = (parent.place + 1) % after.length)
       if (!hasEnded(after[parent.place]!)) return true
@@ -179,7 +179,7 @@ export class JobParents {
   }
 
   review(job: Job): void {
-    const parent = this.#parents.get(job.key)
+    const parent = this.#parents.get(job.rowId)
     if (parent?.free === undefined || this.waits(job)) return
     parent.free()
     parent.free = undefined
@@ -187,14 +187,14 @@ export class JobParents {
 
   /** Must be called when a step of a job has committed, or its forgetting. @returns the parents to review */
   handleChanged(child: number): Iterable<number> {
-    const keys = this.parentsOf(child)
-    for (const key of keys) {
-      const parent = this.#parents.get(key)!
+    const rowIds = this.parentsOf(child)
+    for (const rowId of rowIds) {
+      const parent = this.#parents.get(rowId)!
       parent.failed?.[hasFailed(this.#state.jobs.get(child)) ? 'add' : 'delete'](child)
-      if (parent.failed) this.#setHasFailedChild(key, parent.group, parent.failed.size > 0)
+      if (parent.failed) this.#setHasFailedChild(rowId, parent.group, parent.failed.size > 0)
       parent.hasErasedChild ||= this.#isErased(child)
     }
-    return keys
+    return rowIds
   }
 
   /** The parents that keep a job. */

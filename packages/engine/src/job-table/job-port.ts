@@ -149,7 +149,7 @@ export interface JobsOfGroup {
   /** The committed job of a message; `isMissed`: a policy has cancelled it. Undefined: it is no job. */
   storedAt(offset: number): (Pick<Job, 'stage' | 'atMs' | 'attempt'> & { readonly isMissed: boolean }) | undefined
   /** Whether the job is done, and if `by` is given, by this attempt of this member. Undefined: it is no job. */
-  isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
+  isDone(offset: number, by?: { readonly memberId: number | undefined; readonly attempt: number }): boolean | undefined
   /** @internal How often handlers have postponed the job. */
   postponementsAt(offset: number): number
   /** @internal A number that differs after each suspension of the job; undefined: it has not suspended. */
@@ -158,8 +158,8 @@ export interface JobsOfGroup {
   pausesInRowAt(offset: number): number
   /** @internal Whether a worker has handed the job over, and no other has started it since. */
   isHandedOver(offset: number): boolean
-  /** @internal The key of the row of a message's job. It stays the same if the job gets another message. */
-  keyAt(offset: number): number
+  /** @internal The row id of a message's job. It stays the same if the job gets another message. */
+  rowIdAt(offset: number): number
   /** @internal Whether a handler has ever suspended the job. */
   hasSuspended(offset: number): boolean
   /** @internal Undefined: no suspended job keeps the key with this order name. */
@@ -170,7 +170,7 @@ export interface JobsOfGroup {
   childFailureAt(offset: number): { readonly cause: string } | undefined
   /** Whether an unfinished or dead parent needs the job. */
   isNeeded(offset: number): boolean
-  /** Whether a job that the member with this key has given back still waits for its handler. */
+  /** Whether a job that the member with this id has given back still waits for its handler. */
   waitsFor(member: number): boolean
   /** @param handleFree  gets a parked message that may pass now */
   admission(handleFree: (offset: number) => void): Admission
@@ -209,8 +209,13 @@ export interface JobsOfGroup {
   /** The progress record that is being appended counts this attempt as failed, and the message gets another. */
   handleRetrying(offset: number, attempt: number): void
   handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs?: number): void
-  /** In place of {@link handleLeft}. @param key  that of the member */
-  handleDone(ranges: readonly number[], run: WorkerRun, key?: number, results?: ReadonlyMap<number, JobResult>): void
+  /** In place of {@link handleLeft}. @param memberId  of the worker */
+  handleDone(
+    ranges: readonly number[],
+    run: WorkerRun,
+    memberId?: number,
+    results?: ReadonlyMap<number, JobResult>,
+  ): void
   handleDead(offset: number, attempt: number, letterOffset: number): void
   /**
    * @param isAlone  the call is for this one job. Then a parent dies of its dead children again, instead of waiting
@@ -225,8 +230,8 @@ export interface JobsOfGroup {
 
 /** A job that has suspended, and keeps its key and name until it ends. */
 export interface KeyHolder {
-  /** The `key` of the job's row, which is its id. */
-  readonly jobKey: number
+  /** The row id of the job. */
+  readonly rowId: number
   /** Whether the message may use the key: it is that of the job, or of a descendant. */
   allows(offset: number): boolean
   /** All messages for which {@link allows} is true, whichever keys they have. */

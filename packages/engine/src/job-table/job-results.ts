@@ -33,7 +33,7 @@ export const RESULT_OVERHEAD_BYTES = 1_024
 export const RESULT_TTL_MS = 1
 
 interface PendingResult {
-  readonly key: number
+  readonly rowId: number
   readonly result: JobResult
   readonly is: 'result' | 'failure' | 'line' | 'checkpoint'
 }
@@ -44,8 +44,8 @@ export class JobResults {
   bytes = 0
   readonly #byGroup = new Map<string, PendingResult[]>()
 
-  add({ key, kind }: Job, result: JobResult, is: PendingResult['is'] = 'result'): void {
-    const noted = { key, result, is }
+  add({ rowId, kind }: Job, result: JobResult, is: PendingResult['is'] = 'result'): void {
+    const noted = { rowId, result, is }
     if (!this.#byGroup.get(kind.group)?.push(noted)) this.#byGroup.set(kind.group, [noted])
     this.bytes += bytesOfResult(result)
   }
@@ -91,29 +91,30 @@ export class JobResults {
 /**
  * The offsets of the results, failed attempts, lines, checkpoints, chunks and copies of some jobs in a control batch.
  * @param isMeant  gets the offset at which a job was added, and the one at which it ran
- * @param updated  collects the keys of those that were updated, whose later messages count too
+ * @param updated  collects the row ids of those that were updated, whose later messages count too
  */
 export function resultsIn(
   batch: Uint8Array,
   isMeant: (offset: number) => boolean,
   updated: Set<number> = new Set(),
 ): number[] {
-  const isOwn = (key: number, offset: number) => isMeant(key) || isMeant(offset) || updated.has(key)
+  const isOwn = (rowId: number, offset: number) => isMeant(rowId) || isMeant(offset) || updated.has(rowId)
   const among = (places: readonly KeptLocation[]) =>
-    places.flatMap(([key, offset, at]) => (isOwn(key, offset) ? at : []))
+    places.flatMap(([rowId, offset, at]) => (isOwn(rowId, offset) ? at : []))
   return decodeControlBatch(batch).flatMap((record) => {
     if (record.kind === 'jobsFailed') return among(record.failures)
     if (record.kind === 'jobsLogged') return among(record.lines)
-    if (record.kind === 'jobCheckpoint') return record.at !== null && isOwn(record.key, record.offset) ? record.at : []
+    if (record.kind === 'jobCheckpoint')
+      return record.at !== null && isOwn(record.rowId, record.offset) ? record.at : []
     if (record.kind === 'jobsOutput')
-      return record.steps.flatMap((step) => (isOwn(step.key, step.offset) ? partOfStep(step).offsets : []))
+      return record.steps.flatMap((step) => (isOwn(step.rowId, step.offset) ? partOfStep(step).offsets : []))
     if (record.kind === 'jobsChanged')
       return record.changes
-        .filter(({ key, offset }) => isOwn(key, offset))
-        .flatMap((step) => resultOffsetOf(step) ?? (updated.has(step.key) ? step.offset : []))
-    if (record.kind !== 'jobUpdated' || ![record.key, ...record.copies].some(isMeant)) return []
-    updated.add(record.key)
-    return [record.key, ...record.copies]
+        .filter(({ rowId, offset }) => isOwn(rowId, offset))
+        .flatMap((step) => resultOffsetOf(step) ?? (updated.has(step.rowId) ? step.offset : []))
+    if (record.kind !== 'jobUpdated' || ![record.rowId, ...record.copies].some(isMeant)) return []
+    updated.add(record.rowId)
+    return [record.rowId, ...record.copies]
   })
 }
 

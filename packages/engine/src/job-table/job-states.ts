@@ -21,7 +21,7 @@ export class JobStates {
    */
   #packed = new Int32Array(1024)
   readonly #delays: Delays
-  /** By key, for published jobs. */
+  /** By row id, for published jobs. */
   readonly #dueMs = new OffsetNumbers()
 
   constructor(rows: JobRows, delays: Delays) {
@@ -32,38 +32,38 @@ export class JobStates {
   /** The job with its state; undefined: this leader has not given it one yet. */
   rowOf(job: Job): JobRow | undefined {
     if (!isPassing(job)) return rowOf(job)
-    const packed = this.#packed[this.#rows.rowOfKey(job.key)]! >> STATE_BITS
+    const packed = this.#packed[this.#rows.rowOf(job.rowId)]! >> STATE_BITS
     if (packed === 0) return undefined
     const state = JOB_STATES[(packed & STATE_MASK) - 1]!
     const dueMs =
-      state === 'queued' ? 0 : job.stage === 'delayed' ? this.#delays.dueMsOf(job.key) : this.#dueMs.get(job.key)
+      state === 'queued' ? 0 : job.stage === 'delayed' ? this.#delays.dueMsOf(job.rowId) : this.#dueMs.get(job.rowId)
     return rowOf(job, state, packed >> STATE_BITS, dueMs)
   }
 
   /** Keeps the state of a job, if its stage does not tell it. */
   set(job: JobRow): void {
     if (!isPassing(job)) return
-    const row = this.#placeOf(job.key)
+    const row = this.#placeOf(job.rowId)
     const packed = (job.attempt << STATE_BITS) | (JOB_STATES.indexOf(job.state) + 1)
     this.#packed[row] = (packed << STATE_BITS) | (this.#packed[row]! & STATE_MASK)
-    if (job.dueMs > 0 && job.stage === 'queued') this.#dueMs.set(job.key, job.dueMs)
-    else if (this.#dueMs.size > 0) this.#dueMs.delete(job.key)
+    if (job.dueMs > 0 && job.stage === 'queued') this.#dueMs.set(job.rowId, job.dueMs)
+    else if (this.#dueMs.size > 0) this.#dueMs.delete(job.rowId)
   }
 
   /** Moves a committed job to the list of a state. @param state  undefined: it is about to be forgotten */
   file(job: Job, state: JobState | undefined, dueMs = 0): void {
-    const { key, kind } = job
-    const row = this.#placeOf(key)
+    const { rowId, kind } = job
+    const row = this.#placeOf(rowId)
     const known = this.#packed[row]! & STATE_MASK
     const place = JOB_STATES.indexOf(state!) + 1
-    if (place === 0) this.#dueMs.delete(key)
+    if (place === 0) this.#dueMs.delete(rowId)
     let lists = this.#byGroup.get(kind.group)
-    const earliestMs = this.#earliestMsOf(key, job, dueMs)
-    if (known === place) return void (place > 0 && lists![place - 1]!.retime(key, earliestMs))
+    const earliestMs = this.#earliestMsOf(rowId, job, dueMs)
+    if (known === place) return void (place > 0 && lists![place - 1]!.retime(rowId, earliestMs))
     this.#packed[row]! += place - known
     if (lists === undefined) this.#byGroup.set(kind.group, (lists = JOB_STATES.map(() => this.#newList())))
-    if (known > 0) lists[known - 1]!.delete(key)
-    if (place > 0) lists[place - 1]!.add(key, kind, earliestMs)
+    if (known > 0) lists[known - 1]!.delete(rowId)
+    if (place > 0) lists[place - 1]!.add(rowId, kind, earliestMs)
     else if (lists.every(({ count }) => count === 0)) this.#byGroup.delete(kind.group)
   }
 
@@ -85,25 +85,25 @@ export class JobStates {
     return this.#byGroup.get(group)?.[JOB_STATES.indexOf(state)]
   }
 
-  /** The keys of the oldest jobs of a group in a state. */
+  /** The row ids of the oldest jobs of a group in a state. */
   oldest(group: string, state: JobState, countMax: number): number[] {
     return this.listOf(group, state)?.find(-1, 1, countMax, () => true).found ?? []
   }
 
   #newList(): SortedJobs {
-    return new SortedJobs((key) => {
-      const row = this.#rows.rowOfKey(key)
-      return row === NO_ROW ? 0 : this.#earliestMsOf(key, this.#rows.stepAt(row), this.#dueMs.get(key))
+    return new SortedJobs((rowId) => {
+      const row = this.#rows.rowOf(rowId)
+      return row === NO_ROW ? 0 : this.#earliestMsOf(rowId, this.#rows.stepAt(row), this.#dueMs.get(rowId))
     })
   }
 
   /** Lower bound of the time at which a job is due, or has started. For an ended job it is the time of its end. */
-  #earliestMsOf(key: number, { stage, atMs }: JobStep, dueMs = 0): number {
-    return Math.max(atMs, stage === 'delayed' ? (this.#delays.dueMsOf(key) ?? 0) : dueMs)
+  #earliestMsOf(rowId: number, { stage, atMs }: JobStep, dueMs = 0): number {
+    return Math.max(atMs, stage === 'delayed' ? (this.#delays.dueMsOf(rowId) ?? 0) : dueMs)
   }
 
-  #placeOf(key: number): number {
-    const row = this.#rows.rowOfKey(key)
+  #placeOf(rowId: number): number {
+    const row = this.#rows.rowOf(rowId)
     if (row < this.#packed.length) return row
     const packed = new Int32Array(2 * row)
     packed.set(this.#packed)

@@ -44,9 +44,9 @@ export interface TableWatcher {
    */
   restore(job: Job, member?: null): PassingEvent
   /** Asks for a look at a job at this time, or earlier. */
-  checkJob(key: number, atMs: number): void
+  checkJob(rowId: number, atMs: number): void
   /** Called when a job that a parent keeps is done, before that has committed. */
-  handleChildDone(key: number): void
+  handleChildDone(rowId: number): void
   /** Whether the group is a queue with a retention period. */
   hasRetention(group: string): boolean
   /** Whether a queued job is older than that period. */
@@ -85,12 +85,12 @@ export class JobTable {
   /** @internal */
   readonly exclusive: ExclusiveJobs
   readonly results: JobResults = new JobResults()
-  /** By key, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
+  /** By row id, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
   readonly withheld: Map<number, { count: number; readonly waiting: (() => void)[] }> = new Map()
   /** By id, the jobs that are withheld because a handler has given them back, and may still save. */
   readonly holds: Map<string, { readonly holder: JobHolder; readonly connectionId: number; release(): void }> =
     new Map()
-  /** @internal By key: the offset of a value that the job's worker has saved, until that has committed. */
+  /** @internal By row id: the offset of a value that the job's worker has saved, until that has committed. */
   readonly savedValues: Map<number, number> = new Map()
   /** By queue: when this leader has last cancelled a job because it had expired. */
   readonly expiredMs: Map<string, number> = new BoundedMap(GROUPS_MAX)
@@ -101,7 +101,7 @@ export class JobTable {
   readonly #nowMs: () => number
   readonly #outbox: Pick<Outbox, 'jobsMeasured'>
   readonly #pending = new Map<number, PendingJob>()
-  /** The keys of pending new jobs by id, and those of new and retried ones by group and name. */
+  /** The row ids of pending new jobs by id, and those of new and retried ones by group and name. */
   readonly #pendingIds = new Map<string, number>()
   readonly #pendingNames = new Map<string, number>()
   /** The hashes of the keys of pending new jobs. */
@@ -124,12 +124,12 @@ export class JobTable {
     const { jobs: stored, delays, earlyDrops } = state
     this.events = events
     this.stored = stored
-    this.parents = new JobParents(state, (key) => this.hasEnded(key))
+    this.parents = new JobParents(state, (rowId) => this.hasEnded(rowId))
     this.exclusive = new ExclusiveJobs({
       parents: this.parents,
-      get: (key) => (this.isPending(key) ? this.#pending.get(key)!.job : stored.get(key)),
-      keyAt: (offset) => stored.keyAt(offset),
-      keyHashOf: (key) => this.keyHashOf(key),
+      get: (rowId) => (this.isPending(rowId) ? this.#pending.get(rowId)!.job : stored.get(rowId)),
+      rowIdAt: (offset) => stored.rowIdAt(offset),
+      keyHashOf: (rowId) => this.keyHashOf(rowId),
       withName: (group, name) => this.withName(group, name),
       reviewKey: (...change) => this.watcher.reviewKey(...change),
     })
@@ -142,41 +142,41 @@ export class JobTable {
     this.#nowMs = nowMs
   }
 
-  get(key: number): JobRow | undefined {
-    const pending = this.#pending.get(key)
-    if (pending === undefined) return this.committed(key)
+  get(rowId: number): JobRow | undefined {
+    const pending = this.#pending.get(rowId)
+    if (pending === undefined) return this.committed(rowId)
     if (pending.job === undefined) return undefined
-    const isStored = this.stored.rows.rowOfKey(key) !== NO_ROW
+    const isStored = this.stored.rows.rowOf(rowId) !== NO_ROW
     return isStored ? this.#withState(pending.job) : rowOf(pending.job)
   }
 
-  committed(key: number): JobRow | undefined {
-    const job = this.stored.get(key)
+  committed(rowId: number): JobRow | undefined {
+    const job = this.stored.get(rowId)
     return job && this.#withState(job)
   }
 
-  idOf(key: number): string | undefined {
-    return this.#pending.get(key)?.id ?? this.stored.idOf(key)
+  idOf(rowId: number): string | undefined {
+    return this.#pending.get(rowId)?.id ?? this.stored.idOf(rowId)
   }
 
   /** @internal Whether a handler has ever suspended the job, or is doing so. */
-  hasSuspended(key: number): boolean {
-    return this.stored.hasSuspended(key) || this.#pending.get(key)?.job?.wait?.suspendedAt !== undefined
+  hasSuspended(rowId: number): boolean {
+    return this.stored.hasSuspended(rowId) || this.#pending.get(rowId)?.job?.wait?.suspendedAt !== undefined
   }
 
   /** @internal The hash of a queue's job in `Jobs.orderKeys`, also before that has committed. */
-  keyHashOf(key: number): number | undefined {
-    return this.#pendingKeyHashes.get(key) ?? this.stored.orderKeys.get(key)
+  keyHashOf(rowId: number): number | undefined {
+    return this.#pendingKeyHashes.get(rowId) ?? this.stored.orderKeys.get(rowId)
   }
 
   /** Whether a change of the job has not committed. */
-  isPending(key: number): boolean {
-    return this.#pending.has(key)
+  isPending(rowId: number): boolean {
+    return this.#pending.has(rowId)
   }
 
   /** Whether the end of the job has committed, and it is not being retried. */
-  hasEnded(key: number): boolean {
-    return !isOpen(this.stored.get(key)) && !isOpen(this.#pending.get(key)?.job)
+  hasEnded(rowId: number): boolean {
+    return !isOpen(this.stored.get(rowId)) && !isOpen(this.#pending.get(rowId)?.job)
   }
 
   /** Whether a delayed message is that of a job which is cancelled or removed, so that it must not be published. */
@@ -186,32 +186,32 @@ export class JobTable {
   }
 
   withId(id: string): JobRow | undefined {
-    const key = this.#pendingIds.get(id) ?? this.stored.keyOfId(id)
-    return key === undefined ? undefined : this.get(key)
+    const rowId = this.#pendingIds.get(id) ?? this.stored.rowIdOf(id)
+    return rowId === undefined ? undefined : this.get(rowId)
   }
 
   /** The open jobs with a name, the newest first, and the newest ended one that is wanted. */
   withName(group: string, name: string, isWanted: (ended: Job) => boolean = () => true): JobRow[] {
     const pending = this.get(this.#pendingNames.get(nameIn(group, name)) ?? -1)
     const found = pending === undefined ? [] : [pending]
-    for (const key of this.stored.ofGroup(group)?.names.keysOf(name) ?? []) {
-      const job = this.get(key)
+    for (const rowId of this.stored.ofGroup(group)?.names.rowIdsOf(name) ?? []) {
+      const job = this.get(rowId)
       if (job === undefined || (isJobEnd(job.state) && !isWanted(job))) continue
       found.push(job)
-      if (this.hasEnded(key)) break
+      if (this.hasEnded(rowId)) break
     }
-    return found.sort((a, b) => Number(isJobEnd(a.state)) - Number(isJobEnd(b.state)) || b.key - a.key)
+    return found.sort((a, b) => Number(isJobEnd(a.state)) - Number(isJobEnd(b.state)) || b.rowId - a.rowId)
   }
 
   /** The job whose message is, or was, at this committed offset. */
   at(offset: number): JobRow | undefined {
-    return this.stored.count === 0 ? undefined : this.get(this.stored.keyAt(offset))
+    return this.stored.count === 0 ? undefined : this.get(this.stored.rowIdAt(offset))
   }
 
   /** The job of the group whose message is at this committed offset. */
   ofMessage(group: string, offset: number): JobRow | undefined {
     const job = this.at(offset)
-    // A requeued or suspended job waits under its key, which may be the offset of the message that it has left.
+    // A requeued or suspended job waits under its row id, which may be the offset of the message that it has left.
     if (job === undefined || job.stage === 'delayed' || job.stage === 'blocked') return undefined
     return job.kind.group === group && job.offset === offset ? job : undefined
   }
@@ -236,17 +236,17 @@ export class JobTable {
     const kinds = attributesOf(record)
     this.#outbox.jobsMeasured?.(jobKind.group, 'added', ids.length)
     const added = ids.map((id, i) => {
-      const key = first + i
-      const step = { stage, offset: key, atMs, attempt: 0, detail: NO_DETAIL }
-      this.#pendingIds.set(id, key)
-      if (keyHashes?.[i]) this.#pendingKeyHashes.set(key, keyHashes[i])
-      return this.#expect(key, afterStep({ key, kind: kinds[i]!, name: names?.[i] ?? undefined, wait }, step), id)
+      const rowId = first + i
+      const step = { stage, offset: rowId, atMs, attempt: 0, detail: NO_DETAIL }
+      this.#pendingIds.set(id, rowId)
+      if (keyHashes?.[i]) this.#pendingKeyHashes.set(rowId, keyHashes[i])
+      return this.#expect(rowId, afterStep({ rowId, kind: kinds[i]!, name: names?.[i] ?? undefined, wait }, step), id)
     })
     return () => {
       for (const pending of added) {
-        this.#settle(pending.job!.key, pending)
+        this.#settle(pending.job!.rowId, pending)
         this.#pendingIds.delete(pending.id!)
-        if (keyHashes) this.#pendingKeyHashes.delete(pending.job!.key)
+        if (keyHashes) this.#pendingKeyHashes.delete(pending.job!.rowId)
       }
     }
   }
@@ -254,18 +254,20 @@ export class JobTable {
   /** Takes a step of a job as {@link get} has it. After a cancel the caller must keep its message from running. */
   step(job: JobRow, event: JobEvent): void {
     if (event.type === 'begin' || event.type === 'wait') return void this.#pass(job, event)
-    if (event.type === 'cancel') this.runs.keepProgress(job.key)
+    if (event.type === 'cancel') this.runs.keepProgress(job.rowId)
     if (event.type === 'cancel' && event.reason === 'expired' && isOfQueue(job.kind.group))
       this.expiredMs.set(job.kind.group, this.#nowMs())
     if (event.type === 'log') this.results.addLines(transition(job, event, this.#nowMs()), event, this.#nowMs())
-    else this.#unwritten.set(job.key, this.#change(job, event))
+    else this.#unwritten.set(job.rowId, this.#change(job, event))
     this.#isUrgent = true
-    if (!this.parents.isHeld(job.key)) return
+    if (!this.parents.isHeld(job.rowId)) return
     this.#hasChild = true
-    if (event.type === 'finish') this.watcher.handleChildDone(job.key)
+    if (event.type === 'finish') this.watcher.handleChildDone(job.rowId)
   }
 
-  /** Retries a parent that has died of a child. Like a requeued job, it waits under its key and is published again. */
+  /**
+   * Retries a parent that has died of a child. Like a requeued job, it waits under its row id and is published again.
+   */
   blockAgain(job: JobRow, childLetterOffset: number | undefined): void {
     this.step(job, { type: 'block', kind: job.kind, dueMs: job.wait!.dueMs, childLetterOffset })
     this.#blockedAgain.push(job)
@@ -281,21 +283,21 @@ export class JobTable {
   /** Like {@link step}, for the jobs among delayed messages. The caller stores this with the end of their wait. */
   stepDelayed(offsets: readonly number[], eventOf: (index: number) => JobEvent): TakenChanges {
     const { endCount } = this.events
-    const changed = offsets.flatMap((key, i) => {
-      const job = this.at(key)
+    const changed = offsets.flatMap((rowId, i) => {
+      const job = this.at(rowId)
       return job === undefined || isJobEnd(job.state) ? [] : this.#change(job, eventOf(i))
     })
     const handleCommitted = () => {
-      for (const each of changed) this.#settle(each.job!.key, each)
+      for (const each of changed) this.#settle(each.job!.rowId, each)
     }
     const changes = changed.map(({ job }) => job!)
     const batches = this.events.take(endCount)
     return { batches, records: changes.length === 0 ? [] : [{ kind: 'jobsChanged', changes }], handleCommitted }
   }
 
-  /** Called when the time of a delayed job has come. Ignores any other key. */
-  handleDue(key: number): void {
-    const job = this.stored.count === 0 ? undefined : this.get(key)
+  /** Called when the time of a delayed job has come. Ignores any other row id. */
+  handleDue(rowId: number): void {
+    const job = this.stored.count === 0 ? undefined : this.get(rowId)
     if (job?.state === 'delayed') this.step(job, { type: 'wait', failures: 0, dueMs: 0 })
   }
 
@@ -308,7 +310,7 @@ export class JobTable {
 
   /** Puts a {@link committed} job into the list of its state. @returns false if it is being forgotten */
   addToList(job: JobRow): boolean {
-    const pending = this.#pending.get(job.key)
+    const pending = this.#pending.get(job.rowId)
     if (pending !== undefined && pending.job === undefined) return false
     this.states.file(job, job.state, job.dueMs)
     return true
@@ -321,10 +323,10 @@ export class JobTable {
 
   /** Forgets a job that has ended, or whose end is noted. */
   forget(job: Job): void {
-    invariant(!isOpen(this.get(job.key)), 'a job ends before it is forgotten')
+    invariant(!isOpen(this.get(job.rowId)), 'a job ends before it is forgotten')
     this.states.file(job, undefined)
-    const last = this.#unwritten.get(job.key)?.job
-    this.#unwritten.set(job.key, this.#expect(job.key, undefined, undefined, last))
+    const last = this.#unwritten.get(job.rowId)?.job
+    this.#unwritten.set(job.rowId, this.#expect(job.rowId, undefined, undefined, last))
     this.#isUrgent = true
   }
 
@@ -365,9 +367,9 @@ export class JobTable {
       checkpoint: [],
     }
     let next = first
-    const batches = this.results.take(this.#nowMs(), this.#crc32, ({ key, result, is }) => {
-      if (is !== 'result') locations[is].push([key, result.offset, next++])
-      else noted.get(key)!.resultOffset = next++
+    const batches = this.results.take(this.#nowMs(), this.#crc32, ({ rowId, result, is }) => {
+      if (is !== 'result') locations[is].push([rowId, result.offset, next++])
+      else noted.get(rowId)!.resultOffset = next++
     })
     this.#isUrgent = false
     this.#hasChild = false
@@ -379,11 +381,11 @@ export class JobTable {
     if (output !== undefined) records.push(...output.records)
     if (locations.failure.length > 0) records.push({ kind: 'jobsFailed', failures: locations.failure })
     if (locations.line.length > 0) records.push({ kind: 'jobsLogged', lines: locations.line })
-    for (const [key, offset, at] of locations.checkpoint) records.push({ kind: 'jobCheckpoint', key, offset, at })
+    for (const [rowId, offset, at] of locations.checkpoint) records.push({ kind: 'jobCheckpoint', rowId, offset, at })
     records.push(...this.#takeBlockedAgain(first), ...recordsOfPending(noted))
     const handleCommitted = () => {
       runs?.handleCommitted()
-      noted.forEach((pending, key) => void this.#settle(key, pending))
+      noted.forEach((pending, rowId) => void this.#settle(rowId, pending))
       output?.handleCommitted()
     }
     return { batches: [...batches, ...(output?.batches ?? []), ...this.events.take()], records, handleCommitted }
@@ -397,12 +399,12 @@ export class JobTable {
 
   /** These jobs are placed anew, so that a purge before their retry does not drop them. */
   *#takeBlockedAgain(placedAt: number): Generator<ControlRecord> {
-    for (const { key, offset } of this.#blockedAgain.splice(0)) {
-      const job = this.#pending.get(key)?.job
+    for (const { rowId, offset } of this.#blockedAgain.splice(0)) {
+      const job = this.#pending.get(rowId)?.job
       if (job?.stage !== 'blocked') continue
-      const copies = [...this.stored.updates.copiesOf(key), offset].sort((a, b) => a - b).slice(-JOB_COPIES_MAX)
-      yield { kind: 'delays', due: [key, key + 1, BLOCKED_DUE_MS] }
-      yield { kind: 'jobUpdated', key, topic: job.kind.topic, copies, placedAt, dueMs: job.wait!.dueMs }
+      const copies = [...this.stored.updates.copiesOf(rowId), offset].sort((a, b) => a - b).slice(-JOB_COPIES_MAX)
+      yield { kind: 'delays', due: [rowId, rowId + 1, BLOCKED_DUE_MS] }
+      yield { kind: 'jobUpdated', rowId, topic: job.kind.topic, copies, placedAt, dueMs: job.wait!.dueMs }
     }
   }
 
@@ -414,9 +416,9 @@ export class JobTable {
   #pass(job: JobRow, event: PassingEvent): JobRow {
     const next = this.after(job, event)
     this.states.set(next)
-    this.addToList(this.isPending(job.key) ? this.committed(job.key)! : next)
+    this.addToList(this.isPending(job.rowId) ? this.committed(job.rowId)! : next)
     // A postponed job is queued again when it is due, also if no worker is free.
-    if (next.state === 'delayed' && next.stage === 'queued') this.watcher.checkJob(next.key, next.dueMs)
+    if (next.state === 'delayed' && next.stage === 'queued') this.watcher.checkJob(next.rowId, next.dueMs)
     return next
   }
 
@@ -426,33 +428,33 @@ export class JobTable {
       this.#outbox.jobsMeasured?.(job.kind.group, next.state, 1)
       this.events.handleEnded(next)
     } else this.states.set(next)
-    return this.#expect(job.key, next, this.#pending.get(job.key)?.id)
+    return this.#expect(job.rowId, next, this.#pending.get(job.rowId)?.id)
   }
 
-  #expect(key: number, job: Job | undefined, id: string | undefined, last?: Job): PendingJob {
+  #expect(rowId: number, job: Job | undefined, id: string | undefined, last?: Job): PendingJob {
     const pending = { job, id, last, resultOffset: NO_DETAIL }
-    this.#pending.set(key, pending)
-    if (job?.name !== undefined && isOpen(job) && !isOpen(this.stored.get(key))) {
-      this.#pendingNames.set(nameIn(job.kind.group, job.name), key)
+    this.#pending.set(rowId, pending)
+    if (job?.name !== undefined && isOpen(job) && !isOpen(this.stored.get(rowId))) {
+      this.#pendingNames.set(nameIn(job.kind.group, job.name), rowId)
       this.exclusive.handleOpened(job)
     }
     return pending
   }
 
-  #settle(key: number, pending: PendingJob): void {
+  #settle(rowId: number, pending: PendingJob): void {
     const job = pending.job ?? pending.last
-    if (this.#pending.get(key) === pending) this.#pending.delete(key)
+    if (this.#pending.get(rowId) === pending) this.#pending.delete(rowId)
     const name = job?.name && nameIn(job.kind.group, job.name)
-    if (name && this.#pendingNames.get(name) === key) this.#pendingNames.delete(name)
+    if (name && this.#pendingNames.get(name) === rowId) this.#pendingNames.delete(name)
   }
 }
 
 /** The last step of each job, with the place of its result, and then the jobs to forget. */
 function* recordsOfPending(noted: ReadonlyMap<number, PendingJob>): Generator<ControlRecord> {
   const changes: JobChange[] = []
-  const keys: number[] = []
-  noted.forEach((pending, key) => {
-    if (pending.job === undefined) keys.push(key)
+  const rowIds: number[] = []
+  noted.forEach((pending, rowId) => {
+    if (pending.job === undefined) rowIds.push(rowId)
     const job = pending.job ?? pending.last
     if (job === undefined) return
     const { stage, offset, atMs, attempt, finisher } = job
@@ -460,7 +462,7 @@ function* recordsOfPending(noted: ReadonlyMap<number, PendingJob>): Generator<Co
     changes.push(detail === NO_DETAIL ? job : afterStep(job, { stage, offset, atMs, attempt, detail, finisher }))
   })
   if (changes.length > 0) yield { kind: 'jobsChanged', changes }
-  if (keys.length > 0) yield { kind: 'jobsForgotten', keys }
+  if (rowIds.length > 0) yield { kind: 'jobsForgotten', rowIds }
 }
 
 /** Unique, since names of groups do not contain NUL. */

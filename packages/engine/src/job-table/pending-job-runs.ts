@@ -28,10 +28,10 @@ export class PendingJobRuns {
   #progressCount = 0
   /** Whether the last record had no room for all changes. */
   #hasRest = false
-  /** The runs that have not committed, by key. */
+  /** The runs that have not committed, by row id. */
   readonly #latest = new Map<number, JobRun>()
-  readonly #pending: (JobRun & { readonly keys: number[] })[] = []
-  readonly #pendingProgress: (readonly [key: number, value: Uint8Array])[] = []
+  readonly #pending: (JobRun & { readonly rowIds: number[] })[] = []
+  readonly #pendingProgress: (readonly [rowId: number, value: Uint8Array])[] = []
 
   constructor(committed: JobRuns, nowMs: () => number, outbox: Pick<Outbox, 'jobsMeasured'>) {
     this.#nowMs = nowMs
@@ -49,45 +49,45 @@ export class PendingJobRuns {
   }
 
   /** The running or last attempt of a job; undefined before the first. */
-  of(key: number): JobRun | undefined {
-    return this.#latest.get(key) ?? this.#committed.of(key)
+  of(rowId: number): JobRun | undefined {
+    return this.#latest.get(rowId) ?? this.#committed.of(rowId)
   }
 
   /** Undefined: the job has told this leader none since its last stored change. */
-  progressOf(key: number): Progress | undefined {
-    return this.#progress.get(key)
+  progressOf(rowId: number): Progress | undefined {
+    return this.#progress.get(rowId)
   }
 
   /** @param value  is copied, because it is a view of a frame */
-  setProgress(key: number, attempt: number, value: Uint8Array): void {
-    this.#progress.set(key, { attempt, value: new Uint8Array(value), number: ++this.#progressCount })
+  setProgress(rowId: number, attempt: number, value: Uint8Array): void {
+    this.#progress.set(rowId, { attempt, value: new Uint8Array(value), number: ++this.#progressCount })
   }
 
   /** Notes the job's progress for the next record, because its attempt ends. */
-  keepProgress(key: number): void {
-    const progress = this.#progress.get(key)
-    if (progress !== undefined) this.#pendingProgress.push([key, progress.value])
+  keepProgress(rowId: number): void {
+    const progress = this.#progress.get(rowId)
+    if (progress !== undefined) this.#pendingProgress.push([rowId, progress.value])
   }
 
-  forgetProgress(key: number): void {
-    this.#progress.delete(key)
+  forgetProgress(rowId: number): void {
+    this.#progress.delete(rowId)
   }
 
   /** @param isClaimed  whether its worker has returned with the job. The attempt then keeps a known start */
   handleBegun(job: Job, run: JobRun, isClaimed = false): void {
-    const known = this.of(job.key)
+    const known = this.of(job.rowId)
     if (isClaimed && known?.attempt === run.attempt && known.begunMs >= job.atMs) return
     this.#begin(job, run, known)
   }
 
-  #begin({ key, kind, stage, atMs }: Job, run: JobRun, earlier: JobRun | undefined): void {
+  #begin({ rowId, kind, stage, atMs }: Job, run: JobRun, earlier: JobRun | undefined): void {
     // A retry or a postponement waits on purpose, so only the first start counts.
     if (stage === 'queued' && run.attempt === 1 && (earlier === undefined || earlier.begunMs < atMs))
       this.#outbox.jobsMeasured?.(kind.group, 'waited', Math.max(0, run.begunMs - atMs))
-    this.#note(key, run, earlier?.postponements, earlier?.pausesInRow)
+    this.#note(rowId, run, earlier?.postponements, earlier?.pausesInRow)
   }
 
-  #note(key: number, run: JobRun, postponements?: number, pausesInRow?: number, handedOverOffset?: number): void {
+  #note(rowId: number, run: JobRun, postponements?: number, pausesInRow?: number, handedOverOffset?: number): void {
     const last = this.#pending.at(-1)
     if (
       last?.begunMs === run.begunMs &&
@@ -96,7 +96,7 @@ export class PendingJobRuns {
       last.pausesInRow === pausesInRow &&
       last.handedOverOffset === handedOverOffset
     )
-      last.keys.push(key)
+      last.rowIds.push(rowId)
     else
       this.#pending.push({
         begunMs: run.begunMs,
@@ -106,14 +106,14 @@ export class PendingJobRuns {
         postponements,
         pausesInRow,
         handedOverOffset,
-        keys: [key],
+        rowIds: [rowId],
       })
-    this.#latest.set(key, this.#pending.at(-1)!)
+    this.#latest.set(rowId, this.#pending.at(-1)!)
   }
 
   /** @param run  counts unless the start of this attempt was reported, which a quick handler leaves out */
   handleEnded(job: Job, run: JobRun): void {
-    const known = this.of(job.key)
+    const known = this.of(job.rowId)
     const isKnown = known !== undefined && isSameAttempt(known, run)
     // A job that was redriven counts its attempts from 1 again.
     const isNew = !isKnown || (job.stage === 'queued' && known.begunMs < job.atMs)
@@ -121,22 +121,22 @@ export class PendingJobRuns {
     // A postponed job has the same attempt again, so a known start may be older than this handout.
     const begunMs = isNew ? run.begunMs : Math.max(known.begunMs, run.begunMs)
     this.#outbox.jobsMeasured?.(job.kind.group, 'ran', Math.max(0, this.#nowMs() - begunMs))
-    this.keepProgress(job.key)
+    this.keepProgress(job.rowId)
   }
 
   /** Notes why a worker has left the job unfinished. @param assumed  stands in for a start that was never reported */
-  handleReturned({ key, offset }: Job, cause: ReturnCause, assumed: JobRun): void {
-    const run = this.of(key) ?? assumed
+  handleReturned({ rowId, offset }: Job, cause: ReturnCause, assumed: JobRun): void {
+    const run = this.of(rowId) ?? assumed
     const { postponements, pausesInRow, handedOverOffset } = run
     if (cause === 'pause' || cause === 'postponement')
-      return this.#note(key, run, (postponements ?? 0) + 1, cause === 'pause' ? (pausesInRow ?? 0) + 1 : undefined)
-    if (cause === 'handOver') this.#note(key, run, postponements, pausesInRow, offset)
-    else if ((pausesInRow ?? handedOverOffset) !== undefined) this.#note(key, run, postponements)
+      return this.#note(rowId, run, (postponements ?? 0) + 1, cause === 'pause' ? (pausesInRow ?? 0) + 1 : undefined)
+    if (cause === 'handOver') this.#note(rowId, run, postponements, pausesInRow, offset)
+    else if ((pausesInRow ?? handedOverOffset) !== undefined) this.#note(rowId, run, postponements)
   }
 
   /** Whether the job was handed over, and the record of that has not committed. */
-  hasPendingHandOver(key: number): boolean {
-    return this.#latest.get(key)?.handedOverOffset !== undefined
+  hasPendingHandOver(rowId: number): boolean {
+    return this.#latest.get(rowId)?.handedOverOffset !== undefined
   }
 
   take(): { readonly record: JobRunsRecord; handleCommitted(): void } {
@@ -146,7 +146,8 @@ export class PendingJobRuns {
     ]
     this.#hasRest = this.hasChanges
     const handleCommitted = () => {
-      for (const run of runs) for (const key of run.keys) if (this.#latest.get(key) === run) this.#latest.delete(key)
+      for (const run of runs)
+        for (const rowId of run.rowIds) if (this.#latest.get(rowId) === run) this.#latest.delete(rowId)
     }
     return { record: { kind: 'jobRuns', runs, progress }, handleCommitted }
   }

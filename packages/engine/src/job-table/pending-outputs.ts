@@ -40,7 +40,7 @@ export class PendingOutputs {
   readonly #stored: Jobs
   readonly #crc32: Crc32
   readonly #nowMs: () => number
-  /** By key. */
+  /** By row id. */
   readonly #latest = new Map<number, PendingStep>()
   /** By group. */
   #unwritten = new Map<string, PendingStep[]>()
@@ -62,25 +62,25 @@ export class PendingOutputs {
   }
 
   /** Undefined: the job has never written. */
-  of(key: number): LatestOutput | undefined {
-    return this.#latest.get(key) ?? this.#stored.outputs.of(key)
+  of(rowId: number): LatestOutput | undefined {
+    return this.#latest.get(rowId) ?? this.#stored.outputs.of(rowId)
   }
 
   /** Whether the job's output belongs to another delivery than this one. */
-  isOfAnother(key: number, { member, handout }: JobHolder): boolean {
-    const writer = this.of(key)?.writer
+  isOfAnother(rowId: number, { member, handout }: JobHolder): boolean {
+    const writer = this.of(rowId)?.writer
     return writer !== undefined && (writer.member !== member || writer.handout !== handout)
   }
 
   /** Whether its last attempt has written, and none since the log lost its end and went on at `lossEnd`. */
-  mayLackChunks(key: number, lossEnd: number): boolean {
-    const { last = -1, writer } = this.#stored.outputs.of(key) ?? {}
-    return Boolean(writer?.sequence) && last >= 0 && last < lossEnd && !this.#latest.has(key)
+  mayLackChunks(rowId: number, lossEnd: number): boolean {
+    const { last = -1, writer } = this.#stored.outputs.of(rowId) ?? {}
+    return Boolean(writer?.sequence) && last >= 0 && last < lossEnd && !this.#latest.has(rowId)
   }
 
   /** Whether a worker has had more steps confirmed than the output has. @param written  its next sequence */
-  lacks(key: number, written: number): boolean {
-    return written > (this.of(key)?.writer.sequence ?? 0)
+  lacks(rowId: number, written: number): boolean {
+    return written > (this.of(rowId)?.writer.sequence ?? 0)
   }
 
   /** @param writer  as it is after the step */
@@ -93,7 +93,7 @@ export class PendingOutputs {
    * so offsets are the marks. They have committed, because no handler starts before that.
    */
   rewind(job: Job, writer: OutputWriter): AwaitedRecord {
-    const checkpointAt = this.#stored.checkpoints.byKey.get(job.key) ?? OUTPUT_START
+    const checkpointAt = this.#stored.checkpoints.byRowId.get(job.rowId) ?? OUTPUT_START
     return this.#add(job, writer, [], Math.max(checkpointAt, job.wait?.suspendedAt ?? OUTPUT_START))
   }
 
@@ -110,7 +110,7 @@ export class PendingOutputs {
       const builder = new BatchBuilder(RESULTS_PREFIX + group, 1, RESULT_TTL_MS)
       for (const { job, writer, chunks, from = next } of pending) {
         const { member, handout, sequence } = writer
-        steps.push({ key: job.key, offset: job.offset, member, handout, sequence, from, sizes: chunks.map(sizeOf) })
+        steps.push({ rowId: job.rowId, offset: job.offset, member, handout, sequence, from, sizes: chunks.map(sizeOf) })
         for (const value of chunks) {
           builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
           this.recent.add(next++, value)
@@ -121,16 +121,16 @@ export class PendingOutputs {
       batches.push({ topic: builder.topic, batch })
     }
     const handleCommitted = () => {
-      for (const { key } of steps) if (this.#latest.get(key)?.record === record) this.#latest.delete(key)
+      for (const { rowId } of steps) if (this.#latest.get(rowId)?.record === record) this.#latest.delete(rowId)
       record.handleStored(this.#nowMs())
     }
     return { batches, records: [{ kind: 'jobsOutput', steps }], handleCommitted }
   }
 
   #add(job: Job, writer: OutputWriter, chunks: readonly Uint8Array[], from: number | undefined): AwaitedRecord {
-    const bytes = (this.of(job.key)?.bytes ?? 0) + countedBytesOf(chunks)
+    const bytes = (this.of(job.rowId)?.bytes ?? 0) + countedBytesOf(chunks)
     const step = { job, writer, chunks, from, bytes, record: this.#nextRecord }
-    this.#latest.set(job.key, step)
+    this.#latest.set(job.rowId, step)
     if (!this.#unwritten.get(job.kind.group)?.push(step)) this.#unwritten.set(job.kind.group, [step])
     this.unwrittenBytes += loggedBytesOf(chunks)
     return step.record

@@ -21,14 +21,14 @@ export interface EventsContext {
   readonly state: CommittedState
   readonly queue: CommitQueue
   readonly delivery: Delivery
-  readonly jobs: { idOf(key: number): string | undefined }
+  readonly jobs: { idOf(rowId: number): string | undefined }
   shareUnlogged(batch: Uint8Array, topic: string): void
 }
 
 /** A queue as it will be when its pending changes have committed. */
 interface PendingQueue {
   readonly events: boolean | undefined
-  /** Jobs below this key are those of a deleted queue of this name. */
+  /** Jobs below this row id are those of a deleted queue of this name. */
   readonly deletedBefore: number
 }
 
@@ -140,14 +140,14 @@ export class QueueEvents {
     return (this.#latest.get(group) ?? this.#context().state.groups.get(group)?.settings)?.events
   }
 
-  #isOn({ key, kind: { group } }: Job): boolean {
+  #isOn({ rowId, kind: { group } }: Job): boolean {
     if (!this.#settingOf(group)) return false
     return (
-      key >= (this.#latest.get(group)?.deletedBefore || this.#context().state.jobs.ofGroup(group)?.deletedBefore || 0)
+      rowId >= (this.#latest.get(group)?.deletedBefore || this.#context().state.jobs.ofGroup(group)?.deletedBefore || 0)
     )
   }
 
-  #eventOf(type: PendingEvent['type'], { key, kind }: Job, attempt: number): PendingEvent {
-    return { type, id: this.#context().jobs.idOf(key)!, kind, attempt }
+  #eventOf(type: PendingEvent['type'], { rowId, kind }: Job, attempt: number): PendingEvent {
+    return { type, id: this.#context().jobs.idOf(rowId)!, kind, attempt }
   }
 }

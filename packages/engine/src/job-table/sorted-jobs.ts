@@ -7,17 +7,17 @@ const CHUNK_JOBS_MAX = 512
 /** Most chunks that one search for the earliest job reads, so that it does not hold up the broker. */
 const EARLIEST_CHUNKS_MAX = 4
 
-/** Whether the job with this key and kind is wanted. */
-export type JobChooser = (key: number, kind: JobAttributes) => boolean
+/** Whether the job with this row id and kind is wanted. */
+export type JobChooser = (rowId: number, kind: JobAttributes) => boolean
 
 /** Whether any job with a time in this closed range may be wanted. */
 export type TimeChooser = (earliestMs: number, latestMs: number) => boolean
 
 /** The times of those of some jobs that have one. */
-type TimesOf = (keys: readonly number[]) => [key: number, timeMs: number][]
+type TimesOf = (rowIds: readonly number[]) => [rowId: number, timeMs: number][]
 
 interface Chunk {
-  readonly keys: number[]
+  readonly rowIds: number[]
   readonly kinds: JobAttributes[]
   /** Lower bound of the times of its jobs. */
   earliestMs: number
@@ -25,7 +25,7 @@ interface Chunk {
   latestMs: number
 }
 
-/** The jobs of one kind. When the job at an end has left, the key stays as a bound. */
+/** The jobs of one kind. When the job at an end has left, the row id stays as a bound. */
 interface OfKind {
   count: number
   first: number
@@ -34,16 +34,16 @@ interface OfKind {
   hasLast: boolean
 }
 
-/** The keys of jobs in ascending order, each with its kind, so that a list is filtered without looking at rows. */
+/** The row ids of jobs in ascending order, each with its kind, so that a list is filtered without looking at rows. */
 export class SortedJobs {
   /** None is empty. */
   readonly #chunks: Chunk[] = []
   readonly #byAttributes = new Map<JobAttributes, OfKind>()
-  readonly #earliestMsOf: (key: number) => number
+  readonly #earliestMsOf: (rowId: number) => number
   #count = 0
 
   /** @param earliestMsOf  gives the bound of {@link add} again, for a job in the list */
-  constructor(earliestMsOf: (key: number) => number = () => 0) {
+  constructor(earliestMsOf: (rowId: number) => number = () => 0) {
     this.#earliestMsOf = earliestMsOf
   }
 
@@ -57,62 +57,62 @@ export class SortedJobs {
   }
 
   /**
-   * @param key  must not be here yet
+   * @param rowId  must not be here yet
    * @param earliestMs  lower bound of the job's time, for {@link earliest}
    */
-  add(key: number, kind: JobAttributes, earliestMs = 0): void {
+  add(rowId: number, kind: JobAttributes, earliestMs = 0): void {
     this.#count++
-    this.#countIn(key, kind)
+    this.#countIn(rowId, kind)
     const last = this.#chunks.at(-1)
-    const isNewest = last === undefined || key > last.keys.at(-1)!
-    if (last === undefined || (isNewest && last.keys.length >= CHUNK_JOBS_MAX / 2))
-      return this.#append({ keys: [key], kinds: [kind], earliestMs, latestMs: earliestMs })
-    const index = isNewest ? this.#chunks.length - 1 : this.#chunkIndexOf(key)
+    const isNewest = last === undefined || rowId > last.rowIds.at(-1)!
+    if (last === undefined || (isNewest && last.rowIds.length >= CHUNK_JOBS_MAX / 2))
+      return this.#append({ rowIds: [rowId], kinds: [kind], earliestMs, latestMs: earliestMs })
+    const index = isNewest ? this.#chunks.length - 1 : this.#chunkIndexOf(rowId)
     const chunk = this.#chunks[index]!
-    const { keys, kinds } = chunk
+    const { rowIds, kinds } = chunk
     chunk.earliestMs = Math.min(chunk.earliestMs, earliestMs)
     chunk.latestMs = Math.max(chunk.latestMs, earliestMs)
-    if (key > keys.at(-1)!) {
-      keys.push(key)
+    if (rowId > rowIds.at(-1)!) {
+      rowIds.push(rowId)
       kinds.push(kind)
     } else {
-      const at = firstFrom(keys, key)
-      invariant(keys[at] !== key, 'a list has each job once')
-      keys.splice(at, 0, key)
+      const at = firstFrom(rowIds, rowId)
+      invariant(rowIds[at] !== rowId, 'a list has each job once')
+      rowIds.splice(at, 0, rowId)
       kinds.splice(at, 0, kind)
     }
-    if (keys.length <= CHUNK_JOBS_MAX) return
+    if (rowIds.length <= CHUNK_JOBS_MAX) return
     const half = CHUNK_JOBS_MAX / 2
     // Both halves are copies, because an array that was cut keeps its memory.
     const part = (from: number, to?: number) => {
-      const times = keys.slice(from, to).map(this.#earliestMsOf)
+      const times = rowIds.slice(from, to).map(this.#earliestMsOf)
       const [earliestMs, latestMs] = [Math.min(...times), Math.max(...times)]
-      return { keys: keys.slice(from, to), kinds: kinds.slice(from, to), earliestMs, latestMs }
+      return { rowIds: rowIds.slice(from, to), kinds: kinds.slice(from, to), earliestMs, latestMs }
     }
     this.#chunks.splice(index, 1, part(0, half), part(half))
   }
 
   /** Must be called when the time of a job in this list may have changed. */
-  retime(key: number, earliestMs: number): void {
-    const chunk = this.#chunks[this.#chunkIndexOf(key)]!
+  retime(rowId: number, earliestMs: number): void {
+    const chunk = this.#chunks[this.#chunkIndexOf(rowId)]!
     chunk.earliestMs = Math.min(chunk.earliestMs, earliestMs)
     chunk.latestMs = Math.max(chunk.latestMs, earliestMs)
   }
 
-  /** @param key  must be here */
-  delete(key: number): void {
+  /** @param rowId  must be here */
+  delete(rowId: number): void {
     this.#count--
-    const index = this.#chunkIndexOf(key)
-    const { keys, kinds } = this.#chunks[index]!
-    const at = firstFrom(keys, key)
-    invariant(keys[at] === key, 'a job leaves the list that has it')
-    this.#countOut(key, kinds[at]!)
-    if (keys.length === 1) return void this.#chunks.splice(index, 1)
+    const index = this.#chunkIndexOf(rowId)
+    const { rowIds, kinds } = this.#chunks[index]!
+    const at = firstFrom(rowIds, rowId)
+    invariant(rowIds[at] === rowId, 'a job leaves the list that has it')
+    this.#countOut(rowId, kinds[at]!)
+    if (rowIds.length === 1) return void this.#chunks.splice(index, 1)
     if (at === 0) {
-      keys.shift()
+      rowIds.shift()
       kinds.shift()
     } else {
-      keys.splice(at, 1)
+      rowIds.splice(at, 1)
       kinds.splice(at, 1)
     }
   }
@@ -121,7 +121,7 @@ export class SortedJobs {
    * Looks at the first `countMax` jobs that follow `after` in a direction.
    * @param step  1: ascending; -1: descending
    * @param wantsTimes  lets it pass over whole chunks
-   * @returns the keys of the wanted ones, and the last key that was looked at unless the list has ended before
+   * @returns the row ids of the wanted ones, and the last row id that was looked at unless the list has ended before
    */
   find(
     after: number,
@@ -133,37 +133,37 @@ export class SortedJobs {
     const found: number[] = []
     let left = countMax
     for (let index = this.#chunkIndexOf(after); this.#chunks[index] !== undefined; index += step) {
-      const { keys, kinds, earliestMs, latestMs } = this.#chunks[index]!
+      const { rowIds, kinds, earliestMs, latestMs } = this.#chunks[index]!
       if (wantsTimes?.(earliestMs, latestMs) === false) continue
-      const first = step === 1 ? firstFrom(keys, after + 1) : firstFrom(keys, after) - 1
-      for (let at = first; at >= 0 && at < keys.length; at += step) {
-        if (isWanted(keys[at]!, kinds[at]!)) found.push(keys[at]!)
-        if (--left === 0) return { found, last: keys[at]! }
+      const first = step === 1 ? firstFrom(rowIds, after + 1) : firstFrom(rowIds, after) - 1
+      for (let at = first; at >= 0 && at < rowIds.length; at += step) {
+        if (isWanted(rowIds[at]!, kinds[at]!)) found.push(rowIds[at]!)
+        if (--left === 0) return { found, last: rowIds[at]! }
       }
     }
     return { found }
   }
 
   /**
-   * At most `countMax` keys, each with the number of jobs that it stands for. Half of them are the lowest keys, and the
-   * others are spread over the rest.
+   * At most `countMax` row ids, each with the number of jobs that it stands for. Half of them are the lowest row ids,
+   * and the others are spread over the rest.
    */
-  sample(countMax: number): [key: number, count: number][] {
+  sample(countMax: number): [rowId: number, count: number][] {
     const found: [number, number][] = []
     for (let [from, index, base] = [0, 0, 0]; from < this.#count;) {
       const count = 2 * found.length < countMax ? 1 : Math.ceil((this.#count - from) / (countMax - found.length))
       // With even steps, jobs that are added in a pattern could all be missed.
       const place = from + Math.floor(count * ((found.length * Math.SQRT2) % 1))
-      while (place >= base + this.#chunks[index]!.keys.length) base += this.#chunks[index++]!.keys.length
-      found.push([this.#chunks[index]!.keys[place - base]!, count])
+      while (place >= base + this.#chunks[index]!.rowIds.length) base += this.#chunks[index++]!.rowIds.length
+      found.push([this.#chunks[index]!.rowIds[place - base]!, count])
       from += count
     }
     return found
   }
 
   /**
-   * The key of the job with the earliest time. It mostly reads one chunk. If {@link EARLIEST_CHUNKS_MAX} are too few,
-   * it returns the earliest job of those, and the next call reads other chunks.
+   * The row id of the job with the earliest time. It mostly reads one chunk. If {@link EARLIEST_CHUNKS_MAX} are too
+   * few, it returns the earliest job of those, and the next call reads other chunks.
    */
   earliest(timesOf: TimesOf): number | undefined {
     let [found, foundMs] = [undefined as number | undefined, Number.POSITIVE_INFINITY]
@@ -171,23 +171,23 @@ export class SortedJobs {
       if (foundMs <= chunk.earliestMs) break
       const times = this.#firstTimesIn(chunk, timesOf)
       chunk.earliestMs = Number.MAX_SAFE_INTEGER
-      for (const [key, timeMs] of times) {
+      for (const [rowId, timeMs] of times) {
         chunk.earliestMs = Math.min(chunk.earliestMs, timeMs)
-        if (timeMs < foundMs) [found, foundMs] = [key, timeMs]
+        if (timeMs < foundMs) [found, foundMs] = [rowId, timeMs]
       }
     }
     return found
   }
 
   /** The times of some jobs of a chunk, with the earliest. Usually that is the job with the lowest bound. */
-  #firstTimesIn({ keys, earliestMs }: Chunk, timesOf: TimesOf): ReturnType<TimesOf> {
-    let [lowest, lowestMs] = [keys[0]!, Number.POSITIVE_INFINITY]
-    for (let at = 0; at < keys.length && lowestMs > earliestMs; at++) {
-      const boundMs = this.#earliestMsOf(keys[at]!)
-      if (boundMs < lowestMs) [lowest, lowestMs] = [keys[at]!, boundMs]
+  #firstTimesIn({ rowIds, earliestMs }: Chunk, timesOf: TimesOf): ReturnType<TimesOf> {
+    let [lowest, lowestMs] = [rowIds[0]!, Number.POSITIVE_INFINITY]
+    for (let at = 0; at < rowIds.length && lowestMs > earliestMs; at++) {
+      const boundMs = this.#earliestMsOf(rowIds[at]!)
+      if (boundMs < lowestMs) [lowest, lowestMs] = [rowIds[at]!, boundMs]
     }
     const times = timesOf([lowest])
-    return times.some(([, timeMs]) => timeMs <= lowestMs) ? times : timesOf(keys)
+    return times.some(([, timeMs]) => timeMs <= lowestMs) ? times : timesOf(rowIds)
   }
 
   /** The number of jobs whose kinds are wanted. */
@@ -201,18 +201,20 @@ export class SortedJobs {
     return count
   }
 
-  /** The first or last key of each of these kinds, which must have jobs here. It searches only for ends that left. */
+  /**
+   * The first or last row id of each of these kinds, which must have jobs here. It searches only for ends that left.
+   */
   endsOf(wanted: readonly JobAttributes[], end: 'first' | 'last'): number[] {
     const [step, has] = end === 'first' ? ([1, 'hasFirst'] as const) : ([-1, 'hasLast'] as const)
     const missing = new Set(wanted.filter((kind) => !this.#byAttributes.get(kind)![has]))
     const bound = [...missing].reduce((min, kind) => Math.min(min, step * this.#byAttributes.get(kind)![end]), Infinity)
     for (let index = this.#chunkIndexOf(step * bound); missing.size > 0; index += step) {
-      const { keys, kinds } = this.#chunks[index]!
+      const { rowIds, kinds } = this.#chunks[index]!
       let previous: JobAttributes | undefined
-      for (let at = step === 1 ? 0 : keys.length - 1; at >= 0 && at < keys.length; at += step) {
+      for (let at = step === 1 ? 0 : rowIds.length - 1; at >= 0 && at < rowIds.length; at += step) {
         const kind = kinds[at]!
         if (kind !== previous && missing.delete(kind))
-          Object.assign(this.#byAttributes.get(kind)!, { [end]: keys[at]!, [has]: true })
+          Object.assign(this.#byAttributes.get(kind)!, { [end]: rowIds[at]!, [has]: true })
         previous = kind
       }
     }
@@ -230,22 +232,22 @@ export class SortedJobs {
     return found.map(([kind]) => kind)
   }
 
-  #countIn(key: number, kind: JobAttributes): void {
+  #countIn(rowId: number, kind: JobAttributes): void {
     const own = this.#byAttributes.get(kind)
     if (own === undefined)
-      return void this.#byAttributes.set(kind, { count: 1, first: key, last: key, hasFirst: true, hasLast: true })
+      return void this.#byAttributes.set(kind, { count: 1, first: rowId, last: rowId, hasFirst: true, hasLast: true })
     own.count++
-    own.hasFirst ||= key <= own.first
-    own.hasLast ||= key >= own.last
-    own.first = Math.min(own.first, key)
-    own.last = Math.max(own.last, key)
+    own.hasFirst ||= rowId <= own.first
+    own.hasLast ||= rowId >= own.last
+    own.first = Math.min(own.first, rowId)
+    own.last = Math.max(own.last, rowId)
   }
 
-  #countOut(key: number, kind: JobAttributes): void {
+  #countOut(rowId: number, kind: JobAttributes): void {
     const own = this.#byAttributes.get(kind)!
     if (--own.count === 0) this.#byAttributes.delete(kind)
-    own.hasFirst &&= key !== own.first
-    own.hasLast &&= key !== own.last
+    own.hasFirst &&= rowId !== own.first
+    own.hasLast &&= rowId !== own.last
   }
 
   /** Copies the chunk before it, because an array that has grown has spare memory. */
@@ -253,7 +255,7 @@ export class SortedJobs {
     const last = this.#chunks.pop()
     if (last)
       this.#chunks.push({
-        keys: last.keys.slice(),
+        rowIds: last.rowIds.slice(),
         kinds: last.kinds.slice(),
         earliestMs: last.earliestMs,
         latestMs: last.latestMs,
@@ -261,13 +263,13 @@ export class SortedJobs {
     this.#chunks.push(chunk)
   }
 
-  /** The last chunk that begins at or below the key, or else the first. */
-  #chunkIndexOf(key: number): number {
+  /** The last chunk that begins at or below the row id, or else the first. */
+  #chunkIndexOf(rowId: number): number {
     let low = 0
     let high = this.#chunks.length - 1
     while (low < high) {
       const middle = (low + high + 1) >> 1
-      if (this.#chunks[middle]!.keys[0]! <= key) low = middle
+      if (this.#chunks[middle]!.rowIds[0]! <= rowId) low = middle
       else high = middle - 1
     }
     return low

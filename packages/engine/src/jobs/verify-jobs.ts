@@ -16,7 +16,7 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
   const { jobs } = context.state
   const { groups, sweep } = parts
   const lists = context.jobs.states
-  const all = Array.from(jobs.values(), ({ key }) => context.jobs.committed(key)!).sort((a, b) => a.key - b.key)
+  const all = Array.from(jobs.values(), ({ rowId }) => context.jobs.committed(rowId)!).sort((a, b) => a.rowId - b.rowId)
   for (const job of all) {
     const mayWait = isJobEnd(job.stage) || sweep.hasDeadline(job)
     const stranded = mayWait ? undefined : whyStranded(context, groups, job, nowMs)
@@ -25,12 +25,12 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
   }
   for (const name of new Set([...jobs.groupNames, ...Array.from(context.state.groups.values(), ({ name }) => name)]))
     for (const [i, state] of JOB_STATES.entries()) {
-      const filed = all.flatMap((job) => (job.kind.group === name && job.state === state ? job.key : []))
+      const filed = all.flatMap((job) => (job.kind.group === name && job.state === state ? job.rowId : []))
       const listed = lists.oldest(name, state, all.length + 1)
       const count = lists.countsOf(name)[i]
       if (listed.join() !== filed.join() || count !== filed.length)
         yield `the ${state} jobs of ${name} are [${filed}], and their list has [${listed}] and counts ${count}`
-      const kinds = new Set(listed.map((key) => context.state.jobs.kindAt(key)))
+      const kinds = new Set(listed.map((rowId) => context.state.jobs.kindAt(rowId)))
       for (const kind of lists.listOf(name, state)?.kinds.keys() ?? [])
         if (!kinds.has(kind))
           yield `the list of the ${state} jobs of ${name} counts a kind that no row has: ${kind.topic}`
@@ -64,8 +64,8 @@ function whyNotEnded({ state }: EngineContext, { stage, offset, kind }: Job): st
 }
 
 function whyStranded({ state, jobs }: EngineContext, groups: GroupPort, job: Job, nowMs: number): string | undefined {
-  const { key, offset, stage, wait, kind } = job
-  if (stage === 'delayed') return state.delays.dueMsOf(key) === undefined ? 'has no due time' : undefined
+  const { rowId, offset, stage, wait, kind } = job
+  if (stage === 'delayed') return state.delays.dueMsOf(rowId) === undefined ? 'has no due time' : undefined
   const blocks = (child?: Job) =>
     isOpen(child) || (wait!.onChildFailure && hasFailed(child) && !jobs.parents.isDoomed(job))
   if (stage === 'blocked')

@@ -187,7 +187,7 @@ export class Listing {
   /** Undefined: no job has this id. */
   groupOfJob(id: string): string | undefined {
     const { jobs } = this.#context.state
-    return jobs.get(jobs.keyOfId(id) ?? -1)?.kind.group
+    return jobs.get(jobs.rowIdOf(id) ?? -1)?.kind.group
   }
 
   /** The number of a group's open and kept jobs. */
@@ -332,16 +332,16 @@ export class Listing {
   /** The offset of the kept result of the job at `offset`; undefined if there is none. */
   resultOf(offset: number): number | undefined {
     const { jobs } = this.#context.state
-    const job = jobs.get(jobs.keyAt(offset))
+    const job = jobs.get(jobs.rowIdAt(offset))
     return job && resultOffsetOf(job)
   }
 
   /** Like {@link resultOf}, with all else that the log has of the job. */
   outcomesOf(offset: number): (number | undefined)[] {
     const { jobs } = this.#context.state
-    const key = jobs.updates.owners.get(offset) ?? jobs.keyAt(offset)
-    const messages = jobs.updates.places.has(key) ? [key, jobs.get(key)!.offset] : []
-    return [this.resultOf(key), ...jobs.extrasOf(key), ...messages]
+    const rowId = jobs.updates.owners.get(offset) ?? jobs.rowIdAt(offset)
+    const messages = jobs.updates.places.has(rowId) ? [rowId, jobs.get(rowId)!.offset] : []
+    return [this.resultOf(rowId), ...jobs.extrasOf(rowId), ...messages]
   }
 
   /** Whether a kept job has its result, a failed attempt or a chunk at this offset. */
@@ -351,11 +351,11 @@ export class Listing {
   }
 
   /** The jobs outside queues whose message key has one of these hashes, and undefined for each other. */
-  *jobsWithKey(hashes: readonly number[]): Generator<{ key: number; offset: number; topic: string } | undefined> {
+  *jobsWithKey(hashes: readonly number[]): Generator<{ rowId: number; offset: number; topic: string } | undefined> {
     const { jobs } = this.#context.state
-    for (const [key, hash] of jobs.messageKeys.entries()) {
-      const job = hashes.includes(hash) ? jobs.get(key) : undefined
-      yield job && { key, offset: job.offset, topic: job.kind.topic }
+    for (const [rowId, hash] of jobs.messageKeys.entries()) {
+      const job = hashes.includes(hash) ? jobs.get(rowId) : undefined
+      yield job && { rowId, offset: job.offset, topic: job.kind.topic }
     }
   }
 
@@ -363,16 +363,16 @@ export class Listing {
    * The jobs outside queues that have no hash of their key, but a name, a result, progress or errors. Yields undefined
    * for each other job.
    */
-  *jobsWithoutHash(): Generator<{ key: number; offset: number; topic: string } | undefined> {
+  *jobsWithoutHash(): Generator<{ rowId: number; offset: number; topic: string } | undefined> {
     const { jobs, groups } = this.#context.state
     for (const row of jobs.rows.rows()) {
       const { group, topic } = jobs.rows.kindAt(row)
-      const key = jobs.rows.keyAt(row)
-      const job = isOfQueue(group) || jobs.messageKeys.has(key) ? undefined : jobs.get(key)
+      const rowId = jobs.rows.rowIdAt(row)
+      const job = isOfQueue(group) || jobs.messageKeys.has(rowId) ? undefined : jobs.get(rowId)
       const content =
         job &&
-        (job.name ?? resultOffsetOf(job) ?? jobs.runs.progressOf(key) ?? groups.get(group)?.failed.of(job.offset)[0])
-      yield job && content !== undefined ? { key, offset: job.offset, topic } : undefined
+        (job.name ?? resultOffsetOf(job) ?? jobs.runs.progressOf(rowId) ?? groups.get(group)?.failed.of(job.offset)[0])
+      yield job && content !== undefined ? { rowId, offset: job.offset, topic } : undefined
     }
   }
 
@@ -398,17 +398,17 @@ export class Listing {
   /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no permissions. */
   jobAt(offset: number): JobPlace | undefined {
     const { jobs } = this.#context.state
-    const job = jobs.get(jobs.keyAt(offset))
+    const job = jobs.get(jobs.rowIdAt(offset))
     if (job === undefined) return undefined
-    const { key, kind, stage, detail } = job
+    const { rowId, kind, stage, detail } = job
     const letterOffset = stage === 'dead' && detail !== job.offset ? detail : undefined
-    return { id: jobs.idOf(key)!, group: kind.group, topic: kind.topic, letterOffset }
+    return { id: jobs.idOf(rowId)!, group: kind.group, topic: kind.topic, letterOffset }
   }
 
   /** The state of the job whose present message is at `offset`. It checks no permissions. */
   jobStateAt(offset: number): JobState | undefined {
     const { jobs, state } = this.#context
-    const job = jobs.committed(state.jobs.keyAt(offset))
+    const job = jobs.committed(state.jobs.rowIdAt(offset))
     return job?.offset === offset ? job.state : undefined
   }
 
@@ -468,8 +468,8 @@ export class Listing {
   jobsWithoutGroup(name: string): { readonly someTopic: string } | undefined {
     const { groups, jobs } = this.#context.state
     const open = groups.get(name) === undefined ? jobs.ofGroup(name)?.open : undefined
-    const [someKey] = open?.values() ?? []
-    return someKey === undefined ? undefined : { someTopic: jobs.get(someKey)!.kind.topic }
+    const [someRowId] = open?.values() ?? []
+    return someRowId === undefined ? undefined : { someTopic: jobs.get(someRowId)!.kind.topic }
   }
 
   group(name: string): GroupView | undefined {
@@ -500,8 +500,8 @@ export class Listing {
   /** Tells `effect` that all open jobs of a group end. Other work may run between its steps. */
   *endJobsOf(name: string, effect: JobEffect): Generator<void> {
     const { state, jobs } = this.#context
-    for (const key of (jobs.parents.heldCount > 0 && state.jobs.ofGroup(name)?.open.values()) || []) {
-      const job = state.jobs.get(key)
+    for (const rowId of (jobs.parents.heldCount > 0 && state.jobs.ofGroup(name)?.open.values()) || []) {
+      const job = state.jobs.get(rowId)
       if (job !== undefined) effect.end(jobs, job)
       yield
     }

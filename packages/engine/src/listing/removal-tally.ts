@@ -110,7 +110,7 @@ export class RemovalTally {
     // Compaction leaves a retained message, and the message of a job.
     const loose = isPinned
       ? []
-      : indexes.filter((index) => state.jobs.get(state.jobs.keyAt(base + index)) === undefined)
+      : indexes.filter((index) => state.jobs.get(state.jobs.rowIdAt(base + index)) === undefined)
     yield* this.#visit(
       batch,
       loose,
@@ -181,7 +181,7 @@ export class RemovalTally {
     if (state.jobs.openCount === 0) return
     const handedOut = new Map<string, StateAt | undefined>()
     for (const index of indexes) {
-      const job = state.jobs.get(state.jobs.keyAt(base + index))
+      const job = state.jobs.get(state.jobs.rowIdAt(base + index))
       if (job?.offset !== base + index || isJobEnd(job.stage) || (of !== 'topic' && job.kind.group !== name)) continue
       const owner = job.kind.group
       const group = state.groups.get(owner)

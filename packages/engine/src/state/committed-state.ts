@@ -159,8 +159,8 @@ export class CommittedState extends Features {
   }
 
   /** Whether the message of a job was erased, as it was added or as it was published later. */
-  isErased({ key, offset }: Job): boolean {
-    return this.erasures.has(offset) || this.erasures.has(key)
+  isErased({ rowId, offset }: Job): boolean {
+    return this.erasures.has(offset) || this.erasures.has(rowId)
   }
 
   /** Whether the topic was deleted after this batch was stored. If so, not even groups get the batch again. */

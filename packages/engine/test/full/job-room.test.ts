@@ -82,7 +82,7 @@ class RoomBench extends QueueBench {
 
   /** How many of the jobs with these numbers are kept. */
   keptOf(...numbers: number[]): number {
-    return numbers.filter((number) => this.state.jobs.keyOfId(idOf(number)) !== undefined).length
+    return numbers.filter((number) => this.state.jobs.rowIdOf(idOf(number)) !== undefined).length
   }
 
   countOf(queue: number): number {
@@ -257,7 +257,7 @@ test.for(['log', 'snapshot'])('the reader of a result that was dropped early is 
     /dropped finished jobs early/.test(JSON.stringify(bench.answerTo(bench.sendAsk(1, 'result', { group }))))
   bench.run(1, 10)
   bench.run(1, 3)
-  expect([bench.state.jobs.keyOfId(idOf(1)), bench.stats.jobsDroppedEarly]).toEqual([undefined, 3])
+  expect([bench.state.jobs.rowIdOf(idOf(1)), bench.stats.jobsDroppedEarly]).toEqual([undefined, 3])
   if (source === 'snapshot') bench.takeSnapshot()
   bench.crash()
   expect([groupOf(1), '', groupOf(2)].map(isTold)).toEqual([true, true, false])

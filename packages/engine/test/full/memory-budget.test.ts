@@ -130,7 +130,7 @@ describe('when the table of jobs is full,', () => {
     end(bench, 'hr', 10)
     end(bench, 'shop', 200)
     expect(keptOf(bench)).toEqual([10, 150])
-    expect([1, 60, 61].map((number) => bench.state.jobs.keyOfId(idOf(number)) !== undefined)).toEqual([
+    expect([1, 60, 61].map((number) => bench.state.jobs.rowIdOf(idOf(number)) !== undefined)).toEqual([
       true,
       false,
       true,

@@ -125,7 +125,7 @@ class Play {
     const [receipt, offset] = this.#random.pick([...this.#receipts])
     this.#receipts.delete(receipt)
     const outcome = this.#random.pick(['done', 'done', 'retry'] as const)
-    const number = Number.parseInt(state.jobs.idOf(state.jobs.keyAt(offset))!, 16)
+    const number = Number.parseInt(state.jobs.idOf(state.jobs.rowIdAt(offset))!, 16)
     const result = new TextEncoder().encode(this.#resultOf(number, receipt))
     engine.commands.taking.settle(
       TAKER,
@@ -237,7 +237,7 @@ class Play {
   /** Takes what the engine has sent, and checks it against the committed state. */
   #hear(): void {
     const bench = this.#bench
-    const jobOf = (number: number) => bench.state.jobs.get(bench.state.jobs.keyOfId(idOf(number)) ?? -1)
+    const jobOf = (number: number) => bench.state.jobs.get(bench.state.jobs.rowIdOf(idOf(number)) ?? -1)
     for (let number = 1; number <= this.#count; number++) if (jobOf(number) !== undefined) this.#stored.add(number)
     for (const [connectionId, held] of this.#held) {
       for (const { requestId, late } of bench.takeSettled(connectionId))
@@ -288,19 +288,19 @@ class Play {
     for (const record of this.#bench.controlRecords()) {
       if (record.kind === 'jobsAdded') stages.set(record.offset, [record.stage])
       if (record.kind !== 'jobsChanged') continue
-      for (const { key, stage } of record.changes) {
-        const before = stages.get(key)!
+      for (const { rowId, stage } of record.changes) {
+        const before = stages.get(rowId)!
         if (before.at(-1) === 'blocked' && stage === 'delayed')
-          for (const child of state.jobs.get(key)!.wait!.after)
+          for (const child of state.jobs.get(rowId)!.wait!.after)
             expect(stages.get(child)!.join()).toMatch(/done|dead|canc/)
         before.push(stage)
       }
     }
     const published = TOPICS.flatMap((topic) => this.#bench.stored(topic)).map(({ text }) => text)
     for (const number of this.#stored) {
-      const { key, stage, wait, offset } = state.jobs.get(state.jobs.keyOfId(idOf(number))!)!
+      const { rowId, stage, wait, offset } = state.jobs.get(state.jobs.rowIdOf(idOf(number))!)!
       // A redrive and the next end may share a record.
-      expect(stages.get(key)!.join(' ')).toMatch(
+      expect(stages.get(rowId)!.join(' ')).toMatch(
         /^(blocked )?(delayed )?(queued )?(dead (queued )?)*(done|dead|cancelled)$/,
       )
       const copies = published.filter((text) => text === `job ${number}`).length
@@ -317,10 +317,14 @@ class Play {
 }
 
 function jobsOf({ jobs, cancelled }: CommittedState): unknown {
-  const keys = [...jobs.rows.rows()].map((row) => jobs.rows.keyAt(row)).sort((a, b) => a - b)
-  const open = keys.map((key) => jobs.get(key)!).filter(({ stage }) => !isJobEnd(stage))
+  const rowIds = [...jobs.rows.rows()].map((row) => jobs.rows.rowIdAt(row)).sort((a, b) => a - b)
+  const open = rowIds.map((rowId) => jobs.get(rowId)!).filter(({ stage }) => !isJobEnd(stage))
   return {
-    jobs: keys.map((key) => [jobs.idOf(key), jobs.get(key), cancelled.of('g')?.has(jobs.get(key)!.offset) ?? false]),
+    jobs: rowIds.map((rowId) => [
+      jobs.idOf(rowId),
+      jobs.get(rowId),
+      cancelled.of('g')?.has(jobs.get(rowId)!.offset) ?? false,
+    ]),
     names: open.flatMap(({ name }) => (name === undefined ? [] : jobs.ofGroup('g')!.byName.get(name))),
     pinned: [...jobs.pinnedOffsets()].sort((a, b) => a - b),
     openCount: jobs.openCount,

@@ -253,9 +253,9 @@ test.for([
 
 test('a full table forgets the account that has changed longest ago', () => {
   const accounts = new Map<number, JobAccount>()
-  const set = (key: number) => setAccount(accounts, key, { tenant: null, charged: 0, startMs: 0, prepaid: [] })
-  for (let key = 0; key < GROUP_TOTALS_MAX; key++) set(key)
-  for (const key of [0, GROUP_TOTALS_MAX]) set(key)
+  const set = (rowId: number) => setAccount(accounts, rowId, { tenant: null, charged: 0, startMs: 0, prepaid: [] })
+  for (let rowId = 0; rowId < GROUP_TOTALS_MAX; rowId++) set(rowId)
+  for (const rowId of [0, GROUP_TOTALS_MAX]) set(rowId)
   expect([accounts.size, accounts.has(0), accounts.has(1)]).toEqual([GROUP_TOTALS_MAX, true, false])
 })
 

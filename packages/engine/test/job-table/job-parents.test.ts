@@ -65,7 +65,7 @@ test('a parent that is mended before its queue has come to it runs once', () => 
 })
 
 function erase(bench: QueueBench, number: number): void {
-  const { offset, kind } = bench.state.jobs.get(bench.state.jobs.keyOfId(idOf(number))!)!
+  const { offset, kind } = bench.state.jobs.get(bench.state.jobs.rowIdOf(idOf(number))!)!
   bench.command(({ erasing }, nowMs) => erasing.erase([{ offset, topic: kind.topic }], nowMs))
   bench.pass(200)
 }
@@ -134,9 +134,9 @@ test('a failed parent is published where its queue does not read, and keeps that
   bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
   expect(bench.log.map(topicOf)).toContain(`${QUEUE}/$doomed`)
   const { jobs } = bench.state
-  const { key, offset } = jobs.get(jobs.keyOfId(idOf(2))!)!
+  const { rowId, offset } = jobs.get(jobs.rowIdOf(idOf(2))!)!
   retryByFilter(bench, 2)
-  expect(jobs.updates.sourceOf(key)).toBe(offset)
+  expect(jobs.updates.sourceOf(rowId)).toBe(offset)
 })
 
 test('a failed flow can be retried after a purge', () => {

@@ -10,13 +10,13 @@ test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed
   const [jobs, twin] = [new SortedJobs(), new Set<number>()]
   for (let step = 0; step < 20_000; step++) {
     // It grows to several chunks, and then shrinks to a few keys.
-    const key = random.below(4_000)
-    if (twin.has(key) && step > 5_000) {
-      jobs.delete(key)
-      twin.delete(key)
-    } else if (!twin.has(key) && step < 10_000) {
-      jobs.add(key, KINDS[key % 3]!)
-      twin.add(key)
+    const rowId = random.below(4_000)
+    if (twin.has(rowId) && step > 5_000) {
+      jobs.delete(rowId)
+      twin.delete(rowId)
+    } else if (!twin.has(rowId) && step < 10_000) {
+      jobs.add(rowId, KINDS[rowId % 3]!)
+      twin.add(rowId)
     }
     if (step % 100 > 0) continue
     const [after, count, direction] = [random.below(4_100) - 50, 1 + random.below(700), random.pick([1, -1] as const)]
@@ -32,13 +32,13 @@ test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed
     const kinds = [...jobs.kinds.keys()]
     const own = kinds.map((kind) => [...twin].filter((each) => KINDS[each % 3] === kind))
     expect([...jobs.kinds.values()].map((each) => each.count)).toEqual(own.map(({ length }) => length))
-    expect(jobs.endsOf(kinds, 'first')).toEqual(own.map((keys) => Math.min(...keys)))
-    expect(jobs.endsOf(kinds, 'last')).toEqual(own.map((keys) => Math.max(...keys)))
+    expect(jobs.endsOf(kinds, 'first')).toEqual(own.map((rowIds) => Math.min(...rowIds)))
+    expect(jobs.endsOf(kinds, 'last')).toEqual(own.map((rowIds) => Math.max(...rowIds)))
   }
 })
 
 test('the earliest job is found also if another has a lower bound', () => {
-  const list = new SortedJobs((key) => key)
-  for (const key of [1, 2, 3]) list.add(key, { group: 'g', topic: 't' } as JobAttributes, key)
-  expect(list.earliest((keys) => keys.map((key) => [key, key === 1 ? 9 : key]))).toBe(2)
+  const list = new SortedJobs((rowId) => rowId)
+  for (const rowId of [1, 2, 3]) list.add(rowId, { group: 'g', topic: 't' } as JobAttributes, rowId)
+  expect(list.earliest((rowIds) => rowIds.map((rowId) => [rowId, rowId === 1 ? 9 : rowId]))).toBe(2)
 })

@@ -54,8 +54,8 @@ const LOG: readonly Uint8Array[] = [
     {
       kind: 'jobsChanged',
       changes: [
-        { ...END, key: 812, offset: 812, stage: 'done', finisher: 9 },
-        { ...END, key: 813, offset: 813, stage: 'cancelled', cancelledBy: 'ann' },
+        { ...END, rowId: 812, offset: 812, stage: 'done', finisher: 9 },
+        { ...END, rowId: 813, offset: 813, stage: 'cancelled', cancelledBy: 'ann' },
       ],
     },
   ),

@@ -82,7 +82,7 @@ class UpgradeBench extends JobBench {
   }
 
   keyOf(number: number): number {
-    return this.state.jobs.keyOfId(idOf(number)) ?? -1
+    return this.state.jobs.rowIdOf(idOf(number)) ?? -1
   }
 
   knows(producer: BatchShape): boolean {

@@ -82,15 +82,15 @@ export class FlowBench extends QueueBench {
   }
 
   retry(id: number): void {
-    const { group } = this.state.jobs.get(this.state.jobs.keyOfId(idOf(id))!)!.kind
+    const { group } = this.state.jobs.get(this.state.jobs.rowIdOf(idOf(id))!)!.kind
     this.ask(({ jobCommands }, reply) => jobCommands.retry(OPERATOR, { group, id: idOf(id), name: null }, reply))
   }
 
   /** The ids of the jobs that are not done. */
   unfinished(): number[] {
     const { jobs } = this.state
-    return [...jobs.values()].flatMap(({ key, stage }) =>
-      stage === 'done' ? [] : Number.parseInt(jobs.idOf(key)!, 16),
+    return [...jobs.values()].flatMap(({ rowId, stage }) =>
+      stage === 'done' ? [] : Number.parseInt(jobs.idOf(rowId)!, 16),
     )
   }
 

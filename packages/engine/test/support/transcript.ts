@@ -73,10 +73,12 @@ function describeBatch(batch: Uint8Array): string {
 function describeRecord(record: ControlRecord): string {
   const { kind, ...fields } = record
   if (record.kind === 'jobsChanged')
-    return record.changes.map(({ key, stage, attempt }) => `job ${key} is ${stage} after attempt ${attempt}`).join('; ')
+    return record.changes
+      .map(({ rowId, stage, attempt }) => `job ${rowId} is ${stage} after attempt ${attempt}`)
+      .join('; ')
   if (record.kind === 'jobRuns')
     return record.runs
-      .map(({ keys, worker, attempt }) => `${worker} began attempt ${attempt} of job ${keys}`)
+      .map(({ rowIds, worker, attempt }) => `${worker} began attempt ${attempt} of job ${rowIds}`)
       .join('; ')
   if (record.kind !== 'groupProgress') return `${kind} ${describeFields(fields)}`
   const { positions, opened, done, retries, reasons = [] } = record

@@ -119,7 +119,7 @@ export class Membership {
   readonly id: number
   readonly request: MembershipRequest
   /** Identifies this member to the broker on all its connections. */
-  readonly key: number
+  readonly memberId: number
   /** The words for errors: "job" and "queue", or "message" and "group". */
   readonly #nouns: Nouns
   readonly #listener: MembershipListener
@@ -162,13 +162,13 @@ export class Membership {
   #end: GomqError | null | undefined
 
   constructor(
-    { id, key, starts }: { readonly id: number; readonly key: number; readonly starts?: PromptReports },
+    { id, memberId, starts }: { readonly id: number; readonly memberId: number; readonly starts?: PromptReports },
     request: MembershipRequest,
     listener: MembershipListener,
     onDirty: (membership: Membership) => void,
   ) {
     this.id = id
-    this.key = key
+    this.memberId = memberId
     this.#nouns = nounsOf(request.group)
     this.request = request
     this.#listener = listener
@@ -231,7 +231,7 @@ export class Membership {
     const filters = isNew || !this.request.settings.filters ? null : [...this.request.settings.filters]
     // The client grants credit when a loop asks for a message.
     const credit = { creditMessages: 0, creditBytes: 0 }
-    const member = { member: this.key, ...(this.#settings && this.#claims()) }
+    const member = { member: this.memberId, ...(this.#settings && this.#claims()) }
     return {
       type: PacketType.JOIN,
       requestId,

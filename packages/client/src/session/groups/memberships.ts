@@ -33,7 +33,7 @@ export interface MembershipsPort extends SubscriptionsPort {
   readonly messageBytesMax: number
   nowMs(): number
   /** A random number that cannot be guessed. */
-  nextMemberKey(): number
+  nextMemberId(): number
   /** Ends the connection if the broker sends nothing within this time. */
   expectAnswer(withinMs: number): void
 }
@@ -117,7 +117,7 @@ export class Memberships {
     waiter: Waiter<Membership>,
     nowMs: number,
   ): Membership {
-    const names = { id: this.#nextId++, key: this.#port.nextMemberKey() }
+    const names = { id: this.#nextId++, memberId: this.#port.nextMemberId() }
     const membership = new Membership({ ...names, starts: this.#starts }, request, listener, (each) =>
       this.#dirty.add(each),
     )

@@ -46,7 +46,8 @@ export class Departures {
     // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
     // them again.
     const isInDoubt = nowMs - member.settledMs < SETTLE_DOUBT_MS
-    const isKept = member.key !== undefined && (member.heldCount > 0 || isInDoubt || messages.jobs.waitsFor(member.key))
+    const isKept =
+      member.memberId !== undefined && (member.heldCount > 0 || isInDoubt || messages.jobs.waitsFor(member.memberId))
     if (end === 'lost' && isKept)
       holders.disconnected.add(member, memberWatch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
     else if (end === 'lost') this.takeBack(member, CAUSES.disconnected, nowMs)
@@ -87,8 +88,8 @@ export class Departures {
     const begun = filterRanges(started, (offset) => !isHandedOver(offset))
     const handedOver = filterRanges(started, isHandedOver)
     if (memberSet.members.has(member)) holders.roster.add(member)
-    else holders.roster.set(member.key, undefined)
-    if (member.key !== undefined) holders.roster.recordFirst(all)
+    else holders.roster.set(member.memberId, undefined)
+    if (member.memberId !== undefined) holders.roster.recordFirst(all)
     const { remote } = member.connection
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const error = messages.policy.worded(cause)

@@ -113,7 +113,7 @@ export class Claims {
     }
     const member = new Member(connection, packet, this.#port.handoutMax())
     const lost = this.#restore(member, packet, nowMs)
-    this.#port.inheritedMembers.handleJoined(member.key)
+    this.#port.inheritedMembers.handleJoined(member.memberId)
     return { member, lost }
   }
 
@@ -132,8 +132,8 @@ export class Claims {
     const restored: { readonly handout: number; readonly ranges: readonly number[] }[] = []
     const own = new OffsetRanges()
     const begun: Claim[] = []
-    const firstHandout = this.#port.inheritedMembers.firstHandoutOf(member.key)
-    const hasRivals = this.#port.inheritedMembers.hasOthersThan(member.key, nowMs)
+    const firstHandout = this.#port.inheritedMembers.firstHandoutOf(member.memberId)
+    const hasRivals = this.#port.inheritedMembers.hasOthersThan(member.memberId, nowMs)
     const sequences = new Map(pairsOf(written ?? []))
     const restore = ([handout, attempt, from, to]: Claim, what: Claimed) => {
       left -= to - from
@@ -243,6 +243,8 @@ export class Claims {
     // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.
     if (leases.has(offset) || progress.isUnrecorded(offset)) return 'lost'
     if (open.has(offset) || dead.has(offset) || cancelled.has(offset)) return 'lost'
-    return (jobs.isDone(offset, doneBy && { key: doneBy.key, attempt }) ?? !ready.mayBeNew(offset)) ? 'done' : 'lost'
+    return (jobs.isDone(offset, doneBy && { memberId: doneBy.memberId, attempt }) ?? !ready.mayBeNew(offset))
+      ? 'done'
+      : 'lost'
   }
 }

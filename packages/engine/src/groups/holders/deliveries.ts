@@ -1,11 +1,11 @@
 import type { JobHolder } from '@gomq/protocol'
 
-/** These stand in for the key of a member, which is positive. */
-const [OVER_HTTP, KEYLESS] = [-1, -2]
+/** These stand in for the id of a member, which is positive. */
+const [OVER_HTTP, ANONYMOUS] = [-1, -2]
 
 /** Names the delivery of messages to a member. Unlike the number of an attempt, it changes after a postponement. */
-export function deliveryTo({ key }: { readonly key: number | undefined }, handout: number): JobHolder {
-  return { member: key ?? KEYLESS, handout }
+export function deliveryTo({ memberId }: { readonly memberId: number | undefined }, handout: number): JobHolder {
+  return { member: memberId ?? ANONYMOUS, handout }
 }
 
 /** The same for a worker over HTTP. @param number  that of the delivery in its receipts */

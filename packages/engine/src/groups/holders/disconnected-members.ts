@@ -15,7 +15,7 @@ interface DisconnectedMember {
  */
 export class DisconnectedMembers {
   readonly #roster: Roster
-  readonly #byKey = new Map<number, DisconnectedMember>()
+  readonly #byMemberId = new Map<number, DisconnectedMember>()
   #nextMs = Number.POSITIVE_INFINITY
 
   constructor(roster: Roster) {
@@ -23,7 +23,7 @@ export class DisconnectedMembers {
   }
 
   get members(): Iterable<Member> {
-    return [...this.#byKey.values()].map(({ member }) => member)
+    return [...this.#byMemberId.values()].map(({ member }) => member)
   }
 
   /** Lower bound of the time at which {@link takeDue} returns the next member; infinity: never. Cheap to read. */
@@ -32,7 +32,7 @@ export class DisconnectedMembers {
   }
 
   /**
-   * Adds a member whose connection has ended without a DISCONNECT. The member must have a `key`.
+   * Adds a member whose connection has ended without a DISCONNECT. The member must have a `memberId`.
    * @param silentMs  for how long the client had sent nothing
    */
   add(member: Member, silentMs: number, ackTimeoutMs: number, nowMs: number): void {
@@ -44,35 +44,35 @@ export class DisconnectedMembers {
 
   /** Adds a member that keeps its messages until this time, also with the next leader. */
   keep(member: Member, untilMs: number, nowMs: number): void {
-    const { key, heldCount, firstHandout, runningMax } = member
-    this.#byKey.set(key!, { member, untilMs })
+    const { memberId, heldCount, firstHandout, runningMax } = member
+    this.#byMemberId.set(memberId!, { member, untilMs })
     this.#nextMs = Math.min(this.#nextMs, untilMs)
-    this.#roster.set(key, { untilMs: heldCount > 0 ? untilMs : nowMs, firstHandout, slots: runningMax })
+    this.#roster.set(memberId, { untilMs: heldCount > 0 ? untilMs : nowMs, firstHandout, slots: runningMax })
   }
 
   /** See `Engine.handleStall`. @internal */
   handleStall(lostMs: number, nowMs: number): void {
-    for (const { member, untilMs } of this.#byKey.values()) this.keep(member, untilMs + lostMs, nowMs)
+    for (const { member, untilMs } of this.#byMemberId.values()) this.keep(member, untilMs + lostMs, nowMs)
   }
 
   /** Takes out the members that were away for too long. */
   takeDue(nowMs: number): Member[] {
-    const due = [...this.#byKey.values()].filter(({ untilMs }) => untilMs <= nowMs).map(({ member }) => member)
-    for (const { key } of due) this.#byKey.delete(key!)
+    const due = [...this.#byMemberId.values()].filter(({ untilMs }) => untilMs <= nowMs).map(({ member }) => member)
+    for (const { memberId } of due) this.#byMemberId.delete(memberId!)
     this.#nextMs = Number.POSITIVE_INFINITY
-    for (const { untilMs } of this.#byKey.values()) this.#nextMs = Math.min(this.#nextMs, untilMs)
+    for (const { untilMs } of this.#byMemberId.values()) this.#nextMs = Math.min(this.#nextMs, untilMs)
     return due
   }
 
-  has(key: number | null | undefined): boolean {
-    return key != null && this.#byKey.has(key)
+  has(memberId: number | null | undefined): boolean {
+    return memberId != null && this.#byMemberId.has(memberId)
   }
 
-  /** Takes out the member with this key, unless it was away for too long. */
-  take(key: number | null | undefined): Member | undefined {
-    const disconnected = key == null ? undefined : this.#byKey.get(key)
-    if (disconnected !== undefined) this.#byKey.delete(key!)
-    if (this.#byKey.size === 0) this.#nextMs = Number.POSITIVE_INFINITY
+  /** Takes out the member with this id, unless it was away for too long. */
+  take(memberId: number | null | undefined): Member | undefined {
+    const disconnected = memberId == null ? undefined : this.#byMemberId.get(memberId)
+    if (disconnected !== undefined) this.#byMemberId.delete(memberId!)
+    if (this.#byMemberId.size === 0) this.#nextMs = Number.POSITIVE_INFINITY
     return disconnected?.member
   }
 }

@@ -16,7 +16,7 @@ export interface Takeover {
   returnUntilMs: number
 }
 
-/** The key that stands for the members of a leader that has stored no roster. */
+/** The id that stands for the members of a leader that has stored no roster. */
 const ANYONE = -1
 
 /** Stands for slots that are not known. It is above every limit, and unlike infinity can be subtracted again. */
@@ -82,19 +82,19 @@ export class InheritedMembers {
   }
 
   /** The first handout of a member that joins, of which no leader has taken messages away. */
-  firstHandoutOf(key: number = ANYONE): number {
-    return (this.entries.get(key) ?? this.entries.get(ANYONE))?.firstHandout ?? Number.POSITIVE_INFINITY
+  firstHandoutOf(memberId: number = ANYONE): number {
+    return (this.entries.get(memberId) ?? this.entries.get(ANYONE))?.firstHandout ?? Number.POSITIVE_INFINITY
   }
 
   /** Whether another member than this one is awaited. */
-  hasOthersThan(key: number | undefined, nowMs: number): boolean {
-    return this.areAwaited(nowMs) && this.entries.size > Number(this.entries.has(key!))
+  hasOthersThan(memberId: number | undefined, nowMs: number): boolean {
+    return this.areAwaited(nowMs) && this.entries.size > Number(this.entries.has(memberId!))
   }
 
-  handleJoined(key: number | undefined): void {
-    const entry = this.entries.get(key!)
+  handleJoined(memberId: number | undefined): void {
+    const entry = this.entries.get(memberId!)
     // Leases that no member has claimed still count after the last one has returned.
-    if (this.entries.delete(key!) && this.entries.size > 0) this.#slots -= slotsOf(entry!)
+    if (this.entries.delete(memberId!) && this.entries.size > 0) this.#slots -= slotsOf(entry!)
   }
 
   /** Called when a member has got a message back only to report that it has given it up. */
@@ -134,13 +134,13 @@ export class InheritedMembers {
   /** The next leader must not begin the wait again. */
   #storeWait(roster: Roster, nowMs: number): void {
     this.#noteMs = nowMs + Math.max(NOTE_MS_MIN, this.#keptMs / NOTES_PER_WAIT)
-    for (const [key, entry] of this.entries) roster.set(key, { ...entry, untilMs: this.#untilMsOf(entry) })
+    for (const [memberId, entry] of this.entries) roster.set(memberId, { ...entry, untilMs: this.#untilMsOf(entry) })
   }
 
   #end(messages: MessageStates, roster: Roster): void {
-    for (const key of this.entries.keys()) {
-      roster.set(key, undefined)
-      if (key !== ANYONE) roster.recordFirst()
+    for (const memberId of this.entries.keys()) {
+      roster.set(memberId, undefined)
+      if (memberId !== ANYONE) roster.recordFirst()
     }
     this.entries.clear()
     this.#givenUp.clear()

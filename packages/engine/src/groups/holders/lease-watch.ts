@@ -25,7 +25,7 @@ export class LeaseWatch {
 
   /** Must be called when a member has started on messages, or has come back with them. */
   watch(member: Member): void {
-    if (member.key === undefined || member.heldCount === 0) return
+    if (member.memberId === undefined || member.heldCount === 0) return
     this.#busy.add(member)
     this.nextMs = Math.min(this.nextMs, member.nextLeaseMs(this.#afterMs))
   }

@@ -22,7 +22,7 @@ export function* holderRecordsAfterOutage(
     const disconnected = [...(roster?.members ?? [])].filter(([, { untilMs }]) => untilMs > fromMs)
     if (disconnected.length === 0) continue
     const members = storedMembers(
-      disconnected.map(([key, entry]) => [key, { ...entry, untilMs: entry.untilMs + downMs }]),
+      disconnected.map(([memberId, entry]) => [memberId, { ...entry, untilMs: entry.untilMs + downMs }]),
     )
     yield { kind: 'roster', name, isWhole: false, aheadMax: roster!.aheadMax, ...members, left: [] }
   }

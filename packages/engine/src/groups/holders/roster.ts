@@ -18,7 +18,7 @@ export interface RosterPort {
   readonly name: string
   nowMs(): number
   /** See `EngineOptions.isLocalMember`. */
-  readonly isLocal?: ((key: number) => boolean) | undefined
+  readonly isLocal?: ((memberId: number) => boolean) | undefined
   /** Whether members of an earlier leader are still awaited. */
   hasInheritedMembers(): boolean
   /** Asks for a progress record. */
@@ -61,22 +61,22 @@ export class Roster {
 
   /** Stores a member that is connected. It gets nothing until the record has committed. */
   add(member: Member): void {
-    const { key, firstHandout, runningMax } = member
-    if (key === undefined) return
-    const entry = { untilMs: this.#port.isLocal?.(key) ? ENDS_WITH_BROKER : 0, firstHandout, slots: runningMax }
+    const { memberId, firstHandout, runningMax } = member
+    if (memberId === undefined) return
+    const entry = { untilMs: this.#port.isLocal?.(memberId) ? ENDS_WITH_BROKER : 0, firstHandout, slots: runningMax }
     this.#isWhole ??= true
-    this.set(key, entry)
-    this.#connected.set(key, entry)
+    this.set(memberId, entry)
+    this.#connected.set(memberId, entry)
     this.#next.joined.push([member, entry])
     member.isStored = false
     this.expect(member.creditMessages)
   }
 
   /** Stores a member that is not connected. @param entry  undefined: it is gone */
-  set(key: number | undefined, entry: RosterEntry | undefined): void {
-    if (key === undefined) return
-    this.#connected.delete(key)
-    this.#changed.set(key, entry)
+  set(memberId: number | undefined, entry: RosterEntry | undefined): void {
+    if (memberId === undefined) return
+    this.#connected.delete(memberId)
+    this.#changed.set(memberId, entry)
     if (this.#isWhole !== undefined) this.#port.needRecord()
   }
 
@@ -139,7 +139,7 @@ export class Roster {
     this.#steps.push(stepAfter(next))
     if (isWhole === undefined || (this.#changed.size === 0 && next.aheadMax === last.aheadMax)) return []
     const members = storedMembers(this.#changed)
-    const left = [...this.#changed].flatMap(([key, entry]) => (entry || isWhole ? [] : key))
+    const left = [...this.#changed].flatMap(([memberId, entry]) => (entry || isWhole ? [] : memberId))
     this.#changed.clear()
     this.#isWhole = false
     return [{ kind: 'roster', name: this.#port.name, isWhole, aheadMax: next.aheadMax, ...members, left }]
@@ -154,7 +154,7 @@ export class Roster {
     freed.clear()
     const stored = joined
       .splice(0)
-      .flatMap(([member, entry]) => (this.#connected.get(member.key!) === entry ? member : []))
+      .flatMap(([member, entry]) => (this.#connected.get(member.memberId!) === entry ? member : []))
     for (const member of stored) member.isStored = true
     this.#port.handleStored(stored)
   }

@@ -161,7 +161,7 @@ export class JoinHandler {
       requestId,
       subscriptionId,
       settings: settingsForMembers(name, settings),
-      isKept: member.key !== undefined,
+      isKept: member.memberId !== undefined,
       expectsBegin: member.reportsStarts || null,
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
       passedOver: (progress.passedOver ?? null) as Offset | null,

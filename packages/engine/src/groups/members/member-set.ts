@@ -22,7 +22,7 @@ export class MemberSet {
   inWork: number = 0
   /** Number of separate ranges of these messages. */
   inWorkRanges: number = 0
-  readonly #byKey = new Map<number, Member>()
+  readonly #byMemberId = new Map<number, Member>()
   /** Members that can take more messages. Some of their connections may have become blocked since. */
   readonly #ready = new Ranking<Member>()
   /** The members of each connection, also those that are away. They share a process, so they crash together. */
@@ -70,22 +70,22 @@ export class MemberSet {
     )
   }
 
-  withKey(key: number | null | undefined): Member | undefined {
-    return key == null ? undefined : this.#byKey.get(key)
+  withMemberId(memberId: number | null | undefined): Member | undefined {
+    return memberId == null ? undefined : this.#byMemberId.get(memberId)
   }
 
   add(member: Member): void {
     this.members.add(member)
     const others = this.#membersOf(member.connection).filter((each) => each !== member)
     this.#byConnection.set(member.connection, [...others, member])
-    if (member.key !== undefined) this.#byKey.set(member.key, member)
+    if (member.memberId !== undefined) this.#byMemberId.set(member.memberId, member)
     this.#serve(member)
   }
 
   /** Removes a member, which then gets nothing more. @returns whether it was a member */
   delete(member: Member): boolean {
     this.#ready.delete(member)
-    if (this.withKey(member.key) === member) this.#byKey.delete(member.key!)
+    if (this.withMemberId(member.memberId) === member) this.#byMemberId.delete(member.memberId!)
     return this.members.delete(member)
   }
 

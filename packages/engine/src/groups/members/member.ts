@@ -24,13 +24,13 @@ export interface HeldByStart {
 type MemberJoin = Partial<SessionJoinPacket> & Pick<SessionJoinPacket, 'subscriptionId' | 'settings' | Credit>
 type Credit = 'creditMessages' | 'creditBytes'
 
-/** A member of a group. If its client sends a key, it stays the same member on later connections. */
+/** A member of a group. If its client sends an id, it stays the same member on later connections. */
 export class Member {
   connection: Connection
   /** Number that the client chose. Identifies the membership on its connection. */
   readonly id: number
   /** Identifies the membership on all connections of the client; undefined: the membership ends with its connection. */
-  readonly key: number | undefined
+  readonly memberId: number | undefined
   /**
    * Topic filters that the client asked for when it joined; undefined: it sent none, so the member accepts all topics
    * of the group.
@@ -72,7 +72,7 @@ export class Member {
   isSilent: boolean = false
   /** See `CreditPacket.isClosing`. @internal */
   isClosing: boolean = false
-  /** False while the log does not list a member with a key as connected. It gets no messages meanwhile. */
+  /** False while the log does not list a member with an id as connected. It gets no messages meanwhile. */
   isStored: boolean = true
   /** See `RosterEntry`. */
   firstHandout: number = 0
@@ -124,7 +124,7 @@ export class Member {
   constructor(connection: Connection, join: MemberJoin, handoutMax = 0) {
     this.connection = connection
     this.id = join.subscriptionId
-    this.key = join.member ?? undefined
+    this.memberId = join.member ?? undefined
     this.isSubscriber = join.isSubscriber ?? false
     this.returnsRevoked = join.returnsRevoked ?? false
     this.answersRecalls = join.answersRecalls ?? false
@@ -347,7 +347,7 @@ export class Member {
 
   /** Names the delivery of a handout to every leader; undefined: the member cannot claim its messages. @internal */
   deliveryOf(handout: number): JobHolder | undefined {
-    return this.key === undefined ? undefined : deliveryTo(this, handout)
+    return this.memberId === undefined ? undefined : deliveryTo(this, handout)
   }
 
   /**
@@ -492,8 +492,8 @@ export class Member {
     const handout = this.#nextHandout - 1
     const newest = this.#held.get(handout)
     if (newest !== undefined) newest.handedMs ??= nowMs
-    // A member without a key cannot claim its messages after a crash, so the log need not record them.
-    if (this.key === undefined) return
+    // A member without an id cannot claim its messages after a crash, so the log need not record them.
+    if (this.memberId === undefined) return
     const last = this.#served.at(-1)
     // If this handout comes soon after the last entry of `#served`, it is added to that entry. It then has that entry's
     // earlier time, so its lease starts slightly early.

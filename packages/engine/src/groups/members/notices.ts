@@ -55,7 +55,7 @@ export class Notices {
       requestId: 0,
       subscriptionId: member.id,
       settings: settingsForMembers(this.#group, this.#settings()),
-      isKept: member.key !== undefined,
+      isKept: member.memberId !== undefined,
       lost: null,
       mayFetchAhead: this.mayFetchAhead,
       ...news,

@@ -303,7 +303,7 @@ export class KeyOrder {
 
   #noteHolder(queue: KeyQueue): void {
     const last = queue.holder
-    queue.holder = this.#port.holderOf(queue.key)?.jobKey
+    queue.holder = this.#port.holderOf(queue.key)?.rowId
     if (queue.holder !== undefined && queue.holder !== last) this.#port.handleNewHolder(queue.key)
   }
 

@@ -198,7 +198,7 @@ export class MessageLocks {
   keyHolderOf(offset: number, inLine: number): number | undefined {
     const key = this.keyOf(inLine)
     const holder = key === undefined ? undefined : this.#port.jobs.holderOfKey(key)
-    return holder?.allows(offset) ? undefined : holder?.jobKey
+    return holder?.allows(offset) ? undefined : holder?.rowId
   }
 
   /**

@@ -85,7 +85,7 @@ export class JobMessages implements MessagesOfGroup {
     if (typeof holder === 'string') return this.#coordinator?.httpLeases.receiptOf(offset) === holder
     const { member, kind = 'none' } = this.#coordinator?.holders.of(offset) ?? {}
     if (member === undefined) return kind === 'none' ? false : undefined
-    return member.key === holder.member && member.heldWithin(holder.handout, offset, offset + 1).length > 0
+    return member.memberId === holder.member && member.heldWithin(holder.handout, offset, offset + 1).length > 0
   }
 
   deliveryOf(holder: JobHolder | string): JobHolder {
@@ -97,7 +97,7 @@ export class JobMessages implements MessagesOfGroup {
       return run.worker === HTTP_WORKER_CLIENT_ID && this.#coordinator?.httpLeases.wasLast(offset, saver) === true
     if (run.worker === saver.worker) return true
     // A client without an id of its own gets a new one with each connection.
-    const member = [...(this.#coordinator?.members ?? [])].find(({ key }) => key === saver.member)
+    const member = [...(this.#coordinator?.members ?? [])].find(({ memberId }) => memberId === saver.member)
     return run.process !== undefined && run.process === member?.process
   }
 

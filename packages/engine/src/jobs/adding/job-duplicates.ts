@@ -104,14 +104,14 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
         position: i,
         after: after ?? NO_CHILDREN,
         earlier:
-          known.jobs.withId(id)?.key ?? (isRelayed && known.ids.isRemoved(group, id, known.sentMs) ? -1 : undefined),
+          known.jobs.withId(id)?.rowId ?? (isRelayed && known.ids.isRemoved(group, id, known.sentMs) ? -1 : undefined),
         isLeftOut: false,
       }
       if (job.earlier === undefined && name !== undefined) {
         const named = known
           .holdersOf(group, name, topic)
           .find((each) => !known.isEnding(each) && !(isUniqueWhileWaiting && known.mayRun(each)))
-        if (!sharesName) job.earlier = byName.get(nameIn(group, name)) ?? named?.key
+        if (!sharesName) job.earlier = byName.get(nameIn(group, name)) ?? named?.rowId
         if (job.earlier === undefined) byName.set(nameIn(group, name), job)
       }
       job.isLeftOut = job.earlier !== undefined
@@ -132,7 +132,7 @@ function matchChildren(
   if (after.length === 0) return
   const theirs =
     typeof earlier === 'object'
-      ? earlier.after.map((id) => all.get(id) ?? jobs.withId(id)?.key)
+      ? earlier.after.map((id) => all.get(id) ?? jobs.withId(id)?.rowId)
       : jobs.get(earlier!)?.wait?.after
   for (const [i, id] of after.entries()) {
     const child = all.get(id)

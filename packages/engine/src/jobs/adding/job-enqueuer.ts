@@ -70,8 +70,8 @@ interface AddRequest extends JobSender {
 interface Adding {
   readonly user: string | null
   readonly jobs: CheckedJobs
-  /** By the index of each job: its key, or that of the job that it repeats; -1 if that is no job. */
-  readonly keys: number[]
+  /** By the index of each job: its row id, or that of the job that it repeats; -1 if that is no job. */
+  readonly rowIds: number[]
   readonly knownJobs: string[]
   /** See {@link Filtered.debounced}. */
   readonly debounced: ReadonlyMap<number, number>
@@ -213,7 +213,7 @@ export class JobEnqueuer {
       for (const id of added.ids) {
         const job = jobs.withId(id)
         if (job?.kind.group !== added.group || !state.jobs.isOfDeletedQueue(job)) continue
-        if (!jobs.hasEnded(job.key) || this.#parents.isHeld(job.key)) continue
+        if (!jobs.hasEnded(job.rowId) || this.#parents.isHeld(job.rowId)) continue
         this.#sweep.forget(job)
         isAnyFreed = true
       }
@@ -224,8 +224,8 @@ export class JobEnqueuer {
 
   #known(principal: Principal, heldMs: number, hasAcks: boolean, nowMs: number): KnownJobs {
     const isEnding = ({ stage, kind }: Job) => hasAcks && stage === 'queued' && maySeeJob(principal, kind)
-    const mayRun = ({ key, stage, offset, kind }: Job) =>
-      this.#context.jobs.hasSuspended(key) ||
+    const mayRun = ({ rowId, stage, offset, kind }: Job) =>
+      this.#context.jobs.hasSuspended(rowId) ||
       (stage === 'queued' && (this.#groups.awaitsMembers || this.#groups.of(kind.group).holderOf(offset).isInWork))
     const holdersOf = (group: string, name: string, topic: string) =>
       this.#holdersOf(principal, group, name, topic, nowMs).filter(({ kind }) => mayNameJob(principal, kind))
@@ -256,7 +256,7 @@ export class JobEnqueuer {
       (kind) => mayChangeJob(principal, kind),
     )
     const { debounced } = filtered
-    const adding: Adding = { user, jobs, keys: [], knownJobs: [], debounced, records: [], due: [], onCommitted: [] }
+    const adding: Adding = { user, jobs, rowIds: [], knownJobs: [], debounced, records: [], due: [], onCommitted: [] }
     const [baseOffsets, duplicates]: [Offset[], number[][]] = [[], []]
     let at = 0
     for (const [i, each] of given.entries()) {
@@ -265,10 +265,10 @@ export class JobEnqueuer {
       duplicates.push(each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own }, adding, nowMs))
     }
     // A duplicate stands for the earlier job, which the handler needs just as much.
-    const isJob = (key: number) => this.#context.jobs.get(key) !== undefined
-    if (addedBy) this.#capacity.spared.handleAdded(addedBy, adding.keys.filter(isJob))
-    for (const [key, dueMs] of debounced) {
-      const replaced = dueMs === 0 ? this.#context.jobs.get(key) : undefined
+    const isJob = (rowId: number) => this.#context.jobs.get(rowId) !== undefined
+    if (addedBy) this.#capacity.spared.handleAdded(addedBy, adding.rowIds.filter(isJob))
+    for (const [rowId, dueMs] of debounced) {
+      const replaced = dueMs === 0 ? this.#context.jobs.get(rowId) : undefined
       if (replaced && allows(replaced.state, 'cancel'))
         this.#context.jobs.step(replaced, { type: 'cancel', reason: 'notPublished' })
     }
@@ -316,7 +316,7 @@ export class JobEnqueuer {
   ): number[] {
     const { batch, topic } = given
     const changes = this.#context.jobs
-    const keyOf = (id: string) => adding.keys[adding.jobs.get(id)?.index ?? -1] ?? changes.withId(id)?.key ?? -1
+    const rowIdOf = (id: string) => adding.rowIds[adding.jobs.get(id)?.index ?? -1] ?? changes.withId(id)?.rowId ?? -1
     const earlierOffsets = new Map<number, number>()
     for (let i = 0; i < own.length; i += 3)
       for (let n = 0; n < own[i + 1]!; n++) earlierOffsets.set(own[i]! + n, own[i + 2]! + n)
@@ -325,8 +325,8 @@ export class JobEnqueuer {
     let passed = 0
     for (let i = 0; i < ids.length; i++) {
       const { isLeftOut, earlier: other } = adding.jobs.get(ids[i]!)!
-      const earlier = !isLeftOut ? earlierOffsets.get(passed++) : typeof other === 'object' ? keyOf(other.id) : other
-      adding.keys.push(earlier ?? baseOffset + stored.length)
+      const earlier = !isLeftOut ? earlierOffsets.get(passed++) : typeof other === 'object' ? rowIdOf(other.id) : other
+      adding.rowIds.push(earlier ?? baseOffset + stored.length)
       if (earlier === undefined) stored.push(i)
       else repeated.push([i, earlier])
     }
@@ -334,10 +334,10 @@ export class JobEnqueuer {
       const dueMs = adding.debounced.get(baseOffset)
       const wait = after?.length
         ? {
-            after: after.map(keyOf),
+            after: after.map(rowIdOf),
             dueMs: dueMs ?? dueMsAt(given, 0, nowMs),
             onChildFailure: onChildFailure ?? undefined,
-            borrowed: this.borrowedAmong(after, new Set(borrowed), keyOf),
+            borrowed: this.borrowedAmong(after, new Set(borrowed), rowIdOf),
           }
         : undefined
       const { ownsMessages } = jobRulesOf(group)
@@ -380,8 +380,8 @@ export class JobEnqueuer {
         changes.results.add(changes.get(baseOffset)!, saved, 'checkpoint')
       }
     }
-    for (const [i, key] of repeated)
-      adding.knownJobs.push(ids[i]!, changes.get(key)?.kind.group === group ? changes.idOf(key)! : '')
+    for (const [i, rowId] of repeated)
+      adding.knownJobs.push(ids[i]!, changes.get(rowId)?.kind.group === group ? changes.idOf(rowId)! : '')
     // The answer has no form for "no earlier message".
     return repeated.flatMap(([i, offset]) => [i, 1, Math.max(0, offset)])
   }
@@ -394,25 +394,25 @@ export class JobEnqueuer {
   borrowedAmong(
     after: readonly string[],
     marked: ReadonlySet<number>,
-    keyOf: (id: string) => number,
+    rowIdOf: (id: string) => number,
   ): number[] | undefined {
     const named = new Set<string | undefined>(after.filter((_, i) => !marked.has(i)))
-    const borrowed = after.map(keyOf).filter((key) => key >= 0 && !named.has(this.#context.jobs.idOf(key)))
+    const borrowed = after.map(rowIdOf).filter((rowId) => rowId >= 0 && !named.has(this.#context.jobs.idOf(rowId)))
     return borrowed.length > 0 ? borrowed : undefined
   }
 
   /** Lets a new job keep its key and name, as if it had suspended with `exclusive`. */
-  #keepLocks(key: number, batch: Uint8Array): ControlRecord[] {
+  #keepLocks(rowId: number, batch: Uint8Array): ControlRecord[] {
     const { jobs } = this.#context
-    const job = jobs.get(key)!
+    const job = jobs.get(rowId)!
     const orderName = this.#groups.orderNameOfKey(this.#keysOf(batch, [0])[0]!)
-    const exclusion = jobs.exclusive.keep(job, key, orderName)
-    jobs.exclusive.handleSuspended(key)
+    const exclusion = jobs.exclusive.keep(job, rowId, orderName)
+    jobs.exclusive.handleSuspended(rowId)
     const { dueMs, ...children } = job.wait ?? { after: [], dueMs: 0 }
     return [
-      { kind: 'jobSuspended', key, wait: { ...children, dueMs: 0, suspendedAt: key }, last: { exclusion } },
+      { kind: 'jobSuspended', rowId, wait: { ...children, dueMs: 0, suspendedAt: rowId }, last: { exclusion } },
       // The first record stores no time, so this one comes second.
-      { kind: 'jobUpdated', key, topic: job.kind.topic, copies: [], placedAt: key, dueMs },
+      { kind: 'jobUpdated', rowId, topic: job.kind.topic, copies: [], placedAt: rowId, dueMs },
     ]
   }
 

@@ -32,13 +32,13 @@ export function endingDescendants(
  * unit with the job's own end.
  */
 export function flowEnding(jobs: JobTable, chosen: readonly Job[], isRemoval: boolean, by = ''): FlowEndedRecord[] {
-  for (const { key } of chosen) jobs.parents.soonEnding.add(key)
-  return chosen.length === 0 ? [] : [{ kind: 'flowEnded', keys: chosen.map(({ key }) => key), isRemoval, by }]
+  for (const { rowId } of chosen) jobs.parents.soonEnding.add(rowId)
+  return chosen.length === 0 ? [] : [{ kind: 'flowEnded', rowIds: chosen.map(({ rowId }) => rowId), isRemoval, by }]
 }
 
 /** Those that the flow has not just borrowed, and that no parent outside it needs. Each comes after its parents. */
 function descendantsOf(jobs: JobTable, root: JobRow): JobRow[] {
-  const found = new Map([[root.key, root]])
+  const found = new Map([[root.rowId, root]])
   const isFree = freeingBy(jobs, (parent) => found.has(parent) || isLeaving(jobs, parent))
   const own = new Set<number>()
   let count = 0
@@ -51,19 +51,20 @@ function descendantsOf(jobs: JobTable, root: JobRow): JobRow[] {
         `the flow has more than ${ENDED_FLOW_CHILDREN_MAX} children, which one call cannot end; nothing is changed; cancel this job alone, and then end each of its children with theirs`,
       )
     const borrowed = new Set(wait.borrowed)
-    for (const childKey of wait.after) {
-      if (!borrowed.has(childKey)) own.add(childKey)
-      const child = own.has(childKey) && !found.has(childKey) && isFree(childKey) ? jobs.get(childKey) : undefined
-      if (child !== undefined) found.set(childKey, child)
+    for (const childRowId of wait.after) {
+      if (!borrowed.has(childRowId)) own.add(childRowId)
+      const child =
+        own.has(childRowId) && !found.has(childRowId) && isFree(childRowId) ? jobs.get(childRowId) : undefined
+      if (child !== undefined) found.set(childRowId, child)
     }
   }
   return [...found.values()].slice(1)
 }
 
 /** Whether the end of a parent is decided. It holds its children until that has committed, but does not need them. */
-export function isLeaving(jobs: JobTable, key: number): boolean {
-  if (jobs.parents.soonEnding.has(key) || jobs.stored.ending.of(key)) return true
-  const job = jobs.get(key)
+export function isLeaving(jobs: JobTable, rowId: number): boolean {
+  if (jobs.parents.soonEnding.has(rowId) || jobs.stored.ending.of(rowId)) return true
+  const job = jobs.get(rowId)
   return job === undefined || !needsChildren(job)
 }
 

@@ -33,7 +33,7 @@ export class JobStartGate implements Admission {
     const open = stored.ofGroup(this.#group)?.open
     if (this.#needsRows && open?.countIn(from, to) !== to - from) return false
     return (
-      open === undefined || (withheld.size + stored.ending.byKey.size === 0 && !stored.hasNamesOrChildren(from, to))
+      open === undefined || (withheld.size + stored.ending.byRowId.size === 0 && !stored.hasNamesOrChildren(from, to))
     )
   }
 
@@ -43,7 +43,7 @@ export class JobStartGate implements Admission {
     if (this.#needsRows && job?.stage !== 'queued') return 'refused'
     if (job === undefined) return 'admitted'
     // The sweep is about to cancel it.
-    if (job.stage === 'queued' && table.stored.ending.of(job.key)) {
+    if (job.stage === 'queued' && table.stored.ending.of(job.rowId)) {
       this.#parked.set(offset, 'command')
       return 'parked'
     }
@@ -55,10 +55,10 @@ export class JobStartGate implements Admission {
     const isParent = job.wait !== undefined && job.stage === 'queued'
     const waits = isParent && table.parents.waits(job)
     if (isParent && table.parents.isDoomed(job)) return 'refused'
-    const command = table.withheld.get(job.key)
+    const command = table.withheld.get(job.rowId)
     const namesake = this.#byName.get(job.name ?? '')
     const free = () => void (this.unpark(offset) && this.#handleFree(offset))
-    if (waits) table.parents.park(job.key, free)
+    if (waits) table.parents.park(job.rowId, free)
     else if (!command && table.exclusive.holderOfName(job) !== undefined) table.exclusive.parkForName(job, free)
     else if (!(command ?? namesake)?.waiting.push(free)) {
       this.start(offset)
@@ -71,7 +71,7 @@ export class JobStartGate implements Admission {
   /** A descendant in this queue may have the parent's key, and be behind it. Other parents keep their turn. */
   #yieldsKey({ after, onChildFailure }: JobWait): boolean {
     const mayBeBehind = (child?: JobRow) => child?.kind.group === this.#group || child?.wait !== undefined
-    return onChildFailure === 'fail' || (this.#needsRows && after.some((key) => mayBeBehind(this.#table.get(key))))
+    return onChildFailure === 'fail' || (this.#needsRows && after.some((rowId) => mayBeBehind(this.#table.get(rowId))))
   }
 
   otherJobOf(offset: number): 'name' | 'child' | undefined {

@@ -49,8 +49,8 @@ interface JobSuspenderParts {
  * Does the broker's part of `job.suspend`, for packets and for HTTP: a running job becomes a blocked parent, and runs
  * again when its children have finished.
  *
- * A job is a row in the table of jobs, and a message that its queue's group hands to a worker. The row's `key` is the
- * offset of the job's first message. It is not the manual's key, which is called the ordering key here.
+ * A job is a row in the table of jobs, and a message that its queue's group hands to a worker. The row's `rowId` is the
+ * offset of the job's first message.
  *
  * Example: the handler of the job "report" adds two children, and suspends with a checkpoint. The caller calls
  * {@link JobSuspender.prepare}, which may refuse. Then, in the same turn of the event loop:
@@ -82,19 +82,19 @@ export class JobSuspender {
    *   DISK_FULL
    */
   prepare(principal: Principal, all: readonly SuspendedMessage[], added: CheckedJobs = new Map()): PreparedSuspension {
-    const byKey = new Map(all.map((each) => [this.#checkedJobOf(each).key, each]))
+    const byRowId = new Map(all.map((each) => [this.#checkedJobOf(each).rowId, each]))
     for (const { after } of all) this.#parts.enqueuer.checkChildren(principal, after, added)
-    const keptLocks = new Map([...byKey].map(([key, terms]) => [key, this.#locksToKeep(key, terms)]))
+    const keptLocks = new Map([...byRowId].map(([rowId, terms]) => [rowId, this.#locksToKeep(rowId, terms)]))
     this.#checkCycles(
-      byKey,
+      byRowId,
       added,
-      [...byKey.keys()].filter((key) => keptLocks.get(key)),
+      [...byRowId.keys()].filter((rowId) => keptLocks.get(rowId)),
     )
     // If the request adds jobs, their check has just shown that the table has room.
-    if (added.size === 0) for (const [key, { after }] of byKey) this.#reserveMemory(key, after.length)
+    if (added.size === 0) for (const [rowId, { after }] of byRowId) this.#reserveMemory(rowId, after.length)
     return () => {
-      const running = [...byKey.keys()].map((key) => this.#context.jobs.get(key)!)
-      const records = [...byKey].flatMap(([key, terms]) => this.#suspend(key, terms, added, keptLocks.get(key)))
+      const running = [...byRowId.keys()].map((rowId) => this.#context.jobs.get(rowId)!)
+      const records = [...byRowId].flatMap(([rowId, terms]) => this.#suspend(rowId, terms, added, keptLocks.get(rowId)))
       // The runs follow the checkpoints, because a leader of 0.12.0 takes the first record of their batch for one.
       for (const job of running) this.#noteRun(job)
       return records
@@ -106,31 +106,31 @@ export class JobSuspender {
    * suspension, and needs a new message. A suspension without children does both: it replaces the list of children with
    * an empty one, and so has nothing to wait for. The records must be appended at once.
    */
-  restart(key: number): ControlRecord[] {
-    return this.#suspend(key, { after: [], borrowed: [], onChildFailure: null, checkpoint: null }, new Map())
+  restart(rowId: number): ControlRecord[] {
+    return this.#suspend(rowId, { after: [], borrowed: [], onChildFailure: null, checkpoint: null }, new Map())
   }
 
   /** Keeps the run that ends now for the job's history, if disk and memory have room. */
   #noteRun(job: JobRow): void {
     const { jobs, reserve, delivery } = this.#context
-    const { key } = job
-    const run = jobs.runs.of(key)
-    const isKept = !jobs.stored.suspensions.has(key) || jobs.stored.linesOf(key).length < RUNS_KEPT_MAX
+    const { rowId } = job
+    const run = jobs.runs.of(rowId)
+    const isKept = !jobs.stored.suspensions.has(rowId) || jobs.stored.linesOf(rowId).length < RUNS_KEPT_MAX
     if (run !== undefined && isKept && reserve.noRoom === undefined && jobs.watcher.admitHistory(job, 1))
       jobs.results.addSuspendedRun(job, run, delivery.nowMs)
   }
 
   /** Undefined: the job has neither an ordering key nor a `unique` name. */
-  #locksOf(key: number): Locks | undefined {
-    const { kind, offset, name } = this.#context.jobs.get(key)!
+  #locksOf(rowId: number): Locks | undefined {
+    const { kind, offset, name } = this.#context.jobs.get(rowId)!
     const orderName = this.#parts.groups.of(kind.group).orderNameOf(offset)
     return (orderName ?? name) === undefined ? undefined : { orderName }
   }
 
   /** Undefined: none. A job with locks must state `exclusive`, unless an earlier suspension has kept them. */
-  #locksToKeep(key: number, { exclusive, group }: SuspendedMessage): Locks | undefined {
-    const locks = exclusive === false ? undefined : this.#locksOf(key)
-    if (locks === undefined || exclusive || this.#context.jobs.exclusive.has(key)) return locks
+  #locksToKeep(rowId: number, { exclusive, group }: SuspendedMessage): Locks | undefined {
+    const locks = exclusive === false ? undefined : this.#locksOf(rowId)
+    if (locks === undefined || exclusive || this.#context.jobs.exclusive.has(rowId)) return locks
     // Neither value is a safe default: one breaks the order of a key, and the other can deadlock a flow.
     return refuse(
       `a job of the queue ${shown(queueOf(group))} has a key or a unique name, so it needs the option exclusive to suspend; nothing is stored. Pass true to make other jobs with that key or name wait until it has finished, or false to let them run meanwhile`,
@@ -143,7 +143,7 @@ export class JobSuspender {
     const job = jobs.ofMessage(group, offset)
     if (job === undefined || state.isErased(job)) throw noLongerKept()
     // A running job has the stage 'queued' too. New children would outlive a flow that is being cancelled.
-    if (job.stage !== 'queued' || isLeaving(jobs, job.key))
+    if (job.stage !== 'queued' || isLeaving(jobs, job.rowId))
       throw new GomqError('JOB_CANCELLED', 'the job was cancelled; nothing is stored')
     if (checkpoint !== null) checkCheckpointSize(checkpoint)
     if (checkpoint !== null && disk.noRoom !== undefined) throw disk.noRoom
@@ -151,15 +151,15 @@ export class JobSuspender {
   }
 
   /** Refuses a request after which a job would wait for itself. @param keepers  the jobs that keep their locks */
-  #checkCycles(byKey: ReadonlyMap<number, SuspensionTerms>, added: CheckedJobs, keepers: readonly number[]): void {
+  #checkCycles(byRowId: ReadonlyMap<number, SuspensionTerms>, added: CheckedJobs, keepers: readonly number[]): void {
     const { jobs } = this.#context
     const children = new Map<JobRef, JobRef[]>()
     const resolved = (after: readonly string[]) => after.map((id) => this.#resolve(id, added))
-    for (const [key, { after }] of byKey) children.set(key, resolved(after))
+    for (const [rowId, { after }] of byRowId) children.set(rowId, resolved(after))
     for (const job of added.values()) if (job.earlier === undefined) children.set(job, resolved(job.after))
     const graph = new WaitGraph(jobs, { children, keepers, keyHashOf: (job) => this.#keyHashOf(job) })
-    for (const key of byKey.keys()) {
-      const ids = graph.cycleThrough(key)?.map((job) => (typeof job === 'number' ? jobs.idOf(job) : job.id))
+    for (const rowId of byRowId.keys()) {
+      const ids = graph.cycleThrough(rowId)?.map((job) => (typeof job === 'number' ? jobs.idOf(job) : job.id))
       if (ids === undefined) continue
       if (ids.length > NAMED_MAX) ids.splice(NAMED_MAX - 1, ids.length - NAMED_MAX, '...')
       refuse(
@@ -178,14 +178,14 @@ export class JobSuspender {
 
   /** The job with this id. For a duplicate by `unique` or `dedupeId`, it is the earlier job that it duplicates. */
   #resolve(id: string, added: CheckedJobs): JobRef {
-    let job: JobRef = added.get(id) ?? this.#context.jobs.withId(id)!.key
+    let job: JobRef = added.get(id) ?? this.#context.jobs.withId(id)!.rowId
     while (typeof job === 'object' && job.earlier !== undefined) job = job.earlier
     return job
   }
 
   /** Reserves what the new list of children needs beyond the former list. Throws if the table of jobs is full. */
-  #reserveMemory(key: number, childCount: number): void {
-    const { kind, wait, offset } = this.#context.jobs.get(key)!
+  #reserveMemory(rowId: number, childCount: number): void {
+    const { kind, wait, offset } = this.#context.jobs.get(rowId)!
     const extraBytes = extraBytesOfJob(null, childCount) - extraBytesOfJob(null, wait?.after.length ?? 0)
     const byGroup = new Map([[kind.group, { count: 0, extraBytes }]])
     const addedBy = { group: kind.group, offsets: [offset] }
@@ -193,71 +193,72 @@ export class JobSuspender {
   }
 
   /** Changes the leader's table of jobs, and returns the records that make the same change on every broker. */
-  #suspend(key: number, terms: SuspensionTerms, added: CheckedJobs, keptLocks?: Locks): ControlRecord[] {
+  #suspend(rowId: number, terms: SuspensionTerms, added: CheckedJobs, keptLocks?: Locks): ControlRecord[] {
     const { jobs, queue, delivery } = this.#context
-    const job = jobs.get(key)!
+    const job = jobs.get(rowId)!
     const { offset, kind } = job
     const wait = this.#waitOf(terms, added)
     const hasChildren = wait.after.length > 0
     jobs.step(job, { type: 'suspend', wait })
     // The children of an earlier suspension need not be kept for this job any more.
-    this.#parts.sweep.release(key)
-    if (hasChildren) jobs.parents.register(key, wait, kind.group)
-    else jobs.step(jobs.get(key)!, { type: 'unblock' })
+    this.#parts.sweep.release(rowId)
+    if (hasChildren) jobs.parents.register(rowId, wait, kind.group)
+    else jobs.step(jobs.get(rowId)!, { type: 'unblock' })
     const exclusion = this.#keepLocks(job, keptLocks, wait.suspendedAt)
-    const polls = this.#waitsOnlyForTime(wait.after) ? (jobs.stored.suspensions.polls.get(key) ?? 0) + 1 : 0
-    const resumesAt = polls < POLLS_TO_BACK && jobs.parents.waits(jobs.get(key)!) ? offset : undefined
+    const polls = this.#waitsOnlyForTime(wait.after) ? (jobs.stored.suspensions.polls.get(rowId) ?? 0) + 1 : 0
+    const resumesAt = polls < POLLS_TO_BACK && jobs.parents.waits(jobs.get(rowId)!) ? offset : undefined
     // The checkpoint is not among the records below. It joins the results, which the log stores together with them.
     if (terms.checkpoint !== null)
       jobs.results.add(job, { offset, value: terms.checkpoint, code: null, error: null }, 'checkpoint')
     return [
       // The job waits as a delayed message: until its children release it, or not at all.
-      { kind: 'delays', due: [key, key + 1, hasChildren ? BLOCKED_DUE_MS : delivery.nowMs] },
+      { kind: 'delays', due: [rowId, rowId + 1, hasChildren ? BLOCKED_DUE_MS : delivery.nowMs] },
       // Tells the log which of the job's messages it must keep.
       {
         kind: 'jobUpdated',
-        key,
+        rowId,
         topic: kind.topic,
         copies: this.#copiesOf(job),
         placedAt: queue.logEndOffset,
         dueMs: 0,
       },
-      { kind: 'jobSuspended', key, wait, last: { resumesAt, exclusion } },
-      ...(polls > 0 ? [{ kind: 'jobPolled', key, count: polls } as const] : []),
+      { kind: 'jobSuspended', rowId, wait, last: { resumesAt, exclusion } },
+      ...(polls > 0 ? [{ kind: 'jobPolled', rowId, count: polls } as const] : []),
     ]
   }
 
   /** Whether some children are unfinished, and all of these wait for their own delay. */
   #waitsOnlyForTime(children: readonly number[]): boolean {
-    const open = children.map((key) => this.#context.jobs.get(key)).filter(isOpen)
+    const open = children.map((rowId) => this.#context.jobs.get(rowId)).filter(isOpen)
     return open.length > 0 && open.every((child) => child!.stage === 'delayed' && child!.state === 'delayed')
   }
 
   /**
-   * What the job waits for. `after` has the keys of all its children. `borrowed` has those of them that the job has not
-   * created: it added a duplicate, and so waits for the earlier job. Such a child does not end with this job's flow.
+   * What the job waits for. `after` has the row ids of all its children. `borrowed` has those of them that the job has
+   * not created: it added a duplicate, and so waits for the earlier job. Such a child does not end with this job's
+   * flow.
    */
   #waitOf({ after, borrowed, onChildFailure }: SuspensionTerms, added: CheckedJobs) {
     const { jobs, queue } = this.#context
-    const keyOf = (id: string) => {
+    const rowIdOf = (id: string) => {
       const child = this.#resolve(id, added)
-      return typeof child === 'number' ? child : jobs.withId(child.id)!.key
+      return typeof child === 'number' ? child : jobs.withId(child.id)!.rowId
     }
     return {
-      after: after.map(keyOf),
+      after: after.map(rowIdOf),
       dueMs: 0,
       suspendedAt: queue.logEndOffset,
       onChildFailure: onChildFailure ?? undefined,
-      borrowed: this.#parts.enqueuer.borrowedAmong(after, new Set(borrowed), keyOf),
+      borrowed: this.#parts.enqueuer.borrowedAmong(after, new Set(borrowed), rowIdOf),
     }
   }
 
   /** Replaces the locks that the job has kept so far. @returns the new ones as the log stores them; undefined: none */
   #keepLocks(job: JobRow, locks: Locks | undefined, suspendedAt: number) {
     const { exclusive } = this.#context.jobs
-    exclusive.delete(job.key)
+    exclusive.delete(job.rowId)
     const exclusion = locks && exclusive.keep(job, suspendedAt, locks.orderName)
-    exclusive.handleSuspended(job.key)
+    exclusive.handleSuspended(job.rowId)
     return exclusion
   }
 
@@ -266,9 +267,9 @@ export class JobSuspender {
    * its current payload, which an update may have replaced. The messages between may go. An erasure still finds them,
    * because each names the job's first message as its origin.
    */
-  #copiesOf({ key, offset }: JobRow): number[] {
+  #copiesOf({ rowId, offset }: JobRow): number[] {
     const { jobs } = this.#context
-    const payloadOffset = jobs.savedValues.get(key) ?? jobs.stored.updates.sourceOf(offset)
-    return [...new Set([offset, payloadOffset])].filter((copy) => copy !== key)
+    const payloadOffset = jobs.savedValues.get(rowId) ?? jobs.stored.updates.sourceOf(offset)
+    return [...new Set([offset, payloadOffset])].filter((copy) => copy !== rowId)
   }
 }

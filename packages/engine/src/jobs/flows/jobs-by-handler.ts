@@ -7,8 +7,8 @@ interface AddedJobs {
   readonly group: string
   /** The messages of those handlers that ran at the last review, ascending. */
   offsets: number[]
-  /** The keys of the jobs. The values mean nothing. */
-  readonly keys: OffsetNumbers
+  /** The row ids of the jobs. The values mean nothing. */
+  readonly rowIds: OffsetNumbers
 }
 
 /** Which jobs were added by a handler that still runs, in the leader's memory. */
@@ -16,7 +16,7 @@ export class JobsByHandler {
   readonly #byNumber = new Map<number, AddedJobs>()
   /** By {@link nameOf}: the set that takes further jobs of these handlers. */
   readonly #byName = new Map<string, AddedJobs>()
-  /** By key: the number of the job's set. */
+  /** By row id: the number of the job's set. */
   readonly #numbers = new OffsetNumbers()
   #next = 0
 
@@ -24,33 +24,33 @@ export class JobsByHandler {
     return this.#byNumber.size === 0
   }
 
-  has(key: number): boolean {
-    return this.#addedWith(key) !== undefined
+  has(rowId: number): boolean {
+    return this.#addedWith(rowId) !== undefined
   }
 
   /** The messages of the handlers that have added the job; undefined: none of them runs. */
-  handlersOf(key: number): readonly number[] | undefined {
-    return this.#addedWith(key)?.offsets
+  handlersOf(rowId: number): readonly number[] | undefined {
+    return this.#addedWith(rowId)?.offsets
   }
 
   /** A job that was added before passes to these handlers. */
-  add({ group, offsets }: RunningMessages, keys: readonly number[]): void {
+  add({ group, offsets }: RunningMessages, rowIds: readonly number[]): void {
     const handlers = { group, offsets: [...new Set(offsets)].sort((a, b) => a - b) }
     const name = nameOf(handlers)
-    const added = this.#byName.get(name) ?? { ...handlers, number: this.#next++, keys: new OffsetNumbers() }
+    const added = this.#byName.get(name) ?? { ...handlers, number: this.#next++, rowIds: new OffsetNumbers() }
     this.#byName.set(name, added)
     this.#byNumber.set(added.number, added)
-    for (const key of keys) {
-      this.delete(key)
-      this.#numbers.set(key, added.number)
-      added.keys.set(key, 0)
+    for (const rowId of rowIds) {
+      this.delete(rowId)
+      this.#numbers.set(rowId, added.number)
+      added.rowIds.set(rowId, 0)
     }
   }
 
-  delete(key: number): void {
+  delete(rowId: number): void {
     if (this.#numbers.size === 0) return
-    this.#addedWith(key)?.keys.delete(key)
-    this.#numbers.delete(key)
+    this.#addedWith(rowId)?.rowIds.delete(rowId)
+    this.#numbers.delete(rowId)
   }
 
   /** Ends the sets whose handlers have all ended. @returns their jobs, which the caller must go through */
@@ -59,7 +59,7 @@ export class JobsByHandler {
     this.#byName.clear()
     for (const added of this.#byNumber.values()) {
       added.offsets = added.offsets.filter((offset) => runs(added.group, offset))
-      if (added.offsets.length > 0 && added.keys.size > 0) this.#byName.set(nameOf(added), added)
+      if (added.offsets.length > 0 && added.rowIds.size > 0) this.#byName.set(nameOf(added), added)
       else ended.push(added)
     }
     for (const { number } of ended) this.#byNumber.delete(number)
@@ -68,7 +68,7 @@ export class JobsByHandler {
 
   /** The jobs of each set. Those that the caller goes through are kept no longer. */
   largestFirst(): Iterable<number>[] {
-    return [...this.#byNumber.values()].sort((a, b) => b.keys.size - a.keys.size).map((added) => this.#end(added))
+    return [...this.#byNumber.values()].sort((a, b) => b.rowIds.size - a.rowIds.size).map((added) => this.#end(added))
   }
 
   *#end(added: AddedJobs): Generator<number> {
@@ -78,15 +78,15 @@ export class JobsByHandler {
   }
 
   *#release(ended: readonly AddedJobs[]): Generator<number> {
-    for (const { number, keys } of ended)
-      for (const [key] of keys.ascendingFrom(0)) {
-        if (this.#numbers.get(key) === number) this.#numbers.delete(key)
-        yield key
+    for (const { number, rowIds } of ended)
+      for (const [rowId] of rowIds.ascendingFrom(0)) {
+        if (this.#numbers.get(rowId) === number) this.#numbers.delete(rowId)
+        yield rowId
       }
   }
 
-  #addedWith(key: number): AddedJobs | undefined {
-    return this.#byNumber.get(this.#numbers.get(key) ?? -1)
+  #addedWith(rowId: number): AddedJobs | undefined {
+    return this.#byNumber.get(this.#numbers.get(rowId) ?? -1)
   }
 }
 

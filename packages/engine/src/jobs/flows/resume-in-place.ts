@@ -11,8 +11,8 @@ import type { Jobs } from '../../state/jobs/jobs.js'
  * The message with which a blocked job goes on. Undefined: it needs a new one, because it has not suspended for a
  * child, keeps polling, or has got another time or priority since.
  */
-export function oldPlaceOf({ suspensions, updates }: Jobs, { key, wait }: Job): number | undefined {
-  return updates.placeOf(key) === wait?.suspendedAt ? suspensions.resumesAt(key) : undefined
+export function oldPlaceOf({ suspensions, updates }: Jobs, { rowId, wait }: Job): number | undefined {
+  return updates.placeOf(rowId) === wait?.suspendedAt ? suspensions.resumesAt(rowId) : undefined
 }
 
 /**
@@ -30,19 +30,19 @@ export function resumeInPlace(
   job: JobRow,
   offset: number,
 ): { readonly records: ControlRecord[]; handleCommitted(): void } {
-  const { key, kind } = job
+  const { rowId, kind } = job
   const { updates } = state.jobs
   jobs.step(job, { type: 'resume', offset })
   // A worker of the earlier run may return, and claim this offset. Only the writer of a job's output can do that.
-  jobs.outputs.rewind(jobs.get(key)!, NO_WRITER)
-  const copies = updates.copiesOf(key).filter((copy) => copy !== offset)
+  jobs.outputs.rewind(jobs.get(rowId)!, NO_WRITER)
+  const copies = updates.copiesOf(rowId).filter((copy) => copy !== offset)
   const updated = {
     kind: 'jobUpdated',
-    key,
+    rowId,
     topic: kind.topic,
     copies,
-    placedAt: updates.placeOf(key),
+    placedAt: updates.placeOf(rowId),
     dueMs: 0,
   } as const
-  return { records: [endOfWait([key]), updated], handleCommitted: messages.resume(offset) }
+  return { records: [endOfWait([rowId]), updated], handleCommitted: messages.resume(offset) }
 }

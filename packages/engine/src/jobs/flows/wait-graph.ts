@@ -8,7 +8,7 @@ import { oldPlaceOf } from './resume-in-place.js'
 /** The place of a job that is not in the queue yet. */
 const NO_PLACE = 2 ** 53
 
-/** The `key` of a stored job, or a job that the request adds. */
+/** The `rowId` of a stored job, or a job that the request adds. */
 export type JobRef = number | NewJob
 
 /** What one request is about to change. */
@@ -52,8 +52,8 @@ export class WaitGraph {
     for (const keeper of request.keepers) {
       const { kind, name } = jobs.get(keeper)!
       for (const lock of Object.values(this.#locksOf(keeper))) append(this.#newHolders, lock, keeper)
-      for (const { key } of name ? jobs.withName(kind.group, name) : [])
-        append(this.#newNamesakes, this.#locksOf(key).key, key)
+      for (const { rowId } of name ? jobs.withName(kind.group, name) : [])
+        append(this.#newNamesakes, this.#locksOf(rowId).key, rowId)
     }
   }
 
@@ -133,8 +133,8 @@ export class WaitGraph {
   }
 
   /** A job that suspends now gives up its former children and locks. */
-  #unchanged(keys: Iterable<number>): number[] {
-    return [...keys].filter((key) => !this.#request.children.has(key))
+  #unchanged(rowIds: Iterable<number>): number[] {
+    return [...rowIds].filter((rowId) => !this.#request.children.has(rowId))
   }
 }
 

@@ -42,7 +42,7 @@ export class FinishedJobRetention {
   readonly #byBacklog = new Map<string, KeptOfBacklog>()
   /** For each backlog, at or before the time of its first job. */
   readonly #deadlines = new Deadlines<KeptOfBacklog>()
-  /** By key: the jobs whose forgetting has not committed. */
+  /** By row id: the jobs whose forgetting has not committed. */
   readonly #leaving = new Map<number, TableUsage>()
   /** For each group that limits their number, by row: the places of its done and cancelled jobs in their order. */
   readonly #counted = new Map<string, DueRows>()
@@ -70,7 +70,7 @@ export class FinishedJobRetention {
     if (stage === 'dead' && group?.dead.has(offset))
       return jobRulesOf(kind.group).keepsDead ? undefined : this.#ofRow(row).dead.set(row, atMs)
     // The parent may never come, because its row was discarded.
-    if (this.#state.jobs.awaitsParent(job.key) && group !== undefined)
+    if (this.#state.jobs.awaitsParent(job.rowId) && group !== undefined)
       return this.#keep(row, atMs, Math.max(JOB_KEEP_MS_MAX, this.#keepMsOf(job)))
     this.#keep(row, atMs, this.#keepMsOf(job))
     if (group?.settings.keep?.done?.count === undefined || stage === 'dead') return
@@ -93,8 +93,8 @@ export class FinishedJobRetention {
   }
 
   /** Does nothing if the job is not kept. */
-  delete({ key, kind }: Job, row: number): void {
-    const own = this.#byBacklog.get(this.#backlogOf(key, kind))
+  delete({ rowId, kind }: Job, row: number): void {
+    const own = this.#byBacklog.get(this.#backlogOf(rowId, kind))
     if (own !== undefined) this.#remove(own, row)
     const counted = this.#counted.get(kind.group)
     counted?.delete(row)
@@ -115,21 +115,23 @@ export class FinishedJobRetention {
   }
 
   /** Called when the forgetting of a job is noted. Its room counts as free from now on. */
-  handleLeaving({ key, kind }: Job): void {
-    if (this.#leaving.has(key)) return
+  handleLeaving({ rowId, kind }: Job): void {
+    if (this.#leaving.has(rowId)) return
     this.#trim(kind.group)
     const { jobs } = this.#state
-    const freed = jobs.isInherited(key) ? NOTHING : { count: 1, extraBytes: ENDED_JOB_BYTES + jobs.extraBytesOf(key) }
-    this.#leaving.set(key, freed)
+    const freed = jobs.isInherited(rowId)
+      ? NOTHING
+      : { count: 1, extraBytes: ENDED_JOB_BYTES + jobs.extraBytesOf(rowId) }
+    this.#leaving.set(rowId, freed)
     this.#capacity.expect(null, -freed.count, -freed.extraBytes)
   }
 
   /** Called when the forgetting of these jobs has committed. */
-  handleForgotten(keys: readonly number[]): void {
-    for (const key of keys) {
-      const left = this.#leaving.get(key)
+  handleForgotten(rowIds: readonly number[]): void {
+    for (const rowId of rowIds) {
+      const left = this.#leaving.get(rowId)
       if (left !== undefined) this.#capacity.expect(null, left.count, left.extraBytes)
-      this.#leaving.delete(key)
+      this.#leaving.delete(rowId)
     }
   }
 
@@ -170,14 +172,14 @@ export class FinishedJobRetention {
     if (own.dead.count === 0) this.#byBacklog.delete(own.backlog)
   }
 
-  #backlogOf(key: number, kind: JobAttributes): string {
-    return this.#state.jobs.isInherited(key) ? INHERITED : this.#state.jobs.kept.backlogOf(kind)
+  #backlogOf(rowId: number, kind: JobAttributes): string {
+    return this.#state.jobs.isInherited(rowId) ? INHERITED : this.#state.jobs.kept.backlogOf(kind)
   }
 
   #ofRow(row: number): KeptOfBacklog {
     const { rows } = this.#state.jobs
     const kind = rows.kindAt(row)
-    const backlog = this.#backlogOf(rows.keyAt(row), kind)
+    const backlog = this.#backlogOf(rows.rowIdAt(row), kind)
     let own = this.#byBacklog.get(backlog)
     if (own === undefined)
       this.#byBacklog.set(backlog, (own = { backlog, user: kind.user, until: new DueRows(), dead: new DueRows() }))

@@ -19,23 +19,23 @@ export type JobFate = 'open' | 'overlooked' | 'outlived' | CancelReason
  * @param ledSinceMs  when this broker began to lead
  */
 export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSinceMs: number, nowMs: number): JobFate {
-  const { key, offset, stage, atMs } = job
+  const { rowId, offset, stage, atMs } = job
   const { group: name, topic } = job.kind
   const ttlMs = state.jobs.ttlMsOf(job)
   const { skippedBefore, purgedBefore, deletedBefore } = state.jobs.ofGroup(name)!
   if (state.isErased(job)) return 'erased'
-  if (key < deletedBefore) return 'groupDeleted'
-  if (state.jobs.ending.of(key)) return 'withParent'
-  const isPurged = key < purgedBefore && state.jobs.updates.placeOf(key) < purgedBefore
+  if (rowId < deletedBefore) return 'groupDeleted'
+  if (state.jobs.ending.of(rowId)) return 'withParent'
+  const isPurged = rowId < purgedBefore && state.jobs.updates.placeOf(rowId) < purgedBefore
   if (stage !== 'queued') {
     if (isPurged) return 'skipped'
-    if (key < state.delayedDeletedBefore(topic)) return 'topicDeleted'
-    return state.delays.dueMsOf(key) === undefined ? 'notPublished' : 'open'
+    if (rowId < state.delayedDeletedBefore(topic)) return 'topicDeleted'
+    return state.delays.dueMsOf(rowId) === undefined ? 'notPublished' : 'open'
   }
   const group = state.groups.get(name)
   if (offset < state.policies.deletedBeforeOf(topic)) return 'topicDeleted'
   const isUnfinished = group !== undefined && (group.open.has(offset) || group.waiting.has(offset))
-  const isHandedOver = isUnfinished && state.jobs.runs.of(key)?.handedOverOffset === offset
+  const isHandedOver = isUnfinished && state.jobs.runs.of(rowId)?.handedOverOffset === offset
   if (ttlMs > 0 && nowMs >= atMs + ttlMs && !group?.waiting.has(offset) && !isHandedOver)
     return isPurged && !isUnfinished ? 'skipped' : 'expired'
   if (group === undefined) return 'open'
@@ -64,9 +64,9 @@ export function nextFateMs(state: CommittedState, job: Job, ledSinceMs: number, 
 }
 
 /** When the retention period of a queued job ends; infinity: never. A job's own `ttlMs` replaces that period. */
-export function retentionEndMs({ groups }: CommittedState, { key, kind, atMs }: Job): number {
+export function retentionEndMs({ groups }: CommittedState, { rowId, kind, atMs }: Job): number {
   const retention = retentionOf(kind.group, groups.get(kind.group)?.settings.labels)
-  return retention && kind.ttlMs === 0 && key >= retention.fromOffset ? atMs + retention.ms : Number.POSITIVE_INFINITY
+  return retention && kind.ttlMs === 0 && rowId >= retention.fromOffset ? atMs + retention.ms : Number.POSITIVE_INFINITY
 }
 
 /** Whether the job's group reads its topic, and has yet to come to its message. */

@@ -52,9 +52,9 @@ export class JobSweeper implements Timed, TableWatcher {
   readonly #parts: JobSweepParts & { readonly ids: IdFilter }
   readonly #capacity: JobCapacity
   readonly #kept: FinishedJobRetention
-  /** The keys to sweep. A sweep replaces an earlier one of the same group, or of all jobs. */
+  /** The row ids to sweep. A sweep replaces an earlier one of the same group, or of all jobs. */
   readonly #sweeps = new Map<unknown, Iterator<number>>()
-  /** By key: when to look at a single job. */
+  /** By row id: when to look at a single job. */
   readonly #checks = new DueOffsets()
   /** The setting `keep` of each group that has one, with its retention period, as text. */
   readonly #keeps = new Map<string, string>()
@@ -106,8 +106,8 @@ export class JobSweeper implements Timed, TableWatcher {
   }
 
   /** Whether the open job is looked at again at a certain time. */
-  hasDeadline({ key }: Job): boolean {
-    return this.#checks.dueMsOf(key) !== undefined
+  hasDeadline({ rowId }: Job): boolean {
+    return this.#checks.dueMsOf(rowId) !== undefined
   }
 
   /** Calls `then` when all changes so far have committed, and so have the steps that follow from them here. */
@@ -127,14 +127,14 @@ export class JobSweeper implements Timed, TableWatcher {
     this.#ledSinceMs = this.#context.delivery.nowMs
     for (const { name } of groups.values()) this.#hasNewKeep(name)
     // First, so that no child is forgotten before its parent is looked at.
-    for (const key of jobs.parents) {
-      const job = jobs.get(key)!
-      if (needsChildren(job)) this.#parts.parents.register(key, job.wait!, job.kind.group)
+    for (const rowId of jobs.parents) {
+      const job = jobs.get(rowId)!
+      if (needsChildren(job)) this.#parts.parents.register(rowId, job.wait!, job.kind.group)
     }
-    for (const [key, exclusion] of [...jobs.suspensions.exclusions].sort(([, a], [, b]) => a.since - b.since))
-      this.#context.jobs.exclusive.add(jobs.get(key)!, exclusion)
+    for (const [rowId, exclusion] of [...jobs.suspensions.exclusions].sort(([, a], [, b]) => a.since - b.since))
+      this.#context.jobs.exclusive.add(jobs.get(rowId)!, exclusion)
     this.hasFiledAll = jobs.count === 0
-    if (jobs.count > 0) this.#sweeps.set(FIRST_SWEEP, allKeys(jobs))
+    if (jobs.count > 0) this.#sweeps.set(FIRST_SWEEP, allRowIds(jobs))
   }
 
   /** Called when this broker is no longer the leader. */
@@ -158,10 +158,10 @@ export class JobSweeper implements Timed, TableWatcher {
     const portion = this.#spentTurn === turns.count ? 0 : Math.min(perTurn, JOBS_SWEPT_PER_TURN)
     let left = portion
     this.#isResting = this.#yieldsToReplay(nowMs)
-    for (const [name, keys] of this.#sweeps)
+    for (const [name, rowIds] of this.#sweeps)
       while (left > 0 && this.#sweeps.has(name) && !(name === FIRST_SWEEP && this.#isResting)) {
         if (name === FIRST_SWEEP) this.#sweptMs = nowMs
-        const { done, value } = keys.next()
+        const { done, value } = rowIds.next()
         if (done) this.#sweeps.delete(name)
         else this.#check(value, records, nowMs)
         // Each turn waits for a timer, and a job that only waits for a worker takes a tenth of the time of others.
@@ -192,17 +192,17 @@ export class JobSweeper implements Timed, TableWatcher {
   /** Lets the parents go on whose last child this step has made done, so that one sync stores both. */
   endStep(nowMs: number): void {
     if (this.#parentsOfDone.size === 0) return
-    const free = [...this.#parentsOfDone].filter((key) => {
-      const job = this.#context.jobs.get(key)
+    const free = [...this.#parentsOfDone].filter((rowId) => {
+      const job = this.#context.jobs.get(rowId)
       return job?.stage === 'blocked' && !this.#waits(job)
     })
     this.#parentsOfDone.clear()
-    for (const key of free) this.checkJob(key, 0)
+    for (const rowId of free) this.checkJob(rowId, 0)
     if (free.length > 0) this.handleTick(nowMs)
   }
 
-  handleChildDone(key: number): void {
-    for (const parent of this.#parts.parents.parentsOf(key)) this.#parentsOfDone.add(parent)
+  handleChildDone(rowId: number): void {
+    for (const parent of this.#parts.parents.parentsOf(rowId)) this.#parentsOfDone.add(parent)
   }
 
   /** A child that is done counts before its commit: it stays done, and its record precedes that of its parent. */
@@ -225,29 +225,30 @@ export class JobSweeper implements Timed, TableWatcher {
     switch (record.kind) {
       case 'jobsAdded':
         if (record.wait) this.#handleHeld(record.wait.after)
-        for (let key = record.offset; key < record.offset + record.ids.length; key++) this.#handleAdded(key)
+        for (let rowId = record.offset; rowId < record.offset + record.ids.length; rowId++) this.#handleAdded(rowId)
         return
       case 'jobSuspended':
         return this.#handleHeld(record.wait.after)
       case 'jobsChanged':
-        for (const { key } of record.changes) this.#handleChanged(jobs.committed(key))
+        for (const { rowId } of record.changes) this.#handleChanged(jobs.committed(rowId))
         if (!jobs.exclusive.isEmpty)
-          for (const { key, stage } of record.changes) if (isJobEnd(stage)) jobs.exclusive.delete(key)
-        if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#checkParents(key)
-        if (state.jobs.checkpoints.byKey.size > 0) for (const { key } of record.changes) this.#rereadForCheckpoint(key)
+          for (const { rowId, stage } of record.changes) if (isJobEnd(stage)) jobs.exclusive.delete(rowId)
+        if (jobs.parents.heldCount > 0) for (const { rowId } of record.changes) this.#checkParents(rowId)
+        if (state.jobs.checkpoints.byRowId.size > 0)
+          for (const { rowId } of record.changes) this.#rereadForCheckpoint(rowId)
         return
       case 'jobCheckpoint':
-        return this.#rereadForCheckpoint(record.key)
+        return this.#rereadForCheckpoint(record.rowId)
       case 'flowEnded':
-        for (const key of record.keys) jobs.parents.soonEnding.delete(key)
-        return void this.#sweeps.set(record, record.keys.values())
+        for (const rowId of record.rowIds) jobs.parents.soonEnding.delete(rowId)
+        return void this.#sweeps.set(record, record.rowIds.values())
       case 'jobUpdated':
         // It may have a new kind.
-        jobs.states.unlist(state.jobs.get(record.key)!)
-        return void jobs.addToList(jobs.committed(record.key)!)
+        jobs.states.unlist(state.jobs.get(record.rowId)!)
+        return void jobs.addToList(jobs.committed(record.rowId)!)
       case 'jobsForgotten':
-        if (jobs.parents.heldCount > 0) for (const key of record.keys) this.#checkParents(key)
-        return this.#kept.handleForgotten(record.keys)
+        if (jobs.parents.heldCount > 0) for (const rowId of record.rowIds) this.#checkParents(rowId)
+        return this.#kept.handleForgotten(record.rowIds)
       case 'delays':
         for (let i = 0; i < record.due.length; i += 3)
           if (record.due[i + 2] === 0) this.#checkSoon(offsetsOf(record.due.slice(i, i + 2)))
@@ -265,7 +266,7 @@ export class JobSweeper implements Timed, TableWatcher {
         if ((this.#hasNewKeep(record.name) || record.kind !== 'group') && state.jobs.ofGroup(record.name)) {
           // This sweep does the work of the first one too, and does not rest.
           this.#sweeps.delete(FIRST_SWEEP)
-          this.#sweeps.set(state.jobs, allKeys(state.jobs))
+          this.#sweeps.set(state.jobs, allRowIds(state.jobs))
         }
         // Of the settings only the topics change a job's fate, and those of a queue are fixed.
         return record.kind === 'group' && jobRulesOf(record.name).ownsMessages
@@ -283,16 +284,16 @@ export class JobSweeper implements Timed, TableWatcher {
   }
 
   /** A group buffers the message of a requeued or imported job as it commits, but only a read adds the checkpoint. */
-  #rereadForCheckpoint(key: number): void {
+  #rereadForCheckpoint(rowId: number): void {
     const { jobs } = this.#context.state
-    const job = jobs.checkpoints.byKey.has(key) ? jobs.get(key) : undefined
-    if (job?.stage === 'queued' && job.offset !== jobs.suspensions.resumesAt(key))
+    const job = jobs.checkpoints.byRowId.has(rowId) ? jobs.get(rowId) : undefined
+    if (job?.stage === 'queued' && job.offset !== jobs.suspensions.resumesAt(rowId))
       this.#parts.groups.of(job.kind.group).handleUpdated(job.offset, { priority: false, value: true })
   }
 
-  restore({ key, stage, offset, kind }: Job, member?: null): PassingEvent {
+  restore({ rowId, stage, offset, kind }: Job, member?: null): PassingEvent {
     const { state } = this.#context
-    if (stage === 'delayed') return { type: 'wait', failures: 0, dueMs: state.delays.dueMsOf(key) ?? 0 }
+    if (stage === 'delayed') return { type: 'wait', failures: 0, dueMs: state.delays.dueMsOf(rowId) ?? 0 }
     const now = this.#parts.groups.of(kind.group).stateOf(offset, member)
     if (now?.state === 'inWork' && now.isBegun) return { type: 'begin', attempt: now.attempt }
     return { type: 'wait', failures: now?.failures ?? 0, dueMs: now?.state === 'waiting' ? now.dueMs : 0 }
@@ -314,8 +315,8 @@ export class JobSweeper implements Timed, TableWatcher {
     this.#parts.groups.of(group).reviewKey(orderName, offsets)
   }
 
-  checkJob(key: number, atMs: number): void {
-    this.#checks.set(key, Math.min(atMs, this.#checks.dueMsOf(key) ?? atMs))
+  checkJob(rowId: number, atMs: number): void {
+    this.#checks.set(rowId, Math.min(atMs, this.#checks.dueMsOf(rowId) ?? atMs))
   }
 
   handlePassed(group: string, ranges: readonly number[], level?: number): void {
@@ -323,18 +324,18 @@ export class JobSweeper implements Timed, TableWatcher {
     // Mostly the jobs have ended, and need no sweep.
     for (let i = 0; open !== undefined && i < ranges.length; i += 2)
       if (ranges[i + 1]! - ranges[i]! > SHORT_RANGE || open.countIn(ranges[i]!, ranges[i + 1]!) > 0)
-        return void this.#sweeps.set(ranges, this.#openKeys(group, ranges, level))
+        return void this.#sweeps.set(ranges, this.#openRowIds(group, ranges, level))
   }
 
   /** Forgets a job that has ended, or whose end is noted. */
   forget(job: Job): void {
     const { state, jobs } = this.#context
-    this.#kept.delete(job, state.jobs.rows.rowOfKey(job.key))
-    this.#drop(job.key)
+    this.#kept.delete(job, state.jobs.rows.rowOf(job.rowId))
+    this.#drop(job.rowId)
     this.#capacity.spared.forget(job)
     jobs.forget(job)
     this.#kept.handleLeaving(job)
-    this.release(job.key)
+    this.release(job.rowId)
   }
 
   /**
@@ -357,42 +358,42 @@ export class JobSweeper implements Timed, TableWatcher {
   }
 
   /** A job that only waits for its time or for a worker needs no check. */
-  #handleAdded(key: number): void {
+  #handleAdded(rowId: number): void {
     const { state, jobs } = this.#context
-    const job = state.jobs.get(key)!
+    const job = state.jobs.get(rowId)!
     jobs.handleAdded(job)
     const mayExpire = job.kind.ttlMs > 0 || this.hasRetention(job.kind.group)
     const waitsForWorker = job.stage === 'queued' && !mayExpire && isAhead(state, job)
-    const waitsForTime = job.stage === 'delayed' && state.delays.has(key)
-    if (!waitsForWorker && !waitsForTime) this.checkJob(key, 0)
+    const waitsForTime = job.stage === 'delayed' && state.delays.has(rowId)
+    if (!waitsForWorker && !waitsForTime) this.checkJob(rowId, 0)
   }
 
   #handleChanged(job: JobRow | undefined): void {
     if (job === undefined || !this.#context.jobs.addToList(job)) return
     if (isJobEnd(job.state)) this.#handleEnded(job, this.#context.delivery.nowMs)
-    if (isOpen(job) || this.#context.state.jobs.ending.of(job.key)) this.checkJob(job.key, 0)
+    if (isOpen(job) || this.#context.state.jobs.ending.of(job.rowId)) this.checkJob(job.rowId, 0)
   }
 
   #checkParents(child: number): void {
-    for (const key of this.#parts.parents.handleChanged(child))
-      if (isOpen(this.#context.state.jobs.get(key))) this.checkJob(key, 0)
+    for (const rowId of this.#parts.parents.handleChanged(child))
+      if (isOpen(this.#context.state.jobs.get(rowId))) this.checkJob(rowId, 0)
   }
 
-  /** @param offsets  of messages, or keys */
+  /** @param offsets  of messages, or row ids */
   #checkSoon(offsets: Iterable<number>): void {
     const { jobs } = this.#context.state
     if (jobs.count === 0) return
     for (const offset of offsets)
-      if (jobs.rows.rowOfKey(jobs.keyAt(offset)) !== NO_ROW) this.#checks.set(jobs.keyAt(offset), 0)
+      if (jobs.rows.rowOf(jobs.rowIdAt(offset)) !== NO_ROW) this.#checks.set(jobs.rowIdAt(offset), 0)
   }
 
   #sweepGroup(name: string): void {
     if (this.#context.state.jobs.ofGroup(name))
-      this.#sweeps.set(name, this.#openKeys(name, [0, Number.POSITIVE_INFINITY]))
+      this.#sweeps.set(name, this.#openRowIds(name, [0, Number.POSITIVE_INFINITY]))
   }
 
   /** The open jobs of a group in the order of their messages. They may change meanwhile. */
-  *#openKeys(name: string, ranges: readonly number[], level?: number): Generator<number> {
+  *#openRowIds(name: string, ranges: readonly number[], level?: number): Generator<number> {
     const { jobs, groups } = this.#context.state
     for (let [from, to] of pairsOf(ranges))
       while (from < to) {
@@ -402,10 +403,10 @@ export class JobSweeper implements Timed, TableWatcher {
         const offsets = open?.keysIn(from, Math.min(to, from + SHORT_RANGE)) ?? []
         from += SHORT_RANGE
         for (const offset of offsets) {
-          const key = open!.get(offset)
-          if (key === undefined) continue
-          const { topic } = jobs.rows.kindAt(jobs.rows.rowOfKey(key))
-          if (level === undefined || group === undefined || topicsOf(group).levelOf(topic) === level) yield key
+          const rowId = open!.get(offset)
+          if (rowId === undefined) continue
+          const { topic } = jobs.rows.kindAt(jobs.rows.rowOf(rowId))
+          if (level === undefined || group === undefined || topicsOf(group).levelOf(topic) === level) yield rowId
         }
       }
   }
@@ -420,35 +421,35 @@ export class JobSweeper implements Timed, TableWatcher {
   }
 
   /** Drops what only an open job needs. */
-  #drop(key: number): void {
-    if (this.#checks.count > 0) this.#checks.delete(key)
-    for (const set of [this.#handed, this.#checkedSeeks, this.#overdue]) if (set.size > 0) set.delete(key)
+  #drop(rowId: number): void {
+    if (this.#checks.count > 0) this.#checks.delete(rowId)
+    for (const set of [this.#handed, this.#checkedSeeks, this.#overdue]) if (set.size > 0) set.delete(rowId)
   }
 
-  #check(key: number, records: ControlRecord[], nowMs: number): void {
+  #check(rowId: number, records: ControlRecord[], nowMs: number): void {
     const { state, jobs } = this.#context
     this.#onlyWaiting = undefined
-    this.#overdue.delete(key)
-    this.#checks.delete(key)
-    const job = jobs.committed(key)
+    this.#overdue.delete(rowId)
+    this.#checks.delete(rowId)
+    const job = jobs.committed(rowId)
     if (job === undefined || !jobs.addToList(job)) return
-    const ending = state.jobs.ending.of(key)
+    const ending = state.jobs.ending.of(rowId)
     // A job with a pending change is handled when that has committed.
-    if (jobs.isPending(key)) return void (ending && this.#overdue.add(key))
-    if (ending && !this.#isReadyToEnd(job.kind.group)) return void this.#overdue.add(key)
-    if (ending?.isRemoval && !this.#parts.parents.isHeld(key) && this.#remove(job)) return
+    if (jobs.isPending(rowId)) return void (ending && this.#overdue.add(rowId))
+    if (ending && !this.#isReadyToEnd(job.kind.group)) return void this.#overdue.add(rowId)
+    if (ending?.isRemoval && !this.#parts.parents.isHeld(rowId) && this.#remove(job)) return
     if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
-    this.#kept.delete(job, state.jobs.rows.rowOfKey(key))
+    this.#kept.delete(job, state.jobs.rows.rowOf(rowId))
     this.#capacity.spared.release(job)
     if (job.wait !== undefined) this.#parts.parents.review(job)
     const fate = fateOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
-    const mustDie = job.stage === 'queued' && job.detail === DOOMED && !this.#handed.has(key)
+    const mustDie = job.stage === 'queued' && job.detail === DOOMED && !this.#handed.has(rowId)
     if (mustDie && !OPERATORS_REASONS.includes(fate)) return this.#failByChild(job, nowMs)
     if (fate === 'open' && job.stage !== 'blocked') return this.#keepOpen(job, nowMs)
     const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate)
     if (isHandled) return
-    this.#checks.set(key, nowMs + JOB_CHECK_MS)
-    if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(key)
+    this.#checks.set(rowId, nowMs + JOB_CHECK_MS)
+    if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(rowId)
   }
 
   /** Whether the group is ready. If not, the jobs of ended flows are swept again as soon as it is. */
@@ -460,7 +461,7 @@ export class JobSweeper implements Timed, TableWatcher {
     messages.whenReady(() => {
       const { ending } = this.#context.state.jobs
       this.#awaitedGroups.delete(group)
-      this.#sweeps.set(ending, ending.byKey.keys())
+      this.#sweeps.set(ending, ending.byRowId.keys())
       this.#context.turns.wake()
     })
     return false
@@ -470,19 +471,19 @@ export class JobSweeper implements Timed, TableWatcher {
   #remove(job: JobRow): boolean {
     if ((isOpen(job) || job.state === 'cancelled') && this.#mayStillRun(job)) return false
     if (isOpen(job)) this.#settle(job, 'withParent')
-    this.#removed.set(job, this.#context.jobs.idOf(job.key)!)
+    this.#removed.set(job, this.#context.jobs.idOf(job.rowId)!)
     this.forget(job)
     return true
   }
 
   /** The job's group, if it can take the job's message now. Otherwise the job is looked at again. */
-  #readyGroupOf({ key, kind }: Job, nowMs: number): MessagesOfGroup | undefined {
+  #readyGroupOf({ rowId, kind }: Job, nowMs: number): MessagesOfGroup | undefined {
     const messages = this.#parts.groups.of(kind.group)
     const again = () => {
-      this.checkJob(key, 0)
+      this.checkJob(rowId, 0)
       this.#context.turns.wake()
     }
-    if (this.#parts.groups.isErasing) this.checkJob(key, nowMs + JOB_CHECK_MS)
+    if (this.#parts.groups.isErasing) this.checkJob(rowId, nowMs + JOB_CHECK_MS)
     else if (messages.prepare()) return messages
     else messages.whenReady(again)
     return undefined
@@ -491,7 +492,7 @@ export class JobSweeper implements Timed, TableWatcher {
   #failByChild(job: Job, nowMs: number): void {
     const messages = this.#readyGroupOf(job, nowMs)
     if (messages === undefined) return
-    this.#handed.add(job.key)
+    this.#handed.add(job.rowId)
     messages.failByChild(job.offset)
   }
 
@@ -500,37 +501,37 @@ export class JobSweeper implements Timed, TableWatcher {
     if (messages === undefined) return
     const resumed = resumeInPlace(this.#context, messages, job, offset)
     records.push(...resumed.records)
-    this.#resumed.push(this.#parts.delayed.takeOut(job.key), resumed.handleCommitted)
+    this.#resumed.push(this.#parts.delayed.takeOut(job.rowId), resumed.handleCommitted)
   }
 
   #keepOpen(job: JobRow, nowMs: number): void {
     const { state, jobs } = this.#context
     const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
-    if (Number.isFinite(nextMs)) this.checkJob(job.key, nextMs)
+    if (Number.isFinite(nextMs)) this.checkJob(job.rowId, nextMs)
     const mayChange = job.state !== 'queued' || (job.wait !== undefined && job.stage === 'queued')
-    if (!mayChange) this.#onlyWaiting = job.key
+    if (!mayChange) this.#onlyWaiting = job.rowId
     if (!mayChange || this.#parts.groups.of(job.kind.group).notesOf(job.offset).isDying) return
     // Its time may have come, a child may have changed, or a seek may have taken its retries and its worker.
     jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
   }
 
   #handleEnded(job: JobRow, nowMs: number): void {
-    const { key } = job
+    const { rowId } = job
     const { state, jobs } = this.#context
     const { parents } = this.#parts
-    const row = state.jobs.rows.rowOfKey(key)
+    const row = state.jobs.rows.rowOf(rowId)
     this.#kept.delete(job, row)
     this.#capacity.spared.release(job)
-    this.#drop(key)
-    if (!needsChildren(job) || state.jobs.isOfDeletedQueue(job)) this.release(key)
+    this.#drop(rowId)
+    if (!needsChildren(job) || state.jobs.isOfDeletedQueue(job)) this.release(rowId)
     // The name and the result may quote the message.
-    if (state.isErased(job)) return jobs.hasEnded(key) ? this.forget(job) : undefined
+    if (state.isErased(job)) return jobs.hasEnded(rowId) ? this.forget(job) : undefined
     if (job.state === 'dead') this.#parts.groups.deadLimits.review(job.kind.group, job.offset)
-    if (parents.isHeld(key)) return
+    if (parents.isHeld(rowId)) return
     // An erasure cancels a retry before its own record. That job must not push another out of `keep`.
-    if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.checkJob(key, nowMs + JOB_CHECK_MS)
+    if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.checkJob(rowId, nowMs + JOB_CHECK_MS)
     // The next leader finds the name of a cancelled job whose handler still runs only in its row.
-    if (job.state === 'cancelled' && this.#mayStillRun(job)) this.#checks.set(key, nowMs + JOB_CHECK_MS)
+    if (job.state === 'cancelled' && this.#mayStillRun(job)) this.#checks.set(rowId, nowMs + JOB_CHECK_MS)
     else this.#kept.add(job, row)
   }
 
@@ -543,13 +544,13 @@ export class JobSweeper implements Timed, TableWatcher {
   /** Lets a blocked job go on unless it waits for a child. @returns false if that must be tried again */
   #unblock(job: JobRow, records: ControlRecord[], nowMs: number): boolean {
     const { jobs } = this.#context
-    const { key, wait } = job
+    const { rowId, wait } = job
     const waits = this.#waits(job)
     const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
     if (waits && !isSkipped) return true
-    if (this.#parts.delayed.isLeaving(key)) return false
+    if (this.#parts.delayed.isLeaving(rowId)) return false
     // The child may be a retry that the erasure has cancelled before its own record.
-    if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(key) !== undefined) return false
+    if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(rowId) !== undefined) return false
     if (isSkipped) return this.#settle(job, 'skipped')
     // Any other group than a queue gives the parent up when it comes to its message.
     const isDoomed = this.#parts.parents.isDoomed(job) && jobRulesOf(job.kind.group).ownsMessages
@@ -557,8 +558,8 @@ export class JobSweeper implements Timed, TableWatcher {
     if (oldPlace !== undefined) this.#resume(job, oldPlace, records, nowMs)
     else {
       jobs.step(job, { type: 'unblock', isDoomed })
-      records.push({ kind: 'delays', due: [key, key + 1, isDoomed ? nowMs : Math.max(nowMs, wait!.dueMs)] })
-      if (!isDoomed && wait!.dueMs <= nowMs) this.#unblocked.push(key)
+      records.push({ kind: 'delays', due: [rowId, rowId + 1, isDoomed ? nowMs : Math.max(nowMs, wait!.dueMs)] })
+      if (!isDoomed && wait!.dueMs <= nowMs) this.#unblocked.push(rowId)
     }
     return true
   }
@@ -567,14 +568,14 @@ export class JobSweeper implements Timed, TableWatcher {
    * Whether a seek has passed both the blocked job and one of its children in the same group.
    * @param waits  whether a child is open. Then the children are checked once for each seek, as there may be thousands
    */
-  #hasSkippedChild({ key, kind, wait }: Job, waits: boolean, nowMs: number): boolean {
+  #hasSkippedChild({ rowId, kind, wait }: Job, waits: boolean, nowMs: number): boolean {
     const { state, jobs } = this.#context
     const { skippedBefore } = state.jobs.ofGroup(kind.group)!
-    const placedAt = state.jobs.updates.placeOf(key)
-    if (placedAt >= skippedBefore || (waits && this.#checkedSeeks.get(key) === skippedBefore)) return false
-    this.#checkedSeeks.set(key, skippedBefore)
-    return wait!.after.some((childKey) => {
-      const child = jobs.get(childKey)
+    const placedAt = state.jobs.updates.placeOf(rowId)
+    if (placedAt >= skippedBefore || (waits && this.#checkedSeeks.get(rowId) === skippedBefore)) return false
+    this.#checkedSeeks.set(rowId, skippedBefore)
+    return wait!.after.some((childRowId) => {
+      const child = jobs.get(childRowId)
       if (child?.kind.group !== kind.group) return false
       if (child.stage === 'cancelled') return cancelReasonOf(child) === 'skipped'
       return child.stage === 'queued' && fateOf(state, this.#parts.groups, child, this.#ledSinceMs, nowMs) === 'skipped'
@@ -584,10 +585,10 @@ export class JobSweeper implements Timed, TableWatcher {
   /** Ends a job that cannot run any more, or hands it to its group. @returns false if that must be tried again */
   #settle(job: JobRow, fate: Exclude<JobFate, 'open'>): boolean {
     const { groups, cancelling } = this.#parts
-    const { key, offset, kind } = job
+    const { rowId, offset, kind } = job
     const reason = fate === 'overlooked' ? 'gone' : fate === 'outlived' ? 'expired' : fate
     const { jobs, droppers } = this.#context.state
-    const by = jobs.ending.of(key)?.by || droppers.of(kind, reason)
+    const by = jobs.ending.of(rowId)?.by || droppers.of(kind, reason)
     if (job.stage !== 'queued') {
       cancelling.cancel(job, reason, by)
       return true
@@ -597,9 +598,9 @@ export class JobSweeper implements Timed, TableWatcher {
     const { isUnrecorded, isNoted } = messages.notesOf(offset)
     // The group has handed the message out since its last record.
     if (isUnrecorded && (fate === 'expired' || fate === 'overlooked')) return false
-    if (fate === 'expired' && this.#context.jobs.runs.hasPendingHandOver(key)) return false
-    if (fate === 'overlooked' && !this.#handed.has(key)) {
-      this.#handed.add(key)
+    if (fate === 'expired' && this.#context.jobs.runs.hasPendingHandOver(rowId)) return false
+    if (fate === 'overlooked' && !this.#handed.has(rowId)) {
+      this.#handed.add(rowId)
       messages.revive([offset])
       return true
     }
@@ -609,7 +610,7 @@ export class JobSweeper implements Timed, TableWatcher {
       fate === 'outlived' ||
       (reason === 'expired' && isNoted) ||
       ['erased', 'topicDeleted', 'topicLeft', 'withParent'].includes(reason) ||
-      (reason === 'skipped' && offset !== key)
+      (reason === 'skipped' && offset !== rowId)
     if (isInGroup) cancelling.cancel(job, reason, by)
     else this.#context.jobs.step(job, { type: 'cancel', reason, by })
     return true
@@ -624,12 +625,12 @@ export class JobSweeper implements Timed, TableWatcher {
     let early: Map<string, number> | undefined
     let left = countMax
     for (const { row, untilMs } of this.#kept.takeDue(nowMs)) {
-      const key = state.jobs.rows.keyAt(row)
-      const job = jobs.isPending(key) ? undefined : jobs.get(key)
+      const rowId = state.jobs.rows.rowIdAt(row)
+      const job = jobs.isPending(rowId) ? undefined : jobs.get(rowId)
       if (
         job !== undefined &&
         isJobEnd(job.stage) &&
-        !this.#parts.parents.isHeld(key) &&
+        !this.#parts.parents.isHeld(rowId) &&
         !this.#spares(job, untilMs, nowMs)
       ) {
         this.forget(job)
@@ -650,11 +651,11 @@ export class JobSweeper implements Timed, TableWatcher {
   #spares(job: Job, untilMs: number, nowMs: number): boolean {
     const checkMs = untilMs > nowMs ? this.#capacity.spared.spare(job, nowMs) : undefined
     if (checkMs !== undefined)
-      this.checkJob(job.key, Math.min(JOB_CHECK_MS * Math.ceil(checkMs / JOB_CHECK_MS), untilMs))
+      this.checkJob(job.rowId, Math.min(JOB_CHECK_MS * Math.ceil(checkMs / JOB_CHECK_MS), untilMs))
     return checkMs !== undefined
   }
 }
 
-function* allKeys({ rows }: Jobs): Generator<number> {
-  for (const row of rows.rows()) yield rows.keyAt(row)
+function* allRowIds({ rows }: Jobs): Generator<number> {
+  for (const row of rows.rows()) yield rows.rowIdAt(row)
 }

@@ -17,16 +17,16 @@ class SizedJobs {
   readonly byGroup = new UsageByUser()
   readonly #bytes = new OffsetNumbers()
 
-  add({ key, kind }: Job, extraBytes: number): void {
-    this.#bytes.set(key, extraBytes)
+  add({ rowId, kind }: Job, extraBytes: number): void {
+    this.#bytes.set(rowId, extraBytes)
     this.byGroup.add(kind.group, 1, extraBytes)
   }
 
   /** @returns its bytes; undefined: it was not here */
-  delete({ key, kind }: Job): number | undefined {
-    const extraBytes = this.#bytes.size === 0 ? undefined : this.#bytes.get(key)
+  delete({ rowId, kind }: Job): number | undefined {
+    const extraBytes = this.#bytes.size === 0 ? undefined : this.#bytes.get(rowId)
     if (extraBytes === undefined) return undefined
-    this.#bytes.delete(key)
+    this.#bytes.delete(rowId)
     this.byGroup.add(kind.group, -1, -extraBytes)
     return extraBytes
   }
@@ -44,7 +44,7 @@ export class SparedJobs {
   readonly #followUps = new JobsByHandler()
   readonly #kept = new SizedJobs()
   readonly #lingering = new SizedJobs()
-  /** By key: the ends of the jobs that linger for an earlier attempt. */
+  /** By row id: the ends of the jobs that linger for an earlier attempt. */
   readonly #ends = new DueOffsets()
   #reviewMs = 0
   #isReviewing = false
@@ -67,12 +67,12 @@ export class SparedJobs {
   }
 
   /** See {@link JobsByHandler.handlersOf}. */
-  handlersOf(key: number): readonly number[] | undefined {
-    return this.#followUps.handlersOf(key)
+  handlersOf(rowId: number): readonly number[] | undefined {
+    return this.#followUps.handlersOf(rowId)
   }
 
-  handleAdded(by: RunningMessages, keys: readonly number[]): void {
-    this.#followUps.add(by, keys)
+  handleAdded(by: RunningMessages, rowIds: readonly number[]): void {
+    this.#followUps.add(by, rowIds)
   }
 
   /**
@@ -81,9 +81,9 @@ export class SparedJobs {
    */
   spare(job: Job, nowMs: number): number | undefined {
     const { keptJobs } = this.#context.budget
-    const extraBytes = ENDED_JOB_BYTES + this.#context.state.jobs.extraBytesOf(job.key)
+    const extraBytes = ENDED_JOB_BYTES + this.#context.state.jobs.extraBytesOf(job.rowId)
     this.release(job)
-    if (this.#followUps.has(job.key)) {
+    if (this.#followUps.has(job.rowId)) {
       this.#kept.add(job, extraBytes)
       return Number.POSITIVE_INFINITY
     }
@@ -94,7 +94,7 @@ export class SparedJobs {
     this.#lingering.add(job, extraBytes)
     keptJobs.expect(null, -1, -extraBytes)
     if (isFresh) return job.atMs + JOB_KEEP_MS_MIN
-    this.#ends.set(job.key, job.atMs)
+    this.#ends.set(job.rowId, job.atMs)
     return Number.POSITIVE_INFINITY
   }
 
@@ -104,15 +104,17 @@ export class SparedJobs {
     const extraBytes = this.#lingering.delete(job)
     if (extraBytes === undefined) return
     this.#context.budget.keptJobs.expect(null, 1, extraBytes)
-    this.#ends.delete(job.key)
+    this.#ends.delete(job.rowId)
   }
 
   forget(job: Job): void {
     this.release(job)
-    this.#followUps.delete(job.key)
+    this.#followUps.delete(job.rowId)
   }
 
-  /** The keys of the jobs that are spared no longer, if it is time to find out. Each needs a check before the next. */
+  /**
+   * The row ids of the jobs that are spared no longer, if it is time to find out. Each needs a check before the next.
+   */
   review(nowMs: number): Iterator<number> | undefined {
     if (this.#isReviewing || (nowMs < this.#reviewMs && (this.#followUps.isEmpty || !this.#isCrowded))) return undefined
     this.#reviewMs = nowMs + REVIEW_MS
@@ -133,15 +135,15 @@ export class SparedJobs {
 
   *#freed(): Generator<number> {
     yield* this.#followUps.review((group, offset) => this.#groups.of(group).holderOf(offset).mayBeInWork)
-    for (const keys of this.#isCrowded ? this.#followUps.largestFirst() : []) {
+    for (const rowIds of this.#isCrowded ? this.#followUps.largestFirst() : []) {
       if (!this.#isCrowded) break
-      yield* keys
+      yield* rowIds
     }
     this.#isReviewing = false
     while (this.#ends.count > 0 && this.#ends.firstMs! < this.#firstStartMs()) {
-      const key = this.#ends.first!
-      this.#ends.delete(key)
-      yield key
+      const rowId = this.#ends.first!
+      this.#ends.delete(rowId)
+      yield rowId
     }
   }
 
@@ -149,10 +151,12 @@ export class SparedJobs {
   #firstStartMs(): number {
     if (this.#startMs !== undefined) return this.#startMs
     const { stored, states, runs } = this.#context.jobs
-    const startMsOf = (key: number) => runs.of(key)?.begunMs ?? stored.get(key)!.atMs
+    const startMsOf = (rowId: number) => runs.of(rowId)?.begunMs ?? stored.get(rowId)!.atMs
     this.#startMs = this.#groups.awaitsMembers ? 0 : Number.POSITIVE_INFINITY
     for (const group of stored.groupNames) {
-      const first = states.listOf(group, 'inWork')?.earliest((keys) => keys.map((key) => [key, startMsOf(key)]))
+      const first = states
+        .listOf(group, 'inWork')
+        ?.earliest((rowIds) => rowIds.map((rowId) => [rowId, startMsOf(rowId)]))
       if (first !== undefined) this.#startMs = Math.min(this.#startMs, startMsOf(first))
     }
     return this.#startMs

@@ -31,11 +31,11 @@ export class ChildErrors {
   addTo(asked: readonly Asked[], then: (jobs: (ListedJob | undefined)[]) => void): void {
     const jobs = asked.map(({ job }) => job)
     const follow = (errors: readonly (string | null | undefined)[], level: number): void => {
-      const keys = errors.map((error, i) => (error ? this.#visibleChildIn(error, asked[i]!.principal) : undefined))
-      const wanted = keys.filter((key) => key !== undefined)
+      const rowIds = errors.map((error, i) => (error ? this.#visibleChildIn(error, asked[i]!.principal) : undefined))
+      const wanted = rowIds.filter((rowId) => rowId !== undefined)
       if (wanted.length === 0 || level === LEVELS_MAX) return then(jobs)
       this.#errors.lastOf(wanted, (found) => {
-        const next = keys.map((key) => (key === undefined ? undefined : found.get(key)?.[0]))
+        const next = rowIds.map((rowId) => (rowId === undefined ? undefined : found.get(rowId)?.[0]))
         for (const [i, error] of next.entries())
           if (error) jobs[i] = { ...jobs[i]!, error: `${jobs[i]!.error}: ${error}` }
         follow(next, level + 1)
@@ -45,11 +45,11 @@ export class ChildErrors {
     follow(own, 0)
   }
 
-  /** The key of the child that an error names, unless it was retried or removed since. */
+  /** The row id of the child that an error names, unless it was retried or removed since. */
   #visibleChildIn(error: string, principal: Principal | undefined): number | undefined {
     const named = failedChildIn(error)
     if (named === undefined || principal === undefined) return undefined
-    const child = this.#jobs().get(this.#jobs().keyOfId(named.id) ?? -1)
-    return child?.stage === named.stage && maySeeJob(principal, child.kind) ? child.key : undefined
+    const child = this.#jobs().get(this.#jobs().rowIdOf(named.id) ?? -1)
+    return child?.stage === named.stage && maySeeJob(principal, child.kind) ? child.rowId : undefined
   }
 }

@@ -42,18 +42,18 @@ export class CommandWaits implements Timed {
    * Lets no worker get these jobs until the returned function is called.
    * @param recalls  whether workers must give back those that they have fetched
    */
-  withhold(group: string, keys: readonly number[], recalls = true): () => void {
+  withhold(group: string, rowIds: readonly number[], recalls = true): () => void {
     const { withheld } = this.#context.jobs
-    for (const key of keys) {
-      const { count = 0, waiting = [] } = withheld.get(key) ?? {}
-      withheld.set(key, { count: count + 1, waiting })
+    for (const rowId of rowIds) {
+      const { count = 0, waiting = [] } = withheld.get(rowId) ?? {}
+      withheld.set(rowId, { count: count + 1, waiting })
     }
-    const found = keys.flatMap((key) => this.#context.jobs.get(key) ?? [])
+    const found = rowIds.flatMap((rowId) => this.#context.jobs.get(rowId) ?? [])
     if (recalls) this.#parts.groups.of(group).recall(this.fetched(found, group).map(({ offset }) => offset))
     return () => {
-      for (const key of keys) {
-        const hold = withheld.get(key)!
-        if (--hold.count === 0 && withheld.delete(key)) for (const free of hold.waiting) free()
+      for (const rowId of rowIds) {
+        const hold = withheld.get(rowId)!
+        if (--hold.count === 0 && withheld.delete(rowId)) for (const free of hold.waiting) free()
       }
     }
   }
@@ -62,7 +62,7 @@ export class CommandWaits implements Timed {
   fetched(some: readonly JobRow[], group: string): JobRow[] {
     const held = this.#parts.groups.of(group).held()
     const waits = (state: JobState = 'done') => state !== 'inWork' && !isJobEnd(state)
-    return some.filter(({ key, offset }) => held?.has(offset) && waits(this.#context.jobs.get(key)?.state))
+    return some.filter(({ rowId, offset }) => held?.has(offset) && waits(this.#context.jobs.get(rowId)?.state))
   }
 
   /** Calls `then` as soon as `waits` returns false, and after `ms` at the latest. */

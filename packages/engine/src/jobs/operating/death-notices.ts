@@ -95,7 +95,7 @@ export class DeathNotices implements Timed {
     if (member === undefined) return listeners.length > 0
     const [dead, gone]: [JobRow[], number[]] = [[], []]
     for (const offset of unheard!) {
-      const row = jobs.committed(state.jobs.keyAt(offset))
+      const row = jobs.committed(state.jobs.rowIdAt(offset))
       // A job that an update has requeued has another message, and this death is over.
       const job = row?.offset === offset ? row : undefined
       if (job?.stage === 'dead' && dead.push(job) === PAGE_JOBS) break

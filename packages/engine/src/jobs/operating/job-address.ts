@@ -20,7 +20,7 @@ export type JobAddress = Pick<JobreqPacket, 'group' | 'id' | 'name' | 'before'>
  * @throws GomqError NO_SUCH_JOB
  */
 export function findJob(jobs: JobTable, principal: Principal, { group, id, name, before }: JobAddress): JobRow {
-  const isEarly = ({ key }: Job) => before == null || key < before
+  const isEarly = ({ rowId }: Job) => before == null || rowId < before
   const isWanted = (each: Job) => isEarly(each) && mayNameJob(principal, each.kind)
   const job = id !== null ? jobs.withId(id) : jobs.withName(group, name ?? '', isWanted).find(isWanted)
   if (job !== undefined && isEarly(job) && (group === '' || group === job.kind.group)) return job

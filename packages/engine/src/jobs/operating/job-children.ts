@@ -8,7 +8,7 @@ const ORDER: readonly JobState[] = ['inWork', 'retrying', 'queued', 'blocked', '
 
 /** A job in the `after` of another. */
 export interface Child {
-  readonly key: number
+  readonly rowId: number
   readonly state: JobState
   /** Ascends through the list, so a page can begin after it. */
   readonly place: number
@@ -16,11 +16,11 @@ export interface Child {
 
 /** The kept children of a job, by state and then in the order of its `after`. A child that is named twice is one. */
 export function childrenOf(jobs: JobTable, parent: Job, isWanted: JobChooser): Child[] {
-  const keys = [...new Set(parent.wait?.after)]
-  const children = keys.flatMap((key, index) => {
-    const job = jobs.committed(key)
-    if (job === undefined || !isWanted(key, job.kind)) return []
-    return { key, state: job.state, place: ORDER.indexOf(job.state) * keys.length + index }
+  const rowIds = [...new Set(parent.wait?.after)]
+  const children = rowIds.flatMap((rowId, index) => {
+    const job = jobs.committed(rowId)
+    if (job === undefined || !isWanted(rowId, job.kind)) return []
+    return { rowId, state: job.state, place: ORDER.indexOf(job.state) * rowIds.length + index }
   })
   return children.sort((a, b) => a.place - b.place)
 }

@@ -157,23 +157,25 @@ export class JobCommands {
     queries.select(groups, change, mayChange, (page) => {
       if (page instanceof GomqError || action === 'retry' || action === 'runNow') return then(page)
       const counted = (effect && this.#counted.get(effect)) ?? new Set<number>()
-      const keys = page.keys.filter((key) => !counted.has(key))
-      const ordered = withAncestorsFirst(parents, keys)
-      if (ordered === undefined) return then({ ...page, keys })
-      const older = ordered.filter((key) => key < keys.at(-1)! && !counted.has(key))
-      const ids = older.flatMap((key) => this.#context.jobs.idOf(key) ?? []).filter((id) => named?.includes(id) ?? true)
+      const rowIds = page.rowIds.filter((rowId) => !counted.has(rowId))
+      const ordered = withAncestorsFirst(parents, rowIds)
+      if (ordered === undefined) return then({ ...page, rowIds })
+      const older = ordered.filter((rowId) => rowId < rowIds.at(-1)! && !counted.has(rowId))
+      const ids = older
+        .flatMap((rowId) => this.#context.jobs.idOf(rowId) ?? [])
+        .filter((id) => named?.includes(id) ?? true)
       queries.select(groups, { ...change, ids, limit: ids.length + 1 }, mayChange, (ahead) => {
         if (ahead instanceof GomqError) return then(ahead)
-        for (const key of ahead.keys) counted.add(key)
+        for (const rowId of ahead.rowIds) counted.add(rowId)
         if (effect) this.#counted.set(effect, counted)
-        const chosen = new Set([...keys, ...ahead.keys])
-        then({ ...page, keys: ordered.filter((key) => chosen.has(key)) })
+        const chosen = new Set([...rowIds, ...ahead.rowIds])
+        then({ ...page, rowIds: ordered.filter((rowId) => chosen.has(rowId)) })
       })
     })
   }
 
-  #rowsOf({ keys }: SelectedJobs): JobRow[] {
-    return keys.flatMap((key) => this.#context.jobs.get(key) ?? [])
+  #rowsOf({ rowIds }: SelectedJobs): JobRow[] {
+    return rowIds.flatMap((rowId) => this.#context.jobs.get(rowId) ?? [])
   }
 
   #changeOne(
@@ -184,13 +186,13 @@ export class JobCommands {
     more?: Pick<Step, 'flowRemover' | 'clearsCheckpoint' | 'effect'>,
   ): void {
     const { jobs } = this.#context
-    const { key, kind } = findJob(jobs, principal, address)
+    const { rowId, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, action === 'runNow' ? 'run' : action)
     const ask = (): void =>
-      this.#parts.waits.whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () =>
-        jobs.isPending(key)
+      this.#parts.waits.whenSure(kind.group, mayBeHeld(jobs.get(rowId)?.stage), () =>
+        jobs.isPending(rowId)
           ? ask()
-          : this.#change({ groups: [kind.group], action, keys: [key], next: null, ...more }, reply),
+          : this.#change({ groups: [kind.group], action, rowIds: [rowId], next: null, ...more }, reply),
       )
     ask()
   }
@@ -216,7 +218,7 @@ export class JobCommands {
     const releases = [...byGroup(found)].map(([group, own]) =>
       waits.withhold(
         group,
-        own.map(({ key }) => key),
+        own.map(({ rowId }) => rowId),
       ),
     )
     let fetched = found
@@ -261,7 +263,7 @@ export class JobCommands {
     this.#parts.groups.flush()
     if (flow.length > 0 || (action === 'retry' && chosen.some((job) => hasDiedOfChild(job) && !restarts(step, job))))
       return this.#parts.sweep.whenSwept(() => reply(result))
-    const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.key)?.stage === 'delayed'
+    const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.rowId)?.stage === 'delayed'
     queue.whenCommitted(() => {
       if (action === 'retry' || action === 'runNow') this.#parts.delayed.handleTick(delivery.nowMs)
       this.#parts.waits.waitWhile(isUnpublished, () => reply(result))
@@ -276,46 +278,48 @@ export class JobCommands {
     }
   }
 
-  #chooseOne({ action, keys }: Step, facts: Facts): JobRow[] | GomqError {
-    const job = this.#context.jobs.get(keys[0]!)
+  #chooseOne({ action, rowIds }: Step, facts: Facts): JobRow[] | GomqError {
+    const job = this.#context.jobs.get(rowIds[0]!)
     if (job === undefined) return noLongerKept()
     const refusal = this.#refusalOf(action, job, facts)
     return refusal === undefined ? [job] : new GomqError('WRONG_JOB_STATE', refusal)
   }
 
   /** An ended child can be removed with its parents, which come before it. */
-  #chooseAll({ action, keys, effect }: Step, states: readonly JobState[], facts: Facts): JobRow[] {
+  #chooseAll({ action, rowIds, effect }: Step, states: readonly JobState[], facts: Facts): JobRow[] {
     const { jobs } = this.#context
-    return keys.flatMap((key) => {
-      const job = jobs.get(key)
+    return rowIds.flatMap((rowId) => {
+      const job = jobs.get(rowId)
       if (job === undefined || !states.includes(job.state)) return []
       // A job whose end has not committed was still open when the request came.
-      if (isJobEnd(job.state) && jobs.isPending(key)) return []
+      if (isJobEnd(job.state) && jobs.isPending(rowId)) return []
       if (action === 'runNow' && facts.isHeld(job)) return []
       const refusal = this.#refusalOf(action, job, facts)
       if (refusal !== undefined) {
         effect?.count(job, 'kept', refusal)
         return []
       }
-      this.#parts.parents.planRelease(key, facts.ending)
+      this.#parts.parents.planRelease(rowId, facts.ending)
       return job
     })
   }
 
   /** Why the action cannot be taken now. */
   #refusalOf(action: Step['action'], job: JobRow, facts: Facts): string | undefined {
-    const { key, state, stage, offset } = job
+    const { rowId, state, stage, offset } = job
     if (action === 'cancel') return undefined
     if (action === 'remove') {
       if (state === 'inWork' || (isJobEnd(state) && facts.isHeld(job)))
         return `a job cannot be removed while a worker has it; ${state === 'inWork' ? ADVICE.inWork : 'wait until its handler has stopped'}`
-      const isNeeded = isJobEnd(state) && this.#parts.parents.isHeld(key, facts.ending) && !this.#leavesFlow(job, facts)
+      const isNeeded =
+        isJobEnd(state) && this.#parts.parents.isHeld(rowId, facts.ending) && !this.#leavesFlow(job, facts)
       return isNeeded ? 'a parent still needs the end of this job; remove that one first' : undefined
     }
     const rule =
       action === 'retry' ? 'only a dead job can be retried' : 'only a delayed or retrying job can be run at once'
     if (!STATES_FOR[action].includes(state)) return `${rule}, and this one is ${stateWord(state)}; ${ADVICE[state]}`
-    if (stage === 'delayed' && this.#parts.delayed.isLeaving(key)) return 'the job is being changed; ask for its state'
+    if (stage === 'delayed' && this.#parts.delayed.isLeaving(rowId))
+      return 'the job is being changed; ask for its state'
     if (facts.expired.has(offset)) return 'the ttlMs of the job has passed; add a new job'
     return state === 'dead' && !this.#isKeptForParent(job) ? whyDiscarded(this.#context.state, job) : undefined
   }
@@ -323,16 +327,18 @@ export class JobCommands {
   /** A queue still has the message of such a job, even if `keep.dead` of an earlier release has discarded it. */
   #isKeptForParent(job: Job): boolean {
     const hasMessage = jobRulesOf(job.kind.group).ownsMessages && !this.#context.state.jobs.isOfDeletedQueue(job)
-    return hasMessage && this.#parts.parents.isHeld(job.key)
+    return hasMessage && this.#parts.parents.isHeld(job.rowId)
   }
 
   /**
    * Whether a removed child is forgotten at once, so that its parent goes on. A cleanup must not start a parent. An
    * unfinished child first fails the parents that ask for that.
    */
-  #leavesFlow({ key, state }: JobRow, { isNamed }: Facts): boolean {
+  #leavesFlow({ rowId, state }: JobRow, { isNamed }: Facts): boolean {
     const { parents } = this.#parts
-    return isNamed && state !== 'done' && parents.canStopParent(key) && (isJobEnd(state) || !parents.canFailParent(key))
+    return (
+      isNamed && state !== 'done' && parents.canStopParent(rowId) && (isJobEnd(state) || !parents.canFailParent(rowId))
+    )
   }
 
   /** Makes dead, delayed and retrying jobs ready for a worker. */
@@ -352,10 +358,10 @@ export class JobCommands {
 
   /** Retries a job without its checkpoint. Reads still add that until the commit, so no worker gets the job before. */
   #startOver(job: JobRow, facts: Facts, records: readonly ControlRecord[]): void {
-    const { key, offset, kind } = job
-    if (!this.#context.state.jobs.checkpoints.byKey.has(key)) return this.#hurry([job], facts, records)
-    const release = this.#parts.waits.withhold(kind.group, [key], false)
-    this.#hurry([job], facts, [{ kind: 'jobCheckpoint', key, offset, at: null }, ...records])
+    const { rowId, offset, kind } = job
+    if (!this.#context.state.jobs.checkpoints.byRowId.has(rowId)) return this.#hurry([job], facts, records)
+    const release = this.#parts.waits.withhold(kind.group, [rowId], false)
+    this.#hurry([job], facts, [{ kind: 'jobCheckpoint', rowId, offset, at: null }, ...records])
     this.#context.queue.whenCommitted(() => {
       this.#parts.groups.of(kind.group).handleUpdated(offset, { priority: false, value: true })
       release()
@@ -363,13 +369,13 @@ export class JobCommands {
   }
 
   /** The children of a suspension belong to the progress that is discarded. The job gets a new message. */
-  #restart({ key, offset, kind }: JobRow, records: readonly ControlRecord[]): void {
+  #restart({ rowId, offset, kind }: JobRow, records: readonly ControlRecord[]): void {
     const { groups, suspender, cancelling } = this.#parts
     groups.flush()
     this.#context.jobPort.cancelCopies(kind.group, [offset])
-    const restarted = suspender.restart(key)
+    const restarted = suspender.restart(rowId)
     groups.of(kind.group).discard([offset])
-    cancelling.flush([...restarted, { kind: 'jobCheckpoint', key, offset, at: null }, ...records])
+    cancelling.flush([...restarted, { kind: 'jobCheckpoint', rowId, offset, at: null }, ...records])
   }
 
   #cancel(chosen: readonly JobRow[], records: readonly ControlRecord[], by?: string): void {
@@ -380,10 +386,10 @@ export class JobCommands {
   #remove(chosen: JobRow[], facts: Facts, records: readonly ControlRecord[], by?: string): void {
     const { jobs, delivery } = this.#context
     const { cancelling, parents, sweep } = this.#parts
-    const removed = new Map(chosen.map((job) => [job, jobs.idOf(job.key)!]))
+    const removed = new Map(chosen.map((job) => [job, jobs.idOf(job.rowId)!]))
     for (const job of chosen) {
       if (allows(job.state, 'cancel')) cancelling.cancel(job, 'asked', by)
-      if (parents.isHeld(job.key) && !this.#leavesFlow(job, facts)) sweep.release(job.key)
+      if (parents.isHeld(job.rowId) && !this.#leavesFlow(job, facts)) sweep.release(job.rowId)
       else sweep.forget(job)
     }
     cancelling.flush([...sweep.clearAway(removed, delivery.nowMs), ...records])

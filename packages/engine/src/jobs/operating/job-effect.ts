@@ -60,8 +60,8 @@ export class JobEffect {
 
   get consequences(): JobConsequence[] {
     const counts = new Map([...this.#counts].map(([name, each]) => [name, { ...each }]))
-    for (const [key, { job, fate }] of this.#parents)
-      if (fate !== undefined && !this.#chosen.has(key)) addTo(counts, this.#of(job, fate, PARENT_REASONS[fate]))
+    for (const [rowId, { job, fate }] of this.#parents)
+      if (fate !== undefined && !this.#chosen.has(rowId)) addTo(counts, this.#of(job, fate, PARENT_REASONS[fate]))
     return [...counts.values()]
   }
 
@@ -74,13 +74,13 @@ export class JobEffect {
    * @param isForgotten  whether its parents go on without it. Otherwise it stays, as a cancelled or ended child
    */
   end(jobs: JobTable, job: Job, isForgotten = false): void {
-    if (job.wait !== undefined) this.#chosen.add(job.key)
+    if (job.wait !== undefined) this.#chosen.add(job.rowId)
     const ending = [job]
     for (const child of ending) {
-      if (!jobs.parents.isHeld(child.key) || this.#ended.has(child.key)) continue
-      this.#ended.add(child.key)
-      for (const key of jobs.parents.parentsOf(child.key)) {
-        const parent = this.#parentAt(jobs, key)
+      if (!jobs.parents.isHeld(child.rowId) || this.#ended.has(child.rowId)) continue
+      this.#ended.add(child.rowId)
+      for (const rowId of jobs.parents.parentsOf(child.rowId)) {
+        const parent = this.#parentAt(jobs, rowId)
         if (parent === undefined || parent.fate === 'failed' || !isAwaited(parent.job, child)) continue
         const { onChildFailure } = parent.job.wait!
         if (onChildFailure === undefined || (isForgotten && child === job)) {
@@ -92,13 +92,13 @@ export class JobEffect {
   }
 
   /** Undefined: the job waits for no child. */
-  #parentAt(jobs: JobTable, key: number): Parent | undefined {
-    const known = this.#parents.get(key)
-    const job = known?.job ?? jobs.get(key)
+  #parentAt(jobs: JobTable, rowId: number): Parent | undefined {
+    const known = this.#parents.get(rowId)
+    const job = known?.job ?? jobs.get(rowId)
     if (known !== undefined || job?.state !== 'blocked') return known
     const awaited = [...new Set(job.wait!.after)].filter((child) => isAwaited(job, jobs.get(child)))
     const parent = { job, left: awaited.length }
-    this.#parents.set(key, parent)
+    this.#parents.set(rowId, parent)
     return parent
   }
 

@@ -49,7 +49,7 @@ export class JobErrors {
    * @param wantsCauses  may cost a read, because a group leaves the causes out of its list if many jobs fail at once
    */
   sourcesOf(job: JobRow, wantsCauses = false): ErrorSources | undefined {
-    const { key, offset, state, attempt, kind } = job
+    const { rowId, offset, state, attempt, kind } = job
     if (state === 'cancelled') {
       const known = { ...NO_ERROR, error: CANCEL_REASONS[cancelReasonOf(job)] }
       return { known, offsets: [], find: () => known }
@@ -59,7 +59,7 @@ export class JobErrors {
     const recent = failures > 0 ? recentFailuresOf(this.#context.state, kind.group, offset).at(-1) : undefined
     const isKnown = failures <= 0 || (recent?.attempt === failures && !recent.isRedriven)
     const needsOwn = !isKnown || (wantsCauses && state !== 'dead')
-    const ownAt = (needsOwn ? this.#context.state.jobs.failuresOf(key).at(-1) : undefined) ?? NO_DETAIL
+    const ownAt = (needsOwn ? this.#context.state.jobs.failuresOf(rowId).at(-1) : undefined) ?? NO_DETAIL
     const letterAt = state === 'dead' ? job.detail : NO_DETAIL
     const offsets = [ownAt, letterAt].filter((at) => at !== NO_DETAIL)
     const find = (found: Find) => {
@@ -71,19 +71,19 @@ export class JobErrors {
     return { known: lastErrorOf(recent, [recent]), offsets, find }
   }
 
-  /** @param then  gets by key the error of each of these jobs that has one, unless it is done */
-  lastOf(keys: readonly number[], then: (errors: ReadonlyMap<number, JobError>) => void): void {
+  /** @param then  gets by row id the error of each of these jobs that has one, unless it is done */
+  lastOf(rowIds: readonly number[], then: (errors: ReadonlyMap<number, JobError>) => void): void {
     const errors = new Map<number, JobError>()
-    const all = keys.flatMap((key) => {
-      const job = this.#context.jobs.committed(key)
+    const all = rowIds.flatMap((rowId) => {
+      const job = this.#context.jobs.committed(rowId)
       const sources = job && this.sourcesOf(job, true)
-      return sources === undefined ? [] : { key, topic: job!.kind.topic, sources }
+      return sources === undefined ? [] : { rowId, topic: job!.kind.topic, sources }
     })
-    const take = ({ key, topic, sources }: (typeof all)[number], find: Find) => {
+    const take = ({ rowId, topic, sources }: (typeof all)[number], find: Find) => {
       const found = sources.find(find)
       if (found === undefined) return false
       const { error, causes } = found instanceof GomqError ? sources.known : found
-      if (error !== null) errors.set(key, [error, causes, topic])
+      if (error !== null) errors.set(rowId, [error, causes, topic])
       return true
     }
     const read = (left: typeof all, count: number) => {
@@ -101,7 +101,7 @@ export class JobErrors {
   /** The failed attempts of a group's message, the oldest first. A job keeps those that the group has forgotten. */
   failuresOf(group: string, offset: number, then: (failed: FailedAttempt[]) => void): void {
     const { jobs } = this.#context.state
-    const offsets = jobs.failuresOf(jobs.ofMessage(group, offset)?.key ?? -1)
+    const offsets = jobs.failuresOf(jobs.ofMessage(group, offset)?.rowId ?? -1)
     this.#reads.read(offsets, Number.POSITIVE_INFINITY, (find) => {
       const all = [
         ...recentFailuresOf(this.#context.state, group, offset),

@@ -6,7 +6,7 @@ import type { Jobs } from '../../state/jobs/jobs.js'
 
 /** A selection of jobs, with the conditions that only the admin API has. A job must meet all. */
 export interface JobFilter extends JobSelection {
-  /** Only the jobs with a lower key. */
+  /** Only the jobs with a lower row id. */
   readonly before?: number | null | undefined
   readonly ids?: readonly string[] | undefined
   /** Whether a job with this error is wanted. One without an error is not. */
@@ -31,7 +31,7 @@ export type JobConditions = Pick<JobSelection, 'states' | 'kind' | 'tenant' | 's
 /** Every job meets these. */
 export const NO_CONDITIONS: JobConditions = { states: [], kind: null, tenant: null }
 
-/** Returns a function that tells whether the stored job with a key is allowed, and has the kind, tenant and time. */
+/** Returns a function that tells whether the stored job with a row id is allowed, and has the kind, tenant and time. */
 export function jobChooser(
   { rows }: Jobs,
   conditions: JobConditions,
@@ -40,9 +40,9 @@ export function jobChooser(
   const isWanted = attributeFilter(conditions, isAllowed)
   const [sinceMs, untilMs] = [conditions.sinceMs ?? 0, conditions.untilMs ?? Number.POSITIVE_INFINITY]
   if (sinceMs === 0 && untilMs === Number.POSITIVE_INFINITY) return (_, kind) => isWanted(kind)
-  return (key, kind) => {
+  return (rowId, kind) => {
     if (!isWanted(kind)) return false
-    const { atMs } = rows.stepAt(rows.rowOfKey(key))
+    const { atMs } = rows.stepAt(rows.rowOf(rowId))
     return sinceMs <= atMs && atMs < untilMs
   }
 }

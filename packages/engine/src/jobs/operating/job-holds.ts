@@ -39,11 +39,11 @@ export class JobHolds {
     const { jobs, connections } = this.#context
     const job = jobs.withId(id)
     if (job?.kind.group !== name) return
-    const [{ key, offset }, group] = [job, this.#groups.of(name)]
+    const [{ rowId, offset }, group] = [job, this.#groups.of(name)]
     const earlier = jobs.holds.get(id)
     const isTaken = group.holderOf(offset).member !== undefined || (earlier !== undefined && !isOf(earlier, holder))
     if (isTaken && !group.isHeldBy(offset, holder)) return
-    const hold = { holder, connectionId: connection.id, release: this.#waits.withhold(name, [key], false) }
+    const hold = { holder, connectionId: connection.id, release: this.#waits.withhold(name, [rowId], false) }
     earlier?.release()
     jobs.holds.set(id, hold)
     const lasts = () => jobs.holds.get(id) === hold

@@ -13,28 +13,28 @@ export class JobPayloads {
     this.#reads = reads
   }
 
-  /** @param then  gets the wanted keys in their order. A payload that is gone or damaged does not match */
+  /** @param then  gets the wanted row ids in their order. A payload that is gone or damaged does not match */
   matching(
-    keys: readonly number[],
+    rowIds: readonly number[],
     isWanted: (record: DecodedRecord) => boolean,
-    then: (keys: readonly number[] | GomqError) => void,
+    then: (rowIds: readonly number[] | GomqError) => void,
   ): void {
     const { jobs } = this.#context.state
     const unread = new Map<number, number>()
-    for (const key of keys) {
-      const job = jobs.get(key)
-      if (job !== undefined) unread.set(key, jobs.updates.sourceOf(job.offset))
+    for (const rowId of rowIds) {
+      const job = jobs.get(rowId)
+      if (job !== undefined) unread.set(rowId, jobs.updates.sourceOf(job.offset))
     }
     const wanted = new Set<number>()
     const read = (): void => {
-      if (unread.size === 0) return then(keys.filter((key) => wanted.has(key)))
+      if (unread.size === 0) return then(rowIds.filter((rowId) => wanted.has(rowId)))
       this.#reads.read([...unread.values()], KEYS_READ_BYTES_MAX, (find) => {
-        for (const [key, offset] of unread) {
+        for (const [rowId, offset] of unread) {
           const stored = find(offset)
           if (stored === undefined) continue
           if (stored instanceof GomqError && stored.code !== 'CORRUPT_BATCH') return then(stored)
-          unread.delete(key)
-          if (decodedAt(offset, find, isWanted)) wanted.add(key)
+          unread.delete(rowId)
+          if (decodedAt(offset, find, isWanted)) wanted.add(rowId)
         }
         read()
       })

@@ -29,9 +29,9 @@ import type { JobsView } from './jobs-view.js'
 /** The states in which a job may have an error. */
 const WITH_ERROR: readonly JobState[] = ['inWork', 'retrying', 'dead', 'cancelled']
 
-/** The keys of some jobs of a filter. */
+/** The row ids of some jobs of a filter. */
 export interface SelectedJobs {
-  readonly keys: readonly number[]
+  readonly rowIds: readonly number[]
   /** The `after` of the next ones; null after the last. */
   readonly next: number | null
 }
@@ -140,7 +140,7 @@ export class JobQueries {
     const before = filter.before ?? this.#context.queue.logEndOffset
     const answer = (page: JobPage | GomqError) => then(page instanceof GomqError ? page : { ...page, before })
     if (filter.isByEnd) return this.#listByEnd(principal, groups, { ...filter, before }, answer)
-    const describe = (selected: FoundJobs) => this.#describe(principal, selected, filter, (key) => key, answer)
+    const describe = (selected: FoundJobs) => this.#describe(principal, selected, filter, (rowId) => rowId, answer)
     this.#parts.sweep.whenSwept(() => this.select(groups, { ...filter, before }, maySee, describe))
   }
 
@@ -158,7 +158,7 @@ export class JobQueries {
         'only finished jobs can be sorted by their end; name their states: done, dead or cancelled',
       )
     const fits = jobChooser(jobs, filter, (kind) => maySeeJob(principal, kind))
-    const isWanted = (key: number, kind: JobAttributes) => key < filter.before! && fits(key, kind)
+    const isWanted = (rowId: number, kind: JobAttributes) => rowId < filter.before! && fits(rowId, kind)
     const after = filter.after === null ? undefined : ([filter.after, filter.afterMs ?? 0] as const)
     const wanted = {
       groups,
@@ -175,8 +175,8 @@ export class JobQueries {
         const [ends, next] = [new Map(found), found[limit - 1]?.[0] ?? null]
         const answer = (page: JobPage | GomqError) =>
           then(page instanceof GomqError ? page : { ...page, nextMs: ends.get(page.next ?? -1) })
-        this.#search({ keys: [...ends.keys()], next }, filter, (selected) =>
-          this.#describe(principal, selected, filter, (key) => key, answer),
+        this.#search({ rowIds: [...ends.keys()], next }, filter, (selected) =>
+          this.#describe(principal, selected, filter, (rowId) => rowId, answer),
         )
       }),
     )
@@ -203,10 +203,10 @@ export class JobQueries {
         .filter(({ place }) => place > (after ?? -1))
         .slice(skip ?? 0)
       const some = all.slice(0, scannedAtOnce(filter))
-      const places = new Map(some.map(({ key, place }) => [key, place]))
+      const places = new Map(some.map(({ rowId, place }) => [rowId, place]))
       const next = some.length < all.length ? some.at(-1)!.place : null
-      this.#search({ keys: [...places.keys()], next }, filter, (selected) =>
-        this.#describe(principal, selected, filter, (key) => places.get(key)!, then),
+      this.#search({ rowIds: [...places.keys()], next }, filter, (selected) =>
+        this.#describe(principal, selected, filter, (rowId) => places.get(rowId)!, then),
       )
     })
   }
@@ -220,23 +220,23 @@ export class JobQueries {
 
   /** The lines of a job's log, the oldest first. @throws GomqError  as {@link get} */
   logs(principal: Principal, address: JobAddress, then: (lines: LoggedLine[] | GomqError) => void): void {
-    this.#withCommitted(principal, address, then, ({ key }) =>
-      this.#parts.reports.linesOf(key, (lines) => then(lines.filter(({ run }) => run === undefined))),
+    this.#withCommitted(principal, address, then, ({ rowId }) =>
+      this.#parts.reports.linesOf(rowId, (lines) => then(lines.filter(({ run }) => run === undefined))),
     )
   }
 
   /** Like {@link logs}, with the runs that have suspended. It checks no permissions. A job that is gone has none. */
   linesOf(id: string, then: (lines: JobLine[]) => void): void {
-    this.#parts.reports.linesOf(this.#context.state.jobs.keyOfId(id) ?? -1, then)
+    this.#parts.reports.linesOf(this.#context.state.jobs.rowIdOf(id) ?? -1, then)
   }
 
   /** The ids of the first parents that still need a job, as far as the user may see them. */
   parentsOf(principal: Principal, id: string, countMax: number): string[] {
     const { jobs } = this.#context.state
     const ids: string[] = []
-    for (const key of this.#context.jobs.parents.parentsOf(jobs.keyOfId(id) ?? -1)) {
-      const parent = jobs.get(key)
-      if (parent && maySeeJob(principal, parent.kind) && ids.push(jobs.idOf(key)!) === countMax) break
+    for (const rowId of this.#context.jobs.parents.parentsOf(jobs.rowIdOf(id) ?? -1)) {
+      const parent = jobs.get(rowId)
+      if (parent && maySeeJob(principal, parent.kind) && ids.push(jobs.idOf(rowId)!) === countMax) break
     }
     return ids
   }
@@ -249,12 +249,12 @@ export class JobQueries {
   /** The ids of the jobs that the user may see, and that have this text as their id or their `unique` name. */
   idsNamed(principal: Principal, text: string): string[] {
     const { jobs } = this.#context.state
-    const keys = new Set([jobs.keyOfId(text)])
+    const rowIds = new Set([jobs.rowIdOf(text)])
     for (const group of jobs.groupNames)
-      for (const [i, { key, state }] of this.#context.jobs.withName(group, text).entries())
-        if (jobs.get(key) !== undefined && (i === 0 || !isJobEnd(state))) keys.add(key)
-    return [...keys].flatMap((key) =>
-      key !== undefined && maySeeJob(principal, jobs.get(key)!.kind) ? jobs.idOf(key)! : [],
+      for (const [i, { rowId, state }] of this.#context.jobs.withName(group, text).entries())
+        if (jobs.get(rowId) !== undefined && (i === 0 || !isJobEnd(state))) rowIds.add(rowId)
+    return [...rowIds].flatMap((rowId) =>
+      rowId !== undefined && maySeeJob(principal, jobs.get(rowId)!.kind) ? jobs.idOf(rowId)! : [],
     )
   }
 
@@ -264,7 +264,7 @@ export class JobQueries {
     this.#parts.sweep.whenSwept(() => {
       const list = this.#context.jobs.states.listOf(group, 'queued')
       const kinds = [...(list?.kinds ?? [])]
-      const firsts = list?.endsOf([...list.kinds.keys()], 'first').map((key) => jobs.get(key)?.offset ?? key)
+      const firsts = list?.endsOf([...list.kinds.keys()], 'first').map((rowId) => jobs.get(rowId)?.offset ?? rowId)
       then(kinds.map(([{ topic }, { count }], at) => ({ topic, count, first: firsts![at]! })))
     })
   }
@@ -305,21 +305,21 @@ export class JobQueries {
     const { ids, hasError, after, isNewestFirst } = filter
     const states = statesOf(filter).filter((state) => hasError === undefined || WITH_ERROR.includes(state))
     const [limit, isWanted, step] = [scannedAtOnce(filter), jobChooser(jobs, filter, isAllowed), isNewestFirst ? -1 : 1]
-    const keys: number[] = []
+    const rowIds: number[] = []
     let skip = filter.skip ?? 0
-    const visit = (key: number) => {
-      if (!isNewestFirst && key >= (filter.before ?? Number.POSITIVE_INFINITY)) return false
-      return skip-- > 0 || keys.push(key) < limit
+    const visit = (rowId: number) => {
+      if (!isNewestFirst && rowId >= (filter.before ?? Number.POSITIVE_INFINITY)) return false
+      return skip-- > 0 || rowIds.push(rowId) < limit
     }
-    const end = () => this.#search({ keys, next: keys.length === limit ? keys.at(-1)! : null }, filter, then)
+    const end = () => this.#search({ rowIds, next: rowIds.length === limit ? rowIds.at(-1)! : null }, filter, then)
     if (ids === undefined) return this.scans.run({ groups, states, isNewestFirst, after, limit, isWanted, visit }, end)
 
-    const isChosen = (key: number) => {
-      const { kind, state } = this.#context.jobs.committed(key)!
-      const isAhead = after === null || step * (key - after) > 0
-      return isAhead && groups.includes(kind.group) && isWanted(key, kind) && states.includes(state)
+    const isChosen = (rowId: number) => {
+      const { kind, state } = this.#context.jobs.committed(rowId)!
+      const isAhead = after === null || step * (rowId - after) > 0
+      return isAhead && groups.includes(kind.group) && isWanted(rowId, kind) && states.includes(state)
     }
-    const chosen = [...new Set(ids)].flatMap((id) => jobs.keyOfId(id) ?? []).filter(isChosen)
+    const chosen = [...new Set(ids)].flatMap((id) => jobs.rowIdOf(id) ?? []).filter(isChosen)
     chosen.sort((a, b) => step * (a - b)).every(visit)
     end()
   }
@@ -332,8 +332,8 @@ export class JobQueries {
     this.#checkKnown(name)
     const { groups, jobs } = this.#context.state
     const { ownsMessages } = jobRulesOf(name)
-    const [someKey] = ownsMessages ? [] : (jobs.ofGroup(name)?.open.values() ?? [])
-    const some = ownsMessages ? jobTopicOf(name, {}) : jobs.get(someKey ?? -1)?.kind.topic
+    const [someRowId] = ownsMessages ? [] : (jobs.ofGroup(name)?.open.values() ?? [])
+    const some = ownsMessages ? jobTopicOf(name, {}) : jobs.get(someRowId ?? -1)?.kind.topic
     if (some !== undefined && (principal.mayPublish(some) || principal.maySee(some))) return
     const group = groups.get(name)
     if (group === undefined || ownsMessages) return principal.reads(some ?? '#')
@@ -374,47 +374,47 @@ export class JobQueries {
     then: (job: JobRow) => void,
   ): void {
     const { jobs, queue } = this.#context
-    const { key, kind } = findJob(jobs, principal, address)
+    const { rowId, kind } = findJob(jobs, principal, address)
     checkSeesJob(principal, kind)
     this.#parts.groups.flush()
     queue.whenCommitted(() => {
-      const job = jobs.committed(key)
+      const job = jobs.committed(rowId)
       if (job === undefined) fail(noLongerKept())
       else then(job)
     })
   }
 
   /** Applies the conditions that need the log. */
-  #search({ keys, next }: SelectedJobs, { hasError, hasMessage }: JobFilter, then: (found: FoundJobs) => void): void {
-    if (!hasError && !hasMessage) return then({ keys, next })
+  #search({ rowIds, next }: SelectedJobs, { hasError, hasMessage }: JobFilter, then: (found: FoundJobs) => void): void {
+    if (!hasError && !hasMessage) return then({ rowIds, next })
     const end = (found: readonly number[] | GomqError) =>
-      then(found instanceof GomqError ? found : { keys: found, next, searched: keys.length })
+      then(found instanceof GomqError ? found : { rowIds: found, next, searched: rowIds.length })
     const withPayload = (some: readonly number[]) =>
       hasMessage ? this.#parts.payloads.matching(some, hasMessage, end) : end(some)
-    if (!hasError) return withPayload(keys)
-    this.#parts.errors.lastOf(keys, (errors) =>
-      withPayload(keys.filter((key) => errors.has(key) && hasError(...errors.get(key)!))),
+    if (!hasError) return withPayload(rowIds)
+    this.#parts.errors.lastOf(rowIds, (errors) =>
+      withPayload(rowIds.filter((rowId) => errors.has(rowId) && hasError(...errors.get(rowId)!))),
     )
   }
 
-  /** @param placeOf  the `after` of a page that follows the job with a key */
+  /** @param placeOf  the `after` of a page that follows the job with a row id */
   #describe(
     principal: Principal,
     found: FoundJobs,
     { states, limit }: JobFilter,
-    placeOf: (key: number) => number,
+    placeOf: (rowId: number) => number,
     then: (page: JobPage | GomqError) => void,
   ): void {
     if (found instanceof GomqError) return then(found)
-    const { keys, next, ...progress } = found
-    const jobs = keys.flatMap((key) => this.#context.jobs.committed(key) ?? [])
+    const { rowIds, next, ...progress } = found
+    const jobs = rowIds.flatMap((rowId) => this.#context.jobs.committed(rowId) ?? [])
     this.#parts.reports.describe(principal, jobs.slice(0, limit), (described) => {
       if (described instanceof GomqError) return then(described)
       then({
         ...progress,
         // A job may have moved on with the last commit.
         jobs: described.filter(({ job }) => states.length === 0 || states.includes(job.state)),
-        next: described.length < jobs.length ? placeOf(jobs[described.length - 1]!.key) : next,
+        next: described.length < jobs.length ? placeOf(jobs[described.length - 1]!.rowId) : next,
       })
     })
   }

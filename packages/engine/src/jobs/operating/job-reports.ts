@@ -82,16 +82,16 @@ export class JobReports {
 
   /** The job as it is now. {@link complete} adds its result or its error. */
   report(principal: Principal, job: JobRow, wantsResult: boolean): Report {
-    const { key, offset, stage, detail, state, attempt, dueMs } = job
+    const { rowId, offset, stage, detail, state, attempt, dueMs } = job
     const { group, topic } = job.kind
     const { jobs } = this.#context.state
     const hasDueTime = dueMs > (state === 'delayed' ? 0 : this.#context.delivery.nowMs)
     const atMs = isJobEnd(state) ? job.atMs : hasDueTime ? dueMs : null
-    const told = this.#context.jobs.runs.progressOf(key)
+    const told = this.#context.jobs.runs.progressOf(rowId)
     const progress = state === 'inWork' && told?.attempt === attempt ? told : undefined
     const step = progress === undefined ? '' : `${this.#context.options.epoch}.${progress.number}`
     const listed = {
-      id: jobs.idOf(key)!,
+      id: jobs.idOf(rowId)!,
       group,
       topic,
       offset,
@@ -141,7 +141,7 @@ export class JobReports {
       ...this.report(principal, job, true),
       known: this.#knownOf(principal, job),
       source: this.#context.state.jobs.updates.sourceOf(job.offset),
-      checkpointAt: this.#context.state.jobs.checkpoints.byKey.get(job.key) ?? NO_DETAIL,
+      checkpointAt: this.#context.state.jobs.checkpoints.byRowId.get(job.rowId) ?? NO_DETAIL,
     }))
     const answer = (page: JobDetails[]) =>
       this.#childErrors.addTo(
@@ -173,8 +173,8 @@ export class JobReports {
   }
 
   /** The lines of a job's log that can be read, the oldest first. */
-  linesOf(key: number, then: (lines: JobLine[]) => void): void {
-    const offsets = this.#context.state.jobs.linesOf(key)
+  linesOf(rowId: number, then: (lines: JobLine[]) => void): void {
+    const offsets = this.#context.state.jobs.linesOf(rowId)
     this.#reads.read(offsets, Number.POSITIVE_INFINITY, (find) =>
       then(offsets.flatMap((at) => decodedAt(at, find, lineIn) ?? [])),
     )
@@ -189,7 +189,7 @@ export class JobReports {
   }
 
   /** What {@link describe} knows without the log. */
-  #knownOf(principal: Principal, { key, offset, name, kind, stage, cancelledBy }: Job) {
+  #knownOf(principal: Principal, { rowId, offset, name, kind, stage, cancelledBy }: Job) {
     const { state, jobs } = this.#context
     const { member, isBegun } = this.#groups.of(kind.group).holderOf(offset)
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
@@ -200,7 +200,7 @@ export class JobReports {
           worker: partsOfSessionKey(member.connection.clientId).clientId,
           process: member.process,
         }
-      : jobs.runs.of(key)
+      : jobs.runs.of(rowId)
     const seesClients = principal.isMonitor || principal.mayManage([kind.topic])
     const settings = state.groups.get(kind.group)?.settings
     return {
@@ -212,7 +212,7 @@ export class JobReports {
       cancelledBy: (seesClients && cancelledBy) || null,
       isStopping: stage === 'cancelled' && member !== undefined && isBegun,
       mayChange: mayChangeJob(principal, kind),
-      progress: jobs.runs.progressOf(key)?.value ?? state.jobs.runs.progressOf(key) ?? null,
+      progress: jobs.runs.progressOf(rowId)?.value ?? state.jobs.runs.progressOf(rowId) ?? null,
     }
   }
 }

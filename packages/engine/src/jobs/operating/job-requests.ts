@@ -113,9 +113,9 @@ export class JobRequests {
     const job = this.#context.jobs.at(offset)
     if (job?.stage !== 'queued' || job.kind.group !== group) return
     const attempt = this.#parts.groups.of(group).attemptOf(offset)
-    this.#context.jobs.runs.setProgress(job.key, attempt, value)
+    this.#context.jobs.runs.setProgress(job.rowId, attempt, value)
     this.#context.jobs.events.handleProgress(job, attempt, value)
-    waiters.handleChanged(job.key)
+    waiters.handleChanged(job.rowId)
     waiters.answerDue()
   }
 
@@ -129,7 +129,7 @@ export class JobRequests {
   /** The id of the job whose message is, or was, at this offset. It checks no permissions. */
   idAt(offset: number): string | undefined {
     const { jobs } = this.#context.state
-    return jobs.idOf(jobs.keyAt(offset))
+    return jobs.idOf(jobs.rowIdAt(offset))
   }
 
   /**
@@ -140,7 +140,7 @@ export class JobRequests {
   ask(principal: Principal, question: JobQuestion, nowMs: number, then: (jobs: Answer) => void): void {
     const { action, waitMs, seen, from } = question
     const found = findJob(this.#context.jobs, principal, question)
-    const { key, kind, wait } = found
+    const { rowId, kind, wait } = found
     checkSeesJob(principal, kind)
     const answer = (job: ListedJob | GomqError) => then(job instanceof GomqError ? job : [job])
     const refusal = () => refusalToSeeJob(principal, kind)
@@ -148,11 +148,11 @@ export class JobRequests {
       action === 'children'
         ? this.#listChildren(principal, found, wait?.after.slice(from, from + LISTED_JOBS_MAX) ?? [], then)
         : this.#parts.waiters.add(
-            { key, principal, user: principal.user ?? null, wantsResult: action === 'result', seen, answer, refusal },
+            { rowId, principal, user: principal.user ?? null, wantsResult: action === 'result', seen, answer, refusal },
             waitMs,
             atMs,
           )
-    if (this.#context.state.jobs.get(key) !== undefined) return go(nowMs)
+    if (this.#context.state.jobs.get(rowId) !== undefined) return go(nowMs)
     // Another caller is adding the job right now.
     this.#context.queue.whenCommitted(() => {
       try {
@@ -179,10 +179,10 @@ export class JobRequests {
   ): void {
     const { jobs, queue } = this.#context
     const { groups, cancelling, sweep } = this.#parts
-    const { key, kind } = findJob(jobs, principal, address)
+    const { rowId, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, 'cancel')
     groups.of(kind.group).whenReady(() => {
-      const job = jobs.get(key)
+      const job = jobs.get(rowId)
       if (flow || !isOpen(job)) groups.flush()
       const descendants = flow && job ? endingDescendants(jobs, principal, 'cancel', job) : []
       if (descendants instanceof GomqError) return flow!.refuse(descendants)
@@ -202,21 +202,21 @@ export class JobRequests {
   #countChildren(principal: Principal, id: string): number[] {
     const { jobs, state } = this.#context
     const counts = JOB_STATES.map(() => 0)
-    for (const key of new Set(state.jobs.get(state.jobs.keyOfId(id) ?? -1)?.wait?.after)) {
-      const child = jobs.committed(key)
+    for (const rowId of new Set(state.jobs.get(state.jobs.rowIdOf(id) ?? -1)?.wait?.after)) {
+      const child = jobs.committed(rowId)
       if (child !== undefined && maySeeJob(principal, child.kind)) counts[JOB_STATES.indexOf(child.state)]!++
     }
     return counts
   }
 
   /** Answers with the first of these jobs, and as many more as were read and fit into one packet. */
-  #listChildren(principal: Principal, parent: Job, keys: readonly number[], then: (jobs: Answer) => void): void {
+  #listChildren(principal: Principal, parent: Job, rowIds: readonly number[], then: (jobs: Answer) => void): void {
     const { reports } = this.#parts
     const missing = needsChildren(parent) ? MISSING_CHILD : null
     const { jobs, state } = this.#context
     const group = state.groups.get(parent.kind.group)
-    const children = keys.map((key) => {
-      const job = jobs.committed(key)
+    const children = rowIds.map((rowId) => {
+      const job = jobs.committed(rowId)
       if (job === undefined) return undefined
       return maySeeChild(principal, job.kind, parent, group) ? reports.report(principal, job, true) : HIDDEN_CHILD
     })
@@ -227,7 +227,8 @@ export class JobRequests {
       for (const child of children) {
         const job = child === undefined ? missing : read[at++]
         if (job instanceof GomqError && page.length === 0) return then(job)
-        if (job === undefined && page.length === 0) return this.#listChildren(principal, parent, keys.slice(0, 1), then)
+        if (job === undefined && page.length === 0)
+          return this.#listChildren(principal, parent, rowIds.slice(0, 1), then)
         if (job === undefined || job instanceof GomqError || bytes >= READ_BYTES_MAX) break
         bytes += (job?.result?.byteLength ?? 0) + (job?.topic.length ?? 0)
         page.push(job)

@@ -14,7 +14,7 @@ export interface Scan extends Pick<JobSelection, 'isNewestFirst' | 'after'> {
   /** Only for ended jobs. Others than those of the wanted times may be visited too. */
   readonly wantsTimes?: TimeChooser
   /** Gets each wanted job once, in the order of adding. @returns whether to go on */
-  visit(key: number, state: JobState): boolean
+  visit(rowId: number, state: JobState): boolean
 }
 
 /** Searches jobs in portions, so that other work goes on. The searches take turns. */
@@ -73,11 +73,11 @@ export class JobScans {
     const open = new Ranking<(typeof lists)[number]>()
     for (const each of lists) open.set(each, step * start)
 
-    const wanted: { key: number; state: JobState }[] = []
+    const wanted: { rowId: number; state: JobState }[] = []
     for (let left = count + (lists.length - 1) * stride; left > 0 && open.count > 0;) {
       const behind = open.first!
       const { found, last } = behind.list.find(step * open.lowest!, step, stride, isWanted, wantsTimes)
-      for (const key of found) wanted.push({ key, state: behind.state })
+      for (const rowId of found) wanted.push({ rowId, state: behind.state })
       if (last === undefined) open.delete(behind)
       else {
         open.set(behind, step * last)
@@ -85,8 +85,8 @@ export class JobScans {
       }
     }
     const end = open.lowest ?? Number.POSITIVE_INFINITY
-    if (lists.length > 1) wanted.sort((a, b) => step * (a.key - b.key))
-    const goesOn = wanted.every(({ key, state }) => step * key > end || visit(key, state))
+    if (lists.length > 1) wanted.sort((a, b) => step * (a.rowId - b.rowId))
+    const goesOn = wanted.every(({ rowId, state }) => step * rowId > end || visit(rowId, state))
     return goesOn && Number.isFinite(end) ? step * end : undefined
   }
 }

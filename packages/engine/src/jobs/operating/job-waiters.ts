@@ -9,7 +9,7 @@ import type { JobReports, Report } from './job-reports.js'
 
 /** A caller that waits for a job. */
 export interface JobWaiter {
-  readonly key: number
+  readonly rowId: number
   readonly principal: Principal
   readonly user: string | null
   /** Whether it waits for the end and wants the result. Otherwise it waits for another version than `seen`. */
@@ -28,7 +28,7 @@ export interface JobWaiter {
 export class JobWaiters implements Timed {
   readonly #context: EngineContext
   readonly #reports: JobReports
-  readonly #byKey = new Map<number, Set<JobWaiter>>()
+  readonly #byRowId = new Map<number, Set<JobWaiter>>()
   readonly #deadlines = new Deadlines<JobWaiter>()
   /** Those that wait for any change. A start or a failure is no record of the job, so they are polled. */
   readonly #polled = new Set<JobWaiter>()
@@ -56,7 +56,7 @@ export class JobWaiters implements Timed {
     budget.waits.add(waiter.user, 1)
     this.#unanswered.add(waiter)
     if (this.#check(waiter, waitMs === 0)) return this.answerDue()
-    this.#byKey.set(waiter.key, (this.#byKey.get(waiter.key) ?? new Set<JobWaiter>()).add(waiter))
+    this.#byRowId.set(waiter.rowId, (this.#byRowId.get(waiter.rowId) ?? new Set<JobWaiter>()).add(waiter))
     this.#deadlines.set(waiter, nowMs + waitMs)
     if (waiter.wantsResult) return
     if (this.#polled.size === 0) this.#pollMs = nowMs + JOB_CHECK_MS
@@ -64,13 +64,13 @@ export class JobWaiters implements Timed {
   }
 
   /** Called when the job may have changed. {@link answerDue} must follow. */
-  handleChanged(key: number): void {
-    if (this.#byKey.size > 0) for (const waiter of this.#byKey.get(key) ?? []) this.#check(waiter, false)
+  handleChanged(rowId: number): void {
+    if (this.#byRowId.size > 0) for (const waiter of this.#byRowId.get(rowId) ?? []) this.#check(waiter, false)
   }
 
   /** Called when a change of the job's output has committed, before a later change of the job. @internal */
-  handleOutput(key: number): void {
-    for (const waiter of [...(this.#byKey.get(key) ?? [])]) {
+  handleOutput(rowId: number): void {
+    for (const waiter of [...(this.#byRowId.get(rowId) ?? [])]) {
       if (waiter.handleOutput === undefined || waiter.pushesOutput?.()) continue
       this.#stopWaiting(waiter)
       if (this.#end(waiter)) waiter.handleOutput()
@@ -132,8 +132,8 @@ export class JobWaiters implements Timed {
 
   /** @returns whether the wait is over */
   #check(waiter: JobWaiter, isLate: boolean): boolean {
-    const { key, wantsResult, seen } = waiter
-    const job = this.#context.jobs.committed(key)
+    const { rowId, wantsResult, seen } = waiter
+    const job = this.#context.jobs.committed(rowId)
     if (job !== undefined && wantsResult && !isLate && !isJobEnd(job.stage)) return false
     const report = job && this.#reports.report(waiter.principal, job, wantsResult && !waiter.handleOutput)
     if (!wantsResult && !isLate && report?.listed.version === seen) return false
@@ -146,8 +146,8 @@ export class JobWaiters implements Timed {
   #stopWaiting(waiter: JobWaiter): void {
     this.#deadlines.delete(waiter)
     this.#polled.delete(waiter)
-    const others = this.#byKey.get(waiter.key)
-    if (others?.delete(waiter) && others.size === 0) this.#byKey.delete(waiter.key)
+    const others = this.#byRowId.get(waiter.rowId)
+    if (others?.delete(waiter) && others.size === 0) this.#byRowId.delete(waiter.rowId)
   }
 
   #answer(waiter: JobWaiter, job: ListedJob | GomqError): void {

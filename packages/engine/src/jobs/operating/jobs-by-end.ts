@@ -2,7 +2,7 @@ import type { JobRows } from '../../state/jobs/job-rows.js'
 import type { JobScans, Scan } from './job-scans.js'
 
 /** Where a job stands in a list by end. Jobs that ended in the same millisecond are in the order of adding. */
-type Cursor = readonly [key: number, endMs: number]
+type Cursor = readonly [rowId: number, endMs: number]
 
 /** A page of ended jobs. */
 interface PageByEnd extends Pick<Scan, 'groups' | 'states' | 'isNewestFirst' | 'isWanted'> {
@@ -33,8 +33,8 @@ export function findByEnd(scans: JobScans, rows: JobRows, page: PageByEnd, then:
     const [from, to] = step === 1 ? [after, last] : [last, after]
     return latestMs >= (from?.[1] ?? 0) && earliestMs <= (to?.[1] ?? earliestMs)
   }
-  const visit = (key: number) => {
-    const cursor: Cursor = [key, rows.stepAt(rows.rowOfKey(key)).atMs]
+  const visit = (rowId: number) => {
+    const cursor: Cursor = [rowId, rows.stepAt(rows.rowOf(rowId)).atMs]
     if ((!after || compare(cursor, after) > 0) && best.push(cursor) === 2 * count) trim()
     return true
   }

@@ -56,22 +56,22 @@ export class OutputReads {
     const { jobs, state, queue, delivery } = this.#context
     let last = offsetOfCursor(question.seen)
     const job = findJob(jobs, principal, question)
-    const { key, kind } = job
+    const { rowId, kind } = job
     checkSeesJob(principal, kind)
     if (state.isErased(job)) throw noLongerKept()
     // Another caller is adding the job right now.
-    if (jobs.isPending(key) && jobs.committed(key) === undefined)
+    if (jobs.isPending(rowId) && jobs.committed(rowId) === undefined)
       return queue.whenCommitted(() => orFail(then, () => this.read(principal, question, then, open)))
-    const next = () => state.jobs.outputs.after(key, last, OUTPUT_CHUNKS_MAX, OUTPUT_PAGE_BYTES)
+    const next = () => state.jobs.outputs.after(rowId, last, OUTPUT_CHUNKS_MAX, OUTPUT_PAGE_BYTES)
     const pushes = (page: Omit<OutputPage, 'chunks'>) => {
-      if (open === undefined || !this.#push(key, page, open)) return false
+      if (open === undefined || !this.#push(rowId, page, open)) return false
       last = page.offsets.at(-1) ?? last
       return true
     }
     const page = next()
     if ((page.isReset || page.offsets.length > 0) && !pushes(page)) return this.#load(page, then)
     const waiter = {
-      key,
+      rowId,
       principal,
       user: principal.user ?? null,
       wantsResult: true,
@@ -95,13 +95,13 @@ export class OutputReads {
    * Pushes the page if it ends with the job's last chunk, is in memory, and fits the credit.
    * @returns whether the reader now has all chunks
    */
-  #push(key: number, { isReset, offsets }: Omit<OutputPage, 'chunks'>, open: OpenRead): boolean {
+  #push(rowId: number, { isReset, offsets }: Omit<OutputPage, 'chunks'>, open: OpenRead): boolean {
     const { jobs, state } = this.#context
     if (isReset) return false
     if (offsets.length === 0) return true
     const chunks = whileFound(offsets, (offset) => jobs.outputs.recent.get(offset))
     const bytes = countedBytesOf(chunks)
-    if (bytes > open.creditBytes || offsets[chunks.length - 1] !== state.jobs.outputs.of(key)!.last) return false
+    if (bytes > open.creditBytes || offsets[chunks.length - 1] !== state.jobs.outputs.of(rowId)!.last) return false
     open.creditBytes -= bytes
     open.push(offsets, chunks)
     return true

@@ -83,7 +83,7 @@ export class JobCopies {
       if (job?.state !== 'dead' || isExpired(batch, delivery.nowMs)) continue
       // Its copy and its dead letter must fit into one atomic unit.
       if (recordsBytesOf(batch, index, index + 1) > ATOMIC_UNIT_BYTES_MAX) {
-        options.outbox.jobNotCopied?.(group, jobs.idOf(job.key)!)
+        options.outbox.jobNotCopied?.(group, jobs.idOf(job.rowId)!)
         continue
       }
       originals.push(job)
@@ -95,7 +95,7 @@ export class JobCopies {
       added.handleCommitted()
       if (hasRoom) return
       this.#groups.of(group).whenReady(() => {
-        for (const { key } of originals) this.discard(key)
+        for (const { rowId } of originals) this.discard(rowId)
       })
     }
     return { ...added, handleCommitted }
@@ -118,9 +118,9 @@ export class JobCopies {
       let copy = this.copyOf(job)
       if (copy === undefined) unlinked.push(job)
       // A dead-letter queue may have one of its own.
-      for (let last = job; copy?.state === 'dead' && copy.key > last.key; copy = this.copyOf(last)) {
-        const { key, kind } = copy
-        this.#groups.of(kind.group).whenReady(() => this.discard(key))
+      for (let last = job; copy?.state === 'dead' && copy.rowId > last.rowId; copy = this.copyOf(last)) {
+        const { rowId, kind } = copy
+        this.#groups.of(kind.group).whenReady(() => this.discard(rowId))
         last = copy
       }
       if (copy !== undefined) copies.push(copy)
@@ -128,17 +128,17 @@ export class JobCopies {
     this.#cancel(copies)
     const target = this.#targetOf(group)
     if (target === undefined) return
-    findUnlinkedCopies(jobs, this.#reads, target, unlinked, (keys) => {
-      this.#cancel(keys.flatMap((key) => jobs.get(key) ?? []))
+    findUnlinkedCopies(jobs, this.#reads, target, unlinked, (rowIds) => {
+      this.#cancel(rowIds.flatMap((rowId) => jobs.get(rowId) ?? []))
       this.#cancelling.flush([])
     })
   }
 
   /** Gives up a job that a copy replaces, if it is dead and no parent needs it. Its group must be ready. */
-  discard(key: number): void {
+  discard(rowId: number): void {
     const { jobs, state } = this.#context
-    const job = jobs.get(key)
-    if (job?.state === 'dead' && !jobs.parents.isHeld(key) && state.groups.get(job.kind.group)?.dead.has(job.offset))
+    const job = jobs.get(rowId)
+    if (job?.state === 'dead' && !jobs.parents.isHeld(rowId) && state.groups.get(job.kind.group)?.dead.has(job.offset))
       this.#groups.of(job.kind.group).discard([job.offset])
   }
 
@@ -160,13 +160,13 @@ export class JobCopies {
     })
     const checkpoints = copies
       .flatMap(({ topic, record: { checkpoint } }, i) =>
-        checkpoint ? { group: laneOf(topic), key: offset + i, checkpoint } : [],
+        checkpoint ? { group: laneOf(topic), rowId: offset + i, checkpoint } : [],
       )
-      .map(({ group, key, checkpoint }, i) => {
+      .map(({ group, rowId, checkpoint }, i) => {
         const batch = checkpointBatch(group, checkpoint, delivery.nowMs, options.crc32)
-        const record = { kind: 'jobCheckpoint', key, offset: key, at: offset + copies.length + i } as const
+        const record = { kind: 'jobCheckpoint', rowId, offset: rowId, at: offset + copies.length + i } as const
         // The group buffers the copy as it commits, but only a read adds the checkpoint.
-        const handleCommitted = () => this.#groups.of(group).handleUpdated(key, { priority: false, value: true })
+        const handleCommitted = () => this.#groups.of(group).handleUpdated(rowId, { priority: false, value: true })
         return { batch, topic: topicOf(batch), record, handleCommitted }
       })
     const batches = [...added, ...checkpoints]
@@ -207,7 +207,7 @@ export class JobCopies {
   }
 
   #copyFor(target: string, job: Job, record: DecodedRecord, baseTimestampMs: number): Copy {
-    const id = this.#context.jobs.idOf(job.key)!
+    const id = this.#context.jobs.idOf(job.rowId)!
     const { kind, tenant } = jobTraitsOf(job.kind.topic)
     const headers = {
       ...record.headers,
@@ -225,7 +225,7 @@ export class JobCopies {
   }
 
   /** Half of the job's id, and the offset of its dead letter. So each death has its own copy, and its row names it. */
-  #copyIdOf({ key, detail }: Job): string {
-    return this.#context.jobs.idOf(key)!.slice(12) + detail.toString(16).padStart(12, '0').slice(-12)
+  #copyIdOf({ rowId, detail }: Job): string {
+    return this.#context.jobs.idOf(rowId)!.slice(12) + detail.toString(16).padStart(12, '0').slice(-12)
   }
 }

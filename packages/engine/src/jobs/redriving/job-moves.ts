@@ -69,12 +69,12 @@ export class JobMoves {
     const { principal, group, countMax } = request
     const valueAt = ({ offset }: JobRow) => state.jobs.updates.sources.get(offset)
     this.#parts.waits.whenSure(group, true, () => {
-      const keys = (['queued', 'retrying'] as const).flatMap((each) =>
+      const rowIds = (['queued', 'retrying'] as const).flatMap((each) =>
         jobs.states.oldest(group, each, JOBS_CHANGED_AT_ONCE),
       )
-      const chosen = keys
+      const chosen = rowIds
         .sort((a, b) => a - b)
-        .flatMap((key) => this.#ifFree(key) ?? [])
+        .flatMap((rowId) => this.#ifFree(rowId) ?? [])
         .slice(0, countMax)
       if (chosen.length === 0) return then(0)
       const values = chosen.map(valueAt)
@@ -83,7 +83,7 @@ export class JobMoves {
         const moves: Move[] = []
         try {
           for (const [i, each] of described.entries()) {
-            const job = this.#ifFree(chosen[i]!.key)
+            const job = this.#ifFree(chosen[i]!.rowId)
             if (job && valueAt(job) === values[i]) moves.push(this.#moveOf(request, job, each))
           }
         } catch (error) {
@@ -98,9 +98,9 @@ export class JobMoves {
     })
   }
 
-  #ifFree(key: number): JobRow | undefined {
+  #ifFree(rowId: number): JobRow | undefined {
     const { jobs } = this.#context
-    const job = jobs.isPending(key) ? undefined : jobs.get(key)
+    const job = jobs.isPending(rowId) ? undefined : jobs.get(rowId)
     if (job?.stage !== 'queued') return undefined
     return this.#parts.groups.of(job.kind.group).holderOf(job.offset).mayBeInWork ? undefined : job
   }
@@ -108,7 +108,10 @@ export class JobMoves {
   #moveOf({ principal, route }: MoveRequest, job: JobRow, { message }: DescribedJob): Move {
     const { jobs, state, delivery } = this.#context
     if (message === null)
-      throw new GomqError('NO_SUCH_JOB', `the payload of the job ${jobs.idOf(job.key)} cannot be read; remove the job`)
+      throw new GomqError(
+        'NO_SUCH_JOB',
+        `the payload of the job ${jobs.idOf(job.rowId)} cannot be read; remove the job`,
+      )
     const record = storedRecord(message, 0)
     const { queue, headers, originalId } = route(record.headers ?? {})
     const group = groupOfQueue(queue)
@@ -151,9 +154,9 @@ export class JobMoves {
     for (const { job } of moves) cancelling.cancel(job, 'asked', 'a message move task')
     for (const { original, usesOriginal } of moves) {
       // An original that was retried already must not run twice.
-      if (original === undefined || jobs.get(original.key)?.state !== 'dead') continue
+      if (original === undefined || jobs.get(original.rowId)?.state !== 'dead') continue
       if (usesOriginal) groups.of(original.kind.group).revive([original.offset])
-      else copies.discard(original.key)
+      else copies.discard(original.rowId)
     }
     const { batches, records, handleCommitted } = copies.add(fresh, queue.logEndOffset)
     cancelling.flush([...records, labelled], handleCommitted, batches)

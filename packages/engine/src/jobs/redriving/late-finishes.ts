@@ -1,6 +1,6 @@
 import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
-import { isOpen, KEYLESS_FINISHER } from '../../state/jobs/job.js'
+import { ANONYMOUS_FINISHER, isOpen } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { CommandWaits } from '../operating/command-waits.js'
@@ -35,7 +35,9 @@ export class LateFinishes {
     const { groups, waits, cancelling, copies } = this.#parts
     const job = jobs.ofMessage(group, offset)
     const copy = job?.state === 'dead' ? copies.copyOf(job) : undefined
-    const busy = [job, copy].find((each) => each && (jobs.isPending(each.key) || !groups.of(each.kind.group).prepare()))
+    const busy = [job, copy].find(
+      (each) => each && (jobs.isPending(each.rowId) || !groups.of(each.kind.group).prepare()),
+    )
     if (busy) return waits.whenSure(busy.kind.group, false, () => this.finish(group, offset, evenIfHeld, then))
     if (job?.stage === 'queued' && !evenIfHeld && groups.of(group).holderOf(offset).mayBeInWork) return then(false)
     if (job?.stage === 'queued' || job?.stage === 'dead') this.#end(job)
@@ -46,11 +48,11 @@ export class LateFinishes {
 
   #end(job: JobRow): void {
     const { jobs, state } = this.#context
-    const { key, kind, offset, stage, attempt } = job
+    const { rowId, kind, offset, stage, attempt } = job
     if (stage === 'dead') {
       if (state.groups.get(kind.group)?.dead.has(offset)) this.#parts.groups.of(kind.group).discard([offset])
       jobs.step(job, { type: 'retry' })
     } else this.#parts.cancelling.withdraw(job)
-    jobs.step(jobs.get(key)!, { type: 'finish', attempt, finisher: KEYLESS_FINISHER })
+    jobs.step(jobs.get(rowId)!, { type: 'finish', attempt, finisher: ANONYMOUS_FINISHER })
   }
 }

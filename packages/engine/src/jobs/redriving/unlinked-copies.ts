@@ -12,31 +12,31 @@ const SEARCHED_MAX = 100
  * Finds the open copies that release 0.7.0 has made of dead jobs. It added each with a random id during the job's last
  * attempt, and only a header names the original.
  * @param target  the dead-letter queue
- * @param then  gets the keys of the copies after each read
+ * @param then  gets the row ids of the copies after each read
  */
 export function findUnlinkedCopies(
   jobs: JobTable,
   reads: RecordReads,
   target: string,
   dead: readonly JobRow[],
-  then: (keys: number[]) => void,
+  then: (rowIds: number[]) => void,
 ): void {
-  const ids = new Set(dead.map(({ key }) => jobs.idOf(key)))
-  const read = (keys: readonly number[]): void => {
-    const rows = keys.flatMap((key) => jobs.committed(key) ?? [])
+  const ids = new Set(dead.map(({ rowId }) => jobs.idOf(rowId)))
+  const read = (rowIds: readonly number[]): void => {
+    const rows = rowIds.flatMap((rowId) => jobs.committed(rowId) ?? [])
     if (rows.length === 0) return
     const offsets = rows.map(({ offset }) => offset)
     reads.read(offsets, READ_BYTES_MAX, (find) => {
-      then(rows.flatMap(({ key, offset }) => (ids.has(decodedAt(offset, find, originalIdOf)) ? key : [])))
-      read(rows.flatMap(({ key, offset }) => (find(offset) === undefined ? key : [])))
+      then(rows.flatMap(({ rowId, offset }) => (ids.has(decodedAt(offset, find, originalIdOf)) ? rowId : [])))
+      read(rows.flatMap(({ rowId, offset }) => (find(offset) === undefined ? rowId : [])))
     })
   }
   read([...new Set(dead.flatMap((job) => addedDuringLastAttempt(jobs, target, job)))])
 }
 
-function addedDuringLastAttempt(jobs: JobTable, target: string, { key, detail: letterOffset }: JobRow): number[] {
-  const { begunMs = 0 } = jobs.runs.of(key) ?? {}
-  const isLater = (other: number) => other > key && jobs.stored.get(other)!.atMs >= begunMs
+function addedDuringLastAttempt(jobs: JobTable, target: string, { rowId, detail: letterOffset }: JobRow): number[] {
+  const { begunMs = 0 } = jobs.runs.of(rowId) ?? {}
+  const isLater = (other: number) => other > rowId && jobs.stored.get(other)!.atMs >= begunMs
   return (['queued', 'delayed', 'retrying', 'inWork'] as const).flatMap(
     (state) => jobs.states.listOf(target, state)?.find(letterOffset, -1, SEARCHED_MAX, isLater).found ?? [],
   )

@@ -149,7 +149,7 @@ export class DiskLoans implements Timed {
     if (this.#sinceMs === undefined) return
     const { runs, outputs } = this.#context.jobs
     // A job that began earlier may have had its room then.
-    if (Math.min(begunMs, runs.of(job.key)?.begunMs ?? begunMs) < this.#sinceMs || outputs.of(job.key)) return
+    if (Math.min(begunMs, runs.of(job.rowId)?.begunMs ?? begunMs) < this.#sinceMs || outputs.of(job.rowId)) return
     const [{ group }, kind] = [job.kind, this.#kindOf(job)]
     const facts = this.#factsOf(group, kind)
     const left = Math.max(0, this.#refusalsLeft.get(facts) ?? 0)

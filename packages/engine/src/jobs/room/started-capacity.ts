@@ -78,7 +78,7 @@ interface Shortage {
  * output or a checkpoint, or has suspended. It frees that memory only when it ends, so if all jobs started, none could
  * finish. Therefore their output may exceed the limit by a reserve of 25%, and new jobs start only while it is safe.
  *
- * A job is named by its `id`, a number that the table of jobs calls its `key`. The manual's key is the _ordering key_.
+ * A job is named by its `id`, which is its `rowId` in the table of jobs.
  *
  * Example: each job of the queue "agents" writes output, and then suspends for a child of the same kind and tenant. The
  * percentages tell how much of the memory for jobs is in use. In this example nothing else takes any.
@@ -255,8 +255,8 @@ export class StartedCapacity implements Timed {
     const { jobs } = this.#context.state
     for (const [first, line] of this.#groups.of(group).keyLines())
       for (const offset of offsetsOf(line)) {
-        const id = jobs.keyAt(offset)
-        if (offset !== first && this.isUnderWay(id)) this.#noteWaiter(jobs.keyAt(first), id)
+        const id = jobs.rowIdAt(offset)
+        if (offset !== first && this.isUnderWay(id)) this.#noteWaiter(jobs.rowIdAt(first), id)
         yield
       }
   }
@@ -292,7 +292,7 @@ export class StartedCapacity implements Timed {
    * Makes the job the finisher if the queue has none.
    * @returns whether it is the finisher, or the finisher waits for it
    */
-  #claimLastMemory({ key: id }: Job, shortage: Shortage): boolean {
+  #claimLastMemory({ rowId: id }: Job, shortage: Shortage): boolean {
     if (!isOpen(this.#context.jobs.get(shortage.finisher ?? NO_JOB))) shortage.finisher = id
     return this.#isSelfOrWaiter(id, (each) => each === shortage.finisher)
   }
@@ -306,7 +306,7 @@ export class StartedCapacity implements Timed {
       if (matches(each)) return true
       for (const parent of jobs.parents.parentsOf(each)) ids.add(parent)
       for (const waiter of this.#waiters.get(each) ?? []) ids.add(waiter)
-      for (const offset of this.#followUps.handlersOf(each) ?? []) ids.add(jobs.stored.keyAt(offset))
+      for (const offset of this.#followUps.handlersOf(each) ?? []) ids.add(jobs.stored.rowIdAt(offset))
     }
     return false
   }

@@ -31,13 +31,13 @@ export class AttributeCounts {
 
   /**
    * The kinds of which more jobs must join the sample: those that it has hardly hit, and some of the others.
-   * @param sample  keys, each with the number of jobs that it stands for
+   * @param sample  row ids, each with the number of jobs that it stands for
    * @param size  the size that the sample was meant to have
    */
   rareIn(sample: ReadonlyMap<number, number>, size: number): JobAttributes[] {
     const sampled = new Map<JobAttributes, number>()
-    for (const [key, count] of sample) {
-      const kind = this.#jobs.kindAt(key)
+    for (const [rowId, count] of sample) {
+      const kind = this.#jobs.kindAt(rowId)
       if (kind !== undefined && this.#counts.has(kind)) sampled.set(kind, (sampled.get(kind) ?? 0) + Number(count > 1))
     }
     const names = new Set([...sampled.keys()].map((kind) => this.#traitsOf(kind).kind))
@@ -57,7 +57,7 @@ export class AttributeCounts {
 
   /** Whether the sample has each kind, and these waits of it differ only from kind to kind. */
   explain(waits: readonly CountedWait[]): boolean {
-    const byKind = Map.groupBy(waits, ({ key }) => this.#jobs.kindAt(key))
+    const byKind = Map.groupBy(waits, ({ rowId }) => this.#jobs.kindAt(rowId))
     return this.#hasAllKinds && byKind.values().every((own) => new Set(own.map(causeOf)).size === 1)
   }
 
@@ -66,7 +66,7 @@ export class AttributeCounts {
     const shares = new Map<JobAttributes, Share>()
     const [byPause, byKind, byTenant] = [0, 1, 2].map(() => new Map<string, Share>())
     for (const wait of waits) {
-      const kind = this.#jobs.kindAt(wait.key)!
+      const kind = this.#jobs.kindAt(wait.rowId)!
       const share = shares.get(kind) ?? { waits: [], count: this.#counts.get(kind)?.count ?? 0 }
       shares.set(kind, share)
       share.waits.push(wait)

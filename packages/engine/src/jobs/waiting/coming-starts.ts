@@ -33,20 +33,20 @@ export class ComingStarts {
     for (const [tenant, { isPaused }] of state.tenantLimits.ownOf(group)) if (tenants && isPaused) stopped.add(tenant)
     /** Kinds that no worker has. */
     const unhandled = new Set<string>()
-    const keys: number[] = []
+    const rowIds: number[] = []
     const begun = new Set<number>()
     let [isFound, isAnyMoving, waitsForAny] = [false, false, false]
 
     const examine = () => {
       const holders: string[] = []
-      for (const [key, wait] of this.#waits.ofKeys(group, keys.splice(0), delivery.nowMs)) {
+      for (const [rowId, wait] of this.#waits.ofRows(group, rowIds.splice(0), delivery.nowMs)) {
         const { reason, heldBy, tenant, kind } = wait
         if (heldBy !== undefined) holders.push(heldBy)
         else if (kind !== undefined) unhandled.add(kind)
         else if (reason === 'key' || reason === 'window' || reason === 'memory') waitsForAny = true
         else if (movesBy(wait, endMs)) {
           isAnyMoving = true
-          isFound ||= reason === 'retry' ? hasRate : !begun.has(key)
+          isFound ||= reason === 'retry' ? hasRate : !begun.has(rowId)
         } else if (reason === 'pause') stopped.add(tenant)
       }
       isFound ||= waitsForAny && isAnyMoving
@@ -57,9 +57,9 @@ export class ComingStarts {
       const { tenant = '', kind = '' } = jobTraitsOf(topic)
       return !stopped.has(tenant) && !unhandled.has(kind)
     }
-    const visit = (key: number, jobState: JobState) => {
-      if (jobState === 'inWork') begun.add(key)
-      if (keys.push(key) === JOB_SAMPLE_MAX) examine()
+    const visit = (rowId: number, jobState: JobState) => {
+      if (jobState === 'inWork') begun.add(rowId)
+      if (rowIds.push(rowId) === JOB_SAMPLE_MAX) examine()
       return !isFound && !stopped.has(undefined)
     }
     const states = ['queued', 'retrying', 'inWork'] as const

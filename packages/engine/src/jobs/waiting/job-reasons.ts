@@ -26,29 +26,29 @@ export class JobReasons {
 
   of(job: JobRow): JobWaitFacts {
     const [{ state, jobs, reserve }, facts, nowMs] = [this.#context, this.#facts, this.#nowMs]
-    const lastMs = Math.max(job.atMs, jobs.runs.of(job.key)?.begunMs ?? 0)
+    const lastMs = Math.max(job.atMs, jobs.runs.of(job.rowId)?.begunMs ?? 0)
     if (job.state === 'blocked')
-      return { reason: 'children', since: lastMs, heldBy: jobs.idOf(jobs.parents.failedChildOf(job.key) ?? -1) }
+      return { reason: 'children', since: lastMs, heldBy: jobs.idOf(jobs.parents.failedChildOf(job.rowId) ?? -1) }
     const isPublished = job.stage === 'queued'
     const message = isPublished ? facts.stateOf(job.offset) : undefined
     if (message?.state === 'inWork') return this.#withWorker(job, message.member, message.isBegun, lastMs)
-    const dueMs = message?.state === 'waiting' ? message.dueMs : (state.delays.dueMsOf(job.key) ?? 0)
+    const dueMs = message?.state === 'waiting' ? message.dueMs : (state.delays.dueMsOf(job.rowId) ?? 0)
     const shortage = dueMs > nowMs && facts.shortageOf(job.offset)
     if (shortage) return { reason: shortage, since: lastMs }
     if (dueMs > nowMs) {
       const wait = { reason: job.state === 'retrying' ? 'retry' : 'delay', since: lastMs, until: dueMs } as const
       // Brokers before 0.7.0 have stored no count.
       return facts.isPostponed(job.offset)
-        ? { ...wait, postponements: jobs.runs.of(job.key)?.postponements ?? 1 }
+        ? { ...wait, postponements: jobs.runs.of(job.rowId)?.postponements ?? 1 }
         : wait
     }
     const since = Math.max(lastMs, dueMs)
     if (reserve.noRoom !== undefined && (!isPublished || this.#messages.notesOf(job.offset).isDying))
       return { reason: 'disk', since }
-    const kind = state.jobs.kindAt(job.key)
+    const kind = state.jobs.kindAt(job.rowId)
     const traits = kind ? state.jobs.kinds.traitsOf(kind) : {}
     const { behind, ...cause } = facts.causeOf(job.offset, traits, message === undefined)
-    const hold = jobs.holds.size > 0 ? jobs.holds.get(jobs.idOf(job.key)!) : undefined
+    const hold = jobs.holds.size > 0 ? jobs.holds.get(jobs.idOf(job.rowId)!) : undefined
     if (hold !== undefined && cause.reason !== 'pause') {
       const isLost = this.#context.connections.get(hold.connectionId) === undefined
       return { reason: isLost ? 'lostWorker' : 'busy', since, worker: this.#lastWorkerOf(job) }
@@ -59,7 +59,7 @@ export class JobReasons {
 
   /** @param member  undefined: the worker of an earlier leader has the job */
   #withWorker(job: JobRow, member: Worker | undefined, isBegun: boolean, lastMs: number): JobWaitFacts {
-    const run = this.#context.jobs.runs.of(job.key)
+    const run = this.#context.jobs.runs.of(job.rowId)
     const earlier = isBegun ? this.#lastWorkerOf(job) : undefined
     const worker = member ? workerNameOf(member.connection, member.process) : earlier
     const lostMs = this.#facts.lostSinceMs(job.offset)
@@ -75,21 +75,21 @@ export class JobReasons {
 
   #idAt(offset: number): string | undefined {
     const { jobs } = this.#context
-    return jobs.idOf(jobs.stored.keyAt(offset))
+    return jobs.idOf(jobs.stored.rowIdAt(offset))
   }
 
-  #lastWorkerOf({ key }: JobRow): string | undefined {
-    const run = this.#context.jobs.runs.of(key)
+  #lastWorkerOf({ rowId }: JobRow): string | undefined {
+    const run = this.#context.jobs.runs.of(rowId)
     return run && workerText(run.worker, partsOfProcess(run.process))
   }
 
   /** The id of the job that has the same `unique` name, and is in work or keeps the name. */
   #namesakeOf(job: JobRow): string | undefined {
-    const { key, name, kind } = job
+    const { rowId, name, kind } = job
     const { jobs } = this.#context
-    const runs = (each: Job) => each.key !== key && this.#messages.holderOf(each.offset).isInWork
+    const runs = (each: Job) => each.rowId !== rowId && this.#messages.holderOf(each.offset).isInWork
     return jobs.idOf(
-      jobs.exclusive.holderOfName(job)?.jobKey ?? jobs.withName(kind.group, name!, runs).find(runs)?.key ?? -1,
+      jobs.exclusive.holderOfName(job)?.rowId ?? jobs.withName(kind.group, name!, runs).find(runs)?.rowId ?? -1,
     )
   }
 }

@@ -39,7 +39,7 @@ type JobList = Omit<SortedJobs, 'add' | 'delete' | 'retime'>
 interface Estimate {
   readonly waits: readonly CountedWait[]
   /** Number of jobs that were examined. */
-  readonly keys: number
+  readonly rowsChecked: number
   /** Whether the jobs that were not examined may wait for several reasons. */
   readonly isMixed: boolean
 }
@@ -59,10 +59,10 @@ export class QueueWaitReasons {
     const { jobs } = this.#context
     const waits = this.#withPlans(
       group,
-      ids.flatMap((id) => jobs.stored.keyOfId(id) ?? []),
+      ids.flatMap((id) => jobs.stored.rowIdOf(id) ?? []),
       nowMs,
     )
-    return new Map(waits.map(([key, wait]) => [jobs.idOf(key)!, wait]))
+    return new Map(waits.map(([rowId, wait]) => [jobs.idOf(rowId)!, wait]))
   }
 
   /**
@@ -74,16 +74,16 @@ export class QueueWaitReasons {
     const counted = OPEN_STATES.flatMap(
       (state) => this.#ofState(group, state, nowMs, Math.max(JOB_SAMPLE_MIN, jobsWanted)) ?? [],
     )
-    const checkedAt = counted.reduce((sum, { keys }) => sum + keys, 0)
+    const checkedAt = counted.reduce((sum, { rowsChecked }) => sum + rowsChecked, 0)
     const isExact = checkedAt >= (jobs.stored.ofGroup(group)?.open.size ?? 0)
     return countWaits(counted.flatMap(({ waits }) => waits))
-      .map(({ key, ...wait }) => ({ ...wait, isExact, job: jobs.idOf(key), ...this.#errorOf(key, wait) }))
+      .map(({ rowId, ...wait }) => ({ ...wait, isExact, job: jobs.idOf(rowId), ...this.#errorOf(rowId, wait) }))
       .sort((a, b) => Number(isDueWait(b)) - Number(isDueWait(a)) || a.since - b.since)
   }
 
-  #errorOf(key: number, { reason, postponements }: JobWaitFacts): Pick<QueueWait, 'error'> | undefined {
+  #errorOf(rowId: number, { reason, postponements }: JobWaitFacts): Pick<QueueWait, 'error'> | undefined {
     if (reason !== 'retry' || postponements !== undefined) return undefined
-    const { kind, offset } = this.#context.jobs.get(key)!
+    const { kind, offset } = this.#context.jobs.get(rowId)!
     const last = recentFailuresOf(this.#context.state, kind.group, offset).at(-1)
     return last && { error: last.error }
   }
@@ -110,46 +110,50 @@ export class QueueWaitReasons {
     const { stored } = this.#context.jobs
     const sample = new Map(list.sample(size))
     const scaled = () =>
-      this.#withPlans(group, [...sample.keys()], nowMs).map(([key, wait]) => ({
-        key,
-        count: sample.get(key)!,
+      this.#withPlans(group, [...sample.keys()], nowMs).map(([rowId, wait]) => ({
+        rowId,
+        count: sample.get(rowId)!,
         ...wait,
       }))
-    if (sample.size === list.count) return { waits: scaled(), keys: sample.size, isMixed: false }
+    if (sample.size === list.count) return { waits: scaled(), rowsChecked: sample.size, isMixed: false }
 
     // The sample has all jobs up to this one.
     const headEnd = [...sample.keys()][(size >> 1) - 1]!
     const mayBeDue = state !== 'blocked' && state !== 'delayed'
     // Alerts need the job that was due first.
     const oldest = mayBeDue ? [this.#firstDue(group, list, nowMs), ...this.#oldestUnplanned(group, list, nowMs)] : []
-    for (const key of state === 'blocked' ? [this.#stoppedParent(group)] : oldest) {
-      if (key === undefined || sample.has(key)) continue
+    for (const rowId of state === 'blocked' ? [this.#stoppedParent(group)] : oldest) {
+      if (rowId === undefined || sample.has(rowId)) continue
       const shared = sample.entries().find(([, each]) => each > 1)
-      if (shared !== undefined) sample.set(shared[0], shared[1] - 1).set(key, 1)
+      if (shared !== undefined) sample.set(shared[0], shared[1] - 1).set(rowId, 1)
     }
     const isCounted = mayBeDue && list.kinds.size <= JOB_ATTRIBUTES_COUNTED_MAX
     const kinds = isCounted ? new AttributeCounts(list.kinds, stored) : undefined
     const rare = kinds?.rareIn(sample, size) ?? []
     // The first job of a kind tells its longest wait. Workers may have that one, so the last stands for the others.
-    for (const key of list.endsOf(rare, 'last')) sample.set(key, Math.max(2, sample.get(key) ?? 0))
-    for (const key of list.endsOf(rare, 'first')) sample.set(key, sample.get(key) ?? 1)
+    for (const rowId of list.endsOf(rare, 'last')) sample.set(rowId, Math.max(2, sample.get(rowId) ?? 0))
+    for (const rowId of list.endsOf(rare, 'first')) sample.set(rowId, sample.get(rowId) ?? 1)
     const waits = scaled()
     // A single job that a worker has fetched says nothing about the next ones.
-    const later = waits.filter(({ key, count, worker }) => key === headEnd || (key > headEnd && (count > 1 || !worker)))
+    const later = waits.filter(
+      ({ rowId, count, worker }) => rowId === headEnd || (rowId > headEnd && (count > 1 || !worker)),
+    )
     const isMixed = !kinds?.explain(later) && new Set(later.map(causeOf)).size > 1
-    return { waits: kinds?.weigh(waits) ?? waits, keys: sample.size, isMixed }
+    return { waits: kinds?.weigh(waits) ?? waits, rowsChecked: sample.size, isMixed }
   }
 
   #firstDue(group: string, list: JobList, nowMs: number): number | undefined {
     const dueMsOf = ({ reason, until, since }: JobWaitFacts) => (reason === 'retry' ? until! : since)
-    return list.earliest((keys) => this.ofKeys(group, keys, nowMs).map(([key, wait]) => [key, dueMsOf(wait)]))
+    return list.earliest((rowIds) => this.ofRows(group, rowIds, nowMs).map(([rowId, wait]) => [rowId, dueMsOf(wait)]))
   }
 
   /** A blocked job that waits for a dead or cancelled child. */
   #stoppedParent(group: string): number | undefined {
     const { jobs } = this.#context
-    const keys = jobs.parents.withFailedChild(group)?.values().take(JOB_SAMPLE_MAX)
-    return keys?.find((key) => jobs.get(key)?.state === 'blocked' && jobs.parents.failedChildOf(key) !== undefined)
+    const rowIds = jobs.parents.withFailedChild(group)?.values().take(JOB_SAMPLE_MAX)
+    return rowIds?.find(
+      (rowId) => jobs.get(rowId)?.state === 'blocked' && jobs.parents.failedChildOf(rowId) !== undefined,
+    )
   }
 
   /** The jobs with which a small backlog may begin that a sample would miss among many planned waits. */
@@ -170,44 +174,44 @@ export class QueueWaitReasons {
       return state === 'inWork' || state === 'retrying'
     })
     if (!Number.isFinite(oldest)) return []
-    const key = jobs.stored.keyAt(oldest)
-    return list.find(key - 1, 1, 1, (each) => each === key).found
+    const rowId = jobs.stored.rowIdAt(oldest)
+    return list.find(rowId - 1, 1, 1, (each) => each === rowId).found
   }
 
-  /** Like {@link ofKeys}, with `isPlanned`. */
-  #withPlans(name: string, keys: readonly number[], nowMs: number, depth = 0): [key: number, wait: JobWaitFacts][] {
+  /** Like {@link ofRows}, with `isPlanned`. */
+  #withPlans(name: string, rowIds: readonly number[], nowMs: number, depth = 0): [rowId: number, wait: JobWaitFacts][] {
     const { stored } = this.#context.jobs
-    const waits = this.ofKeys(name, keys, nowMs)
+    const waits = this.ofRows(name, rowIds, nowMs)
     if (waits.length === 0) return waits
     const planned = this.#groups.of(name).plannedHolds(nowMs)
     const holderOf = ({ reason, heldBy }: JobWaitFacts) =>
-      heldBy !== undefined && (reason === 'key' || reason === 'name') ? stored.keyOfId(heldBy) : undefined
+      heldBy !== undefined && (reason === 'key' || reason === 'name') ? stored.rowIdOf(heldBy) : undefined
     const holders = depth < HOLDERS_MAX ? [...new Set(waits.flatMap(([, wait]) => holderOf(wait) ?? []))] : []
     const ofHolders = new Map<number | undefined, JobWaitFacts>(this.#withPlans(name, holders, nowMs, depth + 1))
     // A job far back in the line of a key does not know its holder, which is one of these.
-    const areAllResting = holders.length > 0 && holders.every((key) => isResting(ofHolders.get(key)))
-    const isPlanned = (key: number, wait: JobWaitFacts) => {
+    const areAllResting = holders.length > 0 && holders.every((rowId) => isResting(ofHolders.get(rowId)))
+    const isPlanned = (rowId: number, wait: JobWaitFacts) => {
       const { reason, tenant, worker, heldBy } = wait
       if (tenant !== undefined && (reason === 'pause' || (reason === 'rate' && planned?.hasFreeWorker))) return true
       if (!ORDINARY.includes(reason) || worker !== undefined) return false
-      const kind = stored.kindAt(key)
+      const kind = stored.kindAt(rowId)
       if (kind && planned?.holds(stored.kinds.traitsOf(kind).tenant ?? '')) return true
       return reason === 'key' && heldBy === undefined ? areAllResting : isResting(ofHolders.get(holderOf(wait)))
     }
-    return waits.map(([key, wait]) => [key, isPlanned(key, wait) ? { ...wait, isPlanned: true } : wait])
+    return waits.map(([rowId, wait]) => [rowId, isPlanned(rowId, wait) ? { ...wait, isPlanned: true } : wait])
   }
 
-  /** Like {@link ofJobs}, by key, and without `isPlanned`. */
-  ofKeys(name: string, keys: readonly number[], nowMs: number): [key: number, wait: JobWaitFacts][] {
+  /** Like {@link ofJobs}, by row id, and without `isPlanned`. */
+  ofRows(name: string, rowIds: readonly number[], nowMs: number): [rowId: number, wait: JobWaitFacts][] {
     const { state, jobs } = this.#context
     const group = state.groups.get(name)
-    if (keys.length === 0 || group === undefined || !isOfQueue(name)) return []
+    if (rowIds.length === 0 || group === undefined || !isOfQueue(name)) return []
     // A job whose end is about to commit has left its worker, and would seem to wait for one.
-    const open = keys
-      .map((key) => jobs.get(key))
+    const open = rowIds
+      .map((rowId) => jobs.get(rowId))
       .filter((job): job is JobRow => isOpen(job) && job!.kind.group === name)
     const reasons = new JobReasons(this.#context, this.#groups.of(name), open, nowMs)
-    return open.map((job) => [job.key, reasons.of(job)])
+    return open.map((job) => [job.rowId, reasons.of(job)])
   }
 }
 

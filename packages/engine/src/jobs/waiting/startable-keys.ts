@@ -64,15 +64,15 @@ export class StartableKeys {
           const record = decodedAt(job.offset, find, (each) => each)
           const key = record?.key?.toString()
           bytes += (record?.value.byteLength ?? 0) + (key?.length ?? 0)
-          if (job.state === 'queued') unread -= weightOf(job.key)
-          readJobs.add(job.key)
+          if (job.state === 'queued') unread -= weightOf(job.rowId)
+          readJobs.add(job.rowId)
           if (this.#isDue(job)) {
-            due += weightOf(job.key)
-            if (key === undefined || !seen.has(key)) firsts.push(job.key)
+            due += weightOf(job.rowId)
+            if (key === undefined || !seen.has(key)) firsts.push(job.rowId)
           }
           if (key !== undefined) seen.add(key)
         }
-        const waits = this.#waits.ofKeys(group, firsts, this.#context.delivery.nowMs)
+        const waits = this.#waits.ofRows(group, firsts, this.#context.delivery.nowMs)
         const freeHere = waits
           .filter(([, { reason }]) => FOR_WORKERS.includes(reason))
           .reduce((sum, [job]) => sum + weightOf(job), 0)

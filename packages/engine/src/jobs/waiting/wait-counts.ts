@@ -3,9 +3,9 @@ import { JOB_WAIT_REASONS, type JobWaitFacts, type QueueWait } from '@gomq/proto
 /** Number of tenants or kinds that are named for one reason, if there are more. */
 const NAMED_MAX = 5
 
-/** Jobs that wait alike, with the key and the wait of the oldest. */
+/** Jobs that wait alike, with the row id and the wait of the oldest. */
 export interface CountedWait extends JobWaitFacts, Pick<QueueWait, 'count' | 'others'> {
-  readonly key: number
+  readonly rowId: number
 }
 
 /** Adds up waits by reason, tenant and kind. For each reason, all but the largest tenants or kinds share one entry. */

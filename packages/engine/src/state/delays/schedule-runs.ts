@@ -9,7 +9,7 @@ export interface ScheduleRun {
   /** Offset of its record. */
   readonly at: number
   readonly dueMs: number
-  /** Offset of its message, which is also the key of its job; null: it was skipped. */
+  /** Offset of its message, which is also the row id of its job; null: it was skipped. */
   readonly offset: number | null
   outcome: RunOutcome
   /** When its job ended; null: it has none, or that is open. */
@@ -25,8 +25,8 @@ export class ScheduleRuns {
     restore: (rows) => this.#restore(rows),
   }
   readonly #byName = new Map<string, readonly ScheduleRun[]>()
-  /** The same runs by the key of their job, also after its end: a dead job may be retried. */
-  readonly #byKey = new Map<number, ScheduleRun>()
+  /** The same runs by the row id of their job, also after its end: a dead job may be retried. */
+  readonly #byRowId = new Map<number, ScheduleRun>()
 
   /** The oldest first. */
   of(name: string): readonly ScheduleRun[] {
@@ -48,9 +48,9 @@ export class ScheduleRuns {
   }
 
   handleJobsChanged(changes: readonly JobChange[]): void {
-    if (this.#byKey.size === 0) return
-    for (const { key, stage, atMs } of changes) {
-      const run = this.#byKey.get(key)
+    if (this.#byRowId.size === 0) return
+    for (const { rowId, stage, atMs } of changes) {
+      const run = this.#byRowId.get(rowId)
       if (run === undefined) continue
       run.outcome = isJobEnd(stage) ? stage : 'open'
       run.endedMs = isJobEnd(stage) ? atMs : null
@@ -58,8 +58,8 @@ export class ScheduleRuns {
   }
 
   #set(name: string, runs: readonly ScheduleRun[]): void {
-    for (const { offset } of this.of(name)) this.#byKey.delete(offset ?? -1)
-    for (const run of runs) if (run.offset !== null && run.outcome !== 'published') this.#byKey.set(run.offset, run)
+    for (const { offset } of this.of(name)) this.#byRowId.delete(offset ?? -1)
+    for (const run of runs) if (run.offset !== null && run.outcome !== 'published') this.#byRowId.set(run.offset, run)
     if (runs.length > 0) this.#byName.set(name, runs)
     else this.#byName.delete(name)
   }

@@ -4,7 +4,7 @@ import type { Row } from '../state-rows.js'
 import type { GroupRecord } from './group-records.js'
 import type { JobAccount, SpentRecord } from './spent-rates.js'
 
-/** The accounts of jobs by their keys, as far as `SpentRates` includes them. Committed state. */
+/** The accounts of jobs by their row ids, as far as `SpentRates` includes them. Committed state. */
 export class JobAccounts implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     {
@@ -31,7 +31,7 @@ export class JobAccounts implements Feature {
     if (record.kind !== 'ratesSpent') return
     // A leader of 0.12.0 counts totals without the accounts, which are then out of date.
     if (record.totals && !record.accounts) this.#byGroup.delete(record.name)
-    for (const [key, account] of record.accounts ?? []) setAccount(this.#of(record.name), key, account)
+    for (const [rowId, account] of record.accounts ?? []) setAccount(this.#of(record.name), rowId, account)
   }
 
   #of(group: string): Map<number, JobAccount> {
@@ -42,14 +42,14 @@ export class JobAccounts implements Feature {
   *#rows(): Generator<Row> {
     // A copy, because an account that changes meanwhile would come again.
     for (const [name, accounts] of this.#byGroup)
-      for (const [key, { tenant, charged, startMs, prepaid }] of [...accounts])
-        yield [name, key, tenant === null ? [] : [tenant], charged, startMs, prepaid]
+      for (const [rowId, { tenant, charged, startMs, prepaid }] of [...accounts])
+        yield [name, rowId, tenant === null ? [] : [tenant], charged, startMs, prepaid]
   }
 }
 
 /** Replaces or removes an account. A full table forgets the one that has changed longest ago. */
-export function setAccount(accounts: Map<number, JobAccount>, key: number, account: JobAccount | undefined): void {
-  accounts.delete(key)
-  if (account !== undefined) accounts.set(key, account)
+export function setAccount(accounts: Map<number, JobAccount>, rowId: number, account: JobAccount | undefined): void {
+  accounts.delete(rowId)
+  if (account !== undefined) accounts.set(rowId, account)
   if (accounts.size > GROUP_TOTALS_MAX) accounts.delete(accounts.keys().next().value!)
 }

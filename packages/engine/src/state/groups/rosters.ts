@@ -17,7 +17,7 @@ export interface RosterEntry {
 
 /** The members of a group that can claim messages, and how far these may be ahead of the log. */
 export interface StoredRoster {
-  /** By the key of the member. */
+  /** By the id of the member. */
   readonly members: Map<number, RosterEntry>
   /** Most new messages that the leader hands out beyond the group's last progress record. */
   aheadMax: number
@@ -30,11 +30,11 @@ export interface RosterRecord {
   /** Whether it replaces the roster. If not, a broker without the earlier records ignores it. */
   readonly isWhole: boolean
   readonly aheadMax: number
-  /** Three numbers each: the key, `untilMs` and `firstHandout`. */
+  /** Three numbers each: the id, `untilMs` and `firstHandout`. */
   readonly members: readonly number[]
   /** The `slots` of each of these members. Releases before 0.9.0 store none. @internal */
   readonly slots?: readonly number[]
-  /** The keys of the members that are gone. */
+  /** The ids of the members that are gone. */
   readonly left: readonly number[]
 }
 
@@ -77,9 +77,9 @@ export class Rosters implements Feature {
       isSkippable: true,
       entries: () => this.#slotRows(),
       restore: (rows) => {
-        const [members, key, slots] = [this.#byGroup.get(rows.text())?.members, rows.number(), rows.number()]
-        const entry = members?.get(key)
-        if (entry !== undefined) members!.set(key, { ...entry, slots })
+        const [members, memberId, slots] = [this.#byGroup.get(rows.text())?.members, rows.number(), rows.number()]
+        const entry = members?.get(memberId)
+        if (entry !== undefined) members!.set(memberId, { ...entry, slots })
       },
     },
   ]
@@ -99,7 +99,7 @@ export class Rosters implements Feature {
     const roster = this.#byGroup.get(name)
     if (roster === undefined) return
     roster.aheadMax = aheadMax
-    for (const key of left) roster.members.delete(key)
+    for (const memberId of left) roster.members.delete(memberId)
     for (let i = 0; i < members.length; i += 3)
       roster.members.set(members[i]!, {
         untilMs: members[i + 1]!,
@@ -114,18 +114,18 @@ export class Rosters implements Feature {
 
   *#slotRows(): Generator<Row> {
     for (const [name, { members }] of this.#byGroup)
-      for (const [key, { slots }] of members) if (slots > 0) yield [name, key, slots]
+      for (const [memberId, { slots }] of members) if (slots > 0) yield [name, memberId, slots]
   }
 }
 
-/** The members as a record lists them. Leaves out the keys without an entry. @internal */
+/** The members as a record lists them. Leaves out the ids without an entry. @internal */
 export function storedMembers(
   members: Iterable<[number, RosterEntry | undefined]>,
 ): Pick<RosterRecord, 'members' | 'slots'> {
-  const listed = [...members].flatMap(([key, entry]) => (entry ? { key, ...entry } : []))
+  const listed = [...members].flatMap(([memberId, entry]) => (entry ? { memberId, ...entry } : []))
   const slots = listed.map((each) => each.slots)
   return {
-    members: listed.flatMap(({ key, untilMs, firstHandout }) => [key, untilMs, firstHandout]),
+    members: listed.flatMap(({ memberId, untilMs, firstHandout }) => [memberId, untilMs, firstHandout]),
     ...(slots.some(Boolean) && { slots }),
   }
 }

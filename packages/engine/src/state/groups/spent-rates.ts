@@ -52,7 +52,7 @@ export interface SpentRecord {
   /** The totals that have changed with them. Earlier versions ignore this field. @internal */
   readonly totals?: readonly CountedTotal[]
   /** The same for the accounts of jobs. One that is undefined has ended. Only a record with totals has it. @internal */
-  readonly accounts?: readonly (readonly [key: number, account: JobAccount | undefined])[]
+  readonly accounts?: readonly (readonly [rowId: number, account: JobAccount | undefined])[]
 }
 
 /**
@@ -153,16 +153,16 @@ export class SpentRates implements Feature {
   }
 }
 
-type AccountRow = readonly [key: number, ...fields: [] | [string | null, number, number, readonly number[]]]
+type AccountRow = readonly [rowId: number, ...fields: [] | [string | null, number, number, readonly number[]]]
 
-function rowOfAccount([key, account]: readonly [number, JobAccount | undefined]): AccountRow {
-  return account ? [key, account.tenant, account.charged, account.startMs, account.prepaid] : [key]
+function rowOfAccount([rowId, account]: readonly [number, JobAccount | undefined]): AccountRow {
+  return account ? [rowId, account.tenant, account.charged, account.startMs, account.prepaid] : [rowId]
 }
 
-function accountIn([key, ...fields]: AccountRow): [number, JobAccount | undefined] {
-  if (fields.length === 0) return [key, undefined]
+function accountIn([rowId, ...fields]: AccountRow): [number, JobAccount | undefined] {
+  if (fields.length === 0) return [rowId, undefined]
   const [tenant, charged, startMs, prepaid] = fields
-  return [key, { tenant, charged, startMs, prepaid }]
+  return [rowId, { tenant, charged, startMs, prepaid }]
 }
 
 function noCostsOf(runs: readonly number[]): number[] {

@@ -18,40 +18,40 @@ interface Ending {
 export interface FlowEndedRecord extends Ending {
   readonly kind: 'flowEnded'
   /** Parents come before their children. */
-  readonly keys: readonly number[]
+  readonly rowIds: readonly number[]
 }
 
 /** The jobs of ended flows that are still to be cancelled or removed. Committed state. */
 export class EndingJobs {
-  readonly byKey: Map<number, Ending> = new Map()
+  readonly byRowId: Map<number, Ending> = new Map()
   readonly snapshot: SnapshotPart = {
     kind: FLOW_ENDED_TYPE,
     level: 7,
     entries: () => this.#rows(),
-    restore: (rows) => this.apply({ keys: [rows.number()], isRemoval: rows.number() === 1, by: rows.text() }),
+    restore: (rows) => this.apply({ rowIds: [rows.number()], isRemoval: rows.number() === 1, by: rows.text() }),
   }
-  readonly #isKept: (key: number) => boolean
+  readonly #isKept: (rowId: number) => boolean
 
-  constructor(isKept: (key: number) => boolean) {
+  constructor(isKept: (rowId: number) => boolean) {
     this.#isKept = isKept
   }
 
-  of(key: number): Ending | undefined {
-    return this.byKey.size === 0 ? undefined : this.byKey.get(key)
+  of(rowId: number): Ending | undefined {
+    return this.byRowId.size === 0 ? undefined : this.byRowId.get(rowId)
   }
 
-  apply({ keys, isRemoval, by }: Omit<FlowEndedRecord, 'kind'>): void {
+  apply({ rowIds, isRemoval, by }: Omit<FlowEndedRecord, 'kind'>): void {
     const ending = { isRemoval, by }
-    for (const key of keys) if (this.#isKept(key) && !this.of(key)?.isRemoval) this.byKey.set(key, ending)
+    for (const rowId of rowIds) if (this.#isKept(rowId) && !this.of(rowId)?.isRemoval) this.byRowId.set(rowId, ending)
   }
 
   /** @param stage  undefined: the job is forgotten */
-  handleChanged(key: number, stage: JobStage | undefined): void {
-    const ending = this.of(key)
-    if (ending && (stage === undefined || (isJobEnd(stage) && !ending.isRemoval))) this.byKey.delete(key)
+  handleChanged(rowId: number, stage: JobStage | undefined): void {
+    const ending = this.of(rowId)
+    if (ending && (stage === undefined || (isJobEnd(stage) && !ending.isRemoval))) this.byRowId.delete(rowId)
   }
 
   *#rows(): Generator<Row> {
-    for (const [key, { isRemoval, by }] of this.byKey) yield [key, Number(isRemoval), by]
+    for (const [rowId, { isRemoval, by }] of this.byRowId) yield [rowId, Number(isRemoval), by]
   }
 }

@@ -6,7 +6,7 @@ export const JOB_CHECKPOINT_TYPE = 86
 /** A job of a queue has a new checkpoint, which replaces the one before. */
 export interface JobCheckpointRecord {
   readonly kind: 'jobCheckpoint'
-  readonly key: number
+  readonly rowId: number
   /** Of the job's message, so that an erasure of the message finds the checkpoint. */
   readonly offset: number
   /** Where the checkpoint is among the results; null: it is cleared. */
@@ -15,7 +15,7 @@ export interface JobCheckpointRecord {
 
 /** Where the log has the checkpoints of jobs. Committed state. */
 export class JobCheckpoints {
-  readonly byKey: Map<number, number> = new Map()
+  readonly byRowId: Map<number, number> = new Map()
   /** The same by the offset of each job's message. */
   readonly byMessage: OffsetNumbers = new OffsetNumbers()
   readonly #pinned: OffsetNumbers
@@ -26,21 +26,21 @@ export class JobCheckpoints {
   }
 
   /** Call it between {@link leave} and {@link enter}. @param at  null: the job has no checkpoint */
-  set(key: number, at: number | null): void {
-    const before = this.byKey.get(key)
+  set(rowId: number, at: number | null): void {
+    const before = this.byRowId.get(rowId)
     if (before !== undefined) this.#pinned.delete(before)
-    if (at === null) return void this.byKey.delete(key)
-    this.byKey.set(key, at)
+    if (at === null) return void this.byRowId.delete(rowId)
+    this.byRowId.set(rowId, at)
     this.#pinned.set(at, 0)
   }
 
   /** Called when the row of a job gets the offset of its message. */
-  enter(key: number, offset: number): void {
-    const at = this.byKey.size === 0 ? undefined : this.byKey.get(key)
+  enter(rowId: number, offset: number): void {
+    const at = this.byRowId.size === 0 ? undefined : this.byRowId.get(rowId)
     if (at !== undefined) this.byMessage.set(offset, at)
   }
 
   leave(offset: number): void {
-    if (this.byKey.size > 0) this.byMessage.delete(offset)
+    if (this.byRowId.size > 0) this.byMessage.delete(offset)
   }
 }

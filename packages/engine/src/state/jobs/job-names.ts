@@ -11,28 +11,28 @@ export class JobNames {
   /** All ended jobs of each such name, ascending. */
   readonly #ended = new Map<string, number[]>();
 
-  /** The keys of the jobs with a name: the open ones, and then the others. The newest come first. */
-  *keysOf(name: string): Generator<number> {
+  /** The row ids of the jobs with a name: the open ones, and then the others. The newest come first. */
+  *rowIdsOf(name: string): Generator<number> {
     const ended = this.#ended.get(name) ?? []
     if (this.namesakes.has(name)) yield* [...this.namesakes.get(name)!].sort((a, b) => b - a)
     else if (this.byName.has(name)) yield this.byName.get(name)!
     for (let at = ended.length - 1; at >= 0; at--) yield ended[at]!
   }
 
-  add(name: string, key: number, hasEnded: (key: number) => boolean): void {
+  add(name: string, rowId: number, hasEnded: (rowId: number) => boolean): void {
     const other = this.byName.get(name)
-    if (other === undefined) return void this.byName.set(name, key)
+    if (other === undefined) return void this.byName.set(name, rowId)
     const [open, ended] = [this.namesakes.get(name) ?? new Set<number>(), this.#ended.get(name) ?? []]
-    for (const each of this.namesakes.has(name) ? [key] : [other, key])
+    for (const each of this.namesakes.has(name) ? [rowId] : [other, rowId])
       if (hasEnded(each)) ended.splice(firstFrom(ended, each), 0, each)
       else open.add(each)
     this.#set(name, open, ended)
   }
 
-  delete(name: string, key: number): void {
+  delete(name: string, rowId: number): void {
     const [open, ended] = [this.namesakes.get(name), this.#ended.get(name)!]
     if (open === undefined) return void this.byName.delete(name)
-    if (!open.delete(key)) ended.splice(firstFrom(ended, key), 1)
+    if (!open.delete(rowId)) ended.splice(firstFrom(ended, rowId), 1)
     this.#set(name, open, ended)
   }
 

@@ -18,7 +18,7 @@ export interface OutputWriter extends JobHolder {
   readonly sequence: number
 }
 
-/** The writer of an output that no delivery may continue. No member has the key 0. */
+/** The writer of an output that no delivery may continue. No member has the id 0. */
 export const NO_WRITER: OutputWriter = { member: 0, handout: 0, sequence: 0 }
 
 /**
@@ -28,7 +28,7 @@ export const NO_WRITER: OutputWriter = { member: 0, handout: 0, sequence: 0 }
  *                            from 920, no sizes      900 901
  */
 export interface OutputStep extends OutputWriter {
-  readonly key: number
+  readonly rowId: number
   /** Of the job's message, so that an erasure of the message finds the chunks. */
   readonly offset: number
   readonly from: number
@@ -46,8 +46,8 @@ export interface JobsOutputRecord {
 export const JOBS_OUTPUT_FORMAT: RecordFormat<JobsOutputRecord> = {
   type: JOB_OUTPUT_TYPE,
   toBody: ({ steps }) => [
-    steps.map(({ key, offset, member, handout, sequence, from, sizes }) => [
-      key,
+    steps.map(({ rowId, offset, member, handout, sequence, from, sizes }) => [
+      rowId,
       offset,
       member,
       handout,
@@ -59,8 +59,8 @@ export const JOBS_OUTPUT_FORMAT: RecordFormat<JobsOutputRecord> = {
   fromBody: ([steps]) => ({
     kind: 'jobsOutput',
     steps: (steps as [number, number, number, number, number, number, number[]][]).map(
-      ([key, offset, member, handout, sequence, from, sizes]) => ({
-        key,
+      ([rowId, offset, member, handout, sequence, from, sizes]) => ({
+        rowId,
         offset,
         member,
         handout,
@@ -86,24 +86,24 @@ class Output extends ChunkList {
 export class JobOutputs {
   /** The offsets of all valid chunks, which the cleaner must keep. */
   readonly pinned: OffsetSet = new OffsetSet()
-  readonly #byKey = new Map<number, Output>()
+  readonly #byRowId = new Map<number, Output>()
 
   get count(): number {
-    return this.#byKey.size
+    return this.#byRowId.size
   }
 
   /** Undefined: the job has never written. */
-  of(key: number): Readonly<Pick<Output, 'writer' | 'bytes' | 'last'>> | undefined {
-    return this.#byKey.get(key)
+  of(rowId: number): Readonly<Pick<Output, 'writer' | 'bytes' | 'last'>> | undefined {
+    return this.#byRowId.get(rowId)
   }
 
   /** Of the valid chunks, ascending. */
-  offsetsOf(key: number): number[] {
-    return [...(this.#byKey.get(key)?.blocksFrom(OUTPUT_START) ?? [])].flatMap(({ offsets }) => offsets)
+  offsetsOf(rowId: number): number[] {
+    return [...(this.#byRowId.get(rowId)?.blocksFrom(OUTPUT_START) ?? [])].flatMap(({ offsets }) => offsets)
   }
 
-  memoryBytesOf(key: number): number {
-    const output = this.count === 0 ? undefined : this.#byKey.get(key)
+  memoryBytesOf(rowId: number): number {
+    const output = this.count === 0 ? undefined : this.#byRowId.get(rowId)
     return output === undefined ? 0 : OUTPUT_BYTES + output.memoryBytes + PIN_BYTES * output.count
   }
 
@@ -111,8 +111,8 @@ export class JobOutputs {
    * The chunks that a reader needs next: at most `countMax`, and about `bytesMax`. Chunks are discarded only at the
    * end, and no offset is used twice. So if the reader's last chunk is valid, all its chunks are.
    */
-  after(key: number, last: number, countMax: number, bytesMax: number): { isReset: boolean; offsets: number[] } {
-    const output = this.#byKey.get(key)
+  after(rowId: number, last: number, countMax: number, bytesMax: number): { isReset: boolean; offsets: number[] } {
+    const output = this.#byRowId.get(rowId)
     const [block] = output?.blocksFrom(last) ?? []
     const isValid = block?.offsets.includes(last) === true
     const from = isValid ? last + 1 : OUTPUT_START
@@ -127,28 +127,28 @@ export class JobOutputs {
     return page
   }
 
-  apply({ key, member, handout, sequence, from, offsets, sizes }: OutputPart): void {
-    let output = this.#byKey.get(key)
-    if (output === undefined) this.#byKey.set(key, (output = new Output()))
+  apply({ rowId, member, handout, sequence, from, offsets, sizes }: OutputPart): void {
+    let output = this.#byRowId.get(rowId)
+    if (output === undefined) this.#byRowId.set(rowId, (output = new Output()))
     output.writer = { member, handout, sequence }
     this.#discard(output, from)
     output.append({ offsets, sizes })
     for (const offset of offsets) this.pinned.add(offset)
   }
 
-  forget(key: number): void {
-    const output = this.count === 0 ? undefined : this.#byKey.get(key)
+  forget(rowId: number): void {
+    const output = this.count === 0 ? undefined : this.#byRowId.get(rowId)
     if (output === undefined) return
     this.#discard(output, OUTPUT_START)
-    this.#byKey.delete(key)
+    this.#byRowId.delete(rowId)
   }
 
   /** Reads the state while it is iterated. The steps that are applied meanwhile correct these rows in a replay. */
   *rows(): Generator<Row> {
-    for (const [key, output] of this.#byKey) {
+    for (const [rowId, output] of this.#byRowId) {
       const { member, handout, sequence } = output.writer
       const blocks = output.count === 0 ? [{ offsets: [], sizes: [] }] : output.blocksFrom(OUTPUT_START)
-      for (const { offsets, sizes } of blocks) yield [key, member, handout, sequence, offsets, sizes]
+      for (const { offsets, sizes } of blocks) yield [rowId, member, handout, sequence, offsets, sizes]
     }
   }
 
@@ -159,12 +159,12 @@ export class JobOutputs {
 
 /** Reads the next of {@link JobOutputs.rows}. */
 export function readOutputPart(rows: StateRows): OutputPart {
-  const [key, member, handout, sequence] = [rows.number(), rows.number(), rows.number(), rows.number()]
+  const [rowId, member, handout, sequence] = [rows.number(), rows.number(), rows.number(), rows.number()]
   const offsets = rows.numbers()
-  return { key, member, handout, sequence, from: offsets[0] ?? OUTPUT_START, sizes: rows.numbers(), offsets }
+  return { rowId, member, handout, sequence, from: offsets[0] ?? OUTPUT_START, sizes: rows.numbers(), offsets }
 }
 
 /** A step with the offsets of its chunks. */
-export function partOfStep({ key, member, handout, sequence, from, sizes }: OutputStep): OutputPart {
-  return { key, member, handout, sequence, from, sizes, offsets: sizes.map((_, i) => from + i) }
+export function partOfStep({ rowId, member, handout, sequence, from, sizes }: OutputStep): OutputPart {
+  return { rowId, member, handout, sequence, from, sizes, offsets: sizes.map((_, i) => from + i) }
 }

@@ -16,7 +16,7 @@ export const JOB_FAILURES_TYPE = 215
 export const JOB_LINES_TYPE = 230
 
 /** A job, the offset of its message, and that of a record which it keeps among the results. */
-export type KeptLocation = readonly [key: number, offset: number, at: number]
+export type KeptLocation = readonly [rowId: number, offset: number, at: number]
 
 /** The messages from `offset` on are jobs, one for each id. */
 export interface JobsAddedRecord {
@@ -55,16 +55,16 @@ export function attributesOf(
   })
 }
 
-/** The next step of the job with this key. */
+/** The next step of the job with this row id. */
 export interface JobChange extends JobStep {
-  readonly key: number
+  readonly rowId: number
 }
 
 /** Attempts that have begun, and the last progress of attempts that have ended. Earlier versions skip it. */
 export interface JobRunsRecord {
   readonly kind: 'jobRuns'
-  readonly runs: readonly (JobRun & { readonly keys: readonly number[] })[]
-  readonly progress: readonly (readonly [key: number, value: Uint8Array])[]
+  readonly runs: readonly (JobRun & { readonly rowIds: readonly number[] })[]
+  readonly progress: readonly (readonly [rowId: number, value: Uint8Array])[]
 }
 
 /** Records of jobs. Each assigns and counts nothing, so a part of the log may be applied twice. */
@@ -82,17 +82,17 @@ export type JobRecord =
   /** The job has these children in place of its earlier ones. Its step follows in the same batch. */
   | {
       readonly kind: 'jobSuspended'
-      readonly key: number
+      readonly rowId: number
       readonly wait: JobWait
       /** @internal */
       readonly last?: LastSuspension | undefined
     }
   /** Follows `jobSuspended` if the job waits only for delayed children. `count` includes this time. */
-  | { readonly kind: 'jobPolled'; readonly key: number; readonly count: number }
+  | { readonly kind: 'jobPolled'; readonly rowId: number; readonly count: number }
   | JobCheckpointRecord
   | JobsOutputRecord
   | FlowEndedRecord
-  | { readonly kind: 'jobsForgotten'; readonly keys: readonly number[] }
+  | { readonly kind: 'jobsForgotten'; readonly rowIds: readonly number[] }
   /**
    * An operator has moved the group to `before`, or has deleted it when the log ended there. The leader then cancels
    * the jobs below it in portions. The record lets the next leader continue.
@@ -149,8 +149,8 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
     type: 63,
     toBody: ({ changes }) => {
       const numbers: number[] = []
-      for (const { key, stage, offset, atMs, attempt, detail } of changes)
-        numbers.push(key, STAGES.indexOf(stage), offset, atMs, attempt, detail)
+      for (const { rowId, stage, offset, atMs, attempt, detail } of changes)
+        numbers.push(rowId, STAGES.indexOf(stage), offset, atMs, attempt, detail)
       const finishers = changes.map(({ finisher }) => finisher ?? 0)
       if (changes.some(({ cancelledBy }) => cancelledBy !== undefined))
         return [numbers, finishers, ...cancellersOf(changes)]
@@ -163,7 +163,7 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       const changes: JobChange[] = []
       for (let i = 0; i < numbers.length; i += CHANGE_NUMBERS)
         changes.push({
-          key: numbers[i]!,
+          rowId: numbers[i]!,
           stage: STAGES[numbers[i + 1]!]!,
           offset: numbers[i + 2]!,
           atMs: numbers[i + 3]!,
@@ -178,22 +178,22 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobRuns: {
     type: 144,
     toBody: ({ runs, progress }) => [
-      runs.map(({ begunMs, attempt, worker, keys, process, postponements, pausesInRow, handedOverOffset }) => {
+      runs.map(({ begunMs, attempt, worker, rowIds, process, postponements, pausesInRow, handedOverOffset }) => {
         const added = [process ?? '', postponements ?? 0, pausesInRow ?? 0]
         if (handedOverOffset !== undefined) added.push(handedOverOffset)
         else while (added.length > 0 && !added.at(-1)) added.pop()
-        return [begunMs, attempt, worker, keys, ...added]
+        return [begunMs, attempt, worker, rowIds, ...added]
       }),
       progress,
     ],
     fromBody: ([runs, progress]) => ({
       kind: 'jobRuns',
       runs: (runs as [number, number, string, number[], string?, number?, number?, number?][]).map(
-        ([begunMs, attempt, worker, keys, process, postponements, pausesInRow, handedOverOffset]) => ({
+        ([begunMs, attempt, worker, rowIds, process, postponements, pausesInRow, handedOverOffset]) => ({
           begunMs,
           attempt,
           worker,
-          keys,
+          rowIds,
           process: process || undefined,
           postponements: postponements || undefined,
           pausesInRow: pausesInRow || undefined,
@@ -225,10 +225,10 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   },
   jobUpdated: {
     type: JOB_UPDATES_TYPE,
-    toBody: ({ key, topic, dueMs, copies, placedAt }) => [key, topic, dueMs, copies, placedAt],
-    fromBody: ([key, topic, dueMs, copies, placedAt]) => ({
+    toBody: ({ rowId, topic, dueMs, copies, placedAt }) => [rowId, topic, dueMs, copies, placedAt],
+    fromBody: ([rowId, topic, dueMs, copies, placedAt]) => ({
       kind: 'jobUpdated',
-      key,
+      rowId,
       topic,
       dueMs,
       copies,
@@ -237,16 +237,16 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   },
   jobSuspended: {
     type: 89,
-    toBody: ({ key, wait, last }) => [
-      ...[key, wait.after, wait.onChildFailure ?? null, wait.borrowed ?? null, wait.suspendedAt],
+    toBody: ({ rowId, wait, last }) => [
+      ...[rowId, wait.after, wait.onChildFailure ?? null, wait.borrowed ?? null, wait.suspendedAt],
       ...(last ? [last.resumesAt ?? null] : []),
       ...(last?.exclusion ? [last.exclusion.keyHash ?? null] : []),
     ],
-    fromBody: ([key, after, rule, borrowed, suspendedAt, resumesAt, keyHash]) => {
+    fromBody: ([rowId, after, rule, borrowed, suspendedAt, resumesAt, keyHash]) => {
       const exclusion = keyHash === undefined ? undefined : { since: suspendedAt, keyHash: keyHash ?? undefined }
       return {
         kind: 'jobSuspended',
-        key,
+        rowId,
         wait: { after, dueMs: 0, onChildFailure: rule ?? undefined, borrowed: borrowed ?? undefined, suspendedAt },
         last: resumesAt === undefined ? undefined : { resumesAt: resumesAt ?? undefined, exclusion },
       }
@@ -254,24 +254,24 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   },
   jobPolled: {
     type: JOB_POLLS_TYPE,
-    toBody: ({ key, count }) => [key, count],
-    fromBody: ([key, count]) => ({ kind: 'jobPolled', key, count }),
+    toBody: ({ rowId, count }) => [rowId, count],
+    fromBody: ([rowId, count]) => ({ kind: 'jobPolled', rowId, count }),
   },
   jobCheckpoint: {
     type: JOB_CHECKPOINT_TYPE,
-    toBody: ({ key, offset, at }) => [key, offset, at],
-    fromBody: ([key, offset, at]) => ({ kind: 'jobCheckpoint', key, offset, at }),
+    toBody: ({ rowId, offset, at }) => [rowId, offset, at],
+    fromBody: ([rowId, offset, at]) => ({ kind: 'jobCheckpoint', rowId, offset, at }),
   },
   jobsOutput: JOBS_OUTPUT_FORMAT,
   flowEnded: {
     type: FLOW_ENDED_TYPE,
-    toBody: ({ keys, isRemoval, by }) => [keys, isRemoval, by],
-    fromBody: ([keys, isRemoval, by]) => ({ kind: 'flowEnded', keys, isRemoval, by }),
+    toBody: ({ rowIds, isRemoval, by }) => [rowIds, isRemoval, by],
+    fromBody: ([rowIds, isRemoval, by]) => ({ kind: 'flowEnded', rowIds, isRemoval, by }),
   },
   jobsForgotten: {
     type: 64,
-    toBody: ({ keys }) => [keys],
-    fromBody: ([keys]) => ({ kind: 'jobsForgotten', keys }),
+    toBody: ({ rowIds }) => [rowIds],
+    fromBody: ([rowIds]) => ({ kind: 'jobsForgotten', rowIds }),
   },
   jobsDropped: {
     type: 65,

@@ -4,9 +4,9 @@ import { sipHash } from '../producers/sip-hash.js'
 import { type JobAttributes, type JobRun, type JobStep, STAGES } from './job.js'
 
 /** Places in a row, counted in numbers of 8 bytes. The id is stored as two halves of 48 bits. */
-const [ID_HIGH, ID_LOW, KEY, OFFSET, AT_MS, DETAIL, FINISHER] = [0, 1, 2, 3, 4, 5, 6]
+const [ID_HIGH, ID_LOW, ROW_ID, OFFSET, AT_MS, DETAIL, FINISHER] = [0, 1, 2, 3, 4, 5, 6]
 /** Places in the same row, counted in integers of 4 bytes. */
-const [ID_HASH, NEXT_BY_ID, NEXT_BY_KEY, ATTEMPT_AND_STAGE] = [14, 15, 16, 17]
+const [ID_HASH, NEXT_BY_ID, NEXT_BY_ROW_ID, ATTEMPT_AND_STAGE] = [14, 15, 16, 17]
 const NUMBERS_PER_ROW = 9
 const HALF_DIGITS = 12
 const ID_DIGITS = 2 * HALF_DIGITS
@@ -15,8 +15,8 @@ const ID_DIGITS = 2 * HALF_DIGITS
 const DIGITS = Int8Array.from({ length: 128 }, (_, code) => '0123456789abcdef'.indexOf(String.fromCharCode(code)))
 
 /**
- * The fields that every job has, in rows of 72 bytes outside the heap, with indexes by id and by key. A job keeps its
- * row until it is removed. Clients choose the ids, so their hashes have a secret key.
+ * The fields that every job has, in rows of 72 bytes outside the heap, with indexes by id and by row id. A job keeps
+ * its row until it is removed. Clients choose the ids, so their hashes have a secret key.
  */
 export class JobRows {
   readonly #numbers: Float64Array[] = []
@@ -40,10 +40,10 @@ export class JobRows {
     nextOf: (row) => this.#integer(row, NEXT_BY_ID),
     setNext: (row, next) => this.#setInteger(row, NEXT_BY_ID, next),
   })
-  readonly #byKey = new RowIndex({
-    hashOf: (row) => hashOfKey(this.keyAt(row)),
-    nextOf: (row) => this.#integer(row, NEXT_BY_KEY),
-    setNext: (row, next) => this.#setInteger(row, NEXT_BY_KEY, next),
+  readonly #byRowId = new RowIndex({
+    hashOf: (row) => hashOfRowId(this.rowIdAt(row)),
+    nextOf: (row) => this.#integer(row, NEXT_BY_ROW_ID),
+    setNext: (row, next) => this.#setInteger(row, NEXT_BY_ROW_ID, next),
   })
 
   get count(): number {
@@ -61,9 +61,9 @@ export class JobRows {
   }
 
   /** {@link NO_ROW} if there is none. */
-  rowOfKey(key: number): number {
-    let row = this.#byKey.first(hashOfKey(key))
-    while (row !== NO_ROW && this.keyAt(row) !== key) row = this.#integer(row, NEXT_BY_KEY)
+  rowOf(rowId: number): number {
+    let row = this.#byRowId.first(hashOfRowId(rowId))
+    while (row !== NO_ROW && this.rowIdAt(row) !== rowId) row = this.#integer(row, NEXT_BY_ROW_ID)
     return row
   }
 
@@ -77,8 +77,8 @@ export class JobRows {
     return row
   }
 
-  keyAt(row: number): number {
-    return this.#number(row, KEY)
+  rowIdAt(row: number): number {
+    return this.#number(row, ROW_ID)
   }
 
   idAt(row: number): string {
@@ -124,7 +124,7 @@ export class JobRows {
   }
 
   /** @returns the new row, whose step the caller must set */
-  add(id: string, key: number, kind: JobAttributes): number {
+  add(id: string, rowId: number, kind: JobAttributes): number {
     const row = this.#free === NO_ROW ? this.#end++ : this.#free
     if (row === this.#free) this.#free = this.#integer(row, NEXT_BY_ID)
     this.#count++
@@ -137,11 +137,11 @@ export class JobRows {
     this.#read(id)
     this.#setNumber(row, ID_HIGH, this.#halves[0]!)
     this.#setNumber(row, ID_LOW, this.#halves[1]!)
-    this.#setNumber(row, KEY, key)
+    this.#setNumber(row, ROW_ID, rowId)
     this.#setInteger(row, ID_HASH, this.#idHash)
     this.#resize()
     this.#byId.link(row)
-    this.#byKey.link(row)
+    this.#byRowId.link(row)
     return row
   }
 
@@ -149,7 +149,7 @@ export class JobRows {
     this.#attributes.set(row, undefined)
     this.#runs.set(row, undefined)
     this.#byId.unlink(row)
-    this.#byKey.unlink(row)
+    this.#byRowId.unlink(row)
     this.#setInteger(row, NEXT_BY_ID, this.#free)
     this.#free = row
     this.#count--
@@ -158,7 +158,7 @@ export class JobRows {
 
   #resize(): void {
     this.#byId.resize(this.count)
-    this.#byKey.resize(this.count)
+    this.#byRowId.resize(this.count)
   }
 
   /** Finds the halves and the hash of an id. @returns whether the text is an id */
@@ -226,10 +226,10 @@ function digitHashesOf(secret: Uint8Array): Int32Array {
 }
 
 /**
- * Neighbouring keys get neighbouring buckets, because they are looked up together. Runs of them are scattered, because
- * keys often have a fixed distance, so their low bits alone would fill only some buckets.
+ * Neighbouring row ids get neighbouring buckets, because they are looked up together. Runs of them are scattered,
+ * because row ids often have a fixed distance, so their low bits alone would fill only some buckets.
  */
-function hashOfKey(key: number): number {
-  const mixed = Math.imul(key >>> 4, 0x9e37_79b1)
-  return ((mixed ^ (mixed >>> 15)) + (key & 15)) | 0
+function hashOfRowId(rowId: number): number {
+  const mixed = Math.imul(rowId >>> 4, 0x9e37_79b1)
+  return ((mixed ^ (mixed >>> 15)) + (rowId & 15)) | 0
 }

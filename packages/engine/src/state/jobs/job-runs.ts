@@ -29,7 +29,7 @@ export class JobRuns {
     this.#partFor(250, 'handedOverOffset', (rows) => rows.number()),
   ]
   readonly #rows: JobRows
-  /** By key, the oldest first. */
+  /** By row id, the oldest first. */
   readonly #progress = new Map<number, Uint8Array>()
   readonly #evictable = new Evictable<number>()
   readonly #isInherited: (atMs: number) => boolean
@@ -54,32 +54,32 @@ export class JobRuns {
     this.#progressBytesMax = Math.min(bytes, KEPT_PROGRESS_BYTES_MAX)
   }
 
-  of(key: number): JobRun | undefined {
-    const row = this.#rows.rowOfKey(key)
+  of(rowId: number): JobRun | undefined {
+    const row = this.#rows.rowOf(rowId)
     return row === NO_ROW ? undefined : this.#rows.runAt(row)
   }
 
   /** msgpack. Beyond {@link KEPT_PROGRESS_BYTES_MAX} in all, the oldest values are forgotten. */
-  progressOf(key: number): Uint8Array | undefined {
-    return this.#progress.get(key)
+  progressOf(rowId: number): Uint8Array | undefined {
+    return this.#progress.get(rowId)
   }
 
   apply({ runs, progress }: JobRunsRecord): void {
-    for (const run of runs) for (const key of run.keys) this.#setRun(key, run)
-    for (const [key, value] of progress) this.#setProgress(key, value)
+    for (const run of runs) for (const rowId of run.rowIds) this.#setRun(rowId, run)
+    for (const [rowId, value] of progress) this.#setProgress(rowId, value)
   }
 
-  forget(key: number): void {
-    const known = this.#progress.get(key)
+  forget(rowId: number): void {
+    const known = this.#progress.get(rowId)
     if (known === undefined) return
-    this.#evictable.delete(key)
+    this.#evictable.delete(rowId)
     this.#progressBytes -= known.byteLength + PROGRESS_OVERHEAD_BYTES
-    this.#progress.delete(key)
+    this.#progress.delete(rowId)
   }
 
-  #setRun(key: number, run: JobRun): void {
+  #setRun(rowId: number, run: JobRun): void {
     const { begunMs, attempt, worker, process, postponements, pausesInRow, handedOverOffset } = run
-    const row = this.#rows.rowOfKey(key)
+    const row = this.#rows.rowOf(rowId)
     if (row === NO_ROW) return
     const last = this.#last
     if (last?.worker !== worker || last.process !== process)
@@ -95,13 +95,13 @@ export class JobRuns {
     return this.#names.get(name)!
   }
 
-  #setProgress(key: number, value: Uint8Array): void {
-    if (this.#rows.rowOfKey(key) === NO_ROW) return
-    this.forget(key)
-    this.#progress.set(key, Uint8Array.from(value))
+  #setProgress(rowId: number, value: Uint8Array): void {
+    if (this.#rows.rowOf(rowId) === NO_ROW) return
+    this.forget(rowId)
+    this.#progress.set(rowId, Uint8Array.from(value))
     this.#progressBytes += value.byteLength + PROGRESS_OVERHEAD_BYTES
-    if (!this.#isInherited(this.of(key)?.begunMs ?? Number.POSITIVE_INFINITY))
-      this.#evictable.set(key, value.byteLength + PROGRESS_OVERHEAD_BYTES)
+    if (!this.#isInherited(this.of(rowId)?.begunMs ?? Number.POSITIVE_INFINITY))
+      this.#evictable.set(rowId, value.byteLength + PROGRESS_OVERHEAD_BYTES)
     while (this.#evictable.bytes > this.#progressBytesMax) this.forget(this.#evictable.takeOldest())
     if (this.#progressBytes <= KEPT_PROGRESS_BYTES_MAX) return
     // Many go at once, because finding the first key of a map takes the longer the more were deleted.
@@ -113,8 +113,8 @@ export class JobRuns {
 
   #snapshotRows(): Iterable<Row> {
     return sparseRows(this.#rows.rows(), (row) => {
-      const [key, run] = [this.#rows.keyAt(row), this.#rows.runAt(row)]
-      return run && [key, run.begunMs, run.attempt, run.worker, this.#progress.get(key) ?? null]
+      const [rowId, run] = [this.#rows.rowIdAt(row), this.#rows.runAt(row)]
+      return run && [rowId, run.begunMs, run.attempt, run.worker, this.#progress.get(rowId) ?? null]
     })
   }
 
@@ -126,20 +126,20 @@ export class JobRuns {
     const entries = () =>
       sparseRows(this.#rows.rows(), (row) => {
         const value = this.#rows.runAt(row)?.[field]
-        return value === undefined ? undefined : [this.#rows.keyAt(row), value]
+        return value === undefined ? undefined : [this.#rows.rowIdAt(row), value]
       })
     const restore = (rows: StateRows) => {
-      const [key, value] = [rows.number(), read(rows)]
-      const run = this.of(key)
-      if (run !== undefined) this.#setRun(key, { ...run, [field]: value })
+      const [rowId, value] = [rows.number(), read(rows)]
+      const run = this.of(rowId)
+      if (run !== undefined) this.#setRun(rowId, { ...run, [field]: value })
     }
     return { kind, isSkippable: true, entries, restore }
   }
 
   #restore(rows: StateRows): void {
-    const key = rows.number()
-    this.#setRun(key, { begunMs: rows.number(), attempt: rows.number(), worker: rows.text() })
+    const rowId = rows.number()
+    this.#setRun(rowId, { begunMs: rows.number(), attempt: rows.number(), worker: rows.text() })
     const progress = rows.bytesOrNull()
-    if (progress !== null) this.#setProgress(key, progress)
+    if (progress !== null) this.#setProgress(rowId, progress)
   }
 }

@@ -30,57 +30,57 @@ export interface LastSuspension {
 
 /** The jobs that have ever suspended. Committed state. */
 export class JobSuspensions {
-  /** By key, for open jobs. */
+  /** By row id, for open jobs. */
   readonly exclusions: Map<number, Exclusion> = new Map()
-  /** By key, how often a job has suspended only for delayed children. */
+  /** By row id, how often a job has suspended only for delayed children. */
   readonly polls: OffsetNumbers = new OffsetNumbers()
   readonly #resumesAt = new OffsetNumbers()
 
-  has(key: number): boolean {
-    return this.#resumesAt.has(key)
+  has(rowId: number): boolean {
+    return this.#resumesAt.has(rowId)
   }
 
   /** See {@link LastSuspension.resumesAt}. */
-  resumesAt(key: number): number | undefined {
-    return optional(this.#resumesAt.get(key) ?? NONE)
+  resumesAt(rowId: number): number | undefined {
+    return optional(this.#resumesAt.get(rowId) ?? NONE)
   }
 
-  bytesOf(key: number): number {
-    return this.exclusions.has(key) ? EXCLUSION_BYTES : 0
+  bytesOf(rowId: number): number {
+    return this.exclusions.has(rowId) ? EXCLUSION_BYTES : 0
   }
 
-  set(key: number, { resumesAt = NONE, exclusion }: LastSuspension): void {
-    this.#resumesAt.set(key, resumesAt)
-    if (exclusion === undefined) this.exclusions.delete(key)
-    else this.exclusions.set(key, exclusion)
+  set(rowId: number, { resumesAt = NONE, exclusion }: LastSuspension): void {
+    this.#resumesAt.set(rowId, resumesAt)
+    if (exclusion === undefined) this.exclusions.delete(rowId)
+    else this.exclusions.set(rowId, exclusion)
   }
 
   /** Ignores a job that is forgotten. */
-  setPolls(key: number, count: number): void {
-    if (this.has(key)) this.polls.set(key, count)
+  setPolls(rowId: number, count: number): void {
+    if (this.has(rowId)) this.polls.set(rowId, count)
   }
 
-  forget(key: number): void {
-    if (this.#resumesAt.size === 0 || !this.#resumesAt.delete(key)) return
-    this.exclusions.delete(key)
-    this.polls.delete(key)
+  forget(rowId: number): void {
+    if (this.#resumesAt.size === 0 || !this.#resumesAt.delete(rowId)) return
+    this.exclusions.delete(rowId)
+    this.polls.delete(rowId)
   }
 
   *rows(): Generator<Row> {
-    for (const [key, resumesAt] of this.#resumesAt) {
-      const { since = NONE, keyHash = NONE } = this.exclusions.get(key) ?? {}
-      yield [key, resumesAt, since, keyHash]
+    for (const [rowId, resumesAt] of this.#resumesAt) {
+      const { since = NONE, keyHash = NONE } = this.exclusions.get(rowId) ?? {}
+      yield [rowId, resumesAt, since, keyHash]
     }
   }
 }
 
 /** Reads the next of {@link JobSuspensions.rows}. */
-export function readSuspension(rows: StateRows): [key: number, last: LastSuspension] {
-  const key = rows.number()
+export function readSuspension(rows: StateRows): [rowId: number, last: LastSuspension] {
+  const rowId = rows.number()
   const resumesAt = optional(rows.number())
   const since = optional(rows.number())
   const keyHash = optional(rows.number())
-  return [key, { resumesAt, exclusion: since === undefined ? undefined : { since, keyHash } }]
+  return [rowId, { resumesAt, exclusion: since === undefined ? undefined : { since, keyHash } }]
 }
 
 function optional(number: number): number | undefined {

@@ -62,7 +62,7 @@ export type JobEvent =
       readonly dueMs: number
       readonly childLetterOffset?: number | undefined
     }
-  /** Its handler lets it wait for children. Like a requeued job, it waits under its key. */
+  /** Its handler lets it wait for children. Like a requeued job, it waits under its row id. */
   | { readonly type: 'suspend'; readonly wait: JobWait }
   /** In place of `unblock` and `publish`, for a suspended job that goes on with the message that it had. */
   | { readonly type: 'resume'; readonly offset: number }
@@ -70,7 +70,7 @@ export type JobEvent =
   | { readonly type: 'log'; readonly attempt: number; readonly lines: readonly string[] }
   /** It gets another value, or while dead or retrying another priority. It keeps its place and its attempts. */
   | { readonly type: 'edit'; readonly kind: JobAttributes }
-  /** It gets another time or priority. It waits under its key as a delayed message, and is published again. */
+  /** It gets another time or priority. It waits under its row id as a delayed message, and is published again. */
   | { readonly type: 'requeue'; readonly kind: JobAttributes; readonly dueMs: number }
   /** Its delayed message is copied to `offset`, where its group gets it. */
   | { readonly type: 'publish'; readonly offset: number }
@@ -119,14 +119,14 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
       const job = { ...row, kind: event.kind, wait: { ...row.wait!, dueMs: event.dueMs } }
       return afterStep(job, {
         stage: 'blocked',
-        offset: row.key,
+        offset: row.rowId,
         atMs,
         attempt: 0,
         detail: event.childLetterOffset ?? detail,
       })
     }
     case 'suspend':
-      return afterStep({ ...row, wait: event.wait }, { stage: 'blocked', offset: row.key, atMs, attempt: 0, detail })
+      return afterStep({ ...row, wait: event.wait }, { stage: 'blocked', offset: row.rowId, atMs, attempt: 0, detail })
     case 'resume':
     case 'publish':
       return afterStep(row, { stage: 'queued', offset: event.offset, atMs, attempt: 0, detail: row.detail })
@@ -137,7 +137,7 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
       const stage = row.stage === 'blocked' ? 'blocked' : 'delayed'
       return afterStep(job, {
         stage,
-        offset: row.key,
+        offset: row.rowId,
         atMs,
         attempt: 0,
         detail: stage === 'blocked' ? row.detail : detail,

@@ -8,14 +8,14 @@ export const JOB_UPDATES_TYPE = 80
 export interface Updated {
   /** The offsets of its earlier messages, and of its new values among the results, ascending. */
   readonly copies: readonly number[]
-  /** The end of the log when it was last requeued, or else its key. An earlier purge does not drop it. */
+  /** The end of the log when it was last requeued, or else its row id. An earlier purge does not drop it. */
   readonly placedAt: number
 }
 
 /** A job of a queue is updated. Its step follows in the same batch, unless its own worker has saved a value. */
 export interface JobUpdatedRecord extends Updated {
   readonly kind: 'jobUpdated'
-  readonly key: number
+  readonly rowId: number
   /** Its long topic. */
   readonly topic: string
   /** For a job with children: when its own delay ends. */
@@ -27,13 +27,13 @@ export const UPDATED_BYTES = 150
 
 /** The jobs that were updated. Committed state. */
 export class JobUpdates {
-  /** {@link Updated.placedAt} by key, for each of them. */
+  /** {@link Updated.placedAt} by row id, for each of them. */
   readonly places: OffsetNumbers = new OffsetNumbers()
-  /** The key of the job of each copy. */
+  /** The row id of the job of each copy. */
   readonly owners: OffsetNumbers = new OffsetNumbers()
   /** By the offset of a job's message: the newer copy that has its value. */
   readonly sources: OffsetNumbers = new OffsetNumbers()
-  /** By key, for the jobs that have copies. A job that is suspended for the first time usually has none. */
+  /** By row id, for the jobs that have copies. A job that is suspended for the first time usually has none. */
   readonly #copies = new Map<number, readonly number[]>()
 
   /** Where the content of the message at `offset` is. */
@@ -42,28 +42,28 @@ export class JobUpdates {
   }
 
   /** See {@link Updated.placedAt}. */
-  placeOf(key: number): number {
-    return this.places.get(key) ?? key
+  placeOf(rowId: number): number {
+    return this.places.get(rowId) ?? rowId
   }
 
-  copiesOf(key: number): readonly number[] {
-    return this.#copies.get(key) ?? []
+  copiesOf(rowId: number): readonly number[] {
+    return this.#copies.get(rowId) ?? []
   }
 
-  bytesOf(key: number): number {
-    return this.places.has(key) ? UPDATED_BYTES * (1 + this.copiesOf(key).length) : 0
+  bytesOf(rowId: number): number {
+    return this.places.has(rowId) ? UPDATED_BYTES * (1 + this.copiesOf(rowId).length) : 0
   }
 
-  set(key: number, { copies, placedAt }: Updated): void {
-    this.forget(key)
-    this.places.set(key, placedAt)
-    if (copies.length > 0) this.#copies.set(key, copies)
-    for (const copy of copies) this.owners.set(copy, key)
+  set(rowId: number, { copies, placedAt }: Updated): void {
+    this.forget(rowId)
+    this.places.set(rowId, placedAt)
+    if (copies.length > 0) this.#copies.set(rowId, copies)
+    for (const copy of copies) this.owners.set(copy, rowId)
   }
 
   /** Called when the row of a job gets the offset of its message. */
-  enter(key: number, offset: number): void {
-    const newest = this.#copies.size === 0 ? undefined : this.#copies.get(key)?.at(-1)
+  enter(rowId: number, offset: number): void {
+    const newest = this.#copies.size === 0 ? undefined : this.#copies.get(rowId)?.at(-1)
     if (newest !== undefined && newest > offset) this.sources.set(offset, newest)
   }
 
@@ -71,18 +71,18 @@ export class JobUpdates {
     this.sources.delete(offset)
   }
 
-  forget(key: number): void {
-    if (!this.places.delete(key)) return
-    for (const copy of this.copiesOf(key)) this.owners.delete(copy)
-    this.#copies.delete(key)
+  forget(rowId: number): void {
+    if (!this.places.delete(rowId)) return
+    for (const copy of this.copiesOf(rowId)) this.owners.delete(copy)
+    this.#copies.delete(rowId)
   }
 
   *rows(): Generator<Row> {
-    for (const [key, placedAt] of this.places) yield [key, this.copiesOf(key), placedAt]
+    for (const [rowId, placedAt] of this.places) yield [rowId, this.copiesOf(rowId), placedAt]
   }
 }
 
 /** Reads the next of {@link JobUpdates.rows}. */
-export function readUpdated(rows: StateRows): [key: number, updated: Updated] {
+export function readUpdated(rows: StateRows): [rowId: number, updated: Updated] {
   return [rows.number(), { copies: rows.numbers(), placedAt: rows.number() }]
 }

@@ -27,8 +27,8 @@ export const NO_DETAIL = -1
 /** The {@link Job.detail} of a parent that is published only to die. It dies even if its child is mended first. */
 export const DOOMED = -2
 
-/** The {@link Job.finisher} for a member without a key, such as a worker over HTTP. Keys are positive. */
-export const KEYLESS_FINISHER = -1
+/** The {@link Job.finisher} for a member without an id, such as a worker over HTTP. Member ids are positive. */
+export const ANONYMOUS_FINISHER = -1
 
 /** What many jobs have in common. Jobs share this object, so that each needs little memory. */
 export interface JobAttributes {
@@ -45,7 +45,7 @@ export interface JobAttributes {
 
 /** What a job waits for. */
 export interface JobWait {
-  /** The keys of its children; -1 for one that the broker did not know. */
+  /** The row ids of its children; -1 for one that the broker did not know. */
   readonly after: readonly number[]
   /** When its own delay ends, ms since 1970; 0 after a suspension, which has no delay. */
   readonly dueMs: number
@@ -72,7 +72,7 @@ export interface JobStep {
    */
   readonly detail: number
   /**
-   * For `done`: the key of the member whose acknowledgement has ended the job, or {@link KEYLESS_FINISHER}. Undefined
+   * For `done`: the id of the member whose acknowledgement has ended the job, or {@link ANONYMOUS_FINISHER}. Undefined
    * also if a broker before 0.5.0 has stored the end.
    */
   readonly finisher?: number | undefined
@@ -100,7 +100,7 @@ export interface JobRun {
 /** A copy of a job as it was at one moment. */
 export interface Job extends JobStep {
   /** The offset at which it was added. Records name a job by it, because it is short and is never used again. */
-  readonly key: number
+  readonly rowId: number
   readonly kind: JobAttributes
   /** Its `unique` name. */
   readonly name: string | undefined
@@ -117,7 +117,7 @@ export function afterStep(job: Omit<Job, keyof JobStep>, step: JobStep): Job {
  * the shape when a field first gets a large one.
  */
 export class JobCopy<State> implements Job {
-  readonly key: number
+  readonly rowId: number
   readonly kind: JobAttributes
   readonly stage: JobStage
   readonly offset: number
@@ -132,7 +132,7 @@ export class JobCopy<State> implements Job {
   readonly dueMs: number
 
   constructor(job: Omit<Job, keyof JobStep>, step: JobStep, attempt: number, state: State, dueMs: number) {
-    this.key = job.key
+    this.rowId = job.rowId
     this.kind = job.kind
     this.stage = step.stage
     this.offset = step.offset

@@ -16,19 +16,19 @@ export function* verifyJobTable(jobs: Jobs, pinned: ReadonlySet<number>): Genera
 }
 
 /** Names a job in a finding. */
-export function describeJob(jobs: Jobs, { key, offset, stage }: Job): string {
-  return `job ${jobs.idOf(key)} at offset ${offset} is ${stage}`
+export function describeJob(jobs: Jobs, { rowId, offset, stage }: Job): string {
+  return `job ${jobs.idOf(rowId)} at offset ${offset} is ${stage}`
 }
 
 function* verifyRow(jobs: Jobs, job: Job, pinned: ReadonlySet<number>): Generator<string> {
-  const { key, offset, kind, name } = job
+  const { rowId, offset, kind, name } = job
   const group = jobs.ofGroup(kind.group)
-  if (jobs.keyOfId(jobs.idOf(key)!) !== key) yield 'its id does not find it'
-  if (jobs.keyAt(offset) !== key) yield 'its offset does not find it'
-  if ((group?.open.get(offset) === key) !== isOpen(job)) yield 'the index of open jobs says otherwise'
+  if (jobs.rowIdOf(jobs.idOf(rowId)!) !== rowId) yield 'its id does not find it'
+  if (jobs.rowIdAt(offset) !== rowId) yield 'its offset does not find it'
+  if ((group?.open.get(offset) === rowId) !== isOpen(job)) yield 'the index of open jobs says otherwise'
   for (const needed of neededBy(jobs, job))
     if (!pinned.has(needed)) yield `its value or result at ${needed} is not pinned`
-  if (name !== undefined && ![...group!.names.keysOf(name)].includes(key)) yield 'its name does not find it'
+  if (name !== undefined && ![...group!.names.rowIdsOf(name)].includes(rowId)) yield 'its name does not find it'
 }
 
 function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, counted: number, found: number]> {
@@ -38,8 +38,8 @@ function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, co
   const lasting = new Set(all.filter(({ stage, kind }) => isLasting(stage, jobRulesOf(kind.group))))
   for (const what of ['kept', 'lasting'] as const) {
     const found = new JobUsage()
-    for (const job of what === 'kept' ? all.filter(({ key }) => !jobs.isInherited(key)) : lasting)
-      found.change(job.kind, jobs.extraBytesOf(job.key) + (lasting.has(job) ? 0 : ENDED_JOB_BYTES), 1)
+    for (const job of what === 'kept' ? all.filter(({ rowId }) => !jobs.isInherited(rowId)) : lasting)
+      found.change(job.kind, jobs.extraBytesOf(job.rowId) + (lasting.has(job) ? 0 : ENDED_JOB_BYTES), 1)
     yield [`${what} jobs`, jobs[what].count, found.count]
     yield [`bytes of ${what} jobs`, jobs[what].extraBytes, found.extraBytes]
   }
@@ -60,7 +60,7 @@ function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, co
 /** The offsets that must stay in the log. A queue shows the values of ended jobs, too. */
 function neededBy(jobs: Jobs, job: Job): number[] {
   if (job.stage === 'dead' && jobRulesOf(job.kind.group).ownsMessages)
-    return [job.offset, job.detail, ...jobs.extrasOf(job.key)]
+    return [job.offset, job.detail, ...jobs.extrasOf(job.rowId)]
   const value = isOpen(job) || jobRulesOf(job.kind.group).ownsMessages ? job.offset : undefined
-  return [value, resultOffsetOf(job), ...jobs.extrasOf(job.key)].filter((offset) => offset !== undefined)
+  return [value, resultOffsetOf(job), ...jobs.extrasOf(job.rowId)].filter((offset) => offset !== undefined)
 }

@@ -60,7 +60,7 @@ function redactedRecord(record: ControlRecord, isErased: (offset: number) => boo
       return hashes.some((hash, i) => hash !== record.hashes[i]) ? { ...record, hashes } : record
     }
     case 'jobRuns': {
-      const progress = record.progress.filter(([key]) => !isErased(key))
+      const progress = record.progress.filter(([rowId]) => !isErased(rowId))
       return progress.length < record.progress.length ? { ...record, progress } : record
     }
     case 'groupProgress': {

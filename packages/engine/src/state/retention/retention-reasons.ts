@@ -181,7 +181,7 @@ export class RetentionReasons {
   #groupOfJobAt(offset: number): string | undefined {
     const { jobs } = this.#state
     const updated = jobs.updates.owners.get(offset)
-    const job = jobs.get(updated ?? jobs.keyAt(offset))
+    const job = jobs.get(updated ?? jobs.rowIdAt(offset))
     if (job === undefined) return undefined
     const { group } = job.kind
     const isPinned = isOfQueue(group) ? job.offset === offset : jobs.ofGroup(group)?.open.has(offset)

@@ -11,7 +11,7 @@ import { rowsOf } from './snapshot-rows.js'
 
 /** A job in a snapshot, with the offsets of all that it refers to. */
 export interface SnapshotJob {
-  readonly key: number
+  readonly rowId: number
   readonly offset: number
   readonly topic: string
   readonly resultOffset: number | undefined
@@ -27,14 +27,14 @@ export interface SnapshotJob {
 export function* jobsInSnapshot(entries: readonly Uint8Array[], hashes: readonly number[]): Generator<SnapshotJob[]> {
   const hasKeyByJob = new Map<number, boolean>()
   const extras = new Map<number, (readonly number[])[]>()
-  const add = (key: number, offsets: readonly number[]) =>
-    extras.get(key)?.unshift(offsets) ?? extras.set(key, [offsets])
+  const add = (rowId: number, offsets: readonly number[]) =>
+    extras.get(rowId)?.unshift(offsets) ?? extras.set(rowId, [offsets])
   for (const entry of entries) {
     for (const type of [JOB_FAILURES_TYPE, JOB_LINES_TYPE])
       for (const rows of rowsOf(entry, type)) add(rows.number(), rows.numbers())
     for (const rows of rowsOf(entry, JOB_CHECKPOINT_TYPE)) add(rows.number(), [rows.number()])
-    for (const { key, offsets } of Array.from(rowsOf(entry, JOB_OUTPUT_TYPE), readOutputPart)) add(key, offsets)
-    for (const [key, { copies }] of Array.from(rowsOf(entry, JOB_UPDATES_TYPE), readUpdated)) add(key, copies)
+    for (const { rowId, offsets } of Array.from(rowsOf(entry, JOB_OUTPUT_TYPE), readOutputPart)) add(rowId, offsets)
+    for (const [rowId, { copies }] of Array.from(rowsOf(entry, JOB_UPDATES_TYPE), readUpdated)) add(rowId, copies)
     for (const rows of hashes.length === 0 ? [] : rowsOf(entry, MESSAGE_KEYS_TYPE))
       hasKeyByJob.set(rows.number(), hashes.includes(rows.number()))
     yield []
@@ -49,15 +49,15 @@ function jobOf(
   extras: ReadonlyMap<number, (readonly number[])[]>,
 ): SnapshotJob {
   const [, job] = readJobRow(rows)
-  const { key, offset, kind } = job
-  const hasKey = hasKeyByJob.get(key)
+  const { rowId, offset, kind } = job
+  const hasKey = hasKeyByJob.get(rowId)
   const lacksHash = hasKey === undefined && !isOfQueue(kind.group)
   return {
-    key,
+    rowId,
     offset,
     topic: kind.topic,
     resultOffset: resultOffsetOf(job),
-    extraOffsets: extras.get(key)?.flat() ?? [],
+    extraOffsets: extras.get(rowId)?.flat() ?? [],
     hasKey: hasKey === true,
     lacksHash,
   }

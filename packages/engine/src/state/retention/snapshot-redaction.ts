@@ -27,20 +27,20 @@ const ofErrors: Redaction = (rows, isErased) => {
 const ofJob: Redaction = (rows, isErased) => {
   const [id, job] = readJobRow(rows)
   // A delayed job has two offsets, and the message at the first may be gone for good.
-  const isChanged = job.name !== undefined && (isErased(job.key) || isErased(job.offset))
+  const isChanged = job.name !== undefined && (isErased(job.rowId) || isErased(job.offset))
   return [rowOfJob(id, isChanged ? { ...job, name: undefined } : job), isChanged]
 }
 
 const ofRun: Redaction = (rows, isErased) => {
-  const [key, run, progress] = [rows.number(), [...numbers(rows, 2), rows.text()], rows.bytesOrNull()]
-  const isChanged = progress !== null && isErased(key)
-  return [[key, ...run, isChanged ? null : progress], isChanged]
+  const [rowId, run, progress] = [rows.number(), [...numbers(rows, 2), rows.text()], rows.bytesOrNull()]
+  const isChanged = progress !== null && isErased(rowId)
+  return [[rowId, ...run, isChanged ? null : progress], isChanged]
 }
 
 const ofMessageKey: Redaction = (rows, isErased) => {
-  const [key, hash] = [rows.number(), rows.number()]
-  const kept = isErased(key) ? NO_KEY_HASH : hash
-  return [[key, kept], kept !== hash]
+  const [rowId, hash] = [rows.number(), rows.number()]
+  const kept = isErased(rowId) ? NO_KEY_HASH : hash
+  return [[rowId, kept], kept !== hash]
 }
 
 const ofTask: Redaction = (rows) => {

@@ -10,8 +10,14 @@ import { GroupBench } from '../../support/group-bench.js'
 test('members that are away for too long are found, whichever members came back before', () => {
   const away = new DisconnectedMembers({ set: () => {} } as unknown as Roster)
   const connection = { clientId: 'c' } as Connection
-  const packet = (key: number) => ({ subscriptionId: 1, creditMessages: 1, creditBytes: 1, settings: {}, member: key })
-  const [a, b, c] = [1, 2, 3].map((key) => new Member(connection, packet(key))) as [Member, Member, Member]
+  const packet = (memberId: number) => ({
+    subscriptionId: 1,
+    creditMessages: 1,
+    creditBytes: 1,
+    settings: {},
+    member: memberId,
+  })
+  const [a, b, c] = [1, 2, 3].map((memberId) => new Member(connection, packet(memberId))) as [Member, Member, Member]
   away.add(a, 0, 1100, 0)
   away.add(b, 0, 1300, 0)
   away.add(c, 0, 1200, 0)

@@ -9,11 +9,11 @@ import { LEASE_AFTER_MS } from '../../../src/limits.js'
  * Lets a member receive a message ten times a second, and finish each at once.
  * @returns the messages that would be recorded in the log
  */
-function workQuickly(key: number | null, ackTimeoutMs: number): number[] {
+function workQuickly(memberId: number | null, ackTimeoutMs: number): number[] {
   const memberSet = new MemberSet()
   const connection = { isBlocked: false } as Connection
   const member = new Member(connection, {
-    ...{ subscriptionId: 1, creditMessages: 1000, creditBytes: 1000, settings: {}, member: key },
+    ...{ subscriptionId: 1, creditMessages: 1000, creditBytes: 1000, settings: {}, member: memberId },
   })
   memberSet.add(member)
   const leases = new LeaseWatch(memberSet, 5_000)
@@ -41,14 +41,14 @@ test('a member remembers nothing if its messages are never recorded in the log',
 test.each([10, 100])('of %i members, a look visits only those that hold messages and have not left', (count) => {
   const memberSet = new MemberSet()
   const leases = new LeaseWatch(memberSet, 5_000)
-  for (let key = 0; key < count; key++) {
-    const join = { subscriptionId: 1, creditMessages: 1, creditBytes: 1000, settings: {}, member: key }
+  for (let memberId = 0; memberId < count; memberId++) {
+    const join = { subscriptionId: 1, creditMessages: 1, creditBytes: 1000, settings: {}, member: memberId }
     const member = new Member({ isBlocked: false } as Connection, join)
     memberSet.add(member)
-    const handout = memberSet.hold(member, [key, key + 1])
+    const handout = memberSet.hold(member, [memberId, memberId + 1])
     leases.handleServed(member, 0)
-    if (key === 1) memberSet.delete(member)
-    if (key > 1) memberSet.release(member, handout, [key, key + 1])
+    if (memberId === 1) memberSet.delete(member)
+    if (memberId > 1) memberSet.release(member, handout, [memberId, memberId + 1])
   }
   leases.check(30_000, leases.nextMs, () => undefined)
   const renewed: unknown[] = []

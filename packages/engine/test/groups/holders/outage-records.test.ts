@@ -4,7 +4,7 @@ import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench
 import { TakingBench } from '../../support/taking-bench.js'
 
 class Bench extends TakingBench {
-  constructor(isLocalMember?: (key: number) => boolean) {
+  constructor(isLocalMember?: (memberId: number) => boolean) {
     super({}, { groupReturnMs: 2_000, options: { isLocalMember } })
     this.silentMs = 0
     this.publishFrom('jobs/a', ['job'])

@@ -31,7 +31,7 @@ test.each([
     bench.commit(bench.log.length)
     bench.wake()
   }
-  expect(bench.state.jobs.ending.byKey.size).toBeGreaterThan(10)
+  expect(bench.state.jobs.ending.byRowId.size).toBeGreaterThan(10)
   if (snaps) bench.takeSnapshot()
   bench.crash({ commits: false })
   bench.commit(bench.log.length)
@@ -39,7 +39,7 @@ test.each([
   bench.pass(5_000)
   expect(bench.takeHanded(1).map(numberOf)).toEqual([41])
   const { count, openCount, ending } = bench.state.jobs
-  expect([count, openCount, ending.byKey.size]).toEqual([action === 'cancel' ? 41 : 1, 1, 0])
+  expect([count, openCount, ending.byRowId.size]).toEqual([action === 'cancel' ? 41 : 1, 1, 0])
 })
 
 test('a worker that comes while a flow is being cancelled gets none of its jobs', () => {

@@ -5,7 +5,7 @@ import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 test.for([[[1]], [[1, 2]]])('a message of a queue without a row is not handed out: jobs %j', ([numbers]) => {
   const bench = new QueueBench()
   bench.add(...numbers!.map((number) => queueJob(number)))
-  bench.state.jobs.apply({ kind: 'jobsForgotten', keys: [bench.get(1).job.offset] })
+  bench.state.jobs.apply({ kind: 'jobsForgotten', rowIds: [bench.get(1).job.offset] })
   bench.work(1, { settings: {}, messages: 5 }, QUEUE)
   expect(bench.takeHanded(1)).toHaveLength(numbers!.length - 1)
   expect(bench.engine.listing.group(QUEUE)).toMatchObject({ returned: 0, inWork: numbers!.length - 1 })

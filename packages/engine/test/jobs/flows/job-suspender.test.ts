@@ -237,7 +237,7 @@ test('a job that release 0.10.0 has suspended outlives its ttlMs too', () => {
   const queue = queueWith({ id: 1, ttlMs: 1_000 })
   suspendNext(queue, [2], LATER)
   const { jobs } = queue.bench.state
-  jobs.suspensions.forget(jobs.keyOfId(idOf(1))!)
+  jobs.suspensions.forget(jobs.rowIdOf(idOf(1))!)
   queue.complete(2, null)
   queue.passTo(10_000)
   expect(runAll(queue)).toEqual([1])

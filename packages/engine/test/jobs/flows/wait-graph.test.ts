@@ -55,7 +55,7 @@ describe('two opposite transfers', () => {
   test('a queue knows the keys of queued jobs that an earlier release has added', () => {
     const bench = transfers({ id: 11, key: 'bob' })
     const { jobs } = bench.state
-    for (const id of [1, 2, 11]) jobs.orderKeys.forget(jobs.keyOfId(idOf(id))!)
+    for (const id of [1, 2, 11]) jobs.orderKeys.forget(jobs.rowIdOf(idOf(id))!)
     bench.suspend(1, [11])
     expect(bench.suspend(2, [{ id: 12, key: 'ann' }])).toEqual([2, 12, 1, 11, 2])
   })

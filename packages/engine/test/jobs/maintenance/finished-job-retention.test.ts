@@ -130,7 +130,7 @@ test('many jobs are cancelled and forgotten in portions', () => {
   bench.pass(FORGET_MS)
   const records = bench.controlRecords()
   expect(records.flatMap((each) => (each.kind === 'jobsChanged' ? each.changes.length : []))).toEqual([2, 2, 1])
-  expect(records.flatMap((each) => (each.kind === 'jobsForgotten' ? each.keys.length : []))).toEqual([2, 2, 1])
+  expect(records.flatMap((each) => (each.kind === 'jobsForgotten' ? each.rowIds.length : []))).toEqual([2, 2, 1])
 })
 
 test('a lower count is reached, also if the jobs have ended in the reverse order', () => {

@@ -198,8 +198,8 @@ describe('a parent', () => {
   test('is not published by hand while a child is open', () => {
     const { bench } = family()
     const counts: unknown[] = []
-    const key = bench.state.jobs.keyOfId(idOf(4))!
-    bench.command(({ delayed }) => delayed.settle('jobs/a', [key], false, (count) => counts.push(count)))
+    const rowId = bench.state.jobs.rowIdOf(idOf(4))!
+    bench.command(({ delayed }) => delayed.settle('jobs/a', [rowId], false, (count) => counts.push(count)))
     bench.pass(200)
     expect([counts, bench.status(4), bench.takeHanded(1)]).toEqual([[0], 'blocked', []])
   })
@@ -251,7 +251,7 @@ test.each([1, 2])('a name stays taken while a redriven job or its successor is o
 test('pausing and resuming a queue looks at none of its jobs', () => {
   const bench = new JobBench()
   bench.add(...[1, 2, 3].map((number) => queueJob(number)))
-  const lookUp = vi.spyOn(bench.state.jobs.rows, 'rowOfKey')
+  const lookUp = vi.spyOn(bench.state.jobs.rows, 'rowOf')
   for (const isPaused of [true, false]) bench.command(({ groups }, nowMs) => groups.pause(QUEUE, isPaused, nowMs))
   bench.pass(100)
   expect(lookUp).not.toHaveBeenCalled()

@@ -98,7 +98,7 @@ test('an erasure finds the result of a delayed job by either of its offsets', ()
   bench.commitAll()
   const [job] = bench.state.jobs.values()
   const { offset } = bench.stored(`$results/${QUEUE}`).find(({ text }) => text === 'job 1')!
-  for (const meant of [job!.key, job!.offset])
+  for (const meant of [job!.rowId, job!.offset])
     expect(bench.log.filter(isControl).flatMap((batch) => resultsIn(batch, (at) => at === meant))).toEqual([offset])
 })
 

@@ -6,24 +6,28 @@ import { JobScans, type Scan } from '../../../src/jobs/operating/job-scans.js'
 import type { JobAttributes } from '../../../src/state/jobs/job.js'
 
 const JOBS = 20_000
-const KEYS = Array.from({ length: JOBS }, (_, key) => key)
+const ROW_IDS = Array.from({ length: JOBS }, (_, rowId) => rowId)
 const KIND = { topic: 't' } as JobAttributes
 
 /** Scans jobs with the {@link KEYS}, each in the queue that `queueOf` gives. Two of three are wanted. */
-function scan(queueOf: (key: number) => number, more: Partial<Scan> = {}) {
+function scan(queueOf: (rowId: number) => number, more: Partial<Scan> = {}) {
   const lists = new Map<string, SortedJobs>()
-  for (const key of KEYS) lists.getOrInsertComputed(String(queueOf(key)), () => new SortedJobs()).add(key, KIND)
+  for (const rowId of ROW_IDS)
+    lists.getOrInsertComputed(String(queueOf(rowId)), () => new SortedJobs()).add(rowId, KIND)
   const jobs = { states: { listOf: (group: string) => lists.get(group) } }
   const context = { jobs, options: { limits: { groupMessagesPerTurn: 1000 } }, turns: { wake() {} } }
   const scans = new JobScans(context as unknown as EngineContext)
   const [visited, looksByTurn] = [[] as number[], [0]]
-  const isWanted = (key: number) => {
+  const isWanted = (rowId: number) => {
     looksByTurn[looksByTurn.length - 1]!++
-    return key % 3 > 0
+    return rowId % 3 > 0
   }
   const all = { groups: [...lists.keys()], states: ['queued'], after: null, isNewestFirst: false } as const
   let hasEnded = false
-  scans.run({ ...all, isWanted, visit: (key) => visited.push(key) !== more.limit, ...more }, () => (hasEnded = true))
+  scans.run(
+    { ...all, isWanted, visit: (rowId) => visited.push(rowId) !== more.limit, ...more },
+    () => (hasEnded = true),
+  )
   while (!hasEnded) {
     looksByTurn.push(0)
     scans.handleWake()
@@ -32,15 +36,15 @@ function scan(queueOf: (key: number) => number, more: Partial<Scan> = {}) {
 }
 
 const random = new SeededRandom(1)
-const SHAPES: readonly [string, (key: number) => number][] = [
+const SHAPES: readonly [string, (rowId: number) => number][] = [
   ['one queue', () => 0],
-  ['200 queues that were filled one after another', (key) => Math.floor(key / 100)],
-  ['200 queues that were filled in turn', (key) => key % 200],
-  ['a long queue among short ones', (key) => (key % 50 === 0 ? random.below(100) : -1)],
+  ['200 queues that were filled one after another', (rowId) => Math.floor(rowId / 100)],
+  ['200 queues that were filled in turn', (rowId) => rowId % 200],
+  ['a long queue among short ones', (rowId) => (rowId % 50 === 0 ? random.below(100) : -1)],
 ]
 
 test.for(SHAPES)('a scan of %s visits each wanted job in order, and looks at few jobs twice', ([, queueOf]) => {
-  const wanted = KEYS.filter((key) => key % 3 > 0)
+  const wanted = ROW_IDS.filter((rowId) => rowId % 3 > 0)
   for (const isNewestFirst of [false, true]) {
     const { visited, looksByTurn } = scan(queueOf, { isNewestFirst })
     expect(visited).toEqual(isNewestFirst ? wanted.toReversed() : wanted)
@@ -51,5 +55,5 @@ test.for(SHAPES)('a scan of %s visits each wanted job in order, and looks at few
 
 test.for(SHAPES)('a page of %s comes at once', ([, queueOf]) => {
   const { visited, looksByTurn } = scan(queueOf, { limit: 50, after: 777, isWanted: () => true })
-  expect([visited, looksByTurn.length]).toEqual([KEYS.slice(778, 828), 1])
+  expect([visited, looksByTurn.length]).toEqual([ROW_IDS.slice(778, 828), 1])
 })

@@ -218,10 +218,10 @@ test('no worker gets a job before the clearing of its checkpoint has committed',
     jobCommands.retry(OPERATOR, address, () => {}, true)
     while (bench.wakes + bench.reads.length > 0) bench.wakes > 0 ? bench.wake() : bench.answerRead()
     expect(bench.highWatermark).toBeLessThan(bench.logEnd)
-    expect([checkpoints.byKey.size, bench.takeHanded(1).length]).toEqual([1, 0])
+    expect([checkpoints.byRowId.size, bench.takeHanded(1).length]).toEqual([1, 0])
   })
   bench.pass(100)
-  expect([checkpoints.byKey.size, bench.takeHanded(1).length]).toEqual([0, 1])
+  expect([checkpoints.byRowId.size, bench.takeHanded(1).length]).toEqual([0, 1])
 })
 
 test('neither another worker nor an earlier delivery to the same one can save', () => {

@@ -3,7 +3,13 @@ import { countWaits } from '../../../src/jobs/waiting/wait-counts.js'
 
 const countsOf = (reason: 'children' | 'busy' | 'key' | 'name') =>
   countWaits(
-    ['a', undefined, 'b', undefined, undefined].map((heldBy, key) => ({ reason, heldBy, key, since: key, count: 1 })),
+    ['a', undefined, 'b', undefined, undefined].map((heldBy, rowId) => ({
+      reason,
+      heldBy,
+      rowId,
+      since: rowId,
+      count: 1,
+    })),
   ).map(({ heldBy, count }) => [heldBy, count])
 
 test.for(['children', 'busy'] as const)('jobs behind a dead or cancelled job are counted apart: %s', (reason) => {

@@ -3,7 +3,7 @@ import { ScheduleRuns } from '../../../src/state/delays/schedule-runs.js'
 import { StateRows } from '../../../src/state/state-rows.js'
 
 const change = (stage: 'dead' | 'queued' | 'done', atMs: number) => [
-  { key: 4, stage, atMs, offset: 4, attempt: 1, detail: -1 },
+  { rowId: 4, stage, atMs, offset: 4, attempt: 1, detail: -1 },
 ]
 
 const STEPS: readonly ((runs: ScheduleRuns) => void)[] = [

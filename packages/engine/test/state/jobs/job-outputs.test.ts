@@ -4,12 +4,12 @@ import { JobOutputs, type OutputPart } from '../../../src/state/jobs/job-outputs
 import { ENDED_JOB_BYTES } from '../../../src/state/jobs/job-usage.js'
 
 const WRITER = { member: 9, handout: 2, sequence: 5 }
-const KEYS = [1, 2]
+const ROW_IDS = [1, 2]
 
 type Chunk = { readonly offset: number; readonly size: number }
 
-function partOf(key: number, from: number, chunks: readonly Chunk[]): OutputPart {
-  return { ...WRITER, key, from, offsets: chunks.map(({ offset }) => offset), sizes: chunks.map(({ size }) => size) }
+function partOf(rowId: number, from: number, chunks: readonly Chunk[]): OutputPart {
+  return { ...WRITER, rowId, from, offsets: chunks.map(({ offset }) => offset), sizes: chunks.map(({ size }) => size) }
 }
 
 /** {@link JobOutputs.after} on a plain array. */
@@ -25,7 +25,7 @@ function pageOf(all: readonly Chunk[], last: number, countMax: number, bytesMax:
 
 const step = fc.record({
   does: fc.constantFrom('write', 'write', 'write', 'rewind', 'rewind', 'forget'),
-  key: fc.constantFrom(...KEYS),
+  key: fc.constantFrom(...ROW_IDS),
   count: fc.constantFrom(1, 2, 255, 256, 600),
   gap: fc.constantFrom(1, 127, 128, 20_000, 2 ** 36),
   size: fc.constantFrom(64, 69, 191, 192, 2 ** 24),
@@ -58,16 +58,16 @@ test('packed outputs answer as plain arrays do, and their rows restore them', as
       expect(outputs.of(key)?.last ?? -1).toBe(all.at(-1)?.offset ?? -1)
     }
     const restored = new JobOutputs()
-    for (const [key, , , , offsets, sizes] of outputs.rows() as Iterable<[number, 0, 0, 0, number[], number[]]>) {
+    for (const [rowId, , , , offsets, sizes] of outputs.rows() as Iterable<[number, 0, 0, 0, number[], number[]]>) {
       expect(offsets.length).toBeLessThanOrEqual(256)
-      restored.apply({ ...WRITER, key, from: offsets[0] ?? 0, offsets, sizes })
+      restored.apply({ ...WRITER, rowId, from: offsets[0] ?? 0, offsets, sizes })
     }
-    const valid = KEYS.map((key) => (twin.get(key) ?? []).map(({ offset }) => offset))
+    const valid = ROW_IDS.map((rowId) => (twin.get(rowId) ?? []).map(({ offset }) => offset))
     for (const each of [outputs, restored]) {
-      expect(KEYS.map((key) => each.offsetsOf(key).join())).toEqual(valid.map(String))
+      expect(ROW_IDS.map((rowId) => each.offsetsOf(rowId).join())).toEqual(valid.map(String))
       expect(Float64Array.from(each.pinned).sort().join()).toBe(Float64Array.from(valid.flat()).sort().join())
     }
-    const factsOf = (each: JobOutputs) => KEYS.map((key) => [each.memoryBytesOf(key), each.of(key)?.bytes])
+    const factsOf = (each: JobOutputs) => ROW_IDS.map((rowId) => [each.memoryBytesOf(rowId), each.of(rowId)?.bytes])
     expect(factsOf(restored)).toEqual(factsOf(outputs))
   })
   await fc.assert(property, { numRuns: 50 })

@@ -5,10 +5,16 @@ import { QueueBench, queueJob } from '../../support/queue-bench.js'
 test('a snapshot keeps the process of each run, also if workers share their client id', () => {
   const bench = new QueueBench()
   bench.add(queueJob(1), queueJob(2), queueJob(3))
-  const keys = [...bench.state.jobs.values()].map(({ key }) => key)
+  const rowIds = [...bench.state.jobs.values()].map(({ rowId }) => rowId)
   const processes = ['1@a', '2@a', undefined]
-  const runs = keys.map((key, i) => ({ begunMs: 5, attempt: 1, worker: 'http', process: processes[i], keys: [key] }))
+  const runs = rowIds.map((rowId, i) => ({
+    begunMs: 5,
+    attempt: 1,
+    worker: 'http',
+    process: processes[i],
+    rowIds: [rowId],
+  }))
   bench.state.jobs.apply({ kind: 'jobRuns', runs, progress: [] })
   const { jobs } = restoredFrom(bench.engine.snapshotEntries())
-  expect(keys.map((key) => jobs.runs.of(key)!.process)).toEqual(processes)
+  expect(rowIds.map((rowId) => jobs.runs.of(rowId)!.process)).toEqual(processes)
 })

@@ -20,7 +20,7 @@ function rowIn(state: JobState): JobRow {
   const kind = { group: 'g', topic: 't', user: null, keepMs: 0, ttlMs: 0 }
   const stage = state === 'inWork' || state === 'retrying' ? 'queued' : state
   const step = { stage, offset: 5, atMs: 0, attempt: 1, detail: NO_DETAIL }
-  return { key: 5, kind, name: undefined, wait: { after: [1], dueMs: 0 }, ...step, state, dueMs: 0 }
+  return { rowId: 5, kind, name: undefined, wait: { after: [1], dueMs: 0 }, ...step, state, dueMs: 0 }
 }
 
 test('an event leads to the same state from each that allows it, and is a bug in any other', () => {

@@ -15,7 +15,7 @@ function jobsAt(count: number, distance: number): Jobs {
 test('jobs that lie far apart in the log count more memory, until they are gone', () => {
   const [near, far] = [jobsAt(1_000, 3), jobsAt(1_000, 2_000)]
   expect(far.scatteredBytes).toBeGreaterThan(200_000)
-  far.apply({ kind: 'jobsForgotten', keys: Array.from(far.values(), ({ key }) => key) })
+  far.apply({ kind: 'jobsForgotten', rowIds: Array.from(far.values(), ({ rowId }) => rowId) })
   expect([near.scatteredBytes, far.scatteredBytes]).toEqual([0, 0])
 })
 

@@ -79,9 +79,9 @@ export class ErasureSearch {
   /** The delayed messages from which those at the given offsets have come. */
   readonly #origins: DelayedMessage[] = []
   readonly #clues: ErasureClues
-  /** The keys of the queues' jobs whose published messages were found. Their saved values name only these. */
-  readonly #jobKeys = new Set<number>()
-  /** The keys of the found jobs that were updated. */
+  /** The row ids of the queues' jobs whose published messages were found. Their saved values name only these. */
+  readonly #rowIds = new Set<number>()
+  /** The row ids of the found jobs that were updated. */
   readonly #updated = new Set<number>()
   /** When the delayed messages with the key were published. They keep that time when they are due. */
   readonly #delayedAtMs = new Set<number>()
@@ -201,7 +201,7 @@ export class ErasureSearch {
   /** No copy of a message to erase is below this offset. */
   get #first(): number {
     const [asked = 0] = this.#asked
-    const first = [...this.#jobKeys].reduce((min, key) => Math.min(min, key), asked)
+    const first = [...this.#rowIds].reduce((min, rowId) => Math.min(min, rowId), asked)
     return this.#clues.replaced.size > 0 ? 0 : this.#origins.reduce((min, { offset }) => Math.min(min, offset), first)
   }
 
@@ -217,9 +217,9 @@ export class ErasureSearch {
     if (jobHashes.length === 0) return
     for (const job of this.#broker.listing.jobsWithKey(jobHashes)) {
       if (this.#work.isPauseDue) await this.#work.pause()
-      if (job === undefined || job.key >= this.#progress.end || !covers(filter, job.topic)) continue
+      if (job === undefined || job.rowId >= this.#progress.end || !covers(filter, job.topic)) continue
       this.#add(undefined, job.offset as Offset, false)
-      this.#add(undefined, job.key as Offset, true)
+      this.#add(undefined, job.rowId as Offset, true)
     }
   }
 
@@ -290,7 +290,7 @@ export class ErasureSearch {
   }
 
   #noteJobKey(batch: Uint8Array, { origin }: DecodedRecord): void {
-    if (typeof origin === 'number' && isOwn(batch) && isOfQueue(topicOf(batch))) this.#jobKeys.add(origin)
+    if (typeof origin === 'number' && isOwn(batch) && isOfQueue(topicOf(batch))) this.#rowIds.add(origin)
   }
 
   /** Finds the messages of the filter that have left the log, and that an export from the archive would still get. */
@@ -356,16 +356,16 @@ export class ErasureSearch {
     for (const jobs of jobsInSnapshot(entries, jobHashes)) {
       if (this.#work.isPauseDue) await this.#work.pause()
       for (const job of jobs) {
-        const { key, offset, topic, resultOffset, extraOffsets, hasKey } = job
+        const { rowId, offset, topic, resultOffset, extraOffsets, hasKey } = job
         this.#unknown?.handleJob(job)
         for (const each of [resultOffset, ...extraOffsets]) strays.claim(each)
-        const isNamed = (hasKey && key < this.#progress.end) || this.#asked.has(key) || this.#asked.has(offset)
+        const isNamed = (hasKey && rowId < this.#progress.end) || this.#asked.has(rowId) || this.#asked.has(offset)
         const isKnown =
           extraOffsets.some((each) => this.#seen.has(each)) ||
-          [key, offset].some((each) => this.#seen.has(each) || this.#broker.isErased(each as Offset))
+          [rowId, offset].some((each) => this.#seen.has(each) || this.#broker.isErased(each as Offset))
         if (!isKnown && !(isNamed && covers(filter, topic))) continue
         this.#add(undefined, offset as Offset, isKnown)
-        this.#add(undefined, key as Offset, true)
+        this.#add(undefined, rowId as Offset, true)
         this.#addResults([resultOffset, ...extraOffsets])
       }
     }
@@ -404,7 +404,7 @@ export class ErasureSearch {
   /** Jobs that were erased earlier count too: that request may not have reached the archive. */
   #findResults(control: Uint8Array): void {
     const isMeant = (offset: number) =>
-      this.#seen.has(offset) || this.#jobKeys.has(offset) || this.#broker.isErased(offset as Offset)
+      this.#seen.has(offset) || this.#rowIds.has(offset) || this.#broker.isErased(offset as Offset)
     this.#addResults(resultsIn(control, isMeant, this.#updated))
   }
 
@@ -548,11 +548,11 @@ export class ErasureSearch {
 
   /** A job gets a new message after each suspension, and keeps no list of the earlier ones. Each names the job. */
   #findOtherRuns(batch: Uint8Array): void {
-    if (!isOfQueue(topicOf(batch)) || !(isOwn(batch) || this.#jobKeys.size > 0)) return
+    if (!isOfQueue(topicOf(batch)) || !(isOwn(batch) || this.#rowIds.size > 0)) return
     if (!covers(this.#query.filter, topicOf(batch))) return
     for (const { offset, record } of messagesOf(batch)) {
-      const key = isOwn(batch) && typeof record.origin === 'number' ? record.origin : offset
-      if (this.#jobKeys.has(key) || this.#asked.has(key)) this.#add(batch, offset, true)
+      const rowId = isOwn(batch) && typeof record.origin === 'number' ? record.origin : offset
+      if (this.#rowIds.has(rowId) || this.#asked.has(rowId)) this.#add(batch, offset, true)
     }
   }
 

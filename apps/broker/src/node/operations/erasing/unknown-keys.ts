@@ -57,8 +57,8 @@ export class UnknownKeys {
   /** Called with each job in the snapshot of a base. */
   handleJob(job: SnapshotJob): void {
     if (!job.lacksHash) this.handleKnown(job.offset)
-    else if (covers(this.#query.filter, job.topic) && this.#jobs.get(job.key)?.resultOffset === undefined)
-      this.#jobs.set(job.key, job)
+    else if (covers(this.#query.filter, job.topic) && this.#jobs.get(job.rowId)?.resultOffset === undefined)
+      this.#jobs.set(job.rowId, job)
   }
 
   /**
@@ -80,11 +80,12 @@ export class UnknownKeys {
     await this.#each(this.#failed, (offset) => {
       if (isUnknown(offset) && listing.failedIn(offset).length === 0 && !listing.jobAt(offset)) offsets.push(offset)
     })
-    await this.#each(this.#jobs.values(), ({ key, offset, resultOffset }) => {
-      if (isUnknown(key) && isUnknown(offset) && !listing.jobAt(key)) offsets.push(key, offset, resultOffset ?? offset)
+    await this.#each(this.#jobs.values(), ({ rowId, offset, resultOffset }) => {
+      if (isUnknown(rowId) && isUnknown(offset) && !listing.jobAt(rowId))
+        offsets.push(rowId, offset, resultOffset ?? offset)
     })
     await this.#each(listing.jobsWithoutHash(), (job) => {
-      if (job && covers(filter, job.topic) && isUnknown(job.key) && isUnknown(job.offset)) kept.push(job.offset)
+      if (job && covers(filter, job.topic) && isUnknown(job.rowId) && isUnknown(job.offset)) kept.push(job.offset)
     })
     if (isDenied)
       unreached.push('a group has errors of messages that are gone, and erasing these needs the right to manage it')
