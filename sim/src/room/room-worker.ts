@@ -142,7 +142,7 @@ export class RoomWorker {
   #write(id: string, { handout }: HeldMessage, chunks: Uint8Array[]): Promise<unknown> {
     const { process } = this.#client
     const request = { type: PacketType.QUEUEREQ, action: 'write', group: ORDERS.group, id, selection: null } as const
-    const holder = { member: handout.membership.key, handout: handout.number }
+    const holder = { member: handout.membership.memberId, handout: handout.number }
     const write = { ...request, settings: null, holder, output: { sequence: 0, chunks } }
     return new Promise((resolve, reject) => {
       process.session.inquire(write, { resolve, reject }, process.nowMs())

@@ -140,7 +140,7 @@ export class Backlog {
 
   async #handle(job: Job, held: HeldMessage): Promise<void> {
     const [{ clock, random }, plan, { membership, number }] = [this.#site, this.#plan, held.handout]
-    const holder = { member: membership.key, handout: number }
+    const holder = { member: membership.memberId, handout: number }
     const request = {
       type: PacketType.QUEUEREQ,
       group: job.group,

@@ -40,14 +40,14 @@ export function exportedJobAt(state: CommittedState, offset: number, nowMs: numb
   const { jobs, delays } = state
   const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.rowIdAt(offset))
   if (row === undefined || (row.offset !== offset && row.offset !== row.rowId)) return undefined
-  const { rowId, kind, stage, name, wait } = row
+  const { rowId, attributes, stage, name, wait } = row
   const job = {
-    queue: queueOf(kind.group)!,
+    queue: queueOf(attributes.group)!,
     id: jobs.idOf(rowId)!,
     state: stage,
-    ...jobTraitsOf(kind.topic),
+    ...jobTraitsOf(attributes.topic),
     unique: name,
-    keepMs: kind.keepMs || undefined,
+    keepMs: attributes.keepMs || undefined,
     // A parent with a rule goes on without the children that were removed.
     after: wait?.after.flatMap((child) => jobs.idOf(child) ?? (wait.onChildFailure ? [] : '')),
     duplicates: wait?.borrowed?.flatMap((child) => jobs.idOf(child) ?? []),
@@ -59,7 +59,7 @@ export function exportedJobAt(state: CommittedState, offset: number, nowMs: numb
       stage === 'blocked'
         ? wait?.dueMs || undefined
         : stage === 'queued'
-          ? nextAttemptMs(state, kind.group, row.offset, nowMs)
+          ? nextAttemptMs(state, attributes.group, row.offset, nowMs)
           : delays.dueMsOf(row.offset),
     source: jobs.updates.sourceOf(row.offset),
     checkpointAt: jobs.checkpoints.byRowId.get(rowId),

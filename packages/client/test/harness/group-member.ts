@@ -16,7 +16,7 @@ export function joinedMembership(
   heldMax = 10,
 ): Membership {
   const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax, bytesMax: 1000, consumer } as const
-  const membership = new Membership({ id: 1, key: 9 }, request, listener, () => {})
+  const membership = new Membership({ id: 1, memberId: 9 }, request, listener, () => {})
   membership.handleJoined({ type: PacketType.JOINED, requestId: 1, subscriptionId: 1, settings: SETTINGS }, true)
   membership.handleTick(0)
   membership.handleAnswer(0)

@@ -5,35 +5,38 @@ import { type GuardedGroup, mayWorkIn } from './group-access.js'
 import type { Principal } from './principal.js'
 
 /** Whether the user may see a job: it has added the job, or may read or administer its topic. */
-export function maySeeJob(principal: Principal, kind: JobAttributes): boolean {
-  return isOwn(principal, kind) || principal.maySee(kind.topic)
+export function maySeeJob(principal: Principal, attributes: JobAttributes): boolean {
+  return isOwn(principal, attributes) || principal.maySee(attributes.topic)
 }
 
 /**
  * {@link maySeeJob} for the jobs of one queue; undefined: the user may see all. It checks the permissions only once,
  * because they are the same for all topics of a queue.
  */
-export function visibleInQueue(principal: Principal, group: string): ((kind: JobAttributes) => boolean) | undefined {
+export function visibleInQueue(
+  principal: Principal,
+  group: string,
+): ((attributes: JobAttributes) => boolean) | undefined {
   const topic = jobTopicOf(group, {})
   if (principal.maySee(topic)) return undefined
   const [{ user }, mayPublish] = [principal, principal.mayPublish(topic)]
-  return (kind) => mayPublish && kind.user === user
+  return (attributes) => mayPublish && attributes.user === user
 }
 
 /** Whether the user may cancel, retry, run or remove a job: it has added the job, or may administer its topic. */
-export function mayChangeJob(principal: Principal, kind: JobAttributes): boolean {
-  return isOwn(principal, kind) || principal.mayManage([kind.topic])
+export function mayChangeJob(principal: Principal, attributes: JobAttributes): boolean {
+  return isOwn(principal, attributes) || principal.mayManage([attributes.topic])
 }
 
 /** @throws GomqError NOT_AUTHORIZED */
-export function checkSeesJob(principal: Principal, kind: JobAttributes): void {
-  const error = refusalToSeeJob(principal, kind)
+export function checkSeesJob(principal: Principal, attributes: JobAttributes): void {
+  const error = refusalToSeeJob(principal, attributes)
   if (error !== undefined) throw error
 }
 
 /** Why the user may not see a job; undefined if it may. */
-export function refusalToSeeJob(principal: Principal, kind: JobAttributes): GomqError | undefined {
-  return maySeeJob(principal, kind) ? undefined : refusal('see', jobRulesOf(kind.group).rights.toSee)
+export function refusalToSeeJob(principal: Principal, attributes: JobAttributes): GomqError | undefined {
+  return maySeeJob(principal, attributes) ? undefined : refusal('see', jobRulesOf(attributes.group).rights.toSee)
 }
 
 /** Whether the user may learn of a job by its `unique` name: it may see the job, or add one like it. */
@@ -58,16 +61,20 @@ export function maySeeChild(
 }
 
 /** @throws GomqError NOT_AUTHORIZED */
-export function checkChangesJob(principal: Principal, kind: JobAttributes, action: string): void {
-  if (!mayChangeJob(principal, kind)) throw refusal(action, jobRulesOf(kind.group).rights.toChange)
+export function checkChangesJob(principal: Principal, attributes: JobAttributes, action: string): void {
+  if (!mayChangeJob(principal, attributes)) throw refusal(action, jobRulesOf(attributes.group).rights.toChange)
 }
 
 /**
  * Having added a job is not enough to give it a result, or a user could approve its own request.
  * @throws GomqError NOT_AUTHORIZED
  */
-export function checkCompletesJob(principal: Principal, kind: JobAttributes, group: GuardedGroup | undefined): void {
-  checkDecidesJob(principal, kind, group, 'complete a job')
+export function checkCompletesJob(
+  principal: Principal,
+  attributes: JobAttributes,
+  group: GuardedGroup | undefined,
+): void {
+  checkDecidesJob(principal, attributes, group, 'complete a job')
 }
 
 /**
@@ -76,19 +83,19 @@ export function checkCompletesJob(principal: Principal, kind: JobAttributes, gro
  */
 export function checkUpdatesStartedJob(
   principal: Principal,
-  kind: JobAttributes,
+  attributes: JobAttributes,
   group: GuardedGroup | undefined,
 ): void {
-  checkDecidesJob(principal, kind, group, 'update a job that has started and suspended')
+  checkDecidesJob(principal, attributes, group, 'update a job that has started and suspended')
 }
 
 function checkDecidesJob(
   principal: Principal,
-  kind: JobAttributes,
+  attributes: JobAttributes,
   group: GuardedGroup | undefined,
   action: string,
 ): void {
-  if (principal.mayManage([kind.topic]) || (group !== undefined && mayWorkIn(principal, group))) return
+  if (principal.mayManage([attributes.topic]) || (group !== undefined && mayWorkIn(principal, group))) return
   throw new GomqError(
     'NOT_AUTHORIZED',
     `to ${action}, you need the right to work on its queue; an administrator can give it with gomqctl users`,

@@ -131,7 +131,7 @@ export class IdFilter {
     user: string | null,
     heldMs: number,
     nowMs: number,
-    mayReplace: (kind: JobAttributes) => boolean = (kind) => kind.user === user,
+    mayReplace: (attributes: JobAttributes) => boolean = (attributes) => attributes.user === user,
   ): Filtered {
     const { queue, options, state } = this.#context
     const unit: Unit = {
@@ -191,11 +191,11 @@ export class IdFilter {
     const rowIds = named.map(([{ rowId }]) => rowId)
     const records: ControlRecord[] = dedupeIds.freeing(rowIds)
     if (reserve.noRoom !== undefined || !this.#limit.isFarFrom(this.#pendingNew.size + named.length)) return records
-    for (const [{ rowId, kind }, id] of named) {
+    for (const [{ rowId, attributes }, id] of named) {
       const known = dedupeIds.ofMessage(rowId)
       const untilMs = Math.max(nowMs + DEDUPE_MS_DEFAULT, known === undefined || known.isReplacing ? 0 : known.untilMs)
       // Each id needs an offset of its own. No other id has one of this unit.
-      const place = { topic: kind.group, id: removedId(id), offset: queue.logEndOffset + records.length }
+      const place = { topic: attributes.group, id: removedId(id), offset: queue.logEndOffset + records.length }
       const record = { kind: 'dedupe', ...place, atMs: nowMs, untilMs, callId: 0 } as const
       dedupeIds.apply(record)
       records.push(record)
@@ -275,7 +275,7 @@ export class IdFilter {
     const own = `${id}\0${unit.user}`
     const holder = this.#context.jobs.get(this.holderOf(topic, id, nowMs) ?? -1)
     const isApart =
-      (holder !== undefined && !unit.mayReplace(holder.kind)) || this.holderOf(topic, own, nowMs) !== undefined
+      (holder !== undefined && !unit.mayReplace(holder.attributes)) || this.holderOf(topic, own, nowMs) !== undefined
     return isApart ? this.#idToReplace(topic, own, unit, nowMs) : id
   }
 
@@ -343,7 +343,7 @@ export class IdFilter {
 /** The atomic unit that is being put together. */
 interface Unit {
   readonly user: string | null
-  mayReplace(kind: JobAttributes): boolean
+  mayReplace(attributes: JobAttributes): boolean
   /** The ids of messages without a delay. */
   readonly runs: IdRunRecord[]
   /** The ids of delayed messages. */

@@ -290,8 +290,8 @@ export class DelayedMessages implements Timed {
               const atMs = state.delays.dueMsOf(offset)
               if (atMs === undefined || messages.length === countMax || !this.#isFor(topic, offset, topicOf(batch)))
                 continue
-              const kind = state.jobs.get(offset)?.kind
-              if (kind !== undefined && !maySeeJob(principal, kind)) continue
+              const attributes = state.jobs.get(offset)?.attributes
+              if (attributes !== undefined && !maySeeJob(principal, attributes)) continue
               const nobody = { clientId: null, remote: null, error: null }
               messages.push({ offset: offset as Offset, attempts: 0, atMs, ...nobody })
             }
@@ -326,9 +326,9 @@ export class DelayedMessages implements Timed {
   checkSettles(principal: Principal, topic: string, offsets: readonly number[], isCancelled: boolean): void {
     principal.publishes(topic)
     for (const offset of offsets) {
-      const kind = this.#context.jobs.at(offset)?.kind
-      if (kind !== undefined && laneOf(kind.topic) === laneOf(topic))
-        checkChangesJob(principal, kind, isCancelled ? 'cancel' : 'run')
+      const attributes = this.#context.jobs.at(offset)?.attributes
+      if (attributes !== undefined && laneOf(attributes.topic) === laneOf(topic))
+        checkChangesJob(principal, attributes, isCancelled ? 'cancel' : 'run')
     }
   }
 
@@ -387,14 +387,18 @@ export class DelayedMessages implements Timed {
 
   /** Whether a message waits for this topic. The row of a job knows better than its batch. */
   #isFor(topic: string, offset: number, topicOfBatch: string): boolean {
-    return (this.#context.jobs.at(offset)?.kind.topic ?? topicOfDelayed(topicOfBatch)) === topic
+    return (this.#context.jobs.at(offset)?.attributes.topic ?? topicOfDelayed(topicOfBatch)) === topic
   }
 
   #updatedAt(offset: number): DueMessage['updated'] {
     const { jobs } = this.#context.state
     if (!jobs.updates.places.has(offset)) return undefined
     const job = jobs.get(offset)!
-    return { source: jobs.updates.sourceOf(offset), topic: shortTopicOf(job.kind.topic), ttlMs: jobs.ttlMsOf(job) }
+    return {
+      source: jobs.updates.sourceOf(offset),
+      topic: shortTopicOf(job.attributes.topic),
+      ttlMs: jobs.ttlMsOf(job),
+    }
   }
 
   /** The time to live of such a parent begins only when it is published after a retry. */
@@ -402,7 +406,7 @@ export class DelayedMessages implements Timed {
     const { jobs } = this.#context.state
     const job = jobs.get(offset)
     if (job?.detail !== DOOMED) return undefined
-    return { source: jobs.updates.sourceOf(offset), topic: doomedTopicOf(job.kind), ttlMs: 0 }
+    return { source: jobs.updates.sourceOf(offset), topic: doomedTopicOf(job.attributes), ttlMs: 0 }
   }
 
   /** Ends the reservation of messages. Those that still wait can be released, cancelled or rescheduled again. */

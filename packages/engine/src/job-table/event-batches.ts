@@ -16,7 +16,7 @@ import type { TakenChanges } from './job-port.js'
 
 /** An event that is in no batch yet. */
 export interface PendingEvent extends Pick<EventValue, 'type' | 'id' | 'attempt'> {
-  readonly kind: JobAttributes
+  readonly attributes: JobAttributes
 }
 
 /** The batches to store for these events. Those of one queue keep their order, and share their batches. */
@@ -26,7 +26,7 @@ export function eventBatches(events: readonly PendingEvent[], nowMs: number, crc
   const builders: BatchBuilder[] = []
   const byGroup = new Map<string, BatchBuilder>()
   for (const event of events) {
-    const { group } = event.kind
+    const { group } = event.attributes
     let builder = byGroup.get(group)
     if (builder === undefined || builder.recordCount === EVENTS_PER_BATCH) {
       builders.push((builder = new BatchBuilder(eventsTopicOf(group), 1)))
@@ -54,14 +54,14 @@ export function progressBatch(
   } catch {
     return undefined
   }
-  const builder = new BatchBuilder(eventsTopicOf(event.kind.group), 0)
+  const builder = new BatchBuilder(eventsTopicOf(event.attributes.group), 0)
   append(builder, event, value)
   const batch = finish(builder, nowMs, crc32)
   stampUnlogged(batch, nowMs, crc32)
   return batch
 }
 
-function valueOfEvent({ type, id, attempt, kind: { topic } }: PendingEvent, at: string): EventValue {
+function valueOfEvent({ type, id, attempt, attributes: { topic } }: PendingEvent, at: string): EventValue {
   const { kind = null, tenant = null } = jobTraitsOf(topic)
   return { type, id, kind, tenant, attempt, at }
 }

@@ -68,7 +68,7 @@ export class ExclusiveJobs {
   }
 
   /** Gives a job its locks. It must have none. */
-  add({ rowId, kind: { group }, name }: Job, { keyHash }: Exclusion, orderName?: string): void {
+  add({ rowId, attributes: { group }, name }: Job, { keyHash }: Exclusion, orderName?: string): void {
     const locks: Lock[] = []
     if (keyHash !== undefined) locks.push(this.#lock(idOfKey(group, keyHash), group, orderName))
     if (name !== undefined) locks.push(this.#lock(idOfName(group, name), group))
@@ -82,7 +82,7 @@ export class ExclusiveJobs {
     const lock = this.#nameLockOf(job)
     const keyHash = lock && this.#port.keyHashOf(job.rowId)
     if (keyHash === undefined) return
-    const id = idOfKey(job.kind.group, keyHash)
+    const id = idOfKey(job.attributes.group, keyHash)
     lock!.namesakes.set(job.rowId, id)
     this.#namesakes.set(id, (this.#namesakes.get(id) ?? new Set<number>()).add(job.rowId))
   }
@@ -145,8 +145,8 @@ export class ExclusiveJobs {
     }
   }
 
-  #nameLockOf({ kind, name }: Job): Lock | undefined {
-    return name === undefined || this.isEmpty ? undefined : this.#locks.get(idOfName(kind.group, name))
+  #nameLockOf({ attributes, name }: Job): Lock | undefined {
+    return name === undefined || this.isEmpty ? undefined : this.#locks.get(idOfName(attributes.group, name))
   }
 
   #lock(id: string, group: string, orderName?: string): Lock {
@@ -182,7 +182,7 @@ export class ExclusiveJobs {
     for (const rowId of flow) {
       const job = this.#port.get(rowId)
       if (job === undefined || !needsChildren(job)) continue
-      if (job.stage === 'queued' && job.kind.group === group) offsets.push(job.offset)
+      if (job.stage === 'queued' && job.attributes.group === group) offsets.push(job.offset)
       for (const child of job.wait?.after ?? []) flow.add(child)
     }
     return offsets

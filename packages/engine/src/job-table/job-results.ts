@@ -44,9 +44,9 @@ export class JobResults {
   bytes = 0
   readonly #byGroup = new Map<string, PendingResult[]>()
 
-  add({ rowId, kind }: Job, result: JobResult, is: PendingResult['is'] = 'result'): void {
+  add({ rowId, attributes }: Job, result: JobResult, is: PendingResult['is'] = 'result'): void {
     const noted = { rowId, result, is }
-    if (!this.#byGroup.get(kind.group)?.push(noted)) this.#byGroup.set(kind.group, [noted])
+    if (!this.#byGroup.get(attributes.group)?.push(noted)) this.#byGroup.set(attributes.group, [noted])
     this.bytes += bytesOfResult(result)
   }
 

@@ -52,19 +52,19 @@ export class JobStates {
 
   /** Moves a committed job to the list of a state. @param state  undefined: it is about to be forgotten */
   file(job: Job, state: JobState | undefined, dueMs = 0): void {
-    const { rowId, kind } = job
+    const { rowId, attributes } = job
     const row = this.#placeOf(rowId)
     const known = this.#packed[row]! & STATE_MASK
     const place = JOB_STATES.indexOf(state!) + 1
     if (place === 0) this.#dueMs.delete(rowId)
-    let lists = this.#byGroup.get(kind.group)
+    let lists = this.#byGroup.get(attributes.group)
     const earliestMs = this.#earliestMsOf(rowId, job, dueMs)
     if (known === place) return void (place > 0 && lists![place - 1]!.retime(rowId, earliestMs))
     this.#packed[row]! += place - known
-    if (lists === undefined) this.#byGroup.set(kind.group, (lists = JOB_STATES.map(() => this.#newList())))
+    if (lists === undefined) this.#byGroup.set(attributes.group, (lists = JOB_STATES.map(() => this.#newList())))
     if (known > 0) lists[known - 1]!.delete(rowId)
-    if (place > 0) lists[place - 1]!.add(rowId, kind, earliestMs)
-    else if (lists.every(({ count }) => count === 0)) this.#byGroup.delete(kind.group)
+    if (place > 0) lists[place - 1]!.add(rowId, attributes, earliestMs)
+    else if (lists.every(({ count }) => count === 0)) this.#byGroup.delete(attributes.group)
   }
 
   /** Takes a job out of its list until it is filed again. */
@@ -75,7 +75,7 @@ export class JobStates {
   }
 
   /** One number for each of {@link JOB_STATES}. @param isWanted  if given, each job of the group is looked at */
-  countsOf(group: string, isWanted?: (kind: JobAttributes) => boolean): number[] {
+  countsOf(group: string, isWanted?: (attributes: JobAttributes) => boolean): number[] {
     const lists = this.#byGroup.get(group)
     return lists?.map((list) => (isWanted ? list.countOf(isWanted) : list.count)) ?? JOB_STATES.map(() => 0)
   }

@@ -213,7 +213,7 @@ export class JobTable {
     const job = this.at(offset)
     // A requeued or suspended job waits under its row id, which may be the offset of the message that it has left.
     if (job === undefined || job.stage === 'delayed' || job.stage === 'blocked') return undefined
-    return job.kind.group === group && job.offset === offset ? job : undefined
+    return job.attributes.group === group && job.offset === offset ? job : undefined
   }
 
   /** See {@link EarlyDrops.has}. */
@@ -232,15 +232,19 @@ export class JobTable {
    * @returns a function to call at its commit
    */
   expect(record: JobsAddedRecord, keyHashes?: readonly number[]): () => void {
-    const { jobKind, offset: first, stage, atMs, ids, names, wait } = record
-    const kinds = attributesOf(record)
-    this.#outbox.jobsMeasured?.(jobKind.group, 'added', ids.length)
+    const { attributes, offset: first, stage, atMs, ids, names, wait } = record
+    const attributesList = attributesOf(record)
+    this.#outbox.jobsMeasured?.(attributes.group, 'added', ids.length)
     const added = ids.map((id, i) => {
       const rowId = first + i
       const step = { stage, offset: rowId, atMs, attempt: 0, detail: NO_DETAIL }
       this.#pendingIds.set(id, rowId)
       if (keyHashes?.[i]) this.#pendingKeyHashes.set(rowId, keyHashes[i])
-      return this.#expect(rowId, afterStep({ rowId, kind: kinds[i]!, name: names?.[i] ?? undefined, wait }, step), id)
+      return this.#expect(
+        rowId,
+        afterStep({ rowId, attributes: attributesList[i]!, name: names?.[i] ?? undefined, wait }, step),
+        id,
+      )
     })
     return () => {
       for (const pending of added) {
@@ -255,8 +259,8 @@ export class JobTable {
   step(job: JobRow, event: JobEvent): void {
     if (event.type === 'begin' || event.type === 'wait') return void this.#pass(job, event)
     if (event.type === 'cancel') this.runs.keepProgress(job.rowId)
-    if (event.type === 'cancel' && event.reason === 'expired' && isOfQueue(job.kind.group))
-      this.expiredMs.set(job.kind.group, this.#nowMs())
+    if (event.type === 'cancel' && event.reason === 'expired' && isOfQueue(job.attributes.group))
+      this.expiredMs.set(job.attributes.group, this.#nowMs())
     if (event.type === 'log') this.results.addLines(transition(job, event, this.#nowMs()), event, this.#nowMs())
     else this.#unwritten.set(job.rowId, this.#change(job, event))
     this.#isUrgent = true
@@ -269,7 +273,7 @@ export class JobTable {
    * Retries a parent that has died of a child. Like a requeued job, it waits under its row id and is published again.
    */
   blockAgain(job: JobRow, childLetterOffset: number | undefined): void {
-    this.step(job, { type: 'block', kind: job.kind, dueMs: job.wait!.dueMs, childLetterOffset })
+    this.step(job, { type: 'block', attributes: job.attributes, dueMs: job.wait!.dueMs, childLetterOffset })
     this.#blockedAgain.push(job)
   }
 
@@ -404,7 +408,7 @@ export class JobTable {
       if (job?.stage !== 'blocked') continue
       const copies = [...this.stored.updates.copiesOf(rowId), offset].sort((a, b) => a - b).slice(-JOB_COPIES_MAX)
       yield { kind: 'delays', due: [rowId, rowId + 1, BLOCKED_DUE_MS] }
-      yield { kind: 'jobUpdated', rowId, topic: job.kind.topic, copies, placedAt, dueMs: job.wait!.dueMs }
+      yield { kind: 'jobUpdated', rowId, topic: job.attributes.topic, copies, placedAt, dueMs: job.wait!.dueMs }
     }
   }
 
@@ -425,7 +429,7 @@ export class JobTable {
   #change(job: JobRow, event: JobEvent): PendingJob {
     const next = this.after(job, event)
     if (isJobEnd(next.state) && next.state !== job.state) {
-      this.#outbox.jobsMeasured?.(job.kind.group, next.state, 1)
+      this.#outbox.jobsMeasured?.(job.attributes.group, next.state, 1)
       this.events.handleEnded(next)
     } else this.states.set(next)
     return this.#expect(job.rowId, next, this.#pending.get(job.rowId)?.id)
@@ -435,7 +439,7 @@ export class JobTable {
     const pending = { job, id, last, resultOffset: NO_DETAIL }
     this.#pending.set(rowId, pending)
     if (job?.name !== undefined && isOpen(job) && !isOpen(this.stored.get(rowId))) {
-      this.#pendingNames.set(nameIn(job.kind.group, job.name), rowId)
+      this.#pendingNames.set(nameIn(job.attributes.group, job.name), rowId)
       this.exclusive.handleOpened(job)
     }
     return pending
@@ -444,7 +448,7 @@ export class JobTable {
   #settle(rowId: number, pending: PendingJob): void {
     const job = pending.job ?? pending.last
     if (this.#pending.get(rowId) === pending) this.#pending.delete(rowId)
-    const name = job?.name && nameIn(job.kind.group, job.name)
+    const name = job?.name && nameIn(job.attributes.group, job.name)
     if (name && this.#pendingNames.get(name) === rowId) this.#pendingNames.delete(name)
   }
 }

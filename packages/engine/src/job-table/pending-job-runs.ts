@@ -80,10 +80,10 @@ export class PendingJobRuns {
     this.#begin(job, run, known)
   }
 
-  #begin({ rowId, kind, stage, atMs }: Job, run: JobRun, earlier: JobRun | undefined): void {
+  #begin({ rowId, attributes, stage, atMs }: Job, run: JobRun, earlier: JobRun | undefined): void {
     // A retry or a postponement waits on purpose, so only the first start counts.
     if (stage === 'queued' && run.attempt === 1 && (earlier === undefined || earlier.begunMs < atMs))
-      this.#outbox.jobsMeasured?.(kind.group, 'waited', Math.max(0, run.begunMs - atMs))
+      this.#outbox.jobsMeasured?.(attributes.group, 'waited', Math.max(0, run.begunMs - atMs))
     this.#note(rowId, run, earlier?.postponements, earlier?.pausesInRow)
   }
 
@@ -120,7 +120,7 @@ export class PendingJobRuns {
     if (isNew) this.#begin(job, run, known)
     // A postponed job has the same attempt again, so a known start may be older than this handout.
     const begunMs = isNew ? run.begunMs : Math.max(known.begunMs, run.begunMs)
-    this.#outbox.jobsMeasured?.(job.kind.group, 'ran', Math.max(0, this.#nowMs() - begunMs))
+    this.#outbox.jobsMeasured?.(job.attributes.group, 'ran', Math.max(0, this.#nowMs() - begunMs))
     this.keepProgress(job.rowId)
   }
 

@@ -131,7 +131,7 @@ export class PendingOutputs {
     const bytes = (this.of(job.rowId)?.bytes ?? 0) + countedBytesOf(chunks)
     const step = { job, writer, chunks, from, bytes, record: this.#nextRecord }
     this.#latest.set(job.rowId, step)
-    if (!this.#unwritten.get(job.kind.group)?.push(step)) this.#unwritten.set(job.kind.group, [step])
+    if (!this.#unwritten.get(job.attributes.group)?.push(step)) this.#unwritten.set(job.attributes.group, [step])
     this.unwrittenBytes += loggedBytesOf(chunks)
     return step.record
   }

@@ -140,14 +140,14 @@ export class QueueEvents {
     return (this.#latest.get(group) ?? this.#context().state.groups.get(group)?.settings)?.events
   }
 
-  #isOn({ rowId, kind: { group } }: Job): boolean {
+  #isOn({ rowId, attributes: { group } }: Job): boolean {
     if (!this.#settingOf(group)) return false
     return (
       rowId >= (this.#latest.get(group)?.deletedBefore || this.#context().state.jobs.ofGroup(group)?.deletedBefore || 0)
     )
   }
 
-  #eventOf(type: PendingEvent['type'], { rowId, kind }: Job, attempt: number): PendingEvent {
-    return { type, id: this.#context().jobs.idOf(rowId)!, kind, attempt }
+  #eventOf(type: PendingEvent['type'], { rowId, attributes }: Job, attempt: number): PendingEvent {
+    return { type, id: this.#context().jobs.idOf(rowId)!, attributes, attempt }
   }
 }

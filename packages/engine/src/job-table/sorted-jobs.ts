@@ -7,8 +7,8 @@ const CHUNK_JOBS_MAX = 512
 /** Most chunks that one search for the earliest job reads, so that it does not hold up the broker. */
 const EARLIEST_CHUNKS_MAX = 4
 
-/** Whether the job with this row id and kind is wanted. */
-export type JobChooser = (rowId: number, kind: JobAttributes) => boolean
+/** Whether the job with this row id and these attributes is wanted. */
+export type JobChooser = (rowId: number, attributes: JobAttributes) => boolean
 
 /** Whether any job with a time in this closed range may be wanted. */
 export type TimeChooser = (earliestMs: number, latestMs: number) => boolean
@@ -18,15 +18,15 @@ type TimesOf = (rowIds: readonly number[]) => [rowId: number, timeMs: number][]
 
 interface Chunk {
   readonly rowIds: number[]
-  readonly kinds: JobAttributes[]
+  readonly attributesList: JobAttributes[]
   /** Lower bound of the times of its jobs. */
   earliestMs: number
   /** Upper bound, in a list of ended jobs. */
   latestMs: number
 }
 
-/** The jobs of one kind. When the job at an end has left, the row id stays as a bound. */
-interface OfKind {
+/** The jobs with the same attributes. When the job at an end has left, the row id stays as a bound. */
+interface OfAttributes {
   count: number
   first: number
   last: number
@@ -34,11 +34,13 @@ interface OfKind {
   hasLast: boolean
 }
 
-/** The row ids of jobs in ascending order, each with its kind, so that a list is filtered without looking at rows. */
+/**
+ * The row ids of jobs in ascending order, each with its attributes, so that a list is filtered without looking at rows.
+ */
 export class SortedJobs {
   /** None is empty. */
   readonly #chunks: Chunk[] = []
-  readonly #byAttributes = new Map<JobAttributes, OfKind>()
+  readonly #byAttributes = new Map<JobAttributes, OfAttributes>()
   readonly #earliestMsOf: (rowId: number) => number
   #count = 0
 
@@ -51,8 +53,8 @@ export class SortedJobs {
     return this.#count
   }
 
-  /** The number of jobs of each kind that has some. */
-  get kinds(): ReadonlyMap<JobAttributes, { readonly count: number }> {
+  /** The number of jobs for each set of attributes that has some. */
+  get countsByAttributes(): ReadonlyMap<JobAttributes, { readonly count: number }> {
     return this.#byAttributes
   }
 
@@ -60,26 +62,26 @@ export class SortedJobs {
    * @param rowId  must not be here yet
    * @param earliestMs  lower bound of the job's time, for {@link earliest}
    */
-  add(rowId: number, kind: JobAttributes, earliestMs = 0): void {
+  add(rowId: number, attributes: JobAttributes, earliestMs = 0): void {
     this.#count++
-    this.#countIn(rowId, kind)
+    this.#countIn(rowId, attributes)
     const last = this.#chunks.at(-1)
     const isNewest = last === undefined || rowId > last.rowIds.at(-1)!
     if (last === undefined || (isNewest && last.rowIds.length >= CHUNK_JOBS_MAX / 2))
-      return this.#append({ rowIds: [rowId], kinds: [kind], earliestMs, latestMs: earliestMs })
+      return this.#append({ rowIds: [rowId], attributesList: [attributes], earliestMs, latestMs: earliestMs })
     const index = isNewest ? this.#chunks.length - 1 : this.#chunkIndexOf(rowId)
     const chunk = this.#chunks[index]!
-    const { rowIds, kinds } = chunk
+    const { rowIds, attributesList } = chunk
     chunk.earliestMs = Math.min(chunk.earliestMs, earliestMs)
     chunk.latestMs = Math.max(chunk.latestMs, earliestMs)
     if (rowId > rowIds.at(-1)!) {
       rowIds.push(rowId)
-      kinds.push(kind)
+      attributesList.push(attributes)
     } else {
       const at = firstFrom(rowIds, rowId)
       invariant(rowIds[at] !== rowId, 'a list has each job once')
       rowIds.splice(at, 0, rowId)
-      kinds.splice(at, 0, kind)
+      attributesList.splice(at, 0, attributes)
     }
     if (rowIds.length <= CHUNK_JOBS_MAX) return
     const half = CHUNK_JOBS_MAX / 2
@@ -87,7 +89,7 @@ export class SortedJobs {
     const part = (from: number, to?: number) => {
       const times = rowIds.slice(from, to).map(this.#earliestMsOf)
       const [earliestMs, latestMs] = [Math.min(...times), Math.max(...times)]
-      return { rowIds: rowIds.slice(from, to), kinds: kinds.slice(from, to), earliestMs, latestMs }
+      return { rowIds: rowIds.slice(from, to), attributesList: attributesList.slice(from, to), earliestMs, latestMs }
     }
     this.#chunks.splice(index, 1, part(0, half), part(half))
   }
@@ -103,17 +105,17 @@ export class SortedJobs {
   delete(rowId: number): void {
     this.#count--
     const index = this.#chunkIndexOf(rowId)
-    const { rowIds, kinds } = this.#chunks[index]!
+    const { rowIds, attributesList } = this.#chunks[index]!
     const at = firstFrom(rowIds, rowId)
     invariant(rowIds[at] === rowId, 'a job leaves the list that has it')
-    this.#countOut(rowId, kinds[at]!)
+    this.#countOut(rowId, attributesList[at]!)
     if (rowIds.length === 1) return void this.#chunks.splice(index, 1)
     if (at === 0) {
       rowIds.shift()
-      kinds.shift()
+      attributesList.shift()
     } else {
       rowIds.splice(at, 1)
-      kinds.splice(at, 1)
+      attributesList.splice(at, 1)
     }
   }
 
@@ -133,11 +135,11 @@ export class SortedJobs {
     const found: number[] = []
     let left = countMax
     for (let index = this.#chunkIndexOf(after); this.#chunks[index] !== undefined; index += step) {
-      const { rowIds, kinds, earliestMs, latestMs } = this.#chunks[index]!
+      const { rowIds, attributesList, earliestMs, latestMs } = this.#chunks[index]!
       if (wantsTimes?.(earliestMs, latestMs) === false) continue
       const first = step === 1 ? firstFrom(rowIds, after + 1) : firstFrom(rowIds, after) - 1
       for (let at = first; at >= 0 && at < rowIds.length; at += step) {
-        if (isWanted(rowIds[at]!, kinds[at]!)) found.push(rowIds[at]!)
+        if (isWanted(rowIds[at]!, attributesList[at]!)) found.push(rowIds[at]!)
         if (--left === 0) return { found, last: rowIds[at]! }
       }
     }
@@ -190,52 +192,62 @@ export class SortedJobs {
     return times.some(([, timeMs]) => timeMs <= lowestMs) ? times : timesOf(rowIds)
   }
 
-  /** The number of jobs whose kinds are wanted. */
-  countOf(isWanted: (kind: JobAttributes) => boolean): number {
+  /** The number of jobs whose attributes are wanted. */
+  countOf(isWanted: (attributes: JobAttributes) => boolean): number {
     let [count, lastAttributes, isLastWanted] = [0, undefined as JobAttributes | undefined, false]
-    for (const { kinds } of this.#chunks)
-      for (const kind of kinds) {
-        if (kind !== lastAttributes) isLastWanted = isWanted((lastAttributes = kind))
+    for (const { attributesList } of this.#chunks)
+      for (const attributes of attributesList) {
+        if (attributes !== lastAttributes) isLastWanted = isWanted((lastAttributes = attributes))
         if (isLastWanted) count++
       }
     return count
   }
 
   /**
-   * The first or last row id of each of these kinds, which must have jobs here. It searches only for ends that left.
+   * The first or last row id of each of these attributes, which must have jobs here. It searches only for ends that
+   * left.
    */
   endsOf(wanted: readonly JobAttributes[], end: 'first' | 'last'): number[] {
     const [step, has] = end === 'first' ? ([1, 'hasFirst'] as const) : ([-1, 'hasLast'] as const)
-    const missing = new Set(wanted.filter((kind) => !this.#byAttributes.get(kind)![has]))
-    const bound = [...missing].reduce((min, kind) => Math.min(min, step * this.#byAttributes.get(kind)![end]), Infinity)
+    const missing = new Set(wanted.filter((attributes) => !this.#byAttributes.get(attributes)![has]))
+    const bound = [...missing].reduce(
+      (min, attributes) => Math.min(min, step * this.#byAttributes.get(attributes)![end]),
+      Infinity,
+    )
     for (let index = this.#chunkIndexOf(step * bound); missing.size > 0; index += step) {
-      const { rowIds, kinds } = this.#chunks[index]!
+      const { rowIds, attributesList } = this.#chunks[index]!
       let previous: JobAttributes | undefined
       for (let at = step === 1 ? 0 : rowIds.length - 1; at >= 0 && at < rowIds.length; at += step) {
-        const kind = kinds[at]!
-        if (kind !== previous && missing.delete(kind))
-          Object.assign(this.#byAttributes.get(kind)!, { [end]: rowIds[at]!, [has]: true })
-        previous = kind
+        const attributes = attributesList[at]!
+        if (attributes !== previous && missing.delete(attributes))
+          Object.assign(this.#byAttributes.get(attributes)!, { [end]: rowIds[at]!, [has]: true })
+        previous = attributes
       }
     }
-    return wanted.map((kind) => this.#byAttributes.get(kind)![end])
+    return wanted.map((attributes) => this.#byAttributes.get(attributes)![end])
   }
 
-  /** The wanted kinds with the oldest jobs, `countMax` at most. A kind whose oldest job has left may seem older. */
-  oldestKinds(countMax: number, isWanted: (kind: JobAttributes) => boolean): JobAttributes[] {
-    const found: (readonly [kind: JobAttributes, first: number])[] = []
-    for (const [kind, { first }] of this.#byAttributes) {
-      if (first > (found[countMax - 1]?.[1] ?? first) || !isWanted(kind)) continue
-      found.push([kind, first])
+  /** The wanted attributes with the oldest jobs, `countMax` at most. Those whose oldest job has left may seem older. */
+  oldestAttributes(countMax: number, isWanted: (attributes: JobAttributes) => boolean): JobAttributes[] {
+    const found: (readonly [attributes: JobAttributes, first: number])[] = []
+    for (const [attributes, { first }] of this.#byAttributes) {
+      if (first > (found[countMax - 1]?.[1] ?? first) || !isWanted(attributes)) continue
+      found.push([attributes, first])
       found.sort((a, b) => a[1] - b[1]).splice(countMax)
     }
-    return found.map(([kind]) => kind)
+    return found.map(([attributes]) => attributes)
   }
 
-  #countIn(rowId: number, kind: JobAttributes): void {
-    const own = this.#byAttributes.get(kind)
+  #countIn(rowId: number, attributes: JobAttributes): void {
+    const own = this.#byAttributes.get(attributes)
     if (own === undefined)
-      return void this.#byAttributes.set(kind, { count: 1, first: rowId, last: rowId, hasFirst: true, hasLast: true })
+      return void this.#byAttributes.set(attributes, {
+        count: 1,
+        first: rowId,
+        last: rowId,
+        hasFirst: true,
+        hasLast: true,
+      })
     own.count++
     own.hasFirst ||= rowId <= own.first
     own.hasLast ||= rowId >= own.last
@@ -243,9 +255,9 @@ export class SortedJobs {
     own.last = Math.max(own.last, rowId)
   }
 
-  #countOut(rowId: number, kind: JobAttributes): void {
-    const own = this.#byAttributes.get(kind)!
-    if (--own.count === 0) this.#byAttributes.delete(kind)
+  #countOut(rowId: number, attributes: JobAttributes): void {
+    const own = this.#byAttributes.get(attributes)!
+    if (--own.count === 0) this.#byAttributes.delete(attributes)
     own.hasFirst &&= rowId !== own.first
     own.hasLast &&= rowId !== own.last
   }
@@ -256,7 +268,7 @@ export class SortedJobs {
     if (last)
       this.#chunks.push({
         rowIds: last.rowIds.slice(),
-        kinds: last.kinds.slice(),
+        attributesList: last.attributesList.slice(),
         earliestMs: last.earliestMs,
         latestMs: last.latestMs,
       })

@@ -30,8 +30,8 @@ export class JobCancelling {
   }
 
   /** Keeps the published message of a job from running. The job must have taken its step. */
-  withdraw({ kind, offset }: JobRow): void {
-    if (!this.#queued.get(kind.group)?.push(offset)) this.#queued.set(kind.group, [offset])
+  withdraw({ attributes, offset }: JobRow): void {
+    if (!this.#queued.get(attributes.group)?.push(offset)) this.#queued.set(attributes.group, [offset])
   }
 
   /** Appends all pending changes of jobs and groups, with `records` and `batches`. Does nothing if all can wait. */

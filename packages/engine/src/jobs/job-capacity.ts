@@ -131,9 +131,10 @@ export class JobCapacity {
   }
 
   /** Failed attempts and lines of logs cannot be refused. Those of a large backlog must not use up the reserve. */
-  admitHistory(kind: JobAttributes, count: number): boolean {
+  admitHistory(attributes: JobAttributes, count: number): boolean {
     if (reserveDepthOf(this.#capacity.memoryFill) < DEPTH_MAX.history) return true
-    if (this.#isInOwnReserve(kind.group, this.#context.state.jobs.lasting.backlogs.of(backlogOf(kind)))) return true
+    if (this.#isInOwnReserve(attributes.group, this.#context.state.jobs.lasting.backlogs.of(backlogOf(attributes))))
+      return true
     this.counts.jobNotesDropped += count
     return false
   }

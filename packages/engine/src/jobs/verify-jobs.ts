@@ -25,15 +25,15 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
   }
   for (const name of new Set([...jobs.groupNames, ...Array.from(context.state.groups.values(), ({ name }) => name)]))
     for (const [i, state] of JOB_STATES.entries()) {
-      const filed = all.flatMap((job) => (job.kind.group === name && job.state === state ? job.rowId : []))
+      const filed = all.flatMap((job) => (job.attributes.group === name && job.state === state ? job.rowId : []))
       const listed = lists.oldest(name, state, all.length + 1)
       const count = lists.countsOf(name)[i]
       if (listed.join() !== filed.join() || count !== filed.length)
         yield `the ${state} jobs of ${name} are [${filed}], and their list has [${listed}] and counts ${count}`
-      const kinds = new Set(listed.map((rowId) => context.state.jobs.kindAt(rowId)))
-      for (const kind of lists.listOf(name, state)?.kinds.keys() ?? [])
-        if (!kinds.has(kind))
-          yield `the list of the ${state} jobs of ${name} counts a kind that no row has: ${kind.topic}`
+      const attributesList = new Set(listed.map((rowId) => context.state.jobs.attributesAt(rowId)))
+      for (const attributes of lists.listOf(name, state)?.countsByAttributes.keys() ?? [])
+        if (!attributesList.has(attributes))
+          yield `the list of the ${state} jobs of ${name} counts a kind that no row has: ${attributes.topic}`
     }
 }
 
@@ -46,29 +46,29 @@ function whyMisfiled(
 ): string | undefined {
   // The next tick finds that it is due.
   if (job.state === 'delayed' && job.stage === 'delayed' && job.dueMs <= nowMs) return undefined
-  if (groups.of(job.kind.group).notesOf(job.offset).isDying) return undefined
+  if (groups.of(job.attributes.group).notesOf(job.offset).isDying) return undefined
   const textOf = ({ state, attempt, dueMs }: JobRow) => `${state} at attempt ${attempt} until ${Math.max(dueMs, nowMs)}`
   const [told, found] = [job, isPassing(job) ? jobs.after(job, sweep.restore(job), nowMs) : job].map(textOf)
   return told === found ? undefined : `its row says ${told}, and its message ${found}`
 }
 
 /** Another group than a queue may be moved back, and then hands out the messages of ended jobs again. */
-function whyNotEnded({ state }: EngineContext, { stage, offset, kind }: Job): string | undefined {
-  const group = state.groups.get(kind.group)
-  if (group === undefined || !jobRulesOf(kind.group).ownsMessages || (stage !== 'done' && stage !== 'dead'))
+function whyNotEnded({ state }: EngineContext, { stage, offset, attributes }: Job): string | undefined {
+  const group = state.groups.get(attributes.group)
+  if (group === undefined || !jobRulesOf(attributes.group).ownsMessages || (stage !== 'done' && stage !== 'dead'))
     return undefined
   // After a late finish another worker may still have the message, which is then cancelled.
-  const isStopping = stage === 'done' && state.cancelled.of(kind.group)?.has(offset)
+  const isStopping = stage === 'done' && state.cancelled.of(attributes.group)?.has(offset)
   if (!isStopping && (group.open.has(offset) || group.waiting.has(offset))) return 'its message is unfinished'
   return stage === 'done' && group.dead.has(offset) ? 'its message is dead' : undefined
 }
 
 function whyStranded({ state, jobs }: EngineContext, groups: GroupPort, job: Job, nowMs: number): string | undefined {
-  const { rowId, offset, stage, wait, kind } = job
+  const { rowId, offset, stage, wait, attributes } = job
   if (stage === 'delayed') return state.delays.dueMsOf(rowId) === undefined ? 'has no due time' : undefined
   const blocks = (child?: Job) =>
     isOpen(child) || (wait!.onChildFailure && hasFailed(child) && !jobs.parents.isDoomed(job))
   if (stage === 'blocked')
     return wait!.after.some((child) => blocks(state.jobs.get(child))) ? undefined : 'has no open child'
-  return groups.of(kind.group).whyStranded(kind.topic, offset, nowMs)
+  return groups.of(attributes.group).whyStranded(attributes.topic, offset, nowMs)
 }

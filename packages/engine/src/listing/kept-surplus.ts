@@ -32,7 +32,7 @@ export function* keptSurplus(
   }
   const { rows } = state.jobs
   for (const row of state.jobs.ofGroup(name) ? rows.rows() : []) {
-    const [{ group, keepMs }, { stage, atMs }] = [rows.kindAt(row), rows.stepAt(row)]
+    const [{ group, keepMs }, { stage, atMs }] = [rows.attributesAt(row), rows.stepAt(row)]
     if (group === name && (stage === 'done' || stage === 'cancelled') && !jobs.parents.isHeld(rows.rowIdAt(row))) {
       ended.all++
       if (atMs + jobRulesOf(name).keepMsOf(false, keepMs, keep) <= delivery.nowMs) ended.old++

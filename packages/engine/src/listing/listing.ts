@@ -187,7 +187,7 @@ export class Listing {
   /** Undefined: no job has this id. */
   groupOfJob(id: string): string | undefined {
     const { jobs } = this.#context.state
-    return jobs.get(jobs.rowIdOf(id) ?? -1)?.kind.group
+    return jobs.get(jobs.rowIdOf(id) ?? -1)?.attributes.group
   }
 
   /** The number of a group's open and kept jobs. */
@@ -278,7 +278,7 @@ export class Listing {
     const { delays, jobs } = this.#context.state
     let left = GROUP_MESSAGES_PER_TURN
     for (const offset of delays.earliest()) {
-      if (!isOfQueue(jobs.get(offset)?.kind.group ?? '')) offsets.push(offset as Offset)
+      if (!isOfQueue(jobs.get(offset)?.attributes.group ?? '')) offsets.push(offset as Offset)
       else left--
       if (offsets.length === countMax || left === 0) break
     }
@@ -355,7 +355,7 @@ export class Listing {
     const { jobs } = this.#context.state
     for (const [rowId, hash] of jobs.messageKeys.entries()) {
       const job = hashes.includes(hash) ? jobs.get(rowId) : undefined
-      yield job && { rowId, offset: job.offset, topic: job.kind.topic }
+      yield job && { rowId, offset: job.offset, topic: job.attributes.topic }
     }
   }
 
@@ -366,7 +366,7 @@ export class Listing {
   *jobsWithoutHash(): Generator<{ rowId: number; offset: number; topic: string } | undefined> {
     const { jobs, groups } = this.#context.state
     for (const row of jobs.rows.rows()) {
-      const { group, topic } = jobs.rows.kindAt(row)
+      const { group, topic } = jobs.rows.attributesAt(row)
       const rowId = jobs.rows.rowIdAt(row)
       const job = isOfQueue(group) || jobs.messageKeys.has(rowId) ? undefined : jobs.get(rowId)
       const content =
@@ -383,7 +383,7 @@ export class Listing {
 
   /** The topic of the message at `offset`. For a job it is in the row, and may be longer than `ofBatch`. */
   topicAt(offset: number, ofBatch: string): string {
-    return this.#context.state.jobs.kindAt(offset)?.topic ?? ofBatch
+    return this.#context.state.jobs.attributesAt(offset)?.topic ?? ofBatch
   }
 
   /** Where the value of the message at `offset` is now. Undefined: an updated job has left the message. */
@@ -400,9 +400,9 @@ export class Listing {
     const { jobs } = this.#context.state
     const job = jobs.get(jobs.rowIdAt(offset))
     if (job === undefined) return undefined
-    const { rowId, kind, stage, detail } = job
+    const { rowId, attributes, stage, detail } = job
     const letterOffset = stage === 'dead' && detail !== job.offset ? detail : undefined
-    return { id: jobs.idOf(rowId)!, group: kind.group, topic: kind.topic, letterOffset }
+    return { id: jobs.idOf(rowId)!, group: attributes.group, topic: attributes.topic, letterOffset }
   }
 
   /** The state of the job whose present message is at `offset`. It checks no permissions. */
@@ -469,7 +469,7 @@ export class Listing {
     const { groups, jobs } = this.#context.state
     const open = groups.get(name) === undefined ? jobs.ofGroup(name)?.open : undefined
     const [someRowId] = open?.values() ?? []
-    return someRowId === undefined ? undefined : { someTopic: jobs.get(someRowId)!.kind.topic }
+    return someRowId === undefined ? undefined : { someTopic: jobs.get(someRowId)!.attributes.topic }
   }
 
   group(name: string): GroupView | undefined {

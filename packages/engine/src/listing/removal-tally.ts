@@ -182,8 +182,9 @@ export class RemovalTally {
     const handedOut = new Map<string, StateAt | undefined>()
     for (const index of indexes) {
       const job = state.jobs.get(state.jobs.rowIdAt(base + index))
-      if (job?.offset !== base + index || isJobEnd(job.stage) || (of !== 'topic' && job.kind.group !== name)) continue
-      const owner = job.kind.group
+      if (job?.offset !== base + index || isJobEnd(job.stage) || (of !== 'topic' && job.attributes.group !== name))
+        continue
+      const owner = job.attributes.group
       const group = state.groups.get(owner)
       if (!handedOut.has(owner))
         handedOut.set(owner, group && this.#handedOutIn(group, this.#groups.coordinatorOf(owner)))

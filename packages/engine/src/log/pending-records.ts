@@ -2,7 +2,7 @@ import { baseOffsetOf } from '@gomq/protocol'
 import { type ControlRecord, decodeControlBatch } from '../state/control-record.js'
 
 type Kind = ControlRecord['kind']
-type OfKind<K extends Kind> = ControlRecord & { readonly kind: K }
+type OfAttributes<K extends Kind> = ControlRecord & { readonly kind: K }
 
 /** A control record with its offset. */
 interface Placed<R = ControlRecord> {
@@ -22,15 +22,15 @@ export class PendingRecords {
   readonly #byName = new Map<string, Set<Placed>>()
 
   /** The records of these kinds. */
-  ofKind<K extends Kind>(...kinds: readonly K[]): OfKind<K>[] {
+  ofKind<K extends Kind>(...kinds: readonly K[]): OfAttributes<K>[] {
     return this.withOffsets(kinds).map(({ record }) => record)
   }
 
   /** Like {@link ofKind}, with the offset of each record. */
-  withOffsets<K extends Kind>(kinds: readonly K[]): Placed<OfKind<K>>[] {
+  withOffsets<K extends Kind>(kinds: readonly K[]): Placed<OfAttributes<K>>[] {
     this.#decode()
     const found = kinds.flatMap((kind) => [...(this.#byKind.get(kind) ?? [])])
-    return found.sort((a, b) => a.offset - b.offset) as Placed<OfKind<K>>[]
+    return found.sort((a, b) => a.offset - b.offset) as Placed<OfAttributes<K>>[]
   }
 
   /** The records of any kind whose field `name` has this value. */

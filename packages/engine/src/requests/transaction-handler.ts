@@ -173,7 +173,7 @@ export class TransactionHandler {
     } catch (error) {
       const running = marks.addedBy && this.#context.jobs.ofMessage(marks.addedBy.group, marks.addedBy.offsets[0]!)
       if (!running || !isNoRoomForJobs((error as Error).message) || !all.every(({ promoted }) => promoted)) throw error
-      const batches = all.map((each) => each.promoted!(jobTraitsOf(running.kind.topic).priority ?? 0))
+      const batches = all.map((each) => each.promoted!(jobTraitsOf(running.attributes.topic).priority ?? 0))
       return this.#check(principal, undefined, { ...request, batches, isUrgent: true }, nowMs)
     }
   }
@@ -207,7 +207,7 @@ export class TransactionHandler {
     const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0, connection, isFollowUp, isUrgent, addedBy }
     // The search for a cycle needs to know each duplicate before anything is changed.
     const isAcked = suspensions?.length
-      ? ({ kind, offset }: Job) => this.#isAmong(connection!, acks, kind.group, offset)
+      ? ({ attributes, offset }: Job) => this.#isAmong(connection!, acks, attributes.group, offset)
       : undefined
     const settlesIn = (group: string) =>
       [...acks, ...(suspensions ?? [])].some(

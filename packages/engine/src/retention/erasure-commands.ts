@@ -62,7 +62,7 @@ export class ErasureCommands {
         ({ name }) => this.#consumerGroups.coordinatorOf(name) ?? [],
       )
       const topics = [
-        ...new Set(messages.map(({ topic, offset }) => topic || (state.jobs.kindAt(offset)?.topic ?? ''))),
+        ...new Set(messages.map(({ topic, offset }) => topic || (state.jobs.attributesAt(offset)?.topic ?? ''))),
       ]
       for (const coordinator of coordinators) {
         const { ready } = coordinator.messages

@@ -372,7 +372,7 @@ export class ScheduleRunner {
   #awaitsWorker({ awaitsWorkers, offset }: Schedule, dueMs: number, nowMs: number): boolean {
     if (!awaitsWorkers || offset === null || this.#catchUp.isPassed(dueMs)) return false
     const job = this.#context.state.jobs.get(offset)
-    return job?.stage === 'queued' && !this.#port.hasWorkers(job.kind.group, nowMs)
+    return job?.stage === 'queued' && !this.#port.hasWorkers(job.attributes.group, nowMs)
   }
 
   /** Whether the clock is a test's, and a run that was due at `atMs` has not committed although it can. */

@@ -65,8 +65,8 @@ test('a parent that is mended before its queue has come to it runs once', () => 
 })
 
 function erase(bench: QueueBench, number: number): void {
-  const { offset, kind } = bench.state.jobs.get(bench.state.jobs.rowIdOf(idOf(number))!)!
-  bench.command(({ erasing }, nowMs) => erasing.erase([{ offset, topic: kind.topic }], nowMs))
+  const { offset, attributes } = bench.state.jobs.get(bench.state.jobs.rowIdOf(idOf(number))!)!
+  bench.command(({ erasing }, nowMs) => erasing.erase([{ offset, topic: attributes.topic }], nowMs))
   bench.pass(200)
 }
 
@@ -320,8 +320,10 @@ describe('the end of a last child that has not committed', () => {
 
   test('does not save a parent from the erasure of that child', () => {
     const { bench, child, started } = running({ onChildFailure: 'fail' })
-    const { offset, kind } = bench.state.jobs.get(child.offset)!
-    bench.engine.command(bench.nowMs, ({ erasing }) => erasing.erase([{ offset, topic: kind.topic }], bench.nowMs))
+    const { offset, attributes } = bench.state.jobs.get(child.offset)!
+    bench.engine.command(bench.nowMs, ({ erasing }) =>
+      erasing.erase([{ offset, topic: attributes.topic }], bench.nowMs),
+    )
     bench.sendDone(1, child, 'result')
     bench.pass(1_000)
     expect([started(), statesOf(bench, 2)]).toEqual([[], ['dead']])

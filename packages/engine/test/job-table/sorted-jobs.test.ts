@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { SortedJobs } from '../../src/job-table/sorted-jobs.js'
 import type { JobAttributes } from '../../src/state/jobs/job.js'
 
-const KINDS = ['a', 'b', 'c'].map((topic) => ({ topic }) as JobAttributes)
+const ATTRIBUTES_LIST = ['a', 'b', 'c'].map((topic) => ({ topic }) as JobAttributes)
 
 test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed %i', (seed) => {
   const random = new SeededRandom(seed)
@@ -15,7 +15,7 @@ test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed
       jobs.delete(rowId)
       twin.delete(rowId)
     } else if (!twin.has(rowId) && step < 10_000) {
-      jobs.add(rowId, KINDS[rowId % 3]!)
+      jobs.add(rowId, ATTRIBUTES_LIST[rowId % 3]!)
       twin.add(rowId)
     }
     if (step % 100 > 0) continue
@@ -29,11 +29,11 @@ test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed
       last: passed[count - 1],
     })
     expect(jobs.count).toBe(twin.size)
-    const kinds = [...jobs.kinds.keys()]
-    const own = kinds.map((kind) => [...twin].filter((each) => KINDS[each % 3] === kind))
-    expect([...jobs.kinds.values()].map((each) => each.count)).toEqual(own.map(({ length }) => length))
-    expect(jobs.endsOf(kinds, 'first')).toEqual(own.map((rowIds) => Math.min(...rowIds)))
-    expect(jobs.endsOf(kinds, 'last')).toEqual(own.map((rowIds) => Math.max(...rowIds)))
+    const attributesList = [...jobs.countsByAttributes.keys()]
+    const own = attributesList.map((attributes) => [...twin].filter((each) => ATTRIBUTES_LIST[each % 3] === attributes))
+    expect([...jobs.countsByAttributes.values()].map((each) => each.count)).toEqual(own.map(({ length }) => length))
+    expect(jobs.endsOf(attributesList, 'first')).toEqual(own.map((rowIds) => Math.min(...rowIds)))
+    expect(jobs.endsOf(attributesList, 'last')).toEqual(own.map((rowIds) => Math.max(...rowIds)))
   }
 })
 

@@ -82,7 +82,7 @@ export class FlowBench extends QueueBench {
   }
 
   retry(id: number): void {
-    const { group } = this.state.jobs.get(this.state.jobs.rowIdOf(idOf(id))!)!.kind
+    const { group } = this.state.jobs.get(this.state.jobs.rowIdOf(idOf(id))!)!.attributes
     this.ask(({ jobCommands }, reply) => jobCommands.retry(OPERATOR, { group, id: idOf(id), name: null }, reply))
   }
 

@@ -212,7 +212,7 @@ export const RECORDS: ControlRecord[] = [
   },
   {
     kind: 'jobsAdded',
-    jobKind: { group: 'billing', topic: 'orders', user: 'ann', keepMs: 3_600_000, ttlMs: 60_000 },
+    attributes: { group: 'billing', topic: 'orders', user: 'ann', keepMs: 3_600_000, ttlMs: 60_000 },
     offset: 5_000_000_000,
     stage: 'blocked',
     atMs: 1_700_000_000_000,

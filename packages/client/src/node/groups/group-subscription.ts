@@ -174,17 +174,23 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         else owner.flushAfterTurn()
       },
       save: async ({ handout: { membership, number } }, id, update) => {
-        const holder = { member: membership.key, handout: number }
+        const holder = { member: membership.memberId, handout: number }
         await askAboutQueue(patientPort, membership.request.group, { action: 'update', id, update, holder })
       },
       write: async (held, id, output) => {
         const { membership, number } = held.handout
-        const holder = { member: membership.key, handout: number }
+        const holder = { member: membership.memberId, handout: number }
         await askAboutQueue(patientPort, membership.request.group, { action: 'write', id, output, holder })
         held.written = output.sequence + Math.max(1, output.chunks.length)
       },
       hold: ({ handout: { membership, number } }, id, holdMs) => {
-        const end = owner.hold({ group: membership.request.group, member: membership.key, handout: number, id, holdMs })
+        const end = owner.hold({
+          group: membership.request.group,
+          member: membership.memberId,
+          handout: number,
+          id,
+          holdMs,
+        })
         return () => {
           end()
           owner.flushAfterTurn()

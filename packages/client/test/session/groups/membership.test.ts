@@ -26,7 +26,7 @@ test("messages larger than a member's byte limit are delivered one after the oth
 test('the worker of a queue sends its settings with every join, and insists on them only in the first', () => {
   const settings = { maxAttempts: 1 }
   const request = { group: '$queues/q', settings, from: { kind: 'new' }, heldMax: 10, bytesMax: 1000 } as const
-  const membership = new Membership({ id: 1, key: 9 }, request, { handleReadable() {} }, () => {})
+  const membership = new Membership({ id: 1, memberId: 9 }, request, { handleReadable() {} }, () => {})
   const sent = [true, false].map((isNew) => membership.joinPacket(1, isNew))
   expect(sent.map((packet) => [packet.settings, packet.ownSettings])).toEqual([
     [settings, undefined],

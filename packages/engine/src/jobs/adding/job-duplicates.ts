@@ -138,8 +138,8 @@ function matchChildren(
     const child = all.get(id)
     if (child === undefined) continue
     const other = theirs?.length === after.length ? theirs[i] : undefined
-    const kind = typeof other === 'number' ? jobs.get(other)?.kind : other
-    const isAlike = kind?.group === child.group && kind.topic === child.topic
+    const attributes = typeof other === 'number' ? jobs.get(other)?.attributes : other
+    const isAlike = attributes?.group === child.group && attributes.topic === child.topic
     const isBefore = typeof other !== 'object' || other.index < child.index
     counterparts.set(id, isAlike && isBefore ? other! : (counterparts.get(id) ?? -1))
   }

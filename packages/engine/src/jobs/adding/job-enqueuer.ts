@@ -187,10 +187,10 @@ export class JobEnqueuer {
   /** Like {@link addOwn}, for a batch that will be at `offset`. Its queue must exist, and its room is not checked. */
   expectOwn(batch: Uint8Array, id: string, offset: number, nowMs: number): ReturnType<JobEnqueuer['addOwn']> {
     const topic = topicOf(batch)
-    const jobKind = { group: laneOf(topic), topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }
+    const attributes = { group: laneOf(topic), topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }
     const record: JobsAddedRecord = {
       kind: 'jobsAdded',
-      jobKind,
+      attributes,
       stage: 'queued',
       offset,
       atMs: nowMs,
@@ -212,7 +212,7 @@ export class JobEnqueuer {
       if (added === null || isRelayed || !state.jobs.ofGroup(added.group)?.deletedBefore) continue
       for (const id of added.ids) {
         const job = jobs.withId(id)
-        if (job?.kind.group !== added.group || !state.jobs.isOfDeletedQueue(job)) continue
+        if (job?.attributes.group !== added.group || !state.jobs.isOfDeletedQueue(job)) continue
         if (!jobs.hasEnded(job.rowId) || this.#parents.isHeld(job.rowId)) continue
         this.#sweep.forget(job)
         isAnyFreed = true
@@ -223,12 +223,15 @@ export class JobEnqueuer {
   }
 
   #known(principal: Principal, heldMs: number, hasAcks: boolean, nowMs: number): KnownJobs {
-    const isEnding = ({ stage, kind }: Job) => hasAcks && stage === 'queued' && maySeeJob(principal, kind)
-    const mayRun = ({ rowId, stage, offset, kind }: Job) =>
+    const isEnding = ({ stage, attributes }: Job) => hasAcks && stage === 'queued' && maySeeJob(principal, attributes)
+    const mayRun = ({ rowId, stage, offset, attributes }: Job) =>
       this.#context.jobs.hasSuspended(rowId) ||
-      (stage === 'queued' && (this.#groups.awaitsMembers || this.#groups.of(kind.group).holderOf(offset).isInWork))
+      (stage === 'queued' &&
+        (this.#groups.awaitsMembers || this.#groups.of(attributes.group).holderOf(offset).isInWork))
     const holdersOf = (group: string, name: string, topic: string) =>
-      this.#holdersOf(principal, group, name, topic, nowMs).filter(({ kind }) => mayNameJob(principal, kind))
+      this.#holdersOf(principal, group, name, topic, nowMs).filter(({ attributes }) =>
+        mayNameJob(principal, attributes),
+      )
     return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holdersOf, isEnding }
   }
 
@@ -253,7 +256,7 @@ export class JobEnqueuer {
       user,
       heldMs,
       nowMs,
-      (kind) => mayChangeJob(principal, kind),
+      (attributes) => mayChangeJob(principal, attributes),
     )
     const { debounced } = filtered
     const adding: Adding = { user, jobs, rowIds: [], knownJobs: [], debounced, records: [], due: [], onCommitted: [] }
@@ -353,7 +356,7 @@ export class JobEnqueuer {
         stored.length === ids.length ? all : columnOf(stored.map((i) => valueAt(all, i)))
       const record: JobsAddedRecord = {
         kind: 'jobsAdded',
-        jobKind: { group, topic: publishedTopicOf(batch, topic), user: adding.user, keepMs, ttlMs: ttlMsOf(batch) },
+        attributes: { group, topic: publishedTopicOf(batch, topic), user: adding.user, keepMs, ttlMs: ttlMsOf(batch) },
         offset: baseOffset,
         atMs: nowMs,
         wait,
@@ -381,7 +384,7 @@ export class JobEnqueuer {
       }
     }
     for (const [i, rowId] of repeated)
-      adding.knownJobs.push(ids[i]!, changes.get(rowId)?.kind.group === group ? changes.idOf(rowId)! : '')
+      adding.knownJobs.push(ids[i]!, changes.get(rowId)?.attributes.group === group ? changes.idOf(rowId)! : '')
     // The answer has no form for "no earlier message".
     return repeated.flatMap(([i, offset]) => [i, 1, Math.max(0, offset)])
   }
@@ -412,7 +415,7 @@ export class JobEnqueuer {
     return [
       { kind: 'jobSuspended', rowId, wait: { ...children, dueMs: 0, suspendedAt: rowId }, last: { exclusion } },
       // The first record stores no time, so this one comes second.
-      { kind: 'jobUpdated', rowId, topic: job.kind.topic, copies: [], placedAt: rowId, dueMs },
+      { kind: 'jobUpdated', rowId, topic: job.attributes.topic, copies: [], placedAt: rowId, dueMs },
     ]
   }
 
@@ -444,20 +447,20 @@ export class JobEnqueuer {
    */
   #holdersOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): Job[] {
     return this.#context.jobs.withName(group, name).filter((job) => {
-      const { stage, kind } = job
+      const { stage, attributes } = job
       // A caller may hear of a child's death before that of its parent is stored.
       if (isJobEnd(stage) || this.#parents.isDoomed(job)) return false
-      if (kind.topic === topic || jobRulesOf(group).ownsMessages) return true
+      if (attributes.topic === topic || jobRulesOf(group).ownsMessages) return true
       const topics = this.#groups.of(group).topics
-      if (topics !== undefined && topics.levelOf(kind.topic) >= 0) return true
-      return (topics?.isAway(kind.topic, nowMs) ?? true) && mayNameJob(principal, kind)
+      if (topics !== undefined && topics.levelOf(attributes.topic) >= 0) return true
+      return (topics?.isAway(attributes.topic, nowMs) ?? true) && mayNameJob(principal, attributes)
     })
   }
 
   /** A job must not count as the duplicate of one with which its user has nothing to do. */
   #checkName(principal: Principal, group: string, name: string, topic: string, nowMs: number): void {
     const [holder] = this.#holdersOf(principal, group, name, topic, nowMs)
-    if (holder === undefined || mayNameJob(principal, holder.kind)) return
+    if (holder === undefined || mayNameJob(principal, holder.attributes)) return
     throw new GomqError(
       'NOT_AUTHORIZED',
       `the name ${shown(name)} belongs to an open job on a ${nounsOf(group).topic} for which you have no right; choose another name`,
@@ -466,7 +469,7 @@ export class JobEnqueuer {
 
   #checkChild(principal: Principal, id: string): void {
     const child = this.#context.jobs.withId(id)
-    if (child !== undefined) return checkSeesJob(principal, child.kind)
+    if (child !== undefined) return checkSeesJob(principal, child.attributes)
     const early = this.#context.jobs.hasDroppedEarly('')
       ? `; ${DROPPED_EARLY}, or add a parent and its children in one transaction`
       : ''
@@ -479,8 +482,8 @@ export class JobEnqueuer {
   /** A child that is a duplicate stands for the earlier job, whose result its parent would get. */
   #checkRepeatedChild(principal: Principal, child: NewJob | undefined): void {
     if (typeof child?.earlier === 'object') return this.#checkRepeatedChild(principal, child.earlier)
-    const kind = this.#context.jobs.get(child?.earlier ?? -1)?.kind
-    if (kind === undefined || maySeeJob(principal, kind)) return
+    const attributes = this.#context.jobs.get(child?.earlier ?? -1)?.attributes
+    if (attributes === undefined || maySeeJob(principal, attributes)) return
     throw new GomqError(
       'NOT_AUTHORIZED',
       'the flow repeats a job of another user, which you may not read; nothing of the transaction is stored; choose another unique name or dedupeId',
@@ -498,7 +501,7 @@ export class JobEnqueuer {
 }
 
 /**
- * The new jobs by group. Names, children and kinds count as if no job were a duplicate or shared its kind.
+ * The new jobs by group. Names, children and attributes count as if no job were a duplicate or shared its attributes.
  * @param checked  undefined: all jobs are new
  */
 function usageOf(given: readonly JobBatch[], checked: CheckedJobs | undefined): Map<string, TableUsage> {
@@ -510,7 +513,7 @@ function usageOf(given: readonly JobBatch[], checked: CheckedJobs | undefined): 
     const count = checked ? ids.filter((id) => checked.get(id)!.earlier === undefined).length : ids.length
     if (count === 0) continue
     let bytes = 0
-    // Each pair of a topic and a `keepMs` is a kind.
+    // Each pair of a topic and a `keepMs` has its own attributes.
     const topics = topicsIn(each)
     const attributesPerTopic = Math.min(columns?.keepMs[0].length ?? 1, Math.ceil(ids.length / topics.length))
     for (const topic of topics) bytes += attributesPerTopic * bytesOfAttributes({ group, topic })

@@ -19,7 +19,8 @@ export function endingDescendants(
 ): JobRow[] | GomqError {
   try {
     const chosen = descendantsOf(jobs, root).filter((job) => action === 'remove' || isOpen(job))
-    for (const kind of new Set(chosen.map((job) => job.kind))) checkChangesJob(principal, kind, `${action} a flow with`)
+    for (const attributes of new Set(chosen.map((job) => job.attributes)))
+      checkChangesJob(principal, attributes, `${action} a flow with`)
     return chosen
   } catch (error) {
     if (error instanceof GomqError) return error

@@ -70,7 +70,7 @@ export class JobStartGate implements Admission {
 
   /** A descendant in this queue may have the parent's key, and be behind it. Other parents keep their turn. */
   #yieldsKey({ after, onChildFailure }: JobWait): boolean {
-    const mayBeBehind = (child?: JobRow) => child?.kind.group === this.#group || child?.wait !== undefined
+    const mayBeBehind = (child?: JobRow) => child?.attributes.group === this.#group || child?.wait !== undefined
     return onChildFailure === 'fail' || (this.#needsRows && after.some((rowId) => mayBeBehind(this.#table.get(rowId))))
   }
 

@@ -122,8 +122,8 @@ export class JobSuspender {
 
   /** Undefined: the job has neither an ordering key nor a `unique` name. */
   #locksOf(rowId: number): Locks | undefined {
-    const { kind, offset, name } = this.#context.jobs.get(rowId)!
-    const orderName = this.#parts.groups.of(kind.group).orderNameOf(offset)
+    const { attributes, offset, name } = this.#context.jobs.get(rowId)!
+    const orderName = this.#parts.groups.of(attributes.group).orderNameOf(offset)
     return (orderName ?? name) === undefined ? undefined : { orderName }
   }
 
@@ -185,24 +185,24 @@ export class JobSuspender {
 
   /** Reserves what the new list of children needs beyond the former list. Throws if the table of jobs is full. */
   #reserveMemory(rowId: number, childCount: number): void {
-    const { kind, wait, offset } = this.#context.jobs.get(rowId)!
+    const { attributes, wait, offset } = this.#context.jobs.get(rowId)!
     const extraBytes = extraBytesOfJob(null, childCount) - extraBytesOfJob(null, wait?.after.length ?? 0)
-    const byGroup = new Map([[kind.group, { count: 0, extraBytes }]])
-    const addedBy = { group: kind.group, offsets: [offset] }
-    if (extraBytes > 0) this.#parts.room.book({ user: kind.user, isFollowUp: true, addedBy, byGroup })
+    const byGroup = new Map([[attributes.group, { count: 0, extraBytes }]])
+    const addedBy = { group: attributes.group, offsets: [offset] }
+    if (extraBytes > 0) this.#parts.room.book({ user: attributes.user, isFollowUp: true, addedBy, byGroup })
   }
 
   /** Changes the leader's table of jobs, and returns the records that make the same change on every broker. */
   #suspend(rowId: number, terms: SuspensionTerms, added: CheckedJobs, keptLocks?: Locks): ControlRecord[] {
     const { jobs, queue, delivery } = this.#context
     const job = jobs.get(rowId)!
-    const { offset, kind } = job
+    const { offset, attributes } = job
     const wait = this.#waitOf(terms, added)
     const hasChildren = wait.after.length > 0
     jobs.step(job, { type: 'suspend', wait })
     // The children of an earlier suspension need not be kept for this job any more.
     this.#parts.sweep.release(rowId)
-    if (hasChildren) jobs.parents.register(rowId, wait, kind.group)
+    if (hasChildren) jobs.parents.register(rowId, wait, attributes.group)
     else jobs.step(jobs.get(rowId)!, { type: 'unblock' })
     const exclusion = this.#keepLocks(job, keptLocks, wait.suspendedAt)
     const polls = this.#waitsOnlyForTime(wait.after) ? (jobs.stored.suspensions.polls.get(rowId) ?? 0) + 1 : 0
@@ -217,7 +217,7 @@ export class JobSuspender {
       {
         kind: 'jobUpdated',
         rowId,
-        topic: kind.topic,
+        topic: attributes.topic,
         copies: this.#copiesOf(job),
         placedAt: queue.logEndOffset,
         dueMs: 0,

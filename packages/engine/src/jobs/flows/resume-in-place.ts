@@ -30,7 +30,7 @@ export function resumeInPlace(
   job: JobRow,
   offset: number,
 ): { readonly records: ControlRecord[]; handleCommitted(): void } {
-  const { rowId, kind } = job
+  const { rowId, attributes } = job
   const { updates } = state.jobs
   jobs.step(job, { type: 'resume', offset })
   // A worker of the earlier run may return, and claim this offset. Only the writer of a job's output can do that.
@@ -39,7 +39,7 @@ export function resumeInPlace(
   const updated = {
     kind: 'jobUpdated',
     rowId,
-    topic: kind.topic,
+    topic: attributes.topic,
     copies,
     placedAt: updates.placeOf(rowId),
     dueMs: 0,

@@ -50,9 +50,9 @@ export class WaitGraph {
       if (typeof parent === 'object' && parent.name) append(this.#newNamesakes, this.#locksOf(parent).key, parent)
     }
     for (const keeper of request.keepers) {
-      const { kind, name } = jobs.get(keeper)!
+      const { attributes, name } = jobs.get(keeper)!
       for (const lock of Object.values(this.#locksOf(keeper))) append(this.#newHolders, lock, keeper)
-      for (const { rowId } of name ? jobs.withName(kind.group, name) : [])
+      for (const { rowId } of name ? jobs.withName(attributes.group, name) : [])
         append(this.#newNamesakes, this.#locksOf(rowId).key, rowId)
     }
   }
@@ -116,8 +116,8 @@ export class WaitGraph {
   }
 
   #locksOf(job: JobRef): { readonly key: string | undefined; readonly name: string | undefined } {
-    const row = typeof job === 'number' ? this.#jobs.get(job)! : { kind: job, name: job.name }
-    const [{ group }, hash] = [row.kind, this.#request.keyHashOf(job)]
+    const row = typeof job === 'number' ? this.#jobs.get(job)! : { attributes: job, name: job.name }
+    const [{ group }, hash] = [row.attributes, this.#request.keyHashOf(job)]
     return { key: hash === undefined ? hash : idOfKey(group, hash), name: row.name && idOfName(group, row.name) }
   }
 

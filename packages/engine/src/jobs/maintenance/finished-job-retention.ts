@@ -64,20 +64,20 @@ export class FinishedJobRetention {
 
   /** Keeps an ended job that is not kept yet. */
   add(job: Job, row: number): void {
-    const { stage, offset, atMs, kind } = job
-    const group = this.#state.groups.get(kind.group)
+    const { stage, offset, atMs, attributes } = job
+    const group = this.#state.groups.get(attributes.group)
     // The setting `keep.dead` removes dead letters, and their jobs follow. A queue keeps the others whatever happens.
     if (stage === 'dead' && group?.dead.has(offset))
-      return jobRulesOf(kind.group).keepsDead ? undefined : this.#ofRow(row).dead.set(row, atMs)
+      return jobRulesOf(attributes.group).keepsDead ? undefined : this.#ofRow(row).dead.set(row, atMs)
     // The parent may never come, because its row was discarded.
     if (this.#state.jobs.awaitsParent(job.rowId) && group !== undefined)
       return this.#keep(row, atMs, Math.max(JOB_KEEP_MS_MAX, this.#keepMsOf(job)))
     this.#keep(row, atMs, this.#keepMsOf(job))
     if (group?.settings.keep?.done?.count === undefined || stage === 'dead') return
-    const counted = this.#counted.get(kind.group) ?? new DueRows()
-    this.#counted.set(kind.group, counted)
+    const counted = this.#counted.get(attributes.group) ?? new DueRows()
+    this.#counted.set(attributes.group, counted)
     counted.set(row, atMs)
-    this.#trim(kind.group)
+    this.#trim(attributes.group)
   }
 
   /** Lets two surplus jobs go for each that comes or goes. So a lower count is reached, in portions. */
@@ -93,12 +93,12 @@ export class FinishedJobRetention {
   }
 
   /** Does nothing if the job is not kept. */
-  delete({ rowId, kind }: Job, row: number): void {
-    const own = this.#byBacklog.get(this.#backlogOf(rowId, kind))
+  delete({ rowId, attributes }: Job, row: number): void {
+    const own = this.#byBacklog.get(this.#backlogOf(rowId, attributes))
     if (own !== undefined) this.#remove(own, row)
-    const counted = this.#counted.get(kind.group)
+    const counted = this.#counted.get(attributes.group)
     counted?.delete(row)
-    if (counted?.count === 0) this.#counted.delete(kind.group)
+    if (counted?.count === 0) this.#counted.delete(attributes.group)
   }
 
   /** Takes the rows of the jobs to forget now. The caller must call {@link handleLeaving} for each that it forgets. */
@@ -115,9 +115,9 @@ export class FinishedJobRetention {
   }
 
   /** Called when the forgetting of a job is noted. Its room counts as free from now on. */
-  handleLeaving({ rowId, kind }: Job): void {
+  handleLeaving({ rowId, attributes }: Job): void {
     if (this.#leaving.has(rowId)) return
-    this.#trim(kind.group)
+    this.#trim(attributes.group)
     const { jobs } = this.#state
     const freed = jobs.isInherited(rowId)
       ? NOTHING
@@ -172,25 +172,28 @@ export class FinishedJobRetention {
     if (own.dead.count === 0) this.#byBacklog.delete(own.backlog)
   }
 
-  #backlogOf(rowId: number, kind: JobAttributes): string {
-    return this.#state.jobs.isInherited(rowId) ? INHERITED : this.#state.jobs.kept.backlogOf(kind)
+  #backlogOf(rowId: number, attributes: JobAttributes): string {
+    return this.#state.jobs.isInherited(rowId) ? INHERITED : this.#state.jobs.kept.backlogOf(attributes)
   }
 
   #ofRow(row: number): KeptOfBacklog {
     const { rows } = this.#state.jobs
-    const kind = rows.kindAt(row)
-    const backlog = this.#backlogOf(rows.rowIdAt(row), kind)
+    const attributes = rows.attributesAt(row)
+    const backlog = this.#backlogOf(rows.rowIdAt(row), attributes)
     let own = this.#byBacklog.get(backlog)
     if (own === undefined)
-      this.#byBacklog.set(backlog, (own = { backlog, user: kind.user, until: new DueRows(), dead: new DueRows() }))
+      this.#byBacklog.set(
+        backlog,
+        (own = { backlog, user: attributes.user, until: new DueRows(), dead: new DueRows() }),
+      )
     return own
   }
 
   #keepMsOf(job: Job): number {
     if (this.#state.jobs.isOfDeletedQueue(job)) return 0
-    const { stage, kind } = job
-    const { rules } = this.#state.jobs.ofGroup(kind.group)!
-    return rules.keepMsOf(stage === 'dead', kind.keepMs, this.#state.groups.get(kind.group)?.settings.keep)
+    const { stage, attributes } = job
+    const { rules } = this.#state.jobs.ofGroup(attributes.group)!
+    return rules.keepMsOf(stage === 'dead', attributes.keepMs, this.#state.groups.get(attributes.group)?.settings.keep)
   }
 
   /** The time is rounded up, so that many jobs share a record. */

@@ -20,7 +20,7 @@ export type JobFate = 'open' | 'overlooked' | 'outlived' | CancelReason
  */
 export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSinceMs: number, nowMs: number): JobFate {
   const { rowId, offset, stage, atMs } = job
-  const { group: name, topic } = job.kind
+  const { group: name, topic } = job.attributes
   const ttlMs = state.jobs.ttlMsOf(job)
   const { skippedBefore, purgedBefore, deletedBefore } = state.jobs.ofGroup(name)!
   if (state.isErased(job)) return 'erased'
@@ -56,7 +56,7 @@ export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSi
 
 /** The first time after `nowMs` at which the fate of a queued job changes without a record; infinity: never. */
 export function nextFateMs(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): number {
-  const group = state.groups.get(job.kind.group)
+  const group = state.groups.get(job.attributes.group)
   const ttlMs = state.jobs.ttlMsOf(job)
   const endMs = ttlMs > 0 ? job.atMs + ttlMs : retentionEndMs(state, job)
   const expiryMs = endMs > nowMs ? endMs : Number.POSITIVE_INFINITY
@@ -64,22 +64,24 @@ export function nextFateMs(state: CommittedState, job: Job, ledSinceMs: number, 
 }
 
 /** When the retention period of a queued job ends; infinity: never. A job's own `ttlMs` replaces that period. */
-export function retentionEndMs({ groups }: CommittedState, { rowId, kind, atMs }: Job): number {
-  const retention = retentionOf(kind.group, groups.get(kind.group)?.settings.labels)
-  return retention && kind.ttlMs === 0 && rowId >= retention.fromOffset ? atMs + retention.ms : Number.POSITIVE_INFINITY
+export function retentionEndMs({ groups }: CommittedState, { rowId, attributes, atMs }: Job): number {
+  const retention = retentionOf(attributes.group, groups.get(attributes.group)?.settings.labels)
+  return retention && attributes.ttlMs === 0 && rowId >= retention.fromOffset
+    ? atMs + retention.ms
+    : Number.POSITIVE_INFINITY
 }
 
 /** Whether the job's group reads its topic, and has yet to come to its message. */
-export function isAhead({ groups }: CommittedState, { offset, kind }: Job): boolean {
-  const group = groups.get(kind.group)
-  return group !== undefined && offset >= group.positions[topicsOf(group).levelOf(kind.topic)]!
+export function isAhead({ groups }: CommittedState, { offset, attributes }: Job): boolean {
+  const group = groups.get(attributes.group)
+  return group !== undefined && offset >= group.positions[topicsOf(group).levelOf(attributes.topic)]!
 }
 
 /** Until when a job waits for its group to read its topic; infinity: the group reads it. */
 function topicDeadlineMs(
   group: Group,
   topics: GroupTopics,
-  { atMs, kind: { topic } }: Job,
+  { atMs, attributes: { topic } }: Job,
   ledSinceMs: number,
 ): number {
   if (topics.levelOf(topic) >= 0) return Number.POSITIVE_INFINITY

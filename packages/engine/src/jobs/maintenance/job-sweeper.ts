@@ -129,7 +129,7 @@ export class JobSweeper implements Timed, TableWatcher {
     // First, so that no child is forgotten before its parent is looked at.
     for (const rowId of jobs.parents) {
       const job = jobs.get(rowId)!
-      if (needsChildren(job)) this.#parts.parents.register(rowId, job.wait!, job.kind.group)
+      if (needsChildren(job)) this.#parts.parents.register(rowId, job.wait!, job.attributes.group)
     }
     for (const [rowId, exclusion] of [...jobs.suspensions.exclusions].sort(([, a], [, b]) => a.since - b.since))
       this.#context.jobs.exclusive.add(jobs.get(rowId)!, exclusion)
@@ -288,13 +288,13 @@ export class JobSweeper implements Timed, TableWatcher {
     const { jobs } = this.#context.state
     const job = jobs.checkpoints.byRowId.has(rowId) ? jobs.get(rowId) : undefined
     if (job?.stage === 'queued' && job.offset !== jobs.suspensions.resumesAt(rowId))
-      this.#parts.groups.of(job.kind.group).handleUpdated(job.offset, { priority: false, value: true })
+      this.#parts.groups.of(job.attributes.group).handleUpdated(job.offset, { priority: false, value: true })
   }
 
-  restore({ rowId, stage, offset, kind }: Job, member?: null): PassingEvent {
+  restore({ rowId, stage, offset, attributes }: Job, member?: null): PassingEvent {
     const { state } = this.#context
     if (stage === 'delayed') return { type: 'wait', failures: 0, dueMs: state.delays.dueMsOf(rowId) ?? 0 }
-    const now = this.#parts.groups.of(kind.group).stateOf(offset, member)
+    const now = this.#parts.groups.of(attributes.group).stateOf(offset, member)
     if (now?.state === 'inWork' && now.isBegun) return { type: 'begin', attempt: now.attempt }
     return { type: 'wait', failures: now?.failures ?? 0, dueMs: now?.state === 'waiting' ? now.dueMs : 0 }
   }
@@ -307,8 +307,8 @@ export class JobSweeper implements Timed, TableWatcher {
     return this.#context.delivery.nowMs >= retentionEndMs(this.#context.state, job)
   }
 
-  admitHistory({ kind }: Job, count: number): boolean {
-    return this.#capacity.admitHistory(kind, count)
+  admitHistory({ attributes }: Job, count: number): boolean {
+    return this.#capacity.admitHistory(attributes, count)
   }
 
   reviewKey(group: string, orderName: string, offsets: readonly number[]): void {
@@ -344,9 +344,9 @@ export class JobSweeper implements Timed, TableWatcher {
    * @returns the records that free their `dedupeId`s
    */
   clearAway(removed: Map<JobRow, string>, nowMs: number): readonly ControlRecord[] {
-    for (const { state, kind, offset } of removed.keys())
-      if (state === 'dead' && this.#context.state.groups.get(kind.group)?.dead.has(offset))
-        this.#parts.groups.of(kind.group).discard([offset])
+    for (const { state, attributes, offset } of removed.keys())
+      if (state === 'dead' && this.#context.state.groups.get(attributes.group)?.dead.has(offset))
+        this.#parts.groups.of(attributes.group).discard([offset])
     return this.#parts.ids.removing(removed, nowMs)
   }
 
@@ -362,7 +362,7 @@ export class JobSweeper implements Timed, TableWatcher {
     const { state, jobs } = this.#context
     const job = state.jobs.get(rowId)!
     jobs.handleAdded(job)
-    const mayExpire = job.kind.ttlMs > 0 || this.hasRetention(job.kind.group)
+    const mayExpire = job.attributes.ttlMs > 0 || this.hasRetention(job.attributes.group)
     const waitsForWorker = job.stage === 'queued' && !mayExpire && isAhead(state, job)
     const waitsForTime = job.stage === 'delayed' && state.delays.has(rowId)
     if (!waitsForWorker && !waitsForTime) this.checkJob(rowId, 0)
@@ -405,7 +405,7 @@ export class JobSweeper implements Timed, TableWatcher {
         for (const offset of offsets) {
           const rowId = open!.get(offset)
           if (rowId === undefined) continue
-          const { topic } = jobs.rows.kindAt(jobs.rows.rowOf(rowId))
+          const { topic } = jobs.rows.attributesAt(jobs.rows.rowOf(rowId))
           if (level === undefined || group === undefined || topicsOf(group).levelOf(topic) === level) yield rowId
         }
       }
@@ -436,7 +436,7 @@ export class JobSweeper implements Timed, TableWatcher {
     const ending = state.jobs.ending.of(rowId)
     // A job with a pending change is handled when that has committed.
     if (jobs.isPending(rowId)) return void (ending && this.#overdue.add(rowId))
-    if (ending && !this.#isReadyToEnd(job.kind.group)) return void this.#overdue.add(rowId)
+    if (ending && !this.#isReadyToEnd(job.attributes.group)) return void this.#overdue.add(rowId)
     if (ending?.isRemoval && !this.#parts.parents.isHeld(rowId) && this.#remove(job)) return
     if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
     this.#kept.delete(job, state.jobs.rows.rowOf(rowId))
@@ -477,8 +477,8 @@ export class JobSweeper implements Timed, TableWatcher {
   }
 
   /** The job's group, if it can take the job's message now. Otherwise the job is looked at again. */
-  #readyGroupOf({ rowId, kind }: Job, nowMs: number): MessagesOfGroup | undefined {
-    const messages = this.#parts.groups.of(kind.group)
+  #readyGroupOf({ rowId, attributes }: Job, nowMs: number): MessagesOfGroup | undefined {
+    const messages = this.#parts.groups.of(attributes.group)
     const again = () => {
       this.checkJob(rowId, 0)
       this.#context.turns.wake()
@@ -510,7 +510,7 @@ export class JobSweeper implements Timed, TableWatcher {
     if (Number.isFinite(nextMs)) this.checkJob(job.rowId, nextMs)
     const mayChange = job.state !== 'queued' || (job.wait !== undefined && job.stage === 'queued')
     if (!mayChange) this.#onlyWaiting = job.rowId
-    if (!mayChange || this.#parts.groups.of(job.kind.group).notesOf(job.offset).isDying) return
+    if (!mayChange || this.#parts.groups.of(job.attributes.group).notesOf(job.offset).isDying) return
     // Its time may have come, a child may have changed, or a seek may have taken its retries and its worker.
     jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
   }
@@ -526,7 +526,7 @@ export class JobSweeper implements Timed, TableWatcher {
     if (!needsChildren(job) || state.jobs.isOfDeletedQueue(job)) this.release(rowId)
     // The name and the result may quote the message.
     if (state.isErased(job)) return jobs.hasEnded(rowId) ? this.forget(job) : undefined
-    if (job.state === 'dead') this.#parts.groups.deadLimits.review(job.kind.group, job.offset)
+    if (job.state === 'dead') this.#parts.groups.deadLimits.review(job.attributes.group, job.offset)
     if (parents.isHeld(rowId)) return
     // An erasure cancels a retry before its own record. That job must not push another out of `keep`.
     if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.checkJob(rowId, nowMs + JOB_CHECK_MS)
@@ -535,8 +535,8 @@ export class JobSweeper implements Timed, TableWatcher {
     else this.#kept.add(job, row)
   }
 
-  #mayStillRun({ kind, offset }: Job): boolean {
-    const messages = this.#parts.groups.of(kind.group)
+  #mayStillRun({ attributes, offset }: Job): boolean {
+    const messages = this.#parts.groups.of(attributes.group)
     const { isLoading, isNoted } = messages.notesOf(offset)
     return isLoading ? isNoted : messages.holderOf(offset).isInWork
   }
@@ -553,7 +553,7 @@ export class JobSweeper implements Timed, TableWatcher {
     if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(rowId) !== undefined) return false
     if (isSkipped) return this.#settle(job, 'skipped')
     // Any other group than a queue gives the parent up when it comes to its message.
-    const isDoomed = this.#parts.parents.isDoomed(job) && jobRulesOf(job.kind.group).ownsMessages
+    const isDoomed = this.#parts.parents.isDoomed(job) && jobRulesOf(job.attributes.group).ownsMessages
     const oldPlace = isDoomed ? undefined : oldPlaceOf(jobs.stored, job)
     if (oldPlace !== undefined) this.#resume(job, oldPlace, records, nowMs)
     else {
@@ -568,15 +568,15 @@ export class JobSweeper implements Timed, TableWatcher {
    * Whether a seek has passed both the blocked job and one of its children in the same group.
    * @param waits  whether a child is open. Then the children are checked once for each seek, as there may be thousands
    */
-  #hasSkippedChild({ rowId, kind, wait }: Job, waits: boolean, nowMs: number): boolean {
+  #hasSkippedChild({ rowId, attributes, wait }: Job, waits: boolean, nowMs: number): boolean {
     const { state, jobs } = this.#context
-    const { skippedBefore } = state.jobs.ofGroup(kind.group)!
+    const { skippedBefore } = state.jobs.ofGroup(attributes.group)!
     const placedAt = state.jobs.updates.placeOf(rowId)
     if (placedAt >= skippedBefore || (waits && this.#checkedSeeks.get(rowId) === skippedBefore)) return false
     this.#checkedSeeks.set(rowId, skippedBefore)
     return wait!.after.some((childRowId) => {
       const child = jobs.get(childRowId)
-      if (child?.kind.group !== kind.group) return false
+      if (child?.attributes.group !== attributes.group) return false
       if (child.stage === 'cancelled') return cancelReasonOf(child) === 'skipped'
       return child.stage === 'queued' && fateOf(state, this.#parts.groups, child, this.#ledSinceMs, nowMs) === 'skipped'
     })
@@ -585,15 +585,15 @@ export class JobSweeper implements Timed, TableWatcher {
   /** Ends a job that cannot run any more, or hands it to its group. @returns false if that must be tried again */
   #settle(job: JobRow, fate: Exclude<JobFate, 'open'>): boolean {
     const { groups, cancelling } = this.#parts
-    const { rowId, offset, kind } = job
+    const { rowId, offset, attributes } = job
     const reason = fate === 'overlooked' ? 'gone' : fate === 'outlived' ? 'expired' : fate
     const { jobs, droppers } = this.#context.state
-    const by = jobs.ending.of(rowId)?.by || droppers.of(kind, reason)
+    const by = jobs.ending.of(rowId)?.by || droppers.of(attributes, reason)
     if (job.stage !== 'queued') {
       cancelling.cancel(job, reason, by)
       return true
     }
-    const messages = groups.of(kind.group)
+    const messages = groups.of(attributes.group)
     if (!messages.prepare()) return false
     const { isUnrecorded, isNoted } = messages.notesOf(offset)
     // The group has handed the message out since its last record.
@@ -638,7 +638,7 @@ export class JobSweeper implements Timed, TableWatcher {
         if (untilMs > Math.max(nowMs, job.atMs + JOB_KEEP_MS_MIN + JOB_CHECK_MS)) {
           this.droppedEarly++
           early ??= new Map()
-          early.set(job.kind.group, Math.max(untilMs, early.get(job.kind.group) ?? 0))
+          early.set(job.attributes.group, Math.max(untilMs, early.get(job.attributes.group) ?? 0))
         }
       }
       if (--left === 0) break

@@ -17,17 +17,17 @@ class SizedJobs {
   readonly byGroup = new UsageByUser()
   readonly #bytes = new OffsetNumbers()
 
-  add({ rowId, kind }: Job, extraBytes: number): void {
+  add({ rowId, attributes }: Job, extraBytes: number): void {
     this.#bytes.set(rowId, extraBytes)
-    this.byGroup.add(kind.group, 1, extraBytes)
+    this.byGroup.add(attributes.group, 1, extraBytes)
   }
 
   /** @returns its bytes; undefined: it was not here */
-  delete({ rowId, kind }: Job): number | undefined {
+  delete({ rowId, attributes }: Job): number | undefined {
     const extraBytes = this.#bytes.size === 0 ? undefined : this.#bytes.get(rowId)
     if (extraBytes === undefined) return undefined
     this.#bytes.delete(rowId)
-    this.byGroup.add(kind.group, -1, -extraBytes)
+    this.byGroup.add(attributes.group, -1, -extraBytes)
     return extraBytes
   }
 }

@@ -50,6 +50,6 @@ export class ChildErrors {
     const named = failedChildIn(error)
     if (named === undefined || principal === undefined) return undefined
     const child = this.#jobs().get(this.#jobs().rowIdOf(named.id) ?? -1)
-    return child?.stage === named.stage && maySeeJob(principal, child.kind) ? child.rowId : undefined
+    return child?.stage === named.stage && maySeeJob(principal, child.attributes) ? child.rowId : undefined
   }
 }

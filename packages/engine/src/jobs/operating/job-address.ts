@@ -21,9 +21,9 @@ export type JobAddress = Pick<JobreqPacket, 'group' | 'id' | 'name' | 'before'>
  */
 export function findJob(jobs: JobTable, principal: Principal, { group, id, name, before }: JobAddress): JobRow {
   const isEarly = ({ rowId }: Job) => before == null || rowId < before
-  const isWanted = (each: Job) => isEarly(each) && mayNameJob(principal, each.kind)
+  const isWanted = (each: Job) => isEarly(each) && mayNameJob(principal, each.attributes)
   const job = id !== null ? jobs.withId(id) : jobs.withName(group, name ?? '', isWanted).find(isWanted)
-  if (job !== undefined && isEarly(job) && (group === '' || group === job.kind.group)) return job
+  if (job !== undefined && isEarly(job) && (group === '' || group === job.attributes.group)) return job
   const what = id === null ? `the name ${shown(name)}` : `the id ${shown(id)}`
   const queue = queueOf(group)
   const early = jobs.hasDroppedEarly(group) ? `${DROPPED_EARLY}; otherwise ` : ''

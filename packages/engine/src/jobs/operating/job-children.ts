@@ -19,7 +19,7 @@ export function childrenOf(jobs: JobTable, parent: Job, isWanted: JobChooser): C
   const rowIds = [...new Set(parent.wait?.after)]
   const children = rowIds.flatMap((rowId, index) => {
     const job = jobs.committed(rowId)
-    if (job === undefined || !isWanted(rowId, job.kind)) return []
+    if (job === undefined || !isWanted(rowId, job.attributes)) return []
     return { rowId, state: job.state, place: ORDER.indexOf(job.state) * rowIds.length + index }
   })
   return children.sort((a, b) => a.place - b.place)

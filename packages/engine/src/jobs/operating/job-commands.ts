@@ -131,7 +131,7 @@ export class JobCommands {
     if (states.length === 0) return reply({ count: 0, next: null })
     const limit = this.#context.options.limits.groupMessagesPerTurn ?? JOBS_CHANGED_AT_ONCE
     const filter = { ...change, states, isNewestFirst: true, limit, skip: 0 }
-    const mayChange = (kind: JobAttributes) => mayChangeJob(principal, kind)
+    const mayChange = (attributes: JobAttributes) => mayChangeJob(principal, attributes)
     const needsHeld = states.some(mayBeHeld)
     const select = () =>
       this.#select(group === undefined ? queries.queuesWith(() => true) : [group], filter, mayChange, (found) => {
@@ -149,7 +149,7 @@ export class JobCommands {
   #select(
     groups: readonly string[],
     change: BulkChange,
-    mayChange: (kind: JobAttributes) => boolean,
+    mayChange: (attributes: JobAttributes) => boolean,
     then: (found: SelectedJobs | GomqError) => void,
   ): void {
     const { queries, parents } = this.#parts
@@ -186,13 +186,13 @@ export class JobCommands {
     more?: Pick<Step, 'flowRemover' | 'clearsCheckpoint' | 'effect'>,
   ): void {
     const { jobs } = this.#context
-    const { rowId, kind } = findJob(jobs, principal, address)
-    checkChangesJob(principal, kind, action === 'runNow' ? 'run' : action)
+    const { rowId, attributes } = findJob(jobs, principal, address)
+    checkChangesJob(principal, attributes, action === 'runNow' ? 'run' : action)
     const ask = (): void =>
-      this.#parts.waits.whenSure(kind.group, mayBeHeld(jobs.get(rowId)?.stage), () =>
+      this.#parts.waits.whenSure(attributes.group, mayBeHeld(jobs.get(rowId)?.stage), () =>
         jobs.isPending(rowId)
           ? ask()
-          : this.#change({ groups: [kind.group], action, rowIds: [rowId], next: null, ...more }, reply),
+          : this.#change({ groups: [attributes.group], action, rowIds: [rowId], next: null, ...more }, reply),
       )
     ask()
   }
@@ -243,7 +243,7 @@ export class JobCommands {
     const { action, states, effect, next, flowRemover } = step
     const dryRun = effect?.isDry ? effect.ending : undefined
     const held = new Map(step.groups.map((group) => [group, this.#parts.groups.of(group).held()]))
-    const isHeld = ({ kind, offset }: Job) => held.get(kind.group)?.has(offset) === true
+    const isHeld = ({ attributes, offset }: Job) => held.get(attributes.group)?.has(offset) === true
     const facts = { isHeld, expired, ending: dryRun ?? new Map<number, number>(), isNamed: !states }
     const chosen = states ? this.#chooseAll(step, states, facts) : this.#chooseOne(step, facts)
     if (chosen instanceof GomqError) return reply(chosen)
@@ -326,7 +326,7 @@ export class JobCommands {
 
   /** A queue still has the message of such a job, even if `keep.dead` of an earlier release has discarded it. */
   #isKeptForParent(job: Job): boolean {
-    const hasMessage = jobRulesOf(job.kind.group).ownsMessages && !this.#context.state.jobs.isOfDeletedQueue(job)
+    const hasMessage = jobRulesOf(job.attributes.group).ownsMessages && !this.#context.state.jobs.isOfDeletedQueue(job)
     return hasMessage && this.#parts.parents.isHeld(job.rowId)
   }
 
@@ -358,23 +358,23 @@ export class JobCommands {
 
   /** Retries a job without its checkpoint. Reads still add that until the commit, so no worker gets the job before. */
   #startOver(job: JobRow, facts: Facts, records: readonly ControlRecord[]): void {
-    const { rowId, offset, kind } = job
+    const { rowId, offset, attributes } = job
     if (!this.#context.state.jobs.checkpoints.byRowId.has(rowId)) return this.#hurry([job], facts, records)
-    const release = this.#parts.waits.withhold(kind.group, [rowId], false)
+    const release = this.#parts.waits.withhold(attributes.group, [rowId], false)
     this.#hurry([job], facts, [{ kind: 'jobCheckpoint', rowId, offset, at: null }, ...records])
     this.#context.queue.whenCommitted(() => {
-      this.#parts.groups.of(kind.group).handleUpdated(offset, { priority: false, value: true })
+      this.#parts.groups.of(attributes.group).handleUpdated(offset, { priority: false, value: true })
       release()
     })
   }
 
   /** The children of a suspension belong to the progress that is discarded. The job gets a new message. */
-  #restart({ rowId, offset, kind }: JobRow, records: readonly ControlRecord[]): void {
+  #restart({ rowId, offset, attributes }: JobRow, records: readonly ControlRecord[]): void {
     const { groups, suspender, cancelling } = this.#parts
     groups.flush()
-    this.#context.jobPort.cancelCopies(kind.group, [offset])
+    this.#context.jobPort.cancelCopies(attributes.group, [offset])
     const restarted = suspender.restart(rowId)
-    groups.of(kind.group).discard([offset])
+    groups.of(attributes.group).discard([offset])
     cancelling.flush([...restarted, { kind: 'jobCheckpoint', rowId, offset, at: null }, ...records])
   }
 
@@ -398,7 +398,7 @@ export class JobCommands {
 
 function byGroup(jobs: readonly JobRow[]): Map<string, JobRow[]> {
   const groups = new Map<string, JobRow[]>()
-  for (const job of jobs) if (!groups.get(job.kind.group)?.push(job)) groups.set(job.kind.group, [job])
+  for (const job of jobs) if (!groups.get(job.attributes.group)?.push(job)) groups.set(job.attributes.group, [job])
   return groups
 }
 

@@ -102,9 +102,9 @@ export class JobEffect {
     return parent
   }
 
-  #of({ kind, state }: JobRow, fate: JobConsequence['fate'], reason: string | undefined): JobConsequence {
-    return maySeeJob(this.#principal, kind)
-      ? { fate, group: kind.group, state, reason, count: 1 }
+  #of({ attributes, state }: JobRow, fate: JobConsequence['fate'], reason: string | undefined): JobConsequence {
+    return maySeeJob(this.#principal, attributes)
+      ? { fate, group: attributes.group, state, reason, count: 1 }
       : { fate, group: null, reason, count: 1 }
   }
 }

@@ -49,14 +49,14 @@ export class JobErrors {
    * @param wantsCauses  may cost a read, because a group leaves the causes out of its list if many jobs fail at once
    */
   sourcesOf(job: JobRow, wantsCauses = false): ErrorSources | undefined {
-    const { rowId, offset, state, attempt, kind } = job
+    const { rowId, offset, state, attempt, attributes } = job
     if (state === 'cancelled') {
       const known = { ...NO_ERROR, error: CANCEL_REASONS[cancelReasonOf(job)] }
       return { known, offsets: [], find: () => known }
     }
     const failures = state === 'inWork' ? attempt - 1 : state === 'dead' || state === 'retrying' ? attempt : 0
     if (failures <= 0 && state !== 'dead') return undefined
-    const recent = failures > 0 ? recentFailuresOf(this.#context.state, kind.group, offset).at(-1) : undefined
+    const recent = failures > 0 ? recentFailuresOf(this.#context.state, attributes.group, offset).at(-1) : undefined
     const isKnown = failures <= 0 || (recent?.attempt === failures && !recent.isRedriven)
     const needsOwn = !isKnown || (wantsCauses && state !== 'dead')
     const ownAt = (needsOwn ? this.#context.state.jobs.failuresOf(rowId).at(-1) : undefined) ?? NO_DETAIL
@@ -66,7 +66,7 @@ export class JobErrors {
       if (offsets.some((at) => found(at) === undefined)) return undefined
       const own = decodedAt(ownAt, found, failureIn)
       const last = lastErrorOf(isKnown ? recent : (own ?? recent), [recent, own])
-      return letterAt === NO_DETAIL ? last : withLetter(last, this.#groups.of(kind.group), letterAt, found)
+      return letterAt === NO_DETAIL ? last : withLetter(last, this.#groups.of(attributes.group), letterAt, found)
     }
     return { known: lastErrorOf(recent, [recent]), offsets, find }
   }
@@ -77,7 +77,7 @@ export class JobErrors {
     const all = rowIds.flatMap((rowId) => {
       const job = this.#context.jobs.committed(rowId)
       const sources = job && this.sourcesOf(job, true)
-      return sources === undefined ? [] : { rowId, topic: job!.kind.topic, sources }
+      return sources === undefined ? [] : { rowId, topic: job!.attributes.topic, sources }
     })
     const take = ({ rowId, topic, sources }: (typeof all)[number], find: Find) => {
       const found = sources.find(find)

@@ -35,13 +35,13 @@ export const NO_CONDITIONS: JobConditions = { states: [], kind: null, tenant: nu
 export function jobChooser(
   { rows }: Jobs,
   conditions: JobConditions,
-  isAllowed: (kind: JobAttributes) => boolean,
+  isAllowed: (attributes: JobAttributes) => boolean,
 ): JobChooser {
   const isWanted = attributeFilter(conditions, isAllowed)
   const [sinceMs, untilMs] = [conditions.sinceMs ?? 0, conditions.untilMs ?? Number.POSITIVE_INFINITY]
-  if (sinceMs === 0 && untilMs === Number.POSITIVE_INFINITY) return (_, kind) => isWanted(kind)
-  return (rowId, kind) => {
-    if (!isWanted(kind)) return false
+  if (sinceMs === 0 && untilMs === Number.POSITIVE_INFINITY) return (_, attributes) => isWanted(attributes)
+  return (rowId, attributes) => {
+    if (!isWanted(attributes)) return false
     const { atMs } = rows.stepAt(rows.rowOf(rowId))
     return sinceMs <= atMs && atMs < untilMs
   }
@@ -52,20 +52,23 @@ export function statesOf({ states }: JobConditions): readonly JobState[] {
   return JOB_STATES.filter((state) => states.length === 0 || states.includes(state))
 }
 
-/** Returns a function that tells whether jobs of a kind are allowed, and have the filter's `kind` and `tenant`. */
+/**
+ * Returns a function that tells whether jobs with some attributes are allowed, and have the filter's `kind` and
+ * `tenant`.
+ */
 export function attributeFilter(
   filter: Pick<JobFilter, 'kind' | 'tenant'>,
-  isAllowed: (kind: JobAttributes) => boolean,
-): (kind: JobAttributes) => boolean {
+  isAllowed: (attributes: JobAttributes) => boolean,
+): (attributes: JobAttributes) => boolean {
   const decided = new Map<JobAttributes, boolean>()
-  const decide = (kind: JobAttributes) => {
-    const traits = jobTraitsOf(kind.topic)
+  const decide = (attributes: JobAttributes) => {
+    const traits = jobTraitsOf(attributes.topic)
     const fits = (name: 'kind' | 'tenant') => filter[name] === null || filter[name] === traits[name]
-    return fits('kind') && fits('tenant') && isAllowed(kind)
+    return fits('kind') && fits('tenant') && isAllowed(attributes)
   }
-  return (kind) => {
-    let isWanted = decided.get(kind)
-    if (isWanted === undefined) decided.set(kind, (isWanted = decide(kind)))
+  return (attributes) => {
+    let isWanted = decided.get(attributes)
+    if (isWanted === undefined) decided.set(attributes, (isWanted = decide(attributes)))
     return isWanted
   }
 }

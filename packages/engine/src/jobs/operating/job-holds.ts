@@ -38,7 +38,7 @@ export class JobHolds {
   #hold(connection: Connection, name: string, id: string, holder: JobHolder, ms: number): void {
     const { jobs, connections } = this.#context
     const job = jobs.withId(id)
-    if (job?.kind.group !== name) return
+    if (job?.attributes.group !== name) return
     const [{ rowId, offset }, group] = [job, this.#groups.of(name)]
     const earlier = jobs.holds.get(id)
     const isTaken = group.holderOf(offset).member !== undefined || (earlier !== undefined && !isOf(earlier, holder))

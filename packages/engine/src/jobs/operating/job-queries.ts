@@ -136,7 +136,7 @@ export class JobQueries {
   /** Lists the jobs that the user may see. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
   list(principal: Principal, group: string, filter: JobFilter, then: (page: JobPage | GomqError) => void): void {
     const groups = this.#groupsOf(principal, group, filter)
-    const maySee = (kind: JobAttributes) => maySeeJob(principal, kind)
+    const maySee = (attributes: JobAttributes) => maySeeJob(principal, attributes)
     const before = filter.before ?? this.#context.queue.logEndOffset
     const answer = (page: JobPage | GomqError) => then(page instanceof GomqError ? page : { ...page, before })
     if (filter.isByEnd) return this.#listByEnd(principal, groups, { ...filter, before }, answer)
@@ -157,8 +157,8 @@ export class JobQueries {
         'INVALID_ARGUMENT',
         'only finished jobs can be sorted by their end; name their states: done, dead or cancelled',
       )
-    const fits = jobChooser(jobs, filter, (kind) => maySeeJob(principal, kind))
-    const isWanted = (rowId: number, kind: JobAttributes) => rowId < filter.before! && fits(rowId, kind)
+    const fits = jobChooser(jobs, filter, (attributes) => maySeeJob(principal, attributes))
+    const isWanted = (rowId: number, attributes: JobAttributes) => rowId < filter.before! && fits(rowId, attributes)
     const after = filter.after === null ? undefined : ([filter.after, filter.afterMs ?? 0] as const)
     const wanted = {
       groups,
@@ -236,7 +236,7 @@ export class JobQueries {
     const ids: string[] = []
     for (const rowId of this.#context.jobs.parents.parentsOf(jobs.rowIdOf(id) ?? -1)) {
       const parent = jobs.get(rowId)
-      if (parent && maySeeJob(principal, parent.kind) && ids.push(jobs.idOf(rowId)!) === countMax) break
+      if (parent && maySeeJob(principal, parent.attributes) && ids.push(jobs.idOf(rowId)!) === countMax) break
     }
     return ids
   }
@@ -254,7 +254,7 @@ export class JobQueries {
       for (const [i, { rowId, state }] of this.#context.jobs.withName(group, text).entries())
         if (jobs.get(rowId) !== undefined && (i === 0 || !isJobEnd(state))) rowIds.add(rowId)
     return [...rowIds].flatMap((rowId) =>
-      rowId !== undefined && maySeeJob(principal, jobs.get(rowId)!.kind) ? jobs.idOf(rowId)! : [],
+      rowId !== undefined && maySeeJob(principal, jobs.get(rowId)!.attributes) ? jobs.idOf(rowId)! : [],
     )
   }
 
@@ -263,9 +263,11 @@ export class JobQueries {
     const { jobs } = this.#context.state
     this.#parts.sweep.whenSwept(() => {
       const list = this.#context.jobs.states.listOf(group, 'queued')
-      const kinds = [...(list?.kinds ?? [])]
-      const firsts = list?.endsOf([...list.kinds.keys()], 'first').map((rowId) => jobs.get(rowId)?.offset ?? rowId)
-      then(kinds.map(([{ topic }, { count }], at) => ({ topic, count, first: firsts![at]! })))
+      const attributesList = [...(list?.countsByAttributes ?? [])]
+      const firsts = list
+        ?.endsOf([...list.countsByAttributes.keys()], 'first')
+        .map((rowId) => jobs.get(rowId)?.offset ?? rowId)
+      then(attributesList.map(([{ topic }, { count }], at) => ({ topic, count, first: firsts![at]! })))
     })
   }
 
@@ -281,7 +283,7 @@ export class JobQueries {
     const counts = this.#countsFor(principal?.isMonitor ? undefined : principal, name)
     const expiredMs = this.#context.jobs.expiredMs.get(name) ?? Number.NEGATIVE_INFINITY
     const [oldest = -1] = lists.oldest(name, 'queued', 1)
-    const [topic, group] = [jobs.get(oldest)?.kind.topic, groups.get(name)]
+    const [topic, group] = [jobs.get(oldest)?.attributes.topic, groups.get(name)]
     return {
       counts: Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]])) as JobsView['counts'],
       isComplete: this.#parts.sweep.hasFiledAll,
@@ -298,7 +300,7 @@ export class JobQueries {
   select(
     groups: readonly string[],
     filter: JobFilter,
-    isAllowed: (kind: JobAttributes) => boolean,
+    isAllowed: (attributes: JobAttributes) => boolean,
     then: (selected: FoundJobs) => void,
   ): void {
     const { jobs } = this.#context.state
@@ -315,9 +317,9 @@ export class JobQueries {
     if (ids === undefined) return this.scans.run({ groups, states, isNewestFirst, after, limit, isWanted, visit }, end)
 
     const isChosen = (rowId: number) => {
-      const { kind, state } = this.#context.jobs.committed(rowId)!
+      const { attributes, state } = this.#context.jobs.committed(rowId)!
       const isAhead = after === null || step * (rowId - after) > 0
-      return isAhead && groups.includes(kind.group) && isWanted(rowId, kind) && states.includes(state)
+      return isAhead && groups.includes(attributes.group) && isWanted(rowId, attributes) && states.includes(state)
     }
     const chosen = [...new Set(ids)].flatMap((id) => jobs.rowIdOf(id) ?? []).filter(isChosen)
     chosen.sort((a, b) => step * (a - b)).every(visit)
@@ -333,7 +335,7 @@ export class JobQueries {
     const { groups, jobs } = this.#context.state
     const { ownsMessages } = jobRulesOf(name)
     const [someRowId] = ownsMessages ? [] : (jobs.ofGroup(name)?.open.values() ?? [])
-    const some = ownsMessages ? jobTopicOf(name, {}) : jobs.get(someRowId ?? -1)?.kind.topic
+    const some = ownsMessages ? jobTopicOf(name, {}) : jobs.get(someRowId ?? -1)?.attributes.topic
     if (some !== undefined && (principal.mayPublish(some) || principal.maySee(some))) return
     const group = groups.get(name)
     if (group === undefined || ownsMessages) return principal.reads(some ?? '#')
@@ -352,7 +354,7 @@ export class JobQueries {
   }
 
   #childrenOf(principal: Principal, parent: JobRow, conditions: JobConditions): Child[] {
-    const isWanted = jobChooser(this.#context.state.jobs, conditions, (kind) => maySeeJob(principal, kind))
+    const isWanted = jobChooser(this.#context.state.jobs, conditions, (attributes) => maySeeJob(principal, attributes))
     const states = statesOf(conditions)
     return childrenOf(this.#context.jobs, parent, isWanted).filter(({ state }) => states.includes(state))
   }
@@ -363,7 +365,7 @@ export class JobQueries {
     // All topics of a queue have the same permissions, which the caller has checked.
     if (jobRulesOf(group).ownsMessages)
       return lists.countsOf(group, isOfList ? visibleInQueue(principal, group) : undefined)
-    const mayCount = (kind: JobAttributes) => (isOfList ? maySeeJob : mayNameJob)(principal, kind)
+    const mayCount = (attributes: JobAttributes) => (isOfList ? maySeeJob : mayNameJob)(principal, attributes)
     return lists.countsOf(group, attributeFilter(NO_CONDITIONS, mayCount))
   }
 
@@ -374,8 +376,8 @@ export class JobQueries {
     then: (job: JobRow) => void,
   ): void {
     const { jobs, queue } = this.#context
-    const { rowId, kind } = findJob(jobs, principal, address)
-    checkSeesJob(principal, kind)
+    const { rowId, attributes } = findJob(jobs, principal, address)
+    checkSeesJob(principal, attributes)
     this.#parts.groups.flush()
     queue.whenCommitted(() => {
       const job = jobs.committed(rowId)

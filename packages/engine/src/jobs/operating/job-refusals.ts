@@ -16,8 +16,9 @@ export const ADVICE: Readonly<Record<JobState, string>> = {
 }
 
 /** Why a dead job can never run again; undefined: it can. */
-export function whyDiscarded({ groups, policies }: CommittedState, { kind, offset }: Job): string | undefined {
-  const hasLetter = groups.get(kind.group)?.dead.has(offset) && offset >= policies.deletedBeforeOf(kind.topic)
+export function whyDiscarded({ groups, policies }: CommittedState, { attributes, offset }: Job): string | undefined {
+  const hasLetter =
+    groups.get(attributes.group)?.dead.has(offset) && offset >= policies.deletedBeforeOf(attributes.topic)
   return hasLetter ? undefined : 'the dead job was discarded; add a new job'
 }
 

@@ -83,7 +83,7 @@ export class JobReports {
   /** The job as it is now. {@link complete} adds its result or its error. */
   report(principal: Principal, job: JobRow, wantsResult: boolean): Report {
     const { rowId, offset, stage, detail, state, attempt, dueMs } = job
-    const { group, topic } = job.kind
+    const { group, topic } = job.attributes
     const { jobs } = this.#context.state
     const hasDueTime = dueMs > (state === 'delayed' ? 0 : this.#context.delivery.nowMs)
     const atMs = isJobEnd(state) ? job.atMs : hasDueTime ? dueMs : null
@@ -189,9 +189,9 @@ export class JobReports {
   }
 
   /** What {@link describe} knows without the log. */
-  #knownOf(principal: Principal, { rowId, offset, name, kind, stage, cancelledBy }: Job) {
+  #knownOf(principal: Principal, { rowId, offset, name, attributes, stage, cancelledBy }: Job) {
     const { state, jobs } = this.#context
-    const { member, isBegun } = this.#groups.of(kind.group).holderOf(offset)
+    const { member, isBegun } = this.#groups.of(attributes.group).holderOf(offset)
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
     const taken = member !== undefined && !member.reportsStarts && isBegun && member.heldFrom(offset, 1)[0]
     const run = taken
@@ -201,17 +201,17 @@ export class JobReports {
           process: member.process,
         }
       : jobs.runs.of(rowId)
-    const seesClients = principal.isMonitor || principal.mayManage([kind.topic])
-    const settings = state.groups.get(kind.group)?.settings
+    const seesClients = principal.isMonitor || principal.mayManage([attributes.topic])
+    const settings = state.groups.get(attributes.group)?.settings
     return {
       name: name ?? null,
-      maxAttempts: jobTraitsOf(kind.topic).maxAttempts ?? (settings && attemptsMaxOf(kind.group, settings)),
+      maxAttempts: jobTraitsOf(attributes.topic).maxAttempts ?? (settings && attemptsMaxOf(attributes.group, settings)),
       begunMs: run === undefined ? null : Math.floor(run.begunMs),
       worker: run !== undefined && seesClients ? run.worker : null,
       process: seesClients ? run?.process : undefined,
       cancelledBy: (seesClients && cancelledBy) || null,
       isStopping: stage === 'cancelled' && member !== undefined && isBegun,
-      mayChange: mayChangeJob(principal, kind),
+      mayChange: mayChangeJob(principal, attributes),
       progress: jobs.runs.progressOf(rowId)?.value ?? state.jobs.runs.progressOf(rowId) ?? null,
     }
   }

@@ -111,7 +111,7 @@ export class JobRequests {
   setProgress(group: string, offset: number, value: Uint8Array): void {
     const { waiters } = this.#parts
     const job = this.#context.jobs.at(offset)
-    if (job?.stage !== 'queued' || job.kind.group !== group) return
+    if (job?.stage !== 'queued' || job.attributes.group !== group) return
     const attempt = this.#parts.groups.of(group).attemptOf(offset)
     this.#context.jobs.runs.setProgress(job.rowId, attempt, value)
     this.#context.jobs.events.handleProgress(job, attempt, value)
@@ -122,8 +122,12 @@ export class JobRequests {
   /** Undefined: no job with this id runs that the user may see. */
   running(principal: Principal, id: string): (RunningMessages & { readonly priority: number }) | undefined {
     const job = this.#context.jobs.withId(id)
-    if (job?.state !== 'inWork' || !maySeeJob(principal, job.kind)) return undefined
-    return { group: job.kind.group, offsets: [job.offset], priority: jobTraitsOf(job.kind.topic).priority ?? 0 }
+    if (job?.state !== 'inWork' || !maySeeJob(principal, job.attributes)) return undefined
+    return {
+      group: job.attributes.group,
+      offsets: [job.offset],
+      priority: jobTraitsOf(job.attributes.topic).priority ?? 0,
+    }
   }
 
   /** The id of the job whose message is, or was, at this offset. It checks no permissions. */
@@ -140,10 +144,10 @@ export class JobRequests {
   ask(principal: Principal, question: JobQuestion, nowMs: number, then: (jobs: Answer) => void): void {
     const { action, waitMs, seen, from } = question
     const found = findJob(this.#context.jobs, principal, question)
-    const { rowId, kind, wait } = found
-    checkSeesJob(principal, kind)
+    const { rowId, attributes, wait } = found
+    checkSeesJob(principal, attributes)
     const answer = (job: ListedJob | GomqError) => then(job instanceof GomqError ? job : [job])
-    const refusal = () => refusalToSeeJob(principal, kind)
+    const refusal = () => refusalToSeeJob(principal, attributes)
     const go = (atMs: number) =>
       action === 'children'
         ? this.#listChildren(principal, found, wait?.after.slice(from, from + LISTED_JOBS_MAX) ?? [], then)
@@ -179,9 +183,9 @@ export class JobRequests {
   ): void {
     const { jobs, queue } = this.#context
     const { groups, cancelling, sweep } = this.#parts
-    const { rowId, kind } = findJob(jobs, principal, address)
-    checkChangesJob(principal, kind, 'cancel')
-    groups.of(kind.group).whenReady(() => {
+    const { rowId, attributes } = findJob(jobs, principal, address)
+    checkChangesJob(principal, attributes, 'cancel')
+    groups.of(attributes.group).whenReady(() => {
       const job = jobs.get(rowId)
       if (flow || !isOpen(job)) groups.flush()
       const descendants = flow && job ? endingDescendants(jobs, principal, 'cancel', job) : []
@@ -204,7 +208,7 @@ export class JobRequests {
     const counts = JOB_STATES.map(() => 0)
     for (const rowId of new Set(state.jobs.get(state.jobs.rowIdOf(id) ?? -1)?.wait?.after)) {
       const child = jobs.committed(rowId)
-      if (child !== undefined && maySeeJob(principal, child.kind)) counts[JOB_STATES.indexOf(child.state)]!++
+      if (child !== undefined && maySeeJob(principal, child.attributes)) counts[JOB_STATES.indexOf(child.state)]!++
     }
     return counts
   }
@@ -214,11 +218,11 @@ export class JobRequests {
     const { reports } = this.#parts
     const missing = needsChildren(parent) ? MISSING_CHILD : null
     const { jobs, state } = this.#context
-    const group = state.groups.get(parent.kind.group)
+    const group = state.groups.get(parent.attributes.group)
     const children = rowIds.map((rowId) => {
       const job = jobs.committed(rowId)
       if (job === undefined) return undefined
-      return maySeeChild(principal, job.kind, parent, group) ? reports.report(principal, job, true) : HIDDEN_CHILD
+      return maySeeChild(principal, job.attributes, parent, group) ? reports.report(principal, job, true) : HIDDEN_CHILD
     })
     const known = children.flatMap((child) => child ?? [])
     reports.complete(known, (read) => {

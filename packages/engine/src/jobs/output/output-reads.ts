@@ -56,8 +56,8 @@ export class OutputReads {
     const { jobs, state, queue, delivery } = this.#context
     let last = offsetOfCursor(question.seen)
     const job = findJob(jobs, principal, question)
-    const { rowId, kind } = job
-    checkSeesJob(principal, kind)
+    const { rowId, attributes } = job
+    checkSeesJob(principal, attributes)
     if (state.isErased(job)) throw noLongerKept()
     // Another caller is adding the job right now.
     if (jobs.isPending(rowId) && jobs.committed(rowId) === undefined)
@@ -77,7 +77,7 @@ export class OutputReads {
       wantsResult: true,
       seen: null,
       answer: then,
-      refusal: () => refusalToSeeJob(principal, kind),
+      refusal: () => refusalToSeeJob(principal, attributes),
       pushesOutput: () => open !== undefined && pushes(next()),
       handleOutput: () => this.#load(next(), then),
     }

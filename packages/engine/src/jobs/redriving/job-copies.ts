@@ -105,7 +105,7 @@ export class JobCopies {
   copyOf(dead: Job): JobRow | undefined {
     const found = this.#context.jobs.withId(this.#copyIdOf(dead))
     // A client may have chosen this id. No queue is its own dead-letter queue.
-    return found?.kind.group === dead.kind.group ? undefined : found
+    return found?.attributes.group === dead.attributes.group ? undefined : found
   }
 
   /** See {@link JobPort.cancelCopies}. A redrive may come when the original is forgotten, and would run it again. */
@@ -119,8 +119,8 @@ export class JobCopies {
       if (copy === undefined) unlinked.push(job)
       // A dead-letter queue may have one of its own.
       for (let last = job; copy?.state === 'dead' && copy.rowId > last.rowId; copy = this.copyOf(last)) {
-        const { rowId, kind } = copy
-        this.#groups.of(kind.group).whenReady(() => this.discard(rowId))
+        const { rowId, attributes } = copy
+        this.#groups.of(attributes.group).whenReady(() => this.discard(rowId))
         last = copy
       }
       if (copy !== undefined) copies.push(copy)
@@ -138,8 +138,12 @@ export class JobCopies {
   discard(rowId: number): void {
     const { jobs, state } = this.#context
     const job = jobs.get(rowId)
-    if (job?.state === 'dead' && !jobs.parents.isHeld(rowId) && state.groups.get(job.kind.group)?.dead.has(job.offset))
-      this.#groups.of(job.kind.group).discard([job.offset])
+    if (
+      job?.state === 'dead' &&
+      !jobs.parents.isHeld(rowId) &&
+      state.groups.get(job.attributes.group)?.dead.has(job.offset)
+    )
+      this.#groups.of(job.attributes.group).discard([job.offset])
   }
 
   /** The caller must append the result at once. @param offset  where the first copy will be */
@@ -180,10 +184,10 @@ export class JobCopies {
   #cancel(copies: readonly JobRow[]): void {
     const byGroup = new Map<string, number[]>()
     for (const copy of copies.filter(isOpen)) {
-      const { stage, kind, offset } = copy
+      const { stage, attributes, offset } = copy
       if (stage === 'queued') {
         this.#context.jobs.step(copy, { type: 'cancel', reason: 'asked', by: RETRY })
-        if (!byGroup.get(kind.group)?.push(offset)) byGroup.set(kind.group, [offset])
+        if (!byGroup.get(attributes.group)?.push(offset)) byGroup.set(attributes.group, [offset])
       } else this.#cancelling.cancel(copy, 'asked', RETRY)
     }
     for (const [name, offsets] of byGroup) this.#groups.of(name).whenReady(() => this.#groups.of(name).cancel(offsets))
@@ -208,10 +212,10 @@ export class JobCopies {
 
   #copyFor(target: string, job: Job, record: DecodedRecord, baseTimestampMs: number): Copy {
     const id = this.#context.jobs.idOf(job.rowId)!
-    const { kind, tenant } = jobTraitsOf(job.kind.topic)
+    const { kind, tenant } = jobTraitsOf(job.attributes.topic)
     const headers = {
       ...record.headers,
-      [COPY_HEADERS.topic]: job.kind.topic,
+      [COPY_HEADERS.topic]: job.attributes.topic,
       [COPY_HEADERS.id]: id,
       [COPY_HEADERS.firstId]: headerOf(record, COPY_HEADERS.firstId) ?? id,
       [COPY_HEADERS.attempts]: String((Number(headerOf(record, COPY_HEADERS.attempts)) || 0) + job.attempt),

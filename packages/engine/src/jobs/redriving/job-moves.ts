@@ -102,7 +102,7 @@ export class JobMoves {
     const { jobs } = this.#context
     const job = jobs.isPending(rowId) ? undefined : jobs.get(rowId)
     if (job?.stage !== 'queued') return undefined
-    return this.#parts.groups.of(job.kind.group).holderOf(job.offset).mayBeInWork ? undefined : job
+    return this.#parts.groups.of(job.attributes.group).holderOf(job.offset).mayBeInWork ? undefined : job
   }
 
   #moveOf({ principal, route }: MoveRequest, job: JobRow, { message }: DescribedJob): Move {
@@ -115,14 +115,14 @@ export class JobMoves {
     const record = storedRecord(message, 0)
     const { queue, headers, originalId } = route(record.headers ?? {})
     const group = groupOfQueue(queue)
-    const topic = jobTopicOf(group, jobTraitsOf(headerOf(record, COPY_HEADERS.topic) ?? job.kind.topic))
+    const topic = jobTopicOf(group, jobTraitsOf(headerOf(record, COPY_HEADERS.topic) ?? job.attributes.topic))
     principal.publishes(topic)
     if (this.#parts.groups.of(group).topics === undefined) throw noSuchGroup(group)
     // Any producer can write the header that names the original, and not each may retry that job.
     const policy = redrivePolicyOf(group, state.groups.get(group)?.settings.labels)
-    const isSource = policy !== undefined && groupOfQueue(policy.target) === job.kind.group
+    const isSource = policy !== undefined && groupOfQueue(policy.target) === job.attributes.group
     const found = isSource || principal.mayManage([group]) ? jobs.withId(originalId) : undefined
-    const isThere = found?.kind.group === group && !state.jobs.isOfDeletedQueue(found) && !state.isErased(found)
+    const isThere = found?.attributes.group === group && !state.jobs.isOfDeletedQueue(found) && !state.isErased(found)
     const original = isThere && found.state !== 'cancelled' ? found : undefined
     const mayHaveExpired = original?.state === 'dead' && state.jobs.ttlMsOf(original) > 0
     const usesOriginal = original !== undefined && !mayHaveExpired && !state.jobs.updates.sources.has(job.offset)
@@ -155,7 +155,7 @@ export class JobMoves {
     for (const { original, usesOriginal } of moves) {
       // An original that was retried already must not run twice.
       if (original === undefined || jobs.get(original.rowId)?.state !== 'dead') continue
-      if (usesOriginal) groups.of(original.kind.group).revive([original.offset])
+      if (usesOriginal) groups.of(original.attributes.group).revive([original.offset])
       else copies.discard(original.rowId)
     }
     const { batches, records, handleCommitted } = copies.add(fresh, queue.logEndOffset)

@@ -36,9 +36,9 @@ export class LateFinishes {
     const job = jobs.ofMessage(group, offset)
     const copy = job?.state === 'dead' ? copies.copyOf(job) : undefined
     const busy = [job, copy].find(
-      (each) => each && (jobs.isPending(each.rowId) || !groups.of(each.kind.group).prepare()),
+      (each) => each && (jobs.isPending(each.rowId) || !groups.of(each.attributes.group).prepare()),
     )
-    if (busy) return waits.whenSure(busy.kind.group, false, () => this.finish(group, offset, evenIfHeld, then))
+    if (busy) return waits.whenSure(busy.attributes.group, false, () => this.finish(group, offset, evenIfHeld, then))
     if (job?.stage === 'queued' && !evenIfHeld && groups.of(group).holderOf(offset).mayBeInWork) return then(false)
     if (job?.stage === 'queued' || job?.stage === 'dead') this.#end(job)
     if (copy && isOpen(copy)) cancelling.cancel(copy, 'asked', 'a worker that finished the original')
@@ -48,9 +48,10 @@ export class LateFinishes {
 
   #end(job: JobRow): void {
     const { jobs, state } = this.#context
-    const { rowId, kind, offset, stage, attempt } = job
+    const { rowId, attributes, offset, stage, attempt } = job
     if (stage === 'dead') {
-      if (state.groups.get(kind.group)?.dead.has(offset)) this.#parts.groups.of(kind.group).discard([offset])
+      if (state.groups.get(attributes.group)?.dead.has(offset))
+        this.#parts.groups.of(attributes.group).discard([offset])
       jobs.step(job, { type: 'retry' })
     } else this.#parts.cancelling.withdraw(job)
     jobs.step(jobs.get(rowId)!, { type: 'finish', attempt, finisher: ANONYMOUS_FINISHER })

@@ -115,7 +115,7 @@ export class DiskLoans implements Timed {
 
   /** Why a job must wait; undefined: it may start. */
   holdOf(job: Job): Hold | undefined {
-    const [{ group }, kind] = [job.kind, this.#kindOf(job)]
+    const [{ group }, kind] = [job.attributes, this.#kindOf(job)]
     if (!this.holdsBack(group)) return undefined
     if (this.isInForce(group, kind, 'disk')) return 'disk'
     const role = roleOf(job)
@@ -140,7 +140,7 @@ export class DiskLoans implements Timed {
   /** Counts the bytes of a result. It is stored in any case, since its job cannot run again for free. */
   lendToResult(job: Job, { value }: JobResult): void {
     if (this.#sinceMs === undefined || isSmallResult(value) || this.allowance.take(value!.byteLength)) return
-    this.#note(job.kind.group, this.#kindOf(job), roleOf(job))
+    this.#note(job.attributes.group, this.#kindOf(job), roleOf(job))
     this.allowance.overdraw(value!.byteLength, Number.POSITIVE_INFINITY)
   }
 
@@ -150,7 +150,7 @@ export class DiskLoans implements Timed {
     const { runs, outputs } = this.#context.jobs
     // A job that began earlier may have had its room then.
     if (Math.min(begunMs, runs.of(job.rowId)?.begunMs ?? begunMs) < this.#sinceMs || outputs.of(job.rowId)) return
-    const [{ group }, kind] = [job.kind, this.#kindOf(job)]
+    const [{ group }, kind] = [job.attributes, this.#kindOf(job)]
     const facts = this.#factsOf(group, kind)
     const left = Math.max(0, this.#refusalsLeft.get(facts) ?? 0)
     this.#refusalsLeft.set(facts, Math.min(left + REFUSALS_PER_PLAIN_JOB, REFUSALS_MAX))
@@ -167,7 +167,7 @@ export class DiskLoans implements Timed {
   }
 
   #noteRefusal(job: Job, fact: 'output' | 'deaths'): void {
-    const [{ group }, kind] = [job.kind, this.#kindOf(job)]
+    const [{ group }, kind] = [job.attributes, this.#kindOf(job)]
     const facts = this.#factsOf(group, kind)
     const left = (this.#refusalsLeft.get(facts) ?? REFUSALS_PER_PLAIN_JOB) - 1
     this.#note(group, kind, fact)
@@ -209,7 +209,7 @@ export class DiskLoans implements Timed {
   }
 
   #kindOf(job: Job): string {
-    return this.#context.state.jobs.kinds.traitsOf(job.kind).kind ?? ''
+    return this.#context.state.jobs.sharedAttributes.traitsOf(job.attributes).kind ?? ''
   }
 }
 

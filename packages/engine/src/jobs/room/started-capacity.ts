@@ -155,14 +155,14 @@ export class StartedCapacity implements Timed {
    * bytes for later, because a producer may take that memory at once.
    */
   handleDone(job: Job): void {
-    const shortage = this.#shortages.size === 0 ? undefined : this.#shortages.get(job.kind.group)
+    const shortage = this.#shortages.size === 0 ? undefined : this.#shortages.get(job.attributes.group)
     if (shortage === undefined) return
     const { state, budget } = this.#context
-    const traits = state.jobs.kinds.traitsOf(job.kind)
+    const traits = state.jobs.sharedAttributes.traitsOf(job.attributes)
     const { kind = '', tenant = '' } = traits
     shortage.refusals?.add(kind, tenant, -1)
     const debt = shortage.loan.debtOf(kind, tenant)
-    if (debt > 0) this.handleResized(job.kind.group, traits, -Math.min(debt, budget.rooms.jobs.table.entryBytes))
+    if (debt > 0) this.handleResized(job.attributes.group, traits, -Math.min(debt, budget.rooms.jobs.table.entryBytes))
   }
 
   /** Whether the job has started, or a started job or a running handler waits for it. Then it is never held back. */
@@ -178,12 +178,12 @@ export class StartedCapacity implements Timed {
   admitsOutput(job: Job, pendingBytes: number): boolean {
     const { budget, state } = this.#context
     const memoryFill = budget.rooms.jobs.memoryFill + this.#shareOf(pendingBytes)
-    const shortage = this.#trackShortage(job.kind.group)
+    const shortage = this.#trackShortage(job.attributes.group)
     if (memoryFill < FINISHER_FILL) return true
     if (memoryFill < 1 + OUTPUT_RESERVE_SHARE && (shortage === undefined || this.#claimLastMemory(job, shortage)))
       return true
     if (shortage === undefined) return false
-    const { kind = '', tenant = '' } = state.jobs.kinds.traitsOf(job.kind)
+    const { kind = '', tenant = '' } = state.jobs.sharedAttributes.traitsOf(job.attributes)
     shortage.refusals ??= new MemoryLoan(1)
     shortage.refusals.add(kind, tenant, 1)
     shortage.refusedMs = this.#context.delivery.nowMs
@@ -216,8 +216,8 @@ export class StartedCapacity implements Timed {
       const job = this.#context.jobs.committed(each)
       if (job === undefined || !isOpen(job)) continue
       for (const child of job.wait?.after ?? []) ids.add(child)
-      if (job.stage === 'queued' && this.#shortages.has(job.kind.group))
-        this.#groups.of(job.kind.group).reviewHeldBack(job.offset)
+      if (job.stage === 'queued' && this.#shortages.has(job.attributes.group))
+        this.#groups.of(job.attributes.group).reviewHeldBack(job.offset)
     }
   }
 

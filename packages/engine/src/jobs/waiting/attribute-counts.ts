@@ -4,7 +4,7 @@ import type { JobAttributes } from '../../state/jobs/job.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
 import { type CountedWait, causeOf } from './wait-counts.js'
 
-/** With fewer hits, the sample says little about a kind. */
+/** With fewer hits, the sample says little about the jobs with some attributes. */
 const RARE_HITS = 4
 
 /** Sampled jobs of one {@link JobAttributes}, and the true number of jobs that they stand for together. */
@@ -20,9 +20,9 @@ interface Share {
 export class AttributeCounts {
   readonly #counts: ReadonlyMap<JobAttributes, { readonly count: number }>
   readonly #jobs: Jobs
-  /** Whether the sample has each name of a kind. */
+  /** Whether the sample has each of the queue's kinds. */
   #hasAllNames = true
-  #hasAllKinds = true
+  #hasAllAttributes = true
 
   constructor(counts: ReadonlyMap<JobAttributes, { readonly count: number }>, jobs: Jobs) {
     this.#counts = counts
@@ -30,35 +30,40 @@ export class AttributeCounts {
   }
 
   /**
-   * The kinds of which more jobs must join the sample: those that it has hardly hit, and some of the others.
+   * The attributes of which more jobs must join the sample: those that it has hardly hit, and some of the others.
    * @param sample  row ids, each with the number of jobs that it stands for
    * @param size  the size that the sample was meant to have
    */
   rareIn(sample: ReadonlyMap<number, number>, size: number): JobAttributes[] {
     const sampled = new Map<JobAttributes, number>()
     for (const [rowId, count] of sample) {
-      const kind = this.#jobs.kindAt(rowId)
-      if (kind !== undefined && this.#counts.has(kind)) sampled.set(kind, (sampled.get(kind) ?? 0) + Number(count > 1))
+      const attributes = this.#jobs.attributesAt(rowId)
+      if (attributes !== undefined && this.#counts.has(attributes))
+        sampled.set(attributes, (sampled.get(attributes) ?? 0) + Number(count > 1))
     }
-    const names = new Set([...sampled.keys()].map((kind) => this.#traitsOf(kind).kind))
+    const names = new Set([...sampled.keys()].map((attributes) => this.#traitsOf(attributes).kind))
     const [named, others]: [JobAttributes[], JobAttributes[]] = [[], []]
-    for (const kind of this.#counts.keys()) {
-      if (sampled.has(kind)) continue
-      const name = this.#traitsOf(kind).kind
+    for (const attributes of this.#counts.keys()) {
+      if (sampled.has(attributes)) continue
+      const name = this.#traitsOf(attributes).kind
       const chosen = names.has(name) ? others : named
       if (chosen.length < (chosen === named ? JOB_SAMPLE_MAX : size) / 2) {
-        chosen.push(kind)
+        chosen.push(attributes)
         names.add(name)
       } else if (chosen === named) this.#hasAllNames = false
     }
-    this.#hasAllKinds = sampled.size + named.length + others.length === this.#counts.size
-    return [...[...sampled].flatMap(([kind, hits]) => (hits < RARE_HITS ? [kind] : [])), ...named, ...others]
+    this.#hasAllAttributes = sampled.size + named.length + others.length === this.#counts.size
+    return [
+      ...[...sampled].flatMap(([attributes, hits]) => (hits < RARE_HITS ? [attributes] : [])),
+      ...named,
+      ...others,
+    ]
   }
 
-  /** Whether the sample has each kind, and these waits of it differ only from kind to kind. */
+  /** Whether the sample has all attributes, and these waits of it differ only where the attributes do. */
   explain(waits: readonly CountedWait[]): boolean {
-    const byKind = Map.groupBy(waits, ({ rowId }) => this.#jobs.kindAt(rowId))
-    return this.#hasAllKinds && byKind.values().every((own) => new Set(own.map(causeOf)).size === 1)
+    const byAttributes = Map.groupBy(waits, ({ rowId }) => this.#jobs.attributesAt(rowId))
+    return this.#hasAllAttributes && byAttributes.values().every((own) => new Set(own.map(causeOf)).size === 1)
   }
 
   /** Gives the waits of the sample their counts. A tenant or a kind gets only jobs that have its name. */
@@ -66,9 +71,9 @@ export class AttributeCounts {
     const shares = new Map<JobAttributes, Share>()
     const [byPause, byKind, byTenant] = [0, 1, 2].map(() => new Map<string, Share>())
     for (const wait of waits) {
-      const kind = this.#jobs.kindAt(wait.rowId)!
-      const share = shares.get(kind) ?? { waits: [], count: this.#counts.get(kind)?.count ?? 0 }
-      shares.set(kind, share)
+      const attributes = this.#jobs.attributesAt(wait.rowId)!
+      const share = shares.get(attributes) ?? { waits: [], count: this.#counts.get(attributes)?.count ?? 0 }
+      shares.set(attributes, share)
       share.waits.push(wait)
       if (wait.kind !== undefined) byKind!.set(wait.kind, share)
       if (wait.tenant !== undefined) (wait.reason === 'pause' ? byPause : byTenant)!.set(wait.tenant, share)
@@ -86,7 +91,9 @@ export class AttributeCounts {
     return unknown === 0 ? known : [...known, ...this.#guess([...shares.values()], unknown)]
   }
 
-  /** Waits for the jobs that nothing in the sample resembles. They follow the rare kinds that the sample has hit. */
+  /**
+   * Waits for the jobs that nothing in the sample resembles. They follow the rare attributes that the sample has hit.
+   */
   #guess(shares: readonly Share[], count: number): CountedWait[] {
     const rare = shares.flatMap((share) => share.waits.filter((wait) => wait.count > share.count))
     const models = (rare.length > 0 ? rare : shares.flatMap(({ waits }) => waits)).filter(
@@ -100,8 +107,8 @@ export class AttributeCounts {
       })
   }
 
-  #traitsOf(kind: JobAttributes): JobTraits {
-    return this.#jobs.kinds.traitsOf(kind)
+  #traitsOf(attributes: JobAttributes): JobTraits {
+    return this.#jobs.sharedAttributes.traitsOf(attributes)
   }
 }
 

@@ -45,8 +45,8 @@ export class JobReasons {
     const since = Math.max(lastMs, dueMs)
     if (reserve.noRoom !== undefined && (!isPublished || this.#messages.notesOf(job.offset).isDying))
       return { reason: 'disk', since }
-    const kind = state.jobs.kindAt(job.rowId)
-    const traits = kind ? state.jobs.kinds.traitsOf(kind) : {}
+    const attributes = state.jobs.attributesAt(job.rowId)
+    const traits = attributes ? state.jobs.sharedAttributes.traitsOf(attributes) : {}
     const { behind, ...cause } = facts.causeOf(job.offset, traits, message === undefined)
     const hold = jobs.holds.size > 0 ? jobs.holds.get(jobs.idOf(job.rowId)!) : undefined
     if (hold !== undefined && cause.reason !== 'pause') {
@@ -85,11 +85,11 @@ export class JobReasons {
 
   /** The id of the job that has the same `unique` name, and is in work or keeps the name. */
   #namesakeOf(job: JobRow): string | undefined {
-    const { rowId, name, kind } = job
+    const { rowId, name, attributes } = job
     const { jobs } = this.#context
     const runs = (each: Job) => each.rowId !== rowId && this.#messages.holderOf(each.offset).isInWork
     return jobs.idOf(
-      jobs.exclusive.holderOfName(job)?.rowId ?? jobs.withName(kind.group, name!, runs).find(runs)?.rowId ?? -1,
+      jobs.exclusive.holderOfName(job)?.rowId ?? jobs.withName(attributes.group, name!, runs).find(runs)?.rowId ?? -1,
     )
   }
 }

@@ -28,7 +28,7 @@ const ORDINARY: readonly JobWaitReason[] = ['key', 'name', 'limit', 'rate', 'bus
 const HOLDERS_MAX = 3
 
 /** Number of tenants, kinds and priorities outside of planned holds whose oldest job is in each sample. */
-const FREE_KINDS_SAMPLED = 10
+const FREE_ATTRIBUTES_SAMPLED = 10
 
 /** Factor by which a sample grows if its jobs wait for different reasons. */
 const SAMPLE_GROWTH = 6
@@ -83,8 +83,8 @@ export class QueueWaitReasons {
 
   #errorOf(rowId: number, { reason, postponements }: JobWaitFacts): Pick<QueueWait, 'error'> | undefined {
     if (reason !== 'retry' || postponements !== undefined) return undefined
-    const { kind, offset } = this.#context.jobs.get(rowId)!
-    const last = recentFailuresOf(this.#context.state, kind.group, offset).at(-1)
+    const { attributes, offset } = this.#context.jobs.get(rowId)!
+    const last = recentFailuresOf(this.#context.state, attributes.group, offset).at(-1)
     return last && { error: last.error }
   }
 
@@ -127,10 +127,11 @@ export class QueueWaitReasons {
       const shared = sample.entries().find(([, each]) => each > 1)
       if (shared !== undefined) sample.set(shared[0], shared[1] - 1).set(rowId, 1)
     }
-    const isCounted = mayBeDue && list.kinds.size <= JOB_ATTRIBUTES_COUNTED_MAX
-    const kinds = isCounted ? new AttributeCounts(list.kinds, stored) : undefined
-    const rare = kinds?.rareIn(sample, size) ?? []
-    // The first job of a kind tells its longest wait. Workers may have that one, so the last stands for the others.
+    const isCounted = mayBeDue && list.countsByAttributes.size <= JOB_ATTRIBUTES_COUNTED_MAX
+    const attributeCounts = isCounted ? new AttributeCounts(list.countsByAttributes, stored) : undefined
+    const rare = attributeCounts?.rareIn(sample, size) ?? []
+    // The first job with some attributes tells its longest wait. Workers may have that one, so the last stands for the
+    // others.
     for (const rowId of list.endsOf(rare, 'last')) sample.set(rowId, Math.max(2, sample.get(rowId) ?? 0))
     for (const rowId of list.endsOf(rare, 'first')) sample.set(rowId, sample.get(rowId) ?? 1)
     const waits = scaled()
@@ -138,8 +139,8 @@ export class QueueWaitReasons {
     const later = waits.filter(
       ({ rowId, count, worker }) => rowId === headEnd || (rowId > headEnd && (count > 1 || !worker)),
     )
-    const isMixed = !kinds?.explain(later) && new Set(later.map(causeOf)).size > 1
-    return { waits: kinds?.weigh(waits) ?? waits, rowsChecked: sample.size, isMixed }
+    const isMixed = !attributeCounts?.explain(later) && new Set(later.map(causeOf)).size > 1
+    return { waits: attributeCounts?.weigh(waits) ?? waits, rowsChecked: sample.size, isMixed }
   }
 
   #firstDue(group: string, list: JobList, nowMs: number): number | undefined {
@@ -160,8 +161,11 @@ export class QueueWaitReasons {
   #oldestUnplanned(name: string, list: JobList, nowMs: number): number[] {
     const group = this.#groups.of(name)
     const planned = group.plannedHolds(nowMs)
-    const { kinds } = this.#context.jobs.stored
-    const free = list.oldestKinds(FREE_KINDS_SAMPLED, (kind) => !planned?.holds(kinds.traitsOf(kind).tenant ?? ''))
+    const { sharedAttributes } = this.#context.jobs.stored
+    const free = list.oldestAttributes(
+      FREE_ATTRIBUTES_SAMPLED,
+      (attributes) => !planned?.holds(sharedAttributes.traitsOf(attributes).tenant ?? ''),
+    )
     const unread = group.reach.flatMap((offset) => list.find(offset - 1, 1, 1, () => true).found)
     return [...list.endsOf(free, 'first'), ...unread, ...this.#oldestBehindAttempts(name, list)]
   }
@@ -194,8 +198,8 @@ export class QueueWaitReasons {
       const { reason, tenant, worker, heldBy } = wait
       if (tenant !== undefined && (reason === 'pause' || (reason === 'rate' && planned?.hasFreeWorker))) return true
       if (!ORDINARY.includes(reason) || worker !== undefined) return false
-      const kind = stored.kindAt(rowId)
-      if (kind && planned?.holds(stored.kinds.traitsOf(kind).tenant ?? '')) return true
+      const attributes = stored.attributesAt(rowId)
+      if (attributes && planned?.holds(stored.sharedAttributes.traitsOf(attributes).tenant ?? '')) return true
       return reason === 'key' && heldBy === undefined ? areAllResting : isResting(ofHolders.get(holderOf(wait)))
     }
     return waits.map(([rowId, wait]) => [rowId, isPlanned(rowId, wait) ? { ...wait, isPlanned: true } : wait])
@@ -209,7 +213,7 @@ export class QueueWaitReasons {
     // A job whose end is about to commit has left its worker, and would seem to wait for one.
     const open = rowIds
       .map((rowId) => jobs.get(rowId))
-      .filter((job): job is JobRow => isOpen(job) && job!.kind.group === name)
+      .filter((job): job is JobRow => isOpen(job) && job!.attributes.group === name)
     const reasons = new JobReasons(this.#context, this.#groups.of(name), open, nowMs)
     return open.map((job) => [job.rowId, reasons.of(job)])
   }

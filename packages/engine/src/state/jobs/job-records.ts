@@ -21,7 +21,7 @@ export type KeptLocation = readonly [rowId: number, offset: number, at: number]
 /** The messages from `offset` on are jobs, one for each id. */
 export interface JobsAddedRecord {
   readonly kind: 'jobsAdded'
-  readonly jobKind: JobAttributes
+  readonly attributes: JobAttributes
   readonly offset: number
   readonly stage: JobStage
   readonly atMs: number
@@ -37,17 +37,17 @@ export interface JobsAddedRecord {
   readonly laterParent?: string | undefined
 }
 
-/** The kind of each job of a record. @param share  gets each, and may return an equal one */
+/** The attributes of each job of a record. @param share  gets those of each job, and may return equal ones */
 export function attributesOf(
-  { jobKind, ids, columns }: JobsAddedRecord,
-  share: (kind: JobAttributes) => JobAttributes = (kind) => kind,
+  { attributes, ids, columns }: JobsAddedRecord,
+  share: (attributes: JobAttributes) => JobAttributes = (attributes) => attributes,
 ): JobAttributes[] {
-  const { group, user, ttlMs } = jobKind
-  const lastByTopic = [jobKind]
+  const { group, user, ttlMs } = attributes
+  const lastByTopic = [attributes]
   return ids.map((_, i) => {
     const place = columns?.topics[1][i] ?? 0
-    const topic = columns ? valueAt(columns.topics, i) : jobKind.topic
-    const keepMs = columns ? valueAt(columns.keepMs, i) : jobKind.keepMs
+    const topic = columns ? valueAt(columns.topics, i) : attributes.topic
+    const keepMs = columns ? valueAt(columns.keepMs, i) : attributes.keepMs
     const last = lastByTopic[place]
     return (lastByTopic[place] = share(
       last?.topic === topic && last.keepMs === keepMs ? last : { group, topic, user, keepMs, ttlMs },
@@ -113,9 +113,16 @@ const CHANGE_NUMBERS = 6
 export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobsAdded: {
     type: 62,
-    toBody: ({ jobKind: kind, offset, stage, atMs, ids, names, wait, isKeyless, columns, laterParent }) => [
+    toBody: ({ attributes, offset, stage, atMs, ids, names, wait, isKeyless, columns, laterParent }) => [
       // At the end, `borrowed` would need a nil for `onChildFailure`, which release 0.7.0 does not expect.
-      [kind.group, kind.topic, kind.user, kind.keepMs, kind.ttlMs, ...(wait?.borrowed ? [wait.borrowed] : [])],
+      [
+        attributes.group,
+        attributes.topic,
+        attributes.user,
+        attributes.keepMs,
+        attributes.ttlMs,
+        ...(wait?.borrowed ? [wait.borrowed] : []),
+      ],
       ...[offset, STAGES.indexOf(stage), atMs, ids, names, wait?.after ?? null, wait?.dueMs ?? 0],
       // Only jobs of queues have columns, and only others are marked as keyless.
       ...(columns
@@ -137,12 +144,23 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
         number[]?,
       ]
       const wait = after === null ? undefined : { after, dueMs, onChildFailure: more.at(1), borrowed }
-      const jobKind = { group, topic, user, keepMs, ttlMs }
+      const attributes = { group, topic, user, keepMs, ttlMs }
       const laterParent = more.at(0) ?? undefined
       const rest = Array.isArray(last)
         ? { columns: { topics: last[0], keepMs: last[1] } }
         : { isKeyless: last ?? undefined }
-      return { kind: 'jobsAdded', jobKind, offset, stage: STAGES[stage]!, atMs, ids, names, wait, laterParent, ...rest }
+      return {
+        kind: 'jobsAdded',
+        attributes,
+        offset,
+        stage: STAGES[stage]!,
+        atMs,
+        ids,
+        names,
+        wait,
+        laterParent,
+        ...rest,
+      }
     },
   },
   jobsChanged: {

@@ -85,12 +85,12 @@ export class JobRows {
     return hexOf(this.#number(row, ID_HIGH)) + hexOf(this.#number(row, ID_LOW))
   }
 
-  kindAt(row: number): JobAttributes {
+  attributesAt(row: number): JobAttributes {
     return this.#attributes.get(row)!
   }
 
-  setKind(row: number, kind: JobAttributes): void {
-    this.#attributes.set(row, kind)
+  setAttributes(row: number, attributes: JobAttributes): void {
+    this.#attributes.set(row, attributes)
   }
 
   runAt(row: number): JobRun | undefined {
@@ -124,7 +124,7 @@ export class JobRows {
   }
 
   /** @returns the new row, whose step the caller must set */
-  add(id: string, rowId: number, kind: JobAttributes): number {
+  add(id: string, rowId: number, attributes: JobAttributes): number {
     const row = this.#free === NO_ROW ? this.#end++ : this.#free
     if (row === this.#free) this.#free = this.#integer(row, NEXT_BY_ID)
     this.#count++
@@ -133,7 +133,7 @@ export class JobRows {
       this.#numbers.push(chunk)
       this.#integers.push(new Int32Array(chunk.buffer))
     }
-    this.#attributes.set(row, kind)
+    this.#attributes.set(row, attributes)
     this.#read(id)
     this.#setNumber(row, ID_HIGH, this.#halves[0]!)
     this.#setNumber(row, ID_LOW, this.#halves[1]!)

@@ -58,7 +58,7 @@ export type JobEvent =
   /** In place of `retry` and `requeue`, for a parent that has died of a child. */
   | {
       readonly type: 'block'
-      readonly kind: JobAttributes
+      readonly attributes: JobAttributes
       readonly dueMs: number
       readonly childLetterOffset?: number | undefined
     }
@@ -69,9 +69,9 @@ export type JobEvent =
   /** Its handler writes lines, which are kept beside the row. */
   | { readonly type: 'log'; readonly attempt: number; readonly lines: readonly string[] }
   /** It gets another value, or while dead or retrying another priority. It keeps its place and its attempts. */
-  | { readonly type: 'edit'; readonly kind: JobAttributes }
+  | { readonly type: 'edit'; readonly attributes: JobAttributes }
   /** It gets another time or priority. It waits under its row id as a delayed message, and is published again. */
-  | { readonly type: 'requeue'; readonly kind: JobAttributes; readonly dueMs: number }
+  | { readonly type: 'requeue'; readonly attributes: JobAttributes; readonly dueMs: number }
   /** Its delayed message is copied to `offset`, where its group gets it. */
   | { readonly type: 'publish'; readonly offset: number }
   | { readonly type: 'finish'; readonly attempt: number; readonly finisher: number }
@@ -116,7 +116,7 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
     case 'unblock':
       return afterStep(row, { stage: 'delayed', offset, atMs, attempt: 0, detail: event.isDoomed ? DOOMED : detail })
     case 'block': {
-      const job = { ...row, kind: event.kind, wait: { ...row.wait!, dueMs: event.dueMs } }
+      const job = { ...row, attributes: event.attributes, wait: { ...row.wait!, dueMs: event.dueMs } }
       return afterStep(job, {
         stage: 'blocked',
         offset: row.rowId,
@@ -131,9 +131,9 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
     case 'publish':
       return afterStep(row, { stage: 'queued', offset: event.offset, atMs, attempt: 0, detail: row.detail })
     case 'edit':
-      return { ...row, kind: event.kind }
+      return { ...row, attributes: event.attributes }
     case 'requeue': {
-      const job = { ...row, kind: event.kind, wait: row.wait && { ...row.wait, dueMs: event.dueMs } }
+      const job = { ...row, attributes: event.attributes, wait: row.wait && { ...row.wait, dueMs: event.dueMs } }
       const stage = row.stage === 'blocked' ? 'blocked' : 'delayed'
       return afterStep(job, {
         stage,

@@ -2,7 +2,9 @@ import { invariant } from '@gomq/protocol'
 import { bytesOfTexts, UsageByUser } from '../usage-by-user.js'
 import type { JobAttributes } from './job.js'
 
-/** Memory for the entries of a name in the indexes, for a kind, and for the lists and counters of a group. */
+/**
+ * Memory for the entries of a name in the indexes, for shared attributes, and for the lists and counters of a group.
+ */
 const [NAME_BYTES, ATTRIBUTES_BYTES, GROUP_BYTES] = [100, 800, 4_000]
 
 /** Memory that a parent takes for each child, and besides. */
@@ -22,7 +24,7 @@ export function extraBytesOfJob(name: string | null | undefined, children: numbe
   return children === 0 ? ofName : ofName + PARENT_BYTES + CHILD_BYTES * children
 }
 
-/** The memory of a kind, which its jobs share. The leader keeps the tenant and the other parts of the topic, too. */
+/** The memory of attributes, which jobs share. The leader keeps the tenant and the other parts of the topic, too. */
 export function bytesOfAttributes({ group, topic }: Pick<JobAttributes, 'group' | 'topic'>): number {
   return ATTRIBUTES_BYTES + bytesOfTexts([group, topic, topic])
 }
@@ -40,31 +42,31 @@ export class JobUsage extends UsageByUser {
   }
 
   /** Counts a job, or with -1 takes it back. */
-  change(kind: JobAttributes, extraBytes: number, by: 1 | -1): void {
-    let use = this.#attributes.get(kind)
-    if (use === undefined) this.#attributes.set(kind, (use = { count: 0, backlog: backlogOf(kind) }))
+  change(attributes: JobAttributes, extraBytes: number, by: 1 | -1): void {
+    let use = this.#attributes.get(attributes)
+    if (use === undefined) this.#attributes.set(attributes, (use = { count: 0, backlog: backlogOf(attributes) }))
     // The count before the first job, or before the last one leaves.
     const edge = by === 1 ? 0 : 1
     let bytes = extraBytes
     if (use.count === edge)
-      bytes += bytesOfAttributes(kind) + (this.backlogs.of(use.backlog).count === edge ? GROUP_BYTES : 0)
+      bytes += bytesOfAttributes(attributes) + (this.backlogs.of(use.backlog).count === edge ? GROUP_BYTES : 0)
     use.count += by
     invariant(use.count >= 0, 'only a counted job is taken back')
-    if (use.count === 0) this.#attributes.delete(kind)
+    if (use.count === 0) this.#attributes.delete(attributes)
     // A product could be -0, which V8 stores as a float.
     const change = by === 1 ? bytes : 0 - bytes
-    this.add(kind.user, by, change)
+    this.add(attributes.user, by, change)
     this.backlogs.add(use.backlog, by, change)
   }
 
   /** Adds to the memory of a counted job. */
-  grow(kind: JobAttributes, bytes: number): void {
-    this.add(kind.user, 0, bytes)
-    this.backlogs.add(this.backlogOf(kind), 0, bytes)
+  grow(attributes: JobAttributes, bytes: number): void {
+    this.add(attributes.user, 0, bytes)
+    this.backlogs.add(this.backlogOf(attributes), 0, bytes)
   }
 
-  /** Makes no new text for a kind that is counted. */
-  backlogOf(kind: JobAttributes): string {
-    return this.#attributes.get(kind)?.backlog ?? backlogOf(kind)
+  /** Makes no new text for attributes that are counted. */
+  backlogOf(attributes: JobAttributes): string {
+    return this.#attributes.get(attributes)?.backlog ?? backlogOf(attributes)
   }
 }

@@ -101,7 +101,7 @@ export interface JobRun {
 export interface Job extends JobStep {
   /** The offset at which it was added. Records name a job by it, because it is short and is never used again. */
   readonly rowId: number
-  readonly kind: JobAttributes
+  readonly attributes: JobAttributes
   /** Its `unique` name. */
   readonly name: string | undefined
   readonly wait: JobWait | undefined
@@ -118,7 +118,7 @@ export function afterStep(job: Omit<Job, keyof JobStep>, step: JobStep): Job {
  */
 export class JobCopy<State> implements Job {
   readonly rowId: number
-  readonly kind: JobAttributes
+  readonly attributes: JobAttributes
   readonly stage: JobStage
   readonly offset: number
   readonly atMs: number
@@ -133,7 +133,7 @@ export class JobCopy<State> implements Job {
 
   constructor(job: Omit<Job, keyof JobStep>, step: JobStep, attempt: number, state: State, dueMs: number) {
     this.rowId = job.rowId
-    this.kind = job.kind
+    this.attributes = job.attributes
     this.stage = step.stage
     this.offset = step.offset
     this.atMs = step.atMs
@@ -159,8 +159,8 @@ export function hasFailed(job: JobStep | undefined): boolean {
 }
 
 /** Whether the job is a queue's parent that has died without an attempt. A retry makes it `blocked` again. */
-export function hasDiedOfChild({ stage, wait, attempt, kind }: Job): boolean {
-  return stage === 'dead' && wait?.onChildFailure === 'fail' && attempt === 0 && isOfQueue(kind.group)
+export function hasDiedOfChild({ stage, wait, attempt, attributes }: Job): boolean {
+  return stage === 'dead' && wait?.onChildFailure === 'fail' && attempt === 0 && isOfQueue(attributes.group)
 }
 
 /** Where a {@link DOOMED} parent is published: a topic of its queue that no priority level reads. */

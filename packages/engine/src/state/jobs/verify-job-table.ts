@@ -21,8 +21,8 @@ export function describeJob(jobs: Jobs, { rowId, offset, stage }: Job): string {
 }
 
 function* verifyRow(jobs: Jobs, job: Job, pinned: ReadonlySet<number>): Generator<string> {
-  const { rowId, offset, kind, name } = job
-  const group = jobs.ofGroup(kind.group)
+  const { rowId, offset, attributes, name } = job
+  const group = jobs.ofGroup(attributes.group)
   if (jobs.rowIdOf(jobs.idOf(rowId)!) !== rowId) yield 'its id does not find it'
   if (jobs.rowIdAt(offset) !== rowId) yield 'its offset does not find it'
   if ((group?.open.get(offset) === rowId) !== isOpen(job)) yield 'the index of open jobs says otherwise'
@@ -35,23 +35,23 @@ function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, co
   yield ['open jobs', jobs.openCount, all.filter(isOpen).length]
   const needed = new Set(all.flatMap((job) => neededBy(jobs, job)))
   yield ['pins', new Set(jobs.pinnedOffsets()).size + jobs.outputs.pinned.size, needed.size]
-  const lasting = new Set(all.filter(({ stage, kind }) => isLasting(stage, jobRulesOf(kind.group))))
+  const lasting = new Set(all.filter(({ stage, attributes }) => isLasting(stage, jobRulesOf(attributes.group))))
   for (const what of ['kept', 'lasting'] as const) {
     const found = new JobUsage()
     for (const job of what === 'kept' ? all.filter(({ rowId }) => !jobs.isInherited(rowId)) : lasting)
-      found.change(job.kind, jobs.extraBytesOf(job.rowId) + (lasting.has(job) ? 0 : ENDED_JOB_BYTES), 1)
+      found.change(job.attributes, jobs.extraBytesOf(job.rowId) + (lasting.has(job) ? 0 : ENDED_JOB_BYTES), 1)
     yield [`${what} jobs`, jobs[what].count, found.count]
     yield [`bytes of ${what} jobs`, jobs[what].extraBytes, found.extraBytes]
   }
   for (const name of jobs.groupNames) {
     const { count, open, unpublishedCount, queuedCounts = [] } = jobs.ofGroup(name)!
-    const own = all.filter(({ kind }) => kind.group === name)
+    const own = all.filter(({ attributes }) => attributes.group === name)
     const queued = own.filter(({ stage }) => stage === 'queued')
     yield [`jobs of ${name}`, count, own.length]
     yield [`open jobs of ${name}`, open.size, own.filter(isOpen).length]
     yield [`unpublished jobs of ${name}`, unpublishedCount, own.filter(isOpen).length - queued.length]
     for (const [priority, counted = 0] of queuedCounts.entries()) {
-      const found = queued.filter(({ kind }) => jobTraitsOf(kind.topic).priority === priority)
+      const found = queued.filter(({ attributes }) => jobTraitsOf(attributes.topic).priority === priority)
       yield [`queued jobs of ${name} with priority ${priority}`, counted, found.length]
     }
   }
@@ -59,8 +59,8 @@ function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, co
 
 /** The offsets that must stay in the log. A queue shows the values of ended jobs, too. */
 function neededBy(jobs: Jobs, job: Job): number[] {
-  if (job.stage === 'dead' && jobRulesOf(job.kind.group).ownsMessages)
+  if (job.stage === 'dead' && jobRulesOf(job.attributes.group).ownsMessages)
     return [job.offset, job.detail, ...jobs.extrasOf(job.rowId)]
-  const value = isOpen(job) || jobRulesOf(job.kind.group).ownsMessages ? job.offset : undefined
+  const value = isOpen(job) || jobRulesOf(job.attributes.group).ownsMessages ? job.offset : undefined
   return [value, resultOffsetOf(job), ...jobs.extrasOf(job.rowId)].filter((offset) => offset !== undefined)
 }

@@ -183,7 +183,7 @@ export class RetentionReasons {
     const updated = jobs.updates.owners.get(offset)
     const job = jobs.get(updated ?? jobs.rowIdAt(offset))
     if (job === undefined) return undefined
-    const { group } = job.kind
+    const { group } = job.attributes
     const isPinned = isOfQueue(group) ? job.offset === offset : jobs.ofGroup(group)?.open.has(offset)
     return isPinned || updated !== undefined ? group : undefined
   }

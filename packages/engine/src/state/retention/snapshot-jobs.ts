@@ -49,13 +49,13 @@ function jobOf(
   extras: ReadonlyMap<number, (readonly number[])[]>,
 ): SnapshotJob {
   const [, job] = readJobRow(rows)
-  const { rowId, offset, kind } = job
+  const { rowId, offset, attributes } = job
   const hasKey = hasKeyByJob.get(rowId)
-  const lacksHash = hasKey === undefined && !isOfQueue(kind.group)
+  const lacksHash = hasKey === undefined && !isOfQueue(attributes.group)
   return {
     rowId,
     offset,
-    topic: kind.topic,
+    topic: attributes.topic,
     resultOffset: resultOffsetOf(job),
     extraOffsets: extras.get(rowId)?.flat() ?? [],
     hasKey: hasKey === true,

@@ -35,7 +35,7 @@ test('rows share their kind, however many kinds there are', () => {
     Array.from({ length: 1100 }, (_, i) => ({ tenant: `t${i}` })),
   )
   bench.add(queueJob(5000, {}, { tenant: 't0' }))
-  expect(new Set(Array.from(bench.state.jobs.values(), ({ kind }) => kind)).size).toBe(1100)
+  expect(new Set(Array.from(bench.state.jobs.values(), ({ attributes }) => attributes)).size).toBe(1100)
 })
 
 test.each(['b', undefined])(

@@ -54,7 +54,7 @@ describe('a job that leaves its group without a worker', () => {
     )
     bench.commit(bench.log.length)
     const job = bench.state.jobs.get(offset)!
-    expect([job.stage, restoredFrom(bench.state.entries(0)).droppers.of(job.kind, 'skipped')]).toEqual([
+    expect([job.stage, restoredFrom(bench.state.entries(0)).droppers.of(job.attributes, 'skipped')]).toEqual([
       'queued',
       'ann',
     ])

@@ -7,13 +7,13 @@ import type { JobAttributes } from '../../../src/state/jobs/job.js'
 
 const JOBS = 20_000
 const ROW_IDS = Array.from({ length: JOBS }, (_, rowId) => rowId)
-const KIND = { topic: 't' } as JobAttributes
+const ATTRIBUTES = { topic: 't' } as JobAttributes
 
 /** Scans jobs with the {@link KEYS}, each in the queue that `queueOf` gives. Two of three are wanted. */
 function scan(queueOf: (rowId: number) => number, more: Partial<Scan> = {}) {
   const lists = new Map<string, SortedJobs>()
   for (const rowId of ROW_IDS)
-    lists.getOrInsertComputed(String(queueOf(rowId)), () => new SortedJobs()).add(rowId, KIND)
+    lists.getOrInsertComputed(String(queueOf(rowId)), () => new SortedJobs()).add(rowId, ATTRIBUTES)
   const jobs = { states: { listOf: (group: string) => lists.get(group) } }
   const context = { jobs, options: { limits: { groupMessagesPerTurn: 1000 } }, turns: { wake() {} } }
   const scans = new JobScans(context as unknown as EngineContext)

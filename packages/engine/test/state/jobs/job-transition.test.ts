@@ -17,10 +17,10 @@ const EVENTS: readonly JobEvent[] = [
 ]
 
 function rowIn(state: JobState): JobRow {
-  const kind = { group: 'g', topic: 't', user: null, keepMs: 0, ttlMs: 0 }
+  const attributes = { group: 'g', topic: 't', user: null, keepMs: 0, ttlMs: 0 }
   const stage = state === 'inWork' || state === 'retrying' ? 'queued' : state
   const step = { stage, offset: 5, atMs: 0, attempt: 1, detail: NO_DETAIL }
-  return { rowId: 5, kind, name: undefined, wait: { after: [1], dueMs: 0 }, ...step, state, dueMs: 0 }
+  return { rowId: 5, attributes, name: undefined, wait: { after: [1], dueMs: 0 }, ...step, state, dueMs: 0 }
 }
 
 test('an event leads to the same state from each that allows it, and is a bug in any other', () => {

@@ -3,8 +3,8 @@ import { Jobs } from '../../../src/state/jobs/jobs.js'
 import { packedRows } from '../../../src/state/state-rows.js'
 import { idOf } from '../../support/job-bench.js'
 
-const jobKind = { group: 'g', topic: 'a', user: null, keepMs: 0, ttlMs: 0 }
-const ADDED = { kind: 'jobsAdded', jobKind, stage: 'queued', atMs: 0, names: null, wait: undefined } as const
+const attributes = { group: 'g', topic: 'a', user: null, keepMs: 0, ttlMs: 0 }
+const ADDED = { kind: 'jobsAdded', attributes, stage: 'queued', atMs: 0, names: null, wait: undefined } as const
 
 function jobsAt(count: number, distance: number): Jobs {
   const jobs = new Jobs(() => {})
