@@ -122,7 +122,7 @@ export class BrokerMachine implements Site {
     if (sleeper === undefined || this.serving === undefined || this.#isStopping) return false
     trace.add('broker', 'falls asleep')
     // With groups or jobs the clock never stops. A broker whose clock stopped cannot notice the pause, so it could
-    // hand out messages that are already done, or report an old state of a job.
+    // dispatch messages that are already done, or report an old state of a job.
     const stopsTime = random.chance(0.5) && !hasGroups && !hasGroupJobs && !hasQueue
     sleeper.clock.pause(stopsTime)
     this.disk.takeLock('data')

@@ -125,7 +125,7 @@ function checkRetained(history: History, losses: Losses, report: Report): void {
       report('retained is the newest', `${topic}: got ${value}, not ${newest.get(topic)}`)
     newest.delete(topic)
   }
-  for (const [topic, value] of newest) report('retained is the newest', `${topic}: ${value} was not handed out`)
+  for (const [topic, value] of newest) report('retained is the newest', `${topic}: ${value} was not dispatched`)
 }
 
 /** Checks that a will is published at most once per connection, and at least once if its client was lost. */

@@ -70,7 +70,7 @@ const JOBS_EVERY = 6
 /** Of every six seeds, these have erasures and scrubs: one without groups, and one with them. */
 const ERASER_SEEDS: readonly number[] = [3, 5]
 
-/** Average time between two faults in a run with a queue. A new leader hands out nothing for two seconds. */
+/** Average time between two faults in a run with a queue. A new leader dispatches nothing for two seconds. */
 const QUEUE_FAULT_MS = 1_200
 
 /** In a run with a drill, clients slow down after the random faults. What follows mostly waits for timeouts. */

@@ -426,7 +426,7 @@ export class Broker {
   }
 
   /**
-   * Hands out no more work, and waits up to `timeoutMs` for workers that are closing, or soon begin to. Call
+   * Dispatches no more work, and waits up to `timeoutMs` for workers that are closing, or soon begin to. Call
    * {@link shutdown} next. Does nothing in a cluster, where the next leader takes the workers' outcomes.
    */
   async drain(timeoutMs: number): Promise<void> {

@@ -29,7 +29,7 @@ test('a broker without running work does not wait', async () => {
   expect(await Promise.race([broker.drain(8_000).then(() => true), setImmediate(false)])).toBe(true)
 })
 
-test('a stopping broker stores messages, hands none out, and waits a second for a busy worker', async () => {
+test('a stopping broker stores messages, dispatches none, and waits a second for a busy worker', async () => {
   const { broker, isDrainedAfter } = await draining()
   await (await MemoryClient.connect(broker)).publish(1, batchOf('jobs', ['second']))
   expect(await isDrainedAfter(900)).toBe(false)

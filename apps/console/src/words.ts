@@ -123,7 +123,7 @@ export function redriveQuestion({ redriven }: RedriveResult): string {
   return `Redrive ${deadLettersText(redriven)}?`
 }
 
-/** The text after dead messages were handed out again. */
+/** The text after dead messages were dispatched again. */
 export function redrivenText({ redriven }: RedriveResult): string {
   return `${deadLettersText(redriven)} ${redriven === 1 ? 'is' : 'are'} redriven.`
 }

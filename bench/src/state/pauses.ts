@@ -117,7 +117,7 @@ async function messagesOfGroup({ broker, mq, entries, fill, request, measure }: 
     if ((failed += messages.length) >= entries) break
   }
   await failing.close()
-  await measure(`${entries} dead messages are handed out again`, () =>
+  await measure(`${entries} dead messages are dispatched again`, () =>
     request('PUT', '/v1/groups/redrive', { name: 'failing' }),
   )
 }

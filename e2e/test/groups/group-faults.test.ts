@@ -119,7 +119,7 @@ async function shareUnderKills(what: string, broker: BrokerProcess, urls: readon
   const audit = ledger.audit()
   console.log(
     `groups, ${what} (seed ${seed}): ${MESSAGES} messages, ${PROCESSES * MEMBERS} members in ${PROCESSES} processes, ${crew.kills} killed, ` +
-      `${strikes} kills of brokers, ${(tookMs / 1000).toFixed(1)} s, ${ledger.handouts} deliveries; ${JSON.stringify(audit)}`,
+      `${strikes} kills of brokers, ${(tookMs / 1000).toFixed(1)} s, ${ledger.dispatches} deliveries; ${JSON.stringify(audit)}`,
   )
   expect(audit, `seed ${seed}`).toEqual(DONE_ONCE)
   expect(strikes + crew.kills, 'a run without kills proves nothing').toBeGreaterThan(1)
@@ -169,14 +169,14 @@ test(
     )
     expect(ledger.audit()).toEqual(DONE_ONCE)
     expect(late).toHaveLength(Math.ceil(MESSAGES / FAIL_EVERY))
-    expect(ledger.handouts).toBe(MESSAGES + late.length)
+    expect(ledger.dispatches).toBe(MESSAGES + late.length)
     if (isLong) expect(late.at(-1)).toBeLessThan(LATE_MS_MAX)
   },
   TIMEOUT_MS,
 )
 
 test(
-  'a message that always fails delays no other message, becomes a dead letter with the reason, and is done when it is handed out again',
+  'a message that always fails delays no other message, becomes a dead letter with the reason, and is done when it is dispatched again',
   async () => {
     const count = isLong ? MESSAGES / 10 : 1_000
     const poison = 100

@@ -171,7 +171,7 @@ test('a worker has its number of processes again when a stuck handler has ended 
   await expect.poll(() => pids.filter(isRunning)).toHaveLength(1)
 })
 
-test('a stuck job is not started again while it runs, even if the broker hands it out', async () => {
+test('a stuck job is not started again while it runs, even if the broker dispatches it', async () => {
   const { queue, work, wait, open } = await scene()
   const worker = work('concurrency=3', `${STEPS}\nimport gomq._source; gomq._source._GRACE_MS = 0`)
   await queue.add(`say('paid') or ${wait}`)

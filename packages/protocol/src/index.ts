@@ -244,8 +244,8 @@ export {
 export type {
   BeginPacket,
   CrashHint,
+  DispatchPacket,
   FailureDetails,
-  HandoutPacket,
   JoinedPacket,
   JoinPacket,
   RunningMessages,

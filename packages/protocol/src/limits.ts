@@ -224,7 +224,7 @@ export const TRANSACTION_BATCHES_MAX = 1000
 export const BLOCKED_DUE_MS = 253_402_300_799_000
 
 /**
- * Milliseconds for which an answer or a handout lets a member start messages, counted from the earliest time at which
+ * Milliseconds for which an answer or a dispatch lets a member start messages, counted from the earliest time at which
  * it can have been made. So the broker need not wait longer for a member that does not confirm a recall.
  */
 export const START_PERMIT_MS = 1_000

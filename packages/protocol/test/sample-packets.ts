@@ -84,7 +84,7 @@ const rejoin: JoinPacket = {
   returnsRevoked: null,
   answersRecalls: null,
   keepsSlots: null,
-  lastHandout: null,
+  lastDispatchId: null,
   written: null,
   slots: null,
   kinds: null,
@@ -288,7 +288,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       returnsRevoked: null,
       answersRecalls: null,
       keepsSlots: null,
-      lastHandout: null,
+      lastDispatchId: null,
       written: null,
       slots: null,
       kinds: null,
@@ -360,9 +360,9 @@ export const samplePackets: [name: string, packet: Packet][] = [
   [
     'handout',
     {
-      type: PacketType.HANDOUT,
+      type: PacketType.DISPATCH,
       subscriptionId: 4,
-      handout: 17,
+      dispatchId: 17,
       attempt: 2,
       ...part,
       afterCrash: null,
@@ -379,9 +379,9 @@ export const samplePackets: [name: string, packet: Packet][] = [
   [
     'handout-topics',
     {
-      type: PacketType.HANDOUT,
+      type: PacketType.DISPATCH,
       subscriptionId: 4,
-      handout: 17,
+      dispatchId: 17,
       attempt: 2,
       ...part,
       afterCrash: null,
@@ -401,9 +401,9 @@ export const samplePackets: [name: string, packet: Packet][] = [
   [
     'handout-suspect',
     {
-      type: PacketType.HANDOUT,
+      type: PacketType.DISPATCH,
       subscriptionId: 4,
-      handout: 17,
+      dispatchId: 17,
       attempt: 2,
       ...part,
       afterCrash: 'begun',
@@ -764,7 +764,9 @@ export const samplePackets: [name: string, packet: Packet][] = [
     'writes',
     {
       type: PacketType.WRITES,
-      writes: [{ requestId: 48, id: 'a'.repeat(24), member: 5, handout: 6, sequence: 7, chunks: [Uint8Array.of(1)] }],
+      writes: [
+        { requestId: 48, id: 'a'.repeat(24), member: 5, dispatchId: 6, sequence: 7, chunks: [Uint8Array.of(1)] },
+      ],
     },
   ],
   ['written', { type: PacketType.WRITTEN, requestIds: [48, 49] }],
@@ -793,7 +795,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       offset: 100,
       value: new Uint8Array(0),
       lines: null,
-      charge: { handout: 3, total: 1250.5 },
+      charge: { dispatchId: 3, total: 1250.5 },
     },
   ],
   [

@@ -53,9 +53,9 @@ export class ChargingWorker {
       for (const attempt of this.#unanswered) attempt.isInherited = true
       // The planted bug: a new leader counts the total of each running attempt once more.
       if (this.#world.plant === 'recounted-totals')
-        for (const [held, { total }] of this.#running) if (total > 0) held.handout.membership.charge(held, total)
+        for (const [held, { total }] of this.#running) if (total > 0) held.dispatch.membership.charge(held, total)
     }
-    if (packet.type !== PacketType.HANDOUT) return
+    if (packet.type !== PacketType.DISPATCH) return
     const records = DeliveredRecords.ofPacket(packet, this.#world.crc32)
     for (let i = 0; i < records.count; i++)
       this.#ids.set(records.offsetAt(i), jobIdIn(decodeUtf8(records.record(i).value))!)
@@ -91,7 +91,7 @@ export class ChargingWorker {
       this.#starting.add(held)
     }
     for (const held of this.#starting) {
-      const answer = held.handout.membership.begin(held, process.nowMs())
+      const answer = held.dispatch.membership.begin(held, process.nowMs())
       if (answer === 'later') held.onAnswer = () => process.schedule(0, () => this.#work())
       else this.#starting.delete(held)
       if (answer !== 'later' && answer !== 'never') this.#run(held)
@@ -108,14 +108,14 @@ export class ChargingWorker {
     this.#unanswered.add(attempt)
     held.deadlineMs = NEVER
     this.#running.set(held, attempt)
-    this.#world.trace.add(process.name, `begins ${id} at ${held.offset} in handout ${held.handout.number}`)
+    this.#world.trace.add(process.name, `begins ${id} at ${held.offset} in dispatch ${held.dispatch.number}`)
     const goOn = () =>
       process.schedule(1 + this.#random.below(100), () => {
         const cost = costs.shift()
         if (cost === undefined) this.#settle(held, attempt, verdict)
         else {
           attempt.total += cost
-          held.handout.membership.charge(held, cost)
+          held.dispatch.membership.charge(held, cost)
           goOn()
         }
         this.#work()
@@ -130,7 +130,7 @@ export class ChargingWorker {
     this.#running.delete(held)
     attempt.isPostponed = isPlainPostponement(verdict)
     say(`${outcome} after ${attempt.total}, pauses ${details.pauses}`)
-    held.handout.membership.settle(held, outcome, details)?.onFinished((errorOf) => {
+    held.dispatch.membership.settle(held, outcome, details)?.onFinished((errorOf) => {
       this.#unanswered.delete(attempt)
       attempt.isConfirmed = errorOf(held.offset) === null
       say(attempt.isConfirmed ? 'confirmed' : 'refused')

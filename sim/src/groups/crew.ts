@@ -96,7 +96,7 @@ export class Crew {
       watchCall(
         called,
         redriven,
-        () => settle('handed out again'),
+        () => settle('dispatched again'),
         (reason) => settle(String(reason)),
       )
     }

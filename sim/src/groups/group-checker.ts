@@ -1,7 +1,7 @@
 import { topicMatches } from '@gomq/protocol'
 import { messageValue } from '../checker.js'
 import type { Delivered, History, Report } from '../history.js'
-import type { GroupHistory, Handout, Word } from './group-history.js'
+import type { Dispatch, GroupHistory, Word } from './group-history.js'
 import { isOfGroup, keyIn, letterValue, tenantIn } from './group-plan.js'
 
 /** Milliseconds by which the broker and a member may disagree about when a connection ended. */
@@ -10,7 +10,7 @@ const SILENCE_SLACK_MS = 400
 /** Everything known about one message of a group. */
 interface Fate {
   readonly message: Delivered
-  readonly handouts: Handout[]
+  readonly dispatches: Dispatch[]
   readonly words: Word[]
   /** The members' answers after which the message is certainly done. */
   readonly ends: Word[]
@@ -41,7 +41,7 @@ export function checkGroups(history: History, groups: readonly GroupHistory[], r
  * Checks a group whose messages may be removed or expire. A message may disappear only as long as no member has failed
  * on it. A message that is done must not be delivered again.
  */
-function checkHurried({ plan, words, handouts, dead }: GroupHistory, report: Report): void {
+function checkHurried({ plan, words, dispatches, dead }: GroupHistory, report: Report): void {
   const ends = new Map<number, number>()
   const letters = new Set(dead.map(({ offset }) => offset))
   for (const { offset, said, outcome, settledMs } of words)
@@ -49,7 +49,7 @@ function checkHurried({ plan, words, handouts, dead }: GroupHistory, report: Rep
   for (const { offset, said, outcome } of words)
     if ((said === 'retry' || said === 'dead') && outcome === 'ok' && !ends.has(offset) && !letters.has(offset))
       report('every message is done or dead', `a member has failed on offset ${offset} in ${plan.name}, and it is gone`)
-  for (const { member, offset, sentMs } of handouts)
+  for (const { member, offset, sentMs } of dispatches)
     if (sentMs > (ends.get(offset) ?? Number.POSITIVE_INFINITY))
       report('done is final', `${member} was handed offset ${offset} in ${plan.name} after it was done`)
 }
@@ -63,8 +63,8 @@ function fatesOf(
   const { filters, ackTimeoutMs } = group.plan.settings
   for (const message of [...group.messages.values(), ...readBack])
     if (!erasures.has(message.offset) && filters.some((filter) => topicMatches(filter, message.topic)))
-      fates.set(message.offset, { message, handouts: [], words: [], ends: [], ownEnds: [] })
-  for (const handout of group.handouts) fates.get(handout.offset)?.handouts.push(handout)
+      fates.set(message.offset, { message, dispatches: [], words: [], ends: [], ownEnds: [] })
+  for (const dispatch of group.dispatches) fates.get(dispatch.offset)?.dispatches.push(dispatch)
   for (const word of group.words) {
     const fate = fates.get(word.offset)
     fate?.words.push(word)
@@ -73,7 +73,7 @@ function fatesOf(
     fate.ends.push(word)
     // If the member was unreachable for about the ack timeout before the broker replied, the reply only proves that the
     // message is done. Another member may have completed it.
-    const reachedMs = Math.max(word.heardMs, handoutOf(word, fate.handouts)?.sentMs ?? 0)
+    const reachedMs = Math.max(word.heardMs, dispatchOf(word, fate.dispatches)?.sentMs ?? 0)
     const isOwn = word.result !== null || word.settledMs - reachedMs < (ackTimeoutMs ?? 0) - SILENCE_SLACK_MS
     if (isOwn) fate.ownEnds.push(word)
   }
@@ -95,16 +95,16 @@ function checkWord(
 
 function checkFate(
   { plan, redrivenMs }: GroupHistory,
-  { message, handouts, words, ends, ownEnds }: Fate,
+  { message, dispatches, words, ends, ownEnds }: Fate,
   report: Report,
 ): void {
   const what = `offset ${message.offset} (${message.value}) in ${plan.name}`
   if (!words.some(({ said, outcome }) => said === 'done' && outcome !== 'fail'))
-    report('every message is done or dead', `nobody has done ${what}; it was handed out ${handouts.length} times`)
+    report('every message is done or dead', `nobody has done ${what}; it was dispatched ${dispatches.length} times`)
   if (ownEnds.length > 1)
     report('a message is done once', `${what} was done by ${ownEnds.map(({ member }) => member).join(' and ')}`)
   const endMs = Math.min(...ends.filter(({ outcome }) => outcome === 'ok').map(({ settledMs }) => settledMs))
-  for (const { member, attempt, sentMs } of handouts) {
+  for (const { member, attempt, sentMs } of dispatches) {
     if (sentMs > endMs) report('done is final', `${member} was handed ${what} after it was done`)
     if (attempt > plan.settings.maxAttempts) report('attempts are right', `${what} came for the ${attempt}. time`)
     const sinceMs = sentMs < redrivenMs ? 0 : redrivenMs
@@ -113,15 +113,15 @@ function checkFate(
         said === 'retry' && outcome === 'ok' && saidMs >= sinceMs && settledMs < sentMs,
     )
     // A member that timed out and the next member may both fail in the same attempt. That counts as one failure.
-    const failures = new Set(failed.map((word) => handoutOf(word, handouts)?.attempt ?? word)).size
+    const failures = new Set(failed.map((word) => dispatchOf(word, dispatches)?.attempt ?? word)).size
     if (attempt <= failures)
       report('attempts are right', `${member} was handed ${what} as attempt ${attempt}, and ${failures} had failed`)
   }
 }
 
 /** The delivery to which a member's answer refers; undefined if unknown. */
-function handoutOf({ member, saidMs }: Word, handouts: readonly Handout[]): Handout | undefined {
-  return handouts.findLast((handout) => handout.member === member && handout.sentMs <= saidMs)
+function dispatchOf({ member, saidMs }: Word, dispatches: readonly Dispatch[]): Dispatch | undefined {
+  return dispatches.findLast((dispatch) => dispatch.member === member && dispatch.sentMs <= saidMs)
 }
 
 /** Checks that a member keeps its messages unless it cannot be reached for about `ackTimeoutMs`. */
@@ -179,7 +179,7 @@ function checkKeys(group: GroupHistory, fates: ReadonlyMap<number, Fate>, histor
     const doneMs = Math.min(
       ...earlier.words.filter(({ said, outcome }) => said === 'done' && outcome !== 'fail').map(({ saidMs }) => saidMs),
     )
-    for (const { member, sentMs } of fate.handouts)
+    for (const { member, sentMs } of fate.dispatches)
       if (sentMs < doneMs)
         report('order by key', `${member} was handed ${fate.message.offset} before ${earlier.message.offset} was done`)
   }
@@ -189,18 +189,18 @@ function checkKeys(group: GroupHistory, fates: ReadonlyMap<number, Fate>, histor
 function checkTenants({ plan, pauses }: GroupHistory, fates: ReadonlyMap<number, Fate>, report: Report): void {
   const { tenants, ackTimeoutMs } = plan.settings
   if (!tenants || plan.isRearranged) return
-  const all = [...fates.values()].flatMap(({ message, handouts, words }) =>
-    handouts.map((handout) => {
-      const word = words.find((each) => each.outcome === 'ok' && handoutOf(each, handouts) === handout)
+  const all = [...fates.values()].flatMap(({ message, dispatches, words }) =>
+    dispatches.map((dispatch) => {
+      const word = words.find((each) => each.outcome === 'ok' && dispatchOf(each, dispatches) === dispatch)
       // A member that answers late may have lost the message at any time.
-      const isHeld = word !== undefined && word.settledMs - handout.sentMs < (ackTimeoutMs ?? 0) - SILENCE_SLACK_MS
-      return { ...handout, tenant: tenantIn(plan, message), heldToMs: isHeld ? word.saidMs : handout.sentMs }
+      const isHeld = word !== undefined && word.settledMs - dispatch.sentMs < (ackTimeoutMs ?? 0) - SILENCE_SLACK_MS
+      return { ...dispatch, tenant: tenantIn(plan, message), heldToMs: isHeld ? word.saidMs : dispatch.sentMs }
     }),
   )
   for (const { tenant, offset, sentMs } of all) {
     const what = `offset ${offset} of ${tenant} in ${plan.name}`
     if (pauses.some((pause) => pause.tenant === tenant && pause.fromMs < sentMs && sentMs < pause.toMs))
-      report('a paused tenant gets nothing', `${what} was handed out`)
+      report('a paused tenant gets nothing', `${what} was dispatched`)
     const held = all.filter((each) => each.tenant === tenant && each.sentMs <= sentMs && sentMs < each.heldToMs)
     const inWork = new Set([offset, ...held.map((each) => each.offset)])
     if (inWork.size > (tenants.inWorkMax || Number.POSITIVE_INFINITY))

@@ -3,7 +3,7 @@ import type { Delivered, Outcome } from '../history.js'
 import type { GroupPlan } from './group-plan.js'
 
 /** A delivery of a message to a member. */
-export interface Handout {
+export interface Dispatch {
   readonly member: string
   readonly offset: number
   readonly attempt: number
@@ -51,10 +51,10 @@ export interface TenantPause {
 /** Everything that the members of a group did and saw in a run. */
 export class GroupHistory {
   readonly plan: GroupPlan
-  /** With tenants: the messages that were acknowledged or handed out, by offset. A policy removes them from the log. */
+  /** With tenants: the messages that were acknowledged or dispatched, by offset. A policy removes them from the log. */
   readonly messages: Map<number, Delivered> = new Map()
   readonly pauses: TenantPause[] = []
-  readonly handouts: Handout[] = []
+  readonly dispatches: Dispatch[] = []
   readonly words: Word[] = []
   /** Transactions on another client's message that were wrongly accepted, or refused with the wrong error code. */
   readonly strays: string[] = []

@@ -94,7 +94,7 @@ export class GroupMember {
       if (endMs - this.#heardMs >= SILENCE_MS_MIN) this.#silences.push({ endMs, ms: endMs - this.#heardMs })
       this.#heardMs = endMs
       if (endMs - sentMs < SILENCE_MS_MIN && !SAY_NOTHING_OF_WORK.has(packet.type)) this.#reachedMs = sentMs
-      if (packet.type !== PacketType.HANDOUT) return
+      if (packet.type !== PacketType.DISPATCH) return
       const { attempt } = packet
       const records = DeliveredRecords.ofPacket(packet, world.crc32)
       const offsets = Array.from({ length: records.count }, (_, index) => records.offsetAt(index))
@@ -102,7 +102,7 @@ export class GroupMember {
         name,
         `was handed ${offsets.join(' ')} for the ${attempt}. time ${world.clock.nowMs() - sentMs} ms ago`,
       )
-      for (const offset of offsets) this.#history.handouts.push({ member: name, offset, attempt, sentMs })
+      for (const offset of offsets) this.#history.dispatches.push({ member: name, offset, attempt, sentMs })
       if (this.#history.plan.settings.tenants) this.#noteMessages(records)
       world.witness?.deliveries.handleSent(name, offsets, sentMs)
     }
@@ -156,7 +156,7 @@ export class GroupMember {
 
   #begin(process: ClientProcess, held: HeldMessage): void {
     const { random } = this.#world
-    const answer = held.handout.membership.begin(held, process.nowMs())
+    const answer = held.dispatch.membership.begin(held, process.nowMs())
     if (answer === 'later')
       held.onAnswer = () =>
         process.schedule(0, () => {
@@ -180,7 +180,7 @@ export class GroupMember {
     const takenMs = process.nowMs()
     held.deadlineMs = Number.POSITIVE_INFINITY
     held.onLost = () => {
-      if (!process.isRunning || held.handout.membership.isOver) return
+      if (!process.isRunning || held.dispatch.membership.isOver) return
       const silenceMs = Math.max(0, ...this.#silences.filter(({ endMs }) => endMs >= takenMs).map(({ ms }) => ms))
       this.#history.losses.push({ member: process.name, offset: held.offset, silenceMs })
       this.#world.trace.add(process.name, `lost ${held.offset} after ${silenceMs} ms of silence`)
@@ -195,7 +195,7 @@ export class GroupMember {
     if (said === undefined) return this.#forget(process, held)
     if (said === 'done' && random.chance(plan.transactShare)) return this.#transact(process, held)
     const word = this.#word(process, held, said, null)
-    const settlement = held.handout.membership.settle(held, said, this.#detailsOf(said))
+    const settlement = held.dispatch.membership.settle(held, said, this.#detailsOf(said))
     if (settlement === undefined) return this.#settle(process, word, 'info')
     settlement.onFinished((answer) => this.#settle(process, word, answer(held.offset) === null ? 'ok' : 'info'))
   }
@@ -209,7 +209,7 @@ export class GroupMember {
 
   /** Gives no answer, so that the message's ack timeout expires. */
   #forget(process: ClientProcess, held: HeldMessage): void {
-    held.deadlineMs = process.nowMs() + (held.handout.membership.settings?.ackTimeoutMs ?? 0)
+    held.deadlineMs = process.nowMs() + (held.dispatch.membership.settings?.ackTimeoutMs ?? 0)
     held.onLost = undefined
   }
 
@@ -236,7 +236,7 @@ export class GroupMember {
         this.#forget(process, held)
       },
     }
-    const message = held.handout.membership.transacted(held)
+    const message = held.dispatch.membership.transacted(held)
     // Uses no random number, so that the runs of existing seeds do not change.
     const fellow = this.#fellows[(held.offset + this.#results) % STRANGER_EVERY]
     if (fellow === undefined || fellow === this) process.session.transact([batch], [message], waiter, process.nowMs())

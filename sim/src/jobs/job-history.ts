@@ -25,7 +25,7 @@ export interface WorkerLife {
 export interface JobRun {
   readonly worker: WorkerLife
   readonly attempt: number
-  /** Of the leader that has handed the job out. */
+  /** Of the leader that has dispatched the job. */
   readonly epoch: number
   /** When that leader sent the job. */
   readonly handedMs: number

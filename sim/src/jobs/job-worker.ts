@@ -86,7 +86,7 @@ export class JobWorker implements WorkerLife {
     const requestId = ('requestId' in packet && packet.requestId) || 0
     const atMs = packet.type === PacketType.PINGRESP ? this.#pingsMs.shift() : this.#askedMs.get(requestId)
     if (this.#isJoined && atMs !== undefined) this.contacts.push({ atMs, answeredMs: sentMs })
-    if (packet.type !== PacketType.HANDOUT) return
+    if (packet.type !== PacketType.DISPATCH) return
     const handed = { worker: this, epoch, handedMs: sentMs }
     const records = DeliveredRecords.ofPacket(packet, this.#world.crc32)
     for (let i = 0; i < records.count; i++) {
@@ -139,7 +139,7 @@ export class JobWorker implements WorkerLife {
       this.#starting.add(held)
     }
     for (const held of this.#starting) {
-      const answer = held.handout.membership.begin(held, process.nowMs())
+      const answer = held.dispatch.membership.begin(held, process.nowMs())
       if (answer === 'later') held.onAnswer = () => this.#workSoon()
       else this.#starting.delete(held)
       if (answer === 'after a flush') process.flush()
@@ -153,7 +153,7 @@ export class JobWorker implements WorkerLife {
   #run(held: HeldMessage): void {
     const { process } = this
     const { id, ...handed } = this.#handed.get(held.offset)!
-    const run = { attempt: held.handout.attempt, ...handed, begunMs: process.nowMs() }
+    const run = { attempt: held.dispatch.attempt, ...handed, begunMs: process.nowMs() }
     held.deadlineMs = NEVER
     this.#running.set(held, run)
     this.#employer.handleBegun(id, run)
@@ -173,7 +173,7 @@ export class JobWorker implements WorkerLife {
   }
 
   #settle(held: HeldMessage, outcome: SettleOutcome): void {
-    const { membership } = held.handout
+    const { membership } = held.dispatch
     const [run, atMs] = [this.#running.get(held)!, this.process.nowMs()]
     this.#running.delete(held)
     run.end = { atMs, outcome, result: `${this.name} at ${atMs}` }

@@ -10,7 +10,7 @@ const SOME = { kind: 'welcome', tenant: 'acme', isNewestFirst: true, limit: 5 }
 
 /**
  * Compares the lists and counts of a queue, and `get` of one job in each state, with each other and with what was
- * added. The queue must hand nothing out. It starts again if a job changes meanwhile.
+ * added. The queue must dispatch nothing. It starts again if a job changes meanwhile.
  * @returns all jobs
  */
 export async function takeCensus(world: World, client: JobClient, history: JobHistory): Promise<DescribedJob[]> {

@@ -61,7 +61,7 @@ function* checkWithdrawn(history: JobHistory, job: Job, run: JobRun): Generator<
   const confirmed = history.changesOf(job, 'cancel', 'remove').filter(({ outcome }) => outcome === 'ok')
   const answers = confirmed.map(({ answeredMs }) => answeredMs)
   const withdrawnMs = Math.min(job.goneMs, job.ends.get('cancelled') ?? NEVER, ...answers)
-  if (run.handedMs > withdrawnMs) return yield [WITHDRAWN, 'was handed out later']
+  if (run.handedMs > withdrawnMs) return yield [WITHDRAWN, 'was dispatched later']
   // A cancellation may meet a job that runs, or is on its way to a worker. So may a removal that gives up waiting.
   const isUnsure = history
     .changesOf(job, 'remove', 'sweep')

@@ -45,7 +45,7 @@ export class RoomWorker {
   }
 
   #hear(packet: Packet): void {
-    if (packet.type !== PacketType.HANDOUT) return
+    if (packet.type !== PacketType.DISPATCH) return
     this.#isNearlyFull ||= packet.isNearlyFull === true
     const records = DeliveredRecords.ofPacket(packet, this.#world.crc32)
     for (let i = 0; i < records.count; i++)
@@ -81,7 +81,7 @@ export class RoomWorker {
       this.#starting.add(held)
     }
     for (const held of this.#starting) {
-      const answer = held.handout.membership.begin(held, process.nowMs())
+      const answer = held.dispatch.membership.begin(held, process.nowMs())
       if (answer === 'later') held.onAnswer = () => process.schedule(0, () => this.#work())
       else this.#starting.delete(held)
       if (answer === 'never') process.schedule(0, () => this.#work())
@@ -103,7 +103,7 @@ export class RoomWorker {
       this.#world.trace.add(this.#client.process.name, `a handler fails with ${code}`)
       const lacksRoom = code === 'DISK_FULL' || isNoRoomForJobs(message) || undefined
       const details = { code, causes: null, stack: null }
-      held.handout.membership.settle(held, 'retry', { delayMs: null, reason: code, details, lacksRoom })
+      held.dispatch.membership.settle(held, 'retry', { delayMs: null, reason: code, details, lacksRoom })
     }
     this.#running--
     this.#work()
@@ -115,7 +115,7 @@ export class RoomWorker {
     if (role === 'stream') await this.#write(id, held, [LARGE])
     if (role === 'book') await this.#readPages(id)
     const value = role === 'report' || role === 'page' ? LARGE : SMALL
-    held.handout.membership.settle(held, 'done', undefined, { value, code: null, error: null })
+    held.dispatch.membership.settle(held, 'done', undefined, { value, code: null, error: null })
     this.#orders.handleFinished(id)
   }
 
@@ -125,7 +125,7 @@ export class RoomWorker {
     const approval = this.#orders.newApprovalId()
     const checkpoint = draftChunks > 0 ? null : SMALL
     const suspension = { after: [approval], borrowed: [], onChildFailure: null, checkpoint }
-    const suspended = { ...held.handout.membership.transacted(held), suspension }
+    const suspended = { ...held.dispatch.membership.transacted(held), suspension }
     const batch = messageBatch(this.#world, jobTopicOf(APPROVALS, {}), [approval])
     const jobs = [{ group: APPROVALS, ids: [approval], after: null, names: null, keepMs: 0, settings: {} }]
     // A client knows which handler calls only after it has heard that the broker is nearly full.
@@ -139,10 +139,10 @@ export class RoomWorker {
     this.#orders.handleFinished(id)
   }
 
-  #write(id: string, { handout }: HeldMessage, chunks: Uint8Array[]): Promise<unknown> {
+  #write(id: string, { dispatch }: HeldMessage, chunks: Uint8Array[]): Promise<unknown> {
     const { process } = this.#client
     const request = { type: PacketType.QUEUEREQ, action: 'write', group: ORDERS.group, id, selection: null } as const
-    const holder = { member: handout.membership.memberId, handout: handout.number }
+    const holder = { member: dispatch.membership.memberId, dispatchId: dispatch.number }
     const write = { ...request, settings: null, holder, output: { sequence: 0, chunks } }
     return new Promise((resolve, reject) => {
       process.session.inquire(write, { resolve, reject }, process.nowMs())

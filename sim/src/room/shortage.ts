@@ -15,7 +15,7 @@ const OVERDRAFT_BYTES = DISK_RESERVE_BYTES / 4
 const STALL_MS = 30_000
 const SAMPLE_MS = 100
 const RESTARTS = 12
-/** A new leader hands out nothing for two seconds. */
+/** A new leader dispatches nothing for two seconds. */
 const REIGN_MS = 3_000
 /** A broker checks its disk once a second. */
 const NOTICE_MS = 2_000

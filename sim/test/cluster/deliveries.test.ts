@@ -56,7 +56,7 @@ it('a will may arrive once for each connection', () => {
   expect(broken).toEqual([])
 })
 
-it('a message has one dead letter, and one more if it was handed out again after its death', () => {
+it('a message has one dead letter, and one more if it was dispatched again after its death', () => {
   const { broken, deliveries } = told()
   const letter = letterValue('hurried', '3', '0')
   deliveries.handleRead('s', 9, letter)
@@ -70,7 +70,7 @@ it('a message has one dead letter, and one more if it was handed out again after
   expect(broken).toEqual(['no duplicates', 'no duplicates'])
 })
 
-it('results and published messages have one offset, also if dead messages are handed out again', () => {
+it('results and published messages have one offset, also if dead messages are dispatched again', () => {
   const { broken, deliveries } = told()
   const values = ['p#1', resultValue('mixed-0.1', 3, 1)]
   for (const [index, value] of values.entries()) deliveries.handleRead('s', 8 + index, value)

@@ -1,7 +1,7 @@
 import type { Offset } from '@gomq/protocol'
 import { describe, expect, it } from 'vitest'
 import { checkGroups } from '../../src/groups/group-checker.js'
-import { GroupHistory, type Handout, type Word } from '../../src/groups/group-history.js'
+import { type Dispatch, GroupHistory, type Word } from '../../src/groups/group-history.js'
 import { type GroupPlan, letterValue, tenantValue } from '../../src/groups/group-plan.js'
 import { History, type PublishCall } from '../../src/history.js'
 
@@ -14,7 +14,7 @@ const PLAN: GroupPlan = {
 
 /**
  * A history of three messages with one key. The first is done with a result, and the second after a retry. The third
- * was dead, was handed out again, and is then done.
+ * was dead, was dispatched again, and is then done.
  */
 function soundHistory() {
   const history = new History()
@@ -25,8 +25,8 @@ function soundHistory() {
     { offset: 4 as Offset, topic: 'dead/g', value: letterValue('g', '2', '3') },
   ]
   const group = new GroupHistory(PLAN)
-  group.handouts.push(handout(0, 1, 10), handout(1, 1, 30), handout(1, 2, 50))
-  group.handouts.push(handout(2, 1, 70), handout(2, 2, 80), handout(2, 3, 90), handout(2, 1, 210))
+  group.dispatches.push(dispatch(0, 1, 10), dispatch(1, 1, 30), dispatch(1, 2, 50))
+  group.dispatches.push(dispatch(2, 1, 70), dispatch(2, 2, 80), dispatch(2, 3, 90), dispatch(2, 1, 210))
   group.words.push({ ...word(0, 'done', 20), result: 'work:0 by m 1' }, word(1, 'retry', 40), word(1, 'done', 60))
   group.words.push(word(2, 'retry', 75), word(2, 'retry', 85), word(2, 'retry', 95), word(2, 'done', 220))
   group.dead = [{ offset: 2, letterOffset: 4 }]
@@ -39,7 +39,7 @@ function publish(sequence: number): PublishCall {
   return { publisher: 'p', sequence, topic: 'w/a', key: 'k', calledMs: 0, outcome: 'ok', offset: sequence, ...flags }
 }
 
-function handout(offset: number, attempt: number, sentMs: number): Handout {
+function dispatch(offset: number, attempt: number, sentMs: number): Dispatch {
   return { member: 'm', offset, attempt, sentMs }
 }
 
@@ -62,10 +62,13 @@ const BROKEN: { readonly [what: string]: readonly [RegExp, (sound: ReturnType<ty
   ],
   'a delivery of a message that was done': [
     /done is final/,
-    ({ group }) => void group.handouts.push(handout(1, 2, 90)),
+    ({ group }) => void group.dispatches.push(dispatch(1, 2, 90)),
   ],
-  'a failure that was forgotten': [/attempts are right/, ({ group }) => void (group.handouts[2] = handout(1, 1, 50))],
-  'one attempt too many': [/attempts are right/, ({ group }) => void group.handouts.push(handout(2, 4, 99))],
+  'a failure that was forgotten': [
+    /attempts are right/,
+    ({ group }) => void (group.dispatches[2] = dispatch(1, 1, 50)),
+  ],
+  'one attempt too many': [/attempts are right/, ({ group }) => void group.dispatches.push(dispatch(2, 4, 99))],
   'a missing result': [/transactions are whole/, ({ history }) => void history.readBack.splice(3, 1)],
   'a result of a refused transaction': [
     /transactions are whole/,
@@ -83,7 +86,7 @@ const BROKEN: { readonly [what: string]: readonly [RegExp, (sound: ReturnType<ty
   ],
   'a message that overtakes another with the same key': [
     /order by key/,
-    ({ group }) => void (group.handouts[1] = handout(1, 1, 15)),
+    ({ group }) => void (group.dispatches[1] = dispatch(1, 1, 15)),
   ],
 }
 
@@ -110,7 +113,7 @@ describe('the checker of groups', () => {
   ])('%s a second end by a member that stood still for %i ms before it answered', (_, stillMs, expected) => {
     const sound = soundHistory()
     const saidMs = 30 + stillMs
-    sound.group.handouts.push({ ...handout(1, 1, 30), member: 'still' })
+    sound.group.dispatches.push({ ...dispatch(1, 1, 30), member: 'still' })
     sound.group.words.push({ ...word(1, 'done', saidMs), member: 'still', heardMs: 25 })
     expect(invariantsOf(sound)).toEqual(expected)
   })
@@ -126,13 +129,13 @@ describe('the checker of groups', () => {
 })
 
 describe('with tenants', () => {
-  /** Two messages of one tenant, which a policy has removed. The second is handed out at `secondMs`. */
+  /** Two messages of one tenant, which a policy has removed. The second is dispatched at `secondMs`. */
   function brokenBy(secondMs: number, change: (group: GroupHistory) => unknown = () => {}): string[] {
     const settings = { ...PLAN.settings, orderBy: 'none', tenants: { by: 'key', inWorkMax: 1 } } as const
     const group = new GroupHistory({ ...PLAN, settings })
     for (const offset of [0, 1] as Offset[])
       group.messages.set(offset, { offset, topic: 'w/a', value: tenantValue('g', offset, 'acme') })
-    group.handouts.push(handout(0, 1, 10), handout(1, 1, secondMs))
+    group.dispatches.push(dispatch(0, 1, 10), dispatch(1, 1, secondMs))
     group.words.push(word(0, 'done', 20), word(1, 'done', 40))
     change(group)
     const broken: string[] = []

@@ -57,7 +57,7 @@ it('a job starts after its delay, and within its own attempts', () => {
   expect(findings({ traits: { maxAttempts: 1 }, runs: [runAt(60, { attempt: 2 })] })).toEqual(['attempts are right'])
 })
 
-it('no job starts during a pause, even if it was handed out before', () => {
+it('no job starts during a pause, even if it was dispatched before', () => {
   const history = new JobHistory(queuePlan(2))
   history.pauses.push({ fromMs: 50, toMs: 70 })
   for (const begunMs of [40, 60, 80])

@@ -51,7 +51,7 @@ const CHUNKS_PER_WRITE = 100
 export class Backlog {
   /** The jobs that the broker has accepted, and that are not done. */
   readonly open: Set<string> = new Set()
-  /** The jobs that were handed out with an attempt above 1. */
+  /** The jobs that were dispatched with an attempt above 1. */
   readonly retried: Set<string> = new Set()
   /** The codes of the refusals that handlers have met. */
   readonly refusals: Set<string> = new Set()
@@ -67,7 +67,7 @@ export class Backlog {
     this.#client = client
     this.#plan = plan
     client.onPacket = (packet) => {
-      if (packet.type !== PacketType.HANDOUT) return
+      if (packet.type !== PacketType.DISPATCH) return
       this.#isNearlyFull ||= packet.isNearlyFull === true
       const records = DeliveredRecords.ofPacket(packet, crc32)
       for (let i = 0; i < records.count; i++)
@@ -125,7 +125,7 @@ export class Backlog {
   }
 
   async #attempt(held: HeldMessage): Promise<void> {
-    const [job, { membership, attempt }] = [this.#byOffset.get(held.offset)!, held.handout]
+    const [job, { membership, attempt }] = [this.#byOffset.get(held.offset)!, held.dispatch]
     held.deadlineMs = Number.POSITIVE_INFINITY
     if (attempt > 1) this.retried.add(job.id)
     try {
@@ -139,8 +139,8 @@ export class Backlog {
   }
 
   async #handle(job: Job, held: HeldMessage): Promise<void> {
-    const [{ clock, random }, plan, { membership, number }] = [this.#site, this.#plan, held.handout]
-    const holder = { member: membership.memberId, handout: number }
+    const [{ clock, random }, plan, { membership, number }] = [this.#site, this.#plan, held.dispatch]
+    const holder = { member: membership.memberId, dispatchId: number }
     const request = {
       type: PacketType.QUEUEREQ,
       group: job.group,
@@ -182,7 +182,7 @@ export class Backlog {
     }))
     // A client knows which handler calls only after it has heard that the broker is nearly full.
     const running =
-      by && this.#isNearlyFull ? { group: by.handout.membership.request.group, offsets: [by.offset] } : null
+      by && this.#isNearlyFull ? { group: by.dispatch.membership.request.group, offsets: [by.offset] } : null
     const followUp = running ? { ...running, handlePromoted: () => undefined } : undefined
     const options = { jobs: jobs.length > 0 ? jobs : undefined, followUp }
     await this.#client.call((waiter, nowMs) => this.#client.session.transact(batches, done, waiter, nowMs, options))

@@ -55,7 +55,7 @@ it('one add after the other takes a round trip and a sync each, and completions 
   // Every 100 ms, the leases of running jobs may take a sync.
   expect(times.filter((ms) => ms === 7).length).toBeGreaterThanOrEqual(92)
   expect(site.syncs - syncsBefore).toBeLessThanOrEqual(108)
-  // The producer is answered before the job is handed out.
+  // The producer is answered before the job is dispatched.
   expect(heard.slice(-3)).toEqual(['answer', 'job', 'answer'])
   expect(heard.filter((each) => each === 'job')).toHaveLength(119)
 })

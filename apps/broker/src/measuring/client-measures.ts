@@ -1,8 +1,8 @@
 import {
   appendTimeMsOf,
+  type DispatchPacket,
   type EngineAnswer,
   type ErrorCode,
-  type HandoutPacket,
   OPERATOR_DISCONNECT,
   PacketType,
 } from '@gomq/protocol'
@@ -51,7 +51,7 @@ const ENDS: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['SHUTTING_DOWN', 'NOT_L
  */
 export class ClientMeasures {
   readonly publishTimes: PublishTimes
-  /** Seconds from the moment when a message is stored until a consumer group first hands it out. */
+  /** Seconds from the moment when a message is stored until a consumer group first dispatches it. */
   readonly groupWaitSeconds: Histogram = new Histogram(WAIT_BOUNDS)
   readonly jobs: JobMeasures = new JobMeasures()
   /** Counts for the topic filters of `--count-topics`. */
@@ -116,7 +116,7 @@ export class ClientMeasures {
    */
   handleAnswer(traffic: Traffic, packet: EngineAnswer, isConnected: boolean): void {
     const messages = traffic.handleAnswer(packet)
-    if (packet.type === PacketType.HANDOUT) this.#handleHandout(packet, messages)
+    if (packet.type === PacketType.DISPATCH) this.#handleDispatch(packet, messages)
     if (packet.type !== PacketType.ERROR && packet.type !== PacketType.DISCONNECT) return
     this.refusingAnswers++
     // HTTP counts its own refusals, because the engine does not see all of them.
@@ -142,9 +142,9 @@ export class ClientMeasures {
     this.#lost.set(reason, this.#lost.get(reason)! + 1)
   }
 
-  #handleHandout({ attempt, handout, header, payload }: HandoutPacket, messages: number): void {
-    // Only first attempts of stored messages count. Unlogged messages have the handout number 0.
-    if (attempt !== 1 || handout === 0) return
+  #handleDispatch({ attempt, dispatchId, header, payload }: DispatchPacket, messages: number): void {
+    // Only first attempts of stored messages count. Unlogged messages have the dispatch id 0.
+    if (attempt !== 1 || dispatchId === 0) return
     const waitedMs = this.#nowMs() - appendTimeMsOf(header ?? payload)
     this.groupWaitSeconds.observe(Math.max(0, waitedMs) / 1000, messages)
   }

@@ -19,7 +19,7 @@ export const SERIES = ['addedPerSec', 'donePerSec', 'failedPerSec', 'lag', 'work
 /** What a group has counted since the broker began to lead. */
 export type Sums = Record<(typeof CHART_SUMS)[number], number>
 
-type Totals = Sums & Record<'atMs' | 'handedOut', number>
+type Totals = Sums & Record<'atMs' | 'dispatched', number>
 
 type History = Record<keyof typeof SPANS, { readonly ring: SampleRing<(typeof SERIES)[number]>; last?: Totals }>
 
@@ -41,11 +41,11 @@ export class GroupHistories {
   add(name: string, nowMs: number, counts: GroupView['counts'], lag: number, jobs?: JobTotals): void {
     const history = this.#byName.get(name)
     if (history === undefined) return
-    const now: Totals = { ...sumsOf(counts, jobs), atMs: nowMs, handedOut: counts.handedOut }
+    const now: Totals = { ...sumsOf(counts, jobs), atMs: nowMs, dispatched: counts.dispatched }
     for (const span of ['1h', '24h'] as const) {
       const { ring, last } = history[span]
       const isAnew =
-        last === undefined || nowMs <= last.atMs || now.handedOut < last.handedOut || now.added < last.added
+        last === undefined || nowMs <= last.atMs || now.dispatched < last.dispatched || now.added < last.added
       if (!isAnew && nowMs - last.atMs < SPANS[span].stepMs) continue
       ring.add(nowMs, isAnew ? { lag } : { lag, ...ratesOf((sum) => now[sum] - last[sum], nowMs - last.atMs) })
       history[span].last = now

@@ -68,7 +68,7 @@ export class Traffic {
   /** Counts a packet to a client, and returns the number of messages in it. */
   handleAnswer(packet: EngineAnswer): number {
     this.#sentPackets++
-    if (packet.type !== PacketType.DELIVER && packet.type !== PacketType.HANDOUT) return 0
+    if (packet.type !== PacketType.DELIVER && packet.type !== PacketType.DISPATCH) return 0
     const messages = messageCountOf(packet)
     this.#deliveredMessages += messages
     this.#deliveredBytes += packet.payload.byteLength
@@ -84,6 +84,6 @@ export class Traffic {
 
 /** Number of messages that a packet delivers. */
 export function messageCountOf(packet: EngineAnswer): number {
-  if (packet.type !== PacketType.DELIVER && packet.type !== PacketType.HANDOUT) return 0
+  if (packet.type !== PacketType.DELIVER && packet.type !== PacketType.DISPATCH) return 0
   return packet.ranges === null ? recordCountOf(packet.payload) : countOf(packet.ranges)
 }

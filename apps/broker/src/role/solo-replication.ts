@@ -94,7 +94,7 @@ export class SoloReplication implements Replication {
 
   /**
    * False if this process was paused for so long that another broker may have taken over the data directory. Both
-   * brokers could then hand out the messages of the same groups.
+   * brokers could then dispatch the messages of the same groups.
    */
   mayAcknowledge(): boolean {
     return !this.#log.mayBeTaken

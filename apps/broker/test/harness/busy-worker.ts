@@ -13,6 +13,6 @@ export async function busyWorker(broker: Broker, ackTimeoutMs: number, group = '
   })
   await worker.queue.take(PacketType.JOINED)
   await (await MemoryClient.connect(broker)).publish(1, batchOf('jobs', ['first']))
-  await worker.queue.take(PacketType.HANDOUT)
+  await worker.queue.take(PacketType.DISPATCH)
   return worker
 }

@@ -4,7 +4,7 @@ import { TcpClient } from './tcp-client.js'
 
 /** A message that the broker delivered to a consumer of a group. */
 export interface Handed {
-  readonly handout: number
+  readonly dispatchId: number
   readonly attempt: number
   readonly offset: number
   readonly value: string
@@ -39,12 +39,12 @@ export class GroupConsumer {
   async take(count: number): Promise<Handed[]> {
     const handed: Handed[] = []
     while (handed.length < count) {
-      const packet = await this.client.queue.take(PacketType.HANDOUT)
-      const { handout, attempt } = packet
+      const packet = await this.client.queue.take(PacketType.DISPATCH)
+      const { dispatchId, attempt } = packet
       const records = DeliveredRecords.ofPacket(packet, crc32)
       for (let i = 0; i < records.count; i++)
         handed.push({
-          handout,
+          dispatchId,
           attempt,
           offset: records.offsetAt(i),
           value: new TextDecoder().decode(records.record(i).value),
@@ -61,7 +61,7 @@ export class GroupConsumer {
   ): Promise<void> {
     this.client.send({
       ...{ type: PacketType.SETTLE, requestId: ++this.#requestId, subscriptionId: 1, outcome, delayMs: null, reason },
-      messages: messages.flatMap(({ handout, offset }) => [handout, offset, offset + 1]),
+      messages: messages.flatMap(({ dispatchId, offset }) => [dispatchId, offset, offset + 1]),
     })
     await this.client.queue.take(PacketType.SETTLED)
   }

@@ -32,7 +32,7 @@ export interface Machine extends Pick<BrokerOptions, 'archive'> {
 
 /**
  * A broker in memory with its admin operations. Its time passes only in {@link pass}, and while it looks for work to
- * hand out, scrubs or stops.
+ * dispatch, scrubs or stops.
  */
 export class VirtualBroker {
   readonly broker: Broker

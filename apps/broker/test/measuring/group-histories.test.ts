@@ -3,7 +3,7 @@ import { GroupHistories } from '../../src/measuring/group-histories.js'
 import { JobTotals } from '../../src/measuring/job-measures.js'
 
 const counts = (done: number, failed = 0) => ({
-  handedOut: done + failed,
+  dispatched: done + failed,
   done,
   failed,
   dead: 0,

@@ -47,7 +47,7 @@ test('the hour has the stored minutes until this broker leads, and then its own 
   const { recent, sample, read } = bench()
   for (const at of [9.5, 10.25, 11.5]) sample(at)
   recent.namesAmong(['q'])
-  const counts = { handedOut: 0, done: 0, failed: 0, dead: 0, failedBeforeDone: 0, workMs: 0 }
+  const counts = { dispatched: 0, done: 0, failed: 0, dead: 0, failedBeforeDone: 0, workMs: 0 }
   for (const atMs of [630_000, 700_000]) recent.add('q', atMs, counts, 3)
   expect(read('1h', 12)).toMatchObject({ times: [600_000, 629_999, 630_000, 700_000], series: { lag: [7, 7, 3, 3] } })
 })

@@ -398,7 +398,7 @@ test('a run that was removed holds up no schedule with skipWhileOpen', async () 
   }
 })
 
-test('a paused queue takes jobs and hands out none, also if it did not exist before', async () => {
+test('a paused queue takes jobs and dispatches none, also if it did not exist before', async () => {
   const { mq } = await queueWorld()
   const queue = mq.queue('q')
   await queue.pause()

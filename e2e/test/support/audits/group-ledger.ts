@@ -27,7 +27,7 @@ const DIGIT_ZERO = 48
  */
 export class GroupLedger {
   /** Deliveries of all messages, including redeliveries. */
-  handouts = 0
+  dispatches = 0
   readonly #keys: number
   readonly #firstMs: Float64Array
   readonly #lastMs: Float64Array
@@ -103,7 +103,7 @@ export class GroupLedger {
     const id = numbers[0]!
     const ms = numbers.at(-1)!
     if (kind === 'h') {
-      this.handouts++
+      this.dispatches++
       lower(this.#firstMs, id, ms)
       raise(this.#lastMs, id, ms)
       if (numbers[1] === 1) raise(this.#lastNewMs, id, ms)

@@ -6,7 +6,7 @@ import { Troubles } from './troubles.js'
 export interface Run extends Begin {
   readonly story: Story
   readonly beginMs: number
-  /** The broker has handed the job out for this run after this time. */
+  /** The broker has dispatched the job for this run after this time. */
   readonly earliestMs: number
   /** The run of the same job before this one, unless a redrive lies between them. */
   readonly previous: Run | undefined
@@ -113,7 +113,7 @@ export class Model {
     return this.#deletionsAfter(story).length > 0
   }
 
-  /** Whether the group must hand the job out: the job is stored, and the group had its topic at some time before. */
+  /** Whether the group must dispatch the job: the job is stored, and the group had its topic at some time before. */
   owes(story: Story): boolean {
     const { job, publishingMs, storedAt } = story
     if (this.mayBeDeleted(story) || (storedAt.length === 0 && this.fateOf(story) !== 'stored')) return false

@@ -76,7 +76,7 @@ export function unfinished(model: Model, deadOffsets: readonly number[]): Story[
 function* everyJobEnds(model: Model, { deadOffsets, results }: Outcome): Iterable<Violation> {
   for (const { job, runs } of unfinished(model, deadOffsets)) {
     const last = runs.at(-1)
-    if (last === undefined) yield broken(1, 'was never handed out', job.id)
+    if (last === undefined) yield broken(1, 'was never dispatched', job.id)
     else
       yield broken(
         runs.some(({ act }) => MISHAPS.includes(act)) ? 5 : 1,
@@ -264,7 +264,7 @@ function* urgentJobsGoFirst(model: Model, { hasPriorities, hasTenants }: Outcome
   }
 }
 
-/** Counts the runs that were handed out for sure between a change of settings and a later moment. */
+/** Counts the runs that were dispatched for sure between a change of settings and a later moment. */
 function* rateHolds(model: Model): Iterable<Violation> {
   for (const { atMs: fromMs } of model.all('changed')) {
     for (const [before, { beginMs, job }] of model.runs.filter((run) => run.earliestMs > fromMs).entries()) {

@@ -172,7 +172,7 @@ async function commitWhileCutOff(stage: Stage, random: SeededRandom): Promise<vo
   stage.letGo(held)
 }
 
-/** Kills the broker after it has handed out jobs that never reach their worker. */
+/** Kills the broker after it has dispatched jobs that never reach their worker. */
 async function crashBroker(stage: Stage, random: SeededRandom): Promise<void> {
   const victim = await someProcess(stage, random)
   await victim.lose({ fromTarget: { isHeld: true } }, async () => {

@@ -97,7 +97,7 @@ export class Referee {
       const { state = 'ended', wait } = jobs.get(row.id) ?? {}
       if (state !== (isOpen(row) ? row.state : 'ended')) return `job ${row.id} is ${state}, and not ${row.state}`
       if (!isOpen(row)) continue
-      // If the clock moved before its handout is stored, the rate would count the whole hour again.
+      // If the clock moved before its dispatch is stored, the rate would count the whole hour again.
       if (wait?.reason === 'rate' && wait.until === undefined) return `job ${row.id} has rate left, and does not start`
       const reason = [wait?.reason, wait?.kind ?? wait?.tenant ?? (wait?.heldBy && idOf(wait.heldBy))].join(' ').trim()
       const reasons = this.#reasonsOf(row)

@@ -98,9 +98,9 @@ export class ClientDriver {
       {
         handleOpen: () => this.session.handleOpen(this.clock.nowMs()),
         handlePacket: (packet) => {
-          if (packet.type === PacketType.HANDOUT && packet.isNearlyFull) followUps.handleNearlyFull()
-          // A handout may be read before the first tick after a sleep, and would then look new.
-          if (packet.type === PacketType.HANDOUT) this.#noteSleep(this.clock.nowMs())
+          if (packet.type === PacketType.DISPATCH && packet.isNearlyFull) followUps.handleNearlyFull()
+          // A dispatch may be read before the first tick after a sleep, and would then look new.
+          if (packet.type === PacketType.DISPATCH) this.#noteSleep(this.clock.nowMs())
           this.session.handlePacket(packet, this.clock.nowMs())
         },
         handleProgress: () => this.session.handleProgress(this.clock.nowMs()),

@@ -246,7 +246,7 @@ export class PendingRequests {
       const { id, holder, output } = request
       // A handler may block the event loop after its first chunk, and a list waits for the end of the turn.
       if (id !== null && holder && output && output.sequence > 0) {
-        const write = { requestId, id, member: holder.member, handout: holder.handout, ...output }
+        const write = { requestId, id, member: holder.member, dispatchId: holder.dispatchId, ...output }
         return this.#writes.add(write, countedBytesOf(output.chunks))
       }
     }

@@ -475,8 +475,8 @@ export class ClientSession {
         return this.#subscriptions.handleSuback(packet)
       case PacketType.JOINED:
         return this.#memberships.handleJoined(packet)
-      case PacketType.HANDOUT:
-        return this.#memberships.handleHandout(packet, this.#nowMs)
+      case PacketType.DISPATCH:
+        return this.#memberships.handleDispatch(packet, this.#nowMs)
       case PacketType.LISTRESP:
       case PacketType.RETRYRESP:
       case PacketType.TENANTRESP:

@@ -12,6 +12,6 @@ export interface AttemptFacts {
 /** A job that has only its value and the facts of its attempt. */
 export function attemptedJob<T>(value: T, facts: AttemptFacts = {}): GroupMessage<T> {
   const { attempt = 1, isNearlyFull, ...limits } = facts
-  const handout = { attempt, isNearlyFull, membership: { settings: { maxAttempts: 3, ...limits } } }
-  return { value, attempt, [internal.attempt]: { held: { handout } } } as unknown as GroupMessage<T>
+  const dispatch = { attempt, isNearlyFull, membership: { settings: { maxAttempts: 3, ...limits } } }
+  return { value, attempt, [internal.attempt]: { held: { dispatch } } } as unknown as GroupMessage<T>
 }

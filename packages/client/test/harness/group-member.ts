@@ -1,4 +1,4 @@
-import { DeliveredRecords, GROUP_DEFAULTS, type HandoutPacket, PacketType } from '@gomq/protocol'
+import { DeliveredRecords, type DispatchPacket, GROUP_DEFAULTS, PacketType } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { GroupSubscription } from '../../src/node/groups/group-subscription.js'
 import * as internal from '../../src/node/member-keys.js'
@@ -57,19 +57,24 @@ export function memberWith(
   const subscription = new GroupSubscription(owner, false)
   const membership = joinedMembership(subscription[internal.listener], consumer)
   subscription[internal.attach](membership)
-  handOut(membership, 1, values)
+  dispatch(membership, 1, values)
   return { subscription, membership }
 }
 
 /** Hands messages to a membership, as its session does. @returns their records */
-export function handOut(membership: Membership, handout: number, values: readonly string[]): DeliveredRecords {
-  const packet = handoutOf(membership, handout, 1, batchAt(0, 't', ...values))
+export function dispatch(membership: Membership, dispatchId: number, values: readonly string[]): DeliveredRecords {
+  const packet = dispatchOf(membership, dispatchId, 1, batchAt(0, 't', ...values))
   const records = DeliveredRecords.ofBatch(packet.payload, crc32)
-  membership.handleHandout(packet, records, 0)
+  membership.handleDispatch(packet, records, 0)
   return records
 }
 
 /** The packet that gives a batch to a member. */
-export function handoutOf({ id }: Membership, handout: number, attempt: number, payload: Uint8Array): HandoutPacket {
-  return { type: PacketType.HANDOUT, subscriptionId: id, handout, attempt, header: null, ranges: null, payload }
+export function dispatchOf(
+  { id }: Membership,
+  dispatchId: number,
+  attempt: number,
+  payload: Uint8Array,
+): DispatchPacket {
+  return { type: PacketType.DISPATCH, subscriptionId: id, dispatchId, attempt, header: null, ranges: null, payload }
 }

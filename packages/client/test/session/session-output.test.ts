@@ -9,7 +9,7 @@ const CHUNK = Uint8Array.of(1)
 
 function write({ session, nowMs }: SessionPair, id: string): Outcome<BrokerAnswer> {
   const outcome = new Outcome<BrokerAnswer>()
-  const own = { holder: { member: 1, handout: 2 }, output: { sequence: 3, chunks: [CHUNK] } }
+  const own = { holder: { member: 1, dispatchId: 2 }, output: { sequence: 3, chunks: [CHUNK] } }
   session.inquire(
     { type: PacketType.QUEUEREQ, action: 'write', group: 'g', id, selection: null, settings: null, ...own },
     outcome,
@@ -42,7 +42,7 @@ test('the writes before a flush share a packet, and each has its own answer', ()
   const outcomes = ['a', 'b', 'c'].map((id) => write(pair, id))
   pair.session.flush(pair.nowMs)
   const [a, b] = pair.takeOnly(PacketType.WRITES).writes
-  expect(a).toMatchObject({ id: 'a', member: 1, handout: 2, sequence: 3, chunks: [CHUNK] })
+  expect(a).toMatchObject({ id: 'a', member: 1, dispatchId: 2, sequence: 3, chunks: [CHUNK] })
   pair.receive({ type: PacketType.WRITTEN, requestIds: [a!.requestId] })
   pair.refuse(b!, 'DISK_FULL')
   expect(outcomes.map(({ value, error }) => value?.type ?? Object(error).code)).toEqual([

@@ -8,7 +8,7 @@ import { rangeSetOf } from './range-sets.js'
 
 const NONE: readonly number[] = []
 
-/** The messages that a group must never hand out, with those whose cancellation is pending. Tells their members. */
+/** The messages that a group must never dispatch, with those whose cancellation is pending. Tells their members. */
 export class Cancellations {
   readonly #context: EngineContext
   readonly #name: string

@@ -79,7 +79,7 @@ export class ConsumerGroups {
   readonly #turns = new Set<GroupCoordinator>()
   /** Requests for groups that are still loading their unfinished messages. Tried again in each turn. */
   #nextTurn: (() => void)[] = []
-  /** Groups that may have more to hand out at the end of this step. */
+  /** Groups that may have more to dispatch at the end of this step. */
   readonly #marked = new Set<GroupCoordinator>()
   #isInStep = false
   #isDraining = false
@@ -130,7 +130,7 @@ export class ConsumerGroups {
         this.#turns.add(coordinator)
         context.turns.wake()
       },
-      handOutLater: (coordinator) => this.handOutLater(coordinator),
+      dispatchLater: (coordinator) => this.dispatchLater(coordinator),
       isDraining: () => this.#isDraining,
       isErasing: () => this.pendingErasures > 0,
       isChanging: (coordinator) => this.records.changing.has(coordinator.name) || !isThere(coordinator),
@@ -226,7 +226,7 @@ export class ConsumerGroups {
     if (coordinator === undefined) return then()
     coordinator.recalls.recall(() => false)
     coordinator.recalls.whenOver(then)
-    this.handOutLater(coordinator)
+    this.dispatchLater(coordinator)
   }
 
   /** The key of a stored message. */
@@ -235,7 +235,7 @@ export class ConsumerGroups {
   }
 
   /** Lets {@link endStep} serve the group. A command that runs outside a step gets one in the next turn. */
-  handOutLater(coordinator: GroupCoordinator): void {
+  dispatchLater(coordinator: GroupCoordinator): void {
     this.#marked.add(coordinator)
     if (!this.#isInStep) this.#context.turns.wake()
   }
@@ -246,14 +246,14 @@ export class ConsumerGroups {
   }
 
   /**
-   * Called after each input of the engine. Hands out what the input has freed, and records what it has changed. Other
+   * Called after each input of the engine. Dispatches what the input has freed, and records what it has changed. Other
    * code only marks a group, so members get whole batches where possible, and never see half of a change.
    */
   endStep(nowMs: number): void {
     // A group that is marked meanwhile is visited again.
     for (const coordinator of this.#marked) {
       this.#marked.delete(coordinator)
-      coordinator.handOut(nowMs)
+      coordinator.dispatch(nowMs)
     }
     this.#isInStep = false
     if (this.#context.jobPort.changes.isFullWith()) this.records.flush(nowMs)
@@ -261,7 +261,7 @@ export class ConsumerGroups {
   }
 
   /**
-   * Lets the answers to producers leave before their messages are handed out. Their next requests then arrive before
+   * Lets the answers to producers leave before their messages are dispatched. Their next requests then arrive before
    * the workers' reports, and the broker handles these during the sync. A member gets all its packets in one write.
    */
   answerProducers(): void {
@@ -329,7 +329,7 @@ export class ConsumerGroups {
     if (packet.type === PacketType.BEGIN && packet.isStored) this.records.flush(nowMs)
     if (packet.type === PacketType.BEGIN && member.startsAlone) coordinator.handleWritable(member)
     else if (packet.type === PacketType.BEGIN) coordinator.review(nowMs)
-    else this.handOutLater(coordinator)
+    else this.dispatchLater(coordinator)
   }
 
   /** Handles the charge in a PROGRESS. */
@@ -419,11 +419,11 @@ export class ConsumerGroups {
       coordinator.handleWritable(member)
   }
 
-  /** Passes a committed batch to its groups. They hand it out in {@link endStep}. */
+  /** Passes a committed batch to its groups. They dispatch it in {@link endStep}. */
   handleCommitted(batch: Uint8Array, topic: string, nowMs: number): void {
     for (const coordinator of this.#matching(topic)) {
       coordinator.handleCommitted(batch, topic, nowMs)
-      this.handOutLater(coordinator)
+      this.dispatchLater(coordinator)
     }
   }
 
@@ -432,7 +432,7 @@ export class ConsumerGroups {
     coordinator.rates.bursts.handleWritten(this.#context.delivery.nowMs)
     coordinator.holders.roster.handleWritten()
     coordinator.window.noteMemory()
-    if (coordinator.window.isFull) this.handOutLater(coordinator)
+    if (coordinator.window.isFull) this.dispatchLater(coordinator)
   }
 
   /** Called when records that create, change or delete the group have committed. */
@@ -480,7 +480,7 @@ export class ConsumerGroups {
     for (const topic of deleted)
       for (const coordinator of this.#matching(topic)) coordinator.messages.handleTopicDeleted()
     for (const coordinator of this.#coordinators.values())
-      if (coordinator.messages.ready.backlogs.table.size > 0) this.handOutLater(coordinator)
+      if (coordinator.messages.ready.backlogs.table.size > 0) this.dispatchLater(coordinator)
   }
 
   /** Called when the disk has room for all that handlers store. */
@@ -494,7 +494,7 @@ export class ConsumerGroups {
       if (coordinator.messages.dying.unread.count > 0) this.#port.wake(coordinator)
   }
 
-  /** Hands out a batch that is not stored. */
+  /** Dispatches a batch that is not stored. */
   handleUnlogged(batch: Uint8Array, topic: string): void {
     this.qos0.handleUnlogged(batch, topic)
   }
@@ -638,7 +638,7 @@ export class ConsumerGroups {
       if (coordinator === undefined) return onCommitted?.(0)
       if (change === 'revive') coordinator.messages.revive(left)
       else coordinator.messages[change](left, atMs, onCommitted?.by)
-      if (change !== 'discard') this.handOutLater(coordinator)
+      if (change !== 'discard') this.dispatchLater(coordinator)
       const remembered = left.length === 0 ? [] : recordsOf(onCommitted, left.length)
       if (remembered.length > 0) this.records.write([], atMs, undefined, remembered)
       else this.records.flush(atMs)
@@ -694,7 +694,7 @@ export class ConsumerGroups {
     const { idleExpirySec, tenants } = group.settings
     const hasMembers = Boolean(this.#context.state.rosters.of(group.name)?.members.size)
     if (idleExpirySec > 0 || hasLeases || hasMembers || tenants !== undefined)
-      this.handOutLater(this.#coordinators.get(group.name) ?? this.begin(group, nowMs))
+      this.dispatchLater(this.#coordinators.get(group.name) ?? this.begin(group, nowMs))
   }
 
   #matching(topic: string): readonly GroupCoordinator[] {

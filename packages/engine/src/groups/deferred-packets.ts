@@ -2,16 +2,16 @@ import type { EngineAnswer } from '@gomq/protocol'
 import { PacketType } from '@gomq/protocol'
 import type { AwaitedRecord } from '../log/awaited-record.js'
 
-/** A member relies on the order of these packets: a recall must follow its handout, and precede a later answer. */
+/** A member relies on the order of these packets: a recall must follow its dispatch, and precede a later answer. */
 const ORDERED: ReadonlySet<unknown> = new Set([
-  PacketType.HANDOUT,
+  PacketType.DISPATCH,
   PacketType.JOINED,
   PacketType.SETTLED,
   PacketType.UNSUBACK,
 ])
 
 /**
- * Defers handouts until a record that they need is stored, and the packets of groups behind them. To a member that is
+ * Defers dispatches until a record that they need is stored, and the packets of groups behind them. To a member that is
  * the same as a slow network. Its credit limits what is deferred.
  */
 export class DeferredPackets {

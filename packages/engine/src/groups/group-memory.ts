@@ -11,7 +11,7 @@ interface Named {
 
 /**
  * What a group takes of the memory that groups share. Unfinished messages, backlogs and rates are separate parts: a
- * group that has many backlogs or quotas must still hand out their messages.
+ * group that has many backlogs or quotas must still dispatch their messages.
  */
 export class GroupMemory {
   /** For the rates of its tenants. */
@@ -29,7 +29,7 @@ export class GroupMemory {
    * Notes the unfinished messages.
    * @param ranges   number of their separate ranges
    * @param waiting  number of those that wait for a retry; the memory of one includes its range
-   * @returns from 1 on, the group must hand out no new ones
+   * @returns from 1 on, the group must dispatch no new ones
    */
   fillOfUnfinished(ranges: number, waiting: number): number {
     this.#unfinished.bytes = Math.max(ranges, waiting) * UNFINISHED_BYTES

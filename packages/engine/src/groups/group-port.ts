@@ -136,7 +136,7 @@ export interface MessagesOfGroup {
   retryNow(offsets: readonly number[]): void
   /** Moves the next attempt of a failed message. @returns false if it does not wait any more */
   retryAt(offset: number, dueMs: number): boolean
-  /** Hands out messages that are dead, or that the group has passed. @param isAlone  see `handleRevived` */
+  /** Dispatches messages that are dead, or that the group has passed. @param isAlone  see `handleRevived` */
   revive(offsets: readonly number[], isAlone?: boolean): void
   /** @internal Takes the message of a suspended job back. @returns a function to call when that has committed */
   resume(offset: number): () => void
@@ -165,7 +165,7 @@ export interface Worker {
   heldFrom(from: number, countMax: number): { readonly sinceMs: number }[]
 }
 
-/** A message that was handed out, and is neither done nor dead. */
+/** A message that was dispatched, and is neither done nor dead. */
 export type HandedState = { readonly failures: number } & (
   | {
       readonly state: 'inWork'
@@ -193,7 +193,7 @@ export interface MessageNotes {
   readonly isLoading: boolean
   /** The group has it as unfinished. */
   readonly isNoted: boolean
-  /** It was handed out since the last record. */
+  /** It was dispatched since the last record. */
   readonly isUnrecorded: boolean
   /** It waits for its dead letter. */
   readonly isDying: boolean

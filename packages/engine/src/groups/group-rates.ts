@@ -13,7 +13,7 @@ import { TenantRates } from './tenants/tenant-rates.js'
 import { limitsOf } from './tenants/tenant-scheduler.js'
 import type { TenantsInWork } from './tenants/tenants-in-work.js'
 
-/** What messages of one handout have taken of the quotas. */
+/** What messages of one dispatch have taken of the quotas. */
 interface Usage {
   readonly handedMs: number
   readonly count: number
@@ -30,11 +30,11 @@ export class GroupRates {
   readonly #delivery: EngineContext['delivery']
   readonly #name: string
   readonly #inheritedMs: number
-  /** The handouts that lost members may not have received, by the member's id and their number. */
+  /** The dispatches that lost members may not have received, by the member's id and their number. */
   readonly #inDoubt = new Map<number, Map<number, Usage>>()
   #settings: GroupSettings
 
-  /** @param inheritedMs  until this time an earlier leader may have handed out messages */
+  /** @param inheritedMs  until this time an earlier leader may have dispatched messages */
   constructor(
     { state, delivery }: EngineContext,
     { name, settings }: Group,
@@ -66,12 +66,12 @@ export class GroupRates {
     this.ofGroup.setRate(rateOf(settings))
   }
 
-  /** Counts messages that are handed out for the group's rate. */
+  /** Counts messages that are dispatched for the group's rate. */
   take(count: number, nowMs: number): void {
     this.ofGroup.take(count, nowMs, this.awaitedRecord())
   }
 
-  /** What must be stored before the current handout may leave the broker. Its tenants must have counted it. */
+  /** What must be stored before the current dispatch may leave the broker. Its tenants must have counted it. */
   awaitedRecord(): AwaitedRecord | undefined {
     return isStored(this.#settings.rate) ? this.bursts.note(null, this.ofGroup) : this.bursts.unstored
   }
@@ -103,9 +103,11 @@ export class GroupRates {
     )
   }
 
-  /** A member that joins gets handouts with higher numbers, so that no earlier total is taken for theirs. @internal */
-  get handoutMax(): number {
-    return Math.max(this.bursts.handoutMax, this.#state.countedTotals.handoutMaxOf(this.#name))
+  /**
+   * A member that joins gets dispatches with higher numbers, so that no earlier total is taken for theirs. @internal
+   */
+  get dispatchIdMax(): number {
+    return Math.max(this.bursts.dispatchIdMax, this.#state.countedTotals.dispatchIdMaxOf(this.#name))
   }
 
   /** False: neither the group nor a tenant has a {@link isBudget budget}. @internal */
@@ -169,7 +171,7 @@ export class GroupRates {
   /** Must be called when a member is cut off or silent, while it still holds its messages. @internal */
   handleLost(member: Member, tenants: TenantsInWork | undefined): void {
     if (member.memberId === undefined || (!this.#mayRefund && this.ofTenants.size === 0)) return
-    const sent = [...member.unbegunHandouts()].filter(
+    const sent = [...member.unbegunDispatches()].filter(
       ({ number, ranges }) => number >= member.sentFrom && ranges.length > 0,
     )
     if (sent.length === 0) return
@@ -182,13 +184,13 @@ export class GroupRates {
 
   /**
    * Gives the quotas back what a returning member has not received.
-   * @param lastHandout  see `JoinPacket.lastHandout`
+   * @param lastDispatchId  see `JoinPacket.lastDispatchId`
    * @returns the tenants of these messages
    * @internal
    */
-  handleJoined({ memberId }: Member, lastHandout: number = Number.POSITIVE_INFINITY): Set<string> {
+  handleJoined({ memberId }: Member, lastDispatchId: number = Number.POSITIVE_INFINITY): Set<string> {
     const missed = [...(this.#inDoubt.get(memberId!) ?? [])].flatMap(([number, usage]) =>
-      number > lastHandout ? usage : [],
+      number > lastDispatchId ? usage : [],
     )
     this.#inDoubt.delete(memberId!)
     for (const usage of missed) this.#refund(usage)

@@ -27,7 +27,7 @@ export interface FoundAgain extends TopicBatch {
 /** Where {@link GroupReads.readAgain} looks for messages. */
 interface Search {
   wants(topic: string): boolean
-  /** Whether the message was certainly handed out. The unread offsets may also have some of other topics. */
+  /** Whether the message was certainly dispatched. The unread offsets may also have some of other topics. */
   isKnown(offset: number): boolean
 }
 
@@ -47,7 +47,7 @@ export interface GroupReadsPort {
   ): void
   /** Reads the batches of these offsets only so that the log caches them. Errors are left to the read that follows. */
   warm(offsets: readonly number[], bytesMax: number): void
-  /** Called after the result of a read was processed. There may be more to hand out. */
+  /** Called after the result of a read was processed. There may be more to dispatch. */
   handleTaken(): void
   /** Called when the log cannot be read. */
   handleFailed(error: GomqError): void
@@ -116,7 +116,7 @@ export class GroupReads {
   }
 
   /**
-   * Reads the first messages of `unread`, which were handed out before, and takes them out of it: as many as fit into
+   * Reads the first messages of `unread`, which were dispatched before, and takes them out of it: as many as fit into
    * one read and one turn. If a known message is not in the wanted topics, the read is repeated with all topics,
    * because the group may have had others.
    * @param take  gets the messages, and half-open ranges of those that are not in the log

@@ -391,7 +391,7 @@ export class GroupRecords {
   }
 
   /**
-   * Stops handing out messages and recording progress until the group has changed.
+   * Stops dispatching messages and recording progress until the group has changed.
    * @returns the list for requests that wait for the change
    */
   #hold(name: string, nowMs: number): (() => void)[] {

@@ -33,7 +33,7 @@ export class JobCosts {
   }
 
   /** Must be called when the rates have taken a whole prepayment for each of these messages. */
-  handleHandedOut(ranges: readonly number[], nowMs: number): void {
+  handleDispatched(ranges: readonly number[], nowMs: number): void {
     const { rates, messages } = this.#port
     if (!rates.mayHaveBudget) return
     for (const offset of offsetsOf(ranges)) {
@@ -50,12 +50,12 @@ export class JobCosts {
     }
   }
 
-  /** Counts what an attempt has cost so far. Does nothing unless the member holds the message in that handout. */
-  charge(member: Member, offset: number, { handout, total }: Charge): void {
+  /** Counts what an attempt has cost so far. Does nothing unless the member holds the message in that dispatch. */
+  charge(member: Member, offset: number, { dispatchId, total }: Charge): void {
     const { context, counts, rates, messages } = this.#port
-    const reported = member.raiseCost(handout, offset, total)
+    const reported = member.raiseCost(dispatchId, offset, total)
     if (reported === undefined) return
-    const [delivery, rowId] = [member.deliveryOf(handout), messages().jobs.rowIdAt(offset)]
+    const [delivery, rowId] = [member.deliveryOf(dispatchId), messages().jobs.rowIdAt(offset)]
     this.#withTenant(offset, (tenant) => {
       const { nowMs } = context.delivery
       const before = Math.max(reported, rates.totalOf(offset, delivery) ?? 0)

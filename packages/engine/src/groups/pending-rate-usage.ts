@@ -17,14 +17,14 @@ export class PendingRateUsage {
   readonly #group: string
   readonly #needRecord: () => void
   readonly #noted = new Map<string | null, RateLimiter>()
-  /** Stands for the next record, if that has some usage. Handouts leave the broker when it has committed. */
+  /** Stands for the next record, if that has some usage. Dispatches leave the broker when it has committed. */
   #next: AwaitedRecord | undefined
   /** The same for each pending record. */
   readonly #pending: (AwaitedRecord | undefined)[] = []
   /** By offset, the totals for the next record, and those in each pending one. */
   #totals = new Map<number, CountedTotal[]>()
   readonly #pendingTotals: (ReadonlyMap<number, CountedTotal[]> | undefined)[] = []
-  #handoutMax = 0
+  #dispatchIdMax = 0
   /** Before this time no charge asks for a record. */
   #chargesWaitUntilMs = 0
   #hasCharges = false
@@ -66,9 +66,9 @@ export class PendingRateUsage {
   }
 
   /** Must be called in the step in which the limiters count a total, so that one record has both. @internal */
-  noteTotal(offset: number, { member, handout }: JobHolder, total: number, nowMs: number): void {
-    addTotal(this.#totals, [offset, member, handout, total])
-    this.#handoutMax = Math.max(this.#handoutMax, handout)
+  noteTotal(offset: number, { member, dispatchId }: JobHolder, total: number, nowMs: number): void {
+    addTotal(this.#totals, [offset, member, dispatchId, total])
+    this.#dispatchIdMax = Math.max(this.#dispatchIdMax, dispatchId)
     this.#hasCharges = true
     this.handleTick(nowMs)
   }
@@ -86,9 +86,9 @@ export class PendingRateUsage {
     return total
   }
 
-  /** The highest handout number that {@link noteTotal} has got. @internal */
-  get handoutMax(): number {
-    return this.#handoutMax
+  /** The highest dispatch id that {@link noteTotal} has got. @internal */
+  get dispatchIdMax(): number {
+    return this.#dispatchIdMax
   }
 
   /** When {@link handleTick} must be called; infinity: never. */
@@ -103,7 +103,7 @@ export class PendingRateUsage {
     this.#needRecord()
   }
 
-  /** Must be called for each progress record. @returns the handouts since the last call, if there are any */
+  /** Must be called for each progress record. @returns the dispatches since the last call, if there are any */
   takeRecords(): SpentRecord[] {
     this.#pending.push(this.#next)
     this.#next = undefined

@@ -68,7 +68,7 @@ export class Qos0Messages {
     if (keptMs > 0) this.#storing.add(name)
   }
 
-  /** Hands out a batch that is not stored, and tells the workers that miss it. */
+  /** Dispatches a batch that is not stored, and tells the workers that miss it. */
   handleUnlogged(batch: Uint8Array, topic: string): void {
     for (const entry of this.#matching(topic)) {
       const coordinator = this.#coordinatorOf(entry.name)

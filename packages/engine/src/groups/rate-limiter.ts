@@ -3,7 +3,7 @@ import { isQuota } from '@gomq/protocol'
 import type { AwaitedRecord } from '../log/awaited-record.js'
 import { runsOf, type SpentRate } from '../state/groups/spent-rates.js'
 
-/** Most entries for the handouts of one period. Handouts that are closer together share an entry. */
+/** Most entries for the dispatches of one period. Dispatches that are closer together share an entry. */
 const ENTRIES_MAX = 1000
 
 /** The same for a quota, whose tenants stay in memory for days. */
@@ -13,30 +13,30 @@ const QUOTA_ENTRIES_MAX = 100
 const COARSE_ENTRIES_MAX = 4
 
 /**
- * After a pause, the share of this many milliseconds may be handed out at once. Two ticks of the engine may be this
+ * After a pause, the share of this many milliseconds may be dispatched at once. Two ticks of the engine may be this
  * far apart.
  */
 const BURST_MS = 100
 
 /**
- * Milliseconds without a handout after which earlier handouts no longer count: a new limiter then cannot exceed the
+ * Milliseconds without a dispatch after which earlier dispatches no longer count: a new limiter then cannot exceed the
  * rate, whatever came before. It is one gap of the rate, and the time that a burst may have taken ahead.
  */
 export function restMsOf({ count, perMs, costPerJob }: Rate): number {
   return Math.ceil((perMs * (costPerJob ?? 1)) / count) + BURST_MS
 }
 
-/** For how long a new leader hands out nothing. Under a quota that could be days, so it goes by the log instead. */
+/** For how long a new leader dispatches nothing. Under a quota that could be days, so it goes by the log instead. */
 export function takeoverMsOf(rate: Rate): number {
   return isQuota(rate) ? 0 : restMsOf(rate)
 }
 
-/** Whether the handouts under this rate go into the log. */
+/** Whether the dispatches under this rate go into the log. */
 export function isStored(rate: Rate | undefined): boolean {
   return rate !== undefined && (rate.burst !== undefined || isQuota(rate))
 }
 
-/** Handouts and charges that share an entry. */
+/** Dispatches and charges that share an entry. */
 interface Run {
   readonly firstMs: number
   atMs: number
@@ -49,7 +49,7 @@ interface Run {
 }
 
 /**
- * Limits what is handed out in any stretch of time, and spreads it evenly. A message needs room in both a sliding
+ * Limits what is dispatched in any stretch of time, and spreads it evenly. A message needs room in both a sliding
  * window and a token bucket. Their amounts are messages, or cost if the rate has a `costPerJob`. A charge can overdraw
  * both, and is paid off one period later at the latest.
  */
@@ -66,7 +66,7 @@ export class RateLimiter {
   /** The bucket. Below 0 it is in debt. */
   #left: number
   #countedMs: number
-  /** The window: the handouts within the last period, in order. */
+  /** The window: the dispatches within the last period, in order. */
   #passed: Run[] = []
   /** The sum of their amounts. */
   #used = 0
@@ -76,7 +76,7 @@ export class RateLimiter {
   /**
    * @param rate     undefined: no limit
    * @param startMs  a burst is saved up from this time on, except for a quota
-   * @param spent    what earlier leaders have handed out, from their {@link takeSpent}
+   * @param spent    what earlier leaders have dispatched, from their {@link takeSpent}
    */
   constructor(rate: Rate | undefined, startMs = 0, spent?: SpentRate) {
     for (const { firstMs, lastMs, count, cost } of spent ? runsOf(spent) : []) {
@@ -99,7 +99,7 @@ export class RateLimiter {
     return this.#passed.length
   }
 
-  /** Changes the limit. What was handed out and charged so far still counts. */
+  /** Changes the limit. What was dispatched and charged so far still counts. */
   setRate(rate: Rate | undefined): void {
     const { count = 0, perMs = 1000, burst = 0, costPerJob } = rate ?? {}
     const most = Math.max(burst, (costPerJob ?? 1) + (count * BURST_MS) / perMs)
@@ -111,11 +111,11 @@ export class RateLimiter {
     this.#costPerJob = costPerJob
     this.#used = this.#passed.reduce((sum, run) => sum + this.#amountOf(run), 0)
     this.#left = Math.max(this.#leftMin, this.#left)
-    // A quota has saved up what its known handouts have left.
+    // A quota has saved up what its known dispatches have left.
     if (this.#isQuota) this.#replay()
   }
 
-  /** Number of messages that may be handed out now. */
+  /** Number of messages that may be dispatched now. */
   leftAt(nowMs: number): number {
     if (this.#count === 0) return Number.POSITIVE_INFINITY
     const room = this.#count - this.usedAt(nowMs)
@@ -132,7 +132,7 @@ export class RateLimiter {
     return this.#used
   }
 
-  /** When the next message may be handed out, if none may be now. */
+  /** When the next message may be dispatched, if none may be now. */
   nextMsFrom(nowMs: number): number {
     let freeMs = nowMs
     let used = this.#used
@@ -144,13 +144,13 @@ export class RateLimiter {
     return Math.max(freeMs, nowMs + Math.ceil(((this.#perMessage - this.#left) * this.#perMs) / this.#count))
   }
 
-  /** Until when the last handout counts, as far as that is known now; 0: it waited for no record. */
+  /** Until when the last dispatch counts, as far as that is known now; 0: it waited for no record. */
   storedUntilMs(nowMs: number): number {
     const last = this.#passed.at(-1)
     return last?.record === undefined ? 0 : this.#endMsOf(last, nowMs)
   }
 
-  /** Must be called when `count` messages are handed out. @param isCoarse  whether memory is short */
+  /** Must be called when `count` messages are dispatched. @param isCoarse  whether memory is short */
   take(count: number, nowMs: number, record?: AwaitedRecord, isCoarse = false): void {
     if (this.#count > 0 && count > 0) this.#add(count, count * this.#perMessage, nowMs, record, isCoarse)
   }
@@ -183,7 +183,7 @@ export class RateLimiter {
     return true
   }
 
-  /** Forgets all handouts and charges. A later {@link refund} of them gives nothing back. @internal */
+  /** Forgets all dispatches and charges. A later {@link refund} of them gives nothing back. @internal */
   reset(): void {
     this.#passed = []
     this.#used = this.#changedCount = 0
@@ -240,7 +240,7 @@ export class RateLimiter {
     last.record = record
   }
 
-  /** Fills the bucket, and takes the known handouts and charges out again. */
+  /** Fills the bucket, and takes the known dispatches and charges out again. */
   #replay(): void {
     this.#countedMs = Number.NEGATIVE_INFINITY
     for (const run of this.#passed) {

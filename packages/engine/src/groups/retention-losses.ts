@@ -40,7 +40,7 @@ export class RetentionLosses {
   /** How many messages each of these records adds. */
   readonly #added = new WeakMap<MissedRecord, number>()
   /** The spans of each group that may grow as long as its number of deliveries stays the same. */
-  readonly #growing = new WeakMap<Group, { readonly handedOut: number; readonly keys: ReadonlySet<string> }>()
+  readonly #growing = new WeakMap<Group, { readonly dispatched: number; readonly keys: ReadonlySet<string> }>()
 
   constructor(context: EngineContext, port: RetentionLossesPort) {
     this.#context = context
@@ -163,11 +163,11 @@ export class RetentionLosses {
     }
     if (count === 0) return undefined
     const known = this.#pending.get(name) ?? missed.get(name)
-    const handedOut = this.#port.coordinatorOf(name)?.counts.handedOut ?? 0
+    const dispatched = this.#port.coordinatorOf(name)?.counts.dispatched ?? 0
     const last = this.#growing.get(group)
-    const keys = last?.handedOut === handedOut ? last.keys : new Set<string>()
+    const keys = last?.dispatched === dispatched ? last.keys : new Set<string>()
     const spans = withSpans(known?.spans ?? [], found.values(), keys)
-    this.#growing.set(group, { handedOut, keys: new Set([...keys, ...found.keys()]) })
+    this.#growing.set(group, { dispatched, keys: new Set([...keys, ...found.keys()]) })
     let [from, to] = known?.untold ?? [Number.POSITIVE_INFINITY, 0]
     for (const span of found.values()) [from, to] = [Math.min(from, span[2]), Math.max(to, span[3])]
     const record = this.#expect({ name, count: (known?.count ?? 0) + count, atMs: nowMs, spans, untold: [from, to] })

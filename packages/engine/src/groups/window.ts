@@ -1,12 +1,12 @@
 import { GROUP_OPEN_RANGES_MAX, GROUP_WAITING_MAX } from '../limits.js'
 
-/** Share of the window that must be free before new messages are handed out again. */
+/** Share of the window that must be free before new messages are dispatched again. */
 const FREE_SHARE = 1 / 4
 
 /** Number of ranges from which the keys of a group get backlogs, so that parked messages do not fill the window. */
 export const CROWDED_RANGES: number = (1 - FREE_SHARE) * GROUP_OPEN_RANGES_MAX
 
-/** Limits the unfinished messages of a group. When the window is full, no new messages are handed out. */
+/** Limits the unfinished messages of a group. When the window is full, no new messages are dispatched. */
 export class Window {
   readonly #openRangesMax: number
   #isFull = false

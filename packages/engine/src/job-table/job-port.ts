@@ -125,7 +125,7 @@ export interface JobsOfGroup {
   hasOpen(from: number, to: number): boolean
   /**
    * Whether a new message of a queue needs no key, because its job has ended or has another message now.
-   * @param isInherited  whether an earlier leader may have handed it out. Then a cancelled job may still be running
+   * @param isInherited  whether an earlier leader may have dispatched it. Then a cancelled job may still be running
    */
   isObsolete(offset: number, isInherited: boolean): boolean
   /** False if it is known that no message of this priority level needs to be read. */
@@ -242,7 +242,7 @@ export interface KeyHolder {
 export interface Admission {
   /** Whether each message in [from, to) passes, so that {@link admit} is not needed. */
   admitsAll(from: number, to: number): boolean
-  /** `refused`: the message must not be handed out. `yielding`: it is parked, and leaves the line of its key. */
+  /** `refused`: the message must not be dispatched. `yielding`: it is parked, and leaves the line of its key. */
   admit(offset: number): 'admitted' | 'parked' | 'yielding' | 'refused'
   /** For which other job a free message waits: one that has its `unique` name, or a redriven child. */
   otherJobOf(offset: number): 'name' | 'child' | undefined

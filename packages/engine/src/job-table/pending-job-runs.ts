@@ -118,7 +118,7 @@ export class PendingJobRuns {
     // A job that was redriven counts its attempts from 1 again.
     const isNew = !isKnown || (job.stage === 'queued' && known.begunMs < job.atMs)
     if (isNew) this.#begin(job, run, known)
-    // A postponed job has the same attempt again, so a known start may be older than this handout.
+    // A postponed job has the same attempt again, so a known start may be older than this dispatch.
     const begunMs = isNew ? run.begunMs : Math.max(known.begunMs, run.begunMs)
     this.#outbox.jobsMeasured?.(job.attributes.group, 'ran', Math.max(0, this.#nowMs() - begunMs))
     this.keepProgress(job.rowId)

@@ -67,9 +67,9 @@ export class PendingOutputs {
   }
 
   /** Whether the job's output belongs to another delivery than this one. */
-  isOfAnother(rowId: number, { member, handout }: JobHolder): boolean {
+  isOfAnother(rowId: number, { member, dispatchId }: JobHolder): boolean {
     const writer = this.of(rowId)?.writer
-    return writer !== undefined && (writer.member !== member || writer.handout !== handout)
+    return writer !== undefined && (writer.member !== member || writer.dispatchId !== dispatchId)
   }
 
   /** Whether its last attempt has written, and none since the log lost its end and went on at `lossEnd`. */
@@ -109,8 +109,16 @@ export class PendingOutputs {
     for (const [group, pending] of byGroup) {
       const builder = new BatchBuilder(RESULTS_PREFIX + group, 1, RESULT_TTL_MS)
       for (const { job, writer, chunks, from = next } of pending) {
-        const { member, handout, sequence } = writer
-        steps.push({ rowId: job.rowId, offset: job.offset, member, handout, sequence, from, sizes: chunks.map(sizeOf) })
+        const { member, dispatchId, sequence } = writer
+        steps.push({
+          rowId: job.rowId,
+          offset: job.offset,
+          member,
+          dispatchId,
+          sequence,
+          from,
+          sizes: chunks.map(sizeOf),
+        })
         for (const value of chunks) {
           builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
           this.recent.add(next++, value)

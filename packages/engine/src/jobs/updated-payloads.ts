@@ -102,7 +102,7 @@ export class UpdatedPayloads {
     return [...offsetsOf(range)].filter((offset) => this.#isUpdated(offset))
   }
 
-  /** The message that a requeued job has left is never handed out. */
+  /** The message that a requeued job has left is never dispatched. */
   #isUpdated(offset: number): boolean {
     return this.#sourcesOf(offset).length > 0 && !this.#state.jobs.updates.owners.has(offset)
   }

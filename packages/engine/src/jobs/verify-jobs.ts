@@ -52,7 +52,7 @@ function whyMisfiled(
   return told === found ? undefined : `its row says ${told}, and its message ${found}`
 }
 
-/** Another group than a queue may be moved back, and then hands out the messages of ended jobs again. */
+/** Another group than a queue may be moved back, and then dispatches the messages of ended jobs again. */
 function whyNotEnded({ state }: EngineContext, { stage, offset, attributes }: Job): string | undefined {
   const group = state.groups.get(attributes.group)
   if (group === undefined || !jobRulesOf(attributes.group).ownsMessages || (stage !== 'done' && stage !== 'dead'))

@@ -301,7 +301,7 @@ export class Listing {
     return entry && viewOf(entry.policy, entry.floor, this.#idleGroups())
   }
 
-  /** Groups without consumers that have messages to hand out, those that are furthest behind first. */
+  /** Groups without consumers that have messages to dispatch, those that are furthest behind first. */
   #idleGroups(): IdleGroup[] {
     const idle: (IdleGroup & { readonly place: number })[] = []
     for (const { name, settings, open } of this.#context.state.groups.values()) {
@@ -758,7 +758,7 @@ function* names(groups: Iterable<{ readonly name: string }>): Generator<string> 
 
 type IdleGroup = NonNullable<PolicyView['keptFor']>
 
-/** @param idle  groups without consumers that have messages to hand out, the one that is furthest behind first */
+/** @param idle  groups without consumers that have messages to dispatch, the one that is furthest behind first */
 function viewOf(policy: RetentionPolicy, { before }: PolicyFloor, idle: readonly IdleGroup[]): PolicyView {
   const overlaps = ({ filters }: IdleGroup) => filters.some((filter) => filtersOverlap(filter, policy.filter))
   const group = policy.isAckedRemoved ? idle.find(overlaps) : undefined

@@ -128,7 +128,7 @@ export class RemovalTally {
     return this.#removal.of === 'topic' || this.#removal.of === 'policy'
   }
 
-  get #keepsHandedOut(): boolean {
+  get #keepsDispatched(): boolean {
     return this.#removal.of === 'group' ? this.#removal.isBack === true : this.#removal.of !== 'topic'
   }
 
@@ -140,7 +140,7 @@ export class RemovalTally {
     }
     const [held = to] = coordinator?.holders.held.toArray() ?? []
     const firstJob = firstOf(this.#context.state.jobs.ofGroup(group.name)?.open.ascendingFrom(0))
-    // The stored positions are below all that is handed out, and not recorded yet.
+    // The stored positions are below all that is dispatched, and not recorded yet.
     const positions = [...group.positions, ...(coordinator?.positions ?? [])]
     return Math.min(to, held, firstJob, ...positions, group.open.min ?? to, firstOf(group.waiting.ascendingFrom(0)))
   }
@@ -179,17 +179,17 @@ export class RemovalTally {
     const { state, jobs } = this.#context
     const { of, name } = this.#removal
     if (state.jobs.openCount === 0) return
-    const handedOut = new Map<string, StateAt | undefined>()
+    const dispatched = new Map<string, StateAt | undefined>()
     for (const index of indexes) {
       const job = state.jobs.get(state.jobs.rowIdAt(base + index))
       if (job?.offset !== base + index || isJobEnd(job.stage) || (of !== 'topic' && job.attributes.group !== name))
         continue
       const owner = job.attributes.group
       const group = state.groups.get(owner)
-      if (!handedOut.has(owner))
-        handedOut.set(owner, group && this.#handedOutIn(group, this.#groups.coordinatorOf(owner)))
-      const now = handedOut.get(owner)?.(job.offset)
-      if (this.#keepsHandedOut && (now !== undefined || (of === 'group' && job.stage !== 'queued'))) continue
+      if (!dispatched.has(owner))
+        dispatched.set(owner, group && this.#dispatchedIn(group, this.#groups.coordinatorOf(owner)))
+      const now = dispatched.get(owner)?.(job.offset)
+      if (this.#keepsDispatched && (now !== undefined || (of === 'group' && job.stage !== 'queued'))) continue
       count(tallyIn(this.byGroup, owner), now?.state === 'inWork' && now.isBegun)
       // The job of a topic that leaves its group waits for days, because the topic may return.
       if (of !== 'filters') this.parents.end(jobs, job)
@@ -205,7 +205,7 @@ export class RemovalTally {
     const needsKeys = settings.tenants || settings.orderBy !== 'none' || state.backlogs.formerOf(name).length > 0
     const firstNewOf = firstNewIn(state, group, coordinator)
     const firstNew = firstNewOf(topic, undefined)
-    const [cancelled, handedOut] = [state.cancelled.of(name), this.#handedOutIn(group, coordinator)]
+    const [cancelled, dispatched] = [state.cancelled.of(name), this.#dispatchedIn(group, coordinator)]
     for (const index of indexes) {
       const offset = base + index
       if (of === 'topic' && group.dead.has(offset) && !state.isDeleted(topic, batch))
@@ -214,7 +214,7 @@ export class RemovalTally {
       const job = state.jobs.ofMessage(name, offset)
       if (job !== undefined && (of !== 'policy' || isJobEnd(job.stage))) continue
       const isNew = offset >= firstNew && (!needsKeys || offset >= firstNewOf(topic, this.#groups.keyAt(batch, index)))
-      const now = isNew || this.#keepsHandedOut ? undefined : handedOut(offset)
+      const now = isNew || this.#keepsDispatched ? undefined : dispatched(offset)
       if (isNew ? !mayCome : now === undefined) continue
       visit(index, tallyIn(this.byGroup, name), now?.state === 'inWork' && now.isBegun)
       if (job !== undefined) this.parents.end(this.#context.jobs, job)
@@ -222,7 +222,7 @@ export class RemovalTally {
   }
 
   /** Returns {@link messageState} for a group, which asks the members only for the messages that they hold. */
-  #handedOutIn(group: Group, coordinator: GroupCoordinator | undefined): StateAt {
+  #dispatchedIn(group: Group, coordinator: GroupCoordinator | undefined): StateAt {
     const { state, delivery } = this.#context
     const now = { state, group, coordinator, nowMs: delivery.nowMs }
     let held: GroupCoordinator['holders']['held'] | undefined

@@ -7,13 +7,13 @@ import { lowestOf, NO_FLOOR } from '../state/retention/policy-floor.js'
 export type Removal =
   /**
    * The group drops all that it has not finished below `before`, which is the end of the log by default. A seek back
-   * drops only what was never handed out.
+   * drops only what was never dispatched.
    */
   | { readonly of: 'group'; readonly name: string; readonly before?: number; readonly isBack?: boolean }
-  /** The group `name` goes on with only these filters. It keeps the messages that it has handed out. */
+  /** The group `name` goes on with only these filters. It keeps the messages that it has dispatched. */
   | { readonly of: 'filters'; readonly name: string; readonly filters: readonly string[] }
   | { readonly of: 'topic'; readonly name: string }
-  /** The policy of the filter `name` changes, and `draft` has the new floors. Groups keep what they have handed out. */
+  /** The policy of the filter `name` changes, and `draft` has the new floors. Groups keep what they have dispatched. */
   | { readonly of: 'policy'; readonly name: string; readonly draft: Policies }
 
 /** The part of the log that a removal reaches. */

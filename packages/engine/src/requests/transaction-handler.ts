@@ -277,7 +277,7 @@ export class TransactionHandler {
         isSuspension,
       } as const
       coordinator.outcomeHandler.settle(member, settled, nowMs)
-      this.#consumerGroups.handOutLater(coordinator)
+      this.#consumerGroups.dispatchLater(coordinator)
     }
     const cursors = [...own].map(([subscription, ranges]) => this.#ackHandler.takeTransacted(subscription, ranges))
     const filtered = this.#enqueuer.filter(principal, given, checked, { heldMs: call?.heldMs ?? 0, addedBy }, nowMs)
@@ -296,7 +296,7 @@ export class TransactionHandler {
       reply(stored)
       for (const { coordinator, release } of holds) {
         release()
-        this.#consumerGroups.handOutLater(coordinator)
+        this.#consumerGroups.dispatchLater(coordinator)
       }
     }
     records.write(filtered.batches, nowMs, answer, more)
@@ -371,9 +371,9 @@ export class TransactionHandler {
       const member = membership?.member
       group ??= membership?.coordinator.name
       for (let i = 0; i < messages.length; i += 3) {
-        const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
-        if (member === undefined || countOf(member.answeredWithin(handout, from, to)) < to - from) return false
-        isSure &&= member.isAnswerSure(handout)
+        const [dispatchId, from, to] = messages.slice(i, i + 3) as [number, number, number]
+        if (member === undefined || countOf(member.answeredWithin(dispatchId, from, to)) < to - from) return false
+        isSure &&= member.isAnswerSure(dispatchId)
       }
     }
     if (!isSure)
@@ -391,11 +391,11 @@ function settledBy({ acks, suspensions }: TransactPacket): readonly TransactionA
   return suspensions ? [...acks, ...suspensions.map(ackOf)] : acks
 }
 
-function ackOf({ subscriptionId, handout, offset }: Suspension): TransactionAck {
-  return { subscriptionId, messages: [handout, offset, offset + 1] }
+function ackOf({ subscriptionId, dispatchId, offset }: Suspension): TransactionAck {
+  return { subscriptionId, messages: [dispatchId, offset, offset + 1] }
 }
 
-/** The first cancelled message among these triples of handout, first offset and end. */
+/** The first cancelled message among these triples of dispatch, first offset and end. */
 function cancelledAmong(coordinator: GroupCoordinator, triples: readonly number[]): number | undefined {
   for (let i = 0; i < triples.length; i += 3)
     // A member holds no longer range, so the rest is refused for that reason.

@@ -71,7 +71,7 @@ export class ErasureCommands {
       }
       this.#takeFromGroups(offsets, committedMs)
       this.#consumerGroups.pendingErasures--
-      for (const coordinator of coordinators) this.#consumerGroups.handOutLater(coordinator)
+      for (const coordinator of coordinators) this.#consumerGroups.dispatchLater(coordinator)
       onCommitted?.(undefined)
     })
   }

@@ -75,7 +75,7 @@ export class Retention {
   }
 
   /**
-   * Whether retention has removed the batch, or will when all pending floors have committed. Groups do not hand out
+   * Whether retention has removed the batch, or will when all pending floors have committed. Groups do not dispatch
    * such messages: another broker might remove them before the log records that a consumer has them.
    */
   isRemoved(topic: string, batch: Uint8Array): boolean {
@@ -125,7 +125,7 @@ export class Retention {
   }
 
   #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number, atRisk?: BatchesAtRisk): ControlRecord[] {
-    // Consumers may work on messages that an earlier leader handed out without recording it.
+    // Consumers may work on messages that an earlier leader dispatched without recording it.
     if (this.#consumerGroups.awaitsMembers(nowMs)) return []
     const { state, queue } = this.#context
     const risen = new Map<string, PolicyFloor>()

@@ -14,7 +14,7 @@ type ClientPacket = Exclude<
   | 'LAGRESP'
   | 'MISSED'
   | 'JOINED'
-  | 'HANDOUT'
+  | 'DISPATCH'
   | 'SETTLED'
   | 'WINDOW'
   | 'TRANSACTED'

@@ -49,8 +49,8 @@ function failed(b: CallsBench, isCancelled: boolean): Request {
   b.ask(5, { type: PacketType.JOIN, ...join }, null)
   b.publish(1, 'orders', ['x'])
   const [{ baseOffset }] = b.take(1) as [PubackPacket]
-  const { handout } = b.take(5).find((packet) => packet.type === PacketType.HANDOUT)!
-  const messages = [handout, baseOffset, baseOffset + 1]
+  const { dispatchId } = b.take(5).find((packet) => packet.type === PacketType.DISPATCH)!
+  const messages = [dispatchId, baseOffset, baseOffset + 1]
   b.ask(
     5,
     { type: PacketType.SETTLE, subscriptionId: 1, outcome: 'retry', messages, delayMs: HOUR_MS, reason: null },

@@ -377,8 +377,8 @@ test.for([256, 257])('workers are warned if the broker is over four fifths full:
   const bench = new RoomBench()
   bench.takes(1, count)
   bench.work(1, { settings: {}, messages: 1 }, groupOf(1))
-  const handout = bench.take(1).find((packet) => packet.type === PacketType.HANDOUT)!
-  expect(handout.isNearlyFull ?? false).toBe(count > 256)
+  const dispatch = bench.take(1).find((packet) => packet.type === PacketType.DISPATCH)!
+  expect(dispatch.isNearlyFull ?? false).toBe(count > 256)
 })
 
 test('a full queue does not get its room for follow-up jobs again from each new leader', () => {

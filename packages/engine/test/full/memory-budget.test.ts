@@ -204,7 +204,7 @@ describe('with a budget of memory,', () => {
     expect(bench.fill('jobs', 'shop', later).count).toBeGreaterThan(50)
   })
 
-  test('a group hands out nothing new while its retries fill its part, and another group goes on', () => {
+  test('a group dispatches nothing new while its retries fill its part, and another group goes on', () => {
     const bench = new JobBench({ budgetBytes: MIB })
     const failAll = (id: number, topic: string) => {
       bench.join(id, topic, { settings: { filters: [topic] }, messages: 100 })
@@ -230,7 +230,7 @@ describe('with a budget of memory,', () => {
     expect(done.size).toBe(5000)
   })
 
-  test('a group hands out nothing new while the ranges of its unfinished messages fill its part', () => {
+  test('a group dispatches nothing new while the ranges of its unfinished messages fill its part', () => {
     const bench = new JobBench({ budgetBytes: MIB })
     bench.join(1, 'a', { settings: { filters: ['a'] }, messages: 100 })
     bench.publishFrom('a', Array<string>(5000).fill('x'))
@@ -311,7 +311,7 @@ describe('with a budget of memory,', () => {
     expect(numbers.filter((number) => publisherNames.of(number) !== undefined)).toEqual(numbers.slice(80))
   })
 
-  test('a group reads ahead only for the tenants that fit, and still hands out the messages of all', () => {
+  test('a group reads ahead only for the tenants that fit, and still dispatches the messages of all', () => {
     const bench = new JobBench({ budgetBytes: MIB })
     for (let i = 0; i < 1000; i += 10) {
       const keys = Array.from({ length: 10 }, (_, n) => `tenant ${i + n}`)

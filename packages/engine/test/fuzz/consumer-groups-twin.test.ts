@@ -41,7 +41,7 @@ class Twin {
     this.#timesHanded.set(message.offset, times)
     assert(
       message.attempt <= times,
-      `attempt ${message.attempt} of ${message.text}, which was handed out ${times} times`,
+      `attempt ${message.attempt} of ${message.text}, which was dispatched ${times} times`,
     )
     assert(!this.held.has(message.offset), `${message.text} is handed to two members`)
     this.held.set(message.offset, { connectionId, message })
@@ -50,7 +50,7 @@ class Twin {
   #checkOrder({ text, offset }: Handed): void {
     const key = keyOf(text)
     for (const { message } of this.held.values())
-      assert(keyOf(message.text) !== key, `${text} is handed out beside ${message.text}`)
+      assert(keyOf(message.text) !== key, `${text} is dispatched beside ${message.text}`)
     // An operator has redriven the message, so it may be delivered at any time.
     if (this.revived.has(offset)) return
     const newest = this.#newest.get(key) ?? -1

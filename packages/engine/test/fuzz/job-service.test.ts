@@ -144,7 +144,7 @@ class Play {
   }
 
   #finishJob(connectionId: number, message: Handed): void {
-    const result = this.#resultOf(numberOf(message), `${connectionId}.${message.handout}`)
+    const result = this.#resultOf(numberOf(message), `${connectionId}.${message.dispatchId}`)
     this.#reported.set(this.#bench.sendDone(connectionId, message, result), [message.offset])
   }
 

@@ -111,7 +111,7 @@ function run(seed: number, steps: number): void {
     else if (choice < 78) {
       look()
       const floor = random.chance(0.5) ? bench.highWatermark : random.below(bench.highWatermark)
-      // Messages that were handed out must be kept, although the floor is above them now.
+      // Messages that were dispatched must be kept, although the floor is above them now.
       for (const offset of handed) passed.add(offset)
       excuse(({ topic, end }, offset) => topic === 'jobs/a' && end <= floor && !passed.has(offset))
       bench.survey(['jobs/a', floor])

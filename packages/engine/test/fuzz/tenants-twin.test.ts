@@ -23,7 +23,7 @@ interface Message {
   readonly topic: string
   readonly key: string
   state: 'queued' | 'held' | 'done'
-  /** It is not handed out before this time. */
+  /** It is not dispatched before this time. */
   dueMs: number
   wasHanded: boolean
 }
@@ -95,7 +95,7 @@ class Run {
       bench.raise(['jobs/#', 0])
       bench.clean()
     } else this.#checkViews()
-    // Reads are answered, but often nothing commits. So the next crash loses handouts.
+    // Reads are answered, but often nothing commits. So the next crash loses dispatches.
     for (let i = random.below(8); i > 0; i--) this.#chance(0.7) ? bench.answerRead() : bench.wake()
     if (this.#chance(0.4)) bench.commitAll()
     this.#look()
@@ -241,7 +241,7 @@ class Run {
 
   #report(worker: Worker, handed: Handed, given?: SettleOutcome): void {
     const outcome = given ?? this.#random.pick<SettleOutcome>(['done', 'done', 'done', 'retry', 'returned'])
-    // The group hands out retries at full tenths of a second.
+    // The group dispatches retries at full tenths of a second.
     const someMs = this.#random.below(3) * 100 + (100 - (this.#bench.nowMs % 100))
     const delayMs = outcome === 'retry' || (outcome === 'returned' && this.#chance(0.5)) ? someMs : null
     const pauses = outcome === 'returned' && delayMs !== null && this.#tenants ? 'tenant' : undefined
@@ -260,7 +260,7 @@ class Run {
     worker.reports.set(this.#bench.sendSettle(worker.connectionId, [handed], outcome, { delayMs, pauses }), report)
   }
 
-  /** Passes the time in small steps, so that the model knows when each message was handed out. */
+  /** Passes the time in small steps, so that the model knows when each message was dispatched. */
   #pass(ms: number): void {
     const bench = this.#bench
     for (const endMs = bench.nowMs + ms; bench.nowMs < endMs; this.#look()) {
@@ -274,9 +274,9 @@ class Run {
     this.#look()
   }
 
-  /** Takes what the workers have got. @returns the messages that were handed out */
+  /** Takes what the workers have got. @returns the messages that were dispatched */
   #look(): Message[] {
-    const handedOut: Message[] = []
+    const dispatched: Message[] = []
     for (const worker of this.#workers) {
       for (const packet of this.#bench.sent.get(worker.connectionId) ?? [])
         if (packet.type === PacketType.JOINED) assert.equal(packet.lost ?? null, null, 'a worker has lost messages')
@@ -287,17 +287,17 @@ class Run {
       for (const handed of this.#bench.takeHanded(worker.connectionId)) {
         worker.held.add(handed)
         worker.credit--
-        handedOut.push(this.#messages.get(handed.offset)!)
+        dispatched.push(this.#messages.get(handed.offset)!)
       }
     }
-    for (const message of handedOut) this.#checkHandout(message)
-    return handedOut
+    for (const message of dispatched) this.#checkDispatch(message)
+    return dispatched
   }
 
-  #checkHandout(message: Message): void {
+  #checkDispatch(message: Message): void {
     const what = `${message.topic} ${message.key} at ${message.offset}`
     assert.equal(message.state, 'queued', `${what} comes again`)
-    assert.equal(this.#holdOf(message), undefined, `${what} is handed out`)
+    assert.equal(this.#holdOf(message), undefined, `${what} is dispatched`)
     message.state = 'held'
     message.wasHanded = true
     if (!this.#tenants?.rate) return
@@ -311,7 +311,7 @@ class Run {
       .length
   }
 
-  /** Why a queued message must wait, but for a rate; undefined: it may be handed out. */
+  /** Why a queued message must wait, but for a rate; undefined: it may be dispatched. */
   #holdOf(message: Message): string | undefined {
     const [tenant, { nowMs }] = [this.#tenantOf(message), this.#bench]
     if (message.dueMs > nowMs) return 'it is not due'

@@ -75,8 +75,8 @@ class Chain {
     const packets = this.bench.take(this.#connection)
     this.bench.sent.set(this.#connection, packets)
     if (this.#isGroup)
-      for (const { text, offset, handout } of this.bench.takeHanded(this.#connection))
-        this.#held.set(text, { offset, name: [handout, offset, offset + 1] })
+      for (const { text, offset, dispatchId } of this.bench.takeHanded(this.#connection))
+        this.#held.set(text, { offset, name: [dispatchId, offset, offset + 1] })
     else
       for (const { text, offset } of this.bench.takeDelivered(this.#connection))
         this.#held.set(text, { offset, name: [offset, offset + 1] })

@@ -5,7 +5,7 @@ import { restoredFrom } from '../support/engine-bench.js'
 import { GroupBench, texts } from '../support/group-bench.js'
 import { JobBench } from '../support/job-bench.js'
 
-describe('a cancelled job is not handed out', () => {
+describe('a cancelled job is not dispatched', () => {
   test('when its topic joins the group later', () => {
     const bench = new JobBench()
     bench.add({ number: 1, topic: 'jobs/b' })

@@ -80,7 +80,7 @@ class World {
       ),
       batchOf('others', ['x']),
     ]
-    const triples = messages.flatMap(({ handout, offset }) => [handout, offset, offset + 1])
+    const triples = messages.flatMap(({ dispatchId, offset }) => [dispatchId, offset, offset + 1])
     const acks = [{ subscriptionId: 1, messages: triples }]
     this.bench.packet(member, { type: PacketType.TRANSACT, requestId, acks, batches })
     this.bench.credit(member, messages.length)

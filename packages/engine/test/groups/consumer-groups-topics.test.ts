@@ -91,7 +91,7 @@ test('a consumer that connects again gets back the topic that another program ha
 })
 
 /** A worker has got `a1` and `b1`, and the broker has crashed before it recorded that. */
-function crashedInHandout(settings: GroupSettingsPart = {}): { bench: GroupBench; held: Handed[] } {
+function crashedInDispatch(settings: GroupSettingsPart = {}): { bench: GroupBench; held: Handed[] } {
   const bench = new GroupBench({ groupReturnMs: GROUP_RETURN_MS })
   bench.join(1, 'g', { member: 1, settings: { filters: ['a', 'b'], ...settings } })
   for (const value of ['a1', 'b1']) bench.publishFrom(value[0]!, [value])
@@ -107,9 +107,9 @@ const lostOf = (bench: GroupBench, id: number) =>
   bench.take(id).flatMap((packet) => (packet.type === PacketType.JOINED && packet.lost) || [])
 
 test.each([{}, { tenants: { by: 'key' } }] as const)(
-  'a message whose topic has left before its handout was recorded does not count as done (%j)',
+  'a message whose topic has left before its dispatch was recorded does not count as done (%j)',
   (settings) => {
-    const { bench, held } = crashedInHandout(settings)
+    const { bench, held } = crashedInDispatch(settings)
     setTopics(bench, 'b')
     bench.join(2, 'g', { member: 1, settings: {}, claims: [], done: held })
     expect(lostOf(bench, 2)).toEqual([held[0]!.offset, held[0]!.offset + 1])
@@ -121,7 +121,7 @@ test.each([{}, { tenants: { by: 'key' } }] as const)(
 )
 
 test('a claim that is being read when its topic leaves is lost, and its message runs once when the topic returns', () => {
-  const { bench, held } = crashedInHandout()
+  const { bench, held } = crashedInDispatch()
   // After a change of its topics, a group reads the log to decide on claims.
   setTopics(bench, 'a', 'b', 'c')
   bench.connect(2, 'c2', { features: bench.features })
@@ -137,7 +137,7 @@ test('a claim that is being read when its topic leaves is lost, and its message 
 })
 
 test('a worker keeps its messages if the operator lets it come back before their topic leaves', () => {
-  const { bench, held } = crashedInHandout()
+  const { bench, held } = crashedInDispatch()
   let areKnown = false
   bench.command(({ groups }) => groups.whenMembersAreKnown('g', () => (areKnown = true)))
   bench.join(2, 'g', { member: 1, settings: {}, claims: held })

@@ -22,7 +22,7 @@ function transact(
     isRepeated,
     type: PacketType.TRANSACT,
     requestId: 77,
-    acks: [{ subscriptionId: 1, messages: done.flatMap(({ handout, offset }) => [handout, offset, offset + 1]) }],
+    acks: [{ subscriptionId: 1, messages: done.flatMap(({ dispatchId, offset }) => [dispatchId, offset, offset + 1]) }],
     batches: topics.map((topic) => batchOf(topic, [`of ${topic}`])),
   })
 }
@@ -53,7 +53,7 @@ describe('a transaction', () => {
   })
 
   test.each(['waits already', 'comes meanwhile'])(
-    'commits before the next message of its key, which %s, is handed out',
+    'commits before the next message of its key, which %s, is dispatched',
     (when) => {
       const bench = new GroupBench()
       bench.join(1, 'g', { settings: { filters: ['jobs/#'], orderBy: 'key' } })

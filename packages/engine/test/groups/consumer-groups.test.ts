@@ -32,7 +32,7 @@ describe('a group', () => {
     bench.publishFrom('jobs/a', values)
     const handed = ids.map((id) => bench.takeHanded(id))
     expect(handed.flat().map(({ text }) => text)).toEqual(values)
-    expect(handed.map((messages) => new Set(messages.map(({ handout }) => handout)).size)).toEqual([1, 1, 1, 1])
+    expect(handed.map((messages) => new Set(messages.map(({ dispatchId }) => dispatchId)).size)).toEqual([1, 1, 1, 1])
   })
 
   test('gives each member whole batches of messages that commit together', () => {

@@ -158,8 +158,8 @@ class Story {
     } else if (packet.type === PacketType.SETTLED) {
       expect(packet.late ?? [], 'messages that were settled too late').toEqual([])
       client.said = client.said.filter(({ requestId }) => requestId !== packet.requestId)
-    } else if (packet.type === PacketType.HANDOUT) {
-      const { subscriptionId, handout, attempt } = packet
+    } else if (packet.type === PacketType.DISPATCH) {
+      const { subscriptionId, dispatchId, attempt } = packet
       const records = DeliveredRecords.ofPacket(packet, crc32, inflate)
       for (let i = 0; i < records.count; i++) {
         const offset = records.offsetAt(i)
@@ -168,7 +168,12 @@ class Story {
         const counted = 1 + (this.#failures.get(offset) ?? 0)
         if (this.#doubtful.has(offset)) expect(attempt, `attempt of message ${offset}`).toBeLessThanOrEqual(counted)
         else expect(attempt, `attempt of message ${offset}`).toBe(counted)
-        client.held.set(offset, { ...{ subscriptionId, handout, attempt, offset }, topic: '', text: '', headers: null })
+        client.held.set(offset, {
+          ...{ subscriptionId, dispatchId, attempt, offset },
+          topic: '',
+          text: '',
+          headers: null,
+        })
       }
     } else expect(packet.type, 'an error').not.toBe(PacketType.ERROR)
   }

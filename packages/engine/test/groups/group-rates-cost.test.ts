@@ -89,7 +89,7 @@ describe.each(['before', 'after'])('four workers that charge %s their calls to a
   })
 })
 
-test('a total counts once, and only from the member that holds the message in that handout', () => {
+test('a total counts once, and only from the member that holds the message in that dispatch', () => {
   const bench = new Bench(under(DAILY))
   bench.add('a')
   const [first] = bench.start(1, 2)
@@ -104,13 +104,13 @@ test('a total counts once, and only from the member that holds the message in th
   expect([bench.used, bench.view.counts.cost]).toEqual([{ a: 45 }, 45])
 })
 
-test('a message that is settled takes no charge, although its handout has others', () => {
+test('a message that is settled takes no charge, although its dispatch has others', () => {
   const bench = new Bench({ rate: DAILY })
   bench.add('a', 2)
   const [first, second] = bench.start(1, 2)
   bench.settle(1, [first!])
   bench.charge(1, first!, 500)
-  expect([second!.handout, bench.view.counts.cost]).toEqual([first!.handout, 0])
+  expect([second!.dispatchId, bench.view.counts.cost]).toEqual([first!.dispatchId, 0])
 })
 
 test.for([DAILY, { count: 1_000, perMs: MINUTE_MS, costPerJob: 10 }])(
@@ -230,7 +230,7 @@ describe('a total that is sent again', () => {
       expect(usage(bench)).toEqual([total, total])
     }
     bench.settle(1, claims)
-    expect(bench.state.countedTotals.get('g', claims[0]!.offset, { member: 1, handout: 1 })).toBeUndefined()
+    expect(bench.state.countedTotals.get('g', claims[0]!.offset, { member: 1, dispatchId: 1 })).toBeUndefined()
   })
 
   test('counts once beside an outcome whose answer was lost', () => {
@@ -329,7 +329,7 @@ test.for([false, true])('a message that has not begun costs a budget nothing; gi
   expect(bench.used).toEqual({ a: 10 })
 })
 
-test('of two messages in one handout, the one that has not begun gets one prepayment back', () => {
+test('of two messages in one dispatch, the one that has not begun gets one prepayment back', () => {
   const bench = new Bench({ rate: DAILY })
   bench.add('a', 2)
   const [, job] = bench.start(1, 2)
@@ -399,7 +399,7 @@ test('a prepayment comes back if its message never reached the worker', () => {
   bench.join(1, 'g', { settings: {}, member: 1, messages: 1, consumer: 'worker' })
   bench.pass(50)
   bench.lose(1)
-  bench.join(2, 'g', { settings: {}, member: 1, messages: 0, claims: [], lastHandout: 0 })
+  bench.join(2, 'g', { settings: {}, member: 1, messages: 0, claims: [], lastDispatchId: 0 })
   expect(bench.start(3)).toHaveLength(1)
 })
 

@@ -129,21 +129,21 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
       [1, 3],
       [2, 0],
       [undefined, 0],
-    ])('gets back, once, what came after handout %s', ([lastHandout, left]) => {
+    ])('gets back, once, what came after dispatch %s', ([lastDispatchId, left]) => {
       const bench = new Bench(under({ count: 5, perMs, burst: 5 }))
       bench.work(1, { settings: {}, messages: 2 }, QUEUE)
       bench.pass(50)
       const first = bench.takeHanded(1)
       bench.credit(1, 3)
       bench.pass(50)
-      const numbers = [0, first.at(-1)!.handout, bench.takeHanded(1).at(-1)!.handout]
+      const numbers = [0, first.at(-1)!.dispatchId, bench.takeHanded(1).at(-1)!.dispatchId]
       if (when === 'after a silence') bench.silentMs = Number.POSITIVE_INFINITY
       else bench.lose(1)
       if (when !== 'at once') bench.pass(40_000)
       const again = { settings: {}, messages: 0, member: 1, claims: [] }
-      bench.work(2, { ...again, lastHandout: numbers[lastHandout!] }, QUEUE)
+      bench.work(2, { ...again, lastDispatchId: numbers[lastDispatchId!] }, QUEUE)
       expect(bench.run()).toBe(left)
-      bench.work(3, { ...again, lastHandout: 0 }, QUEUE)
+      bench.work(3, { ...again, lastDispatchId: 0 }, QUEUE)
       expect(bench.run()).toBe(0)
     })
   })
@@ -154,8 +154,8 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     bench.pass(50)
     const givenUp = bench.takeHanded(1)
     const again = { settings: {}, messages: 0, member: 1, claims: [], givenUp }
-    bench.work(2, { ...again, lastHandout: givenUp.at(-1)!.handout }, QUEUE)
-    bench.work(3, { ...again, lastHandout: 0 }, QUEUE)
+    bench.work(2, { ...again, lastDispatchId: givenUp.at(-1)!.dispatchId }, QUEUE)
+    bench.work(3, { ...again, lastDispatchId: 0 }, QUEUE)
     expect(bench.run()).toBe(0)
   })
 
@@ -207,7 +207,7 @@ test('a known tenant takes little more memory once that is full', () => {
   expect([rates.hasRoomFor('t0'), memory.bytes - bytes]).toEqual([true, 3 * 130])
 })
 
-test('a handout also waits for usage whose record is appended but not committed', () => {
+test('a dispatch also waits for usage whose record is appended but not committed', () => {
   const notes = new PendingRateUsage(new SpentRates(), QUEUE, new Map(), () => undefined)
   const record = notes.note('acme', new RateLimiter({ count: 5, perMs }))
   notes.takeRecords()

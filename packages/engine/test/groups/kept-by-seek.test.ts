@@ -97,7 +97,7 @@ describe('a seek back', () => {
     expect(finish(bench).sort()).toEqual(['a1', 'b1', 'c1'])
   })
 
-  test.each([false, true])('hands out an earlier message again when its handler has ended (lease: %s)', (isLeased) => {
+  test.each([false, true])('dispatches an earlier message again when its handler has ended (lease: %s)', (isLeased) => {
     const { bench, a, b, c } = holding()
     bench.settle(1, [b, c])
     if (isLeased) {

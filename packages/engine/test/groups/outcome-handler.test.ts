@@ -173,14 +173,14 @@ test('a postponement is refused if the consumer has lost the message, and confir
 })
 
 describe('a repeated transaction', () => {
-  const repeat = (bench: GroupBench, connectionId: number, { handout, offset }: Handed) => {
-    const acks = [{ subscriptionId: 1, messages: [handout, offset, offset + 1] }]
+  const repeat = (bench: GroupBench, connectionId: number, { dispatchId, offset }: Handed) => {
+    const acks = [{ subscriptionId: 1, messages: [dispatchId, offset, offset + 1] }]
     const batches = [batchOf('results', ['r'])]
     bench.request(connectionId, { type: PacketType.TRANSACT, requestId: 99, acks, batches, isRepeated: true })
     return bench.take(connectionId).find((packet) => 'requestId' in packet && packet.requestId === 99)
   }
 
-  test('is not confirmed by what the consumer said about an earlier handout of the message', () => {
+  test('is not confirmed by what the consumer said about an earlier dispatch of the message', () => {
     const { bench, held } = usage()
     bench.settle(1, [held[0]!], 'returned')
     const again = bench.takeHanded(1)
@@ -296,10 +296,10 @@ describe.each(['group', 'tenant'] as const)('a message that pauses its %s goes f
     bench.publishFrom('jobs/a', ['a', 'b'])
     bench.credit(1, 1)
     bench.commitAll()
-    const { handout, offset } = bench.takeHanded(1)[0]!
+    const { dispatchId, offset } = bench.takeHanded(1)[0]!
     const endMs = bench.nowMs + 1_030
     bench.packet(1, {
-      ...{ type: PacketType.SETTLE, requestId: 0, subscriptionId: 1, messages: [handout, offset, offset + 1] },
+      ...{ type: PacketType.SETTLE, requestId: 0, subscriptionId: 1, messages: [dispatchId, offset, offset + 1] },
       ...{ outcome: 'returned', delayMs: 1_030, reason: null, pauses },
     })
     bench.pass(500)
@@ -315,7 +315,7 @@ describe.each(['group', 'tenant'] as const)('a message that pauses its %s goes f
   })
 })
 
-test('the processing time of a message counts from its start, not from its handout', () => {
+test('the processing time of a message counts from its start, not from its dispatch', () => {
   const bench = new QueueBench()
   bench.work(1, { settings: {}, messages: 3 }, QUEUE)
   bench.add(queueJob(1), queueJob(2), queueJob(3))

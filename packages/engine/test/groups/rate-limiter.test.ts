@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { RateLimiter } from '../../src/groups/rate-limiter.js'
 
 /**
- * The times at which messages are handed out within `ms` milliseconds. Enough messages always wait, and timers are late
+ * The times at which messages are dispatched within `ms` milliseconds. Enough messages always wait, and timers are late
  * by up to `lateMs`.
  */
 function passing(limiter: RateLimiter, ms: number, lateMs = 0): number[] {

@@ -34,8 +34,8 @@ test('if too many separate messages are not done, members get no new ones and le
   expect(told(bench, 2)).toEqual([true])
 
   // An end that frees a place is stored at once, also if its worker does not wait for that.
-  const { handout, offset } = left.pop()!
-  const end = { outcome: 'done' as const, messages: [handout, offset, offset + 1], delayMs: null, reason: null }
+  const { dispatchId, offset } = left.pop()!
+  const end = { outcome: 'done' as const, messages: [dispatchId, offset, offset + 1], delayMs: null, reason: null }
   bench.packet(1, { type: PacketType.SETTLE, requestId: bench.requestId(), subscriptionId: 1, ...end, canWait: true })
   bench.commitAll()
   expect(bench.takeSettled(1)).toHaveLength(1)
@@ -46,6 +46,6 @@ test('if too many separate messages are not done, members get no new ones and le
   bench.settle(1, left.slice(some, 2 * some))
   const packets = bench.take(1)
   expect(packets).toContainEqual(expect.objectContaining({ type: PacketType.WINDOW, isFull: false }))
-  expect(packets.filter(({ type }) => type === PacketType.HANDOUT)).toHaveLength(1)
+  expect(packets.filter(({ type }) => type === PacketType.DISPATCH)).toHaveLength(1)
   expect([told(bench, 2), isFull()]).toEqual([[false], false])
 })

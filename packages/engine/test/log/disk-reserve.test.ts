@@ -16,10 +16,10 @@ const WAYS: Record<string, (bench: JobBench, result: string) => void> = {
   },
   'a transaction': (bench, result) => {
     bench.work(1)
-    const { handout, offset } = bench.takeHanded(1)[0]!
+    const { dispatchId, offset } = bench.takeHanded(1)[0]!
     bench.packet(1, {
       ...{ type: PacketType.TRANSACT, requestId: bench.requestId(), batches: [] },
-      acks: [{ subscriptionId: 1, messages: [handout, offset, offset + 1] }],
+      acks: [{ subscriptionId: 1, messages: [dispatchId, offset, offset + 1] }],
       results: [{ offset, value: bytesOf(result), code: null, error: null }],
     })
   },
@@ -59,10 +59,10 @@ test.each(Object.keys(WAYS))('below the reserve, a job that ends by %s keeps its
 test('below the reserve, a failed attempt keeps its error and code, but no stack', () => {
   const bench = benchWithoutRoom()
   bench.work(1)
-  const { handout, offset } = bench.takeHanded(1)[0]!
+  const { dispatchId, offset } = bench.takeHanded(1)[0]!
   bench.request(1, {
     ...{ type: PacketType.SETTLE, requestId: bench.requestId(), subscriptionId: 1, outcome: 'retry' },
-    ...{ messages: [handout, offset, offset + 1], delayMs: 60_000, reason: 'no luck' },
+    ...{ messages: [dispatchId, offset, offset + 1], delayMs: 60_000, reason: 'no luck' },
     details: { code: 'E', causes: 'a cause', stack: 'a stack' },
   })
   const [failed] = bench.state.groups.get('g')!.failed.of(offset)

@@ -339,7 +339,7 @@ export class EngineQueue implements QueueCalls {
     assert.equal(job.text, valueOfJob(this.#added.get(id)!))
     this.#idle = undefined
     this.#workers.set(id, { connection, job })
-    this.#holders.set(id, { member: connection, handout: job.handout })
+    this.#holders.set(id, { member: connection, dispatchId: job.dispatchId })
     this.bench.sendBegin(connection, [job], 'stored')
     assert.equal(this.#until(() => this.bench.takeSettled(connection)[0]).late, null)
     return { id, attempt: job.attempt, checkpoint: job.checkpoint }
@@ -429,13 +429,13 @@ export class EngineQueue implements QueueCalls {
   settle(id: number, outcome: Outcome): void {
     if (!this.#workers.has(id)) return void this.#settleReceipt(this.receipts.get(id)![0]!.receipt, outcome)
     const { connection, job } = this.#workers.get(id)!
-    const { handout, offset } = job
+    const { dispatchId, offset } = job
     const result = outcome.is === 'done' ? outcome.result : null
     this.#workers.delete(id)
     this.bench.packet(connection, {
       ...{ type: PacketType.SETTLE, requestId: this.bench.requestId(), subscriptionId: 1 },
       ...reportOf(outcome),
-      messages: [handout, offset, offset + 1],
+      messages: [dispatchId, offset, offset + 1],
       results: result === null ? null : [{ offset, value: utf8(result), code: null, error: null }],
     })
     this.#until(() => this.bench.takeSettled(connection)[0])
@@ -457,7 +457,7 @@ export class EngineQueue implements QueueCalls {
 
   #suspendAsMember(id: number, children: readonly NewJob[], terms: SuspensionTerms): (number | null)[] {
     const { connection, job } = this.#workers.get(id)!
-    const suspension = { ...terms, subscriptionId: 1, handout: job.handout, offset: job.offset }
+    const suspension = { ...terms, subscriptionId: 1, dispatchId: job.dispatchId, offset: job.offset }
     const added = this.#transact(children, QUEUE, connection, [suspension])
     this.#workers.delete(id)
     if (this.#jobsOf(connection).length === 0) this.bench.sendLeave(connection)

@@ -21,7 +21,7 @@ const keepDeadBriefly = { keep: { done: KEEP_ALL, dead: { ...KEEP_ALL, ms: 1_500
 test('a dead job that is retried runs before the later jobs of its key', () =>
   run({}, add({ key: 'a' }), giveUp, add({}), finish, retry, add({ key: 'a' })))
 
-test('a new leader hands out a retry that is due before a job of a lower priority', () =>
+test('a new leader dispatches a retry that is due before a job of a lower priority', () =>
   run({}, add({ priority: 3 }), fail, wait, crash, add({})))
 
 test('maxWaitMs limits the delay of a parent', () =>

@@ -104,9 +104,9 @@ export class FlowBench extends QueueBench {
   #send(from: number, jobs: readonly FlowJob[], waits: readonly FlowWait[]): number {
     const requestId = this.requestId()
     const suspensions = waits.map(({ id, after, exclusive = true, onChildFailure = 'wait' }) => {
-      const { handout, offset } = this.running.get(id)!
+      const { dispatchId, offset } = this.running.get(id)!
       const terms = { after: after.map(idOf), borrowed: [], onChildFailure, checkpoint: null }
-      return { ...terms, exclusive, subscriptionId: 1, handout, offset }
+      return { ...terms, exclusive, subscriptionId: 1, dispatchId, offset }
     })
     this.packet(from, {
       ...{ type: PacketType.TRANSACT, requestId, acks: [], suspensions },

@@ -22,7 +22,7 @@ import { EngineBench, NATIVE } from './engine-bench.js'
 /** A message that the engine delivered to a member of a group. */
 export interface Handed {
   readonly subscriptionId: number
-  readonly handout: number
+  readonly dispatchId: number
   readonly attempt: number
   readonly topic: string
   readonly offset: number
@@ -62,7 +62,7 @@ export interface JoinOptions {
   kinds?: string[] | undefined
   slots?: number
   keepsSlots?: boolean
-  lastHandout?: number | undefined
+  lastDispatchId?: number | undefined
   written?: number[] | undefined
 }
 
@@ -100,7 +100,7 @@ export class GroupBench extends EngineBench {
       ownSettings,
       slots,
       keepsSlots,
-      lastHandout,
+      lastDispatchId,
       written,
     }: JoinOptions = {},
   ): void {
@@ -122,7 +122,7 @@ export class GroupBench extends EngineBench {
       ownSettings,
       slots,
       keepsSlots,
-      lastHandout,
+      lastDispatchId,
       written,
       claims: claims?.flatMap(claimOf),
       givenUp: givenUp?.flatMap(claimOf),
@@ -148,7 +148,7 @@ export class GroupBench extends EngineBench {
       type: PacketType.BEGIN,
       requestId: how === 'told' ? 0 : this.requestId(),
       subscriptionId: messages[0]?.subscriptionId ?? 1,
-      messages: messages.flatMap(({ handout, offset }) => [handout, offset, offset + 1]),
+      messages: messages.flatMap(({ dispatchId, offset }) => [dispatchId, offset, offset + 1]),
       isStored: how === 'stored',
     })
   }
@@ -187,7 +187,7 @@ export class GroupBench extends EngineBench {
       requestId,
       subscriptionId: messages[0]?.subscriptionId ?? 1,
       outcome,
-      messages: messages.flatMap(({ handout, offset }) => [handout, offset, offset + 1]),
+      messages: messages.flatMap(({ dispatchId, offset }) => [dispatchId, offset, offset + 1]),
       delayMs,
       reason,
       details,
@@ -210,8 +210,8 @@ export class GroupBench extends EngineBench {
   }
 
   /** Reports what an attempt has cost so far. Nothing commits. */
-  charge(connectionId: number, { subscriptionId, handout, offset }: Handed, total: number): void {
-    const report = { subscriptionId, offset, value: new Uint8Array(0), charge: { handout, total } }
+  charge(connectionId: number, { subscriptionId, dispatchId, offset }: Handed, total: number): void {
+    const report = { subscriptionId, offset, value: new Uint8Array(0), charge: { dispatchId, total } }
     this.packet(connectionId, { type: PacketType.PROGRESS, ...report })
   }
 
@@ -255,20 +255,20 @@ export function working(values: readonly string[], options?: JoinOptions, shape?
   return bench
 }
 
-function claimOf({ handout, attempt, offset }: Handed): number[] {
-  return [handout, attempt, offset, offset + 1]
+function claimOf({ dispatchId, attempt, offset }: Handed): number[] {
+  return [dispatchId, attempt, offset, offset + 1]
 }
 
 function handedIn(packet: Packet): Handed[] {
-  if (packet.type !== PacketType.HANDOUT) return []
-  const { subscriptionId, handout, attempt, afterCrash } = packet
+  if (packet.type !== PacketType.DISPATCH) return []
+  const { subscriptionId, dispatchId, attempt, afterCrash } = packet
   const records = DeliveredRecords.ofPacket(packet, crc32, inflate)
   return Array.from({ length: records.count }, (_, i) => {
     const { value, headers, checkpoint } = records.record(i)
     const text = new TextDecoder().decode(value).trimEnd()
     return {
       subscriptionId,
-      handout,
+      dispatchId,
       attempt,
       topic: records.topicAt(i),
       offset: records.offsetAt(i),

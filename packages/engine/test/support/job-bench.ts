@@ -108,11 +108,11 @@ export class JobBench extends GroupBench {
   }
 
   /** Reports a message as done, with a result. Nothing commits. @returns the request id */
-  sendDone(connectionId: number, { handout, offset }: Handed, result: string, canWait?: true): number {
+  sendDone(connectionId: number, { dispatchId, offset }: Handed, result: string, canWait?: true): number {
     const requestId = this.requestId()
     this.packet(connectionId, {
       ...{ type: PacketType.SETTLE, requestId, subscriptionId: 1, outcome: 'done' },
-      ...{ messages: [handout, offset, offset + 1], delayMs: null, reason: null, canWait },
+      ...{ messages: [dispatchId, offset, offset + 1], delayMs: null, reason: null, canWait },
       results: [{ offset, value: new TextEncoder().encode(result), code: null, error: null }],
     })
     return requestId

@@ -69,14 +69,14 @@ export class OutputBench extends QueueBench {
 
   /** Sends one WRITES. Nothing commits. @returns the request ids */
   sendWrites(
-    { member, handed: { handout } }: Run,
+    { member, handed: { dispatchId } }: Run,
     all: readonly (readonly [sequence: number, chunks: readonly string[], job?: number])[],
   ): number[] {
     const writes = all.map(([sequence, chunks, job = 1]) => ({
       requestId: this.requestId(),
       id: idOf(job),
       member,
-      handout,
+      dispatchId,
       sequence,
       chunks: chunks.map(bytesOf),
     }))
@@ -158,7 +158,7 @@ export class OutputBench extends QueueBench {
       id: idOf(1),
       selection: null,
       settings: null,
-      holder: { member, handout: handed.handout },
+      holder: { member, dispatchId: handed.dispatchId },
     }
     this.packet(member, { type: PacketType.QUEUEREQ, requestId, ...usual, ...fields })
     return requestId

@@ -93,7 +93,7 @@ function describePacket(packet: Packet): string {
   const name = NAMES.get(packet.type) ?? `type ${packet.type}`
   if (packet.type === PacketType.JOINED)
     return `${name} ${describeFields({ lost: packet.lost, cancelled: packet.cancelled })}`
-  if (packet.type === PacketType.HANDOUT)
+  if (packet.type === PacketType.DISPATCH)
     return `${name} attempt ${packet.attempt}: ${textsOf(DeliveredRecords.ofPacket(packet, crc32))}`
   if (packet.type === PacketType.JOBRESP)
     return `${name} ${packet.jobs.map((job) => job?.state).join() || packet.isCancelled}`

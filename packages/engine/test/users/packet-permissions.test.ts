@@ -108,15 +108,15 @@ const OWN_SAMPLES: { readonly [name: string]: (offset: number, handed: Handed) =
   WITHDRAW: () => ({ type: PacketType.WITHDRAW, requestId: 7 }),
   PINGRESP: () => ({ type: PacketType.PINGRESP, requestId: 7 }),
   DISCONNECT: () => ({ type: PacketType.DISCONNECT, code: null, message: '' }),
-  BEGIN: (_, { handout, offset }) => ({
+  BEGIN: (_, { dispatchId, offset }) => ({
     ...{ type: PacketType.BEGIN, requestId: 7, subscriptionId: 2, isStored: true },
-    messages: [handout, offset, offset + 1],
+    messages: [dispatchId, offset, offset + 1],
   }),
   DEATHREQ: () => ({ type: PacketType.DEATHREQ, subscriptionId: 2, isListening: true }),
   PROGRESS: (_, { offset }) => ({ type: PacketType.PROGRESS, subscriptionId: 2, offset, value: Uint8Array.of(1) }),
-  SETTLE: (_, { handout, offset }) => ({
+  SETTLE: (_, { dispatchId, offset }) => ({
     ...{ type: PacketType.SETTLE, requestId: 7, subscriptionId: 2, outcome: 'done', delayMs: null, reason: null },
-    messages: [handout, offset, offset + 1],
+    messages: [dispatchId, offset, offset + 1],
   }),
 }
 const CHANGING = ['UNSUBSCRIBE', 'ACK', 'BEGIN', 'SETTLE']

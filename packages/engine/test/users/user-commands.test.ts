@@ -441,7 +441,7 @@ describe('members of a group read only allowed topics', () => {
     const [handed] = bench.takeHanded(1)
     bench.engine.commands.users.change(publish([]), bench.nowMs)
     bench.engine.commands.groups.put('g', { maxAttempts: 3 }, undefined, bench.nowMs)
-    const acks = [{ subscriptionId: 1, messages: [handed!.handout, handed!.offset, handed!.offset + 1] }]
+    const acks = [{ subscriptionId: 1, messages: [handed!.dispatchId, handed!.offset, handed!.offset + 1] }]
     bench.request(1, { type: PacketType.TRANSACT, requestId: 77, acks, batches: [batchOf('x', ['m'])] })
     expect(bench.takeRefusal(1)).toBe('NOT_AUTHORIZED')
     expect(bench.stored('x')).toEqual([])
@@ -468,7 +468,7 @@ describe('members of a group read only allowed topics', () => {
     bench.engine.commands.groups.put('g', { filters: ['secret/#'] }, undefined, bench.nowMs)
     bench.publish(9, 'secret/a', ['m'])
     const packets = bench.take(1)
-    expect(packets.filter(({ type }) => type === PacketType.HANDOUT)).toEqual([])
+    expect(packets.filter(({ type }) => type === PacketType.DISPATCH)).toEqual([])
     expect(packets.at(-1)).toMatchObject({ type: PacketType.DISCONNECT, code: 'CONNECTION_LOST' })
   })
 })

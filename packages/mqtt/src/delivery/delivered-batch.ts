@@ -73,7 +73,7 @@ export class DeliveredBatches {
   }
 
   /**
-   * Returns the messages of a DELIVER or HANDOUT packet.
+   * Returns the messages of a DELIVER or DISPATCH packet.
    * @throws GomqError  the batch is damaged, or uses an unknown feature
    */
   of({ header, ranges, payload }: Pick<DeliverPacket, 'header' | 'ranges' | 'payload'>): DeliveredBatch {

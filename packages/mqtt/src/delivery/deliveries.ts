@@ -2,7 +2,7 @@ import {
   Attribute,
   appendTimeMsOf,
   type DeliverPacket,
-  type HandoutPacket,
+  type DispatchPacket,
   NO_OFFSET,
   type Offset,
   OffsetRanges,
@@ -283,10 +283,10 @@ export class Deliveries {
   }
 
   /**
-   * Sends the messages of a HANDOUT packet (shared subscription) to the client.
+   * Sends the messages of a DISPATCH packet (shared subscription) to the client.
    * @throws GomqError  the batch is damaged
    */
-  handOut(packet: HandoutPacket): void {
+  dispatch(packet: DispatchPacket): void {
     const subscription = this.#subscriptions.get(packet.subscriptionId)
     if (!(subscription instanceof SharedSubscription)) return
     const batch = this.#batches.of(packet)
@@ -444,11 +444,11 @@ export class Deliveries {
     return this.#inflight.size + this.#rememberedIds.size < PACKET_ID_MAX || this.#remembered.has(key)
   }
 
-  #mqtt5BatchOf(link: Mqtt5Link, batch: DeliveredBatch, packet: DeliverPacket | HandoutPacket): Mqtt5Batch {
+  #mqtt5BatchOf(link: Mqtt5Link, batch: DeliveredBatch, packet: DeliverPacket | DispatchPacket): Mqtt5Batch {
     const head = packet.header ?? packet.payload
     const isExpiring = (batch.records.attributes & Attribute.EXPIRING) !== 0
     const expiresMs = isExpiring ? appendTimeMsOf(head) + ttlMsOf(head) : Number.POSITIVE_INFINITY
-    const attempt = 'handout' in packet && packet.handout > 0 ? packet.attempt : undefined
+    const attempt = 'dispatchId' in packet && packet.dispatchId > 0 ? packet.attempt : undefined
     return { link, batch, expiresMs, attempt }
   }
 

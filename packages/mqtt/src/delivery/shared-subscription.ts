@@ -1,7 +1,7 @@
 import {
   ACK_RANGES_MAX,
+  type DispatchPacket,
   GROUP_REASON_LENGTH_MAX,
-  type HandoutPacket,
   type Offset,
   PacketType,
   type SettlePacket,
@@ -22,12 +22,12 @@ export class SharedSubscription extends ClientSubscription {
   override readonly isShared = true
   /** Maximum number of unacknowledged messages. */
   readonly creditMessages: number
-  /** Handout and offset of each unacknowledged message, by its number. */
-  readonly #held = new Map<number, readonly [handout: number, offset: number]>()
+  /** Dispatch and offset of each unacknowledged message, by its number. */
+  readonly #held = new Map<number, readonly [dispatchId: number, offset: number]>()
   #nextNumber = FIRST_NUMBER
   /**
    * Messages that the client is done with, and that were not yet reported to the engine. Three numbers for each range:
-   * handout, first offset and end offset.
+   * dispatch, first offset and end offset.
    */
   #done: number[] = []
   /** Messages that the client has answered with an error, and that were not yet reported to the engine. */
@@ -41,15 +41,15 @@ export class SharedSubscription extends ClientSubscription {
     this.creditMessages = creditMessages
   }
 
-  /** Always false, because a group's messages arrive only in HANDOUT packets. */
+  /** Always false, because a group's messages arrive only in DISPATCH packets. */
   override matches(): boolean {
     return false
   }
 
   /** Registers a message that is sent to the client. Returns its number, for {@link finish}. */
-  hold({ handout }: HandoutPacket, offset: Offset): Offset {
+  hold({ dispatchId }: DispatchPacket, offset: Offset): Offset {
     const number = this.#nextNumber--
-    if (handout > 0) this.#held.set(number, [handout, offset])
+    if (dispatchId > 0) this.#held.set(number, [dispatchId, offset])
     return number as Offset
   }
 
@@ -60,12 +60,12 @@ export class SharedSubscription extends ClientSubscription {
   fail(number: Offset, { reasonCode, properties }: Pick<MqttConfirmation, 'reasonCode' | 'properties'>): void {
     const held = this.#held.get(number)
     if (held === undefined) return
-    const [handout, offset] = held
+    const [dispatchId, offset] = held
     this.#held.delete(number)
     const code = `0x${reasonCode!.toString(16)}`
     const reason = properties?.reasonString || `the MQTT client answered with the reason code ${code}`
     this.#failed.push({
-      messages: [handout, offset, offset + 1],
+      messages: [dispatchId, offset, offset + 1],
       // The cut must not leave half a surrogate pair.
       reason: reason.slice(0, GROUP_REASON_LENGTH_MAX).replace(/\p{Surrogate}$/u, ''),
       details: { code, causes: null, stack: null },
@@ -78,11 +78,11 @@ export class SharedSubscription extends ClientSubscription {
     const held = this.#held.get(number)
     if (held !== undefined) {
       this.#held.delete(number)
-      const [handout, offset] = held
+      const [dispatchId, offset] = held
       const done = this.#done
-      const isNext = done.length > 0 && done.at(-3) === handout && done.at(-1) === offset
+      const isNext = done.length > 0 && done.at(-3) === dispatchId && done.at(-1) === offset
       if (isNext) done[done.length - 1] = offset + 1
-      else done.push(handout, offset, offset + 1)
+      else done.push(dispatchId, offset, offset + 1)
     }
     onSafe?.()
   }

@@ -2,7 +2,7 @@ import { GomqError, invariant } from '../errors.js'
 import { SHARED_BUFFER_BYTES_MAX } from '../limits.js'
 import { type Epoch, NO_OFFSET, type Offset } from '../numbers.js'
 import { type Column, valueAt } from '../packets/column.js'
-import type { HandoutPacket } from '../packets/group.js'
+import type { DispatchPacket } from '../packets/group.js'
 import { concatBytes, readU32 } from '../wire/bytes.js'
 import type { Crc32 } from '../wire/crc32.js'
 import { mayKeepView } from '../wire/kept-bytes.js'
@@ -132,12 +132,12 @@ export class DeliveredRecords {
   }
 
   /**
-   * Reads the records of a DELIVER or HANDOUT packet.
+   * Reads the records of a DELIVER or DISPATCH packet.
    * @param inflate  if undefined, compressed batches are refused
    * @throws GomqError MALFORMED_BATCH or UNSUPPORTED_FEATURE
    */
   static ofPacket(
-    { header, ranges, payload, topics }: Pick<HandoutPacket, 'header' | 'ranges' | 'payload' | 'topics'>,
+    { header, ranges, payload, topics }: Pick<DispatchPacket, 'header' | 'ranges' | 'payload' | 'topics'>,
     crc32: Crc32,
     inflate?: Inflate,
   ): DeliveredRecords {

@@ -53,7 +53,7 @@ export interface CreditPacket {
   readonly recalls?: number | null | undefined
   /** Replaces `kinds` of the member's JOIN; empty: it takes all kinds. */
   readonly kinds?: string[] | null | undefined
-  /** With the feature `pipelining`: the time on a member's monotonic clock, in ms. HANDOUT repeats it. */
+  /** With the feature `pipelining`: the time on a member's monotonic clock, in ms. DISPATCH repeats it. */
   readonly clockMs?: number | null | undefined
   /** Replaces `slots` of the member's JOIN. */
   readonly slots?: number | null | undefined

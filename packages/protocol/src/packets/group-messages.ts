@@ -25,9 +25,9 @@ export interface ListreqPacket {
 /** A message of a group. */
 export interface ListedMessage {
   readonly offset: Offset
-  /** How often it was handed out. */
+  /** How often it was dispatched. */
   readonly attempts: number
-  /** In ms since 1970: when its member received it or, for a waiting message, when it will be handed out again. */
+  /** In ms since 1970: when its member received it or, for a waiting message, when it will be dispatched again. */
   readonly atMs: number
   /**
    * Client id and address of the member; null: no member has the message. Both are empty if the client that asks may
@@ -47,7 +47,7 @@ export interface ListrespPacket {
 }
 
 /**
- * Retries or cancels messages of a group that wait for a retry. Retried messages are handed out at once. Offsets of
+ * Retries or cancels messages of a group that wait for a retry. Retried messages are dispatched at once. Offsets of
  * other messages are ignored. If `group` is `$delayed/orders`, it publishes or cancels delayed messages for the topic
  * `orders`.
  */
@@ -55,7 +55,7 @@ export interface RetryreqPacket {
   readonly type: typeof PacketType.RETRYREQ
   readonly requestId: number
   readonly group: string
-  /** Whether the messages are cancelled: they count as done and are never handed out again. */
+  /** Whether the messages are cancelled: they count as done and are never dispatched again. */
   readonly isCancelled: boolean
   readonly offsets: number[]
   /** Makes the request safe to send again. */

@@ -61,7 +61,7 @@ import { type Suspension, suspensionsField } from './suspension.js'
 export type SettleOutcome = 'done' | 'retry' | 'dead' | 'returned'
 
 /**
- * What a lost member had done with a message that is handed out again. `begun`: its program had started on the message,
+ * What a lost member had done with a message that is dispatched again. `begun`: its program had started on the message,
  * which may have ended the process, and the client should run it apart from others. `unknown`: the member had not
  * reported a start, or the client need not set the message apart.
  */
@@ -95,7 +95,7 @@ export interface JoinPacket {
    */
   readonly member?: number | null | undefined
   /**
-   * The messages that the member still works on when it joins again. Four numbers for each range: handout, attempt,
+   * The messages that the member still works on when it joins again. Four numbers for each range: dispatch, attempt,
    * first offset and end offset. Messages that are not in `claims`, `givenUp` or `done` return to the group.
    */
   readonly claims?: number[] | null | undefined
@@ -140,12 +140,12 @@ export interface JoinPacket {
   /** How many messages a worker can run at a time. It is shown to people. */
   readonly slots?: number | null | undefined
   /**
-   * Whether limits may rely on `slots`: the member uses additional slots only for messages that the broker hands out
+   * Whether limits may rely on `slots`: the member uses additional slots only for messages that the broker dispatches
    * after it has read the higher number.
    */
   readonly keepsSlots?: boolean | null | undefined
-  /** The last handout that has arrived since a JOIN was last answered; 0: none. Later ones count against no quota. */
-  readonly lastHandout?: number | null | undefined
+  /** The last dispatch that has arrived since a JOIN was last answered; 0: none. Later ones count against no quota. */
+  readonly lastDispatchId?: number | null | undefined
   /**
    * Two numbers for each job in `claims` or `done` that has written: its offset, and the sequence behind its last
    * confirmed write. If the broker has less of that output, the member loses the job.
@@ -187,7 +187,7 @@ export interface JoinedPacket {
   readonly cancelled?: number[] | null | undefined
   /**
    * Half-open ranges of offsets that a seek or a purge has taken from the member. It stops the work on them, and then
-   * settles them in any way: no outcome counts. Until then they keep their places, and are not handed out again. It is
+   * settles them in any way: no outcome counts. Until then they keep their places, and are not dispatched again. It is
    * told again after each JOIN. Missing or null: none.
    */
   readonly revoked?: number[] | null | undefined
@@ -201,7 +201,7 @@ export interface JoinedPacket {
   /**
    * Half-open ranges of offsets that the member must give back unless it has started on them. It then confirms that
    * with `recalls` in CREDIT. The broker waits one second for this, so a member starts a message only if it has read a
-   * JOINED, SETTLED or HANDOUT that the broker made within the last second.
+   * JOINED, SETTLED or DISPATCH that the broker made within the last second.
    */
   readonly recalled?: number[] | null | undefined
   /**
@@ -212,11 +212,11 @@ export interface JoinedPacket {
 }
 
 /** Messages for a member of a group, with their header, ranges and payload as in DELIVER. */
-export interface HandoutPacket {
-  readonly type: typeof PacketType.HANDOUT
+export interface DispatchPacket {
+  readonly type: typeof PacketType.DISPATCH
   readonly subscriptionId: number
-  /** The number of this handout within the membership; the member repeats it in SETTLE. */
-  readonly handout: number
+  /** The number of this dispatch within the membership; the member repeats it in SETTLE. */
+  readonly dispatchId: number
   /**
    * The number of this attempt: 1 for new messages. It may be too low if a member that sends no BEGIN was lost with the
    * messages.
@@ -234,7 +234,7 @@ export interface HandoutPacket {
   /**
    * With the feature `job-rows`, for a worker of a group with tenants: the place of each message in the order of
    * starting. The places count on over the following packets, until one has the place 0 again. These packets share a
-   * `handout`. Missing or null: 0, 1, 2 and so on.
+   * `dispatchId`. Missing or null: 0, 1, 2 and so on.
    */
   readonly turns?: number[] | null | undefined
   /** With the feature `job-rows`: the broker may soon refuse jobs, so handlers should set `isFollowUp` in TRANSACT. */
@@ -265,18 +265,18 @@ export interface BeginPacket {
   readonly isStored: boolean
 }
 
-/** A member reports the outcome of messages that were handed out to it. */
+/** A member reports the outcome of messages that were dispatched to it. */
 export interface SettlePacket {
   readonly type: typeof PacketType.SETTLE
   /** 0: no answer wanted. */
   readonly requestId: number
   readonly subscriptionId: number
   readonly outcome: SettleOutcome
-  /** Three numbers for each half-open range of offsets: handout, first offset and end offset. */
+  /** Three numbers for each half-open range of offsets: dispatch, first offset and end offset. */
   readonly messages: number[]
   /**
    * For `retry`: milliseconds until the next attempt; null: the group's setting. For `returned`: milliseconds for which
-   * the member postpones the message; null: it is handed out again at once.
+   * the member postpones the message; null: it is dispatched again at once.
    */
   readonly delayMs: number | null
   /**
@@ -317,7 +317,7 @@ export interface SettledPacket {
 }
 
 /**
- * Whether the group's window is full: its members have so many unfinished messages that the broker hands out no new
+ * Whether the group's window is full: its members have so many unfinished messages that the broker dispatches no new
  * ones.
  */
 export interface WindowPacket {
@@ -391,9 +391,9 @@ export interface TransactedPacket {
   readonly unapplied?: UnappliedSettings[] | null | undefined
 }
 
-/** A flat array of triples: a handout and a half-open range of offsets. */
+/** A flat array of triples: a dispatch and a half-open range of offsets. */
 const settled: Field<number[]> = {
-  description: `flat array of at most ${ACK_RANGES_MAX} triples: handout, first offset, end`,
+  description: `flat array of at most ${ACK_RANGES_MAX} triples: dispatch, first offset, end`,
   encode: (values) => values,
   decode: (values, where) => {
     if (!Array.isArray(values) || values.length === 0 || values.length % 3 !== 0 || values.length > 3 * ACK_RANGES_MAX)
@@ -405,9 +405,9 @@ const settled: Field<number[]> = {
   },
 }
 
-/** A flat array of quadruples: a handout, its attempt, and a half-open range of offsets. */
+/** A flat array of quadruples: a dispatch, its attempt, and a half-open range of offsets. */
 const claims: Field<number[]> = {
-  description: `flat array of at most ${ACK_RANGES_MAX} quadruples: handout, attempt, first offset, end`,
+  description: `flat array of at most ${ACK_RANGES_MAX} quadruples: dispatch, attempt, first offset, end`,
   encode: (values) => values,
   decode: (values, where) => {
     const isList = Array.isArray(values) && values.length % 4 === 0 && values.length <= 4 * ACK_RANGES_MAX
@@ -484,7 +484,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     kinds: addedLater(list(text(JOB_KIND_BYTES_MAX), WORKER_KINDS_MAX)),
     slots: addedLater(u32),
     keepsSlots: addedLater(bool),
-    lastHandout: addedLater(counter),
+    lastDispatchId: addedLater(counter),
     written: addedLater(list(counter, 2 * ACK_RANGES_MAX)),
   },
 }
@@ -509,12 +509,12 @@ export const JOINED: PacketTable<JoinedPacket> = {
   },
 }
 
-/** Fields of HANDOUT, in their order on the wire. */
-export const HANDOUT: PacketTable<HandoutPacket> = {
-  name: 'HANDOUT',
+/** Fields of DISPATCH, in their order on the wire. */
+export const DISPATCH: PacketTable<DispatchPacket> = {
+  name: 'DISPATCH',
   fields: {
     subscriptionId: u32,
-    handout: counter,
+    dispatchId: counter,
     attempt: u32,
     header: nullable(bytes),
     ranges: nullable(ranges(BATCH_RECORDS_MAX / 2, BATCH_RECORDS_MAX)),

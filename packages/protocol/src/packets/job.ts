@@ -176,7 +176,7 @@ export interface JobResult {
 
 /** What an attempt has cost so far. The broker counts the increase, so a total may be sent again. */
 export interface Charge {
-  readonly handout: number
+  readonly dispatchId: number
   readonly total: number
 }
 
@@ -350,7 +350,7 @@ export const PROGRESS: PacketTable<ProgressPacket> = {
     offset: counter,
     value: bytes,
     lines: addedLater(list(line, JOB_LOG_LINES_MAX)),
-    charge: addedLater(tuple<Charge>({ handout: counter, total: amount(COST_MAX) })),
+    charge: addedLater(tuple<Charge>({ dispatchId: counter, total: amount(COST_MAX) })),
   },
 }
 

@@ -12,7 +12,7 @@ export interface ListedWrite {
   readonly requestId: number
   readonly id: string
   readonly member: number
-  readonly handout: number
+  readonly dispatchId: number
   readonly sequence: number
   readonly chunks: Uint8Array[]
 }
@@ -64,7 +64,7 @@ const write = tuple<ListedWrite>({
   requestId: u32,
   id: text(24),
   member: counter,
-  handout: counter,
+  dispatchId: counter,
   sequence: counter,
   chunks,
 })

@@ -23,7 +23,7 @@ export const PacketType = {
   MISSED: 23,
   JOIN: 24,
   JOINED: 25,
-  HANDOUT: 26,
+  DISPATCH: 26,
   SETTLE: 27,
   SETTLED: 28,
   WINDOW: 29,

@@ -38,8 +38,8 @@ import type { Field } from './field.js'
 import {
   BEGIN,
   type BeginPacket,
-  HANDOUT,
-  type HandoutPacket,
+  DISPATCH,
+  type DispatchPacket,
   JOIN,
   JOINED,
   type JoinedPacket,
@@ -144,7 +144,7 @@ export type Packet =
   | ErrorPacket
   | JoinPacket
   | JoinedPacket
-  | HandoutPacket
+  | DispatchPacket
   | BeginPacket
   | SettlePacket
   | SettledPacket
@@ -204,7 +204,7 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.MISSED]: MISSED,
   [PacketType.JOIN]: JOIN,
   [PacketType.JOINED]: JOINED,
-  [PacketType.HANDOUT]: HANDOUT,
+  [PacketType.DISPATCH]: DISPATCH,
   [PacketType.SETTLE]: SETTLE,
   [PacketType.SETTLED]: SETTLED,
   [PacketType.WINDOW]: WINDOW,
@@ -276,11 +276,11 @@ export function encodeFrame(packet: Packet): Uint8Array {
 }
 
 /**
- * Encodes the frame of a packet whose last field is bytes (PUBLISH, DELIVER, HANDOUT), without these bytes. The caller
- * must send them directly after the result, so that they need not be copied. The fields of a HANDOUT that follow the
+ * Encodes the frame of a packet whose last field is bytes (PUBLISH, DELIVER, DISPATCH), without these bytes. The caller
+ * must send them directly after the result, so that they need not be copied. The fields of a DISPATCH that follow the
  * bytes are left out.
  */
-export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutPacket): Uint8Array {
+export function encodeFrameHead(packet: PublishPacket | DeliverPacket | DispatchPacket): Uint8Array {
   const payload = packet.type === PacketType.PUBLISH ? packet.batch : packet.payload
   const { names } = layouts[packet.type]!
   return headOf(toArray(packet, names.indexOf(packet.type === PacketType.PUBLISH ? 'batch' : 'payload')), payload)
@@ -304,8 +304,8 @@ function headOf(before: readonly unknown[], payload: Uint8Array): Uint8Array {
   return head
 }
 
-/** Encodes the parts of a HANDOUT's frame before and after its payload, so that the payload need not be copied. */
-export function encodeAroundPayload(packet: HandoutPacket): readonly [head: Uint8Array, tail: Uint8Array] {
+/** Encodes the parts of a DISPATCH's frame before and after its payload, so that the payload need not be copied. */
+export function encodeAroundPayload(packet: DispatchPacket): readonly [head: Uint8Array, tail: Uint8Array] {
   const all = toArray(packet, Number.POSITIVE_INFINITY)
   const at = 1 + layouts[packet.type]!.names.indexOf('payload')
   const short = headOf(all.slice(0, at), packet.payload)

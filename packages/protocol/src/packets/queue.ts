@@ -90,17 +90,17 @@ export interface JobUpdate {
   readonly checkpoint?: Uint8Array | null | undefined
 }
 
-/** A job, and the handout by which a member has it. */
+/** A job, and the dispatch by which a member has it. */
 interface HeldJob {
   readonly id: string
-  readonly handout: number
+  readonly dispatchId: number
 }
 
 /** The delivery by which a worker has a job. It stays the same over reconnects. */
 export interface JobHolder {
   /** The `member` of its JOIN. */
   readonly member: number
-  readonly handout: number
+  readonly dispatchId: number
 }
 
 /** The most workers in a packet. */
@@ -296,13 +296,13 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
       }),
     ),
     soonMs: addedLater(u32),
-    holder: addedLater(tuple<JobHolder>({ member: counter, handout: counter })),
+    holder: addedLater(tuple<JobHolder>({ member: counter, dispatchId: counter })),
     withChildren: addedLater(bool),
     pin: addedLater(bool),
     unpin: addedLater(settingNamesField),
     isProvisional: addedLater(bool),
     holdMs: addedLater(u32),
-    otherJobs: addedLater(list(tuple<HeldJob>({ id: text(JOB_NAME_BYTES_MAX), handout: counter }), LISTED_JOBS_MAX)),
+    otherJobs: addedLater(list(tuple<HeldJob>({ id: text(JOB_NAME_BYTES_MAX), dispatchId: counter }), LISTED_JOBS_MAX)),
     clearsCheckpoint: addedLater(bool),
     output: addedLater(outputWriteField),
     result: addedLater(bytes),

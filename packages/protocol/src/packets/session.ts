@@ -145,7 +145,7 @@ export interface ChangeSubscriptionPacket {
 export interface SessionJoinPacket extends JoinPacket {
   /**
    * If true, the member keeps its messages until its connection ends, even if it reports nothing for a long time. It
-   * also gets messages that are not stored. Their handout number is 0, and the member must not settle them.
+   * also gets messages that are not stored. Their dispatch id is 0, and the member must not settle them.
    */
   readonly isSubscriber?: boolean
   /** If true, the member gets only as many messages of its credit as it has shown to finish quickly. */

@@ -22,7 +22,7 @@ export interface SuspensionTerms {
 /** Ends the attempt at a job of a queue, and makes the job `blocked`. */
 export interface Suspension extends SuspensionTerms {
   readonly subscriptionId: number
-  readonly handout: number
+  readonly dispatchId: number
   readonly offset: number
 }
 
@@ -32,7 +32,7 @@ const counter = integer(0, Number.MAX_SAFE_INTEGER)
 export const suspensionsField: Field<Suspension[]> = list(
   tuple<Suspension>({
     subscriptionId: u32,
-    handout: counter,
+    dispatchId: counter,
     offset: counter,
     after: list(text(JOB_NAME_BYTES_MAX), JOB_AFTER_MAX),
     borrowed: list(integer(0, JOB_AFTER_MAX), JOB_AFTER_MAX),

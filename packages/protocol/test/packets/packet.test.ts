@@ -70,12 +70,12 @@ describe('packets', () => {
   })
 
   test.each([{ postponements: [7, 1] }, { suspensions: [7, 900] }])(
-    'a HANDOUT with %o is framed around its payload',
+    'a DISPATCH with %o is framed around its payload',
     (more) => {
       const packet = {
-        type: PacketType.HANDOUT,
+        type: PacketType.DISPATCH,
         subscriptionId: 1,
-        handout: 2,
+        dispatchId: 2,
         attempt: 1,
         header: null,
         ranges: null,

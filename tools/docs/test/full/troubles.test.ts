@@ -192,7 +192,7 @@ function factsOf(scene: Scene, minute: number): { readonly broker: BrokerFacts; 
   const view = {
     ...{ name: 'g', members: [{}], isPaused: false, isWindowFull: false, inWork: 0, waiting: 0, dead: total('dead') },
     missed: scene.each?.missed && { count: total('missed'), atMs: nowMs },
-    counts: { ...attempts, failedBeforeDone: attempts.failed, dead: total('dead'), handedOut: 0, workMs: 0 },
+    counts: { ...attempts, failedBeforeDone: attempts.failed, dead: total('dead'), dispatched: 0, workMs: 0 },
     ...scene.view,
   }
   const group = {

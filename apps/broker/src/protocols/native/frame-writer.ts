@@ -14,7 +14,7 @@ const SHARED = new SharedFrames()
 
 /**
  * Collects the packets of one step and returns them in few chunks. Small frames are joined into one chunk. The payload
- * of a large DELIVER or HANDOUT is a chunk of its own, so it is not copied. One write of a hundred joined frames takes
+ * of a large DELIVER or DISPATCH is a chunk of its own, so it is not copied. One write of a hundred joined frames takes
  * a seventh of the time of a hundred writes, and a third of the time of one `writev`.
  *
  * The engine makes a PAGES or WRITTEN for each entry. Those that follow each other become one packet.
@@ -38,7 +38,7 @@ export class FrameWriter {
     // The answer to a reader must not pass its pages.
     this.#endLists()
     if (packet.type === PacketType.DELIVER) this.#addPayload(SHARED.headOf(packet), packet.payload)
-    else if (packet.type === PacketType.HANDOUT) {
+    else if (packet.type === PacketType.DISPATCH) {
       const [head, tail] = encodeAroundPayload(packet)
       this.#addPayload(head, packet.payload)
       if (tail.byteLength > 0) this.#small.push(tail)

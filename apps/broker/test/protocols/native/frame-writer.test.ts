@@ -36,9 +36,9 @@ test.each([
   { clockMs: 2 ** 40, sinceClockMs: 0 },
   { postponements: [2 ** 40, 3] },
   { suspensions: [2 ** 40, 3] },
-])('a handout with %j is read as it was written', (more) => {
+])('a dispatch with %j is read as it was written', (more) => {
   const writer = new FrameWriter()
-  const packet = { ...delivery(10_000), type: PacketType.HANDOUT, handout: 1, attempt: 2, ...more } as Packet
+  const packet = { ...delivery(10_000), type: PacketType.DISPATCH, dispatchId: 1, attempt: 2, ...more } as Packet
   writer.add(packet)
   const missing = { afterCrash: null, interruptions: null, topics: null, turns: null, isNearlyFull: null }
   const chunks = writer.take()

@@ -45,7 +45,7 @@ test('a failed message is shown with its reason, the time of the next attempt, a
   ])
 })
 
-test('a group that hands out nothing is shown with the reason', () => {
+test('a group that dispatches nothing is shown with the reason', () => {
   const ahead = { ...GROUP, state: 'ahead' as const }
   expect(textOf({ groups: [{ ...ahead, isPaused: true }] }).slice(3)).toEqual([
     'group mail room: not delivered yet',

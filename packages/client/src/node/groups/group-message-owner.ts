@@ -29,7 +29,7 @@ export interface GroupTraits {
 
 /** The part of {@link HeldMessage} that a message needs. A handler's thread has only this part. */
 export interface HeldState extends Pick<HeldMessage, 'isSettled' | 'isDying' | 'lostBy' | 'cancelledBy' | 'onLost'> {
-  readonly handout: { readonly attempt: number }
+  readonly dispatch: { readonly attempt: number }
 }
 
 /** What a message of a group needs from its subscription. */

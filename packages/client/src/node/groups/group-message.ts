@@ -85,7 +85,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * if that consumer's process then died.
    */
   get attempt(): number {
-    return this.#attempt.held.handout.attempt
+    return this.#attempt.held.dispatch.attempt
   }
 
   /**

@@ -110,11 +110,11 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     this.#groupOwner = {
       group: () => this.#membership.request.group,
       acknowledge: (held, result) => {
-        held.handout.membership.settle(held, 'done', undefined, result)
+        held.dispatch.membership.settle(held, 'done', undefined, result)
         owner.flushSoon()
       },
       settle: (held, outcome, details, result) => {
-        const settlement = held.handout.membership.settle(held, outcome, details, result)
+        const settlement = held.dispatch.membership.settle(held, outcome, details, result)
         owner.flushSoon()
         if (settlement === undefined)
           return silent(
@@ -140,7 +140,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         if (ms === Number.POSITIVE_INFINITY) held.deadlineMs = ms
         else held.deadlineMs = Math.max(held.deadlineMs, owner.nowMs() + (ms ?? this.settings!.ackTimeoutMs))
       },
-      traits: ({ offset, handout: { membership, interruptions, postponements, suspensions } }) => {
+      traits: ({ offset, dispatch: { membership, interruptions, postponements, suspensions } }) => {
         const { maxAttempts, ackTimeoutMs, retry, tenants } = membership.settings ?? {}
         return {
           maxAttempts,
@@ -152,19 +152,19 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
           tenantsBy: tenants?.by,
         }
       },
-      transacted: (held, result) => held.handout.membership.transacted(held, result),
+      transacted: (held, result) => held.dispatch.membership.transacted(held, result),
       commit: (...given) => owner.commit(...given),
       resultBytesMax: () => owner.messageBytesMax(),
       progress: (held, value) => {
-        if (held.handout.membership.progress(held, value, owner.nowMs())) owner.flushNow()
+        if (held.dispatch.membership.progress(held, value, owner.nowMs())) owner.flushNow()
         else owner.flushAfterTurn()
       },
       log: (held, line) => {
-        held.handout.membership.log(held, line)
+        held.dispatch.membership.log(held, line)
         owner.flushAfterTurn()
       },
       charge: (held, cost) => {
-        const { membership } = held.handout
+        const { membership } = held.dispatch
         // The handler may block the event loop next. Later charges share a packet, because there can be many.
         const isUrgent = held.cost === undefined && !held.isSettled
         if (!membership.charge(held, cost)) return warnOfLateCharge()
@@ -173,21 +173,21 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         if (isUrgent) owner.flushNow()
         else owner.flushAfterTurn()
       },
-      save: async ({ handout: { membership, number } }, id, update) => {
-        const holder = { member: membership.memberId, handout: number }
+      save: async ({ dispatch: { membership, number } }, id, update) => {
+        const holder = { member: membership.memberId, dispatchId: number }
         await askAboutQueue(patientPort, membership.request.group, { action: 'update', id, update, holder })
       },
       write: async (held, id, output) => {
-        const { membership, number } = held.handout
-        const holder = { member: membership.memberId, handout: number }
+        const { membership, number } = held.dispatch
+        const holder = { member: membership.memberId, dispatchId: number }
         await askAboutQueue(patientPort, membership.request.group, { action: 'write', id, output, holder })
         held.written = output.sequence + Math.max(1, output.chunks.length)
       },
-      hold: ({ handout: { membership, number } }, id, holdMs) => {
+      hold: ({ dispatch: { membership, number } }, id, holdMs) => {
         const end = owner.hold({
           group: membership.request.group,
           member: membership.memberId,
-          handout: number,
+          dispatchId: number,
           id,
           holdMs,
         })
@@ -411,8 +411,8 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
 
   /** A job that this member has never held. It cannot be settled. */
   #deadMessage({ attempt, topic }: DescribedJob['job'], batch: Uint8Array): GroupMessage<T> {
-    const handout = { membership: this.#membership, attempt }
-    const held = { handout, isSettled: true, lostBy: undefined, cancelledBy: undefined, onLost: undefined }
+    const dispatch = { membership: this.#membership, attempt }
+    const held = { dispatch, isSettled: true, lostBy: undefined, cancelledBy: undefined, onLost: undefined }
     const records = DeliveredRecords.ofPacket(
       { header: null, ranges: null, payload: batch, topics: columnOf([topic]) },
       crc32,

@@ -21,11 +21,11 @@ export function exceedsOutputLimit(error: unknown): boolean {
 }
 
 /** Whether a last attempt has found no room, and may run again. The broker postpones earlier ones itself. */
-export function waitsForRoom({ handout }: HeldMessage, thrown: unknown): boolean {
-  const limits = limitsOf(handout, handout.membership.settings!)
-  if (!diesOfFailure(handout, limits) || limits.maxAttempts === 1) return false
+export function waitsForRoom({ dispatch }: HeldMessage, thrown: unknown): boolean {
+  const limits = limitsOf(dispatch, dispatch.membership.settings!)
+  if (!diesOfFailure(dispatch, limits) || limits.maxAttempts === 1) return false
   // As in the broker, a quoted refusal counts only while the broker is full.
-  return lacksRoom(thrown) || ((handout.isNearlyFull || followUps.isRefused) && quotesRefusal(thrown))
+  return lacksRoom(thrown) || ((dispatch.isNearlyFull || followUps.isRefused) && quotesRefusal(thrown))
 }
 
 /** Remembers that a save of the job was refused for good. */

@@ -63,7 +63,7 @@ function plainValue(value: unknown): unknown {
 
 function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Order): Work {
   const held: HeldState = {
-    handout: { attempt },
+    dispatch: { attempt },
     isSettled: false,
     lostBy: undefined,
     cancelledBy: undefined,

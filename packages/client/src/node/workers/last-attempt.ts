@@ -26,6 +26,6 @@ export function runsOnce(message: GroupMessage<unknown>): boolean {
 }
 
 function countsOf({ [internal.attempt]: attempt }: GroupMessage<unknown>) {
-  const { handout } = attempt.held as HeldMessage
-  return [handout, limitsOf(handout, handout.membership.settings!)] as const
+  const { dispatch } = attempt.held as HeldMessage
+  return [dispatch, limitsOf(dispatch, dispatch.membership.settings!)] as const
 }

@@ -2,7 +2,7 @@ import { COST_MAX, type ProgressPacket } from '@gomq/protocol'
 
 /** The part of a held message that concerns its cost. */
 export interface Charged {
-  readonly handout: { readonly number: number }
+  readonly dispatch: { readonly number: number }
   readonly offset: number
   /** What the program has charged in this attempt; undefined: nothing. */
   cost?: number
@@ -25,10 +25,10 @@ export class ChargeReports {
   /** Removes and returns the reports. They must be sent before the outcomes. */
   take(): Pick<ProgressPacket, 'offset' | 'value' | 'charge'>[] {
     if (this.#unsent.size === 0) return []
-    const reports = Array.from(this.#unsent, ({ handout, offset, cost }) => ({
+    const reports = Array.from(this.#unsent, ({ dispatch, offset, cost }) => ({
       offset,
       value: new Uint8Array(0),
-      charge: { handout: handout.number, total: cost! },
+      charge: { dispatchId: dispatch.number, total: cost! },
     }))
     this.#unsent.clear()
     return reports

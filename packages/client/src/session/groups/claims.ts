@@ -1,12 +1,12 @@
 import { ACK_RANGES_MAX, type JoinPacket, type Offset } from '@gomq/protocol'
-import type { NumberedHandout, Settlement } from './settlements.js'
+import type { NumberedDispatch, Settlement } from './settlements.js'
 
 /** Largest length of a list of claims in JOIN. Each range of messages takes four integers. */
 const CLAIMS_MAX = 4 * ACK_RANGES_MAX
 
 /** The part of a held message that a claim needs. */
 interface Claimable {
-  readonly handout: NumberedHandout
+  readonly dispatch: NumberedDispatch
   readonly offset: Offset
   readonly isInDoubt: boolean
   readonly written?: number
@@ -34,15 +34,15 @@ export function claimsOf<M extends Claimable>(
         ...[messages[3 * i]!, attempt, messages[3 * i + 1]!, messages[3 * i + 2]!],
       )
   // A seek has reset the attempts of these messages.
-  for (const { handout, offset } of revoked)
-    if (claims.length < CLAIMS_MAX) claims.push(handout.number, 1, offset, offset + 1)
+  for (const { dispatch, offset } of revoked)
+    if (claims.length < CLAIMS_MAX) claims.push(dispatch.number, 1, offset, offset + 1)
   for (const message of held) {
-    const { handout, offset, isInDoubt } = message
+    const { dispatch, offset, isInDoubt } = message
     if (message.written !== undefined) written.push(offset, message.written)
     const list = isInDoubt ? done : claims
     const at = list.length - 4
-    if (list[at] === handout.number && list[at + 3] === offset) list[at + 3] = offset + 1
-    else if (list.length < CLAIMS_MAX) list.push(handout.number, handout.attempt, offset, offset + 1)
+    if (list[at] === dispatch.number && list[at + 3] === offset) list[at + 3] = offset + 1
+    else if (list.length < CLAIMS_MAX) list.push(dispatch.number, dispatch.attempt, offset, offset + 1)
     else onExcess(message)
   }
   return {

@@ -4,7 +4,7 @@ import { LISTED_JOBS_MAX, type Packet, PacketType } from '@gomq/protocol'
 export interface HoldRequest {
   readonly group: string
   readonly member: number
-  readonly handout: number
+  readonly dispatchId: number
   readonly id: string
   readonly holdMs: number
 }
@@ -33,7 +33,7 @@ export class HoldRequests {
     return () => void (this.#lasting.delete(hold) && this.#ended.push(hold))
   }
 
-  /** Must be called before any JOIN, after which the broker would hand out the held jobs. */
+  /** Must be called before any JOIN, after which the broker would dispatch the held jobs. */
   handleConnected(): void {
     this.#begun = [...this.#lasting]
     this.flush()
@@ -48,7 +48,7 @@ export class HoldRequests {
   #send(action: 'hold' | 'unhold', holds: readonly HoldRequest[]): void {
     const port = this.#port
     for (let from = 0, to = 1; from < holds.length; from = to++) {
-      const { group, member, handout, id, holdMs } = holds[from]!
+      const { group, member, dispatchId, id, holdMs } = holds[from]!
       while (to - from < LISTED_JOBS_MAX && holds[to]?.member === member && holds[to]!.holdMs === holdMs) to++
       port.send({
         type: PacketType.QUEUEREQ,
@@ -58,7 +58,7 @@ export class HoldRequests {
         id,
         selection: null,
         settings: null,
-        holder: { member, handout },
+        holder: { member, dispatchId },
         holdMs,
         otherJobs: holds.slice(from + 1, to),
       })

@@ -13,12 +13,12 @@ export interface Inbox<H> {
   /** Moves to the next message. @returns false if none waits, or none may start */
   advance(nowMs: number): boolean
   /** Removes all messages. */
-  drain(visit: (handout: H, offset: Offset) => void): void
+  drain(visit: (dispatch: H, offset: Offset) => void): void
 }
 
 /** A message in an {@link Inbox}. */
 export interface Arrived<H> {
-  readonly handout: H
+  readonly dispatch: H
   readonly records: DeliveredRecords
   readonly index: number
   /** Set for a worker of a group with tenants. */
@@ -28,9 +28,9 @@ export interface Arrived<H> {
 /** Gives out messages in the order in which they have arrived. It makes no object for a message. */
 export class PlainInbox<H> implements Inbox<H>, Arrived<H> {
   readonly current: Arrived<H> = this
-  handout!: H
+  dispatch!: H
   readonly #queue = new DeliveryQueue()
-  readonly #handouts = new Map<DeliveredRecords, H>()
+  readonly #dispatches = new Map<DeliveredRecords, H>()
 
   get messages(): number {
     return this.#queue.messages
@@ -49,30 +49,30 @@ export class PlainInbox<H> implements Inbox<H>, Arrived<H> {
   }
 
   get oldest(): H | undefined {
-    return this.next?.handout
+    return this.next?.dispatch
   }
 
   /** The message that {@link advance} would move to. */
   get next(): Arrived<H> | undefined {
-    for (const [records, handout] of this.#handouts)
-      return { records, handout, index: handout === this.handout ? this.index + 1 : 0 }
+    for (const [records, dispatch] of this.#dispatches)
+      return { records, dispatch, index: dispatch === this.dispatch ? this.index + 1 : 0 }
     return undefined
   }
 
-  push(handout: H, records: DeliveredRecords): void {
-    this.#handouts.set(records, handout)
+  push(dispatch: H, records: DeliveredRecords): void {
+    this.#dispatches.set(records, dispatch)
     this.#queue.push(records, 0)
   }
 
   advance(): boolean {
     if (!this.#queue.advance()) return false
     const { records, index } = this.#queue
-    if (index === 0) this.handout = this.#handouts.get(records)!
-    if (index === records.count - 1) this.#handouts.delete(records)
+    if (index === 0) this.dispatch = this.#dispatches.get(records)!
+    if (index === records.count - 1) this.#dispatches.delete(records)
     return true
   }
 
-  drain(visit: (handout: H, offset: Offset) => void): void {
-    while (this.advance()) visit(this.handout, this.records.offsetAt(this.index))
+  drain(visit: (dispatch: H, offset: Offset) => void): void {
+    while (this.advance()) visit(this.dispatch, this.records.offsetAt(this.index))
   }
 }

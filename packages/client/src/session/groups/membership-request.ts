@@ -23,7 +23,7 @@ export interface MembershipRequest {
 export interface MembershipListener {
   /** A message has arrived, or the membership has ended. */
   handleReadable(): void
-  /** The group has stopped handing out new messages (`isFull`), or has continued. `open` messages are not done. */
+  /** The group has stopped dispatching new messages (`isFull`), or has continued. `open` messages are not done. */
   handleWindow?(isFull: boolean, open: number): void
   /** Retention has removed messages in [from, to) before the group delivered them. */
   handleMissed?(from: Offset, to: Offset): void

@@ -4,7 +4,7 @@
 //     the membership   joining -> joined <-> disconnected;  then leaving -> ended
 //     a message        in the inbox -take-> taken -begin-> begun -settle-> settled
 //
-// The client grants credit, and the broker uses it to send messages in numbered packets, the handouts. An attempt
+// The client grants credit, and the broker uses it to send messages in numbered packets, the dispatches. An attempt
 // counts from `begin`. Usually the client begins at once and reports that. It first asks the broker when it may have
 // lost the message, or when a crash would make it a dead letter. A message can leave this path in five ways:
 //
@@ -21,11 +21,11 @@
 import {
   type CrashHint,
   type DeliveredRecords,
+  type DispatchPacket,
   diesOfInterruption,
   GomqError,
   GROUP_NOUNS,
   type GroupSettings,
-  type HandoutPacket,
   isOfQueue,
   type JoinedPacket,
   type JoinPacket,
@@ -40,7 +40,7 @@ import {
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { type Charged, ChargeReports } from './charge-reports.js'
 import { claimsOf } from './claims.js'
-import { HandoutTimes } from './handout-times.js'
+import { DispatchTimes } from './dispatch-times.js'
 import { HeldMessages } from './held-messages.js'
 import type { DeathListener, MembershipListener, MembershipRequest } from './membership-request.js'
 import { Prefetch } from './prefetch.js'
@@ -48,7 +48,7 @@ import { ProgressReports } from './progress-reports.js'
 import type { PromptReports } from './prompt-reports.js'
 import {
   cancelledError,
-  type NumberedHandout,
+  type NumberedDispatch,
   type PackedResult,
   type SettleDetails,
   type Settlement,
@@ -60,7 +60,7 @@ import { limitsOf, type Startable, type StartReport, StartReports } from './star
 
 /** A message that the program is working on. */
 export interface HeldMessage extends Startable, Charged {
-  readonly handout: Handout
+  readonly dispatch: Dispatch
   readonly offset: Offset
   /** Set for a worker of a group with tenants. */
   readonly tenant?: string | undefined
@@ -93,8 +93,8 @@ export interface HeldMessage extends Startable, Charged {
  */
 export type StartAnswer = 'now' | 'after a flush' | 'later' | 'never'
 
-/** Messages that were handed out together. */
-export interface Handout extends NumberedHandout {
+/** Messages that were dispatched together. */
+export interface Dispatch extends NumberedDispatch {
   readonly membership: Membership
   /** Set if a consumer was lost while it had the messages. */
   readonly afterCrash: CrashHint | undefined
@@ -102,7 +102,7 @@ export interface Handout extends NumberedHandout {
   readonly interruptions?: number
   /** By offset, how often each job was postponed; undefined: none was. */
   readonly postponements?: ReadonlyMap<number, number> | undefined
-  /** By offset, see `HandoutPacket.suspensions`. */
+  /** By offset, see `DispatchPacket.suspensions`. */
   readonly suspensions?: ReadonlyMap<number, number> | undefined
   readonly arrivedMs: number
   /** Whether the broker was nearly full when it sent the messages. */
@@ -127,7 +127,7 @@ export class Membership {
 
   // Where the messages are
   /** The credit and the inbox. */
-  readonly #prefetch: Prefetch<Handout>
+  readonly #prefetch: Prefetch<Dispatch>
   /** Messages that are taken or begun, and not settled. */
   readonly #held = new HeldMessages<HeldMessage>((message, change) => {
     this.#prefetch.countHeld(message, change)
@@ -151,10 +151,10 @@ export class Membership {
 
   // What the broker has said
   #settings: GroupSettings | undefined
-  /** Number of the last handout that has arrived since the client last joined; 0: none. */
-  #lastHandout = 0
-  /** Tells how old a handout is. A fresh one proves that the broker still counts on this member. */
-  readonly #handoutTimes = new HandoutTimes()
+  /** Number of the last dispatch that has arrived since the client last joined; 0: none. */
+  #lastDispatchId = 0
+  /** Tells how old a dispatch is. A fresh one proves that the broker still counts on this member. */
+  readonly #dispatchTimes = new DispatchTimes()
 
   #nowMs = Number.NEGATIVE_INFINITY
   #onDeaths: DeathListener | undefined
@@ -251,7 +251,7 @@ export class Membership {
       answersRecalls: true,
       slots: this.reviewSlots(),
       keepsSlots: true,
-      lastHandout: this.#lastHandout,
+      lastDispatchId: this.#lastDispatchId,
     }
   }
 
@@ -277,7 +277,7 @@ export class Membership {
     if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
     if (packet.hasMissedQos0) this.#listener.handleMissedQos0?.()
     if (isNew) {
-      this.#lastHandout = 0
+      this.#lastDispatchId = 0
       this.#progressReports.handleJoined()
       const settled = this.#settlements.waiting.flatMap(({ charged }) => charged)
       this.#chargeReports.sendAgain([...this.#held.toArray(), ...this.#revoked, ...settled])
@@ -311,25 +311,25 @@ export class Membership {
     return this.#isClockReadingDue ? { messages: 0, bytes: 0 } : undefined
   }
 
-  /** The time to put into a CREDIT. Handouts repeat it, which shows their age. */
+  /** The time to put into a CREDIT. Dispatches repeat it, which shows their age. */
   takeReading(nowMs: number): number {
-    return this.#handoutTimes.takeReading(nowMs)
+    return this.#dispatchTimes.takeReading(nowMs)
   }
 
   get #isClockReadingDue(): boolean {
-    return !this.isOver && this.#handoutTimes.isReadingDue(this.#nowMs)
+    return !this.isOver && this.#dispatchTimes.isReadingDue(this.#nowMs)
   }
 
   /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
-  handleHandout(packet: HandoutPacket, records: DeliveredRecords, nowMs: number): void {
-    const { handout: number, attempt, afterCrash, interruptions, turns, isNearlyFull } = packet
-    this.#lastHandout = Math.max(this.#lastHandout, number)
-    const madeMs = this.#handoutTimes.earliestMsOf(packet, nowMs)
-    if (madeMs !== undefined) this.#startReports.handleHandout(madeMs, nowMs)
+  handleDispatch(packet: DispatchPacket, records: DeliveredRecords, nowMs: number): void {
+    const { dispatchId: number, attempt, afterCrash, interruptions, turns, isNearlyFull } = packet
+    this.#lastDispatchId = Math.max(this.#lastDispatchId, number)
+    const madeMs = this.#dispatchTimes.earliestMsOf(packet, nowMs)
+    if (madeMs !== undefined) this.#startReports.handleDispatch(madeMs, nowMs)
     if (madeMs !== undefined && this.#startReports.takeOverdue(madeMs, nowMs)) this.#prefetch.handleOverdue()
     this.#prefetch.useCredit(records)
     if (this.#end !== undefined) return
-    const handout: Handout = {
+    const dispatch: Dispatch = {
       membership: this,
       number,
       attempt,
@@ -340,7 +340,7 @@ export class Membership {
       arrivedMs: nowMs,
       isNearlyFull: isNearlyFull === true,
     }
-    if (this.#prefetch.add(handout, records, turns)) this.#listener.handleReadable()
+    if (this.#prefetch.add(dispatch, records, turns)) this.#listener.handleReadable()
   }
 
   /**
@@ -390,9 +390,9 @@ export class Membership {
     this.#nowMs = nowMs
     const arrived = this.#prefetch.take(nowMs)
     if (arrived === undefined) return undefined
-    const { handout, records, index, tenant } = arrived
+    const { dispatch, records, index, tenant } = arrived
     const message: HeldMessage = {
-      handout: handoutAt(handout, records, index),
+      dispatch: dispatchAt(dispatch, records, index),
       offset: records.offsetAt(index),
       tenant,
       deadlineMs: Number.POSITIVE_INFINITY,
@@ -431,7 +431,7 @@ export class Membership {
     if (this.#isWorker && !this.#startLine.hasTurn(message)) return 'later'
     if (!this.#markBegun(message, nowMs)) return 'now'
     // A message that may have ended a process is always reported first. So it counts if it does that again.
-    if (message.handout.afterCrash !== undefined) return 'after a flush'
+    if (message.dispatch.afterCrash !== undefined) return 'after a flush'
     return this.#startReports.takePromptReport(nowMs) ? 'after a flush' : 'now'
   }
 
@@ -440,7 +440,7 @@ export class Membership {
     this.#nowMs = nowMs
     if (message.isSettled || !this.#isStillOurs(message)) return 'never'
     if (message.start === 'asked') return 'later'
-    if (!this.#startReports.mustAsk(message.handout, message.isStartStored, this.#settings!, nowMs)) return 'now'
+    if (!this.#startReports.mustAsk(message.dispatch, message.isStartStored, this.#settings!, nowMs)) return 'now'
     this.#startReports.ask(message)
     this.#markDirty()
     return 'later'
@@ -450,8 +450,8 @@ export class Membership {
   mustAskForNext(nowMs: number): boolean {
     const { next } = this.#prefetch
     if (next === undefined) return false
-    const { handout, records, index } = next
-    return this.#startReports.mustAsk(handoutAt(handout, records, index), false, this.#settings!, nowMs)
+    const { dispatch, records, index } = next
+    return this.#startReports.mustAsk(dispatchAt(dispatch, records, index), false, this.#settings!, nowMs)
   }
 
   /**
@@ -497,7 +497,7 @@ export class Membership {
 
   /** Called when the machine may have slept. The clock of this client does not show for how long. */
   handleSlept(): void {
-    this.#handoutTimes.handleSlept()
+    this.#dispatchTimes.handleSlept()
     this.#startReports.doubt()
   }
 
@@ -592,7 +592,7 @@ export class Membership {
     this.#held.settle(message)
     this.#prefetch.handleFinished()
     this.#markDirty()
-    const settlement = this.#settlements.add(message.handout, message.offset, outcome, details, result)
+    const settlement = this.#settlements.add(message.dispatch, message.offset, outcome, details, result)
     if (message.cost !== undefined) settlement.charged.push(message)
     if (outcome === 'done' && message.written !== undefined) settlement.written.push(message.offset, message.written)
     if (outcome === 'retry' || outcome === 'dead')
@@ -612,7 +612,7 @@ export class Membership {
       receiver: this,
       group: this.request.group,
       subscriptionId: this.id,
-      handout: message.handout.number,
+      dispatchId: message.dispatch.number,
       offset: message.offset,
       keptMs: this.keptMs,
       reserve: () => {
@@ -686,8 +686,8 @@ export class Membership {
     this.#prefetch.giveBack(undefined, taken.length > 0)
     for (const message of taken) {
       this.#held.settle(message)
-      const settlement = this.#settlements.add(message.handout, message.offset, 'returned', UNBEGUN)
-      settlement.takesBackStart ||= diesOfInterruption(message.handout, limitsOf(message.handout, this.#settings!))
+      const settlement = this.#settlements.add(message.dispatch, message.offset, 'returned', UNBEGUN)
+      settlement.takesBackStart ||= diesOfInterruption(message.dispatch, limitsOf(message.dispatch, this.#settings!))
     }
     // A loop would start the next message at once.
     for (const message of taken) message.onAnswer?.()
@@ -737,7 +737,7 @@ export class Membership {
   /** Tells the broker that the work on a revoked message has ended. Does nothing for another message. */
   #giveBackRevoked(message: HeldMessage): void {
     if (!this.#revoked.delete(message)) return
-    this.#settlements.add(message.handout, message.offset, 'returned')
+    this.#settlements.add(message.dispatch, message.offset, 'returned')
     this.#markDirty()
   }
 
@@ -805,7 +805,7 @@ export class Membership {
    */
   handleClosed(asked: readonly Settlement[]): void {
     this.#startReports.doubt()
-    this.#handoutTimes.handleClosed()
+    this.#dispatchTimes.handleClosed()
     this.#giveBackUnbegun()
     this.#obeyedRecalls = 0
     this.#prefetch.handleClosed()
@@ -861,10 +861,10 @@ export function reassigned(why: string, { message, consumer }: Nouns = GROUP_NOU
   )
 }
 
-/** The handout for one of its messages: a copy, if that job has its own `maxAttempts`. */
-function handoutAt(handout: Handout, records: DeliveredRecords, index: number): Handout {
+/** The dispatch for one of its messages: a copy, if that job has its own `maxAttempts`. */
+function dispatchAt(dispatch: Dispatch, records: DeliveredRecords, index: number): Dispatch {
   const { maxAttempts } = jobTraitsOf(records.topicAt(index))
-  return maxAttempts === undefined ? handout : { ...handout, maxAttempts }
+  return maxAttempts === undefined ? dispatch : { ...dispatch, maxAttempts }
 }
 
 function mapOfPairs(pairs: readonly number[]): Map<number, number> {

@@ -1,9 +1,9 @@
 import {
   type DeathsPacket,
   DeliveredRecords,
+  type DispatchPacket,
   type ErrorPacket,
   GomqError,
-  type HandoutPacket,
   isOfQueue,
   type JoinedPacket,
   type MissedPacket,
@@ -176,7 +176,7 @@ export class Memberships {
       if (entry === undefined || !entry.isStanding) continue
       if (membership.isOver) this.#sendClosing(entry)
       else this.#sendChangedSlots(entry)
-      // This comes early, or the messages that go back would be handed out again for the old credit.
+      // This comes early, or the messages that go back would be dispatched again for the old credit.
       if (membership.takeRecall()) this.#sendCreditReset(entry)
       this.#sendSettlements(entry)
       this.#sendStarts(entry)
@@ -234,10 +234,10 @@ export class Memberships {
   }
 
   /** @throws GomqError MALFORMED_BATCH, UNSUPPORTED_FEATURE */
-  handleHandout(packet: HandoutPacket, nowMs: number): void {
+  handleDispatch(packet: DispatchPacket, nowMs: number): void {
     const { crc32, inflate } = this.#port
     const records = DeliveredRecords.ofPacket(packet, crc32, inflate)
-    this.#entries.get(packet.subscriptionId)?.membership.handleHandout(packet, records, nowMs)
+    this.#entries.get(packet.subscriptionId)?.membership.handleDispatch(packet, records, nowMs)
   }
 
   handleDeaths({ subscriptionId, jobs }: DeathsPacket): void {

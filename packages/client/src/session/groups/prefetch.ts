@@ -1,8 +1,8 @@
-import type { DeliveredRecords, GroupSettings, HandoutPacket, OffsetRanges } from '@gomq/protocol'
+import type { DeliveredRecords, DispatchPacket, GroupSettings, OffsetRanges } from '@gomq/protocol'
 import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX, PROMOTED_EXACT_MS } from '../limits.js'
 import { type Arrived, type Inbox, PlainInbox } from './inbox.js'
 import type { MembershipRequest } from './membership-request.js'
-import { type NumberedHandout, type Settlements, UNBEGUN } from './settlements.js'
+import { type NumberedDispatch, type Settlements, UNBEGUN } from './settlements.js'
 import { TenantShares } from './tenant-shares.js'
 import { WorkSpeed } from './work-speed.js'
 
@@ -26,7 +26,7 @@ interface Member {
  * as many as the program finishes within {@link GROUP_AHEAD_MS}, and gives back those that wait for longer than
  * {@link GROUP_WAIT_MS_MAX}. `H` describes the packet of a message.
  */
-export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }> {
+export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number }> {
   /** Number of loops that wait for a message. */
   waitingLoops = 0
   readonly #member: Member
@@ -101,7 +101,7 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
     this.#onDemandUntilMs = nowMs + PROMOTED_EXACT_MS
   }
 
-  /** Called before a handout that was held up. What a rate has spaced out meanwhile must not start all at once. */
+  /** Called before a dispatch that was held up. What a rate has spaced out meanwhile must not start all at once. */
   handleOverdue(): void {
     if (this.#isOnDemand) this.#stopFetchingAhead()
   }
@@ -170,15 +170,15 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
   // The inbox
 
   /** Queues messages that have arrived. @returns false if they have gone back instead */
-  add(handout: H, records: DeliveredRecords, turns: HandoutPacket['turns']): boolean {
+  add(dispatch: H, records: DeliveredRecords, turns: DispatchPacket['turns']): boolean {
     let isInTurn = true
-    if (this.#inbox === this.#plainInbox) this.#plainInbox.push(handout, records)
-    else isInTurn = this.#tenantShares.push(handout, records, this.#member.settings!, turns)
+    if (this.#inbox === this.#plainInbox) this.#plainInbox.push(dispatch, records)
+    else isInTurn = this.#tenantShares.push(dispatch, records, this.#member.settings!, turns)
     if (!isInTurn || this.#member.isOver || this.#returnsArrivals) {
       this.giveBack()
       return false
     }
-    this.#waitingSinceMs ??= handout.arrivedMs
+    this.#waitingSinceMs ??= dispatch.arrivedMs
     return true
   }
 
@@ -203,7 +203,7 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
 
   /**
    * Called while no message may start before the broker has answered. The messages then wait for the broker and not for
-   * the program, so their wait begins anew. Handing them out again would only make a busy broker busier.
+   * the program, so their wait begins anew. Dispatching them again would only make a busy broker busier.
    */
   handleHeldUp(nowMs: number): void {
     this.#heldUpMs = nowMs
@@ -224,10 +224,10 @@ export class Prefetch<H extends NumberedHandout & { readonly arrivedMs: number }
     const mayBePassed = (followsOthers || this.#inbox.messages > 0) && this.#grantedMessages > 0 && !this.#member.isOver
     if (mayBePassed) this.#resetCredit()
     this.#waitingSinceMs = undefined
-    this.#inbox.drain((handout, offset) =>
+    this.#inbox.drain((dispatch, offset) =>
       cancelled?.has(offset)
-        ? this.#settlements.add(handout, offset, 'done')
-        : this.#settlements.add(handout, offset, 'returned', UNBEGUN),
+        ? this.#settlements.add(dispatch, offset, 'done')
+        : this.#settlements.add(dispatch, offset, 'returned', UNBEGUN),
     )
     this.#markDirty()
   }

@@ -50,8 +50,8 @@ export function cancelledError({ message }: Nouns): GomqError {
   )
 }
 
-/** Identifies a handout to the broker. */
-export interface NumberedHandout {
+/** Identifies a dispatch to the broker. */
+export interface NumberedDispatch {
   readonly number: number
   readonly attempt: number
 }
@@ -63,9 +63,9 @@ export type SettleAnswer = (offset: Offset) => GomqError | null
 export class Settlement {
   readonly outcome: SettleOutcome
   readonly details: SettleDetails
-  /** Three numbers for each range: handout, first offset, end offset (exclusive). */
+  /** Three numbers for each range: dispatch, first offset, end offset (exclusive). */
   readonly messages: number[] = []
-  /** For each range, how often its messages were handed out. */
+  /** For each range, how often its messages were dispatched. */
   readonly attempts: number[] = []
   /** Whether the broker may count some of the messages as begun, although the program never got them. */
   takesBackStart = false
@@ -114,9 +114,9 @@ export class Settlement {
     return details === other.details || JSON.stringify(details) === JSON.stringify(other.details)
   }
 
-  has({ handout, offset }: Charged): boolean {
+  has({ dispatch, offset }: Charged): boolean {
     return this.messages.some(
-      (at, i, all) => i % 3 === 0 && at === handout.number && all[i + 1]! <= offset && offset < all[i + 2]!,
+      (at, i, all) => i % 3 === 0 && at === dispatch.number && all[i + 1]! <= offset && offset < all[i + 2]!,
     )
   }
 
@@ -126,7 +126,7 @@ export class Settlement {
     )
   }
 
-  add({ number, attempt }: NumberedHandout, offset: Offset, result?: PackedResult): void {
+  add({ number, attempt }: NumberedDispatch, offset: Offset, result?: PackedResult): void {
     if (result !== undefined) {
       this.results.push({ offset, value: result.value, code: result.code, error: result.error })
       this.#resultsBytes += resultBytes(result)
@@ -171,7 +171,7 @@ export class Settlements {
 
   /** Adds the outcome of a message. Returns the settlement that will report it, perhaps with other messages. */
   add(
-    handout: NumberedHandout,
+    dispatch: NumberedDispatch,
     offset: Offset,
     outcome: SettleOutcome,
     details: SettleDetails = NO_DETAILS,
@@ -182,7 +182,7 @@ export class Settlements {
       last = new Settlement(outcome, details)
       this.#waiting.push(last)
     }
-    last.add(handout, offset, result)
+    last.add(dispatch, offset, result)
     return last
   }
 

@@ -43,6 +43,6 @@ function waits({ isSettled, start }: Startable): boolean {
 }
 
 /** A suspect of a crash has started before, and now waits until others have ended. */
-function isApart({ handout }: Startable): boolean {
-  return handout.afterCrash === 'begun'
+function isApart({ dispatch }: Startable): boolean {
+  return dispatch.afterCrash === 'begun'
 }

@@ -9,7 +9,7 @@ import {
 } from '@gomq/protocol'
 import { GROUP_DRAIN_MS_MAX, GROUP_KEPT_MS_MAX, GROUP_KEPT_MS_MIN } from '../limits.js'
 import { PromptReports } from './prompt-reports.js'
-import type { NumberedHandout } from './settlements.js'
+import type { NumberedDispatch } from './settlements.js'
 
 /** A member's first start after so many ms is reported at once, however busy the other members are. */
 const RESTED_MS = 10
@@ -36,7 +36,7 @@ export type StartState = 'taken' | 'asked' | 'allowed' | 'begun'
 
 /** The part of a held message that concerns its start. */
 export interface Startable {
-  readonly handout: NumberedHandout & {
+  readonly dispatch: NumberedDispatch & {
     readonly afterCrash: CrashHint | undefined
     readonly interruptions?: number
     readonly arrivedMs: number
@@ -73,7 +73,7 @@ export class StartReports<M extends Startable> {
   /** The messages that wait for the answer to the last BEGIN which only asks. Empty once it is answered. */
   #awaiting: M[] = []
   /**
-   * The earliest time at which the broker can have made its latest answer or handout. It counts the client's silence
+   * The earliest time at which the broker can have made its latest answer or dispatch. It counts the client's silence
    * from no earlier time, and has told it of all earlier losses.
    */
   #reachedMs = Number.NEGATIVE_INFINITY
@@ -114,14 +114,14 @@ export class StartReports<M extends Startable> {
     this.#permitEndMs = Math.max(this.#permitEndMs, sentMs + START_PERMIT_MS)
   }
 
-  /** Called when a handout is read that the broker has made at `madeMs` or later. */
-  handleHandout(madeMs: number, nowMs: number): void {
+  /** Called when a dispatch is read that the broker has made at `madeMs` or later. */
+  handleDispatch(madeMs: number, nowMs: number): void {
     this.handleAnswer(madeMs)
     if (nowMs - madeMs < START_PERMIT_MS) this.#lateAnswers = 0
   }
 
   /**
-   * Whether a handout has waited so long that it and those behind it should go back. Never twice without a start in
+   * Whether a dispatch has waited so long that it and those behind it should go back. Never twice without a start in
    * between, and never on a link that is always so slow.
    */
   takeOverdue(madeMs: number, nowMs: number): boolean {
@@ -162,14 +162,14 @@ export class StartReports<M extends Startable> {
     this.#reachedMs = Number.NEGATIVE_INFINITY
   }
 
-  /** Whether the program must wait for the broker before it starts on a message of this handout. */
-  mustAsk(handout: Startable['handout'], isStored: boolean, settings: GroupSettings, nowMs: number): boolean {
+  /** Whether the program must wait for the broker before it starts on a message of this dispatch. */
+  mustAsk(dispatch: Startable['dispatch'], isStored: boolean, settings: GroupSettings, nowMs: number): boolean {
     this.#noteStall(nowMs)
     this.#stalls = this.#reachedMs < this.#stalledMs ? (this.#stalls ?? 1) : undefined
     if (this.#stalls !== undefined || nowMs >= this.#permitEndMs) return true
     const keptMs = Math.min(Math.max(settings.ackTimeoutMs, GROUP_KEPT_MS_MIN), GROUP_KEPT_MS_MAX)
     return (
-      (diesOfInterruption(handout, limitsOf(handout, settings)) && !isStored) ||
+      (diesOfInterruption(dispatch, limitsOf(dispatch, settings)) && !isStored) ||
       nowMs - this.#reachedMs >= SURE_SHARE * keptMs
     )
   }
@@ -196,13 +196,13 @@ export class StartReports<M extends Startable> {
    * @param heldCount  number of messages that the program has
    */
   take(settings: GroupSettings, heldCount: number, nowMs: number): StartReport<M>[] {
-    const isLast = ({ handout }: M) => diesOfInterruption(handout, limitsOf(handout, settings))
+    const isLast = ({ dispatch }: M) => diesOfInterruption(dispatch, limitsOf(dispatch, settings))
     // A suspect of a crash has its last attempt alone, so that it is not given up for what another message does.
     const waitsForOthers = (message: M) =>
       heldCount > 1 &&
       isLast(message) &&
-      message.handout.afterCrash === 'begun' &&
-      nowMs - message.handout.arrivedMs < GROUP_DRAIN_MS_MAX
+      message.dispatch.afterCrash === 'begun' &&
+      nowMs - message.dispatch.arrivedMs < GROUP_DRAIN_MS_MAX
     const unasked = this.#unasked.filter(({ isSettled }) => !isSettled)
     const asked = unasked.filter((message) => !waitsForOthers(message))
     const mustStore = (message: M) => isLast(message) && !message.isStartStored
@@ -234,8 +234,8 @@ export class StartReports<M extends Startable> {
   }
 }
 
-/** The limits of a handout's messages: those of their group, unless they are jobs with their own. */
-export function limitsOf({ maxAttempts }: Startable['handout'], settings: GroupSettings): AttemptLimits {
+/** The limits of a dispatch's messages: those of their group, unless they are jobs with their own. */
+export function limitsOf({ maxAttempts }: Startable['dispatch'], settings: GroupSettings): AttemptLimits {
   return maxAttempts === undefined ? settings : { maxAttempts, maxInterruptions: settings.maxInterruptions }
 }
 
@@ -247,9 +247,9 @@ function* reportsOf<M extends Startable>(
   for (let first = 0; first < all.length; first += countMax) {
     const some = all.slice(first, first + countMax)
     const messages: number[] = []
-    for (const { handout, offset } of some)
-      if (messages.at(-3) === handout.number && messages.at(-1) === offset) messages[messages.length - 1] = offset + 1
-      else messages.push(handout.number, offset, offset + 1)
+    for (const { dispatch, offset } of some)
+      if (messages.at(-3) === dispatch.number && messages.at(-1) === offset) messages[messages.length - 1] = offset + 1
+      else messages.push(dispatch.number, offset, offset + 1)
     yield { messages, isStored: how === 'stored', asked: how === 'told' ? [] : some }
   }
 }

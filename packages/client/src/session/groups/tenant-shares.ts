@@ -83,7 +83,7 @@ export class TenantShares<H> implements Inbox<H> {
 
   get oldest(): H | undefined {
     const run = this.#runs[0]
-    return run?.messages[run.first]?.handout
+    return run?.messages[run.first]?.dispatch
   }
 
   mayFetchAhead(nowMs: number): boolean {
@@ -91,10 +91,10 @@ export class TenantShares<H> implements Inbox<H> {
   }
 
   /**
-   * @param turns  see `HandoutPacket.turns`
+   * @param turns  see `DispatchPacket.turns`
    * @returns false if the messages must go back, like the earlier ones of their round
    */
-  push(handout: H, records: DeliveredRecords, settings: GroupSettings, turns?: readonly number[] | null): boolean {
+  push(dispatch: H, records: DeliveredRecords, settings: GroupSettings, turns?: readonly number[] | null): boolean {
     if (turns?.includes(0) ?? true) [this.#round, this.#nextTurn] = [[], 0]
     const isInTurn = this.#round !== undefined
     const round = (this.#round ??= [])
@@ -107,7 +107,7 @@ export class TenantShares<H> implements Inbox<H> {
         : tenantOf(by, records.topic, by === 'key' ? keyOf(records, index) : null)
       const share = this.#shareOf(tenant)
       share.waiting++
-      round[turns?.[index] ?? index] = { handout, records, index, tenant, share, priority }
+      round[turns?.[index] ?? index] = { dispatch, records, index, tenant, share, priority }
     }
     this.messages += records.count
     this.bytes += records.bytes
@@ -141,10 +141,10 @@ export class TenantShares<H> implements Inbox<H> {
     return true
   }
 
-  drain(visit: (handout: H, offset: Offset) => void): void {
+  drain(visit: (dispatch: H, offset: Offset) => void): void {
     for (const message of [...this.#runs.splice(0).flatMap(({ messages }) => messages), ...(this.#round ?? [])]) {
       if (message === undefined) continue
-      visit(message.handout, message.records.offsetAt(message.index))
+      visit(message.dispatch, message.records.offsetAt(message.index))
       if (--message.share.waiting + message.share.running === 0) this.#shares.delete(message.tenant)
     }
     this.#round = undefined

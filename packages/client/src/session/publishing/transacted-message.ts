@@ -9,8 +9,8 @@ export interface TransactedMessage {
   readonly group?: string
   /** Id of that membership or subscription, the same on every connection. */
   readonly subscriptionId: number
-  /** Number of the handout of a group's message; undefined for a durable subscription. */
-  readonly handout: number | undefined
+  /** Number of the dispatch of a group's message; undefined for a durable subscription. */
+  readonly dispatchId: number | undefined
   readonly offset: number
   /** The result that is stored with the acknowledgement of a job. */
   readonly result?: PackedResult | undefined

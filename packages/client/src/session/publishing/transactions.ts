@@ -306,8 +306,8 @@ export class Transactions {
     const isRepeated = isDoubted || null
     const call = transaction.call.send(this.#port.nowMs())
     const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))
-    const suspensions = done.flatMap(({ suspension, subscriptionId, handout, offset }) =>
-      suspension === undefined ? [] : { ...suspension, subscriptionId, handout: handout!, offset },
+    const suspensions = done.flatMap(({ suspension, subscriptionId, dispatchId, offset }) =>
+      suspension === undefined ? [] : { ...suspension, subscriptionId, dispatchId: dispatchId!, offset },
     )
     this.#port.send({
       type: PacketType.TRANSACT,
@@ -395,11 +395,11 @@ function reserveAll(done: readonly TransactedMessage[]): boolean {
 function acksOf(done: readonly TransactedMessage[]): TransactionAck[] {
   const acks: TransactionAck[] = []
   const open = new Map<number, number[]>()
-  for (const { subscriptionId, handout, offset, suspension } of done) {
+  for (const { subscriptionId, dispatchId, offset, suspension } of done) {
     if (suspension !== undefined) continue
-    const width = handout === undefined ? 2 : 3
+    const width = dispatchId === undefined ? 2 : 3
     let messages = open.get(subscriptionId)
-    const isNeighbour = messages?.at(-1) === offset && (handout === undefined || messages.at(-3) === handout)
+    const isNeighbour = messages?.at(-1) === offset && (dispatchId === undefined || messages.at(-3) === dispatchId)
     if (messages !== undefined && isNeighbour) {
       messages[messages.length - 1] = offset + 1
       continue
@@ -409,7 +409,7 @@ function acksOf(done: readonly TransactedMessage[]): TransactionAck[] {
       open.set(subscriptionId, messages)
       acks.push({ subscriptionId, messages })
     }
-    if (handout !== undefined) messages.push(handout)
+    if (dispatchId !== undefined) messages.push(dispatchId)
     messages.push(offset, offset + 1)
   }
   return acks

@@ -5,7 +5,7 @@ const READ_DELIVERIES_MAX = 64
 
 interface Delivery {
   readonly records: DeliveredRecords
-  /** The records to hand out: from `start` up to, not including, `end`. */
+  /** The records to dispatch: from `start` up to, not including, `end`. */
   readonly start: number
   readonly end: number
 }

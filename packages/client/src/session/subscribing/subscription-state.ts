@@ -365,7 +365,7 @@ export class SubscriptionState {
     return {
       receiver: this,
       subscriptionId: this.id,
-      handout: undefined,
+      dispatchId: undefined,
       offset,
       keptMs: 0,
       reserve: () => {

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import * as internal from '../../../src/node/member-keys.js'
 import { HandlerCalls } from '../../../src/node/workers/handler-calls.js'
 import { Worker } from '../../../src/node/workers/worker.js'
-import { handOut, memberWith } from '../../harness/group-member.js'
+import { dispatch, memberWith } from '../../harness/group-member.js'
 
 beforeEach(() => {
   vi.useFakeTimers()
@@ -76,7 +76,7 @@ test.each([false, true])('a worker goes on beside a cancelled handler that hangs
   )
   await vi.advanceTimersByTimeAsync(1)
   membership.handleCancelled([0, 1], [])
-  handOut(membership, 2, ['next', 'third'])
+  dispatch(membership, 2, ['next', 'third'])
   await vi.waitUntil(() => vi.advanceTimersByTimeAsync(31_000).then(() => begun.length > 1), 60_000)
   expect(membership.takeSettlements()).toMatchObject([{ outcome: 'done', messages: [1, 0, 1] }])
   if (ends) finish[0]!()

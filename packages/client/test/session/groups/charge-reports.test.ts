@@ -1,7 +1,7 @@
 import { COST_MAX, PacketType, type TransactedPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { Membership } from '../../../src/session/groups/membership.js'
-import { handoutOf, SETTINGS } from '../../harness/group-member.js'
+import { dispatchOf, SETTINGS } from '../../harness/group-member.js'
 import { Outcome } from '../../harness/messages.js'
 import { batchAt } from '../../harness/scripted-broker.js'
 import { connectedPair } from '../../harness/session-pair.js'
@@ -16,7 +16,7 @@ function working() {
     pair.receive({ type: PacketType.JOINED, requestId, subscriptionId: member.id, settings: SETTINGS })
   }
   answerJoin()
-  pair.receive(handoutOf(member, 1, 1, batchAt(0, 't', 'a', 'b', 'c')))
+  pair.receive(dispatchOf(member, 1, 1, batchAt(0, 't', 'a', 'b', 'c')))
   const [a, b, c] = [member.advance(1000)!, member.advance(1000)!, member.advance(1000)!]
   const sent = () => {
     pair.session.flush(1000)

@@ -12,13 +12,13 @@ function connected() {
     },
   })
   const add = (id: string, fields?: Partial<HoldRequest>) =>
-    holds.add({ group: '$queues/q', member: 1, handout: 1, id, holdMs: 5_000, ...fields })
+    holds.add({ group: '$queues/q', member: 1, dispatchId: 1, id, holdMs: 5_000, ...fields })
   return { holds, sent, add }
 }
 
 test('holds of one worker and one duration share a packet, and so do their ends', () => {
   const { holds, sent, add } = connected()
-  const ends = [add('a'), add('b', { handout: 2 }), add('c', { member: 2 }), add('d', { member: 2, holdMs: 1 })]
+  const ends = [add('a'), add('b', { dispatchId: 2 }), add('c', { member: 2 }), add('d', { member: 2, holdMs: 1 })]
   holds.flush()
   for (const end of ends.slice(0, 2)) end()
   holds.flush()

@@ -1,7 +1,7 @@
 import { type GomqError, GROUP_DEFAULTS, PacketType, type TransactedPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
-import { handoutOf, SETTINGS } from '../../harness/group-member.js'
+import { dispatchOf, SETTINGS } from '../../harness/group-member.js'
 import { Outcome, message as publishRequest } from '../../harness/messages.js'
 import { batchAt } from '../../harness/scripted-broker.js'
 import { SessionPair } from '../../harness/session-pair.js'
@@ -28,14 +28,14 @@ class Story extends SessionPair {
   }
 
   /** Delivers messages to the client. */
-  handOut(handout: number, attempt: number, offset: number, count: number): void {
+  dispatch(dispatchId: number, attempt: number, offset: number, count: number): void {
     const payload = batchAt(offset, 't', ...Array<string>(count).fill('x'))
-    this.receive(handoutOf(this.membership, handout, attempt, payload))
+    this.receive(dispatchOf(this.membership, dispatchId, attempt, payload))
   }
 
   /** Lets the application take messages of one delivery. */
-  work(handout: number, attempt: number, offset: number, count: number): HeldMessage[] {
-    this.handOut(handout, attempt, offset, count)
+  work(dispatchId: number, attempt: number, offset: number, count: number): HeldMessage[] {
+    this.dispatch(dispatchId, attempt, offset, count)
     return Array.from({ length: count }, () => this.membership.advance(this.nowMs)!)
   }
 
@@ -70,7 +70,7 @@ test('a member that reconnects claims the messages that the application works on
 
 test('a member that reconnects gives back messages that the application has not begun, so that they need not wait for it', () => {
   const story = new Story()
-  story.handOut(1, 1, 10, 3)
+  story.dispatch(1, 1, 10, 3)
   story.membership.advance(story.nowMs)
   story.session.handleClosed()
   expect(story.join()).toMatchObject({ claims: [1, 1, 10, 11], givenUp: [1, 1, 11, 13] })
@@ -183,13 +183,13 @@ test('after a long computation the member begins no message that the group may h
   const story = new Story()
 
   story.session.handleTick(story.nowMs)
-  story.handOut(1, 1, 10, 2)
+  story.dispatch(1, 1, 10, 2)
   expect(story.membership.advance(story.nowMs)).toMatchObject({ offset: 10 })
   story.nowMs += SETTINGS.ackTimeoutMs
   expect(story.membership.advance(story.nowMs)).toBeUndefined()
   expect(story.said()).toMatchObject([{ outcome: 'returned', messages: [1, 11, 12] }])
   story.session.handleTick(story.nowMs)
-  story.handOut(2, 1, 20, 2)
+  story.dispatch(2, 1, 20, 2)
   expect(story.membership.advance(story.nowMs)).toMatchObject({ offset: 20 })
 })
 
@@ -201,8 +201,8 @@ test('a member asks for no message while a long job runs, so that no message wai
     return story.takeAll(PacketType.CREDIT).map(({ messages }) => messages)
   }
   expect(credits()).toEqual([1])
-  for (let handout = 1; handout < 5; handout++) {
-    const [job] = story.work(handout, 1, 10 * handout, 1)
+  for (let dispatchId = 1; dispatchId < 5; dispatchId++) {
+    const [job] = story.work(dispatchId, 1, 10 * dispatchId, 1)
     story.membership.handleReaders(0)
     story.nowMs += 2_000
     expect(credits()).toEqual([])

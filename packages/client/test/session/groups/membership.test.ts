@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Membership } from '../../../src/session/groups/membership.js'
-import { handOut, joinedMembership } from '../../harness/group-member.js'
+import { dispatch, joinedMembership } from '../../harness/group-member.js'
 
 test("messages larger than a member's byte limit are delivered one after the other", () => {
   const membership = joinedMembership({ handleReadable() {} })
@@ -8,13 +8,13 @@ test("messages larger than a member's byte limit are delivered one after the oth
 
   // The credit as the broker counts it.
   const credit = { messages: 0, bytes: 0 }
-  for (let handout = 1; handout <= 5; handout++) {
+  for (let dispatchId = 1; dispatchId <= 5; dispatchId++) {
     const granted = membership.takeCredit()
     credit.messages += granted?.messages ?? 0
     credit.bytes += granted?.bytes ?? 0
-    expect(credit.messages, `messages before handout ${handout}`).toBeGreaterThan(0)
-    expect(credit.bytes, `bytes before handout ${handout}`).toBeGreaterThan(0)
-    const records = handOut(membership, handout, ['x'.repeat(5000)])
+    expect(credit.messages, `messages before dispatch ${dispatchId}`).toBeGreaterThan(0)
+    expect(credit.bytes, `bytes before dispatch ${dispatchId}`).toBeGreaterThan(0)
+    const records = dispatch(membership, dispatchId, ['x'.repeat(5000)])
     credit.messages -= 1
     credit.bytes -= records.bytes
 

@@ -8,7 +8,7 @@ import {
 } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
-import { handoutOf, SETTINGS } from '../../harness/group-member.js'
+import { dispatchOf, SETTINGS } from '../../harness/group-member.js'
 import { Outcome } from '../../harness/messages.js'
 import { batchAt } from '../../harness/scripted-broker.js'
 import { connectedPair, type SessionPair } from '../../harness/session-pair.js'
@@ -22,13 +22,13 @@ function working(count: number): { pair: SessionPair; held: HeldMessage[] } {
   const membership = pair.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), 1000)
   const { requestId } = pair.takeOnly(PacketType.JOIN)
   pair.receive({ type: PacketType.JOINED, requestId, subscriptionId: membership.id, settings: SETTINGS })
-  pair.receive(handoutOf(membership, 1, 1, batchAt(0, 't', ...Array<string>(count).fill('x'))))
+  pair.receive(dispatchOf(membership, 1, 1, batchAt(0, 't', ...Array<string>(count).fill('x'))))
   const held = Array.from({ length: count }, () => membership.advance(1000)!)
   pair.take()
   return { pair, held }
 }
 
-const transacted = (held: HeldMessage) => held.handout.membership.transacted(held)
+const transacted = (held: HeldMessage) => held.dispatch.membership.transacted(held)
 
 test('a transaction can acknowledge all messages that a consumer may have, in a packet that the broker accepts', () => {
   const { pair, held } = working(10_000)
@@ -72,7 +72,7 @@ test('a member that reconnects accepts the current settings of the group, and cr
 
 test('a member that closes with running work tells the broker', () => {
   const { pair, held } = working(1)
-  const { membership } = held[0]!.handout
+  const { membership } = held[0]!.dispatch
   const closing = expect.objectContaining({ type: PacketType.CREDIT, isClosing: true })
   membership.leave()
   pair.session.flush(1000)
@@ -82,21 +82,21 @@ test('a member that closes with running work tells the broker', () => {
 test('an outcome without an answer fails when the client is closed', () => {
   const { pair, held } = working(1)
   const codes: unknown[] = []
-  const [{ handout, offset }] = held as [HeldMessage]
-  handout.membership.settle(held[0]!, 'done')!.onFinished((answer) => codes.push(answer(offset)?.code))
+  const [{ dispatch, offset }] = held as [HeldMessage]
+  dispatch.membership.settle(held[0]!, 'done')!.onFinished((answer) => codes.push(answer(offset)?.code))
   pair.session.flush(1000, true)
   pair.takeOnly(PacketType.SETTLE)
   pair.session.end(new GomqError('CLOSED', 'closed'), null)
   expect(codes).toEqual(['CLOSED'])
 })
 
-test('a member names the last handout that has arrived, until a join is answered', () => {
+test('a member names the last dispatch that has arrived, until a join is answered', () => {
   const { pair } = working(1)
   const named = [false, true, false].map((isAnswered) => {
     pair.reconnect()
-    const { requestId, subscriptionId, lastHandout } = pair.takeOnly(PacketType.JOIN)
+    const { requestId, subscriptionId, lastDispatchId } = pair.takeOnly(PacketType.JOIN)
     if (isAnswered) pair.receive({ type: PacketType.JOINED, requestId, subscriptionId, settings: SETTINGS })
-    return lastHandout
+    return lastDispatchId
   })
   expect(named).toEqual([1, 1, 0])
 })
@@ -115,7 +115,7 @@ test('a worker names more slots before it uses them, and gives back what it has 
   const membership = pair.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), 1000)
   const { requestId, keepsSlots } = pair.takeOnly(PacketType.JOIN)
   pair.receive({ type: PacketType.JOINED, requestId, subscriptionId: membership.id, settings: SETTINGS })
-  pair.receive(handoutOf(membership, 1, 1, batchAt(0, 't', 'a', 'b')))
+  pair.receive(dispatchOf(membership, 1, 1, batchAt(0, 't', 'a', 'b')))
   expect([keepsSlots, membership.advance(1000)?.offset]).toEqual([true, 0])
   pair.take()
   slots = 2
@@ -137,7 +137,7 @@ test('the members of a client share the starts that are reported with a write of
     const { requestId } = pair.takeOnly(PacketType.JOIN)
     pair.receive({ type: PacketType.JOINED, requestId, subscriptionId: membership.id, settings: SETTINGS })
     membership.handleAnswer(1000)
-    pair.receive(handoutOf(membership, 1, 1, batchAt(0, 't', ...Array<string>(100).fill('x'))))
+    pair.receive(dispatchOf(membership, 1, 1, batchAt(0, 't', ...Array<string>(100).fill('x'))))
     const answers = Array.from({ length: 100 }, () => membership.begin(membership.take(1000)!))
     pair.take()
     return answers.filter((answer) => answer === 'after a flush').length

@@ -4,7 +4,7 @@ import type { HeldMessage, Membership } from '../../../src/session/groups/member
 import { PromptReports } from '../../../src/session/groups/prompt-reports.js'
 import { StartReports } from '../../../src/session/groups/start-reports.js'
 import { GROUP_DRAIN_MS_MAX, GROUP_QUEUED_MS_MAX } from '../../../src/session/limits.js'
-import { handoutOf, SETTINGS } from '../../harness/group-member.js'
+import { dispatchOf, SETTINGS } from '../../harness/group-member.js'
 import { Outcome } from '../../harness/messages.js'
 import { batchAt } from '../../harness/scripted-broker.js'
 import { SessionPair } from '../../harness/session-pair.js'
@@ -24,10 +24,10 @@ class Story extends SessionPair {
     this.receive({ type: PacketType.JOINED, requestId, subscriptionId, ...answer })
   }
 
-  /** Hands out messages with the next offsets, and takes the first. */
+  /** Dispatches messages with the next offsets, and takes the first. */
   next({ attempt = 1, count = 1, afterCrash }: { attempt?: number; count?: number; afterCrash?: CrashHint } = {}) {
     const payload = batchAt(this.#offset, 't', ...Array<string>(count).fill('x'))
-    this.receive({ ...handoutOf(this.membership, this.#offset, attempt, payload), afterCrash })
+    this.receive({ ...dispatchOf(this.membership, this.#offset, attempt, payload), afterCrash })
     this.#offset += count
     return this.membership.take(this.nowMs)!
   }
@@ -246,18 +246,18 @@ describe('a worker that has been idle for four seconds', () => {
     const { clockMs } = story.flushed(PacketType.CREDIT)[0]!
     story.live(4000)
     const begin = (sinceClockMs: number | null) => {
-      story.receive({ ...handoutOf(story.membership, 1, 1, batchAt(10, 't', 'x')), clockMs, sinceClockMs })
+      story.receive({ ...dispatchOf(story.membership, 1, 1, batchAt(10, 't', 'x')), clockMs, sinceClockMs })
       return story.begin(story.membership.take(story.nowMs)!)
     }
     return { story, begin, clockMs }
   }
 
   test.each([
-    ['starts a handout that is new', 4000, 'after a flush'],
-    ['starts a handout that is less than a second old', 3020, 'after a flush'],
-    ['asks if a fast clock of the broker may hide that a handout is a second old', 3010, 'later'],
-    ['asks about a handout from the future', 4100, 'later'],
-    ['asks about a handout without a time', null, 'later'],
+    ['starts a dispatch that is new', 4000, 'after a flush'],
+    ['starts a dispatch that is less than a second old', 3020, 'after a flush'],
+    ['asks if a fast clock of the broker may hide that a dispatch is a second old', 3010, 'later'],
+    ['asks about a dispatch from the future', 4100, 'later'],
+    ['asks about a dispatch without a time', null, 'later'],
   ])('%s', (_, sinceClockMs, answer) => {
     expect(idle().begin(sinceClockMs)).toBe(answer)
   })
@@ -266,10 +266,10 @@ describe('a worker that has been idle for four seconds', () => {
     { sinceClockMs: 2000, rate: { count: 5, perMs: 1000 }, returned: 1 },
     { sinceClockMs: 3500, rate: { count: 5, perMs: 1000 }, returned: 0 },
     { sinceClockMs: 2000, rate: undefined, returned: 0 },
-  ])('gives back a handout of a rate that is over a second old, once: %j', ({ sinceClockMs, rate, returned }) => {
+  ])('gives back a dispatch of a rate that is over a second old, once: %j', ({ sinceClockMs, rate, returned }) => {
     const { story, clockMs } = idle(rate && { rate })
     const hand = (number: number) =>
-      story.receive({ ...handoutOf(story.membership, number, 1, batchAt(number, 't', 'x')), clockMs, sinceClockMs })
+      story.receive({ ...dispatchOf(story.membership, number, 1, batchAt(number, 't', 'x')), clockMs, sinceClockMs })
     hand(1)
     expect(story.flushed(PacketType.SETTLE).filter(({ isUnbegun }) => isUnbegun)).toHaveLength(returned)
     story.membership.handleRecalled()

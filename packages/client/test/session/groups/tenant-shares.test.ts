@@ -3,7 +3,7 @@ import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { GROUP_WAIT_MS_MAX } from '../../../src/session/limits.js'
-import { handoutOf, joinedMembership, SETTINGS } from '../../harness/group-member.js'
+import { dispatchOf, joinedMembership, SETTINGS } from '../../harness/group-member.js'
 import { batchAt } from '../../harness/scripted-broker.js'
 
 function tell(membership: Membership, mayFetchAhead: boolean): void {
@@ -11,9 +11,9 @@ function tell(membership: Membership, mayFetchAhead: boolean): void {
   membership.handleJoined({ type: PacketType.JOINED, requestId: 0, subscriptionId: 1, settings, mayFetchAhead }, false)
 }
 
-function handOut(membership: Membership, offset: number, tenant: string, nowMs = 0): void {
-  const packet = handoutOf(membership, offset + 1, 1, batchAt(offset, tenant, 'a'))
-  membership.handleHandout(packet, DeliveredRecords.ofBatch(packet.payload, crc32), nowMs)
+function dispatch(membership: Membership, offset: number, tenant: string, nowMs = 0): void {
+  const packet = dispatchOf(membership, offset + 1, 1, batchAt(offset, tenant, 'a'))
+  membership.handleDispatch(packet, DeliveredRecords.ofBatch(packet.payload, crc32), nowMs)
 }
 
 /** A worker with two loops that has asked for messages, and got one of each of these tenants. */
@@ -22,7 +22,7 @@ function workerWith(mayFetchAhead: boolean, ...tenants: string[]): Membership {
   tell(membership, mayFetchAhead)
   membership.handleReaders(2)
   membership.takeCredit()
-  for (const [offset, tenant] of tenants.entries()) handOut(membership, offset, tenant)
+  for (const [offset, tenant] of tenants.entries()) dispatch(membership, offset, tenant)
   return membership
 }
 
@@ -71,7 +71,7 @@ test('tenants of the same speed go on fetching ahead', () => {
   const membership = workerWith(true)
   const running: HeldMessage[] = []
   for (const [offset, tenant] of tenants.entries()) {
-    handOut(membership, offset, tenant)
+    dispatch(membership, offset, tenant)
     if (running.push(membership.advance(0)!) === 2) membership.settle(running.shift()!, 'done')
   }
   expect(returned(membership)).toEqual([])
@@ -83,25 +83,25 @@ test('a tenant that was passed goes on when one of its messages has ended', () =
   expect([0, 1].map(() => membership.advance(0)?.offset)).toEqual([1, 2])
 })
 
-function handOutTurns(membership: Membership, offset: number, tenant: string, turns: number[]): void {
-  const packet = handoutOf(membership, offset + 1, 1, batchAt(offset, tenant, ...turns.map(String)))
-  membership.handleHandout({ ...packet, turns }, DeliveredRecords.ofBatch(packet.payload, crc32), 0)
+function dispatchTurns(membership: Membership, offset: number, tenant: string, turns: number[]): void {
+  const packet = dispatchOf(membership, offset + 1, 1, batchAt(offset, tenant, ...turns.map(String)))
+  membership.handleDispatch({ ...packet, turns }, DeliveredRecords.ofBatch(packet.payload, crc32), 0)
 }
 
 test('messages start in their turns, and none before the packet of an earlier turn has come', () => {
   const membership = workerWith(false)
-  handOutTurns(membership, 10, 'a', [0, 2])
+  dispatchTurns(membership, 10, 'a', [0, 2])
   expect([0, 1].map(() => membership.advance(0)?.offset)).toEqual([10, undefined])
-  handOutTurns(membership, 20, 'b', [3, 1])
-  handOutTurns(membership, 30, 'c', [1, 0])
+  dispatchTurns(membership, 20, 'b', [3, 1])
+  dispatchTurns(membership, 30, 'c', [1, 0])
   expect([0, 1, 2, 3, 4].map(() => membership.advance(0)?.offset)).toEqual([21, 11, 20, 31, 30])
 })
 
 test('if the first packets of a round have gone back, so do the others', () => {
   const membership = workerWith(false)
-  handOutTurns(membership, 10, 'a', [0, 2])
+  dispatchTurns(membership, 10, 'a', [0, 2])
   membership.handleTick(GROUP_WAIT_MS_MAX)
-  handOutTurns(membership, 20, 'b', [1])
+  dispatchTurns(membership, 20, 'b', [1])
   expect([membership.advance(0), returned(membership)]).toEqual([undefined, [11, 10, 12, 21, 20, 21]])
 })
 
@@ -124,7 +124,7 @@ test('a tenant whose messages were given back no longer holds up another', () =>
   membership.handleTick(GROUP_WAIT_MS_MAX)
   membership.handleRecalled()
   membership.takeCredit()
-  for (const offset of [1, 2]) handOut(membership, offset, 'acme', GROUP_WAIT_MS_MAX)
+  for (const offset of [1, 2]) dispatch(membership, offset, 'acme', GROUP_WAIT_MS_MAX)
   expect([0, 1].map(() => membership.advance(GROUP_WAIT_MS_MAX)?.tenant)).toEqual(['acme', 'acme'])
 })
 
@@ -152,14 +152,14 @@ test.each<[string, (membership: Membership) => void]>([
   const membership = workerWith(true)
   membership.handleReaders(8)
   membership.takeCredit()
-  for (const [offset, tenant] of ['slow', 'slow', 'quick', 'slow'].entries()) handOut(membership, offset, tenant)
+  for (const [offset, tenant] of ['slow', 'slow', 'quick', 'slow'].entries()) dispatch(membership, offset, tenant)
   giveBack(membership)
   expect([returned(membership).slice(-3), membership.takeRecall()]).toEqual([[4, 3, 4], true])
-  handOut(membership, 4, 'quick')
+  dispatch(membership, 4, 'quick')
   expect([membership.advance(0)?.offset, returned(membership)]).toEqual([undefined, [5, 4, 5]])
   membership.handleRecalled()
   membership.takeCredit()
-  handOut(membership, 2, 'quick')
+  dispatch(membership, 2, 'quick')
   expect(membership.advance(0)?.offset).toBe(2)
 })
 
@@ -172,7 +172,7 @@ test('a message that has waited for 100 ms goes back, because another tenant may
 test('a quick worker fetches ahead even if the broker takes long to answer', () => {
   const membership = workerWith(true)
   membership.handleTick(100)
-  for (const offset of [0, 1, 2, 3]) handOut(membership, offset, 'acme', 150)
+  for (const offset of [0, 1, 2, 3]) dispatch(membership, offset, 'acme', 150)
   for (let left = 4; left > 0; left--) membership.settle(membership.advance(150)!, 'done')
   expect(membership.takeCredit()?.messages).toBe(membership.request.heldMax)
 })
@@ -184,7 +184,7 @@ test('after a promotion a worker sends back what it has fetched ahead, and asks 
   expect([returned(membership), membership.takeRecall()]).toEqual([[4, 3, 4], true])
   membership.handleRecalled()
   membership.takeCredit()
-  for (const offset of [3, 4]) handOut(membership, offset, 'acme', 150)
+  for (const offset of [3, 4]) dispatch(membership, offset, 'acme', 150)
   for (let left = 2; left > 0; left--) membership.settle(membership.advance(150)!, 'done')
   expect(membership.takeCredit()?.messages).toBe(2)
 })
@@ -199,7 +199,7 @@ test.for([
   membership.handleReaders(1)
   membership.takeCredit()
   for (let offset = 0; offset < count; offset++) {
-    handOut(membership, offset, 'acme')
+    dispatch(membership, offset, 'acme')
     membership.settle(membership.advance(0)!, 'done')
   }
   membership.handleTick(5)

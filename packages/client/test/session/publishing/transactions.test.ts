@@ -24,10 +24,10 @@ function working() {
     holdInOrder: (_, onDue) => onDue(() => {}),
   })
   const state = new SubscriptionState(1, DURABLE, DEAF)
-  const handedOut = () => drain(state).map(([offset]) => offset)
+  const dispatched = () => drain(state).map(([offset]) => offset)
   const deliver = (...values: string[]) => state.handleDeliver(recordsAt(0, ...values))
   deliver('m0', 'm1', 'm2')
-  expect(handedOut()).toEqual([0, 1, 2])
+  expect(dispatched()).toEqual([0, 1, 2])
   const outcomes: string[] = []
   const transact = (offset: number) => {
     const message = state.transacted(offset as Offset, state.records)!
@@ -41,7 +41,7 @@ function working() {
     transactions.handleClosed(0)
     state.subscribePacket(1)
   }
-  return { sent, state, transactions, handedOut, deliver, transact, outcomes, connectAgain }
+  return { sent, state, transactions, dispatched, deliver, transact, outcomes, connectAgain }
 }
 
 const transacted = { type: PacketType.TRANSACTED, requestId: 7, baseOffsets: [], epoch: 1, durability: 1 } as never
@@ -92,25 +92,25 @@ test('a refusal of the caller fails a new transaction, and not one that may be s
 })
 
 test('if it is unknown whether a transaction is stored, its message is delivered again if the broker sends it again', () => {
-  const { state, handedOut, deliver, transact, outcomes, connectAgain } = working()
+  const { state, dispatched, deliver, transact, outcomes, connectAgain } = working()
   transact(1)
   connectAgain()
   expect(outcomes).toEqual(['OUTCOME_UNKNOWN'])
   deliver('m0', 'm1', 'm2', 'm3')
-  expect(handedOut()).toEqual([1, 3])
+  expect(dispatched()).toEqual([1, 3])
   expect(state.takeAcks(() => 8)).toEqual([])
   transact(1)
   expect(outcomes).toEqual(['OUTCOME_UNKNOWN'])
 })
 
 test('a transaction cannot acknowledge a message of an earlier connection until the message has arrived again', () => {
-  const { sent, handedOut, deliver, transact, outcomes, connectAgain } = working()
+  const { sent, dispatched, deliver, transact, outcomes, connectAgain } = working()
   connectAgain()
   transact(1)
   expect(sent).toEqual([])
   expect(outcomes).toEqual(['MESSAGE_REASSIGNED'])
   deliver('m0', 'm1', 'm2')
-  expect(handedOut()).toEqual([1])
+  expect(dispatched()).toEqual([1])
   transact(1)
   transact(2)
   expect(sent).toHaveLength(2)

@@ -8,7 +8,7 @@ import type { FormerBacklogs } from '../../state/groups/group-backlogs.js'
 import type { GroupTopics } from '../../state/groups/group-topics.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
 import type { Backlog, Backlogs } from './backlogs.js'
-import { formerlyHandedOutTo } from './first-new.js'
+import { formerlyDispatchedTo } from './first-new.js'
 
 /** What a {@link BacklogReader} needs from its group. */
 export interface BacklogReaderPort {
@@ -23,11 +23,11 @@ export interface BacklogReaderPort {
   isGone(batch: TopicBatch): boolean
   /** Whether a change of the group is pending. Until it has committed, no message may leave a backlog. */
   isChanging(): boolean
-  /** Called with the batches of a read, whose messages in [from, to) may be handed out soon. */
+  /** Called with the batches of a read, whose messages in [from, to) may be dispatched soon. */
   handleBatches(batches: readonly TopicBatch[], from: number, to: number): void
   /** Called when a read has changed a backlog. It may have ended. */
   handleFilled(backlog: Backlog): void
-  /** Called for messages that an earlier leader may have handed out. They are in no backlog any more. */
+  /** Called for messages that an earlier leader may have dispatched. They are in no backlog any more. */
   handleInherited(from: number, to: number): void
 }
 
@@ -82,7 +82,7 @@ export class BacklogReader {
   }
 
   /**
-   * The messages of a batch that the group had not handed out when its topics, tenants or order last changed.
+   * The messages of a batch that the group had not dispatched when its topics, tenants or order last changed.
    * @returns half-open ranges of record positions, for the offsets from `from` on
    */
   newIn({ batch, topic }: TopicBatch, from: number): number[] {
@@ -94,13 +94,13 @@ export class BacklogReader {
     const readable = this.#port.open(batch)
     return filterRanges(ranges, (index) => {
       const own = this.#port.jobs.topicAt(base + index, topic)
-      return base + index >= formerlyHandedOutTo(former, own, keyAt(readable, index))
+      return base + index >= formerlyDispatchedTo(former, own, keyAt(readable, index))
     })
   }
 
   /**
-   * Takes messages out of their backlogs that an earlier leader has handed out without recording it. The earlier
-   * messages of these backlogs were handed out, too.
+   * Takes messages out of their backlogs that an earlier leader has dispatched without recording it. The earlier
+   * messages of these backlogs were dispatched, too.
    * @param claimed  half-open ranges below the reach of the group
    * @returns whether it is finished; if not, call it again when a read has ended
    */

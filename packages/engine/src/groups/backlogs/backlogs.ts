@@ -10,7 +10,7 @@ const QUEUE_RANGES_MIN = 4
 /**
  * A backlog of the leader. Only the offsets of its first messages are in memory.
  *
- *     handed out | queue | to be read again |
+ *     dispatched | queue | to be read again |
  *                ^from   ^readTo            ^to
  */
 export class Backlog implements StoredBacklog {
@@ -22,7 +22,7 @@ export class Backlog implements StoredBacklog {
   readTo: number
   to: number
   count = 0
-  /** An earlier leader has handed out the messages below this offset, without recording it. They are never queued. */
+  /** An earlier leader has dispatched the messages below this offset, without recording it. They are never queued. */
   inheritedTo = 0
   /** At most so many more of these. */
   inheritedLeft: number = Number.POSITIVE_INFINITY
@@ -50,7 +50,7 @@ export class Backlog implements StoredBacklog {
 }
 
 /**
- * The messages that a group has read past without handing them out, by tenant and by key. The cost of a backlog does
+ * The messages that a group has read past without dispatching them, by tenant and by key. The cost of a backlog does
  * not grow with its messages. {@link BacklogReader} fills the queues.
  */
 export class Backlogs {
@@ -113,7 +113,7 @@ export class Backlogs {
     return queue.count < Math.min(this.#queueRangesMax, share)
   }
 
-  /** Removes the queued messages below `to`, because they are handed out or gone. */
+  /** Removes the queued messages below `to`, because they are dispatched or gone. */
   removeBelow(backlog: Backlog, to: number): void {
     this.handleRemoved(backlog, backlog.queue.remove(0, to))
     this.#endIfEmpty(backlog)

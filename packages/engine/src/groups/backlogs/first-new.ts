@@ -22,7 +22,7 @@ export type FirstNew = (topic: string, key: MessageKey | undefined) => number
 const FORMER_TOPICS = new WeakMap<FormerBacklogs, GroupTopics>()
 
 /**
- * Tells how far a group has handed out its messages, as of now.
+ * Tells how far a group has dispatched its messages, as of now.
  * @param leader  undefined: as the log says
  */
 export function firstNewIn(
@@ -37,13 +37,13 @@ export function firstNewIn(
   return (topic, key) => {
     const level = topics.levelOf(topic)
     if (level < 0) return Number.POSITIVE_INFINITY
-    const passedTo = current === undefined ? 0 : handedOutTo(current, group.settings, level, topic, key)
-    return topics.firstNewFrom(topic, Math.max(positions[level]!, passedTo, formerlyHandedOutTo(former, topic, key)))
+    const passedTo = current === undefined ? 0 : dispatchedTo(current, group.settings, level, topic, key)
+    return topics.firstNewFrom(topic, Math.max(positions[level]!, passedTo, formerlyDispatchedTo(former, topic, key)))
   }
 }
 
-/** The offset below which the group had handed out the messages with a topic and key when its settings changed. */
-export function formerlyHandedOutTo(
+/** The offset below which the group had dispatched the messages with a topic and key when its settings changed. */
+export function formerlyDispatchedTo(
   former: readonly FormerBacklogs[],
   topic: string,
   key: MessageKey | undefined,
@@ -54,12 +54,12 @@ export function formerlyHandedOutTo(
     if (topics === undefined)
       FORMER_TOPICS.set(places, (topics = new GroupTopics({ settings: places.settings, periods: [] })))
     const level = topics.levelOf(topic)
-    if (level >= 0) to = Math.max(to, handedOutTo(places, places.settings, level, topic, key))
+    if (level >= 0) to = Math.max(to, dispatchedTo(places, places.settings, level, topic, key))
   }
   return to
 }
 
-function handedOutTo(
+function dispatchedTo(
   { reach, table }: BacklogPlaces,
   settings: GroupSettings,
   level: number,

@@ -34,9 +34,9 @@ export class Departures {
   handleLeft(member: Member, end: Departure, nowMs: number): void {
     const { holders, memberSet, memberWatch, rates, sharedLosses } = this.#parts
     const messages = this.#parts.messages()
-    // A member cannot return a handout that was still on its way, or waited for the record of its rate.
+    // A member cannot return a dispatch that was still on its way, or waited for the record of its rate.
     if (end === 'left')
-      for (const { ranges, handedMs } of member.unbegunHandouts())
+      for (const { ranges, handedMs } of member.unbegunDispatches())
         rates.refund(ranges, handedMs, messages.ready.tenantQueues?.inWork)
     else rates.handleLost(member, messages.ready.tenantQueues?.inWork)
     const isLost = end === 'lost' && (member.heldCount > 0 || member.isSilent)

@@ -1,7 +1,7 @@
 /** Counts of a group since this broker became the leader, or since the group was created. */
 export interface GroupCounts {
   /** Deliveries to members. */
-  readonly handedOut: number
+  readonly dispatched: number
   /** Messages that members have reported as done. */
   readonly done: number
   /** Deliveries that failed, including the last one of each dead message. */
@@ -16,9 +16,9 @@ export interface GroupCounts {
   readonly cost?: number
 }
 
-/** The counts of a group that has not handed anything out yet. */
+/** The counts of a group that has not dispatched anything yet. */
 export const NO_COUNTS: Required<GroupCounts> = {
-  handedOut: 0,
+  dispatched: 0,
   done: 0,
   failed: 0,
   failedBeforeDone: 0,

@@ -13,14 +13,14 @@ export class WindowWatch {
     this.#window = new Window(parts.context.options.limits.groupOpenRangesMax)
   }
 
-  /** Whether nothing new is handed out, because too many messages are unfinished. */
+  /** Whether nothing new is dispatched, because too many messages are unfinished. */
   get isFull(): boolean {
     return this.#window.isFull
   }
 
   /**
    * Updates the window, and notifies the members if its state has changed.
-   * @returns whether the window is full, so that no new messages are handed out
+   * @returns whether the window is full, so that no new messages are dispatched
    */
   check(): boolean {
     const { memberSet, memory } = this.#parts

@@ -29,8 +29,8 @@ export interface ClaimsPort {
   readonly inheritedMembers: InheritedMembers
   group(): Group
   messages(): MessageStates
-  /** See `GroupRates.handoutMax`. @internal */
-  handoutMax(): number
+  /** See `GroupRates.dispatchIdMax`. @internal */
+  dispatchIdMax(): number
 }
 
 /** Decides what a member gets back that returns on another connection, or that joined under an earlier leader. */
@@ -60,7 +60,7 @@ export class Claims {
     const messages = this.#port.messages()
     const { highWatermark } = this.#port.context.delivery
     const unrecorded = new OffsetRanges()
-    // Claims show how far the earlier leader had handed out messages. After a seek, that no longer matters.
+    // Claims show how far the earlier leader had dispatched messages. After a seek, that no longer matters.
     for (const [, , from, end] of this.#hasMoved ? [] : claimsOf(claims, done, givenUp)) {
       if (end > highWatermark) continue
       let to = end
@@ -111,7 +111,7 @@ export class Claims {
       this.#port.leases.watch(disconnected)
       return { member: disconnected, lost }
     }
-    const member = new Member(connection, packet, this.#port.handoutMax())
+    const member = new Member(connection, packet, this.#port.dispatchIdMax())
     const lost = this.#restore(member, packet, nowMs)
     this.#port.inheritedMembers.handleJoined(member.memberId)
     return { member, lost }
@@ -129,26 +129,26 @@ export class Claims {
     /** All claimed messages that the member neither holds nor has settled. */
     const forfeited = new HeldMessages()
     let left = GROUP_CLAIMED_MAX
-    const restored: { readonly handout: number; readonly ranges: readonly number[] }[] = []
+    const restored: { readonly dispatchId: number; readonly ranges: readonly number[] }[] = []
     const own = new OffsetRanges()
     const begun: Claim[] = []
-    const firstHandout = this.#port.inheritedMembers.firstHandoutOf(member.memberId)
+    const firstDispatchId = this.#port.inheritedMembers.firstDispatchIdOf(member.memberId)
     const hasRivals = this.#port.inheritedMembers.hasOthersThan(member.memberId, nowMs)
     const sequences = new Map(pairsOf(written ?? []))
-    const restore = ([handout, attempt, from, to]: Claim, what: Claimed) => {
+    const restore = ([dispatchId, attempt, from, to]: Claim, what: Claimed) => {
       left -= to - from
       if (to > highWatermark || left < 0) {
-        forfeited.add(handout, [from, to])
+        forfeited.add(dispatchId, [from, to])
         return lost.add(from, to)
       }
       const held = new OffsetRanges()
       for (let offset = from; offset < to; offset++) {
         // A message that was given up had begun if it has a lease, for which the log counts its attempt.
         if (what !== 'given up' || attempts.failuresOf(offset) === attempt)
-          begun.push([handout, attempt, offset, offset + 1])
+          begun.push([dispatchId, attempt, offset, offset + 1])
         const isStale =
-          (hasRivals && handout < firstHandout) ||
-          messages.jobs.isSuperseded(offset, deliveryTo(member, handout)) ||
+          (hasRivals && dispatchId < firstDispatchId) ||
+          messages.jobs.isSuperseded(offset, deliveryTo(member, dispatchId)) ||
           messages.jobs.lacksOutput(offset, sequences.get(offset))
         const outcome = own.has(offset) ? 'answered' : this.#decide(what, offset, attempt, member, isStale)
         if (outcome === 'held' && what === 'given up') this.#port.inheritedMembers.handleGivenUp(offset)
@@ -156,26 +156,26 @@ export class Claims {
         if (limit !== undefined && member.separatesSuspects(messages.suspects.isAtLastStart(offset)))
           member.handleSuspects([offset, offset + 1], limit)
         if (outcome === 'held') held.add(offset, offset + 1)
-        else if (outcome === 'answered') member.handleAnswered(handout, offset)
+        else if (outcome === 'answered') member.handleAnswered(dispatchId, offset)
         else {
-          forfeited.add(handout, [offset, offset + 1])
+          forfeited.add(dispatchId, [offset, offset + 1])
           if (what === 'given up') continue
           lost.add(offset, offset + 1)
-          if (handout < firstHandout) member.firstHandout = Math.max(member.firstHandout, handout + 1)
+          if (dispatchId < firstDispatchId) member.firstDispatchId = Math.max(member.firstDispatchId, dispatchId + 1)
         }
       }
       if (held.isEmpty) return
       const ranges = held.toArray()
       for (const [heldFrom, heldTo] of pairsOf(ranges)) own.add(heldFrom, heldTo)
-      restored.push({ handout, ranges })
+      restored.push({ dispatchId, ranges })
     }
     // The latest claim comes first. If a failure was not recorded, the member may have got the same message twice.
     for (const claim of [...claimsOf(claims)].reverse()) restore(claim, 'in work')
     for (const claim of [...claimsOf(done)].reverse()) restore(claim, 'done')
     for (const claim of [...claimsOf(givenUp)].reverse()) restore(claim, 'given up')
-    restored.sort((a, b) => a.handout - b.handout)
-    for (const { handout, ranges } of restored) this.#port.memberSet.restore(member, handout, ranges)
-    for (const [handout, , from, to] of begun) member.begin(handout, from, to, nowMs)
+    restored.sort((a, b) => a.dispatchId - b.dispatchId)
+    for (const { dispatchId, ranges } of restored) this.#port.memberSet.restore(member, dispatchId, ranges)
+    for (const [dispatchId, , from, to] of begun) member.begin(dispatchId, from, to, nowMs)
     if (forfeited.count > 0) member.handleLost(forfeited)
     if (member.heldCount > 0) this.#port.leases.handleServed(member, nowMs)
     return lost.toArray()
@@ -212,13 +212,13 @@ export class Claims {
     const state = this.#claimFree(offset, attempt, doneBy)
     if (state !== 'lost') return state
     for (const other of [...this.#port.memberSet.members, ...this.#port.disconnected.members])
-      for (const [handout, otherAttempt, from, to] of other.givenUp) {
+      for (const [dispatchId, otherAttempt, from, to] of other.givenUp) {
         if (offset < from || offset >= to) continue
         // Only one report of an attempt is stored. The first stays, or its failure could be confirmed and not count.
         if (what === 'given up' && otherAttempt === attempt) continue
-        const free = this.#port.memberSet.release(other, handout, [offset, offset + 1])
+        const free = this.#port.memberSet.release(other, dispatchId, [offset, offset + 1])
         if (free.length === 0) continue
-        other.handleAnswered(handout, offset)
+        other.handleAnswered(dispatchId, offset)
         messages.giveBack(free, nowMs)
         // Claim with the higher of the two attempt numbers, so that all earlier failures count.
         return this.#claimFree(offset, Math.max(attempt, otherAttempt))

@@ -44,10 +44,10 @@ export class DisconnectedMembers {
 
   /** Adds a member that keeps its messages until this time, also with the next leader. */
   keep(member: Member, untilMs: number, nowMs: number): void {
-    const { memberId, heldCount, firstHandout, runningMax } = member
+    const { memberId, heldCount, firstDispatchId, runningMax } = member
     this.#byMemberId.set(memberId!, { member, untilMs })
     this.#nextMs = Math.min(this.#nextMs, untilMs)
-    this.#roster.set(memberId, { untilMs: heldCount > 0 ? untilMs : nowMs, firstHandout, slots: runningMax })
+    this.#roster.set(memberId, { untilMs: heldCount > 0 ? untilMs : nowMs, firstDispatchId, slots: runningMax })
   }
 
   /** See `Engine.handleStall`. @internal */

@@ -40,7 +40,7 @@ export interface HoldersPort extends Omit<ClaimsPort, 'disconnected' | 'inherite
   httpLeases(): HttpLeases
   /** Asks for a progress record. */
   needRecord(): void
-  handOutLater(): void
+  dispatchLater(): void
 }
 
 /** Who has or may have the messages of a group. Each kind of holder has its own rules, and all answer here. */
@@ -69,7 +69,7 @@ export class Holders {
       hasInheritedMembers: () => this.inheritedMembers.entries.size > 0,
       handleStored: (members: readonly Member[]) => {
         for (const member of members) memberSet.update(member)
-        port.handOutLater()
+        port.dispatchLater()
       },
     }
     this.roster = new Roster(rosterPort, this.inheritedMembers.entries, stored)
@@ -149,7 +149,7 @@ export class Holders {
   }
 
   /**
-   * Number of unfinished messages that were handed out before, and that no member holds now. Messages with a pending
+   * Number of unfinished messages that were dispatched before, and that no member holds now. Messages with a pending
    * record may count twice.
    */
   get unheld(): number {

@@ -26,7 +26,7 @@ const ANY_SLOTS = 2 ** 32
 const [NOTES_PER_WAIT, NOTE_MS_MIN] = [60, 800]
 
 /**
- * The members of earlier leaders that have not joined this one. At first the group is _unsure_, and hands out nothing.
+ * The members of earlier leaders that have not joined this one. At first the group is _unsure_, and dispatches nothing.
  * If members are still absent at `returnUntilMs`, it holds back what they may have, and goes on with the rest.
  */
 export class InheritedMembers {
@@ -44,7 +44,7 @@ export class InheritedMembers {
 
   /** @param takeover  undefined: the group had no earlier leader */
   constructor(takeover: Takeover | undefined, stored: StoredRoster | undefined, ackTimeoutMs: number) {
-    this.entries = new Map(takeover && (stored?.members ?? [[ANYONE, { untilMs: 1, firstHandout: 0, slots: 0 }]]))
+    this.entries = new Map(takeover && (stored?.members ?? [[ANYONE, { untilMs: 1, firstDispatchId: 0, slots: 0 }]]))
     for (const entry of this.entries.values()) this.#slots += slotsOf(entry)
     this.aheadMax = stored?.aheadMax ?? 0
     this.#takeover = takeover
@@ -81,9 +81,9 @@ export class InheritedMembers {
     return !this.#isHoldingBack && this.areAwaited(nowMs)
   }
 
-  /** The first handout of a member that joins, of which no leader has taken messages away. */
-  firstHandoutOf(memberId: number = ANYONE): number {
-    return (this.entries.get(memberId) ?? this.entries.get(ANYONE))?.firstHandout ?? Number.POSITIVE_INFINITY
+  /** The first dispatch of a member that joins, of which no leader has taken messages away. */
+  firstDispatchIdOf(memberId: number = ANYONE): number {
+    return (this.entries.get(memberId) ?? this.entries.get(ANYONE))?.firstDispatchId ?? Number.POSITIVE_INFINITY
   }
 
   /** Whether another member than this one is awaited. */

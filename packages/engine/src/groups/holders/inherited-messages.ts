@@ -26,7 +26,7 @@ interface InheritedMessagesPort extends Pick<RetriesPort, 'context' | 'back' | '
 export class InheritedMessages {
   /** The log has a lease for these, so a member had them. */
   readonly leased: InheritedLeases = new InheritedLeases()
-  /** These have no lease, but the earlier leader may have handed them out in its last moments. */
+  /** These have no lease, but the earlier leader may have dispatched them in its last moments. */
   readonly heldBack: InheritedLeases = new InheritedLeases()
   readonly #states: MessageParts
   readonly #port: InheritedMessagesPort

@@ -26,7 +26,7 @@ export interface LeasesParts {
 
 /**
  * The leases that this leader gives. The log lists a message with a lease as `running` or `reserved`, with the end of
- * the lease as its due time. If this broker is lost, the next leader hands the message out at that time, unless its
+ * the lease as its due time. If this broker is lost, the next leader dispatches the message at that time, unless its
  * member comes back before.
  */
 export class Leases {

@@ -30,7 +30,7 @@ export class RevokedMessages {
   }
 
   /**
-   * Called for messages that the group is about to hand out.
+   * Called for messages that the group is about to dispatch.
    * @param positions  half-open ranges of record positions in the batch at `base`
    * @returns those that are not revoked
    */

@@ -23,14 +23,14 @@ export interface RosterPort {
   hasInheritedMembers(): boolean
   /** Asks for a progress record. */
   needRecord(): void
-  /** Called when more may be handed out, also to these members. */
+  /** Called when more may be dispatched, also to these members. */
   handleStored(members: readonly Member[]): void
 }
 
 /**
- * Stores the members that can claim messages, and keeps handouts within what the next leader can tell from the log: a
+ * Stores the members that can claim messages, and keeps dispatches within what the next leader can tell from the log: a
  * stored member holds only messages that the log lists as unfinished and due, or that are among the next `aheadMax`.
- * That number is raised before it is used up, so that handouts need not wait for a sync.
+ * That number is raised before it is used up, so that dispatches need not wait for a sync.
  */
 export class Roster {
   readonly #port: RosterPort
@@ -52,7 +52,7 @@ export class Roster {
     this.#steps = [stepAfter(first), stepAfter(first)]
   }
 
-  /** How many messages may be handed out before another record has committed. */
+  /** How many messages may be dispatched before another record has committed. */
   get room(): number {
     let end = Number.POSITIVE_INFINITY
     if (this.#connected.size > 0) for (const { taken, aheadMax } of this.#steps) end = Math.min(end, taken + aheadMax)
@@ -61,9 +61,9 @@ export class Roster {
 
   /** Stores a member that is connected. It gets nothing until the record has committed. */
   add(member: Member): void {
-    const { memberId, firstHandout, runningMax } = member
+    const { memberId, firstDispatchId, runningMax } = member
     if (memberId === undefined) return
-    const entry = { untilMs: this.#port.isLocal?.(memberId) ? ENDS_WITH_BROKER : 0, firstHandout, slots: runningMax }
+    const entry = { untilMs: this.#port.isLocal?.(memberId) ? ENDS_WITH_BROKER : 0, firstDispatchId, slots: runningMax }
     this.#isWhole ??= true
     this.set(memberId, entry)
     this.#connected.set(memberId, entry)

@@ -68,7 +68,7 @@ interface Lease {
   readonly offset: number
   readonly delivery: TakenDelivery
   readonly httpWorker: HttpWorker
-  readonly handout: number
+  readonly dispatchId: number
   /** Its end in ms since 1970. It does not lapse while its record has not committed. */
   untilMs: number
   /** Time beyond the job's time limit: what stalls of the broker have taken, and the worker's grace period. */
@@ -77,8 +77,8 @@ interface Lease {
   version: number
 }
 
-/** The handout of a message that was taken under an earlier leader, or whose lease had lapsed. */
-const RESTORED_HANDOUT = 1
+/** The dispatch of a message that was taken under an earlier leader, or whose lease had lapsed. */
+const RESTORED_DISPATCH_ID = 1
 
 /** The waits that a lease leaves behind if its start was never reported. They have not counted its attempt. */
 const UNSTARTED_WAITS: readonly (WaitReason | undefined)[] = ['reserved', 'returned', 'requeued']
@@ -178,7 +178,7 @@ export class HttpLeases {
    */
   grant(
     httpWorker: HttpWorker,
-    handouts: readonly number[],
+    dispatches: readonly number[],
     leaseMs: number,
     nowMs: number,
     then: (messages: Map<number, TakenMessage>) => void,
@@ -190,9 +190,9 @@ export class HttpLeases {
     const delivery = { number: ++this.#lastDelivery, user, remote, sinceMs: Math.floor(nowMs) }
     const leases: Lease[] = []
     this.#workers.set(delivery.number, { httpWorker, delivery })
-    for (const handout of handouts)
-      for (const offset of offsetsOf(httpWorker.heldWithin(handout, 0, Number.POSITIVE_INFINITY))) {
-        leases.push(this.#add(offset, delivery, httpWorker, handout))
+    for (const dispatchId of dispatches)
+      for (const offset of offsetsOf(httpWorker.heldWithin(dispatchId, 0, Number.POSITIVE_INFINITY))) {
+        leases.push(this.#add(offset, delivery, httpWorker, dispatchId))
         this.#pending.begin(delivery, offset)
       }
     for (const lease of leases) {
@@ -304,7 +304,7 @@ export class HttpLeases {
     if (total === undefined) return
     for (const lease of [this.#leases.get(offset), this.#revoked.get(offset)])
       if (lease?.delivery.number === delivery)
-        this.#port.charge(lease.httpWorker, offset, { handout: lease.handout, total })
+        this.#port.charge(lease.httpWorker, offset, { dispatchId: lease.dispatchId, total })
   }
 
   /**
@@ -338,11 +338,11 @@ export class HttpLeases {
     // A lease that had lapsed may have begun again.
     this.charge(receipt, verdict.cost)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
-      const { httpWorker, handout } = lease
+      const { httpWorker, dispatchId } = lease
       // Its permissions decide whether a dead letter may have the reason.
       httpWorker.connection.identity = holder.identity
       // A spread would take longer than the settling.
-      const packet = Object.assign({ requestId: 0, messages: [handout, offset, offset + 1] }, verdict)
+      const packet = Object.assign({ requestId: 0, messages: [dispatchId, offset, offset + 1] }, verdict)
       if (verdict.outcome === 'returned' && verdict.delayMs === null)
         Object.assign(packet, this.#returnOf(lease, verdict))
       this.#port.outcomeHandler.settle(httpWorker, packet, nowMs, onNoted)
@@ -410,7 +410,7 @@ export class HttpLeases {
   }
 
   #lapse(lease: Lease, nowMs: number): void {
-    const { httpWorker, handout, offset, untilMs: atMs } = lease
+    const { httpWorker, dispatchId, offset, untilMs: atMs } = lease
     const limitMs = this.#limitMsOf(offset)
     if (atMs >= lease.delivery.sinceMs + limitMs) {
       const verdict: Verdict = {
@@ -420,7 +420,7 @@ export class HttpLeases {
       }
       this.#port.outcomeHandler.settle(
         httpWorker,
-        { ...verdict, requestId: 0, messages: [handout, offset, offset + 1] },
+        { ...verdict, requestId: 0, messages: [dispatchId, offset, offset + 1] },
         nowMs,
       )
       this.#port.messages().abandonDying(offset, offset + 1)
@@ -501,9 +501,9 @@ export class HttpLeases {
       delivery: known,
     }
     this.#workers.set(number, { httpWorker, delivery })
-    memberSet.restore(httpWorker, RESTORED_HANDOUT, [offset, offset + 1])
+    memberSet.restore(httpWorker, RESTORED_DISPATCH_ID, [offset, offset + 1])
     memberSet.update(httpWorker)
-    const lease = this.#add(offset, delivery, httpWorker, RESTORED_HANDOUT)
+    const lease = this.#add(offset, delivery, httpWorker, RESTORED_DISPATCH_ID)
     if (isUnstarted) {
       httpWorker.handlePrefetched(offset)
       this.#unstarted.set(lease, 0)
@@ -511,8 +511,8 @@ export class HttpLeases {
     return lease
   }
 
-  #add(offset: number, delivery: TakenDelivery, httpWorker: HttpWorker, handout: number): Lease {
-    const lease = { offset, delivery, httpWorker, handout, untilMs: 0, extraMs: 0, version: 0 }
+  #add(offset: number, delivery: TakenDelivery, httpWorker: HttpWorker, dispatchId: number): Lease {
+    const lease = { offset, delivery, httpWorker, dispatchId, untilMs: 0, extraMs: 0, version: 0 }
     httpWorker.delivery ??= httpDelivery(delivery.number)
     this.#leases.set(offset, lease)
     return lease
@@ -532,8 +532,8 @@ export class HttpLeases {
     return this.#port.messages().jobs.traitsAt(offset)?.attemptTimeoutMs ?? Number.POSITIVE_INFINITY
   }
 
-  #release({ httpWorker, handout, offset }: Lease): number[] {
-    return this.#port.memberSet.release(httpWorker, handout, [offset, offset + 1])
+  #release({ httpWorker, dispatchId, offset }: Lease): number[] {
+    return this.#port.memberSet.release(httpWorker, dispatchId, [offset, offset + 1])
   }
 
   /** Ends a message that was cancelled or erased. */

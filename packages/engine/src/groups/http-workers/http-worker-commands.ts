@@ -295,7 +295,7 @@ export class HttpWorkerCommands {
         const onNoted = countdown(valid.length + 1, () => coordinator.httpLeases.afterCommit(handleStored))
         for (const index of valid) errors[index] = step(coordinator, receipts[index]!, index, onNoted)
         onNoted()
-        this.#groups.handOutLater(coordinator)
+        this.#groups.dispatchLater(coordinator)
       })
     for (const name of names) handleGroup(name)
     handleGroupEnded()

@@ -1,4 +1,4 @@
-import type { HandoutPacket, JobHolder } from '@gomq/protocol'
+import type { DispatchPacket, JobHolder } from '@gomq/protocol'
 import { filterRanges, offsetsOf } from '../../collections/flat-ranges.js'
 import { Connection } from '../../connections/connection.js'
 import { sessionKeyOf } from '../../state/sessions/session-key.js'
@@ -13,7 +13,7 @@ export const HTTP_WORKER_CLIENT_ID = 'http'
 const NO_CONNECTION = -1
 
 /** Messages of one batch that an HTTP worker has got. They are never compressed. */
-export type TakenPart = Pick<HandoutPacket, 'handout' | 'header' | 'ranges' | 'payload'>
+export type TakenPart = Pick<DispatchPacket, 'dispatchId' | 'header' | 'ranges' | 'payload'>
 
 /** Who has sent the request. */
 interface HttpWorkerOrigin {
@@ -32,7 +32,7 @@ export interface HttpWorkerCredit {
   readonly kinds: string[] | undefined
   takes(topic: string): boolean
   mayPrefetch(offset: number): boolean
-  /** Called with each handout. */
+  /** Called with each dispatch. */
   receive(part: TakenPart): void
 }
 
@@ -84,7 +84,7 @@ export class HttpWorker extends Member {
     return this.#credit !== undefined && this.heldCount >= this.#credit.starts
   }
 
-  /** How many messages of the slice it takes in one handout. These are all prefetched, or none is. */
+  /** How many messages of the slice it takes in one dispatch. These are all prefetched, or none is. */
   countIn(slice: BatchSlice, countMax: number): number {
     const { starts, mayPrefetch } = this.#credit!
     return this.isPrefetching ? slice.countWhile(mayPrefetch, countMax) : Math.min(countMax, starts - this.heldCount)
@@ -99,13 +99,13 @@ export class HttpWorker extends Member {
     this.#prefetched.set(offset, nowMs)
   }
 
-  override hold(ranges: readonly number[], handout?: number): number {
+  override hold(ranges: readonly number[], dispatchId?: number): number {
     if (this.isPrefetching) for (const offset of offsetsOf(ranges)) this.handlePrefetched(offset)
-    return super.hold(ranges, handout)
+    return super.hold(ranges, dispatchId)
   }
 
-  override release(handout: number, from: number, to: number): number[] {
-    const ranges = super.release(handout, from, to)
+  override release(dispatchId: number, from: number, to: number): number[] {
+    const ranges = super.release(dispatchId, from, to)
     if (this.#prefetched.size > 0) for (const offset of offsetsOf(ranges)) this.#prefetched.delete(offset)
     return ranges
   }

@@ -16,7 +16,7 @@ export interface HttpWorkersPort {
   messages(): MessageStates
   /** Whether a free message is known to break neither the order of keys nor a limit if it is in work again. */
   hasSlotFor(offset: number): boolean
-  /** See `HandoutLimits.mayPrefetchOverHttp`. */
+  /** See `DispatchLimits.mayPrefetchOverHttp`. */
   mayPrefetch(): boolean
   /** See `GroupCoordinator.charge`. */
   charge(member: Member, offset: number, charge: Charge): void
@@ -29,7 +29,7 @@ export interface HttpWorkersPort {
   handleProgress(): void
   /** Must be called when a request or a lease has ended. */
   handleLeft(httpWorker: Member, nowMs: number): void
-  /** Asks for another turn, in which the group hands out messages, sets its deadline and records its progress. */
+  /** Asks for another turn, in which the group dispatches messages, sets its deadline and records its progress. */
   wake(): void
   /** Keeps the message from other members until the end of its lease is stored. */
   recordFirst(offset: number): void

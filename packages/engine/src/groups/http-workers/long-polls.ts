@@ -45,7 +45,7 @@ export interface TakeRequest extends Worker {
 
 /** The answer to a {@link TakeRequest}. Its leases have committed. */
 export interface Taken {
-  /** In the order in which the group has handed them out. */
+  /** In the order in which the group has dispatched them. */
   readonly parts: readonly TakenPart[]
   /** By offset. A message of the parts that is missing here was cancelled, and must not reach the worker. */
   readonly messages: ReadonlyMap<number, TakenMessage>
@@ -94,7 +94,7 @@ export class LongPolls {
   }
 
   /**
-   * Makes the request a member. The group must hand out messages afterwards.
+   * Makes the request a member. The group must dispatch messages afterwards.
    * @param then  called once, unless the request is withdrawn
    * @returns a function that withdraws the request. It does nothing once the leases are being recorded
    */
@@ -136,7 +136,7 @@ export class LongPolls {
     return () => this.#withdraw(waiting, context.delivery.nowMs)
   }
 
-  /** Answers the requests that have messages or have waited long enough. Called after each round of handouts. */
+  /** Answers the requests that have messages or have waited long enough. Called after each round of dispatches. */
   check(nowMs: number): void {
     const port = this.#port
     if (nowMs >= this.#forgetMs) this.#forgetRead()
@@ -218,9 +218,9 @@ export class LongPolls {
     this.#remove(waiting, nowMs)
     if (httpWorker.heldCount === 0) return then({ parts: [], messages: new Map(), ...terms })
     const { tenants } = this.#port.settings()
-    const handouts = parts.map(({ handout }) => handout)
+    const dispatches = parts.map(({ dispatchId }) => dispatchId)
     const answer = (messages: Taken['messages']) => then({ parts, messages, tenants, ...terms })
-    this.#leases.grant(httpWorker, handouts, leaseMs, nowMs, answer, request.graceMs)
+    this.#leases.grant(httpWorker, dispatches, leaseMs, nowMs, answer, request.graceMs)
     this.#port.wake()
   }
 

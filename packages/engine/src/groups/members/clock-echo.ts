@@ -1,7 +1,7 @@
-import type { HandoutPacket } from '@gomq/protocol'
+import type { DispatchPacket } from '@gomq/protocol'
 import type { EngineContext } from '../../context/engine-context.js'
 
-/** A reading of a member's clock. Handouts repeat it, so that the member can tell how old they are at most. */
+/** A reading of a member's clock. Dispatches repeat it, so that the member can tell how old they are at most. */
 export class ClockEcho {
   readonly #context: EngineContext
   readonly #clockMs: number
@@ -16,8 +16,8 @@ export class ClockEcho {
     this.#heardMonotonicMs = this.#monotonicMs
   }
 
-  /** The fields for a handout that is made now. */
-  get fields(): Pick<HandoutPacket, 'clockMs' | 'sinceClockMs'> {
+  /** The fields for a dispatch that is made now. */
+  get fields(): Pick<DispatchPacket, 'clockMs' | 'sinceClockMs'> {
     // Recalls count in the engine's time, but that time may jump ahead.
     const sinceMs = Math.min(this.#context.delivery.nowMs - this.#heardMs, this.#monotonicMs - this.#heardMonotonicMs)
     return { clockMs: this.#clockMs, sinceClockMs: Math.max(0, Math.floor(sinceMs)) }

@@ -1,11 +1,13 @@
 import { OffsetRanges } from '@gomq/protocol'
 import { countOf } from '../../collections/flat-ranges.js'
 
-/** Number of handouts in a page. One map for a million handouts would stop the event loop for 200 ms when it grows. */
-const PAGE_HANDOUTS = 4096
+/**
+ * Number of dispatches in a page. One map for a million dispatches would stop the event loop for 200 ms when it grows.
+ */
+const PAGE_DISPATCHES = 4096
 
 /** Messages that a member got in one packet. */
-export interface Handout {
+export interface Dispatch {
   readonly number: number
   /** The messages that the member has not settled. Never empty. */
   readonly offsets: OffsetRanges
@@ -15,14 +17,14 @@ export interface Handout {
   costs?: Map<number, number>
 }
 
-/** The messages that one member holds, by handout. A member may get the same message again in a later handout. */
+/** The messages that one member holds, by dispatch. A member may get the same message again in a later dispatch. */
 export class HeldMessages {
-  /** Handouts by page number, then by their own number. No page is empty. */
-  readonly #pages = new Map<number, Map<number, Handout>>()
-  /** The messages of all handouts together. A million handouts often form a single range. */
+  /** Dispatches by page number, then by their own number. No page is empty. */
+  readonly #pages = new Map<number, Map<number, Dispatch>>()
+  /** The messages of all dispatches together. A million dispatches often form a single range. */
   readonly #all = new OffsetRanges()
   #count = 0
-  #handoutCount = 0
+  #dispatchCount = 0
 
   get count(): number {
     return this.#count
@@ -41,12 +43,12 @@ export class HeldMessages {
     return this.#all.within(offset, Number.POSITIVE_INFINITY)
   }
 
-  /** The handout with this number; undefined: the member holds none of its messages. */
-  get(number: number): Handout | undefined {
+  /** The dispatch with this number; undefined: the member holds none of its messages. */
+  get(number: number): Dispatch | undefined {
     return this.#pages.get(pageNumberOf(number))?.get(number)
   }
 
-  /** Adds messages to a handout. @param ranges  half-open ranges of messages that are not held yet, at least one */
+  /** Adds messages to a dispatch. @param ranges  half-open ranges of messages that are not held yet, at least one */
   add(number: number, ranges: readonly number[]): void {
     const { offsets } = this.get(number) ?? this.#create(number)
     for (let i = 0; i < ranges.length; i += 2) {
@@ -56,7 +58,7 @@ export class HeldMessages {
     this.#count += countOf(ranges)
   }
 
-  /** Removes the messages in [from, to) of a handout. @returns those that were held, as half-open ranges */
+  /** Removes the messages in [from, to) of a dispatch. @returns those that were held, as half-open ranges */
   remove(number: number, from: number, to: number): number[] {
     const offsets = this.get(number)?.offsets
     if (offsets === undefined) return []
@@ -67,38 +69,40 @@ export class HeldMessages {
     return ranges
   }
 
-  /** All handouts, oldest first. */
-  *[Symbol.iterator](): Generator<Handout> {
+  /** All dispatches, oldest first. */
+  *[Symbol.iterator](): Generator<Dispatch> {
     for (const page of this.#pages.values()) yield* page.values()
   }
 
-  /** The handouts numbered above `after`, up to `last`. Visits these numbers or all handouts, whichever are fewer. */
-  *between(after: number, last: number): Generator<Handout> {
-    if (last - after < this.#handoutCount)
+  /**
+   * The dispatches numbered above `after`, up to `last`. Visits these numbers or all dispatches, whichever are fewer.
+   */
+  *between(after: number, last: number): Generator<Dispatch> {
+    if (last - after < this.#dispatchCount)
       for (let number = after + 1; number <= last; number++) {
-        const handout = this.get(number)
-        if (handout !== undefined) yield handout
+        const dispatch = this.get(number)
+        if (dispatch !== undefined) yield dispatch
       }
-    else for (const handout of this) if (handout.number > after && handout.number <= last) yield handout
+    else for (const dispatch of this) if (dispatch.number > after && dispatch.number <= last) yield dispatch
   }
 
-  #create(number: number): Handout {
-    const handout: Handout = { number, offsets: new OffsetRanges(), handedMs: undefined }
+  #create(number: number): Dispatch {
+    const dispatch: Dispatch = { number, offsets: new OffsetRanges(), handedMs: undefined }
     let page = this.#pages.get(pageNumberOf(number))
     if (page === undefined) this.#pages.set(pageNumberOf(number), (page = new Map()))
-    page.set(number, handout)
-    this.#handoutCount++
-    return handout
+    page.set(number, dispatch)
+    this.#dispatchCount++
+    return dispatch
   }
 
   #delete(number: number): void {
     const page = this.#pages.get(pageNumberOf(number))!
     page.delete(number)
     if (page.size === 0) this.#pages.delete(pageNumberOf(number))
-    this.#handoutCount--
+    this.#dispatchCount--
   }
 }
 
-function pageNumberOf(handout: number): number {
-  return Math.floor(handout / PAGE_HANDOUTS)
+function pageNumberOf(dispatchId: number): number {
+  return Math.floor(dispatchId / PAGE_DISPATCHES)
 }

@@ -168,7 +168,7 @@ export class JoinHandler {
       mayFetchAhead: coordinator.notices.mayFetchAhead,
       setByWorkers: group.history?.setBy?.workers.filter((setting) => !isPinned(group, setting)),
     })
-    coordinator.join(member, lost.slice(2 * ACK_RANGES_MAX), packet.lastHandout ?? undefined)
+    coordinator.join(member, lost.slice(2 * ACK_RANGES_MAX), packet.lastDispatchId ?? undefined)
     this.#consumerGroups.losses.tell(name)
     if (progress.topicsBefore !== undefined) this.#tellPassedOver(member, group, progress.topicsBefore)
   }

@@ -100,21 +100,21 @@ export class MemberSet {
 
   /**
    * Records that the member gets messages.
-   * @param unsent  the handout that they join; by default a new one
-   * @returns the number of the handout
+   * @param unsent  the dispatch that they join; by default a new one
+   * @returns the number of the dispatch
    */
   hold(member: Member, ranges: readonly number[], unsent?: number): number {
-    const handout = member.hold(ranges, unsent)
+    const dispatchId = member.hold(ranges, unsent)
     this.inWork += countOf(ranges)
     this.#serve(member)
-    return handout
+    return dispatchId
   }
 
-  /** Takes half-open ranges of a handout from the member. @returns those that it held */
-  release(member: Member, handout: number, named: readonly number[]): number[] {
+  /** Takes half-open ranges of a dispatch from the member. @returns those that it held */
+  release(member: Member, dispatchId: number, named: readonly number[]): number[] {
     const ranges: number[] = []
     for (let i = 0; i < named.length; i += 2)
-      for (const bound of member.release(handout, named[i]!, named[i + 1]!)) ranges.push(bound)
+      for (const bound of member.release(dispatchId, named[i]!, named[i + 1]!)) ranges.push(bound)
     this.inWork -= countOf(ranges)
     this.update(member)
     return ranges
@@ -140,8 +140,8 @@ export class MemberSet {
   }
 
   /** Records messages that the member got from an earlier leader. */
-  restore(member: Member, handout: number, ranges: readonly number[]): void {
-    member.hold(ranges, handout)
+  restore(member: Member, dispatchId: number, ranges: readonly number[]): void {
+    member.hold(ranges, dispatchId)
     this.inWork += countOf(ranges)
   }
 

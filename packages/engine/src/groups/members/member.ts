@@ -75,7 +75,7 @@ export class Member {
   /** False while the log does not list a member with an id as connected. It gets no messages meanwhile. */
   isStored: boolean = true
   /** See `RosterEntry`. */
-  firstHandout: number = 0
+  firstDispatchId: number = 0
   /** The value of {@link heldRanges} that `MemberSet` has counted. */
   countedRanges: number = 0
   /** Orders the members by when they last got messages. `MemberSet` sets it from a counter. */
@@ -91,21 +91,21 @@ export class Member {
   suspects: HeldSuspects | undefined
   /** See {@link startAlone}. */
   #alone: number | undefined
-  /** The handouts below this number are from an earlier connection. */
+  /** The dispatches below this number are from an earlier connection. */
   readonly claimedBelow: number
-  /** The first handout that is sent on the current connection. @internal */
+  /** The first dispatch that is sent on the current connection. @internal */
   sentFrom: number
   readonly #keepsSlots: boolean
   readonly #consumer: SessionJoinPacket['consumer']
   /** Undefined: the member does not report its starts. */
   readonly #begun: BegunMessages | undefined
   #held = new HeldMessages()
-  #nextHandout: number
+  #nextDispatchId: number
   /**
-   * The handout of the last settled message, and the offset after that message. Members process messages in order, so
+   * The dispatch of the last settled message, and the offset after that message. Members process messages in order, so
    * the member has started all earlier messages. Only needed if the member does not report its starts.
    */
-  #begunTo = { handout: 0, offset: 0 }
+  #begunTo = { dispatchId: 0, offset: 0 }
   /** The messages that the group has taken from the member, the latest last. Its client may not know that yet. */
   readonly #lost: HeldMessages[] = []
   /** Messages settled on an earlier connection. That connection may have ended before the answer arrived. */
@@ -113,15 +113,15 @@ export class Member {
   /** See {@link isAnswerSure}. */
   #sureFrom = 0
   /**
-   * A handout number. The messages of this handout and of all earlier ones have leases in the log. Later handouts have
-   * no lease yet; `#served` records when they were handed out.
+   * A dispatch id. The messages of this dispatch and of all earlier ones have leases in the log. Later dispatches have
+   * no lease yet; `#served` records when they were dispatched.
    */
   #leasedTo = 0
-  readonly #served: { handout: number; readonly atMs: number }[] = []
+  readonly #served: { dispatchId: number; readonly atMs: number }[] = []
   #renewMs = 0
 
-  /** @param handoutMax  its handouts get higher numbers */
-  constructor(connection: Connection, join: MemberJoin, handoutMax = 0) {
+  /** @param dispatchIdMax  its dispatches get higher numbers */
+  constructor(connection: Connection, join: MemberJoin, dispatchIdMax = 0) {
     this.connection = connection
     this.id = join.subscriptionId
     this.memberId = join.member ?? undefined
@@ -139,11 +139,11 @@ export class Member {
     this.creditBytes = join.creditBytes
     this.#consumer = join.consumer
     this.#begun = join.consumer == null ? undefined : new BegunMessages()
-    this.#nextHandout = handoutMax + 1
+    this.#nextDispatchId = dispatchIdMax + 1
     // A number that the client still knows from an earlier leader must not name other messages.
-    for (const [handout] of claimsOf(join.claims, join.givenUp, join.done))
-      this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
-    this.claimedBelow = this.sentFrom = this.#nextHandout
+    for (const [dispatchId] of claimsOf(join.claims, join.givenUp, join.done))
+      this.#nextDispatchId = Math.max(this.#nextDispatchId, dispatchId + 1)
+    this.claimedBelow = this.sentFrom = this.#nextDispatchId
   }
 
   /** For a subscriber that holds messages: when it last got or acknowledged one, ms since 1970. @internal */
@@ -177,7 +177,7 @@ export class Member {
     return this.#begun !== undefined
   }
 
-  /** Whether the member understands `HandoutPacket.turns`. */
+  /** Whether the member understands `DispatchPacket.turns`. */
   get takesRounds(): boolean {
     return this.#consumer === 'worker' && this.connection.isNative
   }
@@ -235,8 +235,8 @@ export class Member {
     return { begun: this.#begun?.ranges ?? held, unbegun: this.#begun?.missingIn(held) ?? [] }
   }
 
-  /** For each handout of this leader, the messages that the member has not begun, if it reports its starts. */
-  *unbegunHandouts(): Generator<{
+  /** For each dispatch of this leader, the messages that the member has not begun, if it reports its starts. */
+  *unbegunDispatches(): Generator<{
     /** @internal */
     readonly number: number
     readonly ranges: number[]
@@ -298,22 +298,22 @@ export class Member {
     return this.#begun?.runMsOf(ranges, nowMs)
   }
 
-  /** When the member got a handout that it has not fully settled, in ms. */
-  handedMsOf(handout: number): number {
-    return this.#held.get(handout)?.handedMs ?? this.servedMs
+  /** When the member got a dispatch that it has not fully settled, in ms. */
+  handedMsOf(dispatchId: number): number {
+    return this.#held.get(dispatchId)?.handedMs ?? this.servedMs
   }
 
   /**
    * Records that the member gets messages.
    * @param ranges   half-open ranges, at least one
-   * @param handout  the number of their handout, if it is not sent yet or is one of an earlier leader
-   * @returns the number of the handout
+   * @param dispatchId  the number of their dispatch, if it is not sent yet or is one of an earlier leader
+   * @returns the number of the dispatch
    */
-  hold(ranges: readonly number[], handout: number = this.#nextHandout): number {
+  hold(ranges: readonly number[], dispatchId: number = this.#nextDispatchId): number {
     this.#alone = undefined
-    this.#held.add(handout, ranges)
-    this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
-    return handout
+    this.#held.add(dispatchId, ranges)
+    this.#nextDispatchId = Math.max(this.#nextDispatchId, dispatchId + 1)
+    return dispatchId
   }
 
   /** @internal The member gets nothing more until it has begun this message, so that no other shares its batch. */
@@ -326,37 +326,37 @@ export class Member {
     return this.#alone !== undefined
   }
 
-  /** Whether the member holds all messages in [from, to) of a handout. */
-  holds(handout: number, from: number, to: number): boolean {
-    const ranges = this.heldWithin(handout, from, to)
+  /** Whether the member holds all messages in [from, to) of a dispatch. */
+  holds(dispatchId: number, from: number, to: number): boolean {
+    const ranges = this.heldWithin(dispatchId, from, to)
     return ranges.length === 2 && ranges[0] === from && ranges[1] === to
   }
 
-  /** Removes the messages in [from, to) of a handout. @returns those that the member held, as half-open ranges */
-  release(handout: number, from: number, to: number): number[] {
-    const ranges = this.#held.remove(handout, from, to)
+  /** Removes the messages in [from, to) of a dispatch. @returns those that the member held, as half-open ranges */
+  release(dispatchId: number, from: number, to: number): number[] {
+    const ranges = this.#held.remove(dispatchId, from, to)
     this.#begun?.remove(ranges)
     this.suspects?.remove(ranges)
     return ranges
   }
 
-  /** The messages in [from, to) of a handout that the member holds, as half-open ranges. */
-  heldWithin(handout: number, from: number, to: number): number[] {
-    return this.#held.get(handout)?.offsets.within(from, to) ?? []
+  /** The messages in [from, to) of a dispatch that the member holds, as half-open ranges. */
+  heldWithin(dispatchId: number, from: number, to: number): number[] {
+    return this.#held.get(dispatchId)?.offsets.within(from, to) ?? []
   }
 
-  /** Names the delivery of a handout to every leader; undefined: the member cannot claim its messages. @internal */
-  deliveryOf(handout: number): JobHolder | undefined {
-    return this.memberId === undefined ? undefined : deliveryTo(this, handout)
+  /** Names the delivery of a dispatch to every leader; undefined: the member cannot claim its messages. @internal */
+  deliveryOf(dispatchId: number): JobHolder | undefined {
+    return this.memberId === undefined ? undefined : deliveryTo(this, dispatchId)
   }
 
   /**
    * Records what the attempt at a message has cost so far.
-   * @returns the total before; undefined: that was no lower, or the member does not hold the message in this handout
+   * @returns the total before; undefined: that was no lower, or the member does not hold the message in this dispatch
    * @internal
    */
-  raiseCost(handout: number, offset: number, total: number): number | undefined {
-    const held = this.#held.get(handout)
+  raiseCost(dispatchId: number, offset: number, total: number): number | undefined {
+    const held = this.#held.get(dispatchId)
     const before = held?.costs?.get(offset) ?? 0
     if (held === undefined || !held.offsets.has(offset) || total <= before) return undefined
     held.costs ??= new Map()
@@ -364,22 +364,22 @@ export class Member {
     return before
   }
 
-  /** Records that the program starts on the messages in [from, to) of a handout. @returns the held ones */
-  begin(handout: number, from: number, to: number, nowMs: number): number[] {
-    const ranges = this.heldWithin(handout, from, to)
+  /** Records that the program starts on the messages in [from, to) of a dispatch. @returns the held ones */
+  begin(dispatchId: number, from: number, to: number, nowMs: number): number[] {
+    const ranges = this.heldWithin(dispatchId, from, to)
     this.#begun?.add(ranges, nowMs)
     return ranges
   }
 
   /**
-   * Records that the member has processed these messages of a handout.
+   * Records that the member has processed these messages of a dispatch.
    * @param ranges  half-open ranges of messages that it held
    */
-  handleProcessed(handout: number, ranges: readonly number[]): void {
-    const { handout: last, offset: lastOffset } = this.#begunTo
+  handleProcessed(dispatchId: number, ranges: readonly number[]): void {
+    const { dispatchId: last, offset: lastOffset } = this.#begunTo
     const offset = ranges.at(-1)
-    if (offset !== undefined && (handout > last || (handout === last && offset > lastOffset)))
-      this.#begunTo = { handout, offset }
+    if (offset !== undefined && (dispatchId > last || (dispatchId === last && offset > lastOffset)))
+      this.#begunTo = { dispatchId, offset }
   }
 
   /**
@@ -390,7 +390,7 @@ export class Member {
   lose(): { readonly begun: number[]; readonly waiting: number[]; readonly all: number[] } {
     const begun = this.#begun?.ranges ?? this.#guessBegun()
     const all = this.forgetAll()
-    this.firstHandout = this.#nextHandout
+    this.firstDispatchId = this.#nextDispatchId
     return { begun, waiting: rangeSetOf(all, begun).toArray(), all }
   }
 
@@ -414,7 +414,7 @@ export class Member {
       this.handleLost(this.#held)
       return this.releaseAll()
     }
-    return this.#loseAll(kept, (handout, from, to) => this.release(handout, from, to))
+    return this.#loseAll(kept, (dispatchId, from, to) => this.release(dispatchId, from, to))
   }
 
   /**
@@ -445,60 +445,60 @@ export class Member {
       givenUp,
       done,
       slots,
-    }: Omit<MemberJoin, 'subscriptionId' | 'settings' | 'keepsSlots' | 'lastHandout'>,
+    }: Omit<MemberJoin, 'subscriptionId' | 'settings' | 'keepsSlots' | 'lastDispatchId'>,
     nowMs: number,
   ): { readonly free: number[]; readonly lost: number[] } {
     this.connection = connection
     this.creditMessages = creditMessages
     this.creditBytes = creditBytes
     this.slots = slots ?? undefined
-    this.sentFrom = this.#nextHandout
+    this.sentFrom = this.#nextDispatchId
     this.isSilent = false
     // A client gives back what it has not started when its connection ends.
     this.recalls.answered = this.recalls.asked
     const claimed = new Map<number, OffsetRanges>()
     const lost = new OffsetRanges()
     this.#answered = new HeldMessages()
-    for (const [handout, , from, to] of claimsOf(claims, done, givenUp)) {
-      const ranges = claimed.get(handout) ?? new OffsetRanges()
+    for (const [dispatchId, , from, to] of claimsOf(claims, done, givenUp)) {
+      const ranges = claimed.get(dispatchId) ?? new OffsetRanges()
       ranges.add(from, to)
-      claimed.set(handout, ranges)
+      claimed.set(dispatchId, ranges)
     }
-    for (const [handout, ranges] of claimed) {
+    for (const [dispatchId, ranges] of claimed) {
       // A claimed message that is no longer held was either settled by the member or taken from it.
-      const settled = rangeSetOf(ranges.toArray(), this.#held.get(handout)?.offsets.toArray())
+      const settled = rangeSetOf(ranges.toArray(), this.#held.get(dispatchId)?.offsets.toArray())
       for (const taken of this.#lost)
-        for (const [from, to] of pairsOf(taken.get(handout)?.offsets.toArray() ?? [])) {
+        for (const [from, to] of pairsOf(taken.get(dispatchId)?.offsets.toArray() ?? [])) {
           for (const [at, end] of pairsOf(settled.within(from, to))) lost.add(at, end)
           settled.remove(from, to)
         }
-      if (!settled.isEmpty) this.#answered.add(handout, settled.toArray())
+      if (!settled.isEmpty) this.#answered.add(dispatchId, settled.toArray())
     }
     // The report of a start may have been lost with the connection.
-    for (const [handout, , from, to] of claimsOf(claims, done)) this.begin(handout, from, to, nowMs)
+    for (const [dispatchId, , from, to] of claimsOf(claims, done)) this.begin(dispatchId, from, to, nowMs)
     const free: number[] = []
-    for (const { number: handout, offsets } of [...this.#held])
-      for (const [from, to] of pairsOf(rangeSetOf(offsets.toArray(), claimed.get(handout)?.toArray()).toArray()))
-        for (const bound of this.release(handout, from, to)) free.push(bound)
-    // The client knows lost messages by their offsets alone, and may have got one of them again in a later handout.
+    for (const { number: dispatchId, offsets } of [...this.#held])
+      for (const [from, to] of pairsOf(rangeSetOf(offsets.toArray(), claimed.get(dispatchId)?.toArray()).toArray()))
+        for (const bound of this.release(dispatchId, from, to)) free.push(bound)
+    // The client knows lost messages by their offsets alone, and may have got one of them again in a later dispatch.
     if (!lost.isEmpty) for (const [from, to] of pairsOf(this.held)) lost.remove(from, to)
     return { free, lost: lost.toArray() }
   }
 
-  /** Called after messages were handed out to the member. */
+  /** Called after messages were dispatched to the member. */
   handleServed(nowMs: number): void {
     this.servedMs = nowMs
     // The member may have got nothing, if all messages wait for earlier ones with the same key.
-    const handout = this.#nextHandout - 1
-    const newest = this.#held.get(handout)
+    const dispatchId = this.#nextDispatchId - 1
+    const newest = this.#held.get(dispatchId)
     if (newest !== undefined) newest.handedMs ??= nowMs
     // A member without an id cannot claim its messages after a crash, so the log need not record them.
     if (this.memberId === undefined) return
     const last = this.#served.at(-1)
-    // If this handout comes soon after the last entry of `#served`, it is added to that entry. It then has that entry's
-    // earlier time, so its lease starts slightly early.
-    if (last !== undefined && nowMs - last.atMs < LEASE_AFTER_MS_MAX / 4) last.handout = handout
-    else this.#served.push({ handout, atMs: nowMs })
+    // If this dispatch comes soon after the last entry of `#served`, it is added to that entry. It then has that
+    // entry's earlier time, so its lease starts slightly early.
+    if (last !== undefined && nowMs - last.atMs < LEASE_AFTER_MS_MAX / 4) last.dispatchId = dispatchId
+    else this.#served.push({ dispatchId, atMs: nowMs })
   }
 
   /** When {@link takeLongHeld} will return something; infinity: not before something changes. */
@@ -514,11 +514,12 @@ export class Member {
   /**
    * Returns the messages that need a lease in the log, because the member has held them for `afterMs`. Returns all
    * leased messages again after each half of `ackTimeoutMs`, to renew their leases.
-   * @param rangesMax  no further handout is added once there are this many ranges
+   * @param rangesMax  no further dispatch is added once there are this many ranges
    */
   takeLongHeld(afterMs: number, ackTimeoutMs: number, rangesMax: number, nowMs: number): HeldByStart {
     let leasedTo = this.#leasedTo
-    while (this.#served.length > 0 && this.#served[0]!.atMs <= nowMs - afterMs) leasedTo = this.#served.shift()!.handout
+    while (this.#served.length > 0 && this.#served[0]!.atMs <= nowMs - afterMs)
+      leasedTo = this.#served.shift()!.dispatchId
     const isRenewal = leasedTo > 0 && nowMs >= this.#renewMs
     if (isRenewal) this.#renewMs = nowMs + ackTimeoutMs / 2
     const ranges: number[] = []
@@ -532,17 +533,17 @@ export class Member {
   }
 
   /** Records that a message was done before this broker became the leader. The member may report it again. */
-  handleAnswered(handout: number, offset: number): void {
-    this.#sureFrom = Math.max(this.#sureFrom, handout + 1)
-    if (!this.#answered.get(handout)?.offsets.has(offset)) this.#answered.add(handout, [offset, offset + 1])
+  handleAnswered(dispatchId: number, offset: number): void {
+    this.#sureFrom = Math.max(this.#sureFrom, dispatchId + 1)
+    if (!this.#answered.get(dispatchId)?.offsets.has(offset)) this.#answered.add(dispatchId, [offset, offset + 1])
   }
 
   /**
-   * The messages in [from, to) of a handout that the member settled before its last connection ended. It may report
+   * The messages in [from, to) of a dispatch that the member settled before its last connection ended. It may report
    * them again.
    */
-  answeredWithin(handout: number, from: number, to: number): number[] {
-    return this.#answered.get(handout)?.offsets.within(from, to) ?? []
+  answeredWithin(dispatchId: number, from: number, to: number): number[] {
+    return this.#answered.get(dispatchId)?.offsets.within(from, to) ?? []
   }
 
   /** All messages that {@link answeredWithin} finds, as ascending half-open ranges. */
@@ -551,14 +552,14 @@ export class Member {
   }
 
   /**
-   * Whether it is certain that this member has settled the messages which {@link answeredWithin} returns for a handout.
-   * False if another member may have settled them, for example under an earlier leader.
+   * Whether it is certain that this member has settled the messages which {@link answeredWithin} returns for a
+   * dispatch. False if another member may have settled them, for example under an earlier leader.
    */
-  isAnswerSure(handout: number): boolean {
-    return handout >= this.#sureFrom
+  isAnswerSure(dispatchId: number): boolean {
+    return dispatchId >= this.#sureFrom
   }
 
-  #loseAll(kept: OffsetRanges, take: (handout: number, from: number, to: number) => number[]): number[] {
+  #loseAll(kept: OffsetRanges, take: (dispatchId: number, from: number, to: number) => number[]): number[] {
     const lost = new HeldMessages()
     for (const { number, offsets } of [...this.#held])
       for (const [from, to] of pairsOf(offsets.toArray()))
@@ -573,9 +574,13 @@ export class Member {
    */
   #guessBegun(): number[] {
     const begun: number[] = []
-    for (const { number: handout, offsets: held } of this.#held) {
-      const before = handout < this.#begunTo.handout
-      const border = before ? Number.POSITIVE_INFINITY : handout === this.#begunTo.handout ? this.#begunTo.offset : 0
+    for (const { number: dispatchId, offsets: held } of this.#held) {
+      const before = dispatchId < this.#begunTo.dispatchId
+      const border = before
+        ? Number.POSITIVE_INFINITY
+        : dispatchId === this.#begunTo.dispatchId
+          ? this.#begunTo.offset
+          : 0
       for (const bound of held.within(0, border)) begun.push(bound)
       const next = held.firstFrom(border)
       if (next !== undefined) return [...begun, next, next + 1]
@@ -585,7 +590,7 @@ export class Member {
 }
 
 /** A range of messages that a member claims in JOIN. */
-export type Claim = readonly [handout: number, attempt: number, from: number, to: number]
+export type Claim = readonly [dispatchId: number, attempt: number, from: number, to: number]
 
 /** Splits the lists of claims in JOIN. */
 export function* claimsOf(...lists: (readonly number[] | null | undefined)[]): Generator<Claim> {

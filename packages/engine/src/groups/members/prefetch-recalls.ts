@@ -48,7 +48,7 @@ export class PrefetchRecalls {
   }
 
   /**
-   * The group must already keep the messages from being handed out again.
+   * The group must already keep the messages from being dispatched again.
    * @param isAffected  by default all messages are
    */
   recall(isAffected?: (offset: number) => boolean): void {

@@ -4,7 +4,7 @@ import type { JobsOfGroup } from '../../job-table/job-port.js'
 import type { Demand } from '../tenants/aside-lanes.js'
 import type { TenantQueues } from '../tenants/tenant-queues.js'
 
-/** Most lines that one handout looks at without finding a job. */
+/** Most lines that one dispatch looks at without finding a job. */
 const MISSES_MAX = 32
 
 /** The due time of a job that lets any other go first. */
@@ -167,7 +167,7 @@ export class BackOfQueue {
 interface Level {
   /** By tenant. Without fair shares there is one line. */
   readonly lines: Map<string, Line>
-  /** The lines that may have no job ahead of them. The others cost a handout nothing. */
+  /** The lines that may have no job ahead of them. The others cost a dispatch nothing. */
   readonly awake: Set<Line>
 }
 

@@ -10,7 +10,7 @@ import {
 import { shifted } from '../../collections/flat-ranges.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 
-/** The messages of one batch that are still to be handed out, in order. The batch is never copied. */
+/** The messages of one batch that are still to be dispatched, in order. The batch is never copied. */
 export class BatchSlice {
   readonly topic: string
   /** The attempt that the next delivery will be; 1 for the first one. */

@@ -98,7 +98,7 @@ export class DeliveryChecks {
     })
   }
 
-  /** Ends the expired messages of a batch that is handed out only for its tombstones or started jobs. */
+  /** Ends the expired messages of a batch that is dispatched only for its tombstones or started jobs. */
   #withoutExpired(batch: Uint8Array, positions: number[]): number[] {
     const lasting = this.#port.expiry.lastingIn(batch, this.#port.context.delivery.nowMs)
     if (lasting === undefined) return positions

@@ -6,8 +6,8 @@ import type { GroupTopics } from '../../state/groups/group-topics.js'
 import type { GroupReads } from '../group-reads.js'
 
 /**
- * Finds the claimed messages whose topic has left the group before their handout was recorded. The positions pass such
- * a message, but it is not done: it is above the floor of its topic, so the group hands it out when the topic returns.
+ * Finds the claimed messages whose topic has left the group before their dispatch was recorded. The positions pass such
+ * a message, but it is not done: it is above the floor of its topic, so the group dispatches it when the topic returns.
  */
 export class FormerTopicClaims {
   readonly #searched = new ScatteredOffsets()

@@ -27,7 +27,7 @@ interface KeyQueue {
   readonly key: string
   readonly offsets: OffsetRanges
   /**
-   * How many of them are in work, plus the holds on the key. Several are in work only if they were handed out before
+   * How many of them are in work, plus the holds on the key. Several are in work only if they were dispatched before
    * the group kept an order.
    */
   inWork: number
@@ -143,7 +143,7 @@ export class KeyOrder {
    * Lets through the messages whose turn it is, and parks the others. Those that pass are in work.
    * @param batch   not compressed
    * @param ranges  half-open ranges of record positions
-   * @returns the messages that may be handed out now, also as ranges
+   * @returns the messages that may be dispatched now, also as ranges
    */
   admit(batch: Uint8Array, ranges: readonly number[]): number[] {
     const base = baseOffsetOf(batch)

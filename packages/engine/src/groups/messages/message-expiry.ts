@@ -53,7 +53,7 @@ export class MessageExpiry {
   }
 
   /**
-   * Whether messages that were handed out before cannot be handed out again.
+   * Whether messages that were dispatched before cannot be dispatched again.
    * @param slice  has these messages. If one has started, the others expire singly: see {@link outlasts}
    */
   isEnding({ batch, topic }: TopicBatch, nowMs: number, slice?: Pick<BatchSlice, 'offsets'>): boolean {

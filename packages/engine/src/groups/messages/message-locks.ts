@@ -21,7 +21,7 @@ export interface MessageLocksPort
   readonly ready: ReadyQueue
   readonly attempts: Attempts
   readonly readable: ReadableBatches | undefined
-  /** An earlier leader may have handed out the messages below this offset; 0: there was none. */
+  /** An earlier leader may have dispatched the messages below this offset; 0: there was none. */
   readonly inheritedEnd: number
   /** Whether so many messages are unfinished that keys should get backlogs, and the log can hold these. */
   isCrowded(parkedRanges: number): boolean
@@ -29,8 +29,8 @@ export interface MessageLocksPort
   handleReleased(offset: number): void
   /** Called when more messages are ready. */
   wake(): void
-  /** Hands out at the end of this step, so that the next messages leave in one write with the answers. */
-  handOutLater(): void
+  /** Dispatches at the end of this step, so that the next messages leave in one write with the answers. */
+  dispatchLater(): void
 }
 
 /**
@@ -78,7 +78,7 @@ export interface MessageLocksPort
  *     progress record   An entry in the log that says which messages of the group have finished. The group _takes_ one
  *                       when it collects its changes for a write, and it has _committed_ when that write is stored.
  *     unread            Keys are known only in memory. So a new leader reads the unfinished messages again, to rebuild
- *                       the lines. Until then they are unread, and nothing is handed out.
+ *                       the lines. Until then they are unread, and nothing is dispatched.
  */
 export class MessageLocks {
   readonly #port: MessageLocksPort
@@ -123,7 +123,7 @@ export class MessageLocks {
    * first of its key. A `yielding` one is parked too, but leaves the line, because it is a parent whose children may be
    * behind it.
    * @param base  the base offset of the batch
-   * @param onRefused  gets a message that must not be handed out
+   * @param onRefused  gets a message that must not be dispatched
    */
   admitByJob(base: number, positions: number[], onRefused: (offset: number) => void): number[] {
     if (positions.length === 0 || this.#admission.admitsAll(base + positions[0]!, base + positions.at(-1)!))
@@ -173,7 +173,7 @@ export class MessageLocks {
     return this.#keys?.order.parkedOffsets() ?? []
   }
 
-  /** Lets {@link readKeys} put the messages in [from, to) into their lines, before a later message is handed out. */
+  /** Lets {@link readKeys} put the messages in [from, to) into their lines, before a later message is dispatched. */
   lineUp(from: number, to: number): void {
     this.#keys?.unknown.unread.add(from, to)
   }
@@ -346,7 +346,7 @@ export class MessageLocks {
   handleWritten(): void {
     for (const release of this.#keyReleases.shift()!) {
       release()
-      this.#port.handOutLater()
+      this.#port.dispatchLater()
     }
   }
 
@@ -367,7 +367,7 @@ export class MessageLocks {
    * @param held      the messages that workers hold. An earlier order knows itself which messages are in work
    * @param unlisted  those of the `held` messages that the record does not list
    * @param finished  the messages that it still lists, although they have ended
-   * @returns work that must end before anything is handed out. Each step takes one message
+   * @returns work that must end before anything is dispatched. Each step takes one message
    */
   setOrder(held: readonly number[], unlisted: readonly number[], finished: readonly number[]): Generator<void>[] {
     const { ready, jobs, attempts, group, isCrowded, handleReleased } = this.#port
@@ -393,7 +393,7 @@ export class MessageLocks {
       holderOf,
       handleNewHolder: (key) => this.#lendKey(key, order.firstOf(key)!),
       nameAt: lineNameAt,
-      handleAdmitted: (name, offset) => this.#repeated.handleHandedOut(name, offset),
+      handleAdmitted: (name, offset) => this.#repeated.handleDispatched(name, offset),
       handleUnparked: (offset, line) => {
         this.#handleUnparked(offset)
         this.#ahead.handleTurn(line, order.keyCount)

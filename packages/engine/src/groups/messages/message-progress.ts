@@ -48,12 +48,12 @@ export class MessageProgress {
     this.#written = port.group.positions
   }
 
-  /** Number of separate ranges of messages that were handed out since the last record and are not done. */
+  /** Number of separate ranges of messages that were dispatched since the last record and are not done. */
   get openRanges(): number {
     return this.#port.pending.openRanges
   }
 
-  /** Number of messages that were handed out, and that the committed group does not list yet. */
+  /** Number of messages that were dispatched, and that the committed group does not list yet. */
   get openMessages(): number {
     return this.#port.pending.openMessages + this.#pendingOpened
   }
@@ -63,18 +63,18 @@ export class MessageProgress {
     return this.#port.pending.retryCount >= this.#port.perTurn || this.#port.context.jobPort.changes.isFullWith()
   }
 
-  /** How far the group has handed out messages above its positions; undefined: it has no backlogs. */
+  /** How far the group has dispatched messages above its positions; undefined: it has no backlogs. */
   get backlogPlaces(): BacklogPlaces | undefined {
     const { table } = this.#port.ready.backlogs
     return table.size === 0 ? undefined : { reach: this.#port.ready.reach, table }
   }
 
-  /** Whether the log says that the message was handed out and is not done. */
+  /** Whether the log says that the message was dispatched and is not done. */
   isNoted(offset: number): boolean {
     return this.#port.group.open.has(offset) || this.#port.group.waiting.has(offset)
   }
 
-  /** Whether the message was handed out or redriven, and no record says so yet. */
+  /** Whether the message was dispatched or redriven, and no record says so yet. */
   isUnrecorded(offset: number): boolean {
     return this.#port.pending.isOpened(offset) || this.#port.attempts.has(offset)
   }

@@ -72,7 +72,7 @@ export class PausingJobs {
     this.#port = port
   }
 
-  /** Whether messages must be handed out one by one, with {@link yieldsTurn} and {@link handleHandedOut}. */
+  /** Whether messages must be dispatched one by one, with {@link yieldsTurn} and {@link handleDispatched}. */
   get awaitsTry(): boolean {
     return this.#wantingTry.size > 0
   }
@@ -108,7 +108,7 @@ export class PausingJobs {
   }
 
   /** Must be called for a job that goes to a worker. @returns whether its run is a try */
-  handleHandedOut(offset: number): boolean {
+  handleDispatched(offset: number): boolean {
     const inquiry = this.#wantingTryOf(offset)
     if (inquiry !== undefined) this.#noteTry(inquiry, { is: 'given', offset })
     return inquiry !== undefined

@@ -11,14 +11,14 @@ const ERRORS_LENGTH_MAX = 500_000
 /**
  * What has happened to a group's messages since the last progress record. Each offset is in at most one list.
  *
- *     handed out -> done                    needs no record: the position passes it
- *     handed out -> a record -> done        is named in both records
+ *     dispatched -> done                    needs no record: the position passes it
+ *     dispatched -> a record -> done        is named in both records
  */
 export class PendingProgress {
   /** The failed attempts after which a message gets another. The caller of {@link take} empties this. */
   readonly retrying: (readonly [offset: number, attempt: number])[] = []
   /**
-   * Messages that were handed out, are not done, and are in no record. Any other unfinished message is listed in a
+   * Messages that were dispatched, are not done, and are in no record. Any other unfinished message is listed in a
    * record. When such a message is done, a later record must say so.
    */
   readonly #opened = new OffsetRanges()
@@ -30,7 +30,7 @@ export class PendingProgress {
   #failed: FailedDelivery[] = []
   #errorLength = 0
 
-  /** Number of separate ranges of messages that were handed out since the last record and are not done. */
+  /** Number of separate ranges of messages that were dispatched since the last record and are not done. */
   get openRanges(): number {
     return this.#opened.count
   }
@@ -50,12 +50,12 @@ export class PendingProgress {
     return [...this.#done.toArray(), ...[...this.#dead.keys()].flatMap((offset) => [offset, offset + 1])]
   }
 
-  /** Whether the message was handed out for the first time since the last record, and is not done. */
+  /** Whether the message was dispatched for the first time since the last record, and is not done. */
   isOpened(offset: number): boolean {
     return this.#opened.has(offset)
   }
 
-  /** Notes that the messages in [from, to) are handed out for the first time. */
+  /** Notes that the messages in [from, to) are dispatched for the first time. */
   open(from: number, to: number): void {
     this.#opened.add(from, to)
   }

@@ -7,12 +7,12 @@ import type { Redeliveries } from './redeliveries.js'
  * read everything, it is tailing: it buffers batches as they commit. If the buffer gets full, the level goes back to
  * reading.
  *
- *     handed out | slices | to be read        tailing: nothing is to be read
+ *     dispatched | slices | to be read        tailing: nothing is to be read
  *                ^position  ^nextOffset
  */
 export class PriorityLevel {
   readonly slices: BatchSlice[] = []
-  /** Messages of this priority or of a lower one to hand out again. Reading them shows which it is. */
+  /** Messages of this priority or of a lower one to dispatch again. Reading them shows which it is. */
   readonly redeliveries: Redeliveries
   /** Number of messages in the slices. */
   count: number = 0
@@ -37,7 +37,7 @@ export class PriorityLevel {
     return !this.isTailing && this.nextOffset < this.#unreadTo
   }
 
-  /** Whether the level has nothing to hand out, and nothing to read. */
+  /** Whether the level has nothing to dispatch, and nothing to read. */
   get isIdle(): boolean {
     return this.count === 0 && this.isTailing && this.redeliveries.isEmpty
   }
@@ -52,7 +52,7 @@ export class PriorityLevel {
     return this.#bytes >= bytesMax
   }
 
-  /** The offset below which every message was handed out, or is not for the level. */
+  /** The offset below which every message was dispatched, or is not for the level. */
   positionAt(highWatermark: number): number {
     return this.slices[0]?.firstOffset ?? (this.isTailing ? highWatermark : this.nextOffset)
   }

@@ -24,7 +24,7 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
   readonly tenantsMax: number
   /** Whether the topic is one of the group's, or has left it and may return. */
   hasUnfinished(topic: string): boolean
-  /** Whether a record, committed or pending, says that the message is to be handed out again. */
+  /** Whether a record, committed or pending, says that the message is to be dispatched again. */
   isKnown(offset: number): boolean
   /** See `MessageExpiry.watch`. */
   watch(slice: BatchSlice): () => boolean
@@ -43,7 +43,7 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
 }
 
 /**
- * The messages that a group can hand out: the highest priority first, and within a priority the redeliveries that
+ * The messages that a group can dispatch: the highest priority first, and within a priority the redeliveries that
  * are read before new messages. Reads ahead for both.
  *
  * The priority of a redelivery is stored only in a queue. Elsewhere it begins at the highest level, and moves one level
@@ -94,12 +94,12 @@ export class ReadyQueue {
     return this.#levels.some(({ redeliveries }) => !redeliveries.isEmpty)
   }
 
-  /** The position of each level. Everything below was handed out or is not for the group. */
+  /** The position of each level. Everything below was dispatched or is not for the group. */
   get positions(): number[] {
     return this.reach.map((reach, level) => Math.min(reach, this.#backlogs.lowestOf(level)))
   }
 
-  /** How far each level has come. Everything below was handed out, is in a backlog, or is not for the group. */
+  /** How far each level has come. Everything below was dispatched, is in a backlog, or is not for the group. */
   get reach(): number[] {
     return this.#levels.map((level) => level.positionAt(this.#port.highWatermark))
   }
@@ -115,7 +115,7 @@ export class ReadyQueue {
   }
 
   /**
-   * Whether nothing is handed out, because the tenants of messages that were given back are not read yet. The lowest
+   * Whether nothing is dispatched, because the tenants of messages that were given back are not read yet. The lowest
    * offsets are read first, so other redeliveries that are added meanwhile prolong this.
    */
   get isReadingGivenBack(): boolean {
@@ -135,7 +135,7 @@ export class ReadyQueue {
     this.#givenBackEnd = Math.max(this.#givenBackEnd, to)
   }
 
-  /** Adds the messages in [from, to), which were handed out before. */
+  /** Adds the messages in [from, to), which were dispatched before. */
   addAgain(from: number, to: number): void {
     const { jobs } = this.#port
     if (!jobs.rules.ownsMessages) return this.#levels[0]!.redeliveries.add(from, to)
@@ -229,9 +229,9 @@ export class ReadyQueue {
   }
 
   /**
-   * Called for messages that an earlier leader has handed out without recording it. It has then handed out the earlier
+   * Called for messages that an earlier leader has dispatched without recording it. It has then dispatched the earlier
    * ones, too: all of them, or those of the same backlog. The port gets these messages. Call it before anything is
-   * handed out.
+   * dispatched.
    * @param claimed  half-open ranges, ascending
    * @returns whether it is finished; if not, call it again when a read has ended
    */
@@ -248,7 +248,7 @@ export class ReadyQueue {
     return this.#backlogs.table.size === 0 || this.#reader.inherit(reached)
   }
 
-  /** Like {@link inherit}, for all that an earlier leader may have handed out without recording it. */
+  /** Like {@link inherit}, for all that an earlier leader may have dispatched without recording it. */
   inheritUnrecorded(): boolean {
     return this.#port.unrecorded().count === 0 || (!this.#isPassingOver && this.#unrecorded.next().done === true)
   }

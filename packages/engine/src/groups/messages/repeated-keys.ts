@@ -1,7 +1,7 @@
 import { GROUP_REPEATED_KEYS_MAX } from '../../limits.js'
 
 /**
- * The keys with which this leader may have begun again. An earlier leader may have handed out several messages of a
+ * The keys with which this leader may have begun again. An earlier leader may have dispatched several messages of a
  * key without recording it. Once the first of them is repeated, the later ones must be repeated too, even if their
  * member returns and reports them as done.
  *
@@ -9,9 +9,9 @@ import { GROUP_REPEATED_KEYS_MAX } from '../../limits.js'
  *     this leader      a1                        the member returns: it has lost a2 and a3
  */
 export class RepeatedKeys {
-  /** No earlier leader has handed out a message from this offset on. */
+  /** No earlier leader has dispatched a message from this offset on. */
   readonly #end: number
-  /** The last message of each key that this leader has handed out. */
+  /** The last message of each key that this leader has dispatched. */
   readonly #last = new Map<string, number>()
 
   /** @param end  0: the group had no earlier leader */
@@ -19,12 +19,12 @@ export class RepeatedKeys {
     this.#end = end
   }
 
-  handleHandedOut(key: string, offset: number): void {
+  handleDispatched(key: string, offset: number): void {
     if (offset < this.#end && (!this.#isFull || this.#last.has(key))) this.#last.set(key, offset)
   }
 
   /**
-   * Whether the message must be handed out again, because an earlier one of its key may have been.
+   * Whether the message must be dispatched again, because an earlier one of its key may have been.
    * @param keyOf  finds the key of the message; undefined: it has none
    */
   mustRepeat(offset: number, keyOf: (offset: number) => string | undefined): boolean {

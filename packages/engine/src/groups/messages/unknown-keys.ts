@@ -4,7 +4,7 @@ import type { Group } from '../../state/groups/groups.js'
 
 /**
  * Messages that were unfinished when this leader began or `orderBy` changed, and whose keys are not known yet. They are
- * read in order before anything is handed out.
+ * read in order before anything is dispatched.
  */
 export class UnknownKeys {
   /** Offsets that are not read yet. */

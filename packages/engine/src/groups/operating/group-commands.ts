@@ -30,7 +30,7 @@ import { UnbegunCancelling } from './unbegun-cancelling.js'
 
 /** Changes to a group. Missing fields stay as they are. */
 export interface GroupChange extends GroupSettingsPart, PinChange {
-  /** Whether the group is paused: nothing is handed out. */
+  /** Whether the group is paused: nothing is dispatched. */
   readonly isPaused?: boolean | undefined
   /** The author of the change, as text for people. */
   readonly by?: string | undefined
@@ -287,7 +287,7 @@ export class GroupCommands {
   }
 
   /**
-   * Hands out dead messages again as if they were new. Ignores offsets of other messages.
+   * Dispatches dead messages again as if they were new. Ignores offsets of other messages.
    * @returns how many of the offsets belong to dead messages
    * @throws GomqError NO_SUCH_GROUP
    */
@@ -296,7 +296,7 @@ export class GroupCommands {
   }
 
   /**
-   * Discards dead messages permanently: they cannot be handed out again, and retention may remove them. Their dead
+   * Discards dead messages permanently: they cannot be dispatched again, and retention may remove them. Their dead
    * letters stay. Ignores offsets of other messages.
    * @returns how many of the offsets belong to dead messages
    * @throws GomqError NO_SUCH_GROUP

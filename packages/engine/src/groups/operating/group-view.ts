@@ -31,7 +31,7 @@ export interface MemberView {
 
 /** The position of a group in some of its topics. */
 export interface GroupPlace {
-  /** All messages of these topics below this offset were handed out. */
+  /** All messages of these topics below this offset were dispatched. */
   readonly position: Offset
   /** All filters of the group. Some of their topics may have another position; see {@link wants}. */
   readonly filters: readonly string[]
@@ -49,14 +49,14 @@ export interface GroupView {
   /** Undefined: the group was created by an earlier version and has not changed since. */
   readonly history: GroupHistory | undefined
   /**
-   * All messages of the group's topics below this offset were handed out. If the group has several priorities, this is
+   * All messages of the group's topics below this offset were dispatched. If the group has several priorities, this is
    * the lowest of their positions.
    */
   readonly position: Offset
   /** Each topic of the group belongs to one of them. */
   readonly places: readonly GroupPlace[]
   /**
-   * Set if the group has handed out messages above its cursors. Its lag is then the messages from `places` on that are
+   * Set if the group has dispatched messages above its cursors. Its lag is then the messages from `places` on that are
    * here, and `queued`. Without `isExact` that is an upper bound.
    */
   readonly reached?:
@@ -68,7 +68,7 @@ export interface GroupView {
   readonly lag: number
   /** Number of messages that consumers hold, also consumers that have not returned since this leader began. */
   readonly inWork: number
-  /** When the oldest of these messages was handed out, ms since 1970; undefined: there are none. */
+  /** When the oldest of these messages was dispatched, ms since 1970; undefined: there are none. */
   readonly inWorkSinceMs: number | undefined
   /** Number of messages that have failed and wait for a retry. */
   readonly waiting: number
@@ -78,7 +78,7 @@ export interface GroupView {
   readonly unpublishedJobs?: number | undefined
   /** Only for a queue: the number of its open jobs that are published, and of cancelled ones that workers hold. */
   readonly publishedJobs?: number | undefined
-  /** Number of dead messages that can be handed out again. */
+  /** Number of dead messages that can be dispatched again. */
   readonly dead: number
   /** How many messages policies have removed before the group delivered them, and when last; undefined: none. */
   readonly missed?: { readonly count: number; readonly atMs: number } | undefined
@@ -88,7 +88,7 @@ export interface GroupView {
   readonly qos0KeptMs: number
   /** When it last missed a QoS 0 message, ms since 1970. */
   readonly missedQos0AtMs?: number | undefined
-  /** Whether so many messages are unfinished that no new ones are handed out. */
+  /** Whether so many messages are unfinished that no new ones are dispatched. */
   readonly isWindowFull: boolean
   readonly members: readonly MemberView[]
   /** Counts since this broker became the leader. */

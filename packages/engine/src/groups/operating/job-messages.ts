@@ -85,7 +85,7 @@ export class JobMessages implements MessagesOfGroup {
     if (typeof holder === 'string') return this.#coordinator?.httpLeases.receiptOf(offset) === holder
     const { member, kind = 'none' } = this.#coordinator?.holders.of(offset) ?? {}
     if (member === undefined) return kind === 'none' ? false : undefined
-    return member.memberId === holder.member && member.heldWithin(holder.handout, offset, offset + 1).length > 0
+    return member.memberId === holder.member && member.heldWithin(holder.dispatchId, offset, offset + 1).length > 0
   }
 
   deliveryOf(holder: JobHolder | string): JobHolder {
@@ -165,7 +165,9 @@ export class JobMessages implements MessagesOfGroup {
     const standing = this.#standingOf(now, topic, offset)
     if (standing === 'inWork' || standing === 'waiting') return undefined
     if (standing !== 'ahead' && standing !== 'returned') return `its message is ${standing}`
-    return now.coordinator?.handoutLoop.couldHandOut(topic, offset, nowMs) ? 'a free member does not get it' : undefined
+    return now.coordinator?.dispatchLoop.couldDispatch(topic, offset, nowMs)
+      ? 'a free member does not get it'
+      : undefined
   }
 
   makeQueue(
@@ -207,7 +209,7 @@ export class JobMessages implements MessagesOfGroup {
     const coordinator = this.#coordinator
     if (coordinator === undefined) return
     if (offset !== undefined && coordinator.messages.isAside(offset)) coordinator.messages.handlePriority(offset)
-    this.#groups.handOutLater(coordinator)
+    this.#groups.dispatchLater(coordinator)
   }
 
   reviewDiskHolds(): void {
@@ -220,13 +222,13 @@ export class JobMessages implements MessagesOfGroup {
     if (this.#coordinator === undefined || offsets.length === 0) return
     const wanted = new Set(offsets)
     this.#coordinator.recalls.recall((offset) => wanted.has(offset))
-    this.#groups.handOutLater(this.#coordinator)
+    this.#groups.dispatchLater(this.#coordinator)
   }
 
   reviewKey(orderName: string, offsets: readonly number[]): void {
     if (this.#coordinator === undefined) return
     this.#coordinator.messages.locks.reviewKey(orderName, offsets)
-    this.#groups.handOutLater(this.#coordinator)
+    this.#groups.dispatchLater(this.#coordinator)
   }
 
   prepare(): boolean {
@@ -248,7 +250,7 @@ export class JobMessages implements MessagesOfGroup {
 
   retryNow(offsets: readonly number[]): void {
     this.#coordinator!.messages.retryNow(offsets, this.#nowMs)
-    this.#groups.handOutLater(this.#coordinator!)
+    this.#groups.dispatchLater(this.#coordinator!)
   }
 
   retryAt(offset: number, dueMs: number): boolean {
@@ -257,7 +259,7 @@ export class JobMessages implements MessagesOfGroup {
 
   revive(offsets: readonly number[], isAlone?: boolean): void {
     this.#coordinator!.messages.revive(offsets, isAlone)
-    this.#groups.handOutLater(this.#coordinator!)
+    this.#groups.dispatchLater(this.#coordinator!)
   }
 
   resume(offset: number): () => void {
@@ -265,7 +267,7 @@ export class JobMessages implements MessagesOfGroup {
     const makeReady = coordinator.messages.resume(offset)
     return () => {
       makeReady()
-      if (coordinator === this.#coordinator) this.#groups.handOutLater(coordinator)
+      if (coordinator === this.#coordinator) this.#groups.dispatchLater(coordinator)
     }
   }
 
@@ -283,7 +285,7 @@ export class JobMessages implements MessagesOfGroup {
     if (changed.priority) coordinator.messages.handlePriority(offset)
     // A message in work is read anew in any case. Frequent saves must not keep its group from reading the others.
     if (changed.value && !coordinator.holders.of(offset).isInWork) coordinator.messages.ready.readAnew()
-    this.#groups.handOutLater(coordinator)
+    this.#groups.dispatchLater(coordinator)
   }
 
   get #coordinator(): GroupCoordinator | undefined {

@@ -5,7 +5,7 @@ import type { Wait } from '../../state/groups/waits.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { Member } from '../members/member.js'
 
-/** The state of a message that its group has handed out, and that is neither done nor dead. */
+/** The state of a message that its group has dispatched, and that is neither done nor dead. */
 export type MessageState = {
   /** Number of attempts that have failed. */
   readonly failures: number
@@ -18,7 +18,7 @@ export type MessageState = {
       /** Undefined: its member has not returned to this leader, or has just settled it. */
       readonly member: Member | undefined
     }
-  /** It is handed out again at `dueMs`, or as soon after that as a member is free. */
+  /** It is dispatched again at `dueMs`, or as soon after that as a member is free. */
   | { readonly state: 'waiting'; readonly dueMs: number }
   /** The next free member gets it, or it becomes a dead letter. */
   | { readonly state: 'returned' }

@@ -7,7 +7,7 @@ import { type GroupNow, type MessageState, messageState } from './message-state.
 /** A message that a consumer of a group holds, as operators see it. */
 export interface MessageInWork {
   readonly offset: Offset
-  /** How often it was handed out, including this time. */
+  /** How often it was dispatched, including this time. */
   readonly attempt: number
   /** When the consumer got the message, or when this leader began if the consumer has not returned, ms since 1970. */
   readonly sinceMs: number
@@ -19,9 +19,9 @@ export interface MessageInWork {
 /** A failed message of a group that waits for a retry, as operators see it. */
 export interface MessageWaiting {
   readonly offset: Offset
-  /** How often it was handed out. */
+  /** How often it was dispatched. */
   readonly attempts: number
-  /** When it is handed out again, ms since 1970. */
+  /** When it is dispatched again, ms since 1970. */
   readonly dueMs: number
   /** The error of the last failure; null: no longer known. */
   readonly error: string | null

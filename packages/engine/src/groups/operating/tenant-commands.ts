@@ -159,7 +159,7 @@ export class TenantCommands {
       queue.appendControl([...recordsOf(reply, cleared), resetRecordOf(name, tenant)], delivery.nowMs, () =>
         reply(cleared),
       )
-      if (tenant === null) this.#groups.handOutLater(coordinator)
+      if (tenant === null) this.#groups.dispatchLater(coordinator)
       else coordinator.handleTenantChanged(tenant, false)
     })
   }

@@ -6,7 +6,7 @@ import type { TopicBatch } from '../group-reads.js'
 export interface RoundPart extends TopicBatch {
   /** Half-open ranges of record positions, ascending. */
   readonly ranges: number[]
-  /** See `HandoutPacket.turns`. */
+  /** See `DispatchPacket.turns`. */
   readonly turns: number[]
 }
 
@@ -20,7 +20,7 @@ const TURNS = 2 ** 32
 export class Round {
   readonly #byBatch = new Map<Uint8Array, { topic: string; entries: number[] }>()
   /** All packets have this number; undefined: the member holds none of the messages yet. */
-  handout: number | undefined
+  dispatchId: number | undefined
   count = 0
   bytes = 0
 

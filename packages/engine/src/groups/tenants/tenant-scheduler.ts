@@ -113,7 +113,7 @@ export class TenantScheduler {
   /** The turn of the tenants that were served in this cycle. A new tenant ends the cycle, so that none passes it. */
   #cycle = -1
 
-  /** @param isOpen  whether a queue has a message that could be handed out, and waits for no read */
+  /** @param isOpen  whether a queue has a message that could be dispatched, and waits for no read */
   constructor(port: TenantsPort, isOpen: (queue: TenantQueue) => boolean) {
     this.#port = port
     this.#isOpen = isOpen

@@ -19,7 +19,7 @@ export interface TenantsInWorkPort {
  * can leak.
  */
 export class TenantsInWork {
-  /** Messages whose tenant must be read before anything is handed out. */
+  /** Messages whose tenant must be read before anything is dispatched. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
   readonly #tenants: TenantScheduler
   readonly #port: TenantsInWorkPort
@@ -64,7 +64,7 @@ export class TenantsInWork {
     this.#tenants.handleServed(tenant)
   }
 
-  /** The messages in [from, to) are in work, and were not handed out here. */
+  /** The messages in [from, to) are in work, and were not dispatched here. */
   start(from: number, to: number): void {
     for (let offset = from; offset < to; offset++) {
       const tenant = this.#known.get(offset)
@@ -113,7 +113,7 @@ export class TenantsInWork {
     this.withTenant(offset, (tenant) => this.#port.pause(tenant, untilMs))
   }
 
-  /** Calls `run` with the tenant of a message in work. If that is unread, it does so before the next handout. */
+  /** Calls `run` with the tenant of a message in work. If that is unread, it does so before the next dispatch. */
   withTenant(offset: number, run: (tenant: string) => void): void {
     const tenant = this.#known.get(offset)
     if (tenant !== undefined) run(tenant.name)

@@ -59,7 +59,7 @@ interface JobSuspenderParts {
  *     2. the caller adds the two children
  *     3. the prepared suspension saves the checkpoint, and makes "report" wait for the children
  *
- * The log gets all three or nothing. When both children have finished, the group hands out the same message again (see
+ * The log gets all three or nothing. When both children have finished, the group dispatches the same message again (see
  * `resume-in-place.ts`), so the job keeps its place in the queue. A job without children, or whose children had all
  * finished before it suspended, gets a new message at the back of the queue. So does a job that keeps _polling_, which
  * means that it waits only for delayed children.

@@ -596,7 +596,7 @@ export class JobSweeper implements Timed, TableWatcher {
     const messages = groups.of(attributes.group)
     if (!messages.prepare()) return false
     const { isUnrecorded, isNoted } = messages.notesOf(offset)
-    // The group has handed the message out since its last record.
+    // The group has dispatched the message since its last record.
     if (isUnrecorded && (fate === 'expired' || fate === 'overlooked')) return false
     if (fate === 'expired' && this.#context.jobs.runs.hasPendingHandOver(rowId)) return false
     if (fate === 'overlooked' && !this.#handed.has(rowId)) {

@@ -80,7 +80,7 @@ export class CommandWaits implements Timed {
 
   /**
    * Calls `then` when the states of the group's jobs are known.
-   * @param needsHeld  also of those that an earlier leader handed out
+   * @param needsHeld  also of those that an earlier leader dispatched
    */
   whenSure(group: string, needsHeld: boolean, then: () => void): void {
     const { groups, sweep } = this.#parts

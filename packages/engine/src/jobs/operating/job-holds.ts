@@ -27,8 +27,8 @@ export class JobHolds {
     if (holder == null) return
     const stored = this.#context.state.groups.get(group)
     if (action === 'hold' && stored !== undefined) checkWorksIn(principal, stored)
-    for (const { id, handout } of [{ id: packet.id ?? '', handout: holder.handout }, ...(otherJobs ?? [])]) {
-      const attempt = { member: holder.member, handout }
+    for (const { id, dispatchId } of [{ id: packet.id ?? '', dispatchId: holder.dispatchId }, ...(otherJobs ?? [])]) {
+      const attempt = { member: holder.member, dispatchId }
       if (action === 'unhold') this.#unhold(connection, id, attempt)
       else if (stored !== undefined) this.#hold(connection, group, id, attempt, holdMs ?? 0)
     }
@@ -64,6 +64,6 @@ export class JobHolds {
   }
 }
 
-function isOf({ holder }: { readonly holder: JobHolder }, { member, handout }: JobHolder): boolean {
-  return holder.member === member && holder.handout === handout
+function isOf({ holder }: { readonly holder: JobHolder }, { member, dispatchId }: JobHolder): boolean {
+  return holder.member === member && holder.dispatchId === dispatchId
 }

@@ -2,7 +2,7 @@
 export type BacklogKind = 'tenant' | 'key'
 
 /**
- * The messages of one tenant or key, in one priority level, that a group has read past without handing them out. They
+ * The messages of one tenant or key, in one priority level, that a group has read past without dispatching them. They
  * are all its messages in [from, to).
  */
 export interface StoredBacklog {

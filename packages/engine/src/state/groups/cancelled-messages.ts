@@ -18,7 +18,7 @@ export interface CancelledRecord {
 }
 
 /**
- * The messages that a group must never hand out, not even after a seek: its cancelled jobs, and the messages that were
+ * The messages that a group must never dispatch, not even after a seek: its cancelled jobs, and the messages that were
  * cancelled before it had reached them or while a member held them. The group need not exist yet. Its
  * cancellations outlive it, for a later group of that name, unless {@link GROUPS_MAX} names have some. Committed state.
  */

@@ -10,7 +10,7 @@ import type { CountedTotal, SpentRecord } from './spent-rates.js'
 interface TotalsOfGroup {
   /** By offset. The latest change comes last, both here and in each list. */
   readonly totals: Map<number, CountedTotal[]>
-  handoutMax: number
+  dispatchIdMax: number
 }
 
 /**
@@ -39,9 +39,9 @@ export class CountedTotals implements Feature {
     return totalIn(this.#byGroup.get(group)?.totals.get(offset), delivery)
   }
 
-  /** No total of the group has a higher handout number. */
-  handoutMaxOf(group: string): number {
-    return this.#byGroup.get(group)?.handoutMax ?? 0
+  /** No total of the group has a higher dispatch id. */
+  dispatchIdMaxOf(group: string): number {
+    return this.#byGroup.get(group)?.dispatchIdMax ?? 0
   }
 
   apply(record: SpentRecord | GroupRecord): void {
@@ -60,9 +60,9 @@ export class CountedTotals implements Feature {
   }
 
   #add(name: string, total: CountedTotal): void {
-    const group = this.#byGroup.get(name) ?? { totals: new Map(), handoutMax: 0 }
+    const group = this.#byGroup.get(name) ?? { totals: new Map(), dispatchIdMax: 0 }
     this.#byGroup.set(name, group)
-    group.handoutMax = Math.max(group.handoutMax, total[2])
+    group.dispatchIdMax = Math.max(group.dispatchIdMax, total[2])
     addTotal(group.totals, total)
     if (group.totals.size > GROUP_TOTALS_MAX) group.totals.delete(group.totals.keys().next().value!)
   }
@@ -76,13 +76,13 @@ export class CountedTotals implements Feature {
 
 /** Adds a total to a table by offset, in place of an earlier one of the same delivery. */
 export function addTotal(totals: Map<number, CountedTotal[]>, total: CountedTotal): void {
-  const [offset, member, handout] = total
-  const others = totals.get(offset)?.filter((each) => each[1] !== member || each[2] !== handout) ?? []
+  const [offset, member, dispatchId] = total
+  const others = totals.get(offset)?.filter((each) => each[1] !== member || each[2] !== dispatchId) ?? []
   totals.delete(offset)
   totals.set(offset, [...others, total].slice(-TOTALS_PER_MESSAGE_MAX))
 }
 
 /** The total of one delivery among those of its message. */
 export function totalIn(totals: readonly CountedTotal[] | undefined, delivery: JobHolder): number | undefined {
-  return totals?.find(([, member, handout]) => member === delivery.member && handout === delivery.handout)?.[3]
+  return totals?.find(([, member, dispatchId]) => member === delivery.member && dispatchId === delivery.dispatchId)?.[3]
 }

@@ -11,7 +11,7 @@ export const ATTEMPTS_MAX = 20
 
 /** A failed delivery of a message, or the note that an operator has cancelled the message. Shown to people. */
 export interface FailedAttempt {
-  /** How often the message had been handed out, this time included. */
+  /** How often the message had been dispatched, this time included. */
   readonly attempt: number
   /** When it failed, ms since 1970. */
   readonly atMs: number

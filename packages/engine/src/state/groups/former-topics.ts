@@ -1,12 +1,12 @@
 /** Number of changes that are remembered. The oldest are forgotten first. */
 const CHANGES_MAX = 16
 
-/** The topic filters that a group had while it handed out the messages below `to`. */
+/** The topic filters that a group had while it dispatched the messages below `to`. */
 export type FormerTopics = readonly [to: number, filters: readonly string[]]
 
 /**
  * Adds the old topic filters of a group to its former topics, when the filters change.
- * @param position  every message below this offset was handed out
+ * @param position  every message below this offset was dispatched
  */
 export function afterTopicsChanged(
   former: readonly FormerTopics[],

@@ -31,10 +31,10 @@ export type BacklogRecord =
   /** The group's backlogs become former ones. `settings` are those that the group has had until now. */
   | { readonly kind: 'backlogsClosed'; readonly name: string; readonly settings: GroupSettings }
 
-/** How far a group has handed out its messages above its positions. */
+/** How far a group has dispatched its messages above its positions. */
 export interface BacklogPlaces {
   /**
-   * For each level: the messages below this offset were handed out, unless they are in a backlog. Not valid if there
+   * For each level: the messages below this offset were dispatched, unless they are in a backlog. Not valid if there
    * are no backlogs.
    */
   readonly reach: readonly number[]
@@ -43,7 +43,7 @@ export interface BacklogPlaces {
 
 /**
  * The backlogs that a group had when its topics, tenants or order changed. The group reads again from its positions,
- * and passes over the messages that it had handed out.
+ * and passes over the messages that it had dispatched.
  */
 export interface FormerBacklogs extends BacklogPlaces {
   /** The offset of the record that closed them. */
@@ -64,7 +64,7 @@ interface Entry {
 const NONE: readonly FormerBacklogs[] = []
 
 /**
- * What groups have handed out above their positions. A position never passes a message that waits, so a feature that
+ * What groups have dispatched above their positions. A position never passes a message that waits, so a feature that
  * knows only positions takes too many messages for new, and never one for done. Committed state.
  *
  *     position 1200       everything below is done or named

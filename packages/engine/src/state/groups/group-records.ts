@@ -27,7 +27,7 @@ export type GroupRecord =
       readonly periods?: readonly TopicPeriod[]
     }
   /**
-   * Moves the group to `position`. Messages from there on are handed out as new. Messages below it count as done, but
+   * Moves the group to `position`. Messages from there on are dispatched as new. Messages below it count as done, but
    * dead ones stay dead. After a seek back, a progress record lists the unfinished ones again. With `isReset` a queue
    * forgets the `dedupeId`s below `position`, and HTTP leases free their places at once.
    */
@@ -46,7 +46,7 @@ export interface GroupProgress {
    * this offset are done, unless this record or an earlier one lists them in `opened`, `retries` or `dead`.
    */
   readonly positions: readonly number[]
-  /** Messages that were handed out and are not done. Two numbers for each half-open range of offsets. */
+  /** Messages that were dispatched and are not done. Two numbers for each half-open range of offsets. */
   readonly opened: readonly number[]
   /** Messages that are done. Two numbers for each half-open range of offsets. */
   readonly done: readonly number[]
@@ -57,7 +57,7 @@ export interface GroupProgress {
   /** For each message in `retries`, why it waits: see `reasonCodeOf`. Missing in records of releases before 0.5.0. */
   readonly reasons?: readonly number[]
   /**
-   * Dead messages, which are not handed out again. Two numbers each: the message's offset and its dead letter's offset.
+   * Dead messages, which are not dispatched again. Two numbers each: the message's offset and its dead letter's offset.
    */
   readonly dead: readonly number[]
   /** Failed deliveries, to be shown to people. Missing: none. Earlier versions ignore this field. */

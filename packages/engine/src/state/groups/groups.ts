@@ -58,15 +58,15 @@ export interface Group {
    * `waiting` and `dead`.
    */
   positions: number[]
-  /** Below their floors, topics count as handed out even above these positions. */
+  /** Below their floors, topics count as dispatched even above these positions. */
   periods: readonly TopicPeriod[]
   /** Offsets that the group never got, see {@link skippedAfterMove}. Empty in groups created by an earlier version. */
   skipped: readonly number[]
   /** The topic filters that the group had before each of its last 16 changes of topics. */
   formerTopics: readonly FormerTopics[]
   /**
-   * Messages that were handed out at least once, are not done, and are not in `waiting` or `dead`. They are pinned,
-   * because they may be handed out again.
+   * Messages that were dispatched at least once, are not done, and are not in `waiting` or `dead`. They are pinned,
+   * because they may be dispatched again.
    */
   readonly open: ScatteredOffsets
   /**
@@ -76,14 +76,14 @@ export interface Group {
   readonly waiting: OffsetNumbers
   /** Why they wait. */
   readonly reasons: WaitReasons
-  /** Dead messages, each with the offset of its dead letter. Pinned, because they may be handed out again. */
+  /** Dead messages, each with the offset of its dead letter. Pinned, because they may be dispatched again. */
   readonly dead: OffsetNumbers
   readonly failed: FailedAttempts
   /** Messages that an operator has cancelled or discarded, or that a seek has dropped, until they are reopened. */
   readonly cancelled: CancelledRanges
 }
 
-/** Number of messages that were handed out and are neither done nor dead. */
+/** Number of messages that were dispatched and are neither done nor dead. */
 export function unfinished({ open, waiting }: Group): number {
   return countOf(open.toArray()) + waiting.size
 }
@@ -380,7 +380,7 @@ function noteDropped(group: Group, position: number): void {
   }
 }
 
-/** The messages in [from, to) that were handed out and are neither done nor dead. */
+/** The messages in [from, to) that were dispatched and are neither done nor dead. */
 export function* unfinishedWithin({ open, waiting }: Group, from: number, to: number): Generator<number> {
   yield* offsetsOf(open.within(from, to))
   for (const [offset] of waiting.ascendingFrom(from)) {

@@ -9,8 +9,8 @@ export const ENDS_WITH_BROKER = 2
 export interface RosterEntry {
   /** When the member loses its messages unless it has joined again, ms since 1970; 0: it is connected. */
   readonly untilMs: number
-  /** The member has lost messages of earlier handouts, and may not know it yet. */
-  readonly firstHandout: number
+  /** The member has lost messages of earlier dispatches, and may not know it yet. */
+  readonly firstDispatchId: number
   /** Most messages that the member runs at a time; 0: not known. @internal */
   readonly slots: number
 }
@@ -19,7 +19,7 @@ export interface RosterEntry {
 export interface StoredRoster {
   /** By the id of the member. */
   readonly members: Map<number, RosterEntry>
-  /** Most new messages that the leader hands out beyond the group's last progress record. */
+  /** Most new messages that the leader dispatches beyond the group's last progress record. */
   aheadMax: number
 }
 
@@ -30,7 +30,7 @@ export interface RosterRecord {
   /** Whether it replaces the roster. If not, a broker without the earlier records ignores it. */
   readonly isWhole: boolean
   readonly aheadMax: number
-  /** Three numbers each: the id, `untilMs` and `firstHandout`. */
+  /** Three numbers each: the id, `untilMs` and `firstDispatchId`. */
   readonly members: readonly number[]
   /** The `slots` of each of these members. Releases before 0.9.0 store none. @internal */
   readonly slots?: readonly number[]
@@ -103,7 +103,7 @@ export class Rosters implements Feature {
     for (let i = 0; i < members.length; i += 3)
       roster.members.set(members[i]!, {
         untilMs: members[i + 1]!,
-        firstHandout: members[i + 2]!,
+        firstDispatchId: members[i + 2]!,
         slots: slots?.[i / 3] ?? 0,
       })
   }
@@ -125,7 +125,7 @@ export function storedMembers(
   const listed = [...members].flatMap(([memberId, entry]) => (entry ? { memberId, ...entry } : []))
   const slots = listed.map((each) => each.slots)
   return {
-    members: listed.flatMap(({ memberId, untilMs, firstHandout }) => [memberId, untilMs, firstHandout]),
+    members: listed.flatMap(({ memberId, untilMs, firstDispatchId }) => [memberId, untilMs, firstDispatchId]),
     ...(slots.some(Boolean) && { slots }),
   }
 }

@@ -4,8 +4,8 @@ import type { Row } from '../state-rows.js'
 import type { GroupRecord } from './group-records.js'
 
 /**
- * Handouts under a quota or a rate with a burst, and its period. The tenant is null for the rate of the group. Each
- * run of handouts has three numbers: the times of its first and its last one in ms since 1970, and its count. From
+ * Dispatches under a quota or a rate with a burst, and its period. The tenant is null for the rate of the group. Each
+ * run of dispatches has three numbers: the times of its first and its last one in ms since 1970, and its count. From
  * feature level 11 on, `costs` has the cost of each run, or 0 if its rate counted none.
  */
 export type SpentRate = readonly [
@@ -27,7 +27,7 @@ export function* runsOf([, , runs, costs]: SpentRate): Generator<{
 }
 
 /** What the rates have counted of the attempt that began with a delivery. */
-export type CountedTotal = readonly [offset: number, member: number, handout: number, total: number]
+export type CountedTotal = readonly [offset: number, member: number, dispatchId: number, total: number]
 
 /** What an unfinished job has paid into the budgets of its group and its tenant. */
 export interface JobAccount {
@@ -65,13 +65,13 @@ export function resetRecordOf(name: string, tenant: string | null): SpentRecord 
 }
 
 interface SpentOfGroup {
-  /** By tenant, the one with the latest handout last. */
+  /** By tenant, the one with the latest dispatch last. */
   readonly rates: Map<string | null, readonly [tenant: string | null, perMs: number, runs: number[], costs?: number[]]>
-  /** When the last handout of each tenant no longer counts. */
+  /** When the last dispatch of each tenant no longer counts. */
   readonly ends: Deadlines<string | null>
 }
 
-/** The handouts that still count for quotas and for rates with a burst. Committed state. */
+/** The dispatches that still count for quotas and for rates with a burst. Committed state. */
 export class SpentRates implements Feature {
   readonly records: RecordFormats<SpentRecord> = {
     ratesSpent: {

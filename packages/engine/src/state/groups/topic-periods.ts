@@ -3,13 +3,13 @@ import { GROUP_FORMER_FILTERS_LENGTH_MAX, GROUP_FORMER_FILTERS_MAX } from '../..
 
 /**
  * A topic filter in one period. Topics that the group never had before begin at `from`. The filter's messages below
- * `to` were handed out; `to` is 0 in the current period.
+ * `to` were dispatched; `to` is 0 in the current period.
  */
 export type FilterSpan = readonly [filter: string, priority: number, from: number, to: number]
 
 /**
  * The time between two changes of a group's topics or priorities. The periods of a group say how far each topic was
- * handed out, its _floor_. So a topic that returns continues where it was: the group goes back in the log, and passes
+ * dispatched, its _floor_. So a topic that returns continues where it was: the group goes back in the log, and passes
  * over the other topics until it reaches their floors.
  *
  *     period 1   a, b   to 100
@@ -24,7 +24,7 @@ export interface TopicPeriod {
   readonly isEndedByOperator: boolean
 }
 
-/** How far a group has handed out its topics. */
+/** How far a group has dispatched its topics. */
 export interface TopicCursors {
   /** One for each priority level. */
   readonly positions: readonly number[]
@@ -39,7 +39,7 @@ export function priorityLevels({ priorities }: Topics): number[] {
   return [...new Set(priorities)].sort((a, b) => b - a)
 }
 
-/** The offset below which the group does not hand out messages of the topic as new ones; 0: there is none. */
+/** The offset below which the group does not dispatch messages of the topic as new ones; 0: there is none. */
 export function floorOf(periods: readonly TopicPeriod[], topic: string): number {
   let floor: number | undefined
   for (const { spans } of periods) {

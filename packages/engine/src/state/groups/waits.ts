@@ -2,7 +2,7 @@ import type { AttemptLimits } from '@gomq/protocol'
 import { OffsetNumbers } from '../offset-numbers.js'
 
 /**
- * Why a message that its group has handed out is neither done nor dead. The log has the index, so new reasons go to
+ * Why a message that its group has dispatched is neither done nor dead. The log has the index, so new reasons go to
  * the end. `docs/internals/job-states.md` shows who sets each.
  */
 const REASONS = [
@@ -40,7 +40,7 @@ export interface Wait {
   readonly failures: number
   /** How many of these count against `maxInterruptions`, and not against `maxAttempts`. */
   readonly interruptions: number
-  /** When it is handed out again, ms since 1970, or one of {@link FIXED_DUE_MS}. */
+  /** When it is dispatched again, ms since 1970, or one of {@link FIXED_DUE_MS}. */
   readonly dueMs: number
   /** Whether the member of an earlier attempt was lost with the message, and no member has survived it since. */
   readonly followsCrash: boolean

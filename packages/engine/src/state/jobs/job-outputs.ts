@@ -19,7 +19,7 @@ export interface OutputWriter extends JobHolder {
 }
 
 /** The writer of an output that no delivery may continue. No member has the id 0. */
-export const NO_WRITER: OutputWriter = { member: 0, handout: 0, sequence: 0 }
+export const NO_WRITER: OutputWriter = { member: 0, dispatchId: 0, sequence: 0 }
 
 /**
  * Replaces the chunks of a job from an offset on. A write replaces none, and a rewind adds none.
@@ -46,11 +46,11 @@ export interface JobsOutputRecord {
 export const JOBS_OUTPUT_FORMAT: RecordFormat<JobsOutputRecord> = {
   type: JOB_OUTPUT_TYPE,
   toBody: ({ steps }) => [
-    steps.map(({ rowId, offset, member, handout, sequence, from, sizes }) => [
+    steps.map(({ rowId, offset, member, dispatchId, sequence, from, sizes }) => [
       rowId,
       offset,
       member,
-      handout,
+      dispatchId,
       sequence,
       from,
       sizes,
@@ -59,11 +59,11 @@ export const JOBS_OUTPUT_FORMAT: RecordFormat<JobsOutputRecord> = {
   fromBody: ([steps]) => ({
     kind: 'jobsOutput',
     steps: (steps as [number, number, number, number, number, number, number[]][]).map(
-      ([rowId, offset, member, handout, sequence, from, sizes]) => ({
+      ([rowId, offset, member, dispatchId, sequence, from, sizes]) => ({
         rowId,
         offset,
         member,
-        handout,
+        dispatchId,
         sequence,
         from,
         sizes,
@@ -127,10 +127,10 @@ export class JobOutputs {
     return page
   }
 
-  apply({ rowId, member, handout, sequence, from, offsets, sizes }: OutputPart): void {
+  apply({ rowId, member, dispatchId, sequence, from, offsets, sizes }: OutputPart): void {
     let output = this.#byRowId.get(rowId)
     if (output === undefined) this.#byRowId.set(rowId, (output = new Output()))
-    output.writer = { member, handout, sequence }
+    output.writer = { member, dispatchId, sequence }
     this.#discard(output, from)
     output.append({ offsets, sizes })
     for (const offset of offsets) this.pinned.add(offset)
@@ -146,9 +146,9 @@ export class JobOutputs {
   /** Reads the state while it is iterated. The steps that are applied meanwhile correct these rows in a replay. */
   *rows(): Generator<Row> {
     for (const [rowId, output] of this.#byRowId) {
-      const { member, handout, sequence } = output.writer
+      const { member, dispatchId, sequence } = output.writer
       const blocks = output.count === 0 ? [{ offsets: [], sizes: [] }] : output.blocksFrom(OUTPUT_START)
-      for (const { offsets, sizes } of blocks) yield [rowId, member, handout, sequence, offsets, sizes]
+      for (const { offsets, sizes } of blocks) yield [rowId, member, dispatchId, sequence, offsets, sizes]
     }
   }
 
@@ -159,12 +159,12 @@ export class JobOutputs {
 
 /** Reads the next of {@link JobOutputs.rows}. */
 export function readOutputPart(rows: StateRows): OutputPart {
-  const [rowId, member, handout, sequence] = [rows.number(), rows.number(), rows.number(), rows.number()]
+  const [rowId, member, dispatchId, sequence] = [rows.number(), rows.number(), rows.number(), rows.number()]
   const offsets = rows.numbers()
-  return { rowId, member, handout, sequence, from: offsets[0] ?? OUTPUT_START, sizes: rows.numbers(), offsets }
+  return { rowId, member, dispatchId, sequence, from: offsets[0] ?? OUTPUT_START, sizes: rows.numbers(), offsets }
 }
 
 /** A step with the offsets of its chunks. */
-export function partOfStep({ rowId, member, handout, sequence, from, sizes }: OutputStep): OutputPart {
-  return { rowId, member, handout, sequence, from, sizes, offsets: sizes.map((_, i) => from + i) }
+export function partOfStep({ rowId, member, dispatchId, sequence, from, sizes }: OutputStep): OutputPart {
+  return { rowId, member, dispatchId, sequence, from, sizes, offsets: sizes.map((_, i) => from + i) }
 }

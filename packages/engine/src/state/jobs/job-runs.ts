@@ -35,7 +35,7 @@ export class JobRuns {
   readonly #isInherited: (atMs: number) => boolean
   #progressBytes = 0
   #progressBytesMax = KEPT_PROGRESS_BYTES_MAX
-  /** Jobs that were handed out together share their run. */
+  /** Jobs that were dispatched together share their run. */
   #last: JobRun | undefined
   /** Runs share the names of the latest workers and processes. */
   readonly #names = new BoundedMap<string, string>(SHARED_NAMES_MAX)

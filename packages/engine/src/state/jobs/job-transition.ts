@@ -30,7 +30,7 @@ const STEPS: { readonly [S in JobState]: { readonly [E in JobEvent['type']]?: Ne
     finish: 'done',
     cancel: 'cancelled',
   },
-  /** Waits for its time. One that a worker has postponed may be handed out before it is seen to be due. */
+  /** Waits for its time. One that a worker has postponed may be dispatched before it is seen to be due. */
   delayed: { publish: 'queued', ...IN_GROUP, ...UPDATES },
   /** Waits for a worker, or in one that has fetched it. A quick handler reports only its end. */
   queued: { publish: 'queued', ...IN_GROUP, ...UPDATES },

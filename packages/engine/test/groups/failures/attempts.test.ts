@@ -45,13 +45,13 @@ test('a worker that does not return to the next leader has interrupted its job',
   }
 })
 
-test('a handout says how many attempts were interrupted', () => {
+test('a dispatch says how many attempts were interrupted', () => {
   const { bench, begin, wait } = queueWith({ maxInterruptions: 1 }, 1)
   begin(1)
   bench.lose(1)
   wait()
   bench.work(2, { settings: {} }, QUEUE)
-  expect(bench.take(2).at(-1)).toMatchObject({ type: PacketType.HANDOUT, attempt: 2, interruptions: 1 })
+  expect(bench.take(2).at(-1)).toMatchObject({ type: PacketType.DISPATCH, attempt: 2, interruptions: 1 })
 })
 
 test('the failure of a last attempt is answered when the job is dead', () => {

@@ -270,7 +270,7 @@ test.each(['cut off', 'silent'])(
 test.each([
   ['dead', 'retry'],
   ['retry', 'runNow'],
-] as const)('a job that is stored as %s is not handed out before the change is stored', (outcome, change) => {
+] as const)('a job that is stored as %s is not dispatched before the change is stored', (outcome, change) => {
   const bench = new Bench({}, queueJob(1))
   const held = bench.fetch(1, 1)
   bench.settle(1, held, outcome, { delayMs: 60_000 })

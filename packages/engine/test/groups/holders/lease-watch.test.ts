@@ -20,11 +20,11 @@ function workQuickly(memberId: number | null, ackTimeoutMs: number): number[] {
   const named: number[] = []
   for (let nowMs = 0; nowMs < 2000; nowMs += 100) {
     leases.check(ackTimeoutMs, nowMs, ({ begun }) => named.push(...begun))
-    const handout = memberSet.hold(member, [nowMs, nowMs + 1])
+    const dispatchId = memberSet.hold(member, [nowMs, nowMs + 1])
     leases.handleServed(member, nowMs)
-    // If the member still remembered earlier handouts, their lease would be due by now.
+    // If the member still remembered earlier dispatches, their lease would be due by now.
     expect(member.nextLeaseMs(LEASE_AFTER_MS)).toBeGreaterThan(nowMs)
-    memberSet.release(member, handout, [nowMs, nowMs + 1])
+    memberSet.release(member, dispatchId, [nowMs, nowMs + 1])
   }
   return named
 }
@@ -45,10 +45,10 @@ test.each([10, 100])('of %i members, a look visits only those that hold messages
     const join = { subscriptionId: 1, creditMessages: 1, creditBytes: 1000, settings: {}, member: memberId }
     const member = new Member({ isBlocked: false } as Connection, join)
     memberSet.add(member)
-    const handout = memberSet.hold(member, [memberId, memberId + 1])
+    const dispatchId = memberSet.hold(member, [memberId, memberId + 1])
     leases.handleServed(member, 0)
     if (memberId === 1) memberSet.delete(member)
-    if (memberId > 1) memberSet.release(member, handout, [memberId, memberId + 1])
+    if (memberId > 1) memberSet.release(member, dispatchId, [memberId, memberId + 1])
   }
   leases.check(30_000, leases.nextMs, () => undefined)
   const renewed: unknown[] = []

@@ -78,7 +78,7 @@ test.for([
 test.for([
   [2, ['job']],
   [1, []],
-] as const)('if %i of 2 workers have died with their embedded broker, it soon hands out %j', ([count, handed]) => {
+] as const)('if %i of 2 workers have died with their embedded broker, it soon dispatches %j', ([count, handed]) => {
   let joins = 0
   const bench = new Bench(() => ++joins > 2 - count)
   bench.work(1)

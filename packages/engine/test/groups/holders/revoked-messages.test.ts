@@ -72,7 +72,7 @@ describe('after a seek back', () => {
   test('a transaction cannot acknowledge the message', () => {
     const { bench, running, range } = withRunning()
     seekBack(bench)
-    const [requestId, acks] = [bench.requestId(), [{ subscriptionId: 1, messages: [running[0]!.handout, ...range] }]]
+    const [requestId, acks] = [bench.requestId(), [{ subscriptionId: 1, messages: [running[0]!.dispatchId, ...range] }]]
     bench.packet(1, { type: PacketType.TRANSACT, requestId, acks, batches: [] })
     expect(bench.answerTo(requestId, 1)).toMatchObject({ code: 'MESSAGE_REASSIGNED' })
   })

@@ -5,7 +5,7 @@ import { ClockEcho } from '../../../src/groups/members/clock-echo.js'
 test.each([
   ['jumps ahead', 9000, 300],
   ['runs slow', 150, 150],
-])('a handout does not look newer if the time of the engine %s', (_, passedMs, sinceClockMs) => {
+])('a dispatch does not look newer if the time of the engine %s', (_, passedMs, sinceClockMs) => {
   const delivery = { nowMs: 5000 }
   let monotonicMs = 20
   const echo = new ClockEcho({ delivery, options: { outbox: { monotonicMs: () => monotonicMs } } } as EngineContext, 7)

@@ -160,7 +160,7 @@ test('each worker gets the jobs of a tenant in their order, whatever happens dur
   await fc.assert(property, { numRuns: 150 })
 })
 
-test('a handout looks only at the kinds of the free workers, however many are set aside', () => {
+test('a dispatch looks only at the kinds of the free workers, however many are set aside', () => {
   const bench = new QueueBench()
   bench.work(1, { settings: {}, kinds: ['a'] }, QUEUE)
   bench.add(...Array.from({ length: 50 }, (_, i) => queueJob(i + 1, {}, { kind: `k${i}` })))
@@ -173,7 +173,7 @@ test('a handout looks only at the kinds of the free workers, however many are se
   expect(run(bench, 2)).toEqual([4, 8])
 })
 
-test.for([1, 50])('with %i tenants, a handout costs the same however many kinds are set aside', (tenants) => {
+test.for([1, 50])('with %i tenants, a dispatch costs the same however many kinds are set aside', (tenants) => {
   const settings = { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }
   const spies = [vi.spyOn(MemberChoice.prototype, 'nextFor'), vi.spyOn(Ranking.prototype, 'set')]
   onTestFinished(() => void vi.restoreAllMocks())

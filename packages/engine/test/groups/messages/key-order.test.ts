@@ -23,7 +23,7 @@ describe('a group ordered by key', () => {
     expect(texts(next)).toEqual(['a2'])
   })
 
-  test("hands out the next message of a key in the commit's own step, with two members", () => {
+  test("dispatches the next message of a key in the commit's own step, with two members", () => {
     const bench = ordered('a1', 'a2')
     bench.join(2, 'g', { settings })
     const handed = () => texts([...bench.takeHanded(1), ...bench.takeHanded(2)])
@@ -64,7 +64,7 @@ describe('a group ordered by key', () => {
     [5000, 1000],
     [1000, 5000],
   ])(
-    'hands out each once where two of a key waited for a retry, %i ms and %i ms, before it was ordered',
+    'dispatches each once where two of a key waited for a retry, %i ms and %i ms, before it was ordered',
     (...delays) => {
       const bench = working(['a1', 'a2'], {}, { keys: ['a', 'a'] })
       for (const [i, message] of bench.takeHanded(1).entries())

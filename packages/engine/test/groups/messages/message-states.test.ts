@@ -88,7 +88,7 @@ test('a message that is due and waits for a consumer can be cancelled', () => {
   expect(bench.takeHanded(1)).toEqual([])
 })
 
-test('retries and new messages are handed out by their priority', () => {
+test('retries and new messages are dispatched by their priority', () => {
   const bench = new GroupBench()
   bench.join(1, 'g', { settings: { filters: ['low', 'mid', 'high'], priorities: [0, 5, 9] }, messages: 3 })
   for (const topic of ['low', 'mid', 'high']) bench.publishFrom(topic, [`${topic} again`])

@@ -48,7 +48,7 @@ test.each([false, true])('once a message is repeated, so are the later ones of i
   expect(finishAll(bench, 2)).toEqual(['a2', 'a3', 'a4'])
 })
 
-test('nothing is repeated if the member returns before its keys are handed out again', () => {
+test('nothing is repeated if the member returns before its keys are dispatched again', () => {
   const { bench, done } = afterLostAcks()
   bench.pass(5_000)
   bench.join(1, 'g', { settings: {}, member: 1, claims: [], done, messages: 0 })

@@ -22,18 +22,18 @@ class RoundBench extends JobBench {
   fetch(count: number, bytes?: number) {
     this.credit(1, count, bytes)
     this.commitAll()
-    const packets = (this.sent.get(1) ?? []).filter(({ type }) => type === PacketType.HANDOUT).length
+    const packets = (this.sent.get(1) ?? []).filter(({ type }) => type === PacketType.DISPATCH).length
     return { packets, handed: this.takeHanded(1) }
   }
 }
 
-test('a round is one handout with a packet for each batch, also if it was given back', () => {
+test('a round is one dispatch with a packet for each batch, also if it was given back', () => {
   const bench = new RoundBench()
   for (const key of 'abc') bench.publishOf(key)
   for (const number of [1, 2]) {
     const { packets, handed } = bench.fetch(6)
     expect([packets, texts(handed)]).toEqual([3, ['a1', 'b1', 'c1', 'a2', 'b2', 'c2']])
-    expect(handed).toMatchObject(Array(6).fill({ handout: number, attempt: 1 }))
+    expect(handed).toMatchObject(Array(6).fill({ dispatchId: number, attempt: 1 }))
     bench.settle(1, handed, 'returned')
   }
 })
@@ -110,7 +110,7 @@ test('a full round is followed by the next', () => {
   const bench = new RoundBench()
   for (let i = 0; i < 9; i++) bench.publishFrom('jobs/all', Array(1_000).fill('x'))
   bench.work(2, { settings, messages: 9_000 })
-  const numbers = bench.takeHanded(2).map(({ handout }) => handout)
+  const numbers = bench.takeHanded(2).map(({ dispatchId }) => dispatchId)
   expect([numbers.length, numbers.indexOf(2)]).toEqual([9_000, ROUND_MESSAGES_MAX])
 })
 

@@ -31,7 +31,7 @@ function readsFor(bench: JobBench, rounds: number): number[] {
   return reads
 }
 
-test('the newest batches of a hundred tenants are handed out without a read', () => {
+test('the newest batches of a hundred tenants are dispatched without a read', () => {
   const bench = idleWorker()
   publish(bench, 2)
   expect(readsFor(bench, 2)).toEqual([])
@@ -70,7 +70,7 @@ function roundFor(features: string[], count: number): { readonly packets: number
   for (const tenant of 'abc') bench.publishFrom(`jobs/${tenant}`, Array(count).fill('x'))
   bench.credit(1, 3 * count, 100_000_000)
   bench.commitAll()
-  const packets = bench.sent.get(1)!.filter(({ type }) => type === PacketType.HANDOUT).length
+  const packets = bench.sent.get(1)!.filter(({ type }) => type === PacketType.DISPATCH).length
   return { packets, topics: bench.takeHanded(1).map(({ topic }) => topic) }
 }
 

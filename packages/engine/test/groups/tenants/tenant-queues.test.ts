@@ -80,7 +80,7 @@ describe('fair shares', () => {
     expect(texts(take(bench))).toEqual(['large', 'large', 'a', 'b'])
   })
 
-  test.each([100, 100_000])('3, 6. beside %i waiting jobs, a new job is handed out without a read', (count) => {
+  test.each([100, 100_000])('3, 6. beside %i waiting jobs, a new job is dispatched without a read', (count) => {
     const bench = withTenants({ inWorkMax: 1 }, 10)
     publish(bench, mixed(['large', 'huge'], count / 2))
     take(bench)
@@ -186,7 +186,7 @@ describe('fair shares', () => {
 
 describe('the limit of messages in work', () => {
   test.each(['recorded', 'not recorded'])(
-    '9. holds over all members, and for a new leader if handouts were %s',
+    '9. holds over all members, and for a new leader if dispatches were %s',
     (how) => {
       const bench = withTenants({ inWorkMax: 2 }, 0, {}, { groupReturnMs: 2000 })
       publish(bench, many('a', 10))
@@ -323,7 +323,7 @@ describe('rates and pauses', () => {
     expect(bench.tenants()).toMatchObject([{ inWork: 0, queued: 2, waitsFor: 'rate' }])
     bench.crash()
     bench.join(2, 'g', { settings: {}, member: 1 })
-    // The new leader does not know when the last one was handed out.
+    // The new leader does not know when the last one was dispatched.
     bench.pass(10_000)
     expect(take(bench, 0, 2)).toEqual([])
     bench.pass(100)
@@ -385,7 +385,7 @@ describe('rates and pauses', () => {
     expect(take(bench, 0, 2)).toMatchObject(Array(3).fill({ text: 'a', attempt: 1 }))
   })
 
-  test('a pause that a member sends again to a new leader holds before anything is handed out', () => {
+  test('a pause that a member sends again to a new leader holds before anything is dispatched', () => {
     const bench = withTenants({}, 1, {}, { groupReturnMs: 2000 })
     publish(bench, many('a', 3))
     const givenUp = take(bench)

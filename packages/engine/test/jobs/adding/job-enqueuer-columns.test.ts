@@ -5,14 +5,14 @@ import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 const settings = { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }
 
-test('a worker gets jobs that differ in one handout', () => {
+test('a worker gets jobs that differ in one dispatch', () => {
   const bench = new QueueBench()
   bench.work(1, { settings: {} }, QUEUE)
   const traits = [{ kind: 'a' }, { kind: 'a' }, {}, { kind: 'a' }]
   bench.addMixed(0, traits)
   const handed = bench.takeHanded(1)
   expect(handed.map(({ topic }) => topic)).toEqual(traits.map((each) => jobTopicOf(QUEUE, each)))
-  expect(new Set(handed.map(({ handout }) => handout)).size).toBe(1)
+  expect(new Set(handed.map(({ dispatchId }) => dispatchId)).size).toBe(1)
   bench.settle(1, handed)
   expect(bench.state.jobs.openCount).toBe(0)
 })

@@ -149,7 +149,7 @@ test('a worker of the run before a suspension cannot claim the job', () => {
   bench.pass(10)
   const [handed] = bench.takeHanded(11) as [Handed]
   const terms = { after: [idOf(2)], borrowed: [], onChildFailure: null, checkpoint: null }
-  const suspensions = [{ ...terms, subscriptionId: 1, handout: handed.handout, offset: handed.offset }]
+  const suspensions = [{ ...terms, subscriptionId: 1, dispatchId: handed.dispatchId, offset: handed.offset }]
   bench.packet(11, { type: PacketType.TRANSACT, requestId: bench.requestId(), acks: [], batches: [], suspensions })
   bench.commitAll()
   bench.complete(2)

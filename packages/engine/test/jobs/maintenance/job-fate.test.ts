@@ -23,7 +23,7 @@ function seek(bench: JobBench, position: number): void {
   bench.command(({ groups }, nowMs) => groups.seek('g', position as Offset, nowMs))
 }
 
-/** The broker has crashed just after it handed out job 1, whose time to live has ended since. */
+/** The broker has crashed just after it dispatched job 1, whose time to live has ended since. */
 function expiredInWork() {
   const bench = new JobBench({ groupReturnMs: 2_000 })
   bench.work(1)
@@ -89,7 +89,7 @@ test('a worker keeps a job that its group had passed, although the crash took th
   bench.engine.commands.groups.put('g', { filters: ['jobs/#'] }, undefined, bench.nowMs)
   bench.commit(bench.log.length)
   bench.crash()
-  const held = { subscriptionId: 1, handout: 1, attempt: 1, topic: 'jobs/a', offset, text: 'job 1', headers: null }
+  const held = { subscriptionId: 1, dispatchId: 1, attempt: 1, topic: 'jobs/a', offset, text: 'job 1', headers: null }
   bench.work(1, { settings: {}, claims: [held] })
   expect(bench.take(1).find(({ type }) => type === PacketType.JOINED)).toMatchObject({ lost: null })
 })

@@ -17,13 +17,13 @@ function running() {
   const request = { type: PacketType.QUEUEREQ, group: QUEUE, id: idOf(1), selection: null, settings: null } as const
   return {
     bench,
-    send(member: number, action: 'hold' | 'unhold', handout = handed[0]!.handout, connectionId = member) {
-      const holder = { member, handout }
+    send(member: number, action: 'hold' | 'unhold', dispatchId = handed[0]!.dispatchId, connectionId = member) {
+      const holder = { member, dispatchId }
       bench.packet(connectionId, { ...request, requestId: bench.requestId(), action, holder, holdMs: HOLD_MS })
     },
     sendList(action: 'hold' | 'unhold') {
-      const jobs = { id: idOf(9), otherJobs: [{ id: idOf(1), handout: handed[0]!.handout }] }
-      const holder = { member: 1, handout: 99 }
+      const jobs = { id: idOf(9), otherJobs: [{ id: idOf(1), dispatchId: handed[0]!.dispatchId }] }
+      const holder = { member: 1, dispatchId: 99 }
       bench.packet(1, { ...request, ...jobs, requestId: bench.requestId(), action, holder, holdMs: HOLD_MS })
     },
     giveBack: () => bench.settle(1, handed, 'returned'),

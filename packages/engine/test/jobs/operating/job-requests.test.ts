@@ -74,7 +74,7 @@ test('if cancelling and finishing meet, the first in the log counts, and both si
 test('a transaction that acknowledges a cancelled job is refused, once the cancellation is safe', () => {
   const { bench, job } = working()
   bench.sendAsk(1, 'cancel')
-  const acks = [{ subscriptionId: 1, messages: [job.handout, job.offset, job.offset + 1] }]
+  const acks = [{ subscriptionId: 1, messages: [job.dispatchId, job.offset, job.offset + 1] }]
   bench.packet(1, { type: PacketType.TRANSACT, requestId: 777, acks, batches: [] })
   expect(bench.sent.get(1) ?? []).toEqual([])
   expect(bench.answerTo(777, 1)).toMatchObject({ code: 'JOB_CANCELLED' })
@@ -99,7 +99,7 @@ function live(bench: JobBench, ms: number): void {
 
 test.each([
   { log: 'does not know of its start', workedMs: 0, awayMs: 0 },
-  { log: 'lists it as handed out', workedMs: 150, awayMs: 0 },
+  { log: 'lists it as dispatched', workedMs: 150, awayMs: 0 },
   { log: 'has its lease', workedMs: 5000, awayMs: 0 },
   { log: 'has its lease, and the worker is late', workedMs: 5000, awayMs: 5000 },
 ])('a job that is cancelled before its worker is back keeps its key, if the log $log', ({ workedMs, awayMs }) => {

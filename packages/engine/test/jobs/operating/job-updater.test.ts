@@ -152,7 +152,7 @@ test('a retrying job keeps its attempts with a new time, over a crash', () => {
 })
 
 /** Sends a value for job 1. @returns the answers so far */
-function save(bench: QueueBench, value: string, member: number, handout: number, worker = '') {
+function save(bench: QueueBench, value: string, member: number, dispatchId: number, worker = '') {
   const update = {
     value: { bytes: new TextEncoder().encode(value), format: 'text' },
     delay: null,
@@ -160,25 +160,25 @@ function save(bench: QueueBench, value: string, member: number, handout: number,
   } as const
   const address = { group: QUEUE, id: idOf(1), name: null }
   return bench.ask(({ jobUpdating }, reply) =>
-    jobUpdating.save(OPERATOR, address, update, { member, handout, worker }, reply),
+    jobUpdating.save(OPERATOR, address, update, { member, dispatchId, worker }, reply),
   )
 }
 
 test('any number of saves keeps one value in memory and in the log', () => {
   const { bench, handed } = fetched()
   for (let i = 0; i <= 2 * JOB_COPIES_MAX; i++)
-    expect(save(bench, `place ${i}`, 1, handed[0]!.handout)).toEqual(UPDATED)
+    expect(save(bench, `place ${i}`, 1, handed[0]!.dispatchId)).toEqual(UPDATED)
   bench.clean()
   expect(bench.state.jobs.pinnedCount).toBeLessThan(4)
   expect(bench.log.filter((batch) => new TextDecoder().decode(batch).includes('place '))).toHaveLength(1)
   bench.engine.handleRoom(new GomqError('DISK_FULL', 'no room'))
-  expect(save(bench, 'more', 1, handed[0]!.handout)).toEqual(refused('DISK_FULL'))
+  expect(save(bench, 'more', 1, handed[0]!.dispatchId)).toEqual(refused('DISK_FULL'))
 })
 
 test('the cleaner keeps only the last checkpoint, which has no copy of the payload', () => {
   const { bench, handed } = fetched()
   const address = { group: QUEUE, id: idOf(1), name: null }
-  const holder = { member: 1, handout: handed[0]!.handout, worker: '' }
+  const holder = { member: 1, dispatchId: handed[0]!.dispatchId, worker: '' }
   for (let row = 0; row < 5; row++) {
     const update = { value: null, delay: null, priority: null, checkpoint: new TextEncoder().encode(`row ${row}`) }
     expect(bench.ask(({ jobUpdating }, reply) => jobUpdating.save(OPERATOR, address, update, holder, reply))).toEqual(
@@ -193,7 +193,7 @@ test('the cleaner keeps only the last checkpoint, which has no copy of the paylo
 test('the checkpoint of an old job outlasts cleaning, a snapshot and a crash', () => {
   const { bench, handed } = fetched()
   const address = { group: QUEUE, id: idOf(1), name: null }
-  const holder = { member: 1, handout: handed[0]!.handout, worker: '' }
+  const holder = { member: 1, dispatchId: handed[0]!.dispatchId, worker: '' }
   const update = { value: null, delay: null, priority: null, checkpoint: new TextEncoder().encode('row 7') }
   bench.ask(({ jobUpdating }, reply) => jobUpdating.save(OPERATOR, address, update, holder, reply))
   bench.snapshot()
@@ -208,7 +208,7 @@ test('the checkpoint of an old job outlasts cleaning, a snapshot and a crash', (
 test('no worker gets a job before the clearing of its checkpoint has committed', () => {
   const { bench, handed } = fetched()
   const address = { group: QUEUE, id: idOf(1), name: null }
-  const holder = { member: 1, handout: handed[0]!.handout, worker: '' }
+  const holder = { member: 1, dispatchId: handed[0]!.dispatchId, worker: '' }
   const update = { value: null, delay: null, priority: null, checkpoint: Uint8Array.of(7) }
   bench.ask(({ jobUpdating }, reply) => jobUpdating.save(OPERATOR, address, update, holder, reply))
   bench.settle(1, handed, 'dead')
@@ -228,10 +228,10 @@ test('neither another worker nor an earlier delivery to the same one can save', 
   const { bench, handed } = fetched()
   bench.settle(1, handed, 'returned')
   bench.pass(100)
-  const { handout } = bench.takeHanded(1)[0]!
-  expect(save(bench, 'old', 1, handed[0]!.handout)).toEqual(refused('MESSAGE_REASSIGNED'))
-  expect(save(bench, 'other', 2, handout)).toEqual(refused('MESSAGE_REASSIGNED'))
-  expect(save(bench, 'own', 1, handout)).toEqual(UPDATED)
+  const { dispatchId } = bench.takeHanded(1)[0]!
+  expect(save(bench, 'old', 1, handed[0]!.dispatchId)).toEqual(refused('MESSAGE_REASSIGNED'))
+  expect(save(bench, 'other', 2, dispatchId)).toEqual(refused('MESSAGE_REASSIGNED'))
+  expect(save(bench, 'own', 1, dispatchId)).toEqual(UPDATED)
 })
 
 test.for(['gives it back', 'starts it'])('a late save waits until the worker that has fetched the job %s', (does) => {
@@ -242,7 +242,7 @@ test.for(['gives it back', 'starts it'])('a late save waits until the worker tha
   const again = bench.takeHanded(1)
   const { worker } = bench.state.jobs.runs.of(handed[0]!.offset)!
   expect(save(bench, 'other', 2, 1, 'another')).toEqual(refused('MESSAGE_REASSIGNED'))
-  const answers = save(bench, 'late', 1, handed[0]!.handout, worker)
+  const answers = save(bench, 'late', 1, handed[0]!.dispatchId, worker)
   expect(answers).toEqual([])
   if (does === 'starts it') bench.sendBegin(1, again)
   else bench.settle(1, again, 'returned')
@@ -257,7 +257,7 @@ test('a save that reaches a new leader before the claim of its worker waits for 
   bench.sendBegin(1, handed, 'stored')
   bench.commitAll()
   bench.crash()
-  const answers = save(bench, 'new', 1, handed[0]!.handout)
+  const answers = save(bench, 'new', 1, handed[0]!.dispatchId)
   bench.work(1, { settings: {}, claims: handed }, QUEUE)
   bench.pass(100)
   expect(answers).toEqual(UPDATED)

@@ -38,7 +38,7 @@ test('a checkpoint follows its job into the dead-letter queue, and into the new 
   bench.add(queueJob(1))
   const handed = bench.takeHanded(1)
   const address = { group: QUEUE, id: idOf(1), name: null }
-  const holder = { member: 1, handout: handed[0]!.handout, worker: '' }
+  const holder = { member: 1, dispatchId: handed[0]!.dispatchId, worker: '' }
   const update = { value: null, delay: null, priority: null, checkpoint: new TextEncoder().encode('row 7') }
   bench.ask(({ jobUpdating }, reply) => jobUpdating.save(OPERATOR, address, update, holder, reply))
   bench.settle(1, handed, 'dead')

@@ -69,7 +69,7 @@ class FullBench extends QueueBench {
     this.packet(1, {
       ...{ type: PacketType.QUEUEREQ, requestId, action: 'write', group: QUEUE, selection: null, settings: null },
       id: idOf(numberOf(handed)),
-      holder: { member: 1, handout: handed.handout },
+      holder: { member: 1, dispatchId: handed.dispatchId },
       output: { sequence: 0, chunks: [new Uint8Array(LARGE.length)] },
     })
     return this.answerTo(requestId, 1)?.type === PacketType.ERROR ? this.refuse(handed) : this.settle(1, [handed])

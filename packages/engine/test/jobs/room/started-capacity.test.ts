@@ -34,7 +34,7 @@ class ShortBench extends QueueBench {
       this.packet(1, {
         ...{ type: PacketType.QUEUEREQ, requestId, action: 'write', group: QUEUE, selection: null, settings: null },
         id: idOf(numberOf(handed)),
-        holder: { member: 1, handout: handed.handout },
+        holder: { member: 1, dispatchId: handed.dispatchId },
         output: { sequence, chunks: CHUNKS },
       })
       if (this.answerTo(requestId, 1)?.type === PacketType.ERROR) return false

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { JobOutputs, type OutputPart } from '../../../src/state/jobs/job-outputs.js'
 import { ENDED_JOB_BYTES } from '../../../src/state/jobs/job-usage.js'
 
-const WRITER = { member: 9, handout: 2, sequence: 5 }
+const WRITER = { member: 9, dispatchId: 2, sequence: 5 }
 const ROW_IDS = [1, 2]
 
 type Chunk = { readonly offset: number; readonly size: number }

@@ -83,7 +83,7 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
   {
     name: 'gomq_group_handed_out_total',
     help: 'Deliveries to consumers.',
-    numberOf: ({ view }) => view.counts.handedOut,
+    numberOf: ({ view }) => view.counts.dispatched,
   },
   {
     name: 'gomq_group_done_total',

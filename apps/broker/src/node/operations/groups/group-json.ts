@@ -53,7 +53,7 @@ function pinsJson(view: GroupView, requester: Requester): Pick<GroupInfo, 'decla
 }
 
 /**
- * Messages that a group has yet to hand out, including those that a consumer has returned. The age of a queue's jobs is
+ * Messages that a group has yet to dispatch, including those that a consumer has returned. The age of a queue's jobs is
  * not here, but in its waits.
  */
 export async function groupBacklog(view: GroupView, lags: LagCounter): Promise<Backlog> {

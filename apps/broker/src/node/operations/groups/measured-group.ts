@@ -8,7 +8,7 @@ import { groupBacklog } from './group-json.js'
 /** The data of a group from which its metrics and its alerts are computed. */
 export interface MeasuredGroup extends Backlog {
   readonly view: GroupView
-  /** Seconds since the oldest message that a consumer still has was handed out; 0 if there is none. */
+  /** Seconds since the oldest message that a consumer still has was dispatched; 0 if there is none. */
   readonly inWorkSec: number
   readonly isAtRisk: boolean
   /** Like `lagSec`, without the waits that the application has asked for. */

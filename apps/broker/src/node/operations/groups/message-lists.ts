@@ -81,7 +81,7 @@ async function eachOf<Found, Entry>(
 
 /**
  * Topic and key of a message. They are null if the requester may not see the topic, which can happen if the group had
- * other topics when it handed the message out.
+ * other topics when it dispatched the message.
  */
 async function placeOf(offset: Offset, stored: StoredBatches, requester: Requester) {
   const batch = await stored.at(offset)

@@ -25,7 +25,7 @@ export class StoredBatches {
     return batch === undefined || isHole(batch, offset - baseOffsetOf(batch)) ? undefined : batch
   }
 
-  /** The offsets of those messages that a group can hand out again. */
+  /** The offsets of those messages that a group can dispatch again. */
   async thatCanComeAgain(offsets: readonly Offset[]): Promise<Offset[]> {
     const { listing } = this.#broker
     const found: Offset[] = []

@@ -72,7 +72,7 @@ describe.for([{}, { orderBy: 'key' }, { tenants: { by: 'key' } }])('in a group w
     expect(await cancelled()).toBe(8)
   })
 
-  test('a policy would take only messages that the group has not handed out', async () => {
+  test('a policy would take only messages that the group has not dispatched', async () => {
     const { send } = await start()
     await send('POST', '/v1/publish', { topic: 't', body: 'the newest' })
     expect(await send('PUT', '/v1/policies?dryRun=true', { filter: 't', maxCount: 1 })).toMatchObject({
@@ -124,7 +124,7 @@ test('the dry run of a policy that compacts counts what a newer message of the k
     return (unfinished as Item[]).map(({ group, count }) => `${group} ${count}`)
   }
   expect(await lost({})).toEqual([])
-  expect(await lost({ isCompacted: true }), 'not the job, nor what is handed out').toEqual(['g 3', 'late 1'])
+  expect(await lost({ isCompacted: true }), 'not the job, nor what is dispatched').toEqual(['g 3', 'late 1'])
   expect(await lost({ isCompacted: true, tombstoneMs: 0 })).toEqual(['g 4', 'late 2'])
   expect(await lost({ isCompacted: true, maxCount: 4 }), 'no message counts twice').toEqual(['g 7', 'late 1'])
 })

@@ -4,22 +4,22 @@ import type { JobCosts } from '../job-costs.js'
 import { type Need, needOf } from '../messages/need.js'
 import type { Wants } from '../messages/set-aside.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
+import type { DispatchLimits } from './dispatch-limits.js'
 import type { GroupParts } from './group-parts.js'
-import type { HandoutLimits } from './handout-limits.js'
 import type { WindowWatch } from './window-watch.js'
 
 /** A batch stays whole for a member if it has at most this many times the member's share of the available messages. */
 const WHOLE_SHARE_MAX = 1.25
 
 /** Matches ready messages with free members, and shares them out evenly. */
-export class HandoutLoop {
+export class DispatchLoop {
   readonly #parts: GroupParts
-  readonly #limits: HandoutLimits
+  readonly #limits: DispatchLimits
   readonly #window: WindowWatch
   readonly #dispatcher: Dispatcher
   readonly #costs: JobCosts
 
-  constructor(parts: GroupParts, limits: HandoutLimits, window: WindowWatch, dispatcher: Dispatcher, costs: JobCosts) {
+  constructor(parts: GroupParts, limits: DispatchLimits, window: WindowWatch, dispatcher: Dispatcher, costs: JobCosts) {
     this.#parts = parts
     this.#limits = limits
     this.#window = window
@@ -27,7 +27,7 @@ export class HandoutLoop {
     this.#costs = costs
   }
 
-  /** Hands out until no message, no free member or no quota is left. */
+  /** Dispatches until no message, no free member or no quota is left. */
   run(nowMs: number): void {
     const { counts, holders, leaseWatch, memberChoice, memberSet, rates } = this.#parts
     const messages = this.#parts.messages()
@@ -82,11 +82,11 @@ export class HandoutLoop {
       )
       const given = countOf(offsets)
       // In one batch with a bad job, the try would pause too.
-      if (awaitsTry && given > 0 && messages.pausing.handleHandedOut(firstOffset)) member.startAlone(firstOffset)
+      if (awaitsTry && given > 0 && messages.pausing.handleDispatched(firstOffset)) member.startAlone(firstOffset)
       leaseWatch.handleServed(member, nowMs)
-      counts.handedOut += given
+      counts.dispatched += given
       rates.take(given, nowMs)
-      this.#costs.handleHandedOut(offsets, nowMs)
+      this.#costs.handleDispatched(offsets, nowMs)
     }
   }
 
@@ -94,7 +94,7 @@ export class HandoutLoop {
    * Whether a member is free for a message that is new or ready, and nothing holds the message back. That is never so
    * at rest. For tests and the simulator.
    */
-  couldHandOut(topic: string, offset: number, nowMs: number): boolean {
+  couldDispatch(topic: string, offset: number, nowMs: number): boolean {
     const { holders, memberChoice } = this.#parts
     const messages = this.#parts.messages()
     const { tenants } = this.#parts.settings()

@@ -3,7 +3,7 @@ import type { TenantBlock } from '../tenants/tenant-scheduler.js'
 import type { GroupParts } from './group-parts.js'
 
 /** What the pauses, the rate and `inWorkMax` of a whole group allow. Tenants have their own limits. */
-export class HandoutLimits {
+export class DispatchLimits {
   readonly #parts: GroupParts
 
   constructor(parts: GroupParts) {
@@ -19,7 +19,7 @@ export class HandoutLimits {
     return Math.min(this.#parts.rates.ofGroup.leftAt(nowMs), this.#slotsLeft)
   }
 
-  /** Nothing is handed out before this time: a consumer has paused the group, or its rate may be used up. */
+  /** Nothing is dispatched before this time: a consumer has paused the group, or its rate may be used up. */
   get resumesMs(): number {
     const { pauses, rates } = this.#parts
     return Math.max(pauses.untilMsOf(null), rates.restedMs)

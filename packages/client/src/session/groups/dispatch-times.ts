@@ -1,4 +1,4 @@
-import type { HandoutPacket } from '@gomq/protocol'
+import type { DispatchPacket } from '@gomq/protocol'
 
 /** The broker's clock may run faster than the client's by this share. NTP slews a clock by a tenth of it. */
 const DRIFT_MAX = 0.005
@@ -7,13 +7,13 @@ const DRIFT_MAX = 0.005
 const READING_MS_MAX = 30_000
 
 /**
- * Finds out when the broker has made a handout, on the client's clock. The clocks need not agree: each CREDIT carries a
- * reading of the client's clock, and a handout repeats the last one with the time since its arrival.
+ * Finds out when the broker has made a dispatch, on the client's clock. The clocks need not agree: each CREDIT carries
+ * a reading of the client's clock, and a dispatch repeats the last one with the time since its arrival.
  *
  *     CREDIT   clockMs 500
- *     HANDOUT  clockMs 500, sinceClockMs 2000     made at 2490 or later
+ *     DISPATCH  clockMs 500, sinceClockMs 2000     made at 2490 or later
  */
-export class HandoutTimes {
+export class DispatchTimes {
   /** Whether a reading was sent on this connection. */
   #isTold = false
   #readingMs = Number.NEGATIVE_INFINITY
@@ -42,8 +42,8 @@ export class HandoutTimes {
     this.#voidToMs = this.#readingMs
   }
 
-  /** A time that is not after the making of the handout; undefined: none is known. */
-  earliestMsOf({ clockMs, sinceClockMs }: HandoutPacket, nowMs: number): number | undefined {
+  /** A time that is not after the making of the dispatch; undefined: none is known. */
+  earliestMsOf({ clockMs, sinceClockMs }: DispatchPacket, nowMs: number): number | undefined {
     if (clockMs == null || sinceClockMs == null || clockMs <= this.#voidToMs) return undefined
     const madeMs = clockMs + sinceClockMs * (1 - DRIFT_MAX)
     if (madeMs <= nowMs) return madeMs
