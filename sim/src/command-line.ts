@@ -8,7 +8,7 @@ import {
   PLANTS,
   type Plant,
   RESTORE_PLANTS,
-  ROOM_PLANTS,
+  SHORTAGE_PLANTS,
 } from './plant.js'
 
 /** Options of `npm run sim`. */
@@ -28,7 +28,7 @@ export interface RunOptions {
   readonly isArchived: boolean
   readonly hasQueue: boolean
   readonly hasCharges?: boolean
-  readonly hasLittleRoom?: boolean
+  readonly hasShortages?: boolean
   readonly hasFailingDisk?: boolean
   readonly hasEtcdOutage?: boolean
   readonly drill: DrillName | undefined
@@ -58,7 +58,7 @@ interface Values {
   readonly archive?: boolean
   readonly queue?: boolean
   readonly charges?: boolean
-  readonly room?: boolean
+  readonly shortages?: boolean
   readonly failingDisk?: boolean
   readonly etcdOutage?: boolean
   readonly drill?: DrillName
@@ -146,7 +146,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
       ).conflicts(['queue', 'drill', 'etcdOutage', 'failingDisk', 'ungoverned', 'upgrade', 'restore', 'archive']),
     )
     .addOption(
-      new Option('--room', 'Run a queue with little memory and full disks, and restart its brokers.').conflicts([
+      new Option('--shortages', 'Run a queue with little memory and full disks, and restart its brokers.').conflicts([
         'queue',
         'charges',
         'ungoverned',
@@ -166,7 +166,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
         ...ETCD_PLANTS,
         ...RESTORE_PLANTS,
         ...CHARGE_PLANTS,
-        ...ROOM_PLANTS,
+        ...SHORTAGE_PLANTS,
       ]),
     )
     .addOption(new Option('--plants', 'Print the table of planted bugs of a cluster, of 3 brokers at least.'))
@@ -198,7 +198,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     isArchived: command.opts<Values>().archive ?? false,
     hasQueue: command.opts<Values>().queue ?? false,
     ...(command.opts<Values>().charges && { hasCharges: true }),
-    ...(command.opts<Values>().room && { hasLittleRoom: true }),
+    ...(command.opts<Values>().shortages && { hasShortages: true }),
     ...(command.opts<Values>().failingDisk && { hasFailingDisk: true }),
     ...(command.opts<Values>().etcdOutage && { hasEtcdOutage: true }),
     drill,

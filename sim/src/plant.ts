@@ -91,10 +91,10 @@ export const RESTORE_PLANTS = ['unknown-runs', 'reused-offsets'] as const
 export const CHARGE_PLANTS = ['recounted-totals'] as const
 
 /**
- * A bug that needs little room. The broker takes the jobs of all tenants for those of one, so that one tenant's drafts
- * hold back the others.
+ * A bug that needs little capacity. The broker takes the jobs of all tenants for those of one, so that one tenant's
+ * drafts hold back the others.
  */
-export const ROOM_PLANTS = ['blind-tenants'] as const
+export const SHORTAGE_PLANTS = ['blind-tenants'] as const
 
 /** One of {@link PLANTS}, {@link CLUSTER_PLANTS} or {@link RESTORE_PLANTS}. */
 export type Plant =
@@ -104,7 +104,7 @@ export type Plant =
   | (typeof ETCD_PLANTS)[number]
   | (typeof RESTORE_PLANTS)[number]
   | (typeof CHARGE_PLANTS)[number]
-  | (typeof ROOM_PLANTS)[number]
+  | (typeof SHORTAGE_PLANTS)[number]
 
 /** The packet that a client with the planted bug sends instead of `packet`. */
 export function plantedPacket(plant: Plant | null, packet: Packet, crc32: Crc32): Packet {

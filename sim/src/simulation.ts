@@ -38,10 +38,10 @@ import { endQueue } from './jobs/queue-ending.js'
 import type { Plant } from './plant.js'
 import { checkRestored } from './restore-checker.js'
 import { Restorer } from './restorer.js'
-import { ROOM_BROKER_OPTIONS, roomPlan } from './room/room-plan.js'
-import { Shortage } from './room/shortage.js'
 import { Deployment } from './schedules/deployment.js'
 import { isRun } from './schedules/run-name.js'
+import { Shortage } from './shortage/shortage.js'
+import { SHORTAGE_BROKER_OPTIONS, shortagePlan } from './shortage/shortage-plan.js'
 import type { Site } from './site.js'
 import { Tally } from './tally.js'
 import { Trace } from './trace.js'
@@ -107,7 +107,7 @@ export interface SimulationOptions {
   /** Whether a queue with budgets, whose workers charge, takes the place of all other clients; false by default. */
   readonly hasCharges?: boolean
   /** Whether a queue with little memory and full disks takes the place of all clients and other faults. */
-  readonly hasLittleRoom?: boolean
+  readonly hasShortages?: boolean
   /** Whether one disk of a cluster hangs or rots after the other faults; false by default. */
   readonly hasFailingDisk?: boolean
   /** Whether all brokers of a cluster lose etcd after the other faults. */
@@ -169,9 +169,9 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   // Tenants need the newest feature level. Planted bugs are looked for with the usual groups.
   const hasTenants = hasGroups && !isUpgraded && plant === null && TENANT_SEEDS.includes(seed % 12)
   const hasGroupJobs = isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1
-  const room = options.hasLittleRoom ? roomPlan(seed, brokers) : undefined
+  const plan = options.hasShortages ? shortagePlan(seed, brokers) : undefined
   const shared = {
-    brokerOptions: room && ROOM_BROKER_OPTIONS,
+    brokerOptions: plan && SHORTAGE_BROKER_OPTIONS,
     addresses,
     witness,
     plant,
@@ -237,8 +237,8 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     else await new WeakDisks(world, site, run).play(options.diskScript)
     return result()
   }
-  if (room !== undefined) {
-    const shortage = new Shortage(world, site, run, room)
+  if (plan !== undefined) {
+    const shortage = new Shortage(world, site, run, plan)
     await shortage.play()
     return { ...result(), counts: { ...shortage.counts, events: clock.events } }
   }

@@ -204,7 +204,7 @@ export class Broker {
   }
 
   /** Free space of the disk, and whether publishes are refused because it is too low. */
-  get disk(): Pick<DiskSpace, 'noRoom' | 'isFull'> {
+  get disk(): Pick<DiskSpace, 'diskFullError' | 'isFull'> {
     return this.#hosted.disk
   }
 

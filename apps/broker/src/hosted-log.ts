@@ -142,9 +142,9 @@ export class HostedLog {
       unsyncedBytes: () => this.#roles?.leaderRole?.driver.unsyncedBytes ?? 0,
       isInCluster: cluster !== undefined,
       logBytes: () => this.#log.bytes,
-      onRoom: (noRoom) => {
-        if (noRoom === undefined) this.#cleaning?.handleRoom()
-        this.#roles?.leaderRole?.handleRoom(noRoom, this.#disk.spareBytes, this.#disk.credit)
+      onDiskSpace: (diskFullError) => {
+        if (diskFullError === undefined) this.#cleaning?.handleDiskSpace()
+        this.#roles?.leaderRole?.handleDiskSpace(diskFullError, this.#disk.spareBytes, this.#disk.credit)
       },
       onCheck: () => this.#log.lookAfterFiles(),
     })
@@ -221,7 +221,7 @@ export class HostedLog {
       policies: (run) => this.#command(({ policies }, nowMs) => run(policies, nowMs)),
       handleLogStart: (offset) => this.#roles.leaderRole?.handleLogStart(offset),
       onDamage: (damage) => this.#health.handleDamage(damage),
-      isDiskLow: () => this.#disk.noRoom !== undefined,
+      isDiskLow: () => this.#disk.diskFullError !== undefined,
       spareBytes: () => this.#disk.spareBytes,
       moveOn: async () =>
         this.#roles.isServing ? this.#command(({ policies }, nowMs) => policies.moveOn(nowMs)) : undefined,
@@ -361,8 +361,8 @@ export class HostedLog {
 
   #handleServing(leaderRole: LeaderRole): void {
     const recovered = this.#countRecovered()
-    const { noRoom, spareBytes, credit } = this.#disk
-    if (noRoom !== undefined) leaderRole.handleRoom(noRoom, spareBytes, credit)
+    const { diskFullError, spareBytes, credit } = this.#disk
+    if (diskFullError !== undefined) leaderRole.handleDiskSpace(diskFullError, spareBytes, credit)
     leaderRole.openLocalPublisher()
     const { storeId, highWatermark } = this.#log
     const { epoch } = this.#replication.status

@@ -3,7 +3,7 @@ import { JSON_ELEMENT_BYTES } from './limits.js'
 
 const MIB: number = 1024 * 1024
 
-/** Memory of a broker without clients, with room for its garbage. */
+/** Memory of a broker without clients, with space for its garbage. */
 const IDLE_BYTES: number = 112 * MIB
 
 /** The least memory for which a plan is made. With less, the broker gets the same plan, and may run out. */

@@ -32,10 +32,10 @@ const MARKS = 5
 
 /** Horizontal bars from zero on a linear axis, sorted by length with the longest first, each with its value. */
 export function barChart({ title, axis, foot }: BarFrame, bars: readonly Bar[]): string {
-  const room = WIDTH - LABEL_WIDTH - TEXT_WIDTH
+  const plotWidth = WIDTH - LABEL_WIDTH - TEXT_WIDTH
   const sorted = bars.toSorted((a, b) => b.value - a.value)
   const most = Math.max(1, ...sorted.map(({ value }) => value))
-  const xOf = (value: number) => rounded(LABEL_WIDTH + (value / most) * room)
+  const xOf = (value: number) => rounded(LABEL_WIDTH + (value / most) * plotWidth)
   const bottom = TITLE_HEIGHT + sorted.length * ROW_HEIGHT
   const step = stepFor(most)
   const marks = Array.from({ length: Math.floor(most / step) + 1 }, (_, i) => i * step).flatMap((value) => [
@@ -55,7 +55,7 @@ export function barChart({ title, axis, foot }: BarFrame, bars: readonly Bar[]):
     textAt(10, 20, title, 'font-weight="bold"'),
     ...marks,
     ...rows,
-    textAt(LABEL_WIDTH + room / 2, bottom + 34, axis, 'text-anchor="middle"'),
+    textAt(LABEL_WIDTH + plotWidth / 2, bottom + 34, axis, 'text-anchor="middle"'),
     textAt(10, bottom + AXIS_HEIGHT + 14, foot, 'font-size="10" opacity="0.7"'),
   ])
 }

@@ -146,9 +146,9 @@ class RabbitClient implements Client {
 
   async #publishTransient(job: PublishJob): Promise<void> {
     for (let i = 0; i < job.count; i++) {
-      const hasRoom = this.#channel.publish(EXCHANGE, keyOf(job.topicAt(i)), job.valueAt(i) as Buffer)
+      const hasCapacity = this.#channel.publish(EXCHANGE, keyOf(job.topicAt(i)), job.valueAt(i) as Buffer)
       job.onAcked(1)
-      if (!hasRoom) await new Promise((resolve) => this.#channel.once('drain', resolve))
+      if (!hasCapacity) await new Promise((resolve) => this.#channel.once('drain', resolve))
     }
   }
 

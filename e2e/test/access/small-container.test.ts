@@ -67,7 +67,7 @@ const LAST_FILLERS: typeof FILLERS = {
   },
 }
 
-/** The tables that keep room for other users. */
+/** The tables that keep capacity for other users. */
 const SHARED = ['jobs that are open', 'delayed messages', 'ids of messages', ...Object.keys(LAST_FILLERS)]
 
 async function teamOf(broker: BrokerProcess, name: string, password: string): Promise<Team> {

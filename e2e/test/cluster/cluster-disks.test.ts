@@ -195,7 +195,7 @@ if (isLong)
 
 describe('brokers whose disk is full', () => {
   test(
-    'a cluster replaces a leader whose disk is full, drops a member with a full disk, and continues without a restart when there is room',
+    'a cluster replaces a leader whose disk is full, drops a member with a full disk, and continues without a restart when there is space',
     async (context) => {
       const disks = [SmallDisk.mount(200), SmallDisk.mount(200), SmallDisk.mount(200)]
       const [refusal] = disks.filter((disk) => typeof disk === 'string')

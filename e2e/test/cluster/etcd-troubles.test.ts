@@ -26,7 +26,7 @@ test('a broker ignores a web proxy in its environment when it connects and signs
   await expect.poll(() => clusterOf(broker)).toMatchObject({ role: 'leader', trouble: null })
 })
 
-test('when the database of etcd is full, the operator learns it and what to do, and the broker joins when there is room again', async () => {
+test('when the database of etcd is full, the operator learns it and what to do, and the broker joins when there is space again', async () => {
   await using etcd = await EtcdProcess.start(['--quota-backend-bytes', String(4 * MIB)])
   const value = Buffer.alloc(MIB).toString('base64')
   for (let i = 0, isFull = false; !isFull && i < 20; i++)

@@ -92,7 +92,7 @@ test.for(CASES)(
   },
 )
 
-test('a checkpoint waits for room on a full disk, and uses no attempt', async (context) => {
+test('a checkpoint waits for space on a full disk, and uses no attempt', async (context) => {
   const mounted = SmallDisk.mount(DISK_MIB)
   using disk = typeof mounted === 'string' ? context.skip(mounted) : mounted
   await using broker = await BrokerProcess.start({

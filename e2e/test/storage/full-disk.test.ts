@@ -44,7 +44,7 @@ test.for([
     let rssMiB = 0
     for (let round = 0; round < ROUNDS; round++) {
       await delay(200)
-      // A file that is removed later to free space. It leaves room for half a second of publishing.
+      // A file that is removed later to free space. It leaves space for half a second of publishing.
       disk.occupy(Math.max(0, disk.freeBytes - (reserve === '0' ? 2 : 20) * 2 ** 20))
       if (reserve === '0') {
         await until('the broker is not ready', async () => (await readiness(broker)).status === 503)

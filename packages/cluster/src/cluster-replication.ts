@@ -427,7 +427,7 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * Saves the replica record. On a full disk it retries until there is room, because other actions wait for the save.
+   * Saves the replica record. On a full disk it retries until there is space, because other actions wait for the save.
    */
   async #save(record: ReplicaRecord): Promise<void> {
     const { records, health } = this.#options

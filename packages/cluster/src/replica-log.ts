@@ -21,12 +21,12 @@ export interface LogPiece {
 
 /** A cleaned stretch that is being received. It becomes part of the log only when {@link finish} has settled. */
 export interface CleanedStretch {
-  /** @throws GomqError DISK_FULL  there is no room; call {@link abandon} then */
+  /** @throws GomqError DISK_FULL  there is no space; call {@link abandon} then */
   add(batch: Uint8Array): Promise<void>
   /**
    * Appends the stretch to the log durably. Control records below its end may be missing, so the state needs a snapshot
    * from there.
-   * @throws GomqError DISK_FULL  there is no room; the log is unchanged
+   * @throws GomqError DISK_FULL  there is no space; the log is unchanged
    */
   finish(): Promise<void>
   abandon(): Promise<void>
@@ -74,7 +74,7 @@ export interface ReplicaLog {
   readForMember(from: Offset, bytesMax: number): Promise<LogPiece>
   /**
    * Begins to receive the cleaned stretch `[logEndOffset, endOffset)`.
-   * @throws GomqError DISK_FULL  there is no room
+   * @throws GomqError DISK_FULL  there is no space
    */
   receiveCleaned(stretch: { endOffset: Offset; epochStarts: readonly EpochStart[] }): Promise<CleanedStretch>
   /**
@@ -100,7 +100,7 @@ export interface SnapshotStore {
   /**
    * Verifies and stores a received snapshot, and removes all others. If it is rejected, nothing changes.
    * @throws GomqError CORRUPT_LOG  it was damaged in transit
-   * @throws GomqError DISK_FULL    there is no room
+   * @throws GomqError DISK_FULL    there is no space
    */
   install(beginOffset: Offset, chunks: AsyncIterable<Uint8Array>): Promise<void>
 }
@@ -138,7 +138,7 @@ export interface ReplicaRecordStore {
   load(): Promise<ReplicaRecord | undefined>
   /**
    * Replaces the record as a whole. When the promise settles, it survives a crash.
-   * @throws GomqError DISK_FULL  there is no room; the old record is still there
+   * @throws GomqError DISK_FULL  there is no space; the old record is still there
    */
   save(record: ReplicaRecord): Promise<void>
 }

@@ -274,7 +274,7 @@ describe('members that are behind', () => {
 })
 
 describe('a full disk', () => {
-  it('stops a broker from confirming what it cannot save, until there is room again', async () => {
+  it('stops a broker from confirming what it cannot save, until there is space again', async () => {
     const { clock, leader, others, leading, failures } = await cluster()
     const records = others.map(({ node }) => node.records)
     const saves = records.map((store) => store.save.bind(store))

@@ -219,7 +219,7 @@ export {
   connectPacketWith,
   PROTOCOL_VERSION,
   SESSION_NEVER_EXPIRES,
-  SESSION_WHILE_ROOM,
+  SESSION_UNTIL_EVICTED,
 } from './packets/connect.js'
 export { type DisconnectPacket, type ErrorPacket, REASON_LENGTH_MAX } from './packets/connection.js'
 export { NO_CALL_ID, type PubidackPacket, type PubidPacket, type PubidsPacket } from './packets/dedupe.js'

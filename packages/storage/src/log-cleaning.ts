@@ -13,7 +13,7 @@ import { removeSegments, Segment } from './segment/segment.js'
  * crash, old files may exist beside the new one; the next start removes them.
  *
  * @throws GomqError DISK_FULL  an earlier move of the log's start failed, so the checkpoint has to be written first,
- *   and the disk has no room for it
+ *   and the disk has no space for it
  */
 export async function replaceSegments(parts: LogParts, cleaned: CleanedSegment): Promise<void> {
   const { context, state, tail, indexes, files, writer, coldReads } = parts
@@ -47,8 +47,8 @@ export async function replaceSegments(parts: LogParts, cleaned: CleanedSegment):
  *
  * The checkpoint is written first. After a crash the next start removes the segments that are still below.
  *
- * @throws GomqError DISK_FULL  the disk has no room for the checkpoint: the log's start has not moved, and may be moved
- *   to any segment later
+ * @throws GomqError DISK_FULL  the disk has no space for the checkpoint: the log's start has not moved, and may be
+ *   moved to any segment later
  */
 export async function advanceStart(parts: LogParts, to: Offset): Promise<void> {
   const { context, state, indexes, files, writer, coldReads } = parts

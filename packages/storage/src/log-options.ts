@@ -58,11 +58,11 @@ export interface LogOptions {
   onSynced(syncedOffset: Offset): void
   /**
    * Settles `ms` milliseconds later. If given, the log survives a full disk: appended batches wait and are written when
-   * there is room. Without it, a full disk fails the log.
+   * there is space. Without it, a full disk fails the log.
    */
   readonly pause?: (ms: number) => Promise<void>
   /**
-   * Called with the error DISK_FULL when the disk is full and the log begins to wait for room, and with undefined when
+   * Called with the error DISK_FULL when the disk is full and the log begins to wait for space, and with undefined when
    * the log continues. Must not throw.
    */
   onFull?(error: GomqError | undefined): void
@@ -74,7 +74,7 @@ export interface LogOptions {
   /**
    * Called when a write or sync has failed, or the lock was lost. The log will sync nothing more, and later appends,
    * reads and changes throw this error. Called at most once. The code is DISK_FULL if the disk was full and the log has
-   * stopped waiting for room (the log is intact), DATA_DIR_LOCKED if the lock was lost, and STORAGE_FAILED for all
+   * stopped waiting for space (the log is intact), DATA_DIR_LOCKED if the lock was lost, and STORAGE_FAILED for all
    * other causes.
    */
   onFailure(error: GomqError): void

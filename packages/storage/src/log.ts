@@ -261,7 +261,7 @@ export class Log {
    */
   async start(isNeeded: boolean): Promise<void> {
     if (isNeeded) return this.#writer.checkpoint()
-    if (await this.#writer.checkpointIfRoom()) return
+    if (await this.#writer.checkpointUnlessDiskFull()) return
     // The new run is not on disk, so the next start would not know it. A client that had seen this run would then
     // conclude that the log was rolled back. So the previous run continues.
     const { context } = this.#parts
@@ -445,7 +445,7 @@ export class Log {
    * then.
    *
    * @throws GomqError CORRUPT_LOG  the head of the file is damaged; the log stays usable
-   * @throws GomqError DISK_FULL    an earlier move of the log's start failed, and there is no room for the checkpoint
+   * @throws GomqError DISK_FULL    an earlier move of the log's start failed, and there is no space for the checkpoint
    *   that must be written first
    * @throws GomqError CLOSED       also if the log was closed while this change was waiting; the next start uses the
    *   cleaned segment anyway
@@ -460,8 +460,8 @@ export class Log {
    * OFFSET_OUT_OF_RANGE. Does nothing if `to` is not above the log's start. `to` must be the base offset of a segment
    * and not above the high watermark; anything else is a bug.
    *
-   * @throws GomqError DISK_FULL  there is no room for the checkpoint: the log's start has not moved; call again when
-   *   there is room
+   * @throws GomqError DISK_FULL  there is no space for the checkpoint: the log's start has not moved; call again when
+   *   there is space
    * @throws GomqError            CLOSED, or the error of `onFailure`
    */
   advanceStart(to: Offset): Promise<void> {
@@ -489,7 +489,7 @@ export class Log {
   }
 
   /**
-   * Limits how long the log waits for room on a full disk from now on: 2 s in total. After that the log fails with
+   * Limits how long the log waits for space on a full disk from now on: 2 s in total. After that the log fails with
    * DISK_FULL, and batches that were not reported as synced are not stored. Used when the broker stops. Calling it
    * again does nothing.
    */

@@ -14,7 +14,7 @@ import { isOutOfSpace } from './writing/full-disk.js'
  * @throws GomqError CORRUPT_LOG         something that was once synced is damaged or missing; the message names file,
  *   byte and offset
  * @throws GomqError UNSUPPORTED_FORMAT  another version wrote the files
- * @throws GomqError DISK_FULL           there is no room for files that a start must write: the first files of a log,
+ * @throws GomqError DISK_FULL           there is no space for files that a start must write: the first files of a log,
  *   or a copy of its last segment after a failed sync
  * @throws Error                         from the operating system, with its `code`
  */

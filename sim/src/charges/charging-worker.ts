@@ -78,14 +78,14 @@ export class ChargingWorker {
     process.flush()
   }
 
-  /** Begins as many jobs as it has room for. */
+  /** Begins as many jobs as it has capacity for. */
   #work(): void {
     const { process } = this
     const membership = this.#membership
     if (membership === undefined) return
     if (membership.isOver) return this.#join()
-    const room = () => CONCURRENCY - this.#running.size - this.#starting.size
-    while (room() > 0) {
+    const freeSlots = () => CONCURRENCY - this.#running.size - this.#starting.size
+    while (freeSlots() > 0) {
       const held = membership.take(process.nowMs())
       if (held === undefined) break
       this.#starting.add(held)
@@ -96,7 +96,7 @@ export class ChargingWorker {
       else this.#starting.delete(held)
       if (answer !== 'later' && answer !== 'never') this.#run(held)
     }
-    membership.handleReaders(room())
+    membership.handleReaders(freeSlots())
     process.flush()
   }
 

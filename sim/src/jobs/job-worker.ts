@@ -126,14 +126,14 @@ export class JobWorker implements WorkerLife {
     this.process.schedule(0, () => this.#work())
   }
 
-  /** Begins as many jobs as it has room for. */
+  /** Begins as many jobs as it has capacity for. */
   #work(): void {
     const { process } = this
     const membership = this.#membership
     if (membership === undefined) return
     if (membership.isOver) return this.#join()
-    const room = () => CONCURRENCY - this.#running.size - this.#starting.size
-    while (room() > 0) {
+    const freeSlots = () => CONCURRENCY - this.#running.size - this.#starting.size
+    while (freeSlots() > 0) {
       const held = membership.take(process.nowMs())
       if (held === undefined) break
       this.#starting.add(held)
@@ -146,7 +146,7 @@ export class JobWorker implements WorkerLife {
       if (answer !== 'later' && answer !== 'never') this.#run(held)
       if (process.isPaused) return
     }
-    membership.handleReaders(room())
+    membership.handleReaders(freeSlots())
     process.flush()
   }
 

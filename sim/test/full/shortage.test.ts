@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { settle } from '../../src/node/settle.js'
 import { simulate } from '../../src/simulation.js'
 
-const OPTIONS = { steps: 0, hasLittleRoom: true, crc32, settle }
+const OPTIONS = { steps: 0, hasShortages: true, crc32, settle }
 
 /** Pairs of brokers and seed. The even seeds have plain jobs behind approvals, and the odd ones a tenant's drafts. */
 const RUNS: readonly (readonly [number, number])[] =
@@ -17,7 +17,7 @@ const RUNS: readonly (readonly [number, number])[] =
       ]
 
 test.for(RUNS)(
-  'only jobs that need room wait in npm run sim -- --room --brokers %i --seed %i',
+  'only jobs that need capacity wait in npm run sim -- --shortages --brokers %i --seed %i',
   async ([brokers, seed]) => {
     const { violations, counts } = await simulate({ ...OPTIONS, brokers, seed })
     expect(violations).toEqual([])

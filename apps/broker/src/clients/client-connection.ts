@@ -188,7 +188,7 @@ export class ClientConnection implements Peer, WireHandler {
     if (!this.#isBlocked) return
     this.#progressMs = this.#host.monotonicMs()
     if (this.#wire.pendingBytes <= PENDING_OUTPUT_BYTES_LOW) this.#isOverLimit = false
-    this.unblockIfRoom()
+    this.unblockIfWritable()
   }
 
   handleClosed(): void {
@@ -249,7 +249,7 @@ export class ClientConnection implements Peer, WireHandler {
   }
 
   /** Ends a block whose reason has passed. */
-  unblockIfRoom(): void {
+  unblockIfWritable(): void {
     if (!this.#isBlocked || this.#isOverLimit || (this.#host.output.isCrowded && this.#output.bytes > 0)) return
     this.#isBlocked = false
     this.resume(PauseReason.OUTPUT)

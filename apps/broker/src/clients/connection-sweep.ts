@@ -49,7 +49,7 @@ export class ConnectionSweep {
       )
     }
     for (const connection of [...this.#blocked]) {
-      connection.unblockIfRoom()
+      connection.unblockIfWritable()
       if (nowMs < connection.progressMs + OUTPUT_STALL_MS) continue
       // Below its own limit, a client is closed only if another client needs the memory.
       if (!connection.isOverLimit && !output.isInTheWay) continue

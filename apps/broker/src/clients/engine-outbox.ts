@@ -93,7 +93,7 @@ export class EngineOutbox implements Outbox {
 
   /**
    * Reads the log. The result becomes output, so reads are short while the output is crowded. A read returns at least
-   * one batch: if that is large, it is dropped, and read again when there is room.
+   * one batch: if that is large, it is dropped, and read again when there is space.
    */
   read(token: number, request: EngineRead): void {
     const { host, log, output } = this.#parts

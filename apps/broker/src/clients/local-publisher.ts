@@ -29,7 +29,7 @@ export class LocalPublisher extends LocalClient {
 
   /**
    * Stores a batch of QoS 1, or a retained one. Settles when it has committed.
-   * @param user  for whom it is published. A delayed message takes room of that user
+   * @param user  for whom it is published. A delayed message takes capacity of that user
    * @throws GomqError                  the engine has refused the batch, or the publisher is closed: it is not stored
    * @throws GomqError OUTCOME_UNKNOWN  the publisher was closed after the engine had taken the batch and before it
    *   committed: it may be stored

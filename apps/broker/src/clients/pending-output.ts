@@ -35,12 +35,12 @@ export class PendingOutput {
     this.#count(chunk, -chunk.byteLength)
   }
 
-  /** Calls `read` when there is room again. Its caller must call {@link admitNext} after it has used the result. */
+  /** Calls `read` when there is space again. Its caller must call {@link admitNext} after it has used the result. */
   wait(read: () => void): void {
     this.#waiting.add(read)
   }
 
-  /** Starts the read that has waited longest, if there is room. The results of all would crowd the output again. */
+  /** Starts the read that has waited longest, if there is space. The results of all would crowd the output again. */
   admitNext(): void {
     if (this.#waiting.size === 0 || this.isCrowded) return
     const [read] = this.#waiting

@@ -157,7 +157,7 @@ export class CleaningScheduler {
 
   /**
    * Called when the log starts or stops waiting for disk space. While it waits, no floor can commit. Messages below the
-   * existing floors can still be removed, which makes room.
+   * existing floors can still be removed, which frees space.
    */
   handleFull(isFull: boolean): void {
     this.#isFull = isFull
@@ -168,7 +168,7 @@ export class CleaningScheduler {
    * Called when publishes are accepted again. Resets `#wantedTo`, so that the new messages are made cleanable, too, if
    * the disk fills up again.
    */
-  handleRoom(): void {
+  handleDiskSpace(): void {
     this.#wantedTo = undefined
   }
 

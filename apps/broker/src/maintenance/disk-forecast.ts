@@ -22,9 +22,9 @@ export class DiskForecast {
     if (times.length > 1) this.#bytesPerSec = (1_000 * (logBytes - series.logBytes[0]!)) / (nowMs - times[0]!)
   }
 
-  /** Whole seconds until the log has used `roomBytes`; undefined in the first minute, and if the log has not grown. */
-  secondsFor(roomBytes: number): number | undefined {
-    if (this.#bytesPerSec <= 0 || !Number.isFinite(roomBytes)) return undefined
-    return Math.min(Math.floor(Math.max(0, roomBytes) / this.#bytesPerSec), Number.MAX_SAFE_INTEGER)
+  /** Whole seconds until the log has used `freeBytes`; undefined in the first minute, and if the log has not grown. */
+  secondsFor(freeBytes: number): number | undefined {
+    if (this.#bytesPerSec <= 0 || !Number.isFinite(freeBytes)) return undefined
+    return Math.min(Math.floor(Math.max(0, freeBytes) / this.#bytesPerSec), Number.MAX_SAFE_INTEGER)
   }
 }

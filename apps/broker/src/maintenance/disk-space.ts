@@ -32,14 +32,14 @@ export interface DiskSpaceOptions {
   /** Size of the log, for the forecast and for a cluster. Without it there is no forecast. */
   logBytes?(): number
   /** Called when publishes must be refused with this error from now on; undefined: they are accepted again. */
-  onRoom(noRoom: GomqError | undefined): void
+  onDiskSpace(diskFullError: GomqError | undefined): void
   /** Called about once a second, so that other checks of the files need no timer. */
   readonly onCheck?: () => void
 }
 
 /**
  * Checks the free space of the data directory and keeps a reserve. If less is free, publishes are refused.
- * Acknowledgements, control records, snapshots and the cleaner, which may make room again, can still use the reserve.
+ * Acknowledgements, control records, snapshots and the cleaner, which may free space again, can still use the reserve.
  *
  *     free:   |.......... publishes ..........|.. a little more to resume ..|.. reserve: acknowledgements, cleaner ..| 0
  *                                                                           refused from here              log waits here
@@ -82,7 +82,7 @@ export class DiskSpace {
   }
 
   /** Why publishes are refused; undefined if they are not. */
-  get noRoom(): GomqError | undefined {
+  get diskFullError(): GomqError | undefined {
     if (this.#stalled !== undefined) return new GomqError('DISK_FULL', `the disk of the broker is full; ${WHAT_TO_DO}`)
     if (this.#isLow) return this.#lowError()
     if (this.#fullFollowerId === undefined) return undefined
@@ -116,10 +116,10 @@ export class DiskSpace {
     return { allowanceBytes, overdraftBytes, missingBytes: this.#resumeBytes - freeBytes, spareMissingBytes }
   }
 
-  /** {@link noRoom} as an outage. */
+  /** {@link diskFullError} as an outage. */
   get outage(): Outage | undefined {
-    const { noRoom } = this
-    return noRoom && { publishes: 'refused', reason: noRoom.message }
+    const { diskFullError } = this
+    return diskFullError && { publishes: 'refused', reason: diskFullError.message }
   }
 
   /** Whether the log itself waits for disk space, so that nothing at all is written. */
@@ -222,7 +222,7 @@ export class DiskSpace {
   }
 
   #tell(): void {
-    this.#options.onRoom(this.noRoom)
+    this.#options.onDiskSpace(this.diskFullError)
   }
 
   /**

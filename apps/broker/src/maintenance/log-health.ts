@@ -15,7 +15,7 @@ export interface LogHealthOptions {
   readonly log: Log
   readonly scheduler: Scheduler
   readonly brokerLog: BrokerLog
-  /** Whether the log waits for something that has its own report: room on the disk, or a file descriptor. */
+  /** Whether the log waits for something that has its own report: space on the disk, or a file descriptor. */
   isExcused(): boolean
   readonly disk: Pick<DiskSpace, 'space' | 'logBytes' | 'logBytesMax' | 'handleFullFollower'>
   /** Runs `work` between two cleanings, with the offset below which the log may be cleaned. */

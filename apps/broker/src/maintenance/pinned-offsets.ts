@@ -55,13 +55,13 @@ export async function gatherPinned(
 /** Like {@link gatherPinned}, for the pages of a set. It pauses whenever it has filled a buffer. */
 export async function gatherPages(pages: Iterable<OffsetPage>, scheduler: Scheduler): Promise<OffsetPage[]> {
   const copies: OffsetPage[] = []
-  let room = new Uint16Array(new SharedArrayBuffer(0))
+  let slab = new Uint16Array(new SharedArrayBuffer(0))
   for (const [base, words] of pages) {
-    const isFull = words.length > room.length
-    if (isFull) room = new Uint16Array(new SharedArrayBuffer(SLAB_BYTES))
-    room.set(words)
-    copies.push([base, room.subarray(0, words.length)])
-    room = room.subarray(words.length)
+    const isFull = words.length > slab.length
+    if (isFull) slab = new Uint16Array(new SharedArrayBuffer(SLAB_BYTES))
+    slab.set(words)
+    copies.push([base, slab.subarray(0, words.length)])
+    slab = slab.subarray(words.length)
     if (isFull && copies.length > 1) await new Promise<void>((resolve) => scheduler.schedule(0, resolve))
   }
   return copies

@@ -28,7 +28,7 @@ export class GroupHistories {
   /** The group that was asked for last is at the end. */
   readonly #byName: Map<string, History> = new BoundedMap(GROUPS_MAX)
 
-  /** The groups to sample: those that have a history, and as many of `all` as there is room for. */
+  /** The groups to sample: those that have a history, and as many of `all` as there is space for. */
   namesAmong(all: Iterable<string>): string[] {
     for (const name of all) {
       if (this.#byName.size >= GROUPS_MAX) break

@@ -92,9 +92,9 @@ export class LeaderRole implements SnapshotState {
     })
   }
 
-  /** See `Engine.handleRoom`. */
-  handleRoom(noRoom: GomqError | undefined, spareBytes: number, credit?: DiskCredit): void {
-    this.driver.step(() => this.driver.engine.handleRoom(noRoom, spareBytes, credit))
+  /** See `Engine.handleDiskSpace`. */
+  handleDiskSpace(diskFullError: GomqError | undefined, spareBytes: number, credit?: DiskCredit): void {
+    this.driver.step(() => this.driver.engine.handleDiskSpace(diskFullError, spareBytes, credit))
   }
 
   /** See `Engine.handleLogStart`. */

@@ -43,12 +43,12 @@ test.each([
   ['drops of a user', true, { user: 'ann' }, { user: 'bob' }, 10_000],
   ['failed logins of a user', false, { user: 'ann' }, { user: 'bob' }, 2000],
   ['failed logins from a host', false, { remote: 'a:1' }, { remote: 'b:1' }, 2000],
-])('the %s push out only their own', (_, isAuthenticated, quiet, noisy, room) => {
+])('the %s push out only their own', (_, isAuthenticated, quiet, noisy, entriesMax) => {
   const history = new ClientHistory()
   for (let i = 0; i < 200; i++) history.add({ ...LOST, ...quiet, clientId: `quiet-${i}` }, isAuthenticated, 0)
-  for (let i = 0; i < room; i++) history.add({ ...LOST, ...noisy, clientId: `noisy-${i}` }, isAuthenticated, 1)
+  for (let i = 0; i < entriesMax; i++) history.add({ ...LOST, ...noisy, clientId: `noisy-${i}` }, isAuthenticated, 1)
   const ids = eventsOf(history).map(({ clientId }) => clientId)
-  expect([ids.length, ids.at(-201), ids.at(-1)]).toEqual([room, 'noisy-200', 'quiet-0'])
+  expect([ids.length, ids.at(-201), ids.at(-1)]).toEqual([entriesMax, 'noisy-200', 'quiet-0'])
 })
 
 test('among users with few entries, the stalest entry goes', () => {

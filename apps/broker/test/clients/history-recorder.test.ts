@@ -157,7 +157,7 @@ test('expired tokens are no drops, and rank behind trouble', () => {
   expect(isDrop({ kind: 'disconnected', reason: 'expired' })).toBe(false)
 })
 
-test('the users of tokens make room in a full history for each other, and not at the cost of a stored user', () => {
+test('the users of tokens free capacity in a full history for each other, and not at the cost of a stored user', () => {
   const { history, open, lose } = scene()
   lose(open('till'))
   for (let i = 0; i < CLIENT_HISTORY_ENTRIES_MAX.troubled; i++) lose(open('tab', 'h', `page:${i}`))

@@ -42,7 +42,7 @@ test('with plenty of memory, no sender waits', async () => {
   expect((await brokerWithSenders(20, 2 ** 31)).indexesOf('isPaused')).toEqual([])
 })
 
-test('all waiting senders continue when there is room again', async () => {
+test('all waiting senders continue when there is capacity again', async () => {
   const { senders, indexesOf } = await brokerWithSenders(FITTING + 4)
   for (const sender of senders.slice(0, FITTING)) sender.disconnect()
   expect(indexesOf('isPaused')).toEqual([])

@@ -228,7 +228,7 @@ test('if the disk is full again before the next run, the log is cleaned up to it
   snapshots.renew = async () => void (snapshots.olderBeginOffset = log.highWatermark)
   const { turns } = makeTurns({}, { log: log as never, snapshots: snapshots as never, isDiskLow: () => true })
   await turns.run()
-  turns.handleRoom()
+  turns.handleDiskSpace()
   log.highWatermark = log.logEndOffset = 200
   await turns.run()
   expect(said).toEqual(['seal', 'seal'])

@@ -11,10 +11,14 @@ function after(hours: number, bytesAt: (second: number) => number): DiskForecast
   return forecast
 }
 
-test('a log that grows steadily uses its room at that rate, but its first minute says nothing', () => {
+test('a log that grows steadily uses its freeBytes at that rate, but its first minute says nothing', () => {
   const steady = (second: number) => 5e9 + 1_000 * second
   expect(after(50 / HOUR_SEC, steady).secondsFor(1e6)).toBeUndefined()
-  expect([1e6, -1, Number.NaN].map((room) => after(1, steady).secondsFor(room))).toEqual([1_000, 0, undefined])
+  expect([1e6, -1, Number.NaN].map((freeBytes) => after(1, steady).secondsFor(freeBytes))).toEqual([
+    1_000,
+    0,
+    undefined,
+  ])
 })
 
 test('a quiet night counts as much as the busy day before it, and what is older than a day does not', () => {

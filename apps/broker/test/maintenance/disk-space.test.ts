@@ -39,7 +39,7 @@ async function watched(freeBytes: number | Error) {
     reserveBytes: () => 80 * MIB,
     unsyncedBytes: () => disk.unsyncedBytes,
     logBytes: () => disk.looks * MIB,
-    onRoom: (noRoom) => told.push(noRoom?.message),
+    onDiskSpace: (diskFullError) => told.push(diskFullError?.message),
   })
   await space.start()
   const second = async () => {
@@ -95,7 +95,7 @@ test('R28: a disk counts as full as soon as half of its reserve is written, and 
   expect([space.space, space.logBytes, space.logBytesMax]).toEqual(['none', 100 * MIB, (100 + 39 - 90) * MIB])
 })
 
-test('R28: free space beyond a quota does not count as room for a log', async () => {
+test('R28: free space beyond a quota does not count as space for a log', async () => {
   const { space } = await watched(1_000 * MIB)
   space.handleFull(new GomqError('DISK_FULL', 'over the quota'))
   expect(space.logBytesMax).toBe(0)
@@ -113,7 +113,7 @@ test('R28: publishes are refused while commits need a full follower', async () =
 describe('the free space of the disk', () => {
   test('is checked each second, and below the reserve publishes are refused until an eighth more is free', async () => {
     const { space, disk, told, brokerLog, second } = await watched(200 * MIB)
-    expect([told, space.noRoom]).toEqual([[], undefined])
+    expect([told, space.diskFullError]).toEqual([[], undefined])
     disk.freeBytes = 79 * MIB
     await second()
     expect(told).toEqual([
@@ -142,14 +142,14 @@ describe('the free space of the disk', () => {
     await Promise.resolve()
     expect(disk.looks).toBe(2)
     await Promise.resolve()
-    expect(space.noRoom).toBeInstanceOf(GomqError)
+    expect(space.diskFullError).toBeInstanceOf(GomqError)
   })
 
   test('does not include the bytes that wait to be written', async () => {
     const { space, disk, second } = await watched(100 * MIB)
     disk.unsyncedBytes = 21 * MIB
     await second()
-    expect(space.noRoom?.message).toContain('has 79 MiB free')
+    expect(space.diskFullError?.message).toContain('has 79 MiB free')
   })
 
   test('leaves half of the reserve to delayed messages, unless the log waits for space', async () => {
@@ -169,7 +169,7 @@ describe('the free space of the disk', () => {
     await second()
     space.handleAppended(1000 * MIB)
     await second()
-    expect(space.noRoom).toBeUndefined()
+    expect(space.diskFullError).toBeUndefined()
     expect(brokerLog.all).toEqual(['warn: the free space of the disk is not known; no reserve is kept'])
     expect(space.stats).not.toHaveProperty('diskFreeBytes')
   })
@@ -200,7 +200,7 @@ describe('the free space of the disk', () => {
 
 describe('a broker on a disk that fills', () => {
   const options = { segmentBytes: 64 * 1024, snapshotIntervalBytes: 256 * MIB }
-  const filled = async (roomBytes: number) => {
+  const filled = async (freeBytes: number) => {
     const disk = memoryDisk()
     const broker = await openBroker({ disk, ...options })
     const client = await MemoryClient.connect(broker, 'c')
@@ -208,7 +208,7 @@ describe('a broker on a disk that fills', () => {
     const { baseOffset } = await client.publish(11, batchOf('a', ['stored']))
     await client.queue.messages(1)
     disk.faults.bytesMax = Number.MAX_SAFE_INTEGER
-    disk.faults.bytesMax -= disk.freeBytes() - roomBytes
+    disk.faults.bytesMax -= disk.freeBytes() - freeBytes
     /** Acknowledges the message that was delivered. */
     const ack = (requestId: number) =>
       client.send({ type: PacketType.ACK, requestId, subscriptionId: 1, ranges: [baseOffset, baseOffset + 1] })
@@ -220,15 +220,15 @@ describe('a broker on a disk that fills', () => {
 
   test('keeps space for two segments: it refuses publishes, stores acknowledgements, and continues by itself', async () => {
     const { disk, broker, client, ack } = await filled(100 * 1024)
-    await until(() => broker.disk.noRoom !== undefined)
+    await until(() => broker.disk.diskFullError !== undefined)
     expect(broker.disk.isFull).toBe(false)
     client.send(publishPacket(12, batchOf('a', ['refused'])))
     expect(await client.queue.take(PacketType.ERROR)).toMatchObject({ requestId: 12, code: 'DISK_FULL' })
     ack(13)
     expect((await client.queue.take(PacketType.ACKED)).requestId).toBe(13)
-    expect(broker.stats).toMatchObject({ isDiskLow: 1, isDiskFull: 0, refusedForRoom: 1 })
+    expect(broker.stats).toMatchObject({ isDiskLow: 1, isDiskFull: 0, refusedForDisk: 1 })
     disk.faults.bytesMax = undefined
-    await until(() => broker.disk.noRoom === undefined)
+    await until(() => broker.disk.diskFullError === undefined)
     expect((await client.publish(14, batchOf('a', ['again']))).requestId).toBe(14)
     await broker.shutdown()
   })

@@ -52,7 +52,7 @@ test('the hour has the stored minutes until this broker leads, and then its own 
   expect(read('1h', 12)).toMatchObject({ times: [600_000, 629_999, 630_000, 700_000], series: { lag: [7, 7, 3, 3] } })
 })
 
-test('200 queues have charts, and one that is deleted or idle for a week makes room', () => {
+test('200 queues have charts, and one that is deleted or idle for a week frees capacity', () => {
   const { charts, sample } = bench()
   const has = (...names: string[]) => names.map((name) => charts.lastOf(name) !== undefined)
   sample(1, 'gone')

@@ -5,7 +5,7 @@ import { type Samples, stacked } from './steps.js'
 /** The style of a series, and the name of its colour in the style sheet. `failed` is hatched, and `second` dashed. */
 export type Tone = 'done' | 'failed' | 'first' | 'second'
 
-/** Room for the widest label of the time axis, such as `10:48:30 PM`. */
+/** Space for the widest label of the time axis, such as `10:48:30 PM`. */
 const TIME_LABEL_PX = 76
 
 interface PlotOptions {

@@ -28,7 +28,7 @@ export interface ProducerTask {
   readonly window: number
   /** Number of messages to publish; Infinity: until the producer is stopped. */
   readonly messagesMax: number
-  /** When to send each message; undefined: as soon as the window has room. */
+  /** When to send each message; undefined: as soon as the window has space. */
   readonly schedule: OpenLoop | undefined
   /** Number of messages at the start that are not measured. */
   readonly warmupMessages: number
@@ -58,7 +58,7 @@ export class BenchProducer {
   #ackedCount = 0
   #isPaused = false
   #isStopped = false
-  #isWaitingForRoom = false
+  #isWaitingForDrain = false
   #onReleased = () => {}
 
   /** @param now  returns ms from a clock that never goes back */
@@ -88,7 +88,7 @@ export class BenchProducer {
     return this.#isStopped || this.#published >= this.#task.messagesMax
   }
 
-  /** Sets a function to call when acknowledgements have made room, and when all published messages have settled. */
+  /** Sets a function to call when acknowledgements have freed space, and when all published messages have settled. */
   onReleased(listener: () => void): void {
     this.#onReleased = listener
   }
@@ -98,7 +98,7 @@ export class BenchProducer {
   }
 
   /**
-   * Publishes messages that are due, as long as there is room.
+   * Publishes messages that are due, as long as there is space.
    * @returns when to call this again; Infinity: when the listener of {@link onReleased} is called, or never
    */
   publishDue(nowMs: number): number {
@@ -107,7 +107,7 @@ export class BenchProducer {
       if (this.isDone) return Number.POSITIVE_INFINITY
       const intendedMs = schedule?.intendedMs(this.#published)
       if (intendedMs !== undefined && intendedMs > nowMs) return intendedMs
-      if (!this.#hasRoom()) return Number.POSITIVE_INFINITY
+      if (!this.#hasCapacity()) return Number.POSITIVE_INFINITY
       this.#publish(intendedMs)
     }
     return nowMs
@@ -149,23 +149,23 @@ export class BenchProducer {
     return lane
   }
 
-  /** Whether the window and the client's buffer have room for another message. */
-  #hasRoom(): boolean {
+  /** Whether the window and the client's buffer have space for another message. */
+  #hasCapacity(): boolean {
     if (this.unacked >= this.#task.window) {
       this.#isPaused = true
       return false
     }
-    const room = this.#mq.writable()
-    if (room === undefined) return true
+    const drained = this.#mq.writable()
+    if (drained === undefined) return true
     this.#isPaused = true
-    if (!this.#isWaitingForRoom) {
-      this.#isWaitingForRoom = true
+    if (!this.#isWaitingForDrain) {
+      this.#isWaitingForDrain = true
       const release = () => {
-        this.#isWaitingForRoom = false
+        this.#isWaitingForDrain = false
         this.#release()
       }
       // If the client has closed, the pending publishes report that error.
-      room.then(release, release)
+      drained.then(release, release)
     }
     return false
   }

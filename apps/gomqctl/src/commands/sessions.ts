@@ -1,5 +1,5 @@
 import { type ClientOwner, oldestSecOf } from '@gomq/api'
-import { SESSION_WHILE_ROOM } from '@gomq/protocol'
+import { SESSION_UNTIL_EVICTED } from '@gomq/protocol'
 import type { Command } from 'commander'
 import { type Columns, lagCell, oldestCell, timeCell } from '../output/lists.js'
 import { yesOrNo } from '../output/table.js'
@@ -38,7 +38,7 @@ Examples:
       ['CLIENT', ({ clientId }) => clientId],
       ['CONNECTED', ({ connected }) => yesOrNo(connected)],
       ['CLOSED', ({ closedAt }) => timeCell(closedAt)],
-      ['EXPIRY', ({ expirySec }) => (expirySec >= SESSION_WHILE_ROOM ? 'never' : `${expirySec}s`)],
+      ['EXPIRY', ({ expirySec }) => (expirySec >= SESSION_UNTIL_EVICTED ? 'never' : `${expirySec}s`)],
       ['SUBSCRIPTIONS', ({ subscriptions }) => subscriptions],
       ['WILL', ({ hasWill }) => yesOrNo(hasWill)],
       ...OWNER,

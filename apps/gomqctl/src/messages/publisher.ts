@@ -75,7 +75,7 @@ export class Publisher {
   }
 
   /**
-   * Passes messages to the client. Resolves when the client has taken all of them and has room for more. After a
+   * Passes messages to the client. Resolves when the client has taken all of them and has space for more. After a
    * failure it does nothing.
    */
   async publish(messages: readonly Payload[]): Promise<void> {

@@ -62,7 +62,7 @@ function columnOf(title: string, cells: readonly string[]): Column {
 function wrappedTable(columns: readonly Column[], width: number): string {
   const widths = columns.map(({ widthMin }) => widthMin)
   const lackOf = (i: number) => columns[i]!.widthMax - widths[i]!
-  // The spare room makes as many columns whole as it can.
+  // The spare space makes as many columns whole as it can.
   for (const i of [...widths.keys()].sort((a, b) => lackOf(a) - lackOf(b)))
     widths[i]! += Math.min(lackOf(i), Math.max(0, width - spanOf(widths)))
   const head = columns.map(({ title }, i) => wrapped(title, widths[i]!))

@@ -22,7 +22,7 @@ const TASK: ProducerTask = {
 class FakeClient {
   nowMs = 100
   readonly published: { topic: string; payload: Uint8Array; settle: (outcome: PublishAck | Error) => void }[] = []
-  room: Promise<void> | undefined
+  drained: Promise<void> | undefined
 
   publish(topic: string, payload: Uint8Array): Promise<PublishAck> {
     return new Promise((resolve, reject) => {
@@ -32,7 +32,7 @@ class FakeClient {
   }
 
   writable(): Promise<void> | undefined {
-    return this.room
+    return this.drained
   }
 
   /** Acknowledges the next `count` messages at `nowMs`. */
@@ -51,7 +51,7 @@ class FakeClient {
 const turn = () => new Promise<void>((resolve) => setImmediate(resolve))
 
 describe('a producer without a rate', () => {
-  test('fills its window, and continues when an acknowledgement makes room', async () => {
+  test('fills its window, and continues when an acknowledgement makes drained', async () => {
     const mq = new FakeClient()
     const producer = mq.producer({})
     let released = 0
@@ -71,18 +71,18 @@ describe('a producer without a rate', () => {
     expect([...producer.durabilities]).toEqual(['synced'])
   })
 
-  test('waits while the client has no room for more', async () => {
+  test('waits while the client has no drained for more', async () => {
     const mq = new FakeClient()
     const producer = mq.producer({})
-    let makeRoom = () => {}
-    mq.room = new Promise((resolve) => (makeRoom = resolve))
+    let drain = () => {}
+    mq.drained = new Promise((resolve) => (drain = resolve))
     let released = 0
     producer.onReleased(() => released++)
     expect(producer.publishDue(100)).toBe(Number.POSITIVE_INFINITY)
     expect(producer.publishDue(100)).toBe(Number.POSITIVE_INFINITY)
     expect([producer.published, released]).toEqual([0, 0])
-    mq.room = undefined
-    makeRoom()
+    mq.drained = undefined
+    drain()
     await turn()
     expect(released).toBe(1)
     producer.publishDue(100)

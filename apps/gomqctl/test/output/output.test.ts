@@ -68,15 +68,15 @@ describe('Output', () => {
   test('a writer that is faster than the reader waits', async () => {
     const stream = new SlowStream()
     const output = new Output(stream)
-    const room = output.write('.'.repeat(64 * 1024))
-    expect(room).toBeInstanceOf(Promise)
-    let hasRoom = false
-    void (room as Promise<void>).then(() => (hasRoom = true))
+    const drained = output.write('.'.repeat(64 * 1024))
+    expect(drained).toBeInstanceOf(Promise)
+    let hasCapacity = false
+    void (drained as Promise<void>).then(() => (hasCapacity = true))
     await turn()
-    expect(hasRoom).toBe(false)
+    expect(hasCapacity).toBe(false)
     stream.finishWrite()
-    await room
-    expect(hasRoom).toBe(true)
+    await drained
+    expect(hasCapacity).toBe(true)
   })
 
   test('waiting for a slow reader leaves no listeners behind', async () => {
@@ -84,9 +84,9 @@ describe('Output', () => {
     const output = new Output(stream)
     const before = stream.listenerCount('drain') + stream.listenerCount('close') + stream.listenerCount('error')
     for (let i = 0; i < 50; i++) {
-      const room = output.write('.'.repeat(64 * 1024))
+      const drained = output.write('.'.repeat(64 * 1024))
       stream.read()
-      await room
+      await drained
     }
     expect(stream.listenerCount('drain') + stream.listenerCount('close') + stream.listenerCount('error')).toBe(before)
   })

@@ -14,7 +14,7 @@ function handlerFile(code: string): string {
   return file
 }
 
-test('a job whose follow-up job finds no room in time is postponed without losing an attempt, unless it may run only once', async () => {
+test('a job whose follow-up job finds no capacity in time is postponed without losing an attempt, unless it may run only once', async () => {
   const { mq } = await queueWorld({ options: { 'jobs-max': '10' } })
   const [orders, emails] = [mq.queue('orders', { maxAttempts: 2 }), mq.queue('emails')]
   const [order, once] = await orders.addAll([{ value: 1 }, { value: 2, maxAttempts: 1 }])
@@ -29,7 +29,7 @@ test('a job whose follow-up job finds no room in time is postponed without losin
   expect(await order!.result()).toBe(1)
 })
 
-test('a job that throws the error of a job that has died for lack of room dies, too', async () => {
+test('a job that throws the error of a job that has died for lack of capacity dies, too', async () => {
   const { mq } = await queueWorld({ options: { 'jobs-max': '2' } })
   const [parts, wholes] = [mq.queue('parts', { maxAttempts: 1 }), mq.queue('wholes')]
   const [part, whole] = [await parts.add(1), await wholes.add(1, { maxAttempts: 2, retry: { delaysMs: [1] } })]
@@ -59,7 +59,7 @@ test.for(['handler', 'batch', 'thread', 'nack'])(
 )
 
 test.for(['handler', 'thread'])(
-  'a quoted refusal postpones the last attempt of a %s, until there is room',
+  'a quoted refusal postpones the last attempt of a %s, until there is capacity',
   async (door) => {
     const { mq } = await queueWorld({ options: { 'jobs-max': '32' } })
     const [alerts, idle] = [mq.queue('alerts', { maxAttempts: 2, retry: { delaysMs: [1] } }), mq.queue('idle')]
@@ -143,7 +143,7 @@ test.for(['its own', 'another'])(
   },
 )
 
-test("a handler's jobs wait for room in another queue, and keep their order", async () => {
+test("a handler's jobs wait for capacity in another queue, and keep their order", async () => {
   const { mq } = await queueWorld({ options: { 'jobs-max': '10' } })
   const [orders, emails] = [mq.queue('orders', { maxAttempts: 1 }), mq.queue<number>('emails')]
   const order = await orders.add(1)
@@ -160,7 +160,7 @@ test("a handler's jobs wait for room in another queue, and keep their order", as
   expect(sent).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10])
 })
 
-test('a job does not take the unique name of an earlier one that waits for room', async () => {
+test('a job does not take the unique name of an earlier one that waits for capacity', async () => {
   const { mq } = await queueWorld({ options: { 'jobs-max': '10' } })
   const [orders, emails] = [mq.queue('orders', { maxAttempts: 1 }), mq.queue('emails')]
   const order = await orders.add(1)
@@ -179,7 +179,7 @@ test('a job does not take the unique name of an earlier one that waits for room'
   expect(await order.result()).toEqual([false, true])
 })
 
-test('a queue whose keyed jobs outgrow the broker says so, and runs each once and in order with more room', async () => {
+test('a queue whose keyed jobs outgrow the broker says so, and runs each once and in order with more capacity', async () => {
   const options = { 'jobs-max': '320' }
   const { mq, broker } = await queueWorld({ options, http: true })
   const steps = mq.queue<number>('steps', { maxAttempts: 2 })
@@ -197,7 +197,9 @@ test('a queue whose keyed jobs outgrow the broker says so, and runs each once an
   await expect.poll(() => done).toEqual(jobsOf(0, 152).map(({ value }) => value))
 })
 
-/** A full queue in which only one job is due. That is the root of a tree with 216 leaves, and there is room for 115. */
+/**
+ * A full queue in which only one job is due. That is the root of a tree with 216 leaves, and there is capacity for 115.
+ */
 async function treeWorld(maxAttempts = 1) {
   const world = await queueWorld({ http: true, options: { 'jobs-max': '640' } })
   const tree = world.mq.queue<number>('tree', { maxAttempts })
@@ -279,7 +281,7 @@ test('the children of a suspension over HTTP are follow-up jobs, and pass the ba
   expect(await tree.job((await take())!.id).get()).toMatchObject({ value: 0, priority: 1 })
 })
 
-test('the finished children of a handler take no room from its next ones', async () => {
+test('the finished children of a handler take no capacity from its next ones', async () => {
   const { post, take } = await treeWorld()
   const jobs = Array(20).fill({ body: 0, followUpOf: (await take())!.id })
   for (let round = 0; round < 6; round++) {
@@ -289,7 +291,7 @@ test('the finished children of a handler take no room from its next ones', async
   }
 })
 
-test.for([true, false])('an HTTP worker says whether its job lacks room: %s', async (lacksRoom) => {
+test.for([true, false])('an HTTP worker says whether its job lacks capacity: %s', async (lacksRoom) => {
   const { tree, post, take } = await treeWorld(2)
   const { id, receipt } = (await take())!
   const reason = lacksRoom ? 'status 429' : 'there is no room for more jobs now'

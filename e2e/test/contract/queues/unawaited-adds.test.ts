@@ -77,7 +77,7 @@ test('a count that waits for an add fails if the client has closed meanwhile', a
   expect(await Promise.allSettled([queue.add(1), queue.counts()])).toMatchObject([closed, closed])
 })
 
-test('an add that waits for room does not hold up the list with which the program makes room', async () => {
+test('an add that waits for capacity does not hold up the list with which the program frees capacity', async () => {
   const { mq } = await startJobWorld({ options: { 'jobs-max': '10' } }, { requestTimeoutMs: 3_600_000 })
   const [orders, emails] = [mq.queue('orders', { maxAttempts: 1 }), mq.queue('emails')]
   const order = await orders.add(1)

@@ -7,7 +7,7 @@ for (const [when, drafts, tenants, restarts] of [
   ['with 300 tenants', 180_000, 300, 0],
   ['after three restarts', 195_000, 1, 3],
 ] as const)
-  test(`drafts that wait for approvals leave room for another queue ${when}`, async () => {
+  test(`drafts that wait for approvals leave capacity for another queue ${when}`, async () => {
     const { broker, mq } = await start({ args: ['--memory-bytes', '192MiB'] })
     const turns = mq.queue('turns', { tenants: true })
     const batch = backlog(BATCH).map(({ value }) => ({ value, tenant: `t${Math.floor((value * tenants) / BATCH)}` }))

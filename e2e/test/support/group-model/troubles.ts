@@ -1,6 +1,6 @@
 import { type Entry, ofType } from './history.js'
 
-/** So much trouble may cost a worker its jobs. It is far below every `ackTimeoutMs`, to leave room for pings. */
+/** So much trouble may cost a worker its jobs. It is far below every `ackTimeoutMs`, to leave time for pings. */
 const TOO_LONG_MS = 500
 /** Trouble this long before a moment may still cause a loss at that moment: 1.5 times the longest `ackTimeoutMs`. */
 const AFTERMATH_MS = 3_750

@@ -37,7 +37,7 @@ export interface NewJob extends MessageContent {
   readonly duplicates?: readonly string[] | undefined
   /** What the job does if one of `after` is dead or cancelled; `fail` by default. */
   readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
-  /** The id of the running job whose worker adds this one. A full broker keeps room for such jobs. */
+  /** The id of the running job whose worker adds this one. A full broker keeps capacity for such jobs. */
   readonly followUpOf?: string | undefined
   readonly ttlMs?: number | undefined
   readonly delayMs?: number | string | undefined

@@ -758,8 +758,8 @@ export class GomqClient {
         // A refused login is the reason why nothing was sent.
         fail(this.#driver.loginRefusal ?? cause)
       }
-      const handleNoRoom = () => {
-        for (const group of groupsOf(jobs)) this.#pendingAdds.handleNoRoom(group)
+      const handleBrokerFull = () => {
+        for (const group of groupsOf(jobs)) this.#pendingAdds.handleBrokerFull(group)
       }
       const resolve = (packet: Transacted) => answer(this.#settingWarnings.handleAnswer(packet))
       const nowMs = this.#driver.clock.nowMs()
@@ -767,7 +767,7 @@ export class GomqClient {
         ...running,
         promoted: promoted && (() => promoted(running.priority)),
         orderNames,
-        handleNoRoom,
+        handleBrokerFull,
       }
       const options = { ids, jobs, timeoutMs, fence, followUp, keyLanes, refusal }
       this.#driver.session.transact(batches, done, { resolve, reject }, nowMs, options)

@@ -9,7 +9,7 @@ const TIMEOUT_MS = 3_000
 
 /**
  * Most connections that all followers together open at the same time. After a failover all clients arrive at once, and
- * they must leave room at the leader's replication port for brokers that want to replicate.
+ * they must leave space at the leader's replication port for brokers that want to replicate.
  */
 const OPENING_MAX: number = STRANGERS_MAX * (3 / 4)
 
@@ -20,7 +20,7 @@ const SHARE_MIN = 4
 export interface ClientLinksOptions extends SharedSecret {
   readonly tls?: LinkTls | undefined
   /**
-   * Returns the number of brokers that may forward clients. They share the room for handshakes at the leader. Without
+   * Returns the number of brokers that may forward clients. They share the space for handshakes at the leader. Without
    * it, this broker opens four connections at a time.
    */
   readonly followers?: () => number

@@ -259,7 +259,7 @@ describe('a follower whose log is filled from the start', () => {
     expect(taken()).toEqual(['send welcome'])
   })
 
-  it('closes the link if the disk has no room for what it receives, and begins again on the next link', () => {
+  it('closes the link if the disk has no space for what it receives, and begins again on the next link', () => {
     align(10)
     hear({ kind: 'cleaned', endOffset: 50 as Offset, epochStarts: [] })
     taken()
@@ -271,7 +271,7 @@ describe('a follower whose log is filled from the start', () => {
     expect(taken()).toEqual(['send synced 30'])
   })
 
-  it('answers on the next link if the disk had no room for what came on the last one', () => {
+  it('answers on the next link if the disk had no space for what came on the last one', () => {
     align(10)
     hear({ kind: 'cleaned', endOffset: 50 as Offset, epochStarts: [] })
     member.follow(2, 2 as Epoch)

@@ -4,7 +4,7 @@ import type { Connection } from './connection.js'
 /** The refusals that {@link tableFull} has made. */
 const ofFullTables = new WeakSet<object>()
 
-/** The refusal of a request that can succeed later, when one of the broker's tables has room. */
+/** The refusal of a request that can succeed later, when one of the broker's tables has capacity. */
 export function tableFull(message: string): GomqError {
   const error = new GomqError('LIMIT_EXCEEDED', message)
   ofFullTables.add(error)

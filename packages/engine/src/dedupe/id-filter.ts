@@ -116,7 +116,7 @@ export class IdFilter {
         'LIMIT_EXCEEDED',
         `the request has ${count} ids, of ${textLength} characters with their topics; the limits are ${REQUEST_IDS_MAX} and ${REQUEST_IDS_TEXT_MAX}; send fewer messages at once`,
       )
-    // Known ids need no room. They are looked up only if that matters.
+    // Known ids need no capacity. They are looked up only if that matters.
     if (!this.#limit.isFarFrom(this.#pendingNew.size + count)) count = this.#countUnknown(batches)
     if (count > 0) this.#limit.check(user, this.#pendingNew.size, count, nowMs)
   }
@@ -178,7 +178,7 @@ export class IdFilter {
 
   /**
    * Returns the records that free the `dedupeId`s of removed jobs. The caller must append them at once. An outbox may
-   * send such a job again, so the job's own id takes the place, if there is room for it.
+   * send such a job again, so the job's own id takes the place, if there is capacity for it.
    * @param removed  the id of each job
    */
   removing(removed: ReadonlyMap<Job, string>, nowMs: number): ControlRecord[] {
@@ -190,7 +190,8 @@ export class IdFilter {
     )
     const rowIds = named.map(([{ rowId }]) => rowId)
     const records: ControlRecord[] = dedupeIds.freeing(rowIds)
-    if (reserve.noRoom !== undefined || !this.#limit.isFarFrom(this.#pendingNew.size + named.length)) return records
+    if (reserve.diskFullError !== undefined || !this.#limit.isFarFrom(this.#pendingNew.size + named.length))
+      return records
     for (const [{ rowId, attributes }, id] of named) {
       const known = dedupeIds.ofMessage(rowId)
       const untilMs = Math.max(nowMs + DEDUPE_MS_DEFAULT, known === undefined || known.isReplacing ? 0 : known.untilMs)

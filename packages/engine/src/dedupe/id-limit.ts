@@ -18,7 +18,7 @@ export class IdLimit implements Timed {
 
   constructor(context: EngineContext) {
     this.#context = context
-    this.#capacity = context.budget.rooms.ids
+    this.#capacity = context.budget.capacities.ids
   }
 
   get nextDeadlineMs(): number | undefined {
@@ -40,7 +40,7 @@ export class IdLimit implements Timed {
   }
 
   /**
-   * Checks that there is room for more ids.
+   * Checks that there is capacity for more ids.
    * @param pending  number of the new ids whose records are pending
    * @param added    number of the new ids of the request
    * @throws GomqError LIMIT_EXCEEDED

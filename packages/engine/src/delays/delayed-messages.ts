@@ -221,7 +221,7 @@ export class DelayedMessages implements Timed {
   /**
    * Whether a message waits at `atMs`. One that is due counts as delivered, however late its release is, so that a
    * backlog or an outage changes no outcome. Only while the disk is nearly full does it wait until its release: to
-   * cancel it may be the way to get room.
+   * cancel it may be the way to get space.
    */
   isWaiting(offset: number, atMs: number): boolean {
     const dueMs = this.#context.state.delays.dueMsOf(offset)
@@ -238,9 +238,10 @@ export class DelayedMessages implements Timed {
 
   /**
    * Called when publishes are refused because the disk is nearly full, and after each check of the disk from then on.
-   * @param spareBytes  how many bytes of messages may be released until the next call; infinity: there is room again
+   * @param spareBytes  how many bytes of messages may be released until the next call; infinity: there is capacity
+   *   again
    */
-  handleRoom(spareBytes: number): void {
+  handleDiskSpace(spareBytes: number): void {
     if (this.#spareBytes <= 0 && spareBytes > 0) this.#notBeforeMs = 0
     this.#spareBytes = spareBytes
   }

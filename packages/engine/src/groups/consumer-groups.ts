@@ -427,7 +427,7 @@ export class ConsumerGroups {
     }
   }
 
-  /** Called when the progress record of the group has committed. The window may have room for new messages now. */
+  /** Called when the progress record of the group has committed. The window may have capacity for new messages now. */
   handleWritten(coordinator: GroupCoordinator): void {
     coordinator.rates.bursts.handleWritten(this.#context.delivery.nowMs)
     coordinator.holders.roster.handleWritten()
@@ -483,13 +483,13 @@ export class ConsumerGroups {
       if (coordinator.messages.ready.backlogs.table.size > 0) this.dispatchLater(coordinator)
   }
 
-  /** Called when the disk has room for all that handlers store. */
+  /** Called when the disk has space for all that handlers store. */
   retryRefused(): void {
     for (const { messages } of this.#coordinators.values()) messages.retryRefused()
   }
 
-  /** Called when the disk has room for dead letters again. */
-  handleRoom(): void {
+  /** Called when the disk has space for dead letters again. */
+  handleDiskSpace(): void {
     for (const coordinator of this.#coordinators.values())
       if (coordinator.messages.dying.unread.count > 0) this.#port.wake(coordinator)
   }

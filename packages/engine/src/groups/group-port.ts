@@ -224,7 +224,7 @@ export interface WaitFacts {
   stateOf(offset: number): HandedState | undefined
   /** Whether it waits because its handler has asked for that. */
   isPostponed(offset: number): boolean
-  /** What is still short, if the message was postponed for lack of room. */
+  /** What is still short, if the message was postponed for lack of capacity. */
   shortageOf(offset: number): 'disk' | 'memory' | undefined
   /** For a message in work: when its worker was last heard, if that worker is lost. */
   lostSinceMs(offset: number): number | undefined

@@ -114,7 +114,7 @@ export class GroupRecords {
   }
 
   /** Like {@link flush}, but what was put off may stay, if it fits into one atomic unit with these batches. */
-  makeRoomFor(batches: readonly Uint8Array[], nowMs: number): void {
+  flushIfTooLargeFor(batches: readonly Uint8Array[], nowMs: number): void {
     const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, this.#context.jobPort.changes.resultBytes)
     if (this.isUrgent || bytes > ATOMIC_UNIT_BYTES_MAX) this.flush(nowMs)
   }
@@ -372,7 +372,7 @@ export class GroupRecords {
     const known = this.latestSettings(name)
     const extraBytes = extraBytesOfGroup(settings) - extraBytesOfGroup(known?.settings)
     if (extraBytes <= 0) return
-    const refusal = budget.rooms.groups.book(null, { count: Number(known === undefined), extraBytes })
+    const refusal = budget.capacities.groups.book(null, { count: Number(known === undefined), extraBytes })
     if (refusal !== undefined) throw refusal
   }
 

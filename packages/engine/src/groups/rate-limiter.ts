@@ -49,7 +49,7 @@ interface Run {
 }
 
 /**
- * Limits what is dispatched in any stretch of time, and spreads it evenly. A message needs room in both a sliding
+ * Limits what is dispatched in any stretch of time, and spreads it evenly. A message needs capacity in both a sliding
  * window and a token bucket. Their amounts are messages, or cost if the rate has a `costPerJob`. A charge can overdraw
  * both, and is paid off one period later at the latest.
  */
@@ -118,8 +118,8 @@ export class RateLimiter {
   /** Number of messages that may be dispatched now. */
   leftAt(nowMs: number): number {
     if (this.#count === 0) return Number.POSITIVE_INFINITY
-    const room = this.#count - this.usedAt(nowMs)
-    return Math.floor(Math.min(this.#left, room) / this.#perMessage)
+    const unused = this.#count - this.usedAt(nowMs)
+    return Math.floor(Math.min(this.#left, unused) / this.#perMessage)
   }
 
   /** The amount within the last period. There must be a limit. */

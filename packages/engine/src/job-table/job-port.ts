@@ -9,8 +9,8 @@ import type { Job } from '../state/jobs/job.js'
 import type { JobRules } from '../state/jobs/job-rules.js'
 
 /**
- * Which jobs of a kind wait for room. For the disk: all, or only children with or without children of their own. For
- * memory: all, or those of the tenant that follows the slash.
+ * Which jobs of a kind wait for capacity. For the disk: all, or only children with or without children of their own.
+ * For memory: all, or those of the tenant that follows the slash.
  */
 export type Hold = 'disk' | 'disk/branches' | 'disk/leaves' | 'memory' | `memory/${string}`
 
@@ -76,7 +76,7 @@ export interface AddedBatch {
   readonly batch: Uint8Array
   readonly ids: NonNullable<TransactPacket['ids']>[number]
   readonly jobs: BatchJobs | null
-  /** The batch with a priority above this one. A full broker may still have room for such a follow-up job. */
+  /** The batch with a priority above this one. A full broker may still have capacity for such a follow-up job. */
   promoted?(above: number): Uint8Array
 }
 
@@ -134,7 +134,7 @@ export interface JobsOfGroup {
   traitsAt(offset: number): JobTraits | undefined
   /** The kind of a job; empty: it has none. Undefined: the message is no job of a queue. */
   kindAt(offset: number): string | undefined
-  /** @internal False if no job is held back for lack of room. */
+  /** @internal False if no job is held back for lack of capacity. */
   holdsBack(): boolean
   /** @internal Why a job must wait. Memory holds back no job that has started, or for which a started one waits. */
   holdOf(offset: number): Hold | undefined

@@ -64,7 +64,7 @@ export class Routing {
 
   /** Whether publishes that must be stored are refused. */
   get isDiskFull(): boolean {
-    return this.#context.reserve.noRoom !== undefined
+    return this.#context.reserve.diskFullError !== undefined
   }
 
   get liveTopics(): Pick<LiveTopics, 'get' | 'names'> {

@@ -12,7 +12,7 @@ type TableOverLimit = Parameters<NonNullable<EngineOptions['outbox']['tableOverL
 
 /** The memory for what clients can make the broker hold, and the capacity of each table in it. */
 export class MemoryBudget {
-  readonly rooms: Readonly<Record<TableName, TableCapacity>>
+  readonly capacities: Readonly<Record<TableName, TableCapacity>>
   /** The table of jobs with the ended ones. These take what is free, and are forgotten when another entry needs it. */
   readonly keptJobs: TableCapacity
   /** The open connections and subscriptions, and the callers that wait for jobs. The log does not have them. */
@@ -41,8 +41,12 @@ export class MemoryBudget {
     const depthWith = (bytes: number) =>
       (this.#usedBytes + bytes - this.#bytesMax) / (BUDGET_RESERVE_SHARE * budgetBytes)
     const port: TableCapacityPort = { ...log, budgetBytes, depthWith }
-    const room = (name: TableName, held: TableUsage | SharedUsage, own = port, countMax = limits[LIMIT_KEYS[name]]) =>
-      new TableCapacity(TABLES[name], countMax ?? defaultCountMax(TABLES[name], budgetBytes), held, own)
+    const capacity = (
+      name: TableName,
+      held: TableUsage | SharedUsage,
+      own = port,
+      countMax = limits[LIMIT_KEYS[name]],
+    ) => new TableCapacity(TABLES[name], countMax ?? defaultCountMax(TABLES[name], budgetBytes), held, own)
     const { sessions, durables } = state
     const withDurables: SharedUsage = {
       get count() {
@@ -69,24 +73,24 @@ export class MemoryBudget {
       of: (user) => held.of(user),
       users: () => held.users(),
     })
-    this.rooms = {
-      jobs: room('jobs', withIndex(state.jobs.lasting)),
-      delays: room('delays', state.delays.holders),
-      ids: room('ids', state.dedupeIds.holders),
-      retained: room('retained', state.retained),
-      sessions: room('sessions', withDurables),
-      producers: room('producers', state.producerOwners.holdings),
-      keys: room('keys', state.producers.held.keys),
-      groups: room('groups', state.groups),
-      schedules: room('schedules', state.schedules),
-      connections: room('connections', this.connections, port, limits.connectionsMax ?? Number.POSITIVE_INFINITY),
-      subscriptions: room('subscriptions', this.subscriptions),
-      waits: room('waits', this.waits),
+    this.capacities = {
+      jobs: capacity('jobs', withIndex(state.jobs.lasting)),
+      delays: capacity('delays', state.delays.holders),
+      ids: capacity('ids', state.dedupeIds.holders),
+      retained: capacity('retained', state.retained),
+      sessions: capacity('sessions', withDurables),
+      producers: capacity('producers', state.producerOwners.holdings),
+      keys: capacity('keys', state.producers.held.keys),
+      groups: capacity('groups', state.groups),
+      schedules: capacity('schedules', state.schedules),
+      connections: capacity('connections', this.connections, port, limits.connectionsMax ?? Number.POSITIVE_INFINITY),
+      subscriptions: capacity('subscriptions', this.subscriptions),
+      waits: capacity('waits', this.waits),
     }
-    this.#all = Object.values(this.rooms)
-    this.keptJobs = room('jobs', withIndex(state.jobs.kept), {
+    this.#all = Object.values(this.capacities)
+    this.keptJobs = capacity('jobs', withIndex(state.jobs.kept), {
       ...port,
-      depthWith: (bytes) => depthWith(bytes + this.keptJobs.bytes - this.rooms.jobs.bytes),
+      depthWith: (bytes) => depthWith(bytes + this.keptJobs.bytes - this.capacities.jobs.bytes),
     })
   }
 
@@ -99,7 +103,7 @@ export class MemoryBudget {
   get stats(): Readonly<Record<string, number>> {
     if (!Number.isFinite(this.#bytesMax)) return {}
     const memoryUsedBytes = this.#usedBytes
-    const memoryFill = Math.max(this.fill, ...this.#all.map((room) => room.memoryFill))
+    const memoryFill = Math.max(this.fill, ...this.#all.map((capacity) => capacity.memoryFill))
     return { memoryBudgetBytes: Math.floor(this.#bytesMax), memoryUsedBytes, memoryFill } satisfies EngineStats
   }
 
@@ -111,15 +115,16 @@ export class MemoryBudget {
       producers: sumOf(producers.held.producers, producers.inherited.producers),
       keys: sumOf(producers.held.keys, producers.inherited.keys),
     }
-    for (const [table, room] of Object.entries(this.rooms)) {
-      const held = stored[table] ?? room.held
-      if (room.fillOf(held) > 1) yield { table, count: held.count, countMax: room.countMax, option: room.table.option }
+    for (const [table, capacity] of Object.entries(this.capacities)) {
+      const held = stored[table] ?? capacity.held
+      if (capacity.fillOf(held) > 1)
+        yield { table, count: held.count, countMax: capacity.countMax, option: capacity.table.option }
     }
   }
 
   get #usedBytes(): number {
     let bytes = this.groupWork.bytes + this.heldMessages.bytes
-    for (const room of this.#all) bytes += room.bytes
+    for (const capacity of this.#all) bytes += capacity.bytes
     return bytes
   }
 }

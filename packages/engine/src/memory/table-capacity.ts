@@ -61,7 +61,7 @@ export class TableCapacity {
     return this.#used
   }
 
-  /** The memory that counts towards the budget. A table far above its limit must leave room for its consumers. */
+  /** The memory that counts towards the budget. A table far above its limit must leave capacity for its consumers. */
   get bytes(): number {
     const share = this.table.share * (Number.isFinite(this.bytesMax) ? 1 + TABLE_RESERVE_SHARE : 1)
     return Math.min(this.#sharedOf(this.#used), share * this.#port.budgetBytes - this.#ownBytes)

@@ -7,9 +7,9 @@ export function reserveDepthOf(fill: number): number {
 }
 
 /**
- * The room beyond the limit of a shared table, for the users that hold little. At its start a user may hold as much as
- * the largest one, and at its end nothing. So the largest user is refused first, a single user gets the whole limit,
- * and some room is always left.
+ * The capacity beyond the limit of a shared table, for the users that hold little. At its start a user may hold as much
+ * as the largest one, and at its end nothing. So the largest user is refused first, a single user gets the whole limit,
+ * and some capacity is always left.
  */
 export class TableReserve {
   readonly #used: SharedUsage

@@ -101,7 +101,7 @@ export class PublishHandler {
    */
   readonly #nextCheckMs = { producers: 0, keys: 0 }
   #dropped = 0
-  #refusedForRoom = 0
+  #refusedForDisk = 0
   #deadLettered = 0
   #unretained = 0
 
@@ -116,8 +116,8 @@ export class PublishHandler {
   }
 
   /** Number of batches refused because the disk is nearly full, since the start. */
-  get refusedForRoom(): number {
-    return this.#refusedForRoom
+  get refusedForDisk(): number {
+    return this.#refusedForDisk
   }
 
   /** Number of refused messages that were stored as dead letters, since the start. */
@@ -159,7 +159,7 @@ export class PublishHandler {
     }
     const isPlainQos0 = (attributes & (Attribute.QOS_MASK | Attribute.RETAIN | Attribute.DELAYED)) === 0
     // On a full disk the batch stays unlogged, so that a group takes no message from subscribers.
-    if (isPlainQos0 && (this.#context.reserve.noRoom !== undefined || !this.#keepForGroups(batch, topic))) {
+    if (isPlainQos0 && (this.#context.reserve.diskFullError !== undefined || !this.#keepForGroups(batch, topic))) {
       stampUnlogged(batch, nowMs, options.crc32)
       if (refusedTopic === undefined) liveTopics.handlePublished(batch, topic, publisherKeyOf(connection, user), nowMs)
       if (!this.#follows(connection, batch, topic)) this.#fanOut(batch, topic, connection.id)
@@ -183,10 +183,10 @@ export class PublishHandler {
     if (noProducer !== undefined) throw noProducer
     // These checks come last: a batch that was already stored is still acknowledged, and a refused one must not change
     // the state of its producer.
-    const { noRoom } = this.#context.reserve
-    if (noRoom !== undefined) this.#refusedForRoom++
+    const { diskFullError } = this.#context.reserve
+    if (diskFullError !== undefined) this.#refusedForDisk++
     const obstacle =
-      noRoom ?? (attributes & Attribute.DELAYED ? this.#refusalToDelay(batch, user, 0, nowMs) : undefined)
+      diskFullError ?? (attributes & Attribute.DELAYED ? this.#refusalToDelay(batch, user, 0, nowMs) : undefined)
     if (obstacle !== undefined) {
       if (requestId !== 0 || (attributes & Attribute.QOS_MASK) !== 0) throw obstacle
       return this.#drop(connection, batch, obstacle, nowMs)
@@ -307,14 +307,14 @@ export class PublishHandler {
     const { reserve, delivery } = this.#context
     const topic = this.checkAllowed(connection, batch, unit.retained, isJob)
     const refusal =
-      reserve.noRoom ??
+      reserve.diskFullError ??
       (isDelayed(batch) ? this.#refusalToDelay(batch, unit.user, unit.delayedCount, delivery.nowMs) : undefined)
     if (refusal !== undefined) throw refusal
     if (isDelayed(batch)) unit.delayedCount += recordCountOf(batch)
     return topic
   }
 
-  /** The part of {@link check} that needs no room: the form of the batch, and the permissions of its publisher. */
+  /** The part of {@link check} that needs no capacity: the form of the batch, and the permissions of its publisher. */
   checkAllowed(connection: Connection | undefined, batch: Uint8Array, retained?: Set<string>, isJob = false): string {
     const { options } = this.#context
     const topic = this.checkedAhead.get(batch) ?? checkBatch(batch, options.limits, options.crc32)
@@ -401,7 +401,7 @@ export class PublishHandler {
 
   /**
    * Records the user of a producer or idempotency key, before its first message shows the producer id to other users.
-   * It takes room of that user.
+   * It takes capacity of that user.
    */
   #keepOwner(connection: Connection, user: string | null, producerId: number, nowMs: number): void {
     if (connection.ownedProducerId === producerId || producerId === 0) return
@@ -413,7 +413,7 @@ export class PublishHandler {
 
   #refusalOfProducer(table: ProducerTable, user: string | null, nowMs: number): GomqError | undefined {
     this.#forgetProducers(table, nowMs)
-    return this.#context.budget.rooms[table].refusalOf(user, { count: 1, extraBytes: 0 })
+    return this.#context.budget.capacities[table].refusalOf(user, { count: 1, extraBytes: 0 })
   }
 
   /** Records an appended batch in the state of its producer. */
@@ -427,10 +427,10 @@ export class PublishHandler {
   #forgetProducers(table: ProducerTable, nowMs: number): void {
     const { state, queue, delivery, budget } = this.#context
     const { producers } = state
-    const [room, held, inherited] = [budget.rooms[table], producers.held[table], producers.inherited[table]]
+    const [capacity, held, inherited] = [budget.capacities[table], producers.held[table], producers.inherited[table]]
     if (nowMs < this.#nextCheckMs[table] || held.count === 0) return
-    const isCrowded = held.count + inherited.count > PRODUCERS_CROWDED_SHARE * room.fixedCountMax
-    if (!isCrowded && room.fill <= PRODUCERS_CROWDED_SHARE && !room.isFull) return
+    const isCrowded = held.count + inherited.count > PRODUCERS_CROWDED_SHARE * capacity.fixedCountMax
+    if (!isCrowded && capacity.fill <= PRODUCERS_CROWDED_SHARE && !capacity.isFull) return
     const among = isCrowded ? [held, inherited] : [held]
     const seenMs = nowMs - PRODUCER_KEPT_MS
     const producerIds = producers.longestIdle(PRODUCERS_FORGOTTEN_AT_ONCE, seenMs, delivery.highWatermark, among)
@@ -513,7 +513,7 @@ export class PublishHandler {
     return this.#refusalToRetain(batch, topic, connection?.identity.user ?? null, retained)
   }
 
-  /** Clears the retain flag if the limit of retained topics has no room for the batch. @returns whether it did */
+  /** Clears the retain flag if the limit of retained topics has no capacity for the batch. @returns whether it did */
   #clearRetainBeyondLimit(batch: Uint8Array, name: string, user: string | null): boolean {
     if (!(attributesOf(batch) & Attribute.RETAIN)) return false
     if (this.#refusalToRetain(batch, publishedTopicOf(batch, name), user) === undefined) return false
@@ -532,7 +532,10 @@ export class PublishHandler {
         'INVALID_ARGUMENT',
         `the ${nounsOf(topicOf(batch)).message} is to be delivered in ${Math.round(delayMs / 86_400_000)} days; at most ten years are possible`,
       )
-    return this.#context.budget.rooms.delays.book(user, { count: countBefore + recordCountOf(batch), extraBytes: 0 })
+    return this.#context.budget.capacities.delays.book(user, {
+      count: countBefore + recordCountOf(batch),
+      extraBytes: 0,
+    })
   }
 
   /** The error if a message of the batch asks for replies on a topic to which the client has no right. */
@@ -568,14 +571,14 @@ export class PublishHandler {
     // The topics that have not committed count as long as this one.
     const count = 1 + comingRetained.size + (together?.size ?? 0)
     const extraBytes = count * extraBytesOfRetained(topic)
-    const room = budget.rooms.retained
+    const capacity = budget.capacities.retained
     // A retained message has no user, so this table has no reserve. Signed tokens leave as much of it to the others.
     const refusalNow = () =>
-      signedUserOf(user) && room.fillOf(room.totalWith({ count, extraBytes })) > 1 - TABLE_RESERVE_SHARE
+      signedUserOf(user) && capacity.fillOf(capacity.totalWith({ count, extraBytes })) > 1 - TABLE_RESERVE_SHARE
         ? tableFull(
             'the topics with a retained message are near their limit, and the rest is for stored users; clear some',
           )
-        : room.refusalOf(null, { count: 1, extraBytes }, count - 1)
+        : capacity.refusalOf(null, { count: 1, extraBytes }, count - 1)
     if (refusalNow() !== undefined) state.forgetExpired(delivery.nowMs)
     const refusal = refusalNow()
     if (refusal === undefined) together?.add(topic)

@@ -52,7 +52,7 @@ export class RefusedCalls {
   }
 }
 
-/** A client sends a follow-up that found no room again as the same call, and holds later ones back itself. */
+/** A client sends a follow-up that found no capacity again as the same call, and holds later ones back itself. */
 function isFinal({ isFollowUp }: TransactPacket, { message }: GomqError): boolean {
   return !(isFollowUp && isNoRoomForJobs(message))
 }

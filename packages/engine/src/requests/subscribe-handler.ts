@@ -231,10 +231,10 @@ export class SubscribeHandler {
     for (const filter of filters) validateTopicFilter(filter)
     const readable = this.#readableOf(connection, filters, isPartial)
     const added = { count: 1, extraBytes: bytesOfFilters(filters) }
-    const noRoom = budget.rooms.subscriptions.refusalOf(connection.identity.user, added)
+    const refusal = budget.capacities.subscriptions.refusalOf(connection.identity.user, added)
     const isKept = () => name !== null && state.durables.get(connection.clientId, name) !== undefined
     if (readable instanceof GomqError) {
-      if ((isKept() || isPartial) && connection.refused.size < filtersMax && noRoom === undefined) {
+      if ((isKept() || isPartial) && connection.refused.size < filtersMax && refusal === undefined) {
         const key = name ?? filters.join('\0')
         const before = connection.refused.get(key)
         if (before !== undefined) this.#count(connection, before.asked, -1)
@@ -253,12 +253,12 @@ export class SubscribeHandler {
         'LIMIT_EXCEEDED',
         `the client would have more than ${filtersMax} topic filters, the limit; raise --subscriptions-per-client-max or subscribe with wildcards`,
       )
-    if (noRoom !== undefined) {
+    if (refusal !== undefined) {
       // MQTT cannot say that a session has resumed only in part, and a page resumes with each new token. So it must
       // connect again. A stored user stays connected.
       if (signedUserOf(connection.identity.user) && isKept())
-        this.#context.disconnect(connection, noRoom.code, noRoom.message, this.#context.delivery.nowMs)
-      throw noRoom
+        this.#context.disconnect(connection, refusal.code, refusal.message, this.#context.delivery.nowMs)
+      throw refusal
     }
     if (name === null) return readable
     // A durable subscription is stored and holds back retention, so it needs a permission even for an inbox.

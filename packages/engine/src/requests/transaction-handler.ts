@@ -127,7 +127,7 @@ export class TransactionHandler {
   ): void {
     const { given, checked } = this.#checkAdded(principal, [added].flat(), marks, nowMs)
     const { records } = this.#consumerGroups
-    records.makeRoomFor(
+    records.flushIfTooLargeFor(
       given.map(({ batch }) => batch),
       nowMs,
     )
@@ -165,7 +165,7 @@ export class TransactionHandler {
     }
   }
 
-  /** Checks the jobs of a caller without a connection. Follow-up jobs that find no room are promoted. */
+  /** Checks the jobs of a caller without a connection. Follow-up jobs that find no capacity are promoted. */
   #checkAdded(principal: Principal, all: readonly AddedBatch[], marks: Partial<Checked>, nowMs: number) {
     const request = { ...marks, acks: [], ids: all.map(({ ids }) => ids), jobs: all.map(({ jobs }) => jobs) }
     try {
@@ -256,9 +256,9 @@ export class TransactionHandler {
     this.#refused.storeBefore(connection, packet, nowMs)
     for (const { batch } of given) this.#publisherRecorder.sign(batch, connection, nowMs)
     const { records } = this.#consumerGroups
-    // The records of a large bulk leave no room for others in their control batch.
+    // The records of a large bulk leave no capacity for others in their control batch.
     if (done.length > 0 || given.length > TRANSACTION_BATCHES_MAX) records.flush(nowMs)
-    else records.makeRoomFor(packet.batches, nowMs)
+    else records.flushIfTooLargeFor(packet.batches, nowMs)
     // If the next message of a key went out before the commit, a crash could let its transaction be stored first.
     const holds = done
       .filter(({ coordinator }) => coordinator.messages.locks.isOrdered)

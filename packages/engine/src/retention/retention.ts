@@ -172,7 +172,7 @@ export class Retention {
     const { policies } = this.#context.state
     const all = [...policies.values()]
     if (!all.some(({ isForDeletion }) => isForDeletion)) return []
-    const copies = all.filter(({ isForDeletion }) => isForDeletion).slice(0, this.#deletionRoom())
+    const copies = all.filter(({ isForDeletion }) => isForDeletion).slice(0, this.#deletionCapacity())
     const table = new PolicyTable(all.filter(({ isForDeletion }) => !isForDeletion))
     const ahead = new Set(
       copies.flatMap(({ filter: topic, policy, floor }) => {
@@ -207,7 +207,7 @@ export class Retention {
   }
 
   /** How many floors of deleted topics can be added before one is forgotten whose messages may be on this disk. */
-  #deletionRoom(): number {
+  #deletionCapacity(): number {
     return Math.max(0, DELETION_FLOORS_MAX - countFrom(this.#deletionOffsets(), this.#scrubbedTo))
   }
 
@@ -225,7 +225,7 @@ export class Retention {
    */
   #admitDeletion(nowMs: number): ControlRecord[] {
     const scrub = this.#scrubRequest(1)
-    if (this.#deletionRoom() > 0) return scrub
+    if (this.#deletionCapacity() > 0) return scrub
     // An earlier release has asked for no scrub.
     if (scrub.length > 0) this.#append(scrub, nowMs)
     throw new GomqError(

@@ -203,7 +203,7 @@ export class ScheduleRunner {
       user === known?.user &&
       awaitsWorkers === known?.awaitsWorkers &&
       (!pin || !known?.pin || isLike(pin.declared, known.pin.declared))
-    if (isSame && (isStored || reserve.noRoom !== undefined)) return this.#whenSettled(name, onCommitted)
+    if (isSame && (isStored || reserve.diskFullError !== undefined)) return this.#whenSettled(name, onCommitted)
     this.#checkCapacity(
       Number(known === undefined),
       extraBytesOfSchedule({ name, ...content }) - extraBytesOfSchedule(known),
@@ -297,8 +297,8 @@ export class ScheduleRunner {
     }
   }
 
-  /** Called when the disk has room again. Retries the failed runs at once. */
-  handleRoom(): void {
+  /** Called when the disk has space again. Retries the failed runs at once. */
+  handleDiskSpace(): void {
     for (const name of this.#failing) this.#due.set(name, 0)
     if (this.#failing.size > 0) this.#context.turns.wake()
   }
@@ -536,11 +536,11 @@ export class ScheduleRunner {
 
   #checkCapacity(count: number, extraBytes: number): void {
     if (count === 0 && extraBytes <= 0) return
-    // Schedules whose removal is pending have made room already.
+    // Schedules whose removal is pending have freed capacity already.
     let leaving = 0
     for (const [name, { schedule }] of this.#pending)
       if (schedule === undefined && this.#context.state.schedules.get(name) !== undefined) leaving++
-    const refusal = this.#context.budget.rooms.schedules.book(null, { count, extraBytes }, -leaving)
+    const refusal = this.#context.budget.capacities.schedules.book(null, { count, extraBytes }, -leaving)
     if (refusal !== undefined) throw refusal
   }
 }

@@ -1,4 +1,4 @@
-import { SESSION_WHILE_ROOM } from '@gomq/protocol'
+import { SESSION_UNTIL_EVICTED } from '@gomq/protocol'
 import { SESSION_DORMANT_SEC } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { Session } from '../state/sessions/sessions.js'
@@ -14,13 +14,13 @@ export function isNative({ durables }: CommittedState, clientId: string): boolea
 /** When a session becomes dormant; infinite: it is connected, expires before, or a program has stated its expiry. */
 export function dormantAtMs(state: CommittedState, { clientId, closedAtMs, expirySec }: Session): number {
   if (closedAtMs === null || expirySec <= SESSION_DORMANT_SEC) return Number.POSITIVE_INFINITY
-  const mayRest = expirySec === SESSION_WHILE_ROOM || !isNative(state, clientId)
+  const mayRest = expirySec === SESSION_UNTIL_EVICTED || !isNative(state, clientId)
   return mayRest ? closedAtMs + 1000 * SESSION_DORMANT_SEC : Number.POSITIVE_INFINITY
 }
 
 /**
  * Whether a client has been away for so long that it may never return. Its session stays, but must not fill the table
- * of sessions or the disk: it makes room for new sessions, and holds back no retention policy.
+ * of sessions or the disk: it frees space for new sessions, and holds back no retention policy.
  */
 export function isDormant(state: CommittedState, clientId: string, nowMs: number): boolean {
   const session = state.sessions.get(clientId)

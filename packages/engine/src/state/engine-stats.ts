@@ -29,7 +29,7 @@ export type EngineStatName =
   | 'missedQos0Messages'
   | 'deadLetteredMessages'
   | 'unretainedMessages'
-  | 'refusedForRoom'
+  | 'refusedForDisk'
 
 /** Some of these numbers. The type of `stats` allows any name, so each getter uses `satisfies`. */
 export type EngineStats = { readonly [Name in EngineStatName]?: number }

@@ -77,8 +77,8 @@ export class StateRows {
   texts(): string[] {
     const length = this.number()
     if (length === 0) return []
-    // An array that is created with its first element has the right size. One that is empty at first would get room for
-    // 17 elements.
+    // An array that is created with its first element has the right size. One that is empty at first would get space
+    // for 17 elements.
     const texts = [this.text()]
     while (texts.length < length) texts.push(this.text())
     return texts

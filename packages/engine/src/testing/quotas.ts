@@ -69,7 +69,7 @@ export class Quotas {
       for (const entry of prepaid.keys()) if (entry.by === by) prepaid.delete(entry)
   }
 
-  /** Whether the quota has no room for a start. */
+  /** Whether the quota has no capacity for a start. */
   isSpent(settings: Settings, by: string | undefined): boolean {
     const rate = rateOf(settings, by)
     return rate !== undefined && this.usedBy(settings, by)! + (rate.costPerJob ?? 1) > rate.count

@@ -68,7 +68,7 @@ test('clients are refused until the raise has committed, and the next leader rep
 
 test('a full disk does not stop the raise', () => {
   const bench = starting()
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'the disk is full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'the disk is full'))
   bench.commitAll()
   expect([bench.engine.isLeading, bench.state.featureLevel]).toEqual([true, 11])
 })

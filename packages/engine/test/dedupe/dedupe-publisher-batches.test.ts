@@ -107,9 +107,9 @@ test('a refused batch leaves no id, and later batches of its producer do not pas
   const b = new IdsBench()
   const packets = [b.nextPlain('p'), b.next(['a1']), b.nextPlain('q'), b.next(['b1'])]
   b.answers(packets[0]!)
-  b.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  b.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
   expect(b.answers(packets[1]!)).toMatchObject([{ code: 'DISK_FULL' }])
-  b.engine.handleRoom(undefined)
+  b.engine.handleDiskSpace(undefined)
   expect(b.answers(...packets.slice(2))).toMatchObject([{ code: 'OUT_OF_SEQUENCE' }, { code: 'OUT_OF_SEQUENCE' }])
   b.answers(...packets.slice(1))
   expect(Object.keys(b.stored())).toEqual(['p', 'a1', 'q', 'b1'])

@@ -133,7 +133,7 @@ test('deleting a topic removes its ids', () => {
   expect(b.publishId('a')).toEqual([first, true])
 })
 
-test('expired ids make room for others', () => {
+test('expired ids free capacity for others', () => {
   const b = bench()
   for (let i = 0; i < 100; i++) b.publishId(`${i}`, { dedupeMs: 1 })
   b.pass(10 * MINUTE_MS)

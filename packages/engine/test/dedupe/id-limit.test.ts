@@ -26,7 +26,7 @@ test('the broker warns once near the limit of ids, and refuses only new ids at i
   expect(publish(b, 'more')).toBe(false)
 })
 
-test('the ids of a deleted topic make room at once', () => {
+test('the ids of a deleted topic free capacity at once', () => {
   const b = new EngineBench({ dedupeIdsMax: 10 })
   for (let i = 0; i < 10; i++) publish(b, `${i}`)
   b.command(({ policies }, nowMs) => policies.deleteTopic('orders', nowMs))

@@ -344,7 +344,7 @@ describe('delayed messages survive', () => {
     const bench = started()
     for (let i = 0; i < 10; i++) delay(bench, 'x'.repeat(10_000), 1000)
     for (const count of [3, 3, 3, 1]) {
-      bench.engine.handleRoom(new GomqError('DISK_FULL', 'nearly full'), 25_000)
+      bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'nearly full'), 25_000)
       bench.pass(5000)
       expect(bench.takeTexts(2)).toHaveLength(count)
     }
@@ -353,10 +353,10 @@ describe('delayed messages survive', () => {
   test('a full disk: they are published when there is space', () => {
     const bench = started()
     delay(bench, 'x', 1000)
-    bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+    bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
     bench.pass(5000)
     expect(bench.takeTexts(2)).toEqual([])
-    bench.engine.handleRoom(undefined)
+    bench.engine.handleDiskSpace(undefined)
     bench.pass(1000)
     expect(bench.takeTexts(2)).toEqual(['x'])
   })
@@ -424,10 +424,10 @@ describe('a message that is due and not published yet', () => {
   test('can be cancelled while the disk is full', () => {
     const bench = started()
     const offset = delay(bench, 'x', 1000)
-    bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+    bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
     bench.pass(5000)
     expect(settle(bench, [offset])).toBe(1)
-    bench.engine.handleRoom(undefined)
+    bench.engine.handleDiskSpace(undefined)
     bench.pass(5000)
     expect(bench.takeTexts(2)).toEqual([])
   })

@@ -69,7 +69,7 @@ describe.each([
 ] as const)('the table of %s', (table, option) => {
   const limits = { jobsMax: 320, delayedMax: 320, dedupeIdsMax: 320 }
 
-  test('gives one user the whole limit, refuses it with the option, and keeps room for each further user', () => {
+  test('gives one user the whole limit, refuses it with the option, and keeps capacity for each further user', () => {
     const bench = new SharedBench(limits)
     const { count, refusal } = bench.fill(table, 'shop')
     expect(count).toBe(320)
@@ -162,7 +162,7 @@ describe('with a budget of memory,', () => {
     expect(bench.fill('jobs', 'hr').count).toBeGreaterThan(10)
   })
 
-  test('all tables together stay within it, and each keeps some room for each user', () => {
+  test('all tables together stay within it, and each keeps some capacity for each user', () => {
     const bench = new SharedBench({ budgetBytes: MIB / 4 })
     const tables = ['jobs', 'ids', 'delays'] as const
     const filled = tables.map((table) => bench.fill(table, 'shop'))
@@ -171,7 +171,7 @@ describe('with a budget of memory,', () => {
     expect(bench.engine.stats['memoryUsedBytes']).toBeLessThan(MIB / 4)
   })
 
-  test('ended jobs make room for the entries of another table', () => {
+  test('ended jobs free capacity for the entries of another table', () => {
     const bench = new SharedBench({ budgetBytes: MIB / 4 })
     bench.work(1, { messages: 10_000 })
     const count = 550
@@ -247,7 +247,7 @@ describe('with a budget of memory,', () => {
     expect(count).toBe(3200)
   })
 
-  test('subscriptions count with the levels of their filters, keep room for another user, and leave with their client', () => {
+  test('subscriptions count with the levels of their filters, keep capacity for another user, and leave with their client', () => {
     const bench = new SharedBench({ budgetBytes: MIB })
     let id = 0
     const refusalOf = (team: Team, levels: number) =>
@@ -271,7 +271,7 @@ describe('with a budget of memory,', () => {
     expect(refusalOf('hr')).toBeUndefined()
   })
 
-  test('the idempotency keys of one user leave room for those of another and for its clients, also after a crash', () => {
+  test('the idempotency keys of one user leave capacity for those of another and for its clients, also after a crash', () => {
     const bench = new SharedBench({ budgetBytes: MIB })
     bench.answerTo(bench.send('jobs', 'ops'), TEAMS.ops)
     const http = 99

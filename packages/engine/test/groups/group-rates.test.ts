@@ -201,10 +201,10 @@ test('a known tenant takes little more memory once that is full', () => {
     new PendingRateUsage(new SpentRates(), QUEUE, new Map(), () => undefined),
     memory,
   )
-  for (let i = 0; rates.hasRoomFor(`t${i}`); i++) rates.take(`t${i}`, { count: 100, perMs }, 0)
+  for (let i = 0; rates.hasCapacityFor(`t${i}`); i++) rates.take(`t${i}`, { count: 100, perMs }, 0)
   const { bytes } = memory
   for (let hour = 0; hour < 24; hour++) rates.take('t0', { count: 100, perMs }, hour * HOUR_MS)
-  expect([rates.hasRoomFor('t0'), memory.bytes - bytes]).toEqual([true, 3 * 130])
+  expect([rates.hasCapacityFor('t0'), memory.bytes - bytes]).toEqual([true, 3 * 130])
 })
 
 test('a dispatch also waits for usage whose record is appended but not committed', () => {

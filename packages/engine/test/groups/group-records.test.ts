@@ -72,7 +72,7 @@ describe('the end of a job that nobody waits for', () => {
     expect(answers()).toBe(1)
   })
 
-  test('is stored before a transaction that leaves no room for its result', () => {
+  test('is stored before a transaction that leaves no capacity for its result', () => {
     const { bench, handed, answers } = running({ messageBytesMax: ATOMIC_UNIT_BYTES_MAX })
     bench.sendDone(WORKER, handed[0]!, 'r'.repeat(2000), true)
     const requestId = bench.requestId()

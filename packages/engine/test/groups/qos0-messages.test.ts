@@ -83,7 +83,7 @@ test('on a full disk subscribers still get the messages, and the group counts th
   const bench = set(new GroupBench(), { storeQos0: true })
   bench.connect(1, 'reader')
   bench.subscribe(1, 1, ['jobs/#'])
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
   bench.publishFrom('jobs/a', ['live'], QOS_0)
   expect(bench.takeTexts(1)).toEqual(['live'])
   expect(missedOf(bench)).toBe(1)

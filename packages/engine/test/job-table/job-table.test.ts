@@ -57,7 +57,7 @@ test('a failed attempt is pinned once although its record is applied twice, and 
   const { bench, held } = fetched(1, 2)
   bench.settle(1, [held[0]!], 'retry', { delayMs: 1_000 })
   bench.state.jobs.apply(bench.controlRecords().find((record) => record.kind === 'jobsFailed')!)
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'the disk is nearly full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'the disk is nearly full'))
   bench.settle(1, [held[1]!], 'retry', { delayMs: 1_000 })
   expect(held.map(({ offset }) => bench.state.jobs.failuresOf(offset).length)).toEqual([1, 0])
 })

@@ -173,7 +173,7 @@ test('a failure has its event also on a nearly full disk', () => {
   const handed = bench.takeHanded(1)
   bench.sendBegin(1, handed, 'stored')
   bench.commitAll()
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'the disk is nearly full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'the disk is nearly full'))
   bench.settle(1, handed, 'retry', { delayMs: 60_000 })
   expect(eventsOf(bench)).toEqual(['1 failed 1'])
 })

@@ -4,7 +4,7 @@ import { allowAll } from '../../src/access/authorizer.js'
 import { Principal } from '../../src/access/principal.js'
 import { JobBench } from '../support/job-bench.js'
 
-const NO_ROOM = new GomqError('DISK_FULL', 'the disk is nearly full')
+const REFUSAL = new GomqError('DISK_FULL', 'the disk is nearly full')
 const LARGE = 'r'.repeat(50_000)
 const bytesOf = (text: string) => new TextEncoder().encode(text)
 
@@ -41,23 +41,23 @@ const WAYS: Record<string, (bench: JobBench, result: string) => void> = {
   },
 }
 
-function benchWithoutRoom(): JobBench {
+function benchWithFullDisk(): JobBench {
   const bench = new JobBench()
   bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['jobs/#'] }, undefined, nowMs))
   bench.add({ number: 1 })
-  bench.engine.handleRoom(NO_ROOM)
+  bench.engine.handleDiskSpace(REFUSAL)
   return bench
 }
 
 test.each(Object.keys(WAYS))('below the reserve, a job that ends by %s keeps its large result', (way) => {
-  const bench = benchWithoutRoom()
+  const bench = benchWithFullDisk()
   WAYS[way]!(bench, LARGE)
   bench.commitAll()
   expect(bench.status(1)).toBe(`done: ${LARGE}`)
 })
 
 test('below the reserve, a failed attempt keeps its error and code, but no stack', () => {
-  const bench = benchWithoutRoom()
+  const bench = benchWithFullDisk()
   bench.work(1)
   const { dispatchId, offset } = bench.takeHanded(1)[0]!
   bench.request(1, {

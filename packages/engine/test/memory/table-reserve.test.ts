@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { TableReserve } from '../../src/memory/table-reserve.js'
 import { UsageByUser } from '../../src/state/usage-by-user.js'
 
-test('a small user finds room at once when another user has become the largest', () => {
+test('a small user finds capacity at once when another user has become the largest', () => {
   const held = new UsageByUser()
   const reserve = new TableReserve(held, ({ count }) => count)
   const admits = (user: string) => reserve.admits(user, { count: 1, extraBytes: 0 }, 0.5)

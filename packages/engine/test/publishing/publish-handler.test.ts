@@ -264,13 +264,13 @@ describe('the number of remembered producers', () => {
   })
 })
 
-describe('without room on the disk', () => {
-  const noRoom = new GomqError('DISK_FULL', 'no room')
+describe('without space on the disk', () => {
+  const diskFullError = new GomqError('DISK_FULL', 'no room')
   const full = () => {
     const bench = withPublisher()
     bench.publish(1, 'a', ['stored'], { id: 7 })
     bench.take(1)
-    bench.engine.handleRoom(noRoom)
+    bench.engine.handleDiskSpace(diskFullError)
     return bench
   }
 
@@ -281,7 +281,7 @@ describe('without room on the disk', () => {
     expect(bench.takeRefusal(1)).toBe('DISK_FULL')
     bench.sendPublish(1, 'a', ['m'], { qos: 0, retain: true })
     bench.sendPublish(1, 'a', ['m'], { id: 8 })
-    expect([bench.logEnd, bench.engine.stats['refusedForRoom']]).toEqual([end, 3])
+    expect([bench.logEnd, bench.engine.stats['refusedForDisk']]).toEqual([end, 3])
   })
 
   test('a batch that is already stored is acknowledged again', () => {
@@ -296,7 +296,7 @@ describe('without room on the disk', () => {
     expect(bench.takeRefusal(1)).toBe('DISK_FULL')
     bench.sendPublish(1, 'a', ['n'], { id: 7, sequence: 2 })
     expect(bench.takeRefusal(1)).toBe('OUT_OF_SEQUENCE')
-    bench.engine.handleRoom(undefined)
+    bench.engine.handleDiskSpace(undefined)
     for (let i = 0; i < 2; i++) bench.sendPublish(1, 'a', ['m'], { id: 7, epoch: 1, sequence: 0 })
     bench.publish(1, 'a', ['n'], { id: 7, epoch: 1, sequence: 1 })
     expect(acks(bench)).toHaveLength(3)
@@ -308,7 +308,7 @@ describe('without room on the disk', () => {
     bench.connect(2, null)
     bench.sendPublish(2, 'a', ['m'], { id: 7, sequence: 1 })
     expect([bench.takeRefusal(2), bench.closed.has(1)]).toEqual(['DISK_FULL', true])
-    bench.engine.handleRoom(undefined)
+    bench.engine.handleDiskSpace(undefined)
     bench.sendPublish(1, 'a', ['m'], { id: 7, sequence: 1 })
     bench.publish(2, 'a', ['m'], { id: 7, epoch: 1, sequence: 0 })
     expect(bench.dataBatches()).toHaveLength(2)
@@ -320,7 +320,7 @@ describe('without room on the disk', () => {
     bench.sendPublish(3, 'a', ['m'], { id: 8 })
     expect(bench.takeRefusal(3)).toBe('DISK_FULL')
     bench.cut(3)
-    bench.engine.handleRoom(undefined)
+    bench.engine.handleDiskSpace(undefined)
     bench.sendPublish(2, 'a', ['m'], { id: 8 })
     expect(bench.closed.has(2)).toBe(true)
     bench.connect(4, null)
@@ -414,7 +414,7 @@ describe('messages that are published together', () => {
       }
     }
     expect(refusalOf([...unit(), batchOf('$x', ['4'])])).toBe('NOT_AUTHORIZED')
-    bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+    bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
     expect(refusalOf(unit())).toBe('DISK_FULL')
     expect(bench.log).toHaveLength(before)
   })

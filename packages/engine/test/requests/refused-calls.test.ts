@@ -68,15 +68,18 @@ test('a refusal that the client has confirmed is not logged', () => {
   expect(after).toEqual({ ...alone, type: PacketType.TRANSACTED, requestId: expect.any(Number) })
 })
 
-test.for([true, false])('only a follow-up job that found no room is stored behind a later call: %s', (isFollowUp) => {
-  const { bench, send } = pipeline()
-  const check = vi.spyOn(JobEnqueuer.prototype, 'check').mockImplementationOnce(() => {
-    throw new GomqError('LIMIT_EXCEEDED', NO_ROOM_FOR_JOBS)
-  })
-  onTestFinished(() => check.mockRestore())
-  const call = { caller: 9, number: 0, floor: 0, heldMs: 0 }
-  const add = () => bench.answerTo(bench.sendAdd([{ number: 0 }], 1, { isFollowUp, call }), 1)?.type
-  expect(add()).toBe(PacketType.ERROR)
-  send(1, 1)
-  expect(add()).toBe(isFollowUp ? PacketType.TRANSACTED : PacketType.ERROR)
-})
+test.for([true, false])(
+  'only a follow-up job that found no capacity is stored behind a later call: %s',
+  (isFollowUp) => {
+    const { bench, send } = pipeline()
+    const check = vi.spyOn(JobEnqueuer.prototype, 'check').mockImplementationOnce(() => {
+      throw new GomqError('LIMIT_EXCEEDED', NO_ROOM_FOR_JOBS)
+    })
+    onTestFinished(() => check.mockRestore())
+    const call = { caller: 9, number: 0, floor: 0, heldMs: 0 }
+    const add = () => bench.answerTo(bench.sendAdd([{ number: 0 }], 1, { isFollowUp, call }), 1)?.type
+    expect(add()).toBe(PacketType.ERROR)
+    send(1, 1)
+    expect(add()).toBe(isFollowUp ? PacketType.TRANSACTED : PacketType.ERROR)
+  },
+)

@@ -345,7 +345,7 @@ describe('the number of retained messages is limited', () => {
     expect(bench.engine.stats['retainedMessages']).toBe(TOPICS_MAX)
   })
 
-  test('expired messages make room for others', () => {
+  test('expired messages free capacity for others', () => {
     const bench = nearlyFull(1)
     bench.publish(1, 'short', ['x'], { ...RETAIN, ttlMs: 1000 })
     bench.sendPublish(1, 'one/more', ['x'], RETAIN)

@@ -101,6 +101,6 @@ test("a queue's schedule without an owner belongs to the next user who puts it u
 test('a nearly full disk takes an unchanged schedule, and changes as far as it has spare bytes', () => {
   const bench = benchWithUsers()
   putOfQueue(bench, 1)
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'), 3 * batchOf('$queues/a/$0', ['m']).byteLength)
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'), 3 * batchOf('$queues/a/$0', ['m']).byteLength)
   expect([1, 2, 1].map((priority) => putOfQueue(bench, 1, priority))).toEqual([undefined, 'DISK_FULL', undefined])
 })

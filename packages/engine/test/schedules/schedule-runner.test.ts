@@ -396,10 +396,10 @@ test.each<[string, ScheduleSettingsPart, string, BatchShape, ErrorCode]>([
 test('runs wait while the disk is full, and then one run makes up for all', () => {
   const b = new ScheduleBench()
   b.keep('s', { everyMs: MINUTE_MS })
-  b.engine.handleRoom(new GomqError('DISK_FULL', 'no room'))
+  b.engine.handleDiskSpace(new GomqError('DISK_FULL', 'no room'))
   b.pass(10 * MINUTE_MS)
   expect(b.runs()).toEqual([])
-  b.engine.handleRoom(undefined)
+  b.engine.handleDiskSpace(undefined)
   b.commitAll()
   expect(b.runMinutes()).toEqual([10])
 })

@@ -1,11 +1,11 @@
-import { SESSION_NEVER_EXPIRES, SESSION_WHILE_ROOM } from '@gomq/protocol'
+import { SESSION_NEVER_EXPIRES, SESSION_UNTIL_EVICTED } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { SESSION_DORMANT_SEC } from '../../src/limits.js'
 import { EngineBench } from '../support/engine-bench.js'
 
 const DORMANT_MS = 1000 * SESSION_DORMANT_SEC
 
-function visit(bench: EngineBench, id: number, sessionExpirySec = SESSION_WHILE_ROOM, name = 's'): void {
+function visit(bench: EngineBench, id: number, sessionExpirySec = SESSION_UNTIL_EVICTED, name = 's'): void {
   bench.connect(id, `c${id}`, { sessionExpirySec })
   bench.subscribe(id, 1, ['a'], { name })
   bench.lose(id)
@@ -21,7 +21,7 @@ test('a client without a stated expiry resumes where it was after a month', () =
   expect(bench.takeTexts(2)).toEqual(['stored'])
 })
 
-test('only dormant sessions make room, and the oldest go first', () => {
+test('only dormant sessions free capacity, and the oldest go first', () => {
   const bench = new EngineBench({ sessionsMax: 5 })
   const sessions = () => [1, 2, 3, 4, 5].filter((id) => bench.engine.listing.session(`c${id}`) !== undefined)
   visit(bench, 1, SESSION_NEVER_EXPIRES)

@@ -216,7 +216,7 @@ function fill(bench: UpgradeBench, table: TableName, from: number): string | und
 }
 
 test.each(Object.keys(ADDING) as TableName[])(
-  'the table of %s opens above its limit, and its option makes room',
+  'the table of %s opens above its limit, and its option frees capacity',
   (table) => {
     const bench = new UpgradeBench()
     const { option } = TABLES[table]
@@ -232,7 +232,7 @@ test.each(Object.keys(ADDING) as TableName[])(
   },
 )
 
-test('a backlog far above the limit leaves room in other tables, drains, and keeps its results', () => {
+test('a backlog far above the limit leaves capacity in other tables, drains, and keeps its results', () => {
   const bench = new UpgradeBench()
   const backlog = Array.from({ length: 300 }, (_, i) => i + 1)
   bench.add(...backlog.map((number) => ({ number })))
@@ -247,30 +247,36 @@ test('a backlog far above the limit leaves room in other tables, drains, and kee
   expect(backlog.filter((number) => !RESULTS.has(bench, number))).toEqual([])
 })
 
-test.each([0, KEY_PRODUCER_EPOCH])('keys with the epoch %i leave clients their room, also after a restart', (epoch) => {
-  const bench = new UpgradeBench()
-  bench.startWith({ idempotencyKeysMax: STORED - 1, producersMax: 3 })
-  for (const id of numbers(100)) bench.publish(HTTP, 'a', ['x'], { id, epoch })
-  expect(bench.takeRefusals()).toEqual([expect.stringContaining('--idempotency-keys-max')])
-  PRODUCERS.add(bench, 1)
-  bench.crash()
-  PRODUCERS.add(bench, 2)
-  bench.takeSnapshot()
-  bench.crash()
-  for (const id of [3, 4]) bench.publish(CALLER, 'a', ['x'], { id })
-  expect([1, 2, 3, 4].filter((id) => bench.knows({ id }))).toEqual([1, 2, 3])
-})
+test.each([0, KEY_PRODUCER_EPOCH])(
+  'keys with the epoch %i leave clients their capacity, also after a restart',
+  (epoch) => {
+    const bench = new UpgradeBench()
+    bench.startWith({ idempotencyKeysMax: STORED - 1, producersMax: 3 })
+    for (const id of numbers(100)) bench.publish(HTTP, 'a', ['x'], { id, epoch })
+    expect(bench.takeRefusals()).toEqual([expect.stringContaining('--idempotency-keys-max')])
+    PRODUCERS.add(bench, 1)
+    bench.crash()
+    PRODUCERS.add(bench, 2)
+    bench.takeSnapshot()
+    bench.crash()
+    for (const id of [3, 4]) bench.publish(CALLER, 'a', ['x'], { id })
+    expect([1, 2, 3, 4].filter((id) => bench.knows({ id }))).toEqual([1, 2, 3])
+  },
+)
 
-test.each(['log', 'snapshot'])('named clients with one batch leave keys their room after a start from a %s', (from) => {
-  const bench = new UpgradeBench()
-  bench.startWith({ idempotencyKeysMax: STORED })
-  for (const id of numbers(100)) EVICTED['names of publishers']!.add(bench, id)
-  if (from === 'snapshot') bench.takeSnapshot()
-  bench.crash()
-  expect(bench.state.producers.held).toMatchObject({ producers: { count: STORED }, keys: { count: 0 } })
-})
+test.each(['log', 'snapshot'])(
+  'named clients with one batch leave keys their capacity after a start from a %s',
+  (from) => {
+    const bench = new UpgradeBench()
+    bench.startWith({ idempotencyKeysMax: STORED })
+    for (const id of numbers(100)) EVICTED['names of publishers']!.add(bench, id)
+    if (from === 'snapshot') bench.takeSnapshot()
+    bench.crash()
+    expect(bench.state.producers.held).toMatchObject({ producers: { count: STORED }, keys: { count: 0 } })
+  },
+)
 
-test('a start from a snapshot is no upgrade, and makes no room', () => {
+test('a start from a snapshot is no upgrade, and frees no capacity', () => {
   const bench = new UpgradeBench({ hasJobs: false })
   fill(bench, 'keys', 0)
   bench.startWith({ idempotencyKeysMax: 5 })

@@ -68,7 +68,7 @@ interface Inflight {
 }
 
 /**
- * A message that waits for a free packet id, or for room within the client's receive maximum. With QoS 0 it only waits
+ * A message that waits for a free packet id, or for space within the client's receive maximum. With QoS 0 it only waits
  * for earlier messages of its topic.
  */
 interface Waiting extends Pick<Inflight, 'key' | 'copies'> {
@@ -159,7 +159,7 @@ export class Deliveries {
   }
 
   /**
-   * The offsets that are in flight or wait for room, as flat half-open ranges by subscription id. Durable
+   * The offsets that are in flight or wait for space, as flat half-open ranges by subscription id. Durable
    * subscriptions and groups are left out, because the engine gets their acknowledgements.
    * @internal
    */
@@ -575,7 +575,9 @@ export class Deliveries {
     this.#startWaiting()
   }
 
-  /** Sends waiting messages while there is room. Messages that expired while they waited are dropped [MQTT-3.3.2-5]. */
+  /**
+   * Sends waiting messages while there is space. Messages that expired while they waited are dropped [MQTT-3.3.2-5].
+   */
   #startWaiting(): void {
     while (this.#waiting.length > 0) {
       const next = this.#waiting[0]!

@@ -94,7 +94,7 @@ function addUserProperties(
   const isOdd = (name: string) => RESERVED.has(name) || name === KEY_PROPERTY || INDEX.test(name)
   const isExact = fits && names.size === rest.length && !rest.some(([name]) => isOdd(name))
   if (!isExact) headers[USER_PROPERTIES_HEADER] = JSON.stringify(userProperties)
-  // If there is room, the properties also become plain headers. The JSON header, if set, has the complete list.
+  // If there is space, the properties also become plain headers. The JSON header, if set, has the complete list.
   if (fits) for (const [name, value] of rest) if (!RESERVED.has(name)) headers[name] = value
   return key
 }

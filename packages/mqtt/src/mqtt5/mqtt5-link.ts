@@ -141,9 +141,9 @@ export class Mqtt5Link {
     const { topic, payload, qos, dup, retain, messageId } = message
     const properties = this.#propertiesOf(message)
     // This is also checked if the topic already has an alias, because an alias may need more bytes than a short topic.
-    const hasRoom = packetBytes(message, properties.byteLength + TOPIC_ALIAS_BYTES) <= this.#packetBytesMax
-    const known = hasRoom ? this.#sent.use(topic) : undefined
-    const alias = known ?? (hasRoom ? this.#sent.assign(topic) : undefined)
+    const fits = packetBytes(message, properties.byteLength + TOPIC_ALIAS_BYTES) <= this.#packetBytesMax
+    const known = fits ? this.#sent.use(topic) : undefined
+    const alias = known ?? (fits ? this.#sent.assign(topic) : undefined)
     const encodedProperties = withLength(alias === undefined ? properties : withAlias(alias, properties))
     const base = { cmd: 'publish', topic: known === undefined ? topic : '', payload, qos, dup, retain } as const
     return qos === 0 ? { ...base, encodedProperties } : { ...base, messageId: messageId!, encodedProperties }

@@ -36,7 +36,7 @@ export function recordOverheadBytes(key: string | Uint8Array | null, headers: He
  * Writes a record at `at` and returns the position after it. In msgpack it is an array of timestamp delta, key, value,
  * headers and perhaps origin and checkpoint. It is encoded by hand: a general encoder takes three times as long.
  *
- * @param target  must have room for {@link recordBytesBound} bytes
+ * @param target  must have space for {@link recordBytesBound} bytes
  * @throws GomqError LIMIT_EXCEEDED  more than 64 headers
  */
 export function writeRecord(target: Uint8Array, at: number, record: RecordInput): number {

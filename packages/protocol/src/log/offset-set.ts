@@ -10,7 +10,7 @@ export type OffsetPage = readonly [base: number, words: Uint16Array]
 
 interface Page {
   count: number
-  /** A bitmap, or a list with room to grow. */
+  /** A bitmap, or a list with space to grow. */
   words: Uint16Array
 }
 
@@ -102,7 +102,7 @@ function membersOf(page: OffsetPage): number[] {
   return members
 }
 
-/** Leaves room for a quarter more members. A list that would be as large as a bitmap becomes one. */
+/** Leaves space for a quarter more members. A list that would be as large as a bitmap becomes one. */
 function resize(page: Page): void {
   const lows = membersOf([0, usedWordsOf(page)])
   page.words = new Uint16Array(Math.min(lows.length + (lows.length >> 2) + 1, BITMAP_WORDS))

@@ -13,7 +13,7 @@ export interface BatchIds {
   readonly callId: number
 }
 
-/** The largest {@link BatchIds.callId}. It leaves room for the index of each message. */
+/** The largest {@link BatchIds.callId}. It leaves space for the index of each message. */
 export const BATCH_CALL_ID_MAX: number = Number.MAX_SAFE_INTEGER - REQUEST_IDS_MAX
 
 const ids = list(text(DEDUPE_ID_LENGTH_MAX), REQUEST_IDS_MAX)

@@ -193,5 +193,5 @@ export const CONNACK: PacketTable<ConnackPacket> = {
 /** The session expiry, in seconds, that stands for no expiry. */
 export const SESSION_NEVER_EXPIRES = 0xffff_ffff
 
-/** The session expiry of a client that states none. The session stays until the broker needs its room. */
-export const SESSION_WHILE_ROOM: number = SESSION_NEVER_EXPIRES - 1
+/** The session expiry of a client that states none. The session stays until the broker needs its capacity. */
+export const SESSION_UNTIL_EVICTED: number = SESSION_NEVER_EXPIRES - 1

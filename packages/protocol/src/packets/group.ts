@@ -193,7 +193,7 @@ export interface JoinedPacket {
   readonly revoked?: number[] | null | undefined
   /**
    * For a group with tenants: whether no limit or pause applies, so that the member may ask for messages before it has
-   * room for them. Missing or null: it should not.
+   * capacity for them. Missing or null: it should not.
    */
   readonly mayFetchAhead?: boolean | null | undefined
   /** For a queue, in the answer to JOIN: the names of the settings that a worker has given last. */
@@ -297,7 +297,7 @@ export interface SettlePacket {
   readonly canWait?: boolean | null | undefined
   /**
    * Except for `done`: whether the error is a refusal for lack of memory or disk space, or was caused by one. Missing
-   * or null: the broker looks for the refusal in `reason` and `details` of a failure, but only while room is short.
+   * or null: the broker looks for the refusal in `reason` and `details` of a failure, but only while capacity is short.
    */
   readonly lacksRoom?: boolean | null | undefined
   /** For `returned`: whether the program never got the messages. They then do not count for a quota. */
@@ -312,7 +312,7 @@ export interface SettledPacket {
    * Half-open ranges of offsets that the member no longer had: another member has them, or they are done. Null: none.
    */
   readonly late: number[] | null
-  /** Half-open ranges of a queue's jobs whose death waits for room on the disk. DEATHS tells of them later. */
+  /** Half-open ranges of a queue's jobs whose death waits for space on the disk. DEATHS tells of them later. */
   readonly dying?: number[] | null | undefined
 }
 
@@ -362,9 +362,9 @@ export interface TransactPacket {
   readonly results?: JobResult[] | null | undefined
   /** The token of a FENCEREQ, which must still hold. */
   readonly fence?: number | null | undefined
-  /** Whether the handler of a running job adds the jobs. A full queue keeps room for them. */
+  /** Whether the handler of a running job adds the jobs. A full queue keeps capacity for them. */
   readonly isFollowUp?: boolean | null | undefined
-  /** Whether these follow-up jobs were refused, and waiting makes no room. They get the last of it. */
+  /** Whether these follow-up jobs were refused, and waiting frees no capacity. They get the last of it. */
   readonly isUrgent?: boolean | null | undefined
   /** The messages whose handlers add the jobs. A full broker keeps the jobs while one of these is in work. */
   readonly addedBy?: RunningMessages | null | undefined

@@ -1,7 +1,7 @@
 import { GROUP_DELAY_MS_MAX } from '../limits.js'
 import { checkFields, checkWhole } from './setting-checks.js'
 
-/** Most ended jobs that a limit can name. The broker has room for this many jobs in all. */
+/** Most ended jobs that a limit can name. The broker has capacity for this many jobs in all. */
 export const KEEP_COUNT_MAX = 1_000_000
 
 /** How many ended jobs stay, and for how long. The first to end go first, but not within a second of their end. */

@@ -82,7 +82,7 @@ export function withCosts<S extends WithRates>(part: S, known: WithRates | undef
 }
 
 /**
- * Like {@link withCosts}, but the known rate stays in place of one that has no room for its inherited prepayment. A
+ * Like {@link withCosts}, but the known rate stays in place of one that has no capacity for its inherited prepayment. A
  * refusal would stop the deployment of a worker.
  */
 export function withFittingCosts<S extends WithRates>(part: S, known: WithRates | undefined): S {

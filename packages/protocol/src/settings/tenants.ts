@@ -44,8 +44,8 @@ export interface TenantInfo {
   /** When the oldest of them was stored; null: there are none. */
   readonly oldestAt: number | null
   /**
-   * What they wait for: the end of a `pause`, room below the tenant's `limit`, its `rate`, earlier messages with their
-   * `key`, or only a free `consumer`. Null: there are none.
+   * What they wait for: the end of a `pause`, capacity below the tenant's `limit`, its `rate`, earlier messages with
+   * their `key`, or only a free `consumer`. Null: there are none.
    */
   readonly waitsFor: 'pause' | 'limit' | 'rate' | 'key' | 'consumer' | null
   /** The limit that applies to this tenant; 0: none. */

@@ -14,7 +14,7 @@ export class FieldNames {
 
   /**
    * Writes the name if the field with this number had the same name before.
-   * @param target  must have room for {@link NAME_SLOT_BYTES} at `at`. All of them may be overwritten
+   * @param target  must have space for {@link NAME_SLOT_BYTES} at `at`. All of them may be overwritten
    * @returns whether it was written; it then takes `name.length + 1` bytes
    */
   write(field: number, name: string, target: DataView, at: number): boolean {

@@ -26,7 +26,7 @@ const CHUNK_BYTES = 64 * 1024
 /** Space for a number, a date, or the tag and length of any other value. */
 const HEAD_BYTES_MAX = 16
 
-/** Text up to this length is encoded directly into the buffer, with room for three bytes for each UTF-16 unit. */
+/** Text up to this length is encoded directly into the buffer, with space for three bytes for each UTF-16 unit. */
 const IN_PLACE_LENGTH_MAX = 4096
 
 const UNAWAITED = 'is a Promise; await it first'
@@ -445,7 +445,7 @@ class ValueWriter {
     if (this.#at + bytes > this.#size) this.#grow(bytes)
   }
 
-  /** Makes room for `bytes` more. The part of the value that was already written is copied. */
+  /** Frees space for `bytes` more. The part of the value that was already written is copied. */
   #grow(bytes: number): void {
     const written = this.#at - this.#start
     if (written > this.#bytesMax) this.#refuseSize()

@@ -44,8 +44,8 @@ export function decodeUtf8(bytes: Uint8Array): string {
 }
 
 /**
- * Writes `text` as UTF-8 at `at` and returns the number of bytes. The target must have room for 3 bytes for each UTF-16
- * unit.
+ * Writes `text` as UTF-8 at `at` and returns the number of bytes. The target must have space for 3 bytes for each
+ * UTF-16 unit.
  */
 export function writeUtf8(target: Uint8Array, at: number, text: string): number {
   if (text.length <= WRITE_LOOP_MAX) {

@@ -46,7 +46,7 @@ export class CompactionPass {
   #damagedFrom = Number.POSITIVE_INFINITY
   /** When a later pass can remove a tombstone that this one leaves, or expired values beside one; ms since 1970. */
   nextTombstoneMs: number = Number.POSITIVE_INFINITY
-  /** Whether a record stays only because it is pinned, or there is no room to decompress its batch. */
+  /** Whether a record stays only because it is pinned, or there is no space to decompress its batch. */
   hasLeftovers: boolean = false
 
   private constructor(context: WalkContext, book: RuleBook, holds: TombstoneRetention, keys: LatestKeys, to: Offset) {

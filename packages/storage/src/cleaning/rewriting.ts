@@ -24,7 +24,7 @@ export async function examineSegment(
   pass: CompactionPass,
 ): Promise<Living | undefined> {
   const living = new Map<Offset, Uint8Array>()
-  let roomBytes = book.isDiskLow && !book.isScrub ? 0 : Math.max(0, DECOMPRESSED_SEGMENT_BYTES_MAX - segment.bytes)
+  let spareBytes = book.isDiskLow && !book.isScrub ? 0 : Math.max(0, DECOMPRESSED_SEGMENT_BYTES_MAX - segment.bytes)
   let changes = false
   await BatchReader.over(context, segment, async (reader) => {
     for (let head = await reader.head(); head !== undefined; reader.advance(), head = await reader.head()) {
@@ -36,11 +36,11 @@ export async function examineSegment(
         const records = pass.livingIn(batch, facts)
         if (records === undefined) continue
         const growthBytes = thinnedBytesOf(batch, records) - batch.byteLength
-        if (growthBytes > roomBytes) {
+        if (growthBytes > spareBytes) {
           pass.hasLeftovers = true
           continue
         }
-        roomBytes -= growthBytes
+        spareBytes -= growthBytes
         changes = true
         living.set(facts.baseOffset, records)
       }

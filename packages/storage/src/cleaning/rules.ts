@@ -72,7 +72,7 @@ export interface CleaningRules extends SurveyRules {
   readonly erased?: Float64Array
   /** Control batches that begin below this offset may quote erased messages, so a scrub removes them. 0 by default. */
   readonly erasedAt?: number
-  /** Whether every removed message must leave the files, however little room that frees. False by default. */
+  /** Whether every removed message must leave the files, however little space that frees. False by default. */
   readonly isScrub?: boolean
   /** Whether the disk is nearly full, so that a small gain is worth a rewrite, whatever the budget. */
   readonly isDiskLow?: boolean

@@ -242,8 +242,8 @@ async function isFollowed(walk: SegmentWalk, at: number, nextOffset: Offset): Pr
  */
 function fits(walk: SegmentWalk, batch: Uint8Array, bytes: number, expected: Offset): boolean {
   const base = baseOffsetOf(batch)
-  const hasRoom = walk.mayHaveGaps || base - expected <= bytes / STORED_RECORD_BYTES_MIN
-  return isBehind(walk, base, expected) && hasRoom && syncedOffsetOf(batch) <= base && isWithin(walk, batch)
+  const isGapPossible = walk.mayHaveGaps || base - expected <= bytes / STORED_RECORD_BYTES_MIN
+  return isBehind(walk, base, expected) && isGapPossible && syncedOffsetOf(batch) <= base && isWithin(walk, batch)
 }
 
 /**

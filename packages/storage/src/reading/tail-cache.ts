@@ -40,7 +40,7 @@ export class TailCache {
   }
 
   /**
-   * Adds the batch that follows the last one, and removes the oldest ones if there is no room. The batch must not
+   * Adds the batch that follows the last one, and removes the oldest ones if there is no space. The batch must not
    * change from now on.
    */
   add(batch: Uint8Array): void {

@@ -51,7 +51,7 @@ export class CleanedStretch {
   /**
    * Begins to receive `[logEndOffset, endOffset)`. Only one stretch at a time.
    *
-   * @throws GomqError  DISK_FULL: there is no room; the log stays usable
+   * @throws GomqError  DISK_FULL: there is no space; the log stays usable
    * @throws Error      from the operating system, with its `code`; the log stays usable
    * @throws GomqError  CLOSED, or the error of `onFailure`
    */
@@ -76,11 +76,11 @@ export class CleanedStretch {
    * Adds the next batch of the stretch. Its bytes are copied. The caller has verified both checksums. Await each call
    * before the next one. A batch that is out of order or out of range is a bug.
    *
-   * @throws GomqError  DISK_FULL: there is no room; only {@link abandon} may follow
+   * @throws GomqError  DISK_FULL: there is no space; only {@link abandon} may follow
    * @throws Error      from the operating system, with its `code`; only {@link abandon} may follow
    */
   add(batch: Uint8Array): Promise<void> {
-    return this.#inRoom(this.#writer.add(batch))
+    return this.#orDiskFull(this.#writer.add(batch))
   }
 
   /**
@@ -88,12 +88,12 @@ export class CleanedStretch {
    * synced, and `onSynced` was called. After a crash the log has either the whole stretch or nothing of it. Nothing may
    * be appended to the log between {@link begin} and the end of this call.
    *
-   * @throws GomqError  DISK_FULL: there is no room; the log stays usable without the stretch, which is removed
+   * @throws GomqError  DISK_FULL: there is no space; the log stays usable without the stretch, which is removed
    * @throws GomqError  CLOSED, or the error of `onFailure`
    */
   finish(): Promise<void> {
     invariant(this.#ended === undefined, 'a stretch was finished or abandoned before')
-    this.#ended = this.#inRoom(this.#finishExclusively())
+    this.#ended = this.#orDiskFull(this.#finishExclusively())
     return this.#ended
   }
 
@@ -106,7 +106,7 @@ export class CleanedStretch {
     return this.#ended
   }
 
-  #inRoom<T>(operation: Promise<T>): Promise<T> {
+  #orDiskFull<T>(operation: Promise<T>): Promise<T> {
     return orDiskFull(this.#directory, IF_FULL, operation)
   }
 
@@ -145,7 +145,7 @@ export class CleanedStretch {
       await fs.remove(sealed.path)
       await fs.syncDirectory(folder)
     } else writer.writeIndexOf(sealed)
-    await writer.checkpointIfRoom()
+    await writer.checkpointUnlessDiskFull()
     return undefined
   }
 

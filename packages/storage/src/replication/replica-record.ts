@@ -63,7 +63,7 @@ export interface ReplicaRecordFile {
   /**
    * Replaces the record as a whole. When the promise resolves, it survives a crash. Await each call before the next
    * one.
-   * @throws GomqError DISK_FULL  there is no room; the old record is still there
+   * @throws GomqError DISK_FULL  there is no space; the old record is still there
    */
   save(record: ReplicaRecord): Promise<void>
 }

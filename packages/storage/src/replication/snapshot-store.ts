@@ -30,7 +30,7 @@ export interface SnapshotTransfer {
    *
    * @throws GomqError CORRUPT_LOG         it is damaged or incomplete, or begins at another offset
    * @throws GomqError UNSUPPORTED_FORMAT  another version wrote it
-   * @throws GomqError DISK_FULL           there is no room
+   * @throws GomqError DISK_FULL           there is no space
    * @throws Error                         from the operating system, or the error of `chunks`
    */
   install(beginOffset: Offset, chunks: AsyncIterable<Uint8Array>): Promise<void>

@@ -77,7 +77,7 @@ export class IndexCache {
     return sketch.skip(filters, from)
   }
 
-  /** Sketches the next part of a sealed segment, if its index is loaded and there is room. @internal */
+  /** Sketches the next part of a sealed segment, if its index is loaded and there is space. @internal */
   sketch(segment: Segment): void {
     if (segment.index === undefined || this.#sketchBytes >= SKETCHES_SHARE * this.#bytesMax) return
     const sketch = this.#sketches.get(segment) ?? new TopicSketch()

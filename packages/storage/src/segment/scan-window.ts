@@ -1,7 +1,7 @@
 import type { FileHandle } from '../file-system.js'
 import { SCAN_CARRY_BYTES, SCAN_CHUNK_BYTES } from '../limits.js'
 
-/** The next chunk of the file, being read into a buffer that has room for carried bytes in front of it. */
+/** The next chunk of the file, being read into a buffer that has space for carried bytes in front of it. */
 interface NextChunk {
   readonly buffer: Uint8Array
   readonly count: Promise<number>

@@ -146,7 +146,7 @@ export class LogWriter {
   }
 
   /**
-   * Limits how long the writer waits for room on a full disk. When that time is over, the log fails with DISK_FULL.
+   * Limits how long the writer waits for space on a full disk. When that time is over, the log fails with DISK_FULL.
    * Calling it again changes nothing.
    */
   hurry(): void {
@@ -204,7 +204,7 @@ export class LogWriter {
   /**
    * Writes a checkpoint with the current state, after earlier checkpoint writes have ended.
    * @param announced  values that differ from the state, such as a lower synced offset before a truncation
-   * @throws GomqError DISK_FULL  there is no room; the old checkpoint is still there
+   * @throws GomqError DISK_FULL  there is no space; the old checkpoint is still there
    */
   checkpoint(announced: Partial<Checkpoint> = {}): Promise<void> {
     return this.#checkpoints.take(() => this.#full.needSpace(this.#writeCheckpoint(announced)))
@@ -215,7 +215,7 @@ export class LogWriter {
    * lower bounds.
    * @returns whether it was written
    */
-  async checkpointIfRoom(): Promise<boolean> {
+  async checkpointUnlessDiskFull(): Promise<boolean> {
     try {
       await this.checkpoint()
       return true
@@ -401,7 +401,7 @@ export class LogWriter {
       this.#report()
     }
     this.#bytesSinceCheckpoint += bytes
-    if (this.#bytesSinceCheckpoint >= CHECKPOINT_INTERVAL_BYTES) await this.checkpointIfRoom()
+    if (this.#bytesSinceCheckpoint >= CHECKPOINT_INTERVAL_BYTES) await this.checkpointUnlessDiskFull()
     if (this.#queue.length === 0) await this.#zeroed.handleSynced(this.#file, index.bytes, bytes, segmentBytes)
   }
 
@@ -436,7 +436,7 @@ export class LogWriter {
     this.#state.handleRolled(created.segment)
     this.#mustRoll = false
     this.writeIndexOf(sealed)
-    await this.checkpointIfRoom()
+    await this.checkpointUnlessDiskFull()
   }
 
   /**
@@ -448,7 +448,7 @@ export class LogWriter {
     const { bytes } = active.index!
     if (this.#fileCheck.holds(this.#file, bytes)) return undefined
     return this.#fileCheck
-      .restore(this.#file, active, bytes, () => this.checkpointIfRoom())
+      .restore(this.#file, active, bytes, () => this.checkpointUnlessDiskFull())
       .then((file) => {
         this.#file = file
         this.#zeroed.forget()

@@ -14,7 +14,7 @@ export class ZeroedAhead {
   readonly #zeros: Uint8Array
   /** End of the synced zeros after the log's end, as a position in the file; 0 if there are none. */
   #endBytes = 0
-  /** After the disk had no room for zeros, the next attempt waits until the log uses this many bytes of the file. */
+  /** After the disk had no space for zeros, the next attempt waits until the log uses this many bytes of the file. */
   #retryBytes = 0
 
   /** @param aheadBytes  bytes of zeros written at once; 0 for none */
@@ -35,8 +35,8 @@ export class ZeroedAhead {
       await file.writev([this.#zeros.subarray(0, end - from)], from)
     } catch (error) {
       if (!isOutOfSpace(error)) throw error
-      // The zeros are removed, so that batches get the room that is left. The truncation is synced, because the segment
-      // may be sealed next, and must then end with its last batch.
+      // The zeros are removed, so that batches get the space that is left. The truncation is synced, because the
+      // segment may be sealed next, and must then end with its last batch.
       await file.truncate(usedBytes)
       await file.sync()
       this.forget()

@@ -143,13 +143,13 @@ describe('an atomic unit', () => {
   })
 
   test('waits as a whole for disk space, and nothing of it is visible before all of it is written', async () => {
-    for (let room = 0; room < 1200; room += 37) {
+    for (let freeBytes = 0; freeBytes < 1200; freeBytes += 37) {
       const own = simDisk()
       let wake = () => {}
       const pause = () => new Promise<void>((resolve) => (wake = resolve))
       const { log, synced } = await openSimLog(own, { ...LARGE, pause })
       const before = await storeBatches(log, 1)
-      fill(own, room)
+      fill(own, freeBytes)
       const unit = appendUnit(log, 8)
       expect(bytesOf(unit)).toBeGreaterThan(1200)
       for (let tries = 0; tries < 3; tries++) {

@@ -40,7 +40,7 @@ describe('cold reads', () => {
     expect(most).toBe(2)
   })
 
-  test('are served in order, and a failed one also makes room', async () => {
+  test('are served in order, and a failed one also frees space', async () => {
     const reads = new ColdReads(1)
     const order: number[] = []
     const failed = reads.run(() => Promise.reject(new Error('no')))

@@ -59,10 +59,10 @@ export function failingFiles(
   return { fs, fault }
 }
 
-/** Leaves only `roomBytes` free on the disk. */
-export function fill(disk: SimDisk, roomBytes = 0): void {
+/** Leaves only `freeBytes` free on the disk. */
+export function fill(disk: SimDisk, freeBytes = 0): void {
   disk.faults.bytesMax = Number.MAX_SAFE_INTEGER
-  disk.faults.bytesMax -= disk.freeBytes() - roomBytes
+  disk.faults.bytesMax -= disk.freeBytes() - freeBytes
 }
 
 /** Crashes the disk at its operation number `at`, and returns whether `work` has succeeded all the same. */

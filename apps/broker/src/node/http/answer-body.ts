@@ -6,7 +6,7 @@ export function answerBody(answer: unknown, isExact = false): string | Readable 
   return isShortAnswer(answer) ? answerText(answer, isExact) : streamOf(answerPieces(answer, isExact))
 }
 
-/** A body that asks for the next piece when the client has room. */
+/** A body that asks for the next piece when the client has space. */
 export function streamOf(pieces: Iterable<string>): Readable {
   return Readable.from(pieces, { objectMode: false })
 }

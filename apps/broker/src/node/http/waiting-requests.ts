@@ -8,7 +8,7 @@ const WATCHING_SHARE: number = 1 / 2
 
 /**
  * Counts by user the HTTP requests that wait, because each holds a connection. Waits for jobs and event streams leave
- * room for workers, and all leave room for probes and for requests that do not wait.
+ * capacity for workers, and all leave capacity for probes and for requests that do not wait.
  */
 export class WaitingRequests {
   readonly #all: CountedWaits
@@ -37,7 +37,7 @@ export class WaitingRequests {
     socket: EventEmitter & { readonly destroyed: boolean },
   ): void {
     const tables = kind === 'take' ? [this.#all] : [this.#watching, this.#all]
-    for (const table of tables) table.checkRoom(user)
+    for (const table of tables) table.checkCapacity(user)
     if (socket.destroyed) return
     for (const { held } of tables) held.add(user, 1)
     let isOver = false
@@ -52,7 +52,7 @@ export class WaitingRequests {
   }
 }
 
-/** A table of waits, which keeps room for other users like the tables of the engine. */
+/** A table of waits, which keeps capacity for other users like the tables of the engine. */
 class CountedWaits {
   readonly held = new UsageByUser()
   readonly #reserve = new TableReserve(this.held, ({ count }) => count)
@@ -65,7 +65,7 @@ class CountedWaits {
   }
 
   /** @throws GomqError LIMIT_EXCEEDED  the user may not add a wait */
-  checkRoom(user: string | null): void {
+  checkCapacity(user: string | null): void {
     const count = this.held.count + 1
     if (this.#reserve.admits(user, { count: 1, extraBytes: 0 }, reserveDepthOf(count / this.#countMax))) return
     const own = user === null ? '' : `; ${this.held.of(user).count} are of this user`

@@ -36,7 +36,7 @@ export class ChartRecorder {
     const [before, after] = [this.#sampled.get(jobs), new Map<string, Sums>()]
     this.#sampled.set(jobs, after)
     const samples: QueueSample[] = []
-    let room = listing.charts.roomAt(nowMs)
+    let capacity = listing.charts.capacityAt(nowMs)
     for (const name of listing.groupNames()) {
       const last = listing.charts.lastOf(name)
       if (!isOfQueue(name) || (last ?? jobs.of(name)) === undefined) continue
@@ -45,7 +45,7 @@ export class ChartRecorder {
       // A sum falls if its queue was deleted and made again.
       const grown = CHART_SUMS.map((sum) => Math.round(sums[sum] - (was && was[sum] <= sums[sum] ? was[sum] : 0)))
       const isBusy = grown.some((growth) => growth > 0)
-      if (last === undefined && (!isBusy || room-- <= 0)) continue
+      if (last === undefined && (!isBusy || capacity-- <= 0)) continue
       const view = listing.jobsOf(name)
       const queued = (view?.isComplete === false ? last : view?.counts)?.queued ?? 0
       if (isBusy || queued !== last?.queued) samples.push([name, queued, grown])

@@ -7,7 +7,7 @@ import { startBroker } from '../../harness/broker-process.js'
 import { basic, call, get } from '../../harness/http-client.js'
 import { startMember } from '../../harness/http-member.js'
 
-test('waits leave room for other users, for workers and for probes, and give it back once', () => {
+test('waits leave capacity for other users, for workers and for probes, and give it back once', () => {
   const waiting = new WaitingRequests(320)
   const add = (kind: 'take' | 'watch', user: string) => {
     const [response, socket] = [new EventEmitter(), Object.assign(new EventEmitter(), { destroyed: false })]
@@ -28,7 +28,7 @@ test('waits leave room for other users, for workers and for probes, and give it 
   add('take', 'hr')
 })
 
-test('a request whose caller has hung up before it waits takes no room', () => {
+test('a request whose caller has hung up before it waits takes no capacity', () => {
   const waiting = new WaitingRequests(2)
   const add = (destroyed: boolean) =>
     waiting.add('watch', 'shop', new EventEmitter(), Object.assign(new EventEmitter(), { destroyed }))

@@ -187,8 +187,8 @@ export async function exportFromArchive(
           if (!isWithin(record.offset, from.offset, to.offset)) continue
           const isJob = isOfQueue(topicOf(batch))
           hasMetQueue ||= isJob
-          const room = isJob ? undefined : writer.write(batch, record)
-          if (room !== undefined) await room
+          const drained = isJob ? undefined : writer.write(batch, record)
+          if (drained !== undefined) await drained
         }
     if (!writer.hasReader) return
   }

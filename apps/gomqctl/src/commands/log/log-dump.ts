@@ -60,8 +60,8 @@ export async function dump(
     }
     if (!isWanted(piece.batch, topics, flags)) continue
     for (const line of linesOf(piece, flags, json, warn)) {
-      const room = output.write(`${line}\n`)
-      if (room !== undefined) await room
+      const drained = output.write(`${line}\n`)
+      if (drained !== undefined) await drained
     }
     if (!hasReader) return
   }

@@ -86,8 +86,8 @@ export async function exportMessages(
       if (hasJobs ? found === undefined : isDelayed(batch) && dueMs === undefined) continue
       const content = found && found.source !== record.offset ? await savedAt(found.source) : record
       const checkpoint = found?.checkpointAt === undefined ? undefined : await savedAt(found.checkpointAt)
-      const room = writer.write(batch, content, dueMs, found, checkpoint)
-      if (room !== undefined) await room
+      const drained = writer.write(batch, content, dueMs, found, checkpoint)
+      if (drained !== undefined) await drained
     }
     if (!writer.hasReader) return
   }

@@ -80,8 +80,8 @@ async function printLines(
   for await (const message of messages) {
     count++
     const line = isJson ? formatMessage(message, 'json') : `${fieldsOf(message, Number.POSITIVE_INFINITY).join('\t')}\n`
-    const room = output.write(line)
-    if (room !== undefined) await room
+    const drained = output.write(line)
+    if (drained !== undefined) await drained
   }
   return count
 }

@@ -184,10 +184,10 @@ class Printer {
     for await (const message of readable(this.#subscription, reporter, countMax)) {
       if (this.#ending !== undefined) return
       this.printed++
-      const room = this.#output.write(formatMessage(message, this.#format, this.#withTopic), () =>
+      const drained = this.#output.write(formatMessage(message, this.#format, this.#withTopic), () =>
         this.#acknowledge(message.ack()),
       )
-      if (room !== undefined) await room
+      if (drained !== undefined) await drained
     }
   }
 

@@ -6,7 +6,7 @@ import {
   PLAIN_METHOD,
   type ProducerId,
   SESSION_NEVER_EXPIRES,
-  SESSION_WHILE_ROOM,
+  SESSION_UNTIL_EVICTED,
   type TlsCredentials,
 } from '@gomq/protocol'
 import { crc32, tlsCredentials } from '@gomq/protocol/node'
@@ -93,8 +93,8 @@ export interface ConnectOptions {
   /**
    * Seconds for which the broker keeps durable subscriptions after the connection has ended, 0 to 4,294,967,295.
    * `Infinity`: until somebody deletes them. Time in which no broker runs does not count. By default they stay
-   * for at least 7 days, and then until the broker needs their room. Without a `clientId` or with `cleanSession: true`,
-   * the default is 0.
+   * for at least 7 days, and then until the broker needs their capacity. Without a `clientId` or with `cleanSession:
+   * true`, the default is 0.
    */
   readonly sessionExpirySec?: number | undefined
   /** A message that the broker publishes if this client is lost. None by default. */
@@ -241,7 +241,7 @@ export function resolveConnectOptions(given: ConnectOptions): ResolvedConnectOpt
     throw new GomqError('INVALID_ARGUMENT', 'cleanSession: false keeps a session, and a session needs a clientId')
   if (username === undefined && password !== undefined)
     throw new GomqError('INVALID_ARGUMENT', 'a password needs a username')
-  const expirySecDefault = clientId === null || cleanSession === true ? 0 : SESSION_WHILE_ROOM
+  const expirySecDefault = clientId === null || cleanSession === true ? 0 : SESSION_UNTIL_EVICTED
   return {
     clientId,
     authMethod: username === undefined ? null : PLAIN_METHOD,

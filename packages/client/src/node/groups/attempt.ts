@@ -28,11 +28,11 @@ import { nextTurn } from '../timer.js'
 import type { GroupMessageOwner, GroupTraits, HeldState } from './group-message-owner.js'
 import { JobSaves } from './job-saves.js'
 import { OutputBuffer } from './output-buffer.js'
-import { exceedsOutputLimit, isPermanent, markRefused, waitsForRoom } from './refused-saves.js'
+import { exceedsOutputLimit, isPermanent, markRefused, waitsForCapacity } from './refused-saves.js'
 import { WatchedCall } from './watched-call.js'
 
-/** How a last attempt that has found no room is postponed. The broker chooses the delay. */
-const ROOM_WAIT = { delayMs: 2_000, reason: null, lacksRoom: true } as const
+/** How a last attempt that has found no capacity is postponed. The broker chooses the delay. */
+const CAPACITY_WAIT = { delayMs: 2_000, reason: null, lacksRoom: true } as const
 
 /** What an attempt reads of the object that the program has got. */
 interface AttemptedMessage extends Message {
@@ -298,7 +298,8 @@ export class Attempt {
 
   fail(outcome: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
     if (reason === undefined || reason === null) return this.settle(outcome, { delayMs, reason: null })
-    if (outcome === 'retry' && delayMs === null && this.#waitsForRoom(reason)) return this.settle('returned', ROOM_WAIT)
+    if (outcome === 'retry' && delayMs === null && this.#waitsForCapacity(reason))
+      return this.settle('returned', CAPACITY_WAIT)
     return this.settle(outcome, { delayMs, reason: messageOf(reason), ...factsOf(reason) }, reason)
   }
 
@@ -324,7 +325,7 @@ export class Attempt {
    */
   giveUp(outcome: SettleOutcome, thrown: unknown): void {
     const reason = reasonOf(thrown)
-    if (outcome === 'retry' && this.#waitsForRoom(thrown)) void silent(this.#report('returned', ROOM_WAIT))
+    if (outcome === 'retry' && this.#waitsForCapacity(thrown)) void silent(this.#report('returned', CAPACITY_WAIT))
     else void silent(this.#report(outcome, { delayMs: null, reason, ...factsOf(thrown) }))
     this.#givenUpBy = this.#reassigned(reason)
   }
@@ -355,8 +356,8 @@ export class Attempt {
   }
 
   /** For a handler in a thread, the main thread decides. */
-  #waitsForRoom(thrown: unknown): boolean {
-    return this.group !== undefined && waitsForRoom(this.held as HeldMessage, thrown)
+  #waitsForCapacity(thrown: unknown): boolean {
+    return this.group !== undefined && waitsForCapacity(this.held as HeldMessage, thrown)
   }
 
   /** A job whose output lacks a chunk is not done. If the output is too large, no other attempt follows. */
@@ -370,9 +371,9 @@ export class Attempt {
     if (failure === undefined || !isOverruled || this.#loss !== undefined)
       return this.#owner.settle(this.held, this.#outcome!, details, result)
     this.#failure = failure
-    this.#outcome = isFinal ? 'dead' : this.#waitsForRoom(failure) ? 'returned' : 'retry'
+    this.#outcome = isFinal ? 'dead' : this.#waitsForCapacity(failure) ? 'returned' : 'retry'
     const facts = { delayMs: null, reason: reasonOf(failure), ...factsOf(failure) }
-    return this.#owner.settle(this.held, this.#outcome, this.#outcome === 'returned' ? ROOM_WAIT : facts)
+    return this.#owner.settle(this.held, this.#outcome, this.#outcome === 'returned' ? CAPACITY_WAIT : facts)
   }
 
   /** Wraps the message so that a transaction can acknowledge it. */

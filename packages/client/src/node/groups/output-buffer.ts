@@ -4,7 +4,7 @@ import { silent } from '../subscribing/silent.js'
 /** Bytes of a job's chunks that may wait for the broker before its handler waits too. Also the most in one write. */
 const BUFFER_BYTES = 256 * 1024
 
-const HAS_ROOM = Promise.resolve()
+const WRITABLE = Promise.resolve()
 
 /**
  * The output of a running job on its way to the broker. One write is sent at a time, and the chunks that come meanwhile
@@ -37,7 +37,7 @@ export class OutputBuffer {
     return this.#failure
   }
 
-  /** Resolves when there is room for another chunk. An unhandled rejection is ignored. */
+  /** Resolves when there is space for another chunk. An unhandled rejection is ignored. */
   add(chunk: Uint8Array): Promise<void> {
     if (this.#failure !== undefined) return silent(Promise.reject(this.#failure))
     const bytes = CHUNK_OVERHEAD_BYTES + chunk.byteLength
@@ -47,7 +47,7 @@ export class OutputBuffer {
     write.chunks.push(chunk)
     write.bytes += bytes
     this.#bytes += bytes
-    return this.#bytes <= BUFFER_BYTES ? HAS_ROOM : this.stored()
+    return this.#bytes <= BUFFER_BYTES ? WRITABLE : this.stored()
   }
 
   /** Takes the place of a chunk that cannot be sent, and rejects when the earlier ones are stored. */
@@ -62,7 +62,7 @@ export class OutputBuffer {
 
   /** Resolves when all chunks so far are stored, and rejects if one is not. An unhandled rejection is ignored. */
   stored(): Promise<void> {
-    return silent(this.#afterPending(() => HAS_ROOM))
+    return silent(this.#afterPending(() => WRITABLE))
   }
 
   /** Calls `run` when all chunks so far are stored. Later ones wait for its end. */

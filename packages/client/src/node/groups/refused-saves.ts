@@ -20,8 +20,8 @@ export function exceedsOutputLimit(error: unknown): boolean {
   return fieldOf(error, 'code') === 'LIMIT_EXCEEDED' && !lacksRoom(error)
 }
 
-/** Whether a last attempt has found no room, and may run again. The broker postpones earlier ones itself. */
-export function waitsForRoom({ dispatch }: HeldMessage, thrown: unknown): boolean {
+/** Whether a last attempt has found no capacity, and may run again. The broker postpones earlier ones itself. */
+export function waitsForCapacity({ dispatch }: HeldMessage, thrown: unknown): boolean {
   const limits = limitsOf(dispatch, dispatch.membership.settings!)
   if (!diesOfFailure(dispatch, limits) || limits.maxAttempts === 1) return false
   // As in the broker, a quoted refusal counts only while the broker is full.

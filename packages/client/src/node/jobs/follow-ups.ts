@@ -12,8 +12,8 @@ const TRACKED_MS = 3_600_000
 const REFUSED_MS = 5_000
 
 /**
- * Tells the jobs that handlers add from those of producers, because a full broker keeps room for the former. Tracking
- * slows all promises of a process down, so it is on only while a broker is nearly full.
+ * Tells the jobs that handlers add from those of producers, because a full broker keeps capacity for the former.
+ * Tracking slows all promises of a process down, so it is on only while a broker is nearly full.
  */
 class FollowUps {
   readonly #inHandler = new AsyncLocalStorage<TrackedJob>()
@@ -34,7 +34,7 @@ class FollowUps {
     return (this.isTracking ? this.#inHandler.getStore() : undefined) ?? handlerThread.running
   }
 
-  /** Called with an error for which {@link lacksRoom} is true. A full disk keeps no room for follow-up jobs. */
+  /** Called with an error for which {@link lacksRoom} is true. A full disk keeps no space for follow-up jobs. */
   handleRefused(refusal: unknown): void {
     this.#refusedMs = performance.now()
     if (fieldOf(refusal, 'code') !== 'DISK_FULL') this.handleNearlyFull()

@@ -133,7 +133,7 @@ export class JobAdder {
       isAlike(open, group, timeoutMs) &&
       open.running?.handlePromoted === running?.handlePromoted &&
       open.running?.priority === running?.priority &&
-      hasRoom(open, bytes, nowMs)
+      hasCapacity(open, bytes, nowMs)
     )
       return open
     this.sendBefore(topic)
@@ -213,7 +213,7 @@ function mayBeRefusedAlone({ headers, delay }: PublishRequest, { after }: JobReq
 }
 
 /** Each job may need a batch of its own. All jobs share the deadline of the first. */
-function hasRoom(gathering: Gathering, bytes: number, nowMs: number): boolean {
+function hasCapacity(gathering: Gathering, bytes: number, nowMs: number): boolean {
   return (
     gathering.jobs.length < TRANSACTION_BATCHES_MAX &&
     gathering.bytes + bytes <= BATCH_BYTES_MAX &&

@@ -38,8 +38,8 @@ export class PendingAdds {
     return groups.length === 0 ? undefined : Promise.all(groups.map((group) => this.#whenAddedOrStuck(group)))
   }
 
-  /** Jobs of the group wait for room in a full broker. The program may need its lists to make that room. */
-  handleNoRoom(group: string): void {
+  /** Jobs of the group wait for capacity in a full broker. The program may need its lists to free that capacity. */
+  handleBrokerFull(group: string): void {
     for (const goOn of this.#waiting.get(group) ?? []) goOn()
   }
 

@@ -131,10 +131,10 @@ export class QueueJob<
   }
 
   /**
-   * Adds a chunk to the job's output, which `queue.job(id).output()` reads. Resolves when the client has room for more,
-   * and not only when the chunk is on disk. A checkpoint or an outcome is stored after all earlier chunks. If a chunk
-   * cannot be stored, the attempt fails, even if you catch the error. The next attempt goes on from the checkpoint,
-   * and the chunks behind that are discarded.
+   * Adds a chunk to the job's output, which `queue.job(id).output()` reads. Resolves when the client has space for
+   * more, and not only when the chunk is on disk. A checkpoint or an outcome is stored after all earlier chunks. If a
+   * chunk cannot be stored, the attempt fails, even if you catch the error. The next attempt goes on from the
+   * checkpoint, and the chunks behind that are discarded.
    *
    *     for await (const token of model(job.value)) await job.write(token)
    *

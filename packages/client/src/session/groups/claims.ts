@@ -16,7 +16,7 @@ interface Claimable {
  * What a member tells the broker when it joins again: the messages that the program works on, and those whose outcome
  * is not confirmed yet.
  *
- * @param onExcess  gets each held message for which the packet has no room
+ * @param onExcess  gets each held message for which the packet has no space
  */
 export function claimsOf<M extends Claimable>(
   unconfirmed: readonly Settlement[],

@@ -73,7 +73,7 @@ export interface HeldMessage extends Startable, Charged {
   lostBy: GomqError | undefined
   /** Set if the message was cancelled after the program had started on it. It must still be settled. */
   cancelledBy: GomqError | undefined
-  /** Whether the broker has stored its failure, and has no room yet to store its death. */
+  /** Whether the broker has stored its failure, and has no capacity yet to store its death. */
   isDying?: boolean
   /** The sequence behind the last write of output that the broker has confirmed. */
   written?: number

@@ -120,7 +120,7 @@ export class Settlement {
     )
   }
 
-  hasRoomFor(result: PackedResult): boolean {
+  hasCapacityFor(result: PackedResult): boolean {
     return (
       this.results.length < SETTLE_RESULTS_MAX && this.#resultsBytes + resultBytes(result) <= SETTLE_RESULTS_BYTES_MAX
     )
@@ -178,7 +178,7 @@ export class Settlements {
     result?: PackedResult,
   ): Settlement {
     let last = this.#waiting.at(-1)
-    if (last === undefined || last.isFull || !last.says(outcome, details) || (result && !last.hasRoomFor(result))) {
+    if (last === undefined || last.isFull || !last.says(outcome, details) || (result && !last.hasCapacityFor(result))) {
       last = new Settlement(outcome, details)
       this.#waiting.push(last)
     }

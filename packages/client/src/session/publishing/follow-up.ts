@@ -4,7 +4,7 @@ import type { TransactionForm } from './transaction-form.js'
 /** Pause between two attempts to store follow-up jobs in a full broker. */
 const RETRY_MS = 50
 
-/** After this time without room, the handlers that wait may be the ones that would have to make it. */
+/** After this time without capacity, the handlers that wait may be the ones that would have to make it. */
 const DEADLOCK_MS = 2_000
 
 /** For so long after a deadlock, the handlers of that group do not wait for the next. A cycle of queues has many. */
@@ -26,14 +26,14 @@ export interface FollowUp {
   /** Tells the worker of the running job that the jobs are promoted. */
   handlePromoted(): void
   /** Called each time that the jobs were refused, and wait. */
-  handleNoRoom?(): void
+  handleBrokerFull?(): void
 }
 
 /**
  * Decides what follow-up jobs do when a full broker refuses them (docs/decisions/0062). They wait while other workers
- * make room. In the handler's own queue only they can make room, so there they must run before the backlog.
+ * free capacity. In the handler's own queue only they can free capacity, so there they must run before the backlog.
  */
-export class RoomWait {
+export class CapacityWait {
   readonly followUp: FollowUp
   readonly #sinceMs: number
   readonly #waitMsMax: number

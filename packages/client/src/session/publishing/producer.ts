@@ -93,7 +93,8 @@ interface OrderedRequest {
  * times out, its publishes fail with DISK_FULL, and it is certainly not stored.
  *
  * A batch of messages with ids is sent as PUBIDS, and takes its sequence numbers like any other, even if the broker
- * leaves out duplicates. If it is refused at a limit, its messages are sent one by one, because known ids need no room.
+ * leaves out duplicates. If it is refused at a limit, its messages are sent one by one, because known ids need no
+ * capacity.
  */
 export class Producer {
   /** See {@link extendedUntilMsOf}. @internal */

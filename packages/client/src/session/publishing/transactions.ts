@@ -16,7 +16,7 @@ import type { OpenCall } from '../open-calls.js'
 import { asRepeatable, repeatAdvice } from '../repeatable.js'
 import type { Waiter } from '../waiter.js'
 import { CallsAhead } from './calls-ahead.js'
-import { type FollowUp, RoomWait } from './follow-up.js'
+import { CapacityWait, type FollowUp } from './follow-up.js'
 import type { TransactedMessage } from './transacted-message.js'
 import { isDeduplicated, refusalOfSize, type TransactionForm } from './transaction-form.js'
 
@@ -72,8 +72,8 @@ interface Pending {
   readonly fence: number | undefined
   readonly refusal: (() => GomqError | undefined) | undefined
   /** Set for follow-up jobs. */
-  readonly roomWait: RoomWait | undefined
-  /** While the jobs wait for room: when they are sent again. */
+  readonly capacityWait: CapacityWait | undefined
+  /** While the jobs wait for capacity: when they are sent again. */
   retryMs: number | undefined
   readonly waiter: Waiter<Transacted>
   readonly topics: ReadonlySet<string>
@@ -110,7 +110,7 @@ export class Transactions {
   #unsent = new Set<Pending>()
   /** Those on their way that may be sent again, and must keep their place. */
   readonly #repeatable = new Set<Pending>()
-  /** See {@link RoomWait}. */
+  /** See {@link CapacityWait}. */
   readonly #deadlocks = new Map<string, number>()
 
   constructor(port: TransactionsPort) {
@@ -154,7 +154,7 @@ export class Transactions {
       done,
       fence,
       refusal: options.refusal,
-      roomWait: jobs && followUp && new RoomWait(followUp, nowMs, waitMs, this.#deadlocks),
+      capacityWait: jobs && followUp && new CapacityWait(followUp, nowMs, waitMs, this.#deadlocks),
       retryMs: undefined,
       waiter,
       isTimed,
@@ -183,7 +183,7 @@ export class Transactions {
   flush(): void {
     if (this.#unsent.size === 0) return
     const ahead = new CallsAhead()
-    const namesOf = ({ roomWait }: Pending) => roomWait?.followUp.orderNames
+    const namesOf = ({ capacityWait }: Pending) => capacityWait?.followUp.orderNames
     for (const transaction of this.#repeatable) ahead.add(transaction.topics, namesOf(transaction))
     for (const transaction of this.#unsent) {
       if (!ahead.holdUp(transaction.topics, namesOf(transaction))) this.#trySend(transaction)
@@ -210,7 +210,7 @@ export class Transactions {
   handleRefused(requestId: number, error: GomqError): boolean {
     const transaction = this.#find(requestId)
     if (transaction === undefined) return false
-    if (!this.#waitsForRoom(transaction, error)) {
+    if (!this.#waitsForCapacity(transaction, error)) {
       this.#reject(transaction, error)
       return true
     }
@@ -236,7 +236,7 @@ export class Transactions {
     }
   }
 
-  /** Gives up transactions that have waited too long, and asks for room again. */
+  /** Gives up transactions that have waited too long, and asks for capacity again. */
   handleTick(nowMs: number): void {
     for (const transaction of [...this.#pending]) {
       if (nowMs >= (transaction.retryMs ?? Number.POSITIVE_INFINITY)) transaction.retryMs = undefined
@@ -271,22 +271,22 @@ export class Transactions {
     return done.length === 0 ? this.#port.requestTimeoutMs : Math.min(...done.map(({ keptMs }) => keptMs))
   }
 
-  #waitsForRoom(transaction: Pending, { message }: GomqError): boolean {
-    const { roomWait, form } = transaction
-    if (roomWait === undefined || !isNoRoomForJobs(message)) return false
-    const next = roomWait.next(form, this.#port.nowMs())
+  #waitsForCapacity(transaction: Pending, { message }: GomqError): boolean {
+    const { capacityWait, form } = transaction
+    if (capacityWait === undefined || !isNoRoomForJobs(message)) return false
+    const next = capacityWait.next(form, this.#port.nowMs())
     if (next !== 'promote') transaction.retryMs = next
     else {
       // One that may be stored must keep its form, so that a remembered answer fits.
-      if (!transaction.isDoubted) transaction.form = roomWait.followUp.promoted?.() ?? form
-      roomWait.followUp.handlePromoted()
+      if (!transaction.isDoubted) transaction.form = capacityWait.followUp.promoted?.() ?? form
+      capacityWait.followUp.handlePromoted()
     }
-    if (typeof next === 'number') roomWait.followUp.handleNoRoom?.()
+    if (typeof next === 'number') capacityWait.followUp.handleBrokerFull?.()
     return next !== undefined
   }
 
   #trySend(transaction: Pending): void {
-    const { done, fence, endHold, isDoubted, roomWait } = transaction
+    const { done, fence, endHold, isDoubted, capacityWait } = transaction
     if (!this.#port.isEstablished || endHold === undefined || transaction.retryMs !== undefined) return
     if (done.some(({ receiver }) => this.#port.isJoining(receiver))) return
     transaction.call ??= this.#port.openCall()
@@ -301,7 +301,7 @@ export class Transactions {
     const requestId = this.#port.nextRequestId()
     transaction.requestId = requestId
     this.#unsent.delete(transaction)
-    const isOrdered = roomWait !== undefined && roomWait.followUp.orderNames?.length !== 0
+    const isOrdered = capacityWait !== undefined && capacityWait.followUp.orderNames?.length !== 0
     if (isOrdered) this.#repeatable.add(transaction)
     const isRepeated = isDoubted || null
     const call = transaction.call.send(this.#port.nowMs())
@@ -321,7 +321,7 @@ export class Transactions {
       fence,
       isRepeated,
       call,
-      ...roomWait?.marks,
+      ...capacityWait?.marks,
     })
   }
 

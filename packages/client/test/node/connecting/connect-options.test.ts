@@ -1,4 +1,4 @@
-import { decodePlainCredentials, SESSION_WHILE_ROOM } from '@gomq/protocol'
+import { decodePlainCredentials, SESSION_UNTIL_EVICTED } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type ConnectOptions, resolveConnectOptions } from '../../../src/node/connecting/connect-options.js'
 
@@ -45,10 +45,10 @@ test.each<ConnectOptions>([
   expect(() => resolveConnectOptions(options)).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }))
 })
 
-test('without a session expiry, a session is kept while there is room if the client has an id, and not at all if it is clean', () => {
+test('without a session expiry, a session is kept while there is capacity if the client has an id, and not at all if it is clean', () => {
   const expirySec = (options: ConnectOptions) => resolveConnectOptions(options).sessionExpirySec
-  expect(expirySec({ clientId: 'c' })).toBe(SESSION_WHILE_ROOM)
-  expect(expirySec({ clientId: 'c', cleanSession: false })).toBe(SESSION_WHILE_ROOM)
+  expect(expirySec({ clientId: 'c' })).toBe(SESSION_UNTIL_EVICTED)
+  expect(expirySec({ clientId: 'c', cleanSession: false })).toBe(SESSION_UNTIL_EVICTED)
   expect(expirySec({ clientId: 'c', cleanSession: true })).toBe(0)
   expect(expirySec({ clientId: 'c', cleanSession: true, sessionExpirySec: 5 })).toBe(5)
 })

@@ -1,6 +1,6 @@
 import { GomqError, NO_ROOM_FOR_JOBS } from '@gomq/protocol'
 import { afterEach, expect, test, vi } from 'vitest'
-import { waitsForRoom } from '../../../src/node/groups/refused-saves.js'
+import { waitsForCapacity } from '../../../src/node/groups/refused-saves.js'
 import { followUps } from '../../../src/node/jobs/follow-ups.js'
 import * as internal from '../../../src/node/member-keys.js'
 import { errorFrom, plainError } from '../../../src/node/threads/thread-messages.js'
@@ -12,9 +12,9 @@ afterEach(() => void vi.restoreAllMocks())
 const refusal = new GomqError('LIMIT_EXCEEDED', NO_ROOM_FOR_JOBS)
 const quote = new Error(`cannot bill: ${refusal.message}`)
 const waits = (facts: AttemptFacts, thrown: unknown) =>
-  waitsForRoom(attemptedJob(0, facts)[internal.attempt].held as HeldMessage, thrown)
+  waitsForCapacity(attemptedJob(0, facts)[internal.attempt].held as HeldMessage, thrown)
 
-test('only a last retry waits for room', () => {
+test('only a last retry waits for capacity', () => {
   expect(waits({ attempt: 3 }, refusal)).toBe(true)
   expect(waits({ attempt: 2 }, refusal)).toBe(false)
   expect(waits({ maxAttempts: 1 }, refusal)).toBe(false)

@@ -62,7 +62,7 @@ class Handler {
 test.each([
   { target: OWN, promotedMs: [0], nowMs: 2_000, sends: 42 },
   { target: OTHER, promotedMs: [2_000], nowMs: 15_000, sends: 302 },
-])('follow-up jobs that never find room: %j', ({ target, sends, ...expected }) => {
+])('follow-up jobs that never find capacity: %j', ({ target, sends, ...expected }) => {
   const handler = new Handler()
   handler.addInVain(target)
   expect(handler).toMatchObject(expected)
@@ -78,7 +78,7 @@ test('for a while after a deadlock, refused jobs are promoted at once', () => {
   expect(handler.promotedMs).toEqual([2_000, 20_000, 102_000])
 })
 
-test('only a lack of room makes follow-up jobs wait', () => {
+test('only a lack of capacity makes follow-up jobs wait', () => {
   const handler = new Handler()
   handler.add(OTHER)
   handler.refuse('too many queues')

@@ -66,7 +66,7 @@ describe('a batch refused because the disk of the broker is full', () => {
     const { producer, publish, sent, broker, reply, untilRetry } = waiting()
     producer.handleConnected(16)
     const later = ['x', 'y', 'z', 'u', 'v', 'w'].map((topic) => publish(topic, topic, { timeoutMs: 100_000 }))
-    // In each round the disk has room for one batch. The next one is refused at once, while the answer to the first
+    // In each round the disk has space for one batch. The next one is refused at once, while the answer to the first
     // takes time.
     for (let i = 0; i < 40 && broker.stored.length < 9; i++) {
       if (sent.length === 0) untilRetry()

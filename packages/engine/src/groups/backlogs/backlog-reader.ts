@@ -180,7 +180,7 @@ export class BacklogReader {
     const backlogs = this.#backlogs
     const passed: Backlog[] = []
     for (const backlog of backlogs.behind)
-      if (backlog.readTo >= from && backlog.readTo < end && backlogs.hasRoom(backlog)) passed.push(backlog)
+      if (backlog.readTo >= from && backlog.readTo < end && backlogs.hasCapacity(backlog)) passed.push(backlog)
     const filling = new Set(passed)
     let used = 0
     while (used < batches.length && filling.size > 0) this.#fillFrom(batches[used++]!, from, filling)
@@ -209,7 +209,7 @@ export class BacklogReader {
           if (--backlog.inheritedLeft === 0) backlog.inheritedTo = offset + 1
           if (backlog.kind === 'key') this.#port.handleInherited(offset, offset + 1)
           else this.passInherited(found, index)
-        } else if (backlogs.hasRoom(backlog)) backlog.queue.add(offset, offset + 1)
+        } else if (backlogs.hasCapacity(backlog)) backlog.queue.add(offset, offset + 1)
         else {
           filling.delete(backlog)
           backlogs.handleRead(backlog, offset)

@@ -95,7 +95,7 @@ export class Backlogs {
   add(level: number, kind: BacklogKind, name: string, from: number, to: number): Backlog {
     const backlog = this.table.get(level, kind, name) ?? this.#create(level, kind, name, from)
     if (!backlog.isBehind) {
-      const fits = from >= backlog.inheritedTo && (from === backlog.to || this.hasRoom(backlog))
+      const fits = from >= backlog.inheritedTo && (from === backlog.to || this.hasCapacity(backlog))
       if (fits) backlog.queue.add(from, to)
       else this.behind.add(backlog)
       backlog.readTo = fits ? to : from
@@ -108,7 +108,7 @@ export class Backlogs {
   }
 
   /** Whether the queue may get another range. */
-  hasRoom({ queue }: Backlog): boolean {
+  hasCapacity({ queue }: Backlog): boolean {
     const share = Math.max(QUEUE_RANGES_MIN, BACKLOGS_QUEUED_MAX / this.table.size)
     return queue.count < Math.min(this.#queueRangesMax, share)
   }

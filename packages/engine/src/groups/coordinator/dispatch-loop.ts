@@ -44,20 +44,20 @@ export class DispatchLoop {
       const quota = this.#limits.quotaAt(nowMs)
       if (first === undefined || quota < 1) return
       const { readyCount } = memberSet
-      const free = Math.min(quota, first.roomAt(nowMs) + readyCount - 1)
-      const demand = { room: free, takes, kinds: wants.kinds }
+      const free = Math.min(quota, first.freeSlotsAt(nowMs) + readyCount - 1)
+      const demand = { freeSlots: free, takes, kinds: wants.kinds }
       const source = messages.ready.next(demand)
       if (source === undefined) {
         // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
         if (messages.resumeAside(wants)) continue
-        // This loop may have freed keys, or made room for more tenants.
+        // This loop may have freed keys, or freed capacity for more tenants.
         if (!messages.readAhead() && !messages.advanceBack(demand)) return
         continue
       }
       const { batch, topic, count, firstOffset } = source.slices[0]!
       // The next leader must be able to tell from the log which messages members may have.
-      const { room } = holders.roster
-      if (room < 1 || holders.roster.waitsForRecord(batch)) return
+      const { capacity } = holders.roster
+      if (capacity < 1 || holders.roster.waitsForRecord(batch)) return
       const need = needOf(topic, firstOffset, messages.jobs, messages.suspects)
       const member = memberChoice.nextFor(need, nowMs)
       if (member === undefined) {
@@ -77,7 +77,7 @@ export class DispatchLoop {
         member,
         messages,
         source,
-        Math.min(quota, awaitsTry ? 1 : wanted, room),
+        Math.min(quota, awaitsTry ? 1 : wanted, capacity),
         nowMs,
       )
       const given = countOf(offsets)

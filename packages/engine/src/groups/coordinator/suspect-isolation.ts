@@ -33,7 +33,7 @@ export class SuspectIsolation {
   waitsForSuspects(offset: number, kind: string): boolean {
     const { memberSet } = this.#parts
     const limit = this.#parts.messages().suspects.limitOf(offset)
-    const isFit = (member: Member) => member.hasKind(kind) && memberSet.roomForSuspects(member, limit) > 0
+    const isFit = (member: Member) => member.hasKind(kind) && memberSet.freeSlotsForSuspects(member, limit) > 0
     return limit !== undefined && memberSet.nextAmong(isFit) === undefined
   }
 

@@ -11,8 +11,8 @@ export interface Failure extends Cause {
    * The text that replaces {@link cause} in a dead letter, if the consumer may not publish to the dead-letter topic.
    */
   readonly letterCause?: string | undefined
-  /** Why the message waits afterwards. The attempt counts unless it is `postponed` or `noRoom`. */
-  readonly reason: Extract<WaitReason, 'retry' | 'postponed' | 'noRoom' | 'lost' | 'lapsed'>
+  /** Why the message waits afterwards. The attempt counts unless it is `postponed` or `diskFullError`. */
+  readonly reason: Extract<WaitReason, 'retry' | 'postponed' | 'diskFullError' | 'lost' | 'lapsed'>
   /** Set if a member that reports its starts was lost. */
   readonly crash?: Crash | undefined
   /** Whether a full broker has refused a job of the handler. */

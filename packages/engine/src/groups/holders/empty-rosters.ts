@@ -7,7 +7,7 @@ import type { RosterRecord } from '../../state/groups/rosters.js'
  * members. No member of an earlier leader may still be awaited.
  */
 export function storeEmptyRosters({ state, queue, reserve }: EngineContext, nowMs: number): void {
-  if (reserve.noRoom !== undefined) return
+  if (reserve.diskFullError !== undefined) return
   const pending = new Set(queue.records.ofKind('roster', 'forgetGroup').map(({ name }) => name))
   const records: RosterRecord[] = []
   for (const { name } of state.groups.values())

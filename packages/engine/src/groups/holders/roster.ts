@@ -53,7 +53,7 @@ export class Roster {
   }
 
   /** How many messages may be dispatched before another record has committed. */
-  get room(): number {
+  get capacity(): number {
     let end = Number.POSITIVE_INFINITY
     if (this.#connected.size > 0) for (const { taken, aheadMax } of this.#steps) end = Math.min(end, taken + aheadMax)
     return end - this.#next.taken
@@ -80,7 +80,7 @@ export class Roster {
     if (this.#isWhole !== undefined) this.#port.needRecord()
   }
 
-  /** Makes room for so many messages between two records. */
+  /** Frees capacity for so many messages between two records. */
   expect(count: number): void {
     if (this.#connected.size === 0) return
     const next = this.#next
@@ -147,7 +147,7 @@ export class Roster {
 
   /** Must be called when a progress record has committed. */
   handleWritten(): void {
-    const wasFull = this.room < 1
+    const wasFull = this.capacity < 1
     this.#steps.shift()
     const { joined, freed } = this.#steps[0]!
     if (!wasFull && joined.length === 0 && freed.isEmpty) return

@@ -10,10 +10,10 @@ export class HeldSuspects {
   #turnMs: number | undefined
 
   /** How many more suspects with this limit a client may get, whose members hold these. */
-  static roomAmong(all: readonly HeldSuspects[], limit: number): number {
+  static freeSlotsAmong(all: readonly HeldSuspects[], limit: number): number {
     const held = all.flatMap((each) => [...each.#byLimit])
     const lowest = Math.min(limit, ...held.map(([own]) => own))
-    return held.reduce((room, [, offsets]) => room - offsets.size, lowest === ALONE ? 1 : lowest)
+    return held.reduce((freeSlots, [, offsets]) => freeSlots - offsets.size, lowest === ALONE ? 1 : lowest)
   }
 
   /** Whether the member must get no other message. */

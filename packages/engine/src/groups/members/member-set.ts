@@ -58,13 +58,13 @@ export class MemberSet {
   }
 
   /** How many more suspects with this limit the member's client may get; undefined stands for other messages. */
-  roomForSuspects(member: Member, limit: number | undefined): number {
+  freeSlotsForSuspects(member: Member, limit: number | undefined): number {
     if (limit === undefined) return Number.POSITIVE_INFINITY
     // A client lets a suspect wait for its other messages. An HTTP worker starts all that a request gets.
     if (limit === ALONE && member.isRequest && member.heldCount > 0) return 0
     const { connection } = member
     if (Number.isFinite(limit) && this.#doSuspectsWait(connection, limit)) return 0
-    return HeldSuspects.roomAmong(
+    return HeldSuspects.freeSlotsAmong(
       this.#membersOf(connection).flatMap(({ suspects }) => suspects ?? []),
       limit,
     )

@@ -166,7 +166,7 @@ export class Member {
   }
 
   /** How many messages a member that {@link isReady} can get now. */
-  roomAt(nowMs: number): number {
+  freeSlotsAt(nowMs: number): number {
     if (this.pace === undefined) return this.creditMessages
     if (this.heldCount === 0) this.pace.handleIdle(nowMs)
     return Math.min(this.creditMessages, this.pace.heldMax - this.heldCount)

@@ -57,7 +57,7 @@ export class PriorityLevel {
     return this.slices[0]?.firstOffset ?? (this.isTailing ? highWatermark : this.nextOffset)
   }
 
-  /** Buffers a committed batch, if the level is tailing and has room. */
+  /** Buffers a committed batch, if the level is tailing and has capacity. */
   handleCommitted(batch: Uint8Array, topic: string, bytesMax: number): void {
     if (this.isFull(bytesMax) || !this.isTailing) this.fallBehind(batch)
     else this.#push(batch, topic, presentRanges(batch))

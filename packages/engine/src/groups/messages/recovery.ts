@@ -8,7 +8,7 @@ import type { MessageParts } from './message-parts.js'
 
 /**
  * Puts the messages that the log lists as unfinished into their states. Yields after each.
- * @returns whether any was postponed for lack of room
+ * @returns whether any was postponed for lack of capacity
  */
 export function* recover(
   { open, waiting }: Group,
@@ -32,7 +32,7 @@ export function* recover(
     else if (isFree && dueMs <= clock.nowMs) retries.handleDue(offset)
     else retries.schedule(offset, wait)
     if (reason === 'returned' || reason === 'redriven') retries.givenBack.set(offset, 0)
-    if (reason === 'noRoom') hasRefused = true
+    if (reason === 'diskFullError') hasRefused = true
     if (hasCrashed(wait)) suspects.add([offset, offset + 1], 'begun')
     if (isLease(reason)) {
       inherited.leased.add(offset, reason === 'running')

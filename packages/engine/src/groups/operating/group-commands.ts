@@ -185,7 +185,7 @@ export class GroupCommands {
       try {
         this.put(name, { ...change, by: 'the broker', isImplicit: true }, undefined, nowMs)
       } catch (error) {
-        // A queue without room for one more label must not keep the broker from leading. Its jobs do not expire.
+        // A queue without capacity for one more label must not keep the broker from leading. Its jobs do not expire.
         if (!(error instanceof GomqError)) throw error
       }
     }

@@ -5,7 +5,7 @@ import { Lane, type Tenant, type TenantQueue, type TenantScheduler } from './ten
 /** What the members of a group can take now. */
 export interface Demand extends Pick<Wants, 'kinds'> {
   /** The number of messages, at least. */
-  readonly room: number
+  readonly freeSlots: number
   /** Whether a ready member is fit for such messages. */
   takes(need: Need): boolean
 }

@@ -15,7 +15,7 @@ interface Excerpt extends TopicBatch {
   left: number
 }
 
-/** The memory that the buffers of all groups share. The oldest excerpts make room, whichever buffer has them. */
+/** The memory that the buffers of all groups share. The oldest excerpts free capacity, whichever buffer has them. */
 export class RecordBuffers {
   readonly bytesMax: number
   bytes = 0
@@ -54,7 +54,7 @@ export class RecordBuffer {
   }
 
   /** Drops the oldest records beyond the limit. It is called before {@link add}, so what a read brings is kept. */
-  makeRoom(): void {
+  evictOldest(): void {
     if (this.#all.bytes <= this.#all.bytesMax) return
     for (const [excerpt, buffer] of this.#all.excerpts) {
       const base = baseOffsetOf(excerpt.batch)

@@ -69,7 +69,7 @@ export class TenantRates {
   }
 
   /** Whether a delivery to the tenant could be counted. */
-  hasRoomFor(tenant: string): boolean {
+  hasCapacityFor(tenant: string): boolean {
     return this.#limiters.has(tenant) || !this.isFull
   }
 

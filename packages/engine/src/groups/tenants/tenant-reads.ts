@@ -86,7 +86,7 @@ export class TenantReads {
    * @returns their number
    */
   handleBatches(batches: readonly TopicBatch[], from: number, to: number, awaited?: ReadonlySet<number>): number {
-    this.buffer.makeRoom()
+    this.buffer.evictOldest()
     let count = 0
     for (const { batch, topic } of batches) {
       const needed = this.#neededIn(batch, topic, from, to, awaited)

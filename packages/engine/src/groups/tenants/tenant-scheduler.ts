@@ -209,7 +209,7 @@ export class TenantScheduler {
     if (rate === undefined) return undefined
     const untilMs = this.#port.rates.nextMsOf(tenant.name, rate, nowMs)
     if (untilMs > nowMs) return { reason: 'rate', untilMs }
-    return this.#port.rates.hasRoomFor(tenant.name) ? undefined : NO_MEMORY
+    return this.#port.rates.hasCapacityFor(tenant.name) ? undefined : NO_MEMORY
   }
 
   /** Must be called when a tenant's messages, limits or pause have changed. */

@@ -42,8 +42,8 @@ import { allows } from '../../state/jobs/job-transition.js'
 import { bytesOfAttributes, extraBytesOfJob } from '../../state/jobs/job-usage.js'
 import { hashOfMessageKey, KEYLESS_HASH, NO_KEY_HASH } from '../../state/jobs/message-keys.js'
 import { NOTHING, sumOf, type TableUsage } from '../../state/usage-by-user.js'
-import type { JobSender } from '../follow-up-capacity.js'
-import type { JobCapacity } from '../job-capacity.js'
+import type { JobSender } from '../capacity/follow-up-capacity.js'
+import type { JobCapacity } from '../capacity/job-capacity.js'
 import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import { DROPPED_EARLY } from '../operating/job-address.js'
 import { checkForm, type JobBatch, topicsIn } from './job-batch.js'
@@ -94,10 +94,14 @@ export class JobEnqueuer {
     context: EngineContext,
     groups: GroupPort,
     filter: IdFilter,
-    { parents, room, sweep }: { readonly parents: JobParents; readonly room: JobCapacity; readonly sweep: JobSweeper },
+    {
+      parents,
+      capacity,
+      sweep,
+    }: { readonly parents: JobParents; readonly capacity: JobCapacity; readonly sweep: JobSweeper },
   ) {
     this.#sweep = sweep
-    this.#capacity = room
+    this.#capacity = capacity
     this.#context = context
     this.#groups = groups
     this.#filter = filter
@@ -184,7 +188,9 @@ export class JobEnqueuer {
     return this.expectOwn(batch, id, this.#context.queue.logEndOffset, nowMs)
   }
 
-  /** Like {@link addOwn}, for a batch that will be at `offset`. Its queue must exist, and its room is not checked. */
+  /**
+   * Like {@link addOwn}, for a batch that will be at `offset`. Its queue must exist, and its capacity is not checked.
+   */
   expectOwn(batch: Uint8Array, id: string, offset: number, nowMs: number): ReturnType<JobEnqueuer['addOwn']> {
     const topic = topicOf(batch)
     const attributes = { group: laneOf(topic), topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }

@@ -11,7 +11,7 @@ import type { JobRow } from '../../state/jobs/job-transition.js'
 import { extraBytesOfJob } from '../../state/jobs/job-usage.js'
 import { hashOfMessageKey } from '../../state/jobs/message-keys.js'
 import type { CheckedJobs, JobEnqueuer } from '../adding/job-enqueuer.js'
-import type { JobCapacity } from '../job-capacity.js'
+import type { JobCapacity } from '../capacity/job-capacity.js'
 import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import { noLongerKept } from '../operating/job-refusals.js'
 import { isLeaving } from './flow-ending.js'
@@ -41,7 +41,7 @@ interface Locks {
 interface JobSuspenderParts {
   readonly groups: GroupPort
   readonly enqueuer: JobEnqueuer
-  readonly room: JobCapacity
+  readonly capacity: JobCapacity
   readonly sweep: JobSweeper
 }
 
@@ -90,7 +90,7 @@ export class JobSuspender {
       added,
       [...byRowId.keys()].filter((rowId) => keptLocks.get(rowId)),
     )
-    // If the request adds jobs, their check has just shown that the table has room.
+    // If the request adds jobs, their check has just shown that the table has capacity.
     if (added.size === 0) for (const [rowId, { after }] of byRowId) this.#reserveMemory(rowId, after.length)
     return () => {
       const running = [...byRowId.keys()].map((rowId) => this.#context.jobs.get(rowId)!)
@@ -110,13 +110,13 @@ export class JobSuspender {
     return this.#suspend(rowId, { after: [], borrowed: [], onChildFailure: null, checkpoint: null }, new Map())
   }
 
-  /** Keeps the run that ends now for the job's history, if disk and memory have room. */
+  /** Keeps the run that ends now for the job's history, if disk and memory have capacity. */
   #noteRun(job: JobRow): void {
     const { jobs, reserve, delivery } = this.#context
     const { rowId } = job
     const run = jobs.runs.of(rowId)
     const isKept = !jobs.stored.suspensions.has(rowId) || jobs.stored.linesOf(rowId).length < RUNS_KEPT_MAX
-    if (run !== undefined && isKept && reserve.noRoom === undefined && jobs.watcher.admitHistory(job, 1))
+    if (run !== undefined && isKept && reserve.diskFullError === undefined && jobs.watcher.admitHistory(job, 1))
       jobs.results.addSuspendedRun(job, run, delivery.nowMs)
   }
 
@@ -146,7 +146,7 @@ export class JobSuspender {
     if (job.stage !== 'queued' || isLeaving(jobs, job.rowId))
       throw new GomqError('JOB_CANCELLED', 'the job was cancelled; nothing is stored')
     if (checkpoint !== null) checkCheckpointSize(checkpoint)
-    if (checkpoint !== null && disk.noRoom !== undefined) throw disk.noRoom
+    if (checkpoint !== null && disk.diskFullError !== undefined) throw disk.diskFullError
     return job
   }
 
@@ -189,7 +189,7 @@ export class JobSuspender {
     const extraBytes = extraBytesOfJob(null, childCount) - extraBytesOfJob(null, wait?.after.length ?? 0)
     const byGroup = new Map([[attributes.group, { count: 0, extraBytes }]])
     const addedBy = { group: attributes.group, offsets: [offset] }
-    if (extraBytes > 0) this.#parts.room.book({ user: attributes.user, isFollowUp: true, addedBy, byGroup })
+    if (extraBytes > 0) this.#parts.capacity.book({ user: attributes.user, isFollowUp: true, addedBy, byGroup })
   }
 
   /** Changes the leader's table of jobs, and returns the records that make the same change on every broker. */

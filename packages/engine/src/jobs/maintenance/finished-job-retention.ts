@@ -7,7 +7,7 @@ import type { Job, JobAttributes } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { ENDED_JOB_BYTES } from '../../state/jobs/job-usage.js'
 import { NOTHING, type TableUsage } from '../../state/usage-by-user.js'
-import type { JobCapacity } from '../job-capacity.js'
+import type { JobCapacity } from '../capacity/job-capacity.js'
 import { DueRows } from './due-rows.js'
 
 /** The largest backlog is searched for again after this many questions, or as many as there are backlogs if fewer. */
@@ -34,7 +34,7 @@ interface KeptOfBacklog {
 
 /**
  * Decides when ended jobs are forgotten: by their time, by the count of their group, or because the table is full. Then
- * those of the largest backlog go first. Inherited jobs take no room, and give way only at the limit of entries.
+ * those of the largest backlog go first. Inherited jobs take no capacity, and give way only at the limit of entries.
  */
 export class FinishedJobRetention {
   readonly #state: CommittedState
@@ -50,11 +50,11 @@ export class FinishedJobRetention {
   #largest: KeptOfBacklog | undefined
   #questionsLeft = 0
 
-  /** @param room  of all jobs, also the ended ones */
-  constructor(state: CommittedState, room: TableCapacity, shares: JobCapacity) {
+  /** @param capacity  of all jobs, also the ended ones */
+  constructor(state: CommittedState, capacity: TableCapacity, shares: JobCapacity) {
     this.#shares = shares
     this.#state = state
-    this.#capacity = room
+    this.#capacity = capacity
   }
 
   /** When {@link takeDue} may have a job, if the table does not fill up before. */
@@ -114,7 +114,7 @@ export class FinishedJobRetention {
       yield this.#takeFirst(this.#byBacklog.get(INHERITED)!)
   }
 
-  /** Called when the forgetting of a job is noted. Its room counts as free from now on. */
+  /** Called when the forgetting of a job is noted. Its capacity counts as free from now on. */
   handleLeaving({ rowId, attributes }: Job): void {
     if (this.#leaving.has(rowId)) return
     this.#trim(attributes.group)

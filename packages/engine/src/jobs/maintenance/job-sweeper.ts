@@ -16,9 +16,9 @@ import type { JobRow, PassingEvent } from '../../state/jobs/job-transition.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
 import { NO_ROW } from '../../state/producers/row-index.js'
 import type { Timed } from '../../time/timed.js'
+import type { JobCapacity } from '../capacity/job-capacity.js'
 import { oldPlaceOf, resumeInPlace } from '../flows/resume-in-place.js'
 import type { JobCancelling } from '../job-cancelling.js'
-import type { JobCapacity } from '../job-capacity.js'
 import { FinishedJobRetention } from './finished-job-retention.js'
 import { fateOf, isAhead, type JobFate, nextFateMs, retentionEndMs } from './job-fate.js'
 
@@ -46,7 +46,7 @@ export interface JobSweepParts {
 export class JobSweeper implements Timed, TableWatcher {
   /** Whether this leader has filed all jobs that it has found at its start. */
   hasFiledAll = false
-  /** Number of ended jobs that this leader has forgotten before their time, for lack of room. */
+  /** Number of ended jobs that this leader has forgotten before their time, for lack of capacity. */
   droppedEarly = 0
   readonly #context: EngineContext
   readonly #parts: JobSweepParts & { readonly ids: IdFilter }
@@ -87,11 +87,11 @@ export class JobSweeper implements Timed, TableWatcher {
   /** The job of the last check, if that has found nothing to do. */
   #onlyWaiting: number | undefined
 
-  constructor(context: EngineContext, parts: JobSweepParts & { readonly ids: IdFilter }, room: JobCapacity) {
-    this.#capacity = room
+  constructor(context: EngineContext, parts: JobSweepParts & { readonly ids: IdFilter }, capacity: JobCapacity) {
+    this.#capacity = capacity
     this.#context = context
     this.#parts = parts
-    this.#kept = new FinishedJobRetention(context.state, context.budget.keptJobs, room)
+    this.#kept = new FinishedJobRetention(context.state, context.budget.keptJobs, capacity)
   }
 
   get nextDeadlineMs(): number | undefined {
@@ -169,7 +169,7 @@ export class JobSweeper implements Timed, TableWatcher {
       }
     if (this.#removed.size > 0) records.push(...this.clearAway(this.#removed, nowMs))
     this.#removed.clear()
-    // Adds may wait for the room.
+    // Adds may wait for the capacity.
     const expireMax = budget.keptJobs.isFull ? perTurn : portion
     if ((expireMax > 0 && this.#expire(expireMax, records, nowMs) === 0) || left <= 0) {
       this.#spentTurn = turns.count
@@ -617,7 +617,7 @@ export class JobSweeper implements Timed, TableWatcher {
   }
 
   /**
-   * Forgets ended jobs whose time is over or whose room is needed, unless they were redriven or have got a parent.
+   * Forgets ended jobs whose time is over or whose capacity is needed, unless they were redriven or have got a parent.
    * @returns what is left of `countMax`
    */
   #expire(countMax: number, records: ControlRecord[], nowMs: number): number {
@@ -647,7 +647,7 @@ export class JobSweeper implements Timed, TableWatcher {
     return left
   }
 
-  /** Whether a job that should be kept until `untilMs` stays, although its room is needed. */
+  /** Whether a job that should be kept until `untilMs` stays, although its capacity is needed. */
   #spares(job: Job, untilMs: number, nowMs: number): boolean {
     const checkMs = untilMs > nowMs ? this.#capacity.spared.spare(job, nowMs) : undefined
     if (checkMs !== undefined)

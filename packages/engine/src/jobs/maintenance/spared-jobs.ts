@@ -56,7 +56,7 @@ export class SparedJobs {
     this.#groups = groups
   }
 
-  /** The kept jobs. They take room in the table. */
+  /** The kept jobs. They take capacity in the table. */
   get held(): TableUsage {
     return this.#kept.byGroup
   }

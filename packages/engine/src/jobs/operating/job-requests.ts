@@ -97,12 +97,12 @@ export class JobRequests {
     this.addLines(group, offset, lines)
   }
 
-  /** Adds to the log of a message that is in work, if it is a job of the group, and disk and memory have room. */
+  /** Adds to the log of a message that is in work, if it is a job of the group, and disk and memory have capacity. */
   addLines(group: string, offset: number, lines: readonly string[]): void {
     const { jobs, state, reserve } = this.#context
     const job = jobs.ofMessage(group, offset)
     if (job === undefined || !allows(ownStateOf(job), 'log') || state.erasures.has(offset) || lines.length === 0) return
-    if (reserve.noRoom !== undefined || !jobs.watcher.admitHistory(job, lines.length)) return
+    if (reserve.diskFullError !== undefined || !jobs.watcher.admitHistory(job, lines.length)) return
     jobs.step(job, { type: 'log', attempt: this.#parts.groups.of(group).attemptOf(offset), lines })
     if (jobs.isFullWith()) this.#parts.groups.flush()
   }

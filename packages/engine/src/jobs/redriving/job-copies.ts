@@ -29,8 +29,8 @@ import { isOpen, type Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { JobEnqueuer } from '../adding/job-enqueuer.js'
 import { newJobId } from '../adding/job-id.js'
+import type { JobCapacity } from '../capacity/job-capacity.js'
 import type { JobCancelling } from '../job-cancelling.js'
-import type { JobCapacity } from '../job-capacity.js'
 import type { RecordReads } from '../operating/record-reads.js'
 import { findUnlinkedCopies } from './unlinked-copies.js'
 
@@ -60,7 +60,7 @@ export class JobCopies {
     context: EngineContext,
     groups: GroupPort,
     enqueuer: JobEnqueuer,
-    room: JobCapacity,
+    capacity: JobCapacity,
     reads: RecordReads,
     cancelling: JobCancelling,
   ) {
@@ -69,7 +69,7 @@ export class JobCopies {
     this.#context = context
     this.#groups = groups
     this.#enqueuer = enqueuer
-    this.#capacity = room
+    this.#capacity = capacity
   }
 
   /** See {@link JobPort.copyDead}. A death cannot be refused, so in a full table the copy replaces the dead job. */
@@ -89,11 +89,11 @@ export class JobCopies {
       originals.push(job)
       copies.push(this.#copyFor(target, job, storedRecord(batch, index), baseTimestampMsOf(batch)))
     }
-    const hasRoom = this.#book(target, copies.length)
+    const hasCapacity = this.#book(target, copies.length)
     const added = this.add(copies, offset)
     const handleCommitted = () => {
       added.handleCommitted()
-      if (hasRoom) return
+      if (hasCapacity) return
       this.#groups.of(group).whenReady(() => {
         for (const { rowId } of originals) this.discard(rowId)
       })
@@ -199,7 +199,7 @@ export class JobCopies {
     return policy && groupOfQueue(policy.target)
   }
 
-  /** Takes room for copies that are appended at once. @returns false if the table is full */
+  /** Takes capacity for copies that are appended at once. @returns false if the table is full */
   #book(group: string, count: number): boolean {
     try {
       this.#capacity.book({ user: null, byGroup: new Map([[group, { count, extraBytes: 0 }]]) })

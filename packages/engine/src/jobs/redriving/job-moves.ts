@@ -148,7 +148,7 @@ export class JobMoves {
     const { groups, copies, cancelling } = this.#parts
     const fresh = moves.filter(({ usesOriginal }) => !usesOriginal)
     groups.flush()
-    if (reserve.noRoom !== undefined) return then(reserve.noRoom)
+    if (reserve.diskFullError !== undefined) return then(reserve.diskFullError)
     const labelled = this.#labelled(request, moves.length)
     if (labelled instanceof GomqError) return then(labelled)
     for (const { job } of moves) cancelling.cancel(job, 'asked', 'a message move task')

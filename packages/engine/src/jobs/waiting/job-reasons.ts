@@ -43,7 +43,7 @@ export class JobReasons {
         : wait
     }
     const since = Math.max(lastMs, dueMs)
-    if (reserve.noRoom !== undefined && (!isPublished || this.#messages.notesOf(job.offset).isDying))
+    if (reserve.diskFullError !== undefined && (!isPublished || this.#messages.notesOf(job.offset).isDying))
       return { reason: 'disk', since }
     const attributes = state.jobs.attributesAt(job.rowId)
     const traits = attributes ? state.jobs.sharedAttributes.traitsOf(attributes) : {}

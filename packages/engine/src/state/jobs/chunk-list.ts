@@ -14,7 +14,7 @@ export interface Chunks {
 
 /**
  * The chunks of one output, in about three bytes each. A block is a string, because that takes one byte for each
- * character and no spare room. It has two varints for each chunk:
+ * character and no spare space. It has two varints for each chunk:
  *
  *     [offset][size of the value][distance to the next offset][size of the value]...
  */

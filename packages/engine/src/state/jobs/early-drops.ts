@@ -6,7 +6,7 @@ import type { Row } from '../state-rows.js'
 /** The number of the record, and of its part of a snapshot. */
 const EARLY_DROP_TYPE = 236
 
-/** Ended jobs of a group are forgotten before their time, for lack of room. Earlier versions skip it. */
+/** Ended jobs of a group are forgotten before their time, for lack of capacity. Earlier versions skip it. */
 export interface EarlyDropRecord {
   readonly kind: 'jobsDroppedEarly'
   readonly group: string

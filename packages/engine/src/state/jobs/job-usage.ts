@@ -13,7 +13,7 @@ const [CHILD_BYTES, PARENT_BYTES] = [100, 400]
 /** Memory that an ended job takes in addition: for its last run, the pin of its result, and its time to go. */
 export const ENDED_JOB_BYTES = 115
 
-/** Names what one user has added to one queue or group. These backlogs compete for the room of the table. */
+/** Names what one user has added to one queue or group. These backlogs compete for the capacity of the table. */
 export function backlogOf({ group, user }: Pick<JobAttributes, 'group' | 'user'>): string {
   return user === null ? group : `${group}\0${user}`
 }

@@ -100,7 +100,7 @@ export class QueueCharts implements Feature {
   }
 
   /** How many more queues can get charts. A queue that has been idle for a week gives up its place. */
-  roomAt(nowMs: number): number {
+  capacityAt(nowMs: number): number {
     return QUEUES_MAX - this.#byGroup.size + this.#idleAt(nowMs).length
   }
 
@@ -111,14 +111,14 @@ export class QueueCharts implements Feature {
     const { atMs, samples } = record
     for (const sample of samples) {
       const [group, queued] = sample
-      if (!isNew(group) || !this.#exists(group) || !this.#makeRoom(group, atMs)) continue
+      if (!isNew(group) || !this.#exists(group) || !this.#evictFor(group, atMs)) continue
       const steps = this.#byGroup.get(group)?.steps ?? SPANS.map(() => [])
       for (const [at, span] of SPANS.entries()) addTo(steps[at]!, span, atMs, sample)
       this.#byGroup.set(group, { offset, atMs, queued, steps })
     }
   }
 
-  #makeRoom(group: string, nowMs: number): boolean {
+  #evictFor(group: string, nowMs: number): boolean {
     if (this.#byGroup.has(group) || this.#byGroup.size < QUEUES_MAX) return true
     const [idle] = this.#idleAt(nowMs)
     return idle !== undefined && this.#byGroup.delete(idle)

@@ -47,7 +47,7 @@ export function producerOf(batch: Uint8Array): number {
   return isOfKey(batch) ? -producerIdOf(batch) : producerIdOf(batch)
 }
 
-/** Idempotency keys have a table of their own, so that they take no room from the producers of clients. */
+/** Idempotency keys have a table of their own, so that they take no capacity from the producers of clients. */
 export type ProducerTable = 'producers' | 'keys'
 
 interface Producer {

@@ -75,7 +75,7 @@ describe.each([{}, { tenants: { by } }])('with the settings %j', (settings) => {
   })
 })
 
-test('the credit of a worker makes room before its jobs come, and a quiet queue gives the room up', () => {
+test('the credit of a worker frees capacity before its jobs come, and a quiet queue gives the capacity up', () => {
   const bench = new Bench()
   const aheadMax = () => bench.state.rosters.of(QUEUE)!.aheadMax
   bench.credit(1, 1000)

@@ -56,7 +56,7 @@ test('nothing is repeated if the member returns before its keys are dispatched a
   expect(finishAll(bench, 1)).toEqual(['a4'])
 })
 
-/** Worker 1 has reported the end of the first job of a key, which is not stored. The worker `next` has room. */
+/** Worker 1 has reported the end of the first job of a key, which is not stored. The worker `next` has capacity. */
 function afterUnstoredEnd(outcome: 'done' | 'dead', next: number): QueueBench {
   const bench = new QueueBench()
   bench.work(1, { settings: {}, messages: 1 }, QUEUE)

@@ -310,7 +310,7 @@ test.each(['discard', 'remove'] as const)('a dead job and its children are forgo
   expect(bench.state.jobs.count).toBe(0)
 })
 
-test('dead jobs make room in a full table, after all other ended jobs', () => {
+test('dead jobs free capacity in a full table, after all other ended jobs', () => {
   const bench = new JobBench({ jobsMax: 2 })
   bench.work(1)
   for (const [number, outcome] of [

@@ -4,7 +4,7 @@ import { UNHEARD_DEATHS_MAX } from '../../../src/limits.js'
 import { UnheardDeaths } from '../../../src/state/groups/unheard-deaths.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
-/** A queue whose worker 1 runs the only attempt of a job. Workers 2 and 3 have no room. */
+/** A queue whose worker 1 runs the only attempt of a job. Workers 2 and 3 have no capacity. */
 class Scene extends QueueBench {
   constructor() {
     super()

@@ -49,7 +49,7 @@ test.for([
 
 test('a full disk refuses the updates that need a copy, and drops lines', () => {
   const bench = jobsInEveryState()
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'no room'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'no room'))
   expect(bench.update(JOB_IN.delayed, { value: 'new' })).toEqual(refused('DISK_FULL'))
   expect(bench.update(JOB_IN.dead, { delay: 0 })).toEqual(refused('DISK_FULL'))
   expect(bench.update(JOB_IN.delayed, { delay: 5_000, priority: 1 })).toEqual(UPDATED)
@@ -171,7 +171,7 @@ test('any number of saves keeps one value in memory and in the log', () => {
   bench.clean()
   expect(bench.state.jobs.pinnedCount).toBeLessThan(4)
   expect(bench.log.filter((batch) => new TextDecoder().decode(batch).includes('place '))).toHaveLength(1)
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'no room'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'no room'))
   expect(save(bench, 'more', 1, handed[0]!.dispatchId)).toEqual(refused('DISK_FULL'))
 })
 

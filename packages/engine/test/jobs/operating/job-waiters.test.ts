@@ -8,7 +8,7 @@ import { team, teamBench } from '../../support/team-bench.js'
 
 const [SHOP, HR] = [1, 2]
 
-test('the user with most waits is refused at the limit, another one still waits, and ended waits give room', () => {
+test('the user with most waits is refused at the limit, another one still waits, and ended waits give capacity', () => {
   const budgetBytes = 1024 * 1024
   const countMax = countWithin(TABLES.waits, budgetBytes)
   const bench = teamBench({ shop: team('shop'), hr: team('hr') }, { budgetBytes })

@@ -31,7 +31,7 @@ test('a gap and a full disk refuse a write, but not its repetition', () => {
   const bench = new OutputBench()
   const run = bench.start()
   expect([bench.write(run, 0, ['a']), bench.write(run, 2, ['c'])]).toEqual(['stored', 'OUT_OF_SEQUENCE'])
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
   expect([bench.write(run, 0, ['a']), bench.write(run, 1, ['b'])]).toEqual(['stored', 'DISK_FULL'])
 })
 

@@ -73,7 +73,7 @@ test('a full disk holds up a job whose delay has ended', () => {
   const bench = new QueueBench()
   bench.add(queueJob(1, { delay: 1_000 }))
   const { until } = waitsOf(bench)[0]!
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
   bench.pass(5_000)
   expect(waitsOf(bench)).toMatchObject([{ reason: 'disk', since: until }])
 })
@@ -118,7 +118,7 @@ test('a full disk holds up the jobs whose handlers it refuses, and those behind 
   bench.add(queueJob(1, { keys: ['a'] }), queueJob(2, { keys: ['a'] }), queueJob(3), queueJob(4))
   bench.work(1, { settings: {}, messages: 2 }, QUEUE)
   const [first, third] = bench.takeHanded(1)
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
   bench.settle(1, [first!], 'retry', { lacksRoom: true })
   bench.settle(1, [third!], 'returned', { lacksRoom: true, delayMs: 2_000 })
   expect([1, 2, 3, 4].map((number) => reasonOf(bench, number))).toEqual(['disk', 'disk', 'disk', 'disk'])
@@ -417,7 +417,7 @@ test.for([
 test('a sample has the one delayed job that a full disk holds up', () => {
   const bench = new QueueBench()
   addMany(bench, (number) => queueJob(number, { delay: number === 1_777 ? 1_000 : 600_000 }))
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
   bench.pass(5_000)
   expect(waitsOf(bench)).toMatchObject([{ reason: 'disk', count: 1, job: idOf(1_777) }, { count: 1_999 }])
 })
@@ -481,6 +481,6 @@ test.for(['lose', 'freeze', 'crash'] as const)('a list takes a full sample while
 test('a list takes a full sample while the disk is full', () => {
   const bench = new QueueBench()
   bench.add(...Array.from({ length: 100 }, (_, i) => queueJob(i + 1, { delay: 60_000 })))
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
   expect(briefWaitsOf(bench)).toMatchObject([{ count: 100, isExact: true }])
 })

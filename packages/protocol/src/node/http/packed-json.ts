@@ -71,7 +71,7 @@ export function answerText(answer: unknown, isExact = false): string {
 
 /** Whether an answer is small enough for {@link answerText}. As JSON, a value can have six times its stored bytes. */
 export function isShortAnswer(answer: unknown): boolean {
-  return roomAfter(answer, SHORT_SIZE_MAX) >= 0
+  return budgetAfter(answer, SHORT_SIZE_MAX) >= 0
 }
 
 /** {@link answerText} for an answer of any size. The pieces are made as they are read. */
@@ -89,16 +89,16 @@ export function answerStart(answer: unknown, lengthMax: number): { readonly star
   return { start, length }
 }
 
-/** Takes the size of a value off `room`. It skips the rest of a list once that is negative. */
-function roomAfter(value: unknown, room: number): number {
-  if (typeof value === 'string') return room - value.length
-  if (typeof value !== 'object' || value === null) return room
-  if (value instanceof PackedJson) return room - value.bytes.byteLength
+/** Takes the size of a value off `budget`. It skips the rest of a list once that is negative. */
+function budgetAfter(value: unknown, budget: number): number {
+  if (typeof value === 'string') return budget - value.length
+  if (typeof value !== 'object' || value === null) return budget
+  if (value instanceof PackedJson) return budget - value.bytes.byteLength
   if (value instanceof LongText) return -1
-  let left = room
+  let left = budget
   if (Array.isArray(value))
-    for (let i = 0; i < value.length && left >= 0; i++) left = roomAfter(value[i], left - FIELD_SIZE)
-  else for (const name in value) left = roomAfter(value[name as keyof object], left - FIELD_SIZE)
+    for (let i = 0; i < value.length && left >= 0; i++) left = budgetAfter(value[i], left - FIELD_SIZE)
+  else for (const name in value) left = budgetAfter(value[name as keyof object], left - FIELD_SIZE)
   return left
 }
 

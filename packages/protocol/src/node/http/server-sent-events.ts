@@ -20,7 +20,7 @@ const HTTP2_HEADERS: Readonly<Record<string, string>> = {
 /** The headers of an answer with server-sent events. A reader of a closing server must not resume on its connection. */
 export const STREAM_HEADERS: Readonly<Record<string, string>> = { ...HTTP2_HEADERS, connection: 'close' }
 
-/** Yields the text of events, when the reader has room. `left` aborts when the reader leaves. */
+/** Yields the text of events, when the reader has space. `left` aborts when the reader leaves. */
 export type Events = (left: AbortSignal) => AsyncGenerator<string | Uint8Array, void, undefined>
 
 /**

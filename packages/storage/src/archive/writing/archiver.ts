@@ -174,7 +174,7 @@ export class Archiver {
 
   /**
    * Counts appended bytes. Half an object is copied at once, while its batches are still in memory. The other half is
-   * room for what commits meanwhile, which would else become a small object.
+   * space for what commits meanwhile, which would else become a small object.
    */
   handleAppended(bytes: number): void {
     this.#grownBytes += bytes

@@ -85,7 +85,7 @@ export class CleaningProgram {
     this.#counts = counts
     this.#options = {
       zeroAheadBytes: seed % 2 === 0 ? 1500 : 0,
-      // One in three logs waits for room on a full disk.
+      // One in three logs waits for space on a full disk.
       ...(seed % 3 === 0 && { pause: () => settleSome(20) }),
     }
     this.#starter = new Starter(this.#random, this.#disk, this.#options, this.#twin, counts)

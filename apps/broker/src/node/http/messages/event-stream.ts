@@ -55,7 +55,7 @@ export class EventStream implements SubscriptionReader {
   /** Messages and bytes delivered, for which no new credit was given yet. */
   #owedMessages = 0
   #owedBytes = 0
-  /** The text that waits for room in the response, in order. */
+  /** The text that waits for space in the response, in order. */
   readonly #unsent: Iterator<string>[] = []
   /** The event that ends the response after all other text. */
   #endEvent: string | undefined
@@ -153,7 +153,7 @@ export class EventStream implements SubscriptionReader {
     return true
   }
 
-  /** Writes while the response has room. Returns whether room is left. */
+  /** Writes while the response has space. Returns whether space is left. */
   #flush(): boolean {
     const { response } = this.#options
     while (this.#unsent.length > 0) {

@@ -19,8 +19,8 @@ export function withTrace(publish: PublishRequest, request: IncomingHttpHeaders)
   const trace = hasState ? { traceparent, tracestate } : { traceparent }
   const messages = publish.messages.map((message) => {
     const headers = { ...trace, ...message.headers }
-    const hasRoom = Object.keys(headers).length <= RECORD_HEADERS_MAX
-    return message.headers?.['traceparent'] === undefined && hasRoom ? { ...message, headers } : message
+    const fits = Object.keys(headers).length <= RECORD_HEADERS_MAX
+    return message.headers?.['traceparent'] === undefined && fits ? { ...message, headers } : message
   })
   return { ...publish, messages }
 }

@@ -127,7 +127,7 @@ export const METRICS: { readonly [Name in StatName]: StatMetric } = {
     name: 'gomq_unretained_messages_total',
     help: 'MQTT 3.1.1 messages and wills that were not retained, because too many topics have a retained message.',
   },
-  refusedForRoom: {
+  refusedForDisk: {
     name: 'gomq_refused_for_room_total',
     help: 'Batches that were refused because the disk was nearly full.',
   },

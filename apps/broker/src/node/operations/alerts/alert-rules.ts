@@ -35,7 +35,7 @@ export interface BrokerFacts {
   readonly publishes: { readonly all: number; readonly slow: number }
   /** Durable subscriptions that have expired with messages within the last hour. */
   readonly expired: number
-  /** Finished jobs that were removed for lack of room within the last hour. */
+  /** Finished jobs that were removed for lack of capacity within the last hour. */
   readonly droppedEarly: number
 }
 

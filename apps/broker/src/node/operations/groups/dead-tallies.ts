@@ -63,17 +63,17 @@ export class DeadTallies {
     if (known?.tally !== tally) known?.tally.close()
     try {
       const newReader = () => new DeadLetters(broker, requester)
-      const mayKeep = (bytes: number) => this.#makeRoom(tally.bytes + bytes)
+      const mayKeep = (bytes: number) => this.#evictFor(tally.bytes + bytes)
       return { before, ...(await tally.count({ before, nowMs: broker.nowMs(), newReader, mayKeep })) }
     } finally {
       const forgetting = setTimeout(() => this.#take(key)?.close(), UNUSED_MS).unref()
-      this.#makeRoom(tally.bytes)
+      this.#evictFor(tally.bytes)
       this.#kept.set(key, { tally, listing, stamp, forgetting })
     }
   }
 
   /** Forgets the tallies that were used longest ago. @returns whether one more of this size fits */
-  #makeRoom(bytes: number): boolean {
+  #evictFor(bytes: number): boolean {
     const bytesMax = memoryPlan(this.#broker.memoryBytes).deadTalliesBytesMax
     let total = this.#kept.values().reduce((sum, { tally }) => sum + tally.bytes, bytes)
     for (const [key, { tally }] of this.#kept) {

@@ -111,7 +111,7 @@ function addReader(sums: Sums, { group, isDurable }: Reader): void {
   if (group !== undefined && isNew(sums.groups, group)) sums.groups = [...sums.groups, group]
 }
 
-/** Whether the list lacks the name, and has room for it. */
+/** Whether the list lacks the name, and has space for it. */
 function isNew(names: readonly string[], name: string): boolean {
   return names.length < NAMES_MAX && !names.includes(name)
 }

@@ -28,7 +28,7 @@ test('the limit counts the waiting requests of all connections, and not the firs
   expect(seen.closed).toBe(1)
 })
 
-test.each(['is answered', 'loses its connection'])('a request that %s makes room', async (end) => {
+test.each(['is answered', 'loses its connection'])('a request that %s frees capacity', async (end) => {
   const { seen, send } = await limitedServer()
   await send(3)
   const socket = seen.responses[0]!.socket!

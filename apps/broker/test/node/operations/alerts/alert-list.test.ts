@@ -126,7 +126,7 @@ test('a queue has a worker between two polls, until the polls stop', async () =>
   expect(await texts()).toContain('The queue q has no worker, and 1 job waits.')
 })
 
-test('finished jobs that go for lack of room are a trouble for an hour at most, and those that keep removes are none', async () => {
+test('finished jobs that go for lack of capacity are a trouble for an hour at most, and those that keep removes are none', async () => {
   const { scheduler, send, texts, add, take, settle } = await scene(['--jobs-max', '10'])
   const finish = async (count: number, queue: string) => {
     for (let i = 0; i < count; i++) {

@@ -138,7 +138,7 @@ test.for<[string, number, (connect: Connect, i: number) => Promise<boolean>]>([
   ['--subscriptions-max', 64, async (connect) => maySubscribe(await connect(), 'all/1')],
   ['--sessions-max', 64, (connect) => passes(connect(KEPT))],
   ['--retained-topics-max', 60, async (connect, i) => mayPublish(await connect(), `all/${i}`, { retain: true })],
-])('the tokens of a role count as one user, and leave a stored user room at %s', async ([flag, expected, add]) => {
+])('the tokens of a role count as one user, and leave a stored user capacity at %s', async ([flag, expected, add]) => {
   const role = { subscribe: ['all/#'], publish: ['all/#'] }
   const { addApp, app, page } = await startWithTokens({ role, args: [flag, '64'] })
   await addApp()
@@ -151,7 +151,7 @@ test.for<[string, number, number, (connect: Connect, i: number) => Promise<boole
   ['--connections-max', 64, 16, (connect) => passes(connect())],
   ['--subscriptions-max', 1280, 20, async (connect) => maySubscribe(await connect(), 'all/1')],
   ['--sessions-max', 1280, 20, (connect, i) => passes(connect({ ...KEPT, clientId: `tab${i}` }))],
-])('one subject leaves the others of its role room at %s %i', async ([flag, limit, expected, add]) => {
+])('one subject leaves the others of its role capacity at %s %i', async ([flag, limit, expected, add]) => {
   const { addApp, page } = await startWithTokens({ role: { subscribe: ['all/#'] }, args: [flag, `${limit}`] })
   await addApp()
   let count = 0
@@ -182,7 +182,7 @@ test.for(['will', 'filter'])(
   },
 )
 
-test('a session whose subscriptions no longer fit is told so, and resumes whole when there is room', async () => {
+test('a session whose subscriptions no longer fit is told so, and resumes whole when there is capacity', async () => {
   const { addApp, app, page } = await startWithTokens({ args: ['--subscriptions-max', '1280'] })
   await addApp()
   const topicsOf = (count: number) => Array.from({ length: count }, (_, i) => `notices/ann/${i}`)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { EngineContext } from '../../../src/context/engine-context.js'
-import { LoanBook } from '../../../src/jobs/room/loan-book.js'
+import { LoanBook } from '../../../src/jobs/capacity/loan-book.js'
 import { Loans, type LoansRecord } from '../../../src/state/jobs/loans.js'
 
 function open() {

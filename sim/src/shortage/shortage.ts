@@ -4,8 +4,8 @@ import type { ClusterMachine } from '../cluster/cluster-machine.js'
 import { usedBytesOf } from '../faults/disk-usage.js'
 import type { Run, World } from '../world.js'
 import { type Order, Orders } from './orders.js'
-import { DISK_RESERVE_BYTES, type Role, type RoomPlan } from './room-plan.js'
-import { RoomWorker } from './room-worker.js'
+import { DISK_RESERVE_BYTES, type Role, type ShortagePlan } from './shortage-plan.js'
+import { ShortageWorker } from './shortage-worker.js'
 
 /** The bound of the memory for jobs, with the requests that were accepted just below it. */
 const FILL_MAX = 1.3
@@ -24,11 +24,11 @@ const DOWN_MS = 3_600_000
 /** So much that the memory stays short when all jobs but the backlog have finished. */
 const OLD_DRAFTS_BYTES = 250_000
 const OLD_DRAFT: Order = { role: 'draft', kind: 'order', tenant: 'acme' }
-const BACKLOGS: Record<RoomPlan['backlog'], Order> = {
+const BACKLOGS: Record<ShortagePlan['backlog'], Order> = {
   plain: { ...OLD_DRAFT, role: 'plain' },
   draft: { ...OLD_DRAFT, tenant: 'big' },
 }
-/** No other job of their kind and tenant takes room during the shortage. */
+/** No other job of their kind and tenant takes capacity during the shortage. */
 const PLAIN_ORDERS: readonly Order[] = [
   { role: 'plain', kind: 'order', tenant: 'small' },
   { role: 'mail', kind: 'mail', tenant: 'big' },
@@ -37,18 +37,20 @@ const PLAIN_ORDERS: readonly Order[] = [
 const LARGE_ROLES: readonly Role[] = ['report', 'report', 'book', 'book', 'stream']
 const TENANTS = ['acme', 'big', 'small']
 
-/** Fills the memory and the disks of brokers, restarts them, and checks that only jobs that need room wait for it. */
+/**
+ * Fills the memory and the disks of brokers, restarts them, and checks that only jobs that need capacity wait for it.
+ */
 export class Shortage {
   readonly counts = { finished: 0, fillPercentMax: 0, lentKiBMax: 0 }
   readonly #world: World
   readonly #site: BrokerMachine | Cluster
   readonly #run: Run
-  readonly #plan: RoomPlan
+  readonly #plan: ShortagePlan
   readonly #orders: Orders
   readonly #reported = new Set<string>()
   #full: readonly (BrokerMachine | ClusterMachine)[] = []
 
-  constructor(world: World, site: BrokerMachine | Cluster, run: Run, plan: RoomPlan) {
+  constructor(world: World, site: BrokerMachine | Cluster, run: Run, plan: ShortagePlan) {
     this.#world = world
     this.#site = site
     this.#run = run
@@ -60,7 +62,7 @@ export class Shortage {
     const [world, plan, { client }] = [this.#world, this.#plan, this.#orders]
     world.trace.add('world', JSON.stringify(plan))
     await this.#until(this.#orders.add(OLD_DRAFT, 1))
-    for (const name of ['w1', 'w2']) new RoomWorker(name, world, plan, this.#orders)
+    for (const name of ['w1', 'w2']) new ShortageWorker(name, world, plan, this.#orders)
     await this.#suspendOldDrafts()
     await this.#until(client.insist('pause'))
     await this.#until(this.#fillMemory())

@@ -45,8 +45,8 @@ export class DiskAllowance {
     return Math.max(0, Math.min(this.#overdrawnBytes, overdraftBytes / 4) - spareMissingBytes)
   }
 
-  /** Called when the disk has room again. */
-  handleRoom(): void {
+  /** Called when the disk has space again. */
+  handleDiskSpace(): void {
     this.#setOverdrawn(0)
   }
 

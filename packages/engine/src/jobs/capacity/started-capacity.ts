@@ -162,7 +162,8 @@ export class StartedCapacity implements Timed {
     const { kind = '', tenant = '' } = traits
     shortage.refusals?.add(kind, tenant, -1)
     const debt = shortage.loan.debtOf(kind, tenant)
-    if (debt > 0) this.handleResized(job.attributes.group, traits, -Math.min(debt, budget.rooms.jobs.table.entryBytes))
+    if (debt > 0)
+      this.handleResized(job.attributes.group, traits, -Math.min(debt, budget.capacities.jobs.table.entryBytes))
   }
 
   /** Whether the job has started, or a started job or a running handler waits for it. Then it is never held back. */
@@ -177,7 +178,7 @@ export class StartedCapacity implements Timed {
    */
   admitsOutput(job: Job, pendingBytes: number): boolean {
     const { budget, state } = this.#context
-    const memoryFill = budget.rooms.jobs.memoryFill + this.#shareOf(pendingBytes)
+    const memoryFill = budget.capacities.jobs.memoryFill + this.#shareOf(pendingBytes)
     const shortage = this.#trackShortage(job.attributes.group)
     if (memoryFill < FINISHER_FILL) return true
     if (memoryFill < 1 + OUTPUT_RESERVE_SHARE && (shortage === undefined || this.#claimLastMemory(job, shortage)))
@@ -191,8 +192,8 @@ export class StartedCapacity implements Timed {
   }
 
   /**
-   * Asked only when the table of jobs and its reserves have no room for the jobs that one of these handlers adds. The
-   * finisher may still add them. So an `add` can also choose the finisher, even below 112.5%.
+   * Asked only when the table of jobs and its reserves have no capacity for the jobs that one of these handlers adds.
+   * The finisher may still add them. So an `add` can also choose the finisher, even below 112.5%.
    * @param fill  the share of the memory that is in use if they are added
    */
   admitsFollowUps({ group, offsets }: RunningMessages, fill: number): boolean {
@@ -236,7 +237,7 @@ export class StartedCapacity implements Timed {
 
   /** Runs once a second during a shortage. It ends holds for old refusals, and looks for {@link #waiters}. */
   #review(group: string, shortage: Shortage, nowMs: number): void {
-    if (this.#context.budget.rooms.jobs.memoryFill < FINISHER_FILL) shortage.refusals = undefined
+    if (this.#context.budget.capacities.jobs.memoryFill < FINISHER_FILL) shortage.refusals = undefined
     // An empty loan holds back nobody, and still counts the jobs that are done from now on.
     else if (shortage.refusals?.hasDebts && nowMs >= shortage.refusedMs + REFUSED_MS)
       shortage.refusals = new MemoryLoan(1)
@@ -323,7 +324,7 @@ export class StartedCapacity implements Timed {
     const bytes = byQueue.size === 0 ? undefined : byQueue.get(group)
     if (bytes === undefined) return false
     // The memory for jobs is part of the budget of all tables. The fuller of the two decides.
-    const free = 1 - Math.max(budget.rooms.jobs.memoryFill, budget.fill)
+    const free = 1 - Math.max(budget.capacities.jobs.memoryFill, budget.fill)
     const shareMax = Math.max(FREE_FACTOR * free, STARTED_SHARE_MIN / byQueue.size)
     return this.#shareOf(bytes) >= shareMax
   }
@@ -355,7 +356,7 @@ export class StartedCapacity implements Timed {
 
   /** The share of the memory for jobs that so many bytes are. */
   #shareOf(extraBytes: number): number {
-    return this.#context.budget.rooms.jobs.memoryShareOf({ count: 0, extraBytes })
+    return this.#context.budget.capacities.jobs.memoryShareOf({ count: 0, extraBytes })
   }
 
   #bytesOf(share: number): number {

@@ -14,7 +14,7 @@ import { JobClient } from '../jobs/job-client.js'
 import { jobIdIn } from '../jobs/job-value.js'
 import type { World } from '../world.js'
 import type { Orders } from './orders.js'
-import { ORDERS, type RoomPlan } from './room-plan.js'
+import { ORDERS, type ShortagePlan } from './shortage-plan.js'
 
 const APPROVALS = groupOfQueue('approvals')
 /** The number 1 as msgpack. */
@@ -23,10 +23,10 @@ const SMALL = Uint8Array.of(1)
 const LARGE = new Uint8Array(40_000).fill(1)
 
 /** A worker whose handlers do what the role of their job says. They fail only if the broker refuses a call. */
-export class RoomWorker {
+export class ShortageWorker {
   readonly #client: JobClient
   readonly #world: World
-  readonly #plan: RoomPlan
+  readonly #plan: ShortagePlan
   readonly #orders: Orders
   readonly #idsByOffset = new Map<number, string>()
   /** The jobs that wait for the permission to begin. */
@@ -35,7 +35,7 @@ export class RoomWorker {
   #isNearlyFull = false
   #membership: Membership | undefined
 
-  constructor(name: string, world: World, plan: RoomPlan, orders: Orders) {
+  constructor(name: string, world: World, plan: ShortagePlan, orders: Orders) {
     this.#client = new JobClient(name, world, ORDERS)
     this.#world = world
     this.#plan = plan

@@ -8,7 +8,7 @@ const STORED_EVERY_MS = 250
 const NAMES_MAX = 1_000
 
 /** What an amount is about: `memory` or `disk`, a group, a kind of its jobs, and a tenant or a fact. */
-export type LoanName = readonly [room: 'memory' | 'disk', group: string, kind: string, of: string]
+export type LoanName = readonly [resource: 'memory' | 'disk', group: string, kind: string, of: string]
 
 /** Writes the leader's loans of memory and disk space to the log, and reads those of earlier leaders. */
 export class LoanBook implements Timed {
@@ -25,10 +25,10 @@ export class LoanBook implements Timed {
   }
 
   /** The committed loans of memory, or of disk space. */
-  *stored(room: LoanName[0]): Generator<[name: LoanName, amount: number]> {
+  *stored(resource: LoanName[0]): Generator<[name: LoanName, amount: number]> {
     for (const [text, amount] of this.#context.state.loans.byName) {
       const name = JSON.parse(text) as LoanName
-      if (name[0] === room) yield [name, amount]
+      if (name[0] === resource) yield [name, amount]
     }
   }
 

@@ -1,13 +1,13 @@
 import type { RunningMessages } from '@gomq/protocol'
-import type { Connection } from '../connections/connection.js'
-import type { EngineContext } from '../context/engine-context.js'
-import type { GroupPort } from '../groups/group-port.js'
-import { TABLE_RESERVE_SHARE } from '../limits.js'
-import type { TableCapacity } from '../memory/table-capacity.js'
-import { reserveDepthOf } from '../memory/table-reserve.js'
-import { backlogOf } from '../state/jobs/job-usage.js'
-import { NOTHING, restOf, sumOf, type TableUsage, times } from '../state/usage-by-user.js'
-import { StoredSizes } from './stored-sizes.js'
+import type { Connection } from '../../connections/connection.js'
+import type { EngineContext } from '../../context/engine-context.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import { TABLE_RESERVE_SHARE } from '../../limits.js'
+import type { TableCapacity } from '../../memory/table-capacity.js'
+import { reserveDepthOf } from '../../memory/table-reserve.js'
+import { backlogOf } from '../../state/jobs/job-usage.js'
+import { NOTHING, restOf, sumOf, type TableUsage, times } from '../../state/usage-by-user.js'
+import { StoredSizes } from '../stored-sizes.js'
 
 /** How deep into the reserve these may go. Each new leader measures the growth anew, so that is no limit. */
 const DEPTH_MAX = { newMarks: 1 / 4, handlers: 5 / 8, urgent: 2 }
@@ -21,7 +21,7 @@ const URGENT_PER_JOB = 100
 /** A producer may have taken the capacity for follow-up jobs. After so many milliseconds a backlog gets it anew. */
 const MARK_MS = 5_000
 
-/** How much a full backlog may grow, in reserves, by what is known of the sender. Each leaves room for the next. */
+/** How much a full backlog may grow, in reserves, by what is known of the sender. Each leaves capacity for the next. */
 const GROWTH_MAX = { anyone: 1 / 8, worker: 1 / 4, handler: 3 / 8, urgent: 3 / 4 }
 
 /** How much an overfull backlog may grow under all leaders together, in reserves. */
@@ -43,7 +43,7 @@ export interface JobSender {
 
 type UserSender = JobSender & { readonly user: string | null }
 
-/** A backlog that needs room for follow-up jobs. */
+/** A backlog that needs capacity for follow-up jobs. */
 interface Mark {
   /** Its least size since `atMs`. */
   readonly size: TableUsage
@@ -52,7 +52,7 @@ interface Mark {
   runningMax: number
 }
 
-/** Lends a full backlog the capacity for follow-up jobs, which a handler adds before its own job makes room. */
+/** Lends a full backlog the capacity for follow-up jobs, which a handler adds before its own job frees capacity. */
 export class FollowUpCapacity {
   readonly #context: EngineContext
   readonly #groups: GroupPort
@@ -70,7 +70,7 @@ export class FollowUpCapacity {
   constructor(context: EngineContext, groups: GroupPort, pending: TableUsage, held: TableUsage) {
     this.#context = context
     this.#groups = groups
-    this.#capacity = context.budget.rooms.jobs
+    this.#capacity = context.budget.capacities.jobs
     this.#pending = pending
     this.#held = held
     this.#full = new StoredSizes(context, 'full')
@@ -86,15 +86,15 @@ export class FollowUpCapacity {
     return lent
   }
 
-  /** Must be called when a backlog has room for this size. May append a record. */
-  handleRoom(backlog: string, size: TableUsage): void {
+  /** Must be called when a backlog has capacity for this size. May append a record. */
+  handleCapacity(backlog: string, size: TableUsage): void {
     this.#marks.delete(backlog)
     const full = this.#full.all.get(backlog)
     if (full !== undefined && Math.abs(this.#growthOf(full, size)) > FULL_SIZE_SLACK) this.#full.delete(backlog)
   }
 
-  /** Must be called when all backlogs have room. May append records. */
-  handleRoomForAll(): void {
+  /** Must be called when all backlogs have capacity. May append records. */
+  handleCapacityForAll(): void {
     if (this.#marks.size > 0) this.#marks.clear()
     this.#full.clear()
   }
@@ -115,7 +115,9 @@ export class FollowUpCapacity {
     return true
   }
 
-  /** Not every client says that a handler sends a job, so any connection gets some room, and a worker's gets more. */
+  /**
+   * Not every client says that a handler sends a job, so any connection gets some capacity, and a worker's gets more.
+   */
   #fits(group: string, from: UserSender, size: TableUsage, added: TableUsage, depth: number): boolean {
     const backlog = backlogOf({ group, user: from.user })
     const mark = this.#markOf(backlog, size, depth)
@@ -146,7 +148,7 @@ export class FollowUpCapacity {
   #hasMemoryForUrgent(added: TableUsage): boolean {
     const { keptJobs } = this.#context.budget
     const total = keptJobs.totalWith(sumOf(this.#pending, added))
-    // A limit of entries drops no held job, so these would take the room, and the more the faster workers are.
+    // A limit of entries drops no held job, so these would take the capacity, and the more the faster workers are.
     const counted = Number.isFinite(keptJobs.bytesMax) ? total : restOf(total, this.#held)
     return keptJobs.memoryDepthOf(counted) <= DEPTH_MAX.urgent
   }

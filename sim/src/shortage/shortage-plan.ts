@@ -21,15 +21,15 @@ export const ORDERS: JobPlan = {
 /**
  * What the handler of a job does.
  *
- * - `plain` and `mail` are done at once, and take no room. Only the first have the kind of the drafts.
+ * - `plain` and `mail` are done at once, and take no capacity. Only the first have the kind of the drafts.
  * - `draft` writes output or saves a checkpoint, and waits for an approval that never comes.
  * - `stream` writes large output.
  * - `report` and `page` return a large result. A `book` is the parent of some pages, and reads their results.
  */
 export type Role = 'plain' | 'mail' | 'draft' | 'stream' | 'report' | 'page' | 'book'
 
-/** What the seed chooses for a run with little room. */
-export interface RoomPlan {
+/** What the seed chooses for a run with little capacity. */
+export interface ShortagePlan {
   /** The jobs that fill the memory: plain ones of the tenant whose older drafts wait, or another tenant's drafts. */
   readonly backlog: 'plain' | 'draft'
   /** Whose disk is below its reserve. A follower is needed while the other follower is down. */
@@ -45,7 +45,7 @@ export interface RoomPlan {
 }
 
 /** Four seeds in a row have each backlog with and without a full disk. In a cluster eight have each choice of disks. */
-export function roomPlan(seed: number, brokers: number): RoomPlan {
+export function shortagePlan(seed: number, brokers: number): ShortagePlan {
   const random = new SeededRandom(seed + 19_000_013)
   const disks = brokers > 1 ? (['none', 'all', 'follower', 'needed follower'] as const) : (['none', 'all'] as const)
   const fullDisk = disks[Math.floor(seed / 2) % disks.length]!
@@ -60,7 +60,7 @@ export function roomPlan(seed: number, brokers: number): RoomPlan {
 }
 
 /** Memory for about 4,000 jobs, and segments that hold several large results. */
-export const ROOM_BROKER_OPTIONS: World['brokerOptions'] = {
+export const SHORTAGE_BROKER_OPTIONS: World['brokerOptions'] = {
   groupLimits: { budgetBytes: 800_000 },
   diskReserveBytes: DISK_RESERVE_BYTES,
   segmentBytes: 256 * 1024,

@@ -11,7 +11,7 @@ const SEEDS = [1, 2, 3, 4, 5, 6]
 /** Queues have numbers, which are also the connections of their workers. */
 const groupOf = (queue: number) => groupOfQueue(`q${queue}`)
 
-class RoomBench extends QueueBench {
+class CapacityBench extends QueueBench {
   last = 0
   refusal = ''
   isInHandler = false
@@ -93,7 +93,7 @@ class RoomBench extends QueueBench {
 test.for(SEEDS)(
   'a backlog raises the alert, is refused first, and leaves others their results, with seed %i',
   (seed) => {
-    const [bench, random] = [new RoomBench(), new SeededRandom(seed)]
+    const [bench, random] = [new CapacityBench(), new SeededRandom(seed)]
     const results = [1 + random.below(70), 1 + random.below(70)]
     for (const [i, count] of results.entries()) bench.runEarlier(2 + i, count)
     const { jobsMax } = bench.stats
@@ -110,8 +110,8 @@ test.for(SEEDS)(
   },
 )
 
-test('a backlog takes the room of its own results, and half of a table that is full of others', () => {
-  const [own, others] = [new RoomBench(), new RoomBench()]
+test('a backlog takes the capacity of its own results, and half of a table that is full of others', () => {
+  const [own, others] = [new CapacityBench(), new CapacityBench()]
   own.run(1, 100)
   for (const queue of [2, 3, 4, 5]) others.run(queue, JOBS_MAX / 4)
   for (const bench of [own, others]) bench.pass(1_000)
@@ -122,7 +122,7 @@ test.for([
   [5, 5],
   [50, JOBS_MAX / 16],
 ] as const)('the largest backlog keeps %i results for a second, as far as a reserve goes', ([done, kept]) => {
-  const bench = new RoomBench()
+  const bench = new CapacityBench()
   bench.fill(1)
   bench.settle(1, bench.begin(1, done))
   expect(bench.fill(1)).toBe(done)
@@ -135,7 +135,7 @@ test.for([
 test.for(['done', 'retry', 'keepMs'] as const)(
   "a full table keeps a handler's jobs, and only these, until: %s",
   (end) => {
-    const bench = new RoomBench()
+    const bench = new CapacityBench()
     const first = bench.runInHandler(2)
     bench.settle(3, bench.runInHandler(2))
     bench.fill(1)
@@ -148,7 +148,7 @@ test.for(['done', 'retry', 'keepMs'] as const)(
 )
 
 test('a handler may add more jobs than the memory holds, and a smaller one keeps its own', () => {
-  const bench = new RoomBench({ budgetBytes: 800_000 })
+  const bench = new CapacityBench({ budgetBytes: 800_000 })
   const { jobsMax } = bench.stats
   bench.runInHandler(2)
   bench.runInHandler(20)
@@ -163,7 +163,7 @@ test('a handler may add more jobs than the memory holds, and a smaller one keeps
 })
 
 test('the jobs that a handler holds push out no results of other queues', () => {
-  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  const bench = new CapacityBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
   bench.runEarlier(2, 50)
   bench.runInHandler(200)
   bench.pass(2_000)
@@ -176,7 +176,7 @@ test.for([
   [{}, JOBS_MAX / 32],
   [{ budgetBytes: 10_000_000 }, 100],
 ] as const)('some jobs stay for an earlier attempt, which may have added them: %j', ([memory, count]) => {
-  const bench = new RoomBench({ jobsMax: JOBS_MAX, ...memory })
+  const bench = new CapacityBench({ jobsMax: JOBS_MAX, ...memory })
   bench.run(1, 1)
   bench.pass(100)
   bench.takes(3)
@@ -193,7 +193,7 @@ test.for([
 })
 
 test('every queue has its reserve, however many have filled the table, and uncommitted jobs count', () => {
-  const bench = new RoomBench()
+  const bench = new CapacityBench()
   expect([1, 2, 3, 4].map((queue) => bench.fill(queue))).toEqual([JOBS_MAX, 20, 20, 20])
   for (let i = 0; i < 30; i++) bench.send(5)
   bench.commitAll()
@@ -201,13 +201,13 @@ test('every queue has its reserve, however many have filled the table, and uncom
 })
 
 test('a smaller backlog gets half of the reserve', () => {
-  const bench = new RoomBench()
+  const bench = new CapacityBench()
   bench.takes(2, 50)
   expect([bench.fill(1), bench.fill(2)]).toEqual([270, 7])
 })
 
 test.for(SEEDS)('handlers add their follow-up jobs while producers keep the table full, with seed %i', (seed) => {
-  const [bench, random] = [new RoomBench(), new SeededRandom(seed)]
+  const [bench, random] = [new CapacityBench(), new SeededRandom(seed)]
   for (const queue of [1, 3, 4].slice(0, 1 + (seed % 3))) bench.fill(queue)
   const full = bench.stats.jobs
   for (let step = 0; step < 30; step++) {
@@ -225,8 +225,8 @@ test.for(SEEDS)('handlers add their follow-up jobs while producers keep the tabl
   }
 })
 
-test('a handler may use another connection, and gets its room again if a producer has taken it', () => {
-  const bench = new RoomBench()
+test('a handler may use another connection, and gets its capacity again if a producer has taken it', () => {
+  const bench = new CapacityBench()
   bench.fill(1)
   bench.begin(1, 1)
   expect([bench.fill(1), bench.fill(1, 1)]).toEqual([1, 3])
@@ -239,7 +239,7 @@ test('a handler may use another connection, and gets its room again if a produce
 })
 
 test('the failed attempts of a full backlog leave the reserve to other queues', () => {
-  const bench = new RoomBench({ budgetBytes: 800_000 })
+  const bench = new CapacityBench({ budgetBytes: 800_000 })
   bench.takes(2)
   bench.fill(1)
   const fail = (queue: number, count: number) => {
@@ -252,7 +252,7 @@ test('the failed attempts of a full backlog leave the reserve to other queues', 
 })
 
 test.for(['log', 'snapshot'])('the reader of a result that was dropped early is told so, also from a %s', (source) => {
-  const bench = new RoomBench({ jobsMax: 10 })
+  const bench = new CapacityBench({ jobsMax: 10 })
   const isTold = (group: string) =>
     /dropped finished jobs early/.test(JSON.stringify(bench.answerTo(bench.sendAsk(1, 'result', { group }))))
   bench.run(1, 10)
@@ -267,7 +267,7 @@ test.for(['log', 'snapshot'])('the reader of a result that was dropped early is 
 })
 
 test('a parent whose child was dropped early is told why, and what to do', () => {
-  const bench = new RoomBench({ jobsMax: 10 })
+  const bench = new CapacityBench({ jobsMax: 10 })
   const refusal = () => JSON.stringify(bench.add({ number: 100, after: [1] }))
   expect(refusal()).toMatch(/nothing of the transaction is stored"/)
   bench.run(1, 10)
@@ -275,8 +275,8 @@ test('a parent whose child was dropped early is told why, and what to do', () =>
   expect(refusal()).toMatch(/NO_SUCH_JOB.*dropped finished jobs early.*in one transaction/)
 })
 
-test('producers leave room to workers, these to handlers, and these to urgent jobs', () => {
-  const bench = new RoomBench()
+test('producers leave capacity to workers, these to handlers, and these to urgent jobs', () => {
+  const bench = new CapacityBench()
   bench.fill(1)
   bench.begin(1, 100)
   expect([bench.fill(1), bench.fill(1, 1)]).toEqual([2, 3])
@@ -289,7 +289,7 @@ test('producers leave room to workers, these to handlers, and these to urgent jo
 test.for([1, 3])(
   'spare memory takes 100 urgent jobs for each of %i running, and other queues keep their results',
   (running) => {
-    const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+    const bench = new CapacityBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
     bench.run(2, 100)
     bench.fill(1)
     bench.begin(1, running)
@@ -300,8 +300,8 @@ test.for([1, 3])(
   },
 )
 
-test('urgent jobs get no more room in a queue in which nothing runs', () => {
-  const bench = new RoomBench()
+test('urgent jobs get no more capacity in a queue in which nothing runs', () => {
+  const bench = new CapacityBench()
   bench.fill(1)
   bench.takes(2)
   bench.begin(2, 1)
@@ -310,7 +310,7 @@ test('urgent jobs get no more room in a queue in which nothing runs', () => {
 })
 
 test('the queue with the most results drops them first', () => {
-  const bench = new RoomBench()
+  const bench = new CapacityBench()
   bench.runEarlier(2, 20)
   for (let i = 0; i < 4; i++) bench.run(1, 100)
   bench.pass(1_100)
@@ -318,7 +318,7 @@ test('the queue with the most results drops them first', () => {
 })
 
 test('a job that its queue no longer keeps is not dropped early', () => {
-  const bench = new RoomBench({ jobsMax: 10 })
+  const bench = new CapacityBench({ jobsMax: 10 })
   bench.work(1, { settings: { keep: { done: { count: 2 } } } }, groupOf(1))
   bench.takes(1, 10)
   bench.settle(1, bench.takeHanded(1))
@@ -327,14 +327,14 @@ test('a job that its queue no longer keeps is not dropped early', () => {
 })
 
 test('a small queue can update its jobs in a full table', () => {
-  const bench = new RoomBench()
+  const bench = new CapacityBench()
   bench.fill(1)
   bench.add(queueJob(9_000))
   expect(bench.update(9_000, { value: 'new' })).toEqual([{ count: 1, next: null }])
 })
 
-test('a job that finds no room loses no attempt, and waits longer while no job finishes', () => {
-  const bench = new RoomBench()
+test('a job that finds no capacity loses no attempt, and waits longer while no job finishes', () => {
+  const bench = new CapacityBench()
   bench.takes(1)
   let handed = bench.begin(1, 100)
   const waitSec = () => {
@@ -361,7 +361,7 @@ test.for([
 ] as const)(
   'the text of a refusal, if the broker %s and lacksRoom is %s, leaves a job %s',
   ([broker, lacksRoom, state]) => {
-    const bench = new RoomBench()
+    const bench = new CapacityBench()
     bench.takes(1, broker === 'is full' ? JOBS_MAX : JOBS_MAX - 1)
     if (broker.includes('refused')) expect(bench.takes(1, 2)).toBe(false)
     bench.pass(broker === 'has refused earlier' ? 5_000 : 4_000)
@@ -374,15 +374,15 @@ test.for([
 )
 
 test.for([256, 257])('workers are warned if the broker is over four fifths full: %i jobs', (count) => {
-  const bench = new RoomBench()
+  const bench = new CapacityBench()
   bench.takes(1, count)
   bench.work(1, { settings: {}, messages: 1 }, groupOf(1))
   const dispatch = bench.take(1).find((packet) => packet.type === PacketType.DISPATCH)!
   expect(dispatch.isNearlyFull ?? false).toBe(count > 256)
 })
 
-test('a full queue does not get its room for follow-up jobs again from each new leader', () => {
-  const bench = new RoomBench({ jobsMax: 1600 })
+test('a full queue does not get its capacity for follow-up jobs again from each new leader', () => {
+  const bench = new CapacityBench({ jobsMax: 1600 })
   bench.fill(1)
   bench.isInHandler = true
   const growth = [1, 2, 3].map(() => {
@@ -396,7 +396,7 @@ test('a full queue does not get its room for follow-up jobs again from each new 
 })
 
 test.for([{ jobsMax: 320 }, { budgetBytes: 800_000 }])('urgent jobs stop growing under new leaders: %j', (limit) => {
-  const bench = new RoomBench(limit)
+  const bench = new CapacityBench(limit)
   const full = bench.fill(1)
   bench.isInHandler = bench.isUrgent = true
   const growth = [1, 2, 3, 4, 5].map(() => {
@@ -410,7 +410,7 @@ test.for([{ jobsMax: 320 }, { budgetBytes: 800_000 }])('urgent jobs stop growing
 })
 
 test('uncommitted urgent jobs count for their limit', () => {
-  const bench = new RoomBench()
+  const bench = new CapacityBench()
   bench.fill(1)
   bench.begin(1, 1)
   bench.isInHandler = bench.isUrgent = true
@@ -420,7 +420,7 @@ test('uncommitted urgent jobs count for their limit', () => {
 })
 
 /** How many jobs a worker with one job can add under each of so many new leaders. */
-function growthUnder(bench: RoomBench, leaders: number): number[] {
+function growthUnder(bench: CapacityBench, leaders: number): number[] {
   return Array.from({ length: leaders }, (_, leader) => {
     if (leader % 3 === 2) bench.takeSnapshot()
     bench.crash()
@@ -433,14 +433,14 @@ function growthUnder(bench: RoomBench, leaders: number): number[] {
 }
 
 test('all leaders together let a queue grow by a sixteenth beyond the limit of urgent jobs', () => {
-  const bench = new RoomBench()
+  const bench = new CapacityBench()
   bench.fill(1)
   bench.isInHandler = bench.isUrgent = true
   expect(growthUnder(bench, 10)).toEqual([40, 4, 4, 4, 4, 4, 3, 0, 0, 0])
 })
 
 test('a queue that is far beyond a lowered limit takes follow-up jobs, up to a sixteenth each time', () => {
-  const bench = new RoomBench()
+  const bench = new CapacityBench()
   for (const [jobsMax, growth] of [
     [320, [4, 4, 4, 4, 4, 0, 0, 0]],
     [416, [4, 4, 4, 4, 4, 4, 2, 0]],
@@ -453,8 +453,8 @@ test('a queue that is far beyond a lowered limit takes follow-up jobs, up to a s
   }
 })
 
-test('fewer workers keep the room for the trees that more have begun', () => {
-  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+test('fewer workers keep the capacity for the trees that more have begun', () => {
+  const bench = new CapacityBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
   bench.fill(1)
   const handed = bench.begin(1, 3)
   bench.sendBegin(1, handed)
@@ -465,7 +465,7 @@ test('fewer workers keep the room for the trees that more have begun', () => {
 })
 
 test.for(['time', 'log', 'snapshot'])('urgent jobs push out no results later either: %s', (how) => {
-  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  const bench = new CapacityBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
   bench.runEarlier(2, 100)
   bench.fill(1)
   bench.begin(1, 1)
@@ -480,8 +480,8 @@ test.for(['time', 'log', 'snapshot'])('urgent jobs push out no results later eit
   expect(bench.countOf(2)).toBe(100)
 })
 
-test('a producer that keeps trying does not creep into the room of results', () => {
-  const bench = new RoomBench()
+test('a producer that keeps trying does not creep into the capacity of results', () => {
+  const bench = new CapacityBench()
   bench.runEarlier(2, 150)
   const full = bench.fill(1)
   bench.begin(1, 3)
@@ -493,7 +493,7 @@ test('a producer that keeps trying does not creep into the room of results', () 
 })
 
 test.for(['drained', 'given room'])('a queue that was full and is %s counts from its new size', (how) => {
-  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  const bench = new CapacityBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
   bench.runEarlier(2, 100)
   bench.fill(1)
   const handed = bench.begin(1, 31)
@@ -517,7 +517,7 @@ test.for(['drained', 'given room'])('a queue that was full and is %s counts from
 
 test.for(SEEDS)('whatever a full queue and its leaders do, another queue keeps its results, with seed %i', (seed) => {
   const random = new SeededRandom(seed)
-  const bench = new RoomBench({ jobsMax: JOBS_MAX, ...(seed % 2 === 0 && { budgetBytes: 10_000_000 }) })
+  const bench = new CapacityBench({ jobsMax: JOBS_MAX, ...(seed % 2 === 0 && { budgetBytes: 10_000_000 }) })
   const results = 20 + random.below(100)
   bench.runEarlier(2, results)
   bench.fill(1)
@@ -539,8 +539,8 @@ test.for(SEEDS)('whatever a full queue and its leaders do, another queue keeps i
   }
 })
 
-test('the log forgets the sizes of empty backlogs, and all when the table has room', () => {
-  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+test('the log forgets the sizes of empty backlogs, and all when the table has capacity', () => {
+  const bench = new CapacityBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
   const sizes = () => Array.from(bench.state.backlogSizes.byName.full.values(), ({ count }) => count)
   const overfill = (queue: number) => {
     bench.fill(queue)
@@ -563,7 +563,7 @@ test('the log forgets the sizes of empty backlogs, and all when the table has ro
 })
 
 test('a new leader that stores the size of a second backlog keeps that of the first', () => {
-  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  const bench = new CapacityBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
   bench.runEarlier(2, 100)
   const dropped = [1, 3].map((queue) => {
     bench.crash()

@@ -148,7 +148,7 @@ export class DiskLoans implements Timed {
   handleDone(job: Job, begunMs: number): void {
     if (this.#sinceMs === undefined) return
     const { runs, outputs } = this.#context.jobs
-    // A job that began earlier may have had its room then.
+    // A job that began earlier may have had its capacity then.
     if (Math.min(begunMs, runs.of(job.rowId)?.begunMs ?? begunMs) < this.#sinceMs || outputs.of(job.rowId)) return
     const [{ group }, kind] = [job.attributes, this.#kindOf(job)]
     const facts = this.#factsOf(group, kind)
@@ -186,7 +186,7 @@ export class DiskLoans implements Timed {
   #endShortage(): void {
     this.#sinceMs = this.nextDeadlineMs = undefined
     this.#heldBytes = 0
-    this.allowance.handleRoom()
+    this.allowance.handleDiskSpace()
     this.#forgive([...OVERDRAWING, 'deaths', 'plain', 'large'])
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { MemoryLoan } from '../../../src/jobs/room/memory-loan.js'
+import { MemoryLoan } from '../../../src/jobs/capacity/memory-loan.js'
 
 function loanOf(count: number, debtorOf: (i: number) => [kind: string, tenant: string], bytes: number): MemoryLoan {
   const loan = new MemoryLoan(100)

@@ -157,7 +157,7 @@ test('jobs that are set aside after an attempt do not fill the window of their q
 test('a job that a full disk has refused runs soon under a leader with space, although memory is short', () => {
   const bench = new ShortBench(1, queueJob(1))
   bench.writeUntil(0.9)
-  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'full'))
   bench.settle(1, bench.running, 'retry', { lacksRoom: true })
   bench.leave(1)
   bench.crash()

@@ -1,20 +1,20 @@
 import { GomqError, NO_ROOM_FOR_JOBS } from '@gomq/protocol'
-import { tableFull } from '../connections/fenced-request.js'
-import type { EngineContext } from '../context/engine-context.js'
-import type { GroupPort } from '../groups/group-port.js'
-import type { JobParents } from '../job-table/job-parents.js'
-import { QUEUE_RESERVE, REFUSING_MS, TABLE_RESERVE_SHARE } from '../limits.js'
-import type { TableCapacity } from '../memory/table-capacity.js'
-import { reserveDepthOf, TableReserve } from '../memory/table-reserve.js'
-import type { JobAttributes } from '../state/jobs/job.js'
-import { jobRulesOf } from '../state/jobs/job-rules.js'
-import { backlogOf } from '../state/jobs/job-usage.js'
-import { NOTHING, restOf, sumOf, type TableUsage, times, UsageByUser } from '../state/usage-by-user.js'
+import { tableFull } from '../../connections/fenced-request.js'
+import type { EngineContext } from '../../context/engine-context.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import type { JobParents } from '../../job-table/job-parents.js'
+import { QUEUE_RESERVE, REFUSING_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
+import type { TableCapacity } from '../../memory/table-capacity.js'
+import { reserveDepthOf, TableReserve } from '../../memory/table-reserve.js'
+import type { JobAttributes } from '../../state/jobs/job.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import { backlogOf } from '../../state/jobs/job-usage.js'
+import { NOTHING, restOf, sumOf, type TableUsage, times, UsageByUser } from '../../state/usage-by-user.js'
+import { SparedJobs } from '../maintenance/spared-jobs.js'
+import { DiskLoans } from './disk-loans.js'
 import { FollowUpCapacity, type JobSender } from './follow-up-capacity.js'
-import { SparedJobs } from './maintenance/spared-jobs.js'
-import { DiskLoans } from './room/disk-loans.js'
-import { LoanBook } from './room/loan-book.js'
-import { StartedCapacity } from './room/started-capacity.js'
+import { LoanBook } from './loan-book.js'
+import { StartedCapacity } from './started-capacity.js'
 
 /** How deep into the reserve these may go. */
 const DEPTH_MAX = { history: 1 / 8, smallerBacklogs: 1 / 2 }
@@ -22,8 +22,8 @@ const DEPTH_MAX = { history: 1 / 8, smallerBacklogs: 1 / 2 }
 /** Workers are warned when a backlog that is so many times as large would be refused. */
 const WARNING_GROWTH = 1.25
 
-/** What decides which jobs wait for room. */
-export type JobRoom = Pick<JobCapacity, 'started' | 'disk'>
+/** What decides which jobs wait for capacity. */
+export type JobReserves = Pick<JobCapacity, 'started' | 'disk'>
 
 /** The new jobs of one request. */
 export interface JobsToBook extends JobSender {
@@ -36,7 +36,7 @@ export interface JobsToBook extends JobSender {
  * takes the jobs of a smaller user or backlog, a few of every queue, and the follow-up jobs of running ones.
  */
 export class JobCapacity {
-  /** What this leader has had no room for. */
+  /** What this leader has had no capacity for. */
   readonly counts = { jobRefusals: 0, jobNotesDropped: 0 }
   readonly spared: SparedJobs
   readonly started: StartedCapacity
@@ -60,7 +60,7 @@ export class JobCapacity {
     this.disk = new DiskLoans(context, groups, this.loans)
     this.#followUps = new FollowUpCapacity(context, groups, this.#pending, this.spared.held)
     this.#parents = parents
-    this.#capacity = context.budget.rooms.jobs
+    this.#capacity = context.budget.capacities.jobs
     this.#reserve = new TableReserve(context.state.jobs.lasting.backlogs, (held) => this.#capacity.fillOf(held))
   }
 
@@ -93,17 +93,17 @@ export class JobCapacity {
    */
   book(jobs: JobsToBook): void {
     const { queue, state } = this.#context
-    const room = this.#capacity
+    const capacity = this.#capacity
     this.forgetCommitted()
     this.#followUps.reviewOverfull()
     const added = [...jobs.byGroup.values()].reduce(sumOf, NOTHING)
-    // The ended children of open parents cannot make room, so the table has some slack.
+    // The ended children of open parents cannot free capacity, so the table has some slack.
     const children = Math.max(0, this.#parents.heldCount - state.jobs.lastingCount)
-    const total = room.totalWith({ count: added.count + children, extraBytes: added.extraBytes })
-    if (room.fillOf(added) > 1) throw new GomqError('LIMIT_EXCEEDED', room.messageOf(jobs.user, total))
-    if (room.depthOf(sumOf(total, total)) > 0)
+    const total = capacity.totalWith({ count: added.count + children, extraBytes: added.extraBytes })
+    if (capacity.fillOf(added) > 1) throw new GomqError('LIMIT_EXCEEDED', capacity.messageOf(jobs.user, total))
+    if (capacity.depthOf(sumOf(total, total)) > 0)
       for (const group of jobs.byGroup.keys()) this.#check(jobs, group, added, total)
-    else this.#followUps.handleRoomForAll()
+    else this.#followUps.handleCapacityForAll()
     this.#booked.push({ offset: queue.logEndOffset, jobs })
     this.#count(jobs, 1)
   }
@@ -141,29 +141,29 @@ export class JobCapacity {
 
   #check(jobs: JobsToBook, group: string, all: TableUsage, total: TableUsage): void {
     const { user, byGroup } = jobs
-    const [room, backlog, added] = [this.#capacity, backlogOf({ group, user }), byGroup.get(group)!]
+    const [capacity, backlog, added] = [this.#capacity, backlogOf({ group, user }), byGroup.get(group)!]
     const withEnded = sumOf(total, this.#protectedOf(this.#endedBeside(backlog), total))
     // Ended jobs stop only the largest backlog, as the very start of the reserve does.
-    const depth = Math.max(room.depthOf(total), Math.min(room.depthOf(withEnded), Number.EPSILON))
+    const depth = Math.max(capacity.depthOf(total), Math.min(capacity.depthOf(withEnded), Number.EPSILON))
     const pending = this.#pending.of(backlog)
     const stored = this.#context.state.jobs.lasting.backlogs.of(backlog)
     // Each request has booked its kinds, which they mostly share.
     const size = { count: stored.count + pending.count, extraBytes: stored.extraBytes }
     if (
-      room.admits(user, all, depth) ||
+      capacity.admits(user, all, depth) ||
       this.#reserve.admits(backlog, sumOf(pending, added), depth / DEPTH_MAX.smallerBacklogs) ||
       this.#isInOwnReserve(group, sumOf(size, added))
     )
-      return this.#followUps.handleRoom(backlog, sumOf(size, added))
+      return this.#followUps.handleCapacity(backlog, sumOf(size, added))
     if (this.#followUps.admits(group, jobs, size, added, depth)) return
-    if (jobs.addedBy && this.started.admitsFollowUps(jobs.addedBy, room.memoryShareOf(total))) return
+    if (jobs.addedBy && this.started.admitsFollowUps(jobs.addedBy, capacity.memoryShareOf(total))) return
     const startedBytes = this.#context.state.jobs.started.bytes
     const why =
-      room.depthOf(total) <= 0
-        ? room.messageOf(user, withEnded, 'jobs, with the finished ones that other queues keep')
-        : room.fillOf({ count: 0, extraBytes: startedBytes }) > room.fillOf(total) / 2
-          ? room.messageOf(user, total, `jobs, whose output and suspensions take ${startedBytes} bytes`)
-          : room.messageOf(user, total)
+      capacity.depthOf(total) <= 0
+        ? capacity.messageOf(user, withEnded, 'jobs, with the finished ones that other queues keep')
+        : capacity.fillOf({ count: 0, extraBytes: startedBytes }) > capacity.fillOf(total) / 2
+          ? capacity.messageOf(user, total, `jobs, whose output and suspensions take ${startedBytes} bytes`)
+          : capacity.messageOf(user, total)
     this.counts.jobRefusals++
     this.#refusedMs = this.#context.delivery.nowMs
     throw tableFull(`${NO_ROOM_FOR_JOBS}: ${why}`)
@@ -188,7 +188,7 @@ export class JobCapacity {
     return restOf(restOf(kept, lasting), restOf(kept.backlogs.of(backlog), lasting.backlogs.of(backlog)))
   }
 
-  /** Ended jobs keep as much room as the lasting ones have. Otherwise old results could leave none for new work. */
+  /** Ended jobs keep as much capacity as the lasting ones have. Otherwise old results could leave none for new work. */
   #protectedOf(ended: TableUsage, lasting: TableUsage): TableUsage {
     return this.#capacity.fillOf(ended) < this.#capacity.fillOf(lasting) ? ended : lasting
   }

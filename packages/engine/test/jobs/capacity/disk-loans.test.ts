@@ -4,7 +4,7 @@ import type { Handed } from '../../support/group-bench.js'
 import { idOf, numberOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
-const NO_ROOM = new GomqError('DISK_FULL', 'the disk is nearly full')
+const REFUSAL = new GomqError('DISK_FULL', 'the disk is nearly full')
 const LARGE = 'r'.repeat(10_000)
 const upTo = (count: number) => Array.from({ length: count }, (_, i) => i + 1)
 const jobs = (count: number) => upTo(count).map((number) => queueJob(number))
@@ -25,7 +25,7 @@ class FullBench extends QueueBench {
 
   /** A quarter of the overdraft counts as allowance. */
   check(allowanceBytes: number, missingBytes = 1_000_000): this {
-    this.engine.handleRoom(NO_ROOM, 1_000_000, { allowanceBytes, overdraftBytes: 36_000, missingBytes })
+    this.engine.handleDiskSpace(REFUSAL, 1_000_000, { allowanceBytes, overdraftBytes: 36_000, missingBytes })
     return this
   }
 
@@ -99,7 +99,7 @@ describe('results', () => {
     { spareBytes: 25_000, kept: [1, 2] },
   ])('stop their kind beyond half of $spareBytes spare bytes', ({ spareBytes, kept }) => {
     const bench = new FullBench(jobs(5))
-    bench.engine.handleRoom(NO_ROOM, spareBytes, { allowanceBytes: 0, overdraftBytes: 120_000 })
+    bench.engine.handleDiskSpace(REFUSAL, spareBytes, { allowanceBytes: 0, overdraftBytes: 120_000 })
     bench.run(bench.returnLarge)
     expect(bench.kept).toEqual(kept)
   })
@@ -110,7 +110,7 @@ describe('results', () => {
     expect([bench.kept, bench.reasonOf(3)]).toEqual([[1, 2], 'disk'])
     expect(bench.check(0).run(bench.returnLarge)).toEqual([])
     expect(bench.check(1).run(bench.returnLarge)).toEqual([3])
-    bench.engine.handleRoom(undefined)
+    bench.engine.handleDiskSpace(undefined)
     expect(bench.run(bench.returnLarge)).toEqual([4, 5])
     expect(bench.kept).toEqual(upTo(5))
   })
@@ -139,7 +139,7 @@ describe('results', () => {
   ])('that have taken the spare bytes let their parent start if few are missing: %j', ({ spareMissingBytes, ran }) => {
     const bench = new FullBench([queueJob(1), queueJob(2, { after: [1] })])
     const check = () =>
-      bench.engine.handleRoom(NO_ROOM, 0, { allowanceBytes: 0, overdraftBytes: 36_000, spareMissingBytes })
+      bench.engine.handleDiskSpace(REFUSAL, 0, { allowanceBytes: 0, overdraftBytes: 36_000, spareMissingBytes })
     check()
     const handle = (handed: Handed) => {
       bench.returnLarge(handed)
@@ -204,7 +204,7 @@ describe('refusals that kill jobs', () => {
     const bench = new FullBench(jobs(4), { settings }).check(0)
     expect(bench.run(bench.refuse)).toEqual([1, 2])
     expect(bench.check(50_000).run(bench.refuse)).toEqual([])
-    bench.engine.handleRoom(undefined)
+    bench.engine.handleDiskSpace(undefined)
     expect(bench.run(bench.returnLarge)).toEqual([3, 4])
   })
 
@@ -231,9 +231,9 @@ describe('refusals that kill jobs', () => {
 })
 
 describe('after half a minute, held-back jobs', () => {
-  /** The jobs that start before and after that time, if the first three need room. */
-  function tried(bench: FullBench, needRoom: (handed: Handed) => unknown): number[][] {
-    const run = () => bench.run((handed) => (numberOf(handed) <= 3 ? needRoom(handed) : bench.settle(1, [handed])))
+  /** The jobs that start before and after that time, if the first three need capacity. */
+  function tried(bench: FullBench, needCapacity: (handed: Handed) => unknown): number[][] {
+    const run = () => bench.run((handed) => (numberOf(handed) <= 3 ? needCapacity(handed) : bench.settle(1, [handed])))
     return [0, 20_000, 10_000, 30_000].map((ms) => {
       bench.pass(ms)
       return run()
@@ -258,7 +258,7 @@ describe('after half a minute, held-back jobs', () => {
   })
 })
 
-test('a new leader knows who waits and what was lent, until it has had room for a while', () => {
+test('a new leader knows who waits and what was lent, until it has had capacity for a while', () => {
   const others = upTo(4).map((i) => queueJob(10 + i, { delay: i * 100_000 }, { kind: `k${i}` }))
   const bench = new FullBench([...jobs(2), ...others]).check(0)
   expect(bench.run(bench.returnLarge)).toEqual([1])

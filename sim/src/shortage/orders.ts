@@ -1,7 +1,7 @@
 import { JobClient } from '../jobs/job-client.js'
 import { type Job, JobHistory } from '../jobs/job-history.js'
 import type { World } from '../world.js'
-import { ORDERS, type Role } from './room-plan.js'
+import { ORDERS, type Role } from './shortage-plan.js'
 
 /** Which jobs to add. */
 export interface Order {
@@ -12,7 +12,7 @@ export interface Order {
 
 const PAGES_PER_BOOK = 3
 
-/** The program that adds the jobs of a run with little room, and knows which of them still have to run. */
+/** The program that adds the jobs of a run with little capacity, and knows which of them still have to run. */
 export class Orders {
   readonly client: JobClient
   /** Number of jobs whose handler has finished. */
