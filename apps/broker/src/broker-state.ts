@@ -1,6 +1,6 @@
 /**
  * State of a broker:
- * - `recovering`: it loads its state, or has not yet begun to lead.
+ * - `recovering`: it loads its state, or has not yet started to lead.
  * - `serving`: it leads and accepts clients.
  * - `following`: another broker leads, or none.
  * - `suspended`: it leads, but its lease has expired.

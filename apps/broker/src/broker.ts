@@ -475,7 +475,7 @@ export class Broker {
   async #open(): Promise<void> {
     const { scheduler, log: brokerLog, cluster } = this.#options
     await this.#hosted.open()
-    if (cluster === undefined) await this.#begun()
+    if (cluster === undefined) await this.#started()
     await this.#hosted.startMaintenance()
     this.#phase = 'running'
     this.#outages = new OutageWatch({ scheduler, brokerLog, outage: () => this.outage })
@@ -489,7 +489,7 @@ export class Broker {
   }
 
   /** Starts to lead without a cluster, and waits until the broker serves. */
-  #begun(): Promise<void> {
+  #started(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#opening = { resolve, reject }
       this.#replication.start().catch(reject)

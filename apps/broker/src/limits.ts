@@ -94,7 +94,9 @@ export const PINNED_SLICE_OFFSETS = 8_192
  */
 export const HANDOVER_TIMEOUT_MS = 5_000
 
-/** Time that a stopping leader gives the HTTP requests that it has begun. Keeps a slow one from delaying a handover. */
+/**
+ * Time that a stopping leader gives the HTTP requests that it has started. Keeps a slow one from delaying a handover.
+ */
 export const HTTP_DRAIN_MS_MAX = 1_000
 
 /**

@@ -10,7 +10,7 @@ import { batchOf } from './harness/packets.js'
 const CLOSING = { type: PacketType.CREDIT, subscriptionId: 1, messages: 0, bytes: 0, isClosing: true } as const
 const LEAVE = { type: PacketType.UNSUBSCRIBE, requestId: 2, subscriptionId: 1, forget: false } as const
 
-/** A broker with a busy worker. It has begun to drain, for up to 8 s. */
+/** A broker with a busy worker. It has started to drain, for up to 8 s. */
 async function draining(...otherGroups: string[]) {
   const scheduler = new ManualScheduler()
   const broker = await openBroker({ scheduler })

@@ -10,10 +10,10 @@ export async function crowd(task: WorkerTask & CrowdTask, orders: Orders): Promi
   await orders.warmUp()
   const connections = await orders.start({ messages: 0, ratePerSec: 0 })
   const meter = new RateMeter()
-  let begun = 0
+  let started = 0
   const connect = async () => {
-    while (begun < connections) {
-      await connectTo(task, `idle-${begun++}`)
+    while (started < connections) {
+      await connectTo(task, `idle-${started++}`)
       meter.add(1)
     }
   }

@@ -22,21 +22,21 @@ async function sendEmails(urls: string | readonly string[], strike: () => Promis
   await strike()
   expect(await emails.counts()).toEqual({ ...NO_JOBS, queued: 2, delayed: 1 })
 
-  const [begun, release, sent] = [gate(), gate(), [] as string[]]
+  const [started, release, sent] = [gate(), gate(), [] as string[]]
   let isKnown = false
   emails.work(
     async (each) => {
       const { to } = each.value
       if (to === 'nobody' && !isKnown) throw new Error('no such mailbox')
       sent.push(to)
-      begun.open()
+      started.open()
       await release.opened
       each.progress(100)
       return { messageId: `to ${to}` }
     },
     { concurrency: 10 },
   )
-  await begun.opened
+  await started.opened
   await expect.poll(() => emails.counts()).toEqual({ ...NO_JOBS, inWork: 1, dead: 1, delayed: 1 })
   await strike()
   await expect(job.remove()).rejects.toMatchObject({ code: 'WRONG_JOB_STATE' })

@@ -8,11 +8,11 @@ for (const steps of [30, 60])
     await mq.queue('tools').work(() => 'found', { concurrency: 50 }).ready
     await turns.addAll(backlog(10_000))
 
-    let [begun, done, most] = [0, 0, 0]
+    let [started, done, most] = [0, 0, 0]
     turns.work(
       async (job) => {
         const step = Number(job.checkpoint ?? 0)
-        if (step === 0) most = Math.max(most, ++begun - done)
+        if (step === 0) most = Math.max(most, ++started - done)
         // The model is slower than the tools. While these lag, the broker fills its free slots with new jobs.
         while ((await turns.counts()).blocked > 0);
         if (step === steps) return void done++

@@ -60,8 +60,8 @@ test('an ack before the sync of its batch is a violation', () => {
 })
 
 test('an ack after a sync that began before the write had ended, or during the sync, is a violation', () => {
-  const begun = `7  pwrite64(18<${LOG}>, ${quoted(batch(3))}, 72, 0 <unfinished ...>`
-  const late = audited(open(LOG), syncDirectory, begun, sync(LOG), '7  <... pwrite64 resumed>) = 72', send(3))
+  const started = `7  pwrite64(18<${LOG}>, ${quoted(batch(3))}, 72, 0 <unfinished ...>`
+  const late = audited(open(LOG), syncDirectory, started, sync(LOG), '7  <... pwrite64 resumed>) = 72', send(3))
   expect(late.violations).toHaveLength(1)
   const early = audited(
     open(LOG),

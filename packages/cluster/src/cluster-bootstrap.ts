@@ -12,7 +12,7 @@ export interface ClusterBootstrap {
    * @param isLossless  whether the log replaces no earlier cluster
    */
   skipOffsets(epoch: Epoch, isLossless?: boolean): Promise<void>
-  /** Called when the cluster has begun with the records of this broker's log. */
+  /** Called when the cluster has started with the records of this broker's log. */
   onDone(): void
 }
 

@@ -95,7 +95,7 @@ export class ClusterReplication implements Replication {
   #replica: Replica | undefined
   #rounds: CoordinatorPoller | undefined
   #tick: ScheduledCall | undefined
-  /** Why this broker has not begun the cluster with its log yet. */
+  /** Why this broker has not started the cluster with its log yet. */
   #bootstrapWait: string | undefined
   #isPumping = false
   #isOver = false

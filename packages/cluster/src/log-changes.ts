@@ -91,7 +91,7 @@ export class LogChanges {
   async #finishSnapshot(): Promise<void> {
     const receipt = this.#receipt
     this.#receipt = undefined
-    if (receipt === undefined) throw new GomqError('INTERNAL', 'a snapshot ended that had not begun')
+    if (receipt === undefined) throw new GomqError('INTERNAL', 'a snapshot ended that had not started')
     await receipt.parts.finish()
     this.#handler.handleSnapshotInstalled(receipt.beginOffset)
   }

@@ -22,7 +22,7 @@ export interface OutageFacts {
   readonly ownOutage: Outage | undefined
   /** The only broker that may begin the cluster, if one is chosen. */
   readonly bootstrapId?: string | undefined
-  /** Why this broker has not begun the cluster with its log yet. */
+  /** Why this broker has not started the cluster with its log yet. */
   readonly bootstrapWait?: string | undefined
 }
 

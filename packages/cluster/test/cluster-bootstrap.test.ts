@@ -14,7 +14,7 @@ async function restored(): Promise<Disk> {
 }
 
 /** Expects that the three brokers commit, and that all have the restored records. Used offsets are skipped. */
-async function expectBegun({ clock, failures }: World, brokers: ReturnType<World['start']>[], disk: Disk) {
+async function expectStarted({ clock, failures }: World, brokers: ReturnType<World['start']>[], disk: Disk) {
   await clock.run(10_000)
   const end = brokers.find(({ node }) => node.isServing)!.node.append(300, 1)
   await clock.run(1000)
@@ -57,7 +57,7 @@ describe('[R27] the bootstrap node', () => {
       const first = made.start('a', disk)
       await made.clock.run(crashMs)
       const again = made.start('a', first.crash())
-      await expectBegun(made, [again, ...others], disk)
+      await expectStarted(made, [again, ...others], disk)
     }
   })
 
@@ -70,7 +70,7 @@ describe('[R27] the bootstrap node', () => {
     await clock.run(30_000)
     expect(coordinator.store.view().inSync).toEqual(before)
     expect(two[0]!.node.replication.status.trouble).toContain('newer messages at c.')
-    await expectBegun(made, [...two, start('c', empty('c'))], disk)
+    await expectStarted(made, [...two, start('c', empty('c'))], disk)
   })
 
   it('begins another cluster, which a copy of the replaced one does not join', async () => {

@@ -15,7 +15,7 @@ async function publish(bench: MqttBench, count: number, fields = {}): Promise<vo
   await writer.messages()
 }
 
-test('a worker that joins later gets the jobs that a slow one has not begun', async () => {
+test('a worker that joins later gets the jobs that a slow one has not started', async () => {
   const bench = new MqttBench()
   const first = await worker(bench, 'first')
   await publish(bench, 12)

@@ -157,8 +157,8 @@ test("with uniqueWhile 'waiting' a job is stored while its namesake runs, in a q
   const [queue, options] = [mq.queue('q'), { unique: 'sync', uniqueWhile: 'waiting' } as const]
   let end!: () => void
   const ended = new Promise<void>((resolve) => (end = resolve))
-  let begun = 0
-  const handle = ({ text }: { text: string }) => ++begun && ended.then(() => text)
+  let started = 0
+  const handle = ({ text }: { text: string }) => ++started && ended.then(() => text)
   queue.work(handle)
   mq.worker('t/a', { group: 'g' }, handle)
   const add = (value: string) =>
@@ -168,7 +168,7 @@ test("with uniqueWhile 'waiting' a job is stored while its namesake runs, in a q
     ])
   relay()
   await add('first')
-  await expect.poll(() => begun).toBe(2)
+  await expect.poll(() => started).toBe(2)
   const jobs = await add('second')
   await drained().finally(end)
   expect(await Promise.all(jobs.map(({ group, id }) => mq.group(group).job(id).result()))).toEqual(['second', 'second'])

@@ -36,8 +36,8 @@ export interface FileSystem {
   makeDirectory(directory: string): Promise<void>
   /**
    * Removes a directory and the files in it; does nothing if it does not exist. From then on no file can be created in
-   * it or moved into or out of it: such calls fail with ENOENT, including calls that another process has already begun.
-   * Left out on systems that cannot remove a directory in this way; changes are not fenced there.
+   * it or moved into or out of it: such calls fail with ENOENT, including calls that another process has already
+   * started. Left out on systems that cannot remove a directory in this way; changes are not fenced there.
    */
   removeDirectory?(directory: string): Promise<void>
   /** Makes files created, renamed and removed in the directory so far survive a crash. */

@@ -9,7 +9,7 @@ import { removeSegments, Segment } from './segment/segment.js'
  * Replaces sealed segments by a cleaned one that covers exactly their range and whose file is complete. Only one change
  * of the log's segments may run at a time.
  *
- * Reads that have begun finish in the old files; later reads use the new one. Then the old files are removed. After a
+ * Reads that have started finish in the old files; later reads use the new one. Then the old files are removed. After a
  * crash, old files may exist beside the new one; the next start removes them.
  *
  * @throws GomqError DISK_FULL  an earlier move of the log's start failed, so the checkpoint has to be written first,

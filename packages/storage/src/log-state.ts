@@ -230,7 +230,7 @@ export class LogState {
     this.epochs.add(epochOf(batch), baseOffsetOf(batch))
   }
 
-  /** Called when everything below `offset` is in the file and its sync has begun. */
+  /** Called when everything below `offset` is in the file and its sync has started. */
   handleWritten(offset: Offset): void {
     if (offset < this.writtenOffset)
       invariant(false, `the written offset goes back from ${this.writtenOffset} to ${offset}`)

@@ -133,7 +133,7 @@ export class Log {
   get syncedOffset(): Offset {
     return this.#state.syncedOffset
   }
-  /** Everything below this offset is in the file and its sync has begun. It may be sent to other brokers. */
+  /** Everything below this offset is in the file and its sync has started. It may be sent to other brokers. */
   get writtenOffset(): Offset {
     return this.#state.writtenOffset
   }

@@ -46,7 +46,7 @@ export class Ledger {
     return attempt
   }
 
-  /** For a job that has ended, has charged, or has never begun. */
+  /** For a job that has ended, has charged, or has never started. */
   boundsOf(id: string): Bounds {
     const attempts = this.#jobs.get(id)!
     const [least, most] = [[0], [0]]

@@ -160,7 +160,7 @@ export class GroupMember {
     if (answer === 'later')
       held.onAnswer = () =>
         process.schedule(0, () => {
-          if (held.start !== 'begun') this.#begin(process, held)
+          if (held.start !== 'started') this.#begin(process, held)
           process.flush()
         })
     if (answer === 'later' || answer === 'never') return

@@ -29,7 +29,7 @@ export interface JobRun {
   readonly epoch: number
   /** When that leader sent the job. */
   readonly handedMs: number
-  readonly begunMs: number
+  readonly startedMs: number
   end?: { readonly atMs: number; readonly outcome: SettleOutcome; readonly result: string }
   /** When the worker was told that the job is done by this run. */
   confirmedMs?: number

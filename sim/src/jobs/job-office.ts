@@ -61,12 +61,12 @@ export class JobOffice implements Employer {
   }
 
   /** The jobs whose end is known, the calls of handlers, and the checks at rest. */
-  get counts(): Record<'jobs' | 'begun' | 'rests', number> {
+  get counts(): Record<'jobs' | 'started' | 'rests', number> {
     const jobs = [...this.history.jobs.values()]
     const runs = jobs.flatMap((job) => job.runs)
     return {
       jobs: jobs.filter(({ ends }) => ends.size > 0).length,
-      begun: runs.length,
+      started: runs.length,
       rests: this.#inspector.count,
     }
   }
@@ -124,12 +124,12 @@ export class JobOffice implements Employer {
     this.history.jobs.get(id)!.fetches.push(fetch)
   }
 
-  handleBegun(id: string, run: JobRun): void {
+  handleStarted(id: string, run: JobRun): void {
     const job = this.history.jobs.get(id)!
     job.runs.push(run)
     this.#world.trace.add(
       run.worker.name,
-      `begins ${id}, attempt ${run.attempt}, after ${run.begunMs - run.handedMs} ms`,
+      `begins ${id}, attempt ${run.attempt}, after ${run.startedMs - run.handedMs} ms`,
     )
     if (job.after.length > 0) this.#track(this.#checkChildren(job))
   }

@@ -46,15 +46,15 @@ export class JobTaker extends Caller {
 
   #begin({ parts, messages }: Taken, handed: Pick<JobRun, 'epoch' | 'handedMs'>): void {
     const worker = { name: 'taker', diedMs: handed.handedMs + REQUEST.leaseMs, contacts: [] }
-    const begunMs = this.world.clock.nowMs()
+    const startedMs = this.world.clock.nowMs()
     for (const records of parts.map((part) => DeliveredRecords.ofPacket(part, this.world.crc32)))
       for (let i = 0; i < records.count; i++) {
         const message = messages.get(records.offsetAt(i))
         if (message === undefined) continue
         const { receipt, attempt } = message
-        const run = { worker, attempt, ...handed, begunMs }
+        const run = { worker, attempt, ...handed, startedMs }
         const id = jobIdIn(decodeUtf8(records.record(i).value))!
-        this.#employer.handleBegun(id, run)
+        this.#employer.handleStarted(id, run)
         if (this.random.chance(0.9)) this.#held.push({ run, receipt, outcome: this.random.pick(['done', 'retry']) })
       }
   }

@@ -19,7 +19,7 @@ export interface Employer {
   readonly plan: JobPlan
   handleFetched(id: string, fetch: Fetch): void
   /** The worker later notes the end in `run`. */
-  handleBegun(id: string, run: JobRun): void
+  handleStarted(id: string, run: JobRun): void
 }
 
 /** One process of a worker for jobs. It returns results, and fails now and then. */
@@ -31,7 +31,7 @@ export class JobWorker implements WorkerLife {
   readonly #world: World
   readonly #random: SeededRandom
   readonly #employer: Employer
-  /** Whether it ends all jobs that it has begun together, and with one outcome. */
+  /** Whether it ends all jobs that it has started together, and with one outcome. */
   readonly #isBatch: boolean
   /** By offset: the last delivery of each job. */
   readonly #handed = new Map<number, Fetch & { readonly id: string }>()
@@ -153,10 +153,10 @@ export class JobWorker implements WorkerLife {
   #run(held: HeldMessage): void {
     const { process } = this
     const { id, ...handed } = this.#handed.get(held.offset)!
-    const run = { attempt: held.dispatch.attempt, ...handed, begunMs: process.nowMs() }
+    const run = { attempt: held.dispatch.attempt, ...handed, startedMs: process.nowMs() }
     held.deadlineMs = NEVER
     this.#running.set(held, run)
-    this.#employer.handleBegun(id, run)
+    this.#employer.handleStarted(id, run)
     if (this.#isBatch && this.#running.size > 1) return
     const block = this.#world.isFaulty ? this.#block : undefined
     this.#block = undefined

@@ -22,7 +22,7 @@ export async function takeCensus(world: World, client: JobClient, history: JobHi
     const findings = await compareAnswers(client, history, all)
     const again = await client.askPages('list', {})
     // A job whose worker has returned and postponed it may be in its former state again, but with another start.
-    const isSame = (each: DescribedJob, i: number) => each.begunMs === all[i]!.begunMs
+    const isSame = (each: DescribedJob, i: number) => each.startedMs === all[i]!.startedMs
     if (again instanceof GomqError || textOf(again) !== textOf(all) || !again.every(isSame)) continue
     for (const text of findings) world.report(AGREE, text)
     for (const each of all) checkListed(world, history, each, askedMs)

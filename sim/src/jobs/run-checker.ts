@@ -21,11 +21,11 @@ export function checkRuns(history: JobHistory, report: World['report']): void {
 }
 
 function* checkStart(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
-  if (run.begunMs < job.dueMs && history.changesOf(job, 'runNow').length === 0)
-    yield ['a delayed job waits', `began ${job.dueMs - run.begunMs} ms early`]
+  if (run.startedMs < job.dueMs && history.changesOf(job, 'runNow').length === 0)
+    yield ['a delayed job waits', `began ${job.dueMs - run.startedMs} ms early`]
   for (const { fromMs, toMs } of history.pauses)
-    if (fromMs < run.begunMs && run.begunMs < toMs)
-      yield ['no job starts in a paused queue', `began ${run.begunMs - fromMs} ms after the pause`]
+    if (fromMs < run.startedMs && run.startedMs < toMs)
+      yield ['no job starts in a paused queue', `began ${run.startedMs - fromMs} ms after the pause`]
   const { maxAttempts = history.plan.settings.maxAttempts } = job.traits
   const { maxInterruptions = 0 } = history.plan.settings
   // A job survives the losses that it shares with others, until halving has singled it out.
@@ -37,10 +37,10 @@ function* checkStart(history: JobHistory, job: Job, run: JobRun): Generator<Find
 function* checkRepeat(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
   for (const earlier of job.runs.slice(0, job.runs.indexOf(run))) {
     const { end, confirmedMs = NEVER } = earlier
-    const isGivenUp = end !== undefined && end.atMs <= run.begunMs && end.outcome !== 'done'
+    const isGivenUp = end !== undefined && end.atMs <= run.startedMs && end.outcome !== 'done'
     const detail = `repeats ${nameOf(job, earlier)}`
     if (confirmedMs < run.handedMs) yield ['done is final', detail]
-    else if (!isGivenUp && isOwed(history, earlier, run.begunMs))
+    else if (!isGivenUp && isOwed(history, earlier, run.startedMs))
       yield ['no job runs twice while its worker lives', detail]
   }
 }
@@ -51,7 +51,7 @@ function* checkKey(history: JobHistory, job: Job, run: JobRun): Generator<Findin
     if (other === job || other.key !== job.key) continue
 
     for (const beside of other.runs) {
-      if (!runsAt(beside, run.begunMs) || !isOwed(history, beside, run.begunMs)) continue
+      if (!runsAt(beside, run.startedMs) || !isOwed(history, beside, run.startedMs)) continue
       yield ['no key runs twice at a time', `began beside ${nameOf(other, beside)}`]
     }
   }
@@ -67,7 +67,7 @@ function* checkWithdrawn(history: JobHistory, job: Job, run: JobRun): Generator<
     .changesOf(job, 'remove', 'sweep')
     .some(({ outcome, askedMs }) => outcome !== 'ok' && askedMs + FETCHED_WAIT_MS <= withdrawnMs)
   if (history.changesOf(job, 'cancel').length === 0 && !isUnsure && withdrawnMs !== NEVER) {
-    if (run.begunMs > withdrawnMs) return yield [WITHDRAWN, 'began after its removal']
+    if (run.startedMs > withdrawnMs) return yield [WITHDRAWN, 'began after its removal']
     if (runsAt(run, withdrawnMs) && isOwed(history, run, withdrawnMs))
       yield ['a running job is not removed', 'was still running']
   }
@@ -81,8 +81,8 @@ function* checkSwept(history: JobHistory, job: Job, run: JobRun): Generator<Find
       yield [WITHDRAWN, 'had been fetched before a removal in bulk']
 }
 
-function runsAt({ begunMs, end }: JobRun, atMs: number): boolean {
-  return begunMs <= atMs && atMs < (end?.atMs ?? NEVER)
+function runsAt({ startedMs, end }: JobRun, atMs: number): boolean {
+  return startedMs <= atMs && atMs < (end?.atMs ?? NEVER)
 }
 
 /** Whether the worker still has a right to the job: it lives, and was never silent for the queue's `ackTimeoutMs`. */

@@ -15,11 +15,11 @@ it.each([
   'a queue on $brokers brokers keeps its promises while workers block, die and return late',
   { timeout: 3_600_000 },
   async ({ brokers, seeds }) => {
-    const totals = { jobs: 0, begun: 0, rests: 0 }
+    const totals = { jobs: 0, started: 0, rests: 0 }
     for (let seed = 1; seed <= seeds; seed++) {
       const { violations, counts } = await run({ seed, brokers })
       expect(violations, `npm run sim -- --queue --steps 500 --brokers ${brokers} --seed ${seed}`).toEqual([])
-      for (const name of ['jobs', 'begun', 'rests'] as const) totals[name] += counts[name]!
+      for (const name of ['jobs', 'started', 'rests'] as const) totals[name] += counts[name]!
     }
     // A run in which little happens proves nothing.
     expect(Math.min(...Object.values(totals))).toBeGreaterThan(20 * seeds)

@@ -16,9 +16,9 @@ function findings(...jobs: readonly Partial<Job>[]): string[] {
 }
 
 /** A run that never ends, in a worker of its own that stays silent. */
-function runAt(begunMs: number, fields: Partial<JobRun> = {}, diedMs = NEVER): JobRun {
+function runAt(startedMs: number, fields: Partial<JobRun> = {}, diedMs = NEVER): JobRun {
   const worker = { name: 'w', diedMs, contacts: [] }
-  return { worker, attempt: 1, epoch: 1, handedMs: begunMs, begunMs, ...fields }
+  return { worker, attempt: 1, epoch: 1, handedMs: startedMs, startedMs, ...fields }
 }
 
 const confirmed = (action: Change['action']): Change[] => [{ action, askedMs: 40, answeredMs: 50, outcome: 'ok' }]
@@ -60,8 +60,8 @@ it('a job starts after its delay, and within its own attempts', () => {
 it('no job starts during a pause, even if it was dispatched before', () => {
   const history = new JobHistory(queuePlan(2))
   history.pauses.push({ fromMs: 50, toMs: 70 })
-  for (const begunMs of [40, 60, 80])
-    history.add({ traits: {}, key: undefined, after: [], dueMs: 0 }).runs.push(runAt(begunMs, { handedMs: 30 }))
+  for (const startedMs of [40, 60, 80])
+    history.add({ traits: {}, key: undefined, after: [], dueMs: 0 }).runs.push(runAt(startedMs, { handedMs: 30 }))
   const found: string[] = []
   checkRuns(history, (invariant) => found.push(invariant))
   expect(found).toEqual(['no job starts in a paused queue'])

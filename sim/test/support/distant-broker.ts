@@ -36,7 +36,7 @@ export class DistantBroker {
   readonly random: SeededRandom = new SeededRandom(1)
   readonly disk: SimDisk = new SimDisk(this.random)
   readonly delays: Delays
-  /** Number of syncs that have begun. */
+  /** Number of syncs that have started. */
   syncs = 0
   #broker!: Broker
 

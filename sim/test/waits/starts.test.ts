@@ -22,10 +22,10 @@ async function idleQueue(settings: GroupSettingsPart = {}, idleMs = 3_000) {
   const start = async (): Promise<HeldMessage> => {
     for (let held: HeldMessage | undefined; ; await new Promise<void>((resolve) => (wake = resolve))) {
       if (held === undefined || held.isSettled) held = membership.take(site.clock.nowMs())
-      const isBegun = held !== undefined && membership.begin(held, site.clock.nowMs()) !== 'later'
+      const isStarted = held !== undefined && membership.begin(held, site.clock.nowMs()) !== 'later'
       membership.handleReaders(held === undefined ? 1 : 0)
       worker.flush()
-      if (isBegun) return held!
+      if (isStarted) return held!
       if (held !== undefined) held.onAnswer = () => wake()
     }
   }

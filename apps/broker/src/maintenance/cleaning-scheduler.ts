@@ -65,9 +65,9 @@ export class CleaningScheduler {
   readonly #options: CleaningSchedulerOptions
   readonly scrubs: Scrubs
   readonly #intervalMs: number
-  /** The last request for a scrub for which a cleaning was begun. */
+  /** The last request for a scrub for which a cleaning was started. */
   #requestAt = 0
-  /** The last offset of {@link compactUpTo} for which a cleaning was begun. */
+  /** The last offset of {@link compactUpTo} for which a cleaning was started. */
   #compactingTo = 0
   #timer: Timer | undefined
   /** Settles when the last queued task has ended; see {@link alone}. */

@@ -225,7 +225,7 @@ export class LogHealth implements WatchedLog {
   #checkDamage(): void {
     const { all } = this.#parts.damage
     this.#retryReads(all.length === 0 ? Number.POSITIVE_INFINITY : this.#nowMs)
-    // New damage is repaired from the next check on. By then a leader has begun to hand over.
+    // New damage is repaired from the next check on. By then a leader has started to hand over.
     const known = all.filter((damage) => this.#foundMs.has(damage))
     if (known.length > 0 && !this.#isRepairing && this.#nowMs >= this.#repairAtMs) void this.#repair(known)
     for (const damage of all) {

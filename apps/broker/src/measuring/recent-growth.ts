@@ -20,7 +20,7 @@ export class RecentGrowth {
       this.#latest = new Map()
       this.#turnMs = nowMs + this.#halfMs
     }
-    // The counter has begun again.
+    // The counter has started again.
     if (total < (this.#latest.get(name) ?? this.#newer.get(name) ?? 0))
       for (const known of [this.#older, this.#newer, this.#latest]) known.delete(name)
     if (total > 0) this.#latest.set(name, total)

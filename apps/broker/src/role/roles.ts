@@ -99,7 +99,7 @@ export class Roles implements ReplicationHandler {
     return this.#followerRole?.isLoaded === true && this.#promotion === undefined
   }
 
-  /** How many times this broker has begun to lead. */
+  /** How many times this broker has started to lead. */
   get leaderships(): number {
     return this.#leaderships
   }

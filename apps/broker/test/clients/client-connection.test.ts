@@ -133,7 +133,7 @@ describe('a connection', () => {
     expect(clients.map(({ isEnded }) => isEnded)).toEqual([false, false])
   })
 
-  test('cannot publish with bytes that arrive after the broker has begun to stop', async () => {
+  test('cannot publish with bytes that arrive after the broker has started to stop', async () => {
     const broker = await openBroker()
     const client = await MemoryClient.connect(broker)
     client.send(publishPacket(1, batchOf('t', ['before'])))

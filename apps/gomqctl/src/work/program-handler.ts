@@ -109,8 +109,8 @@ export class ProgramHandler implements Disposable {
   }
 
   /**
-   * Gives up a message whose program has begun. A stopped worker counts no attempt for what its handler throws, unless
-   * the message must not run twice: then it becomes a dead letter.
+   * Gives up a message whose program has started. A stopped worker counts no attempt for what its handler throws,
+   * unless the message must not run twice: then it becomes a dead letter.
    */
   #abandon(cause: Error): never {
     this.#stop.abort()

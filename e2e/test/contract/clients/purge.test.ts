@@ -9,10 +9,10 @@ test('a purge drops the lag, the retries and the jobs in progress of one group, 
   await using mq = await connect(url)
   const { groups, messages } = admin(mq)
   await groups.set('other', { filters: ['jobs'] })
-  const begun: string[] = []
+  const started: string[] = []
   const aborted: string[] = []
   const worker = mq.worker<string>('jobs', { group: 'g', retry: { delaysMs: [3_600_000] } }, async (job) => {
-    begun.push(job.value)
+    started.push(job.value)
     if (job.value === 'dead') await job.fail('hopeless')
     if (job.value === 'waiting') throw new Error('later')
     if (job.value === 'running') await once(job.signal, 'abort').then(() => aborted.push(job.value))
@@ -20,7 +20,7 @@ test('a purge drops the lag, the retries and the jobs in progress of one group, 
   await worker.ready
   const offsets: number[] = []
   for (const value of ['dead', 'waiting', 'running']) offsets.push((await mq.publish('jobs', value)).offset)
-  await expect.poll(() => begun).toHaveLength(3)
+  await expect.poll(() => started).toHaveLength(3)
   const ahead = await mq.publish('jobs', 'perhaps fetched ahead')
   await groups.pause('g')
   offsets.push((await mq.publish('jobs', 'lag')).offset)
@@ -40,7 +40,7 @@ test('a purge drops the lag, the retries and the jobs in progress of one group, 
   expect(await groups.get('other')).toMatchObject({ lag: 5 })
   await groups.resume('g')
   await mq.publish('jobs', 'after')
-  await expect.poll(() => begun).toEqual(['dead', 'waiting', 'running', 'after'])
+  await expect.poll(() => started).toEqual(['dead', 'waiting', 'running', 'after'])
   expect(aborted).toEqual(['running'])
   const stateOf = async (offset: number) => (await messages.history('jobs', offset)).groups[0]!.state
   expect(await Promise.all(offsets.map(stateOf))).toEqual(['dead', 'cancelled', 'cancelled', 'passedOver'])

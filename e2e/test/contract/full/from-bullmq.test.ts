@@ -39,7 +39,7 @@ function slowHandler() {
     first.open()
     return Promise.race([released.opened, new Promise((resolve) => job.signal.addEventListener('abort', resolve))])
   }
-  return { processor, running, begun: first.opened, release: released.open }
+  return { processor, running, started: first.opened, release: released.open }
 }
 
 function handlerFile(code: string): URL {
@@ -64,15 +64,15 @@ async function expectRetry(
   options: object,
   [minMs, maxMs]: number[],
 ) {
-  const [beforeMs, begun] = [Date.now(), gate()]
+  const [beforeMs, started] = [Date.now(), gate()]
   const worker = queue.work(async (job) => {
     // The pause keeps the job in its state, however long this test takes.
     await queue.pause()
-    begun.open()
+    started.open()
     return handler(job)
   })
   const job = await queue.add(data, options)
-  await begun.opened
+  await started.opened
   await worker.close()
   const { dueAt, attempt } = await job.get()
   expect(attempt).toBe(1)
@@ -140,10 +140,10 @@ const QUEUES_AND_WORKERS: Record<string, Check> = {
     expect(await row.run({ queue })).toMatchObject([{ [row.text(1)]: 'shop' }])
   },
   'worker.concurrency = 10': async (row, { queue }) => {
-    const { processor, running, begun } = slowHandler()
+    const { processor, running, started } = slowHandler()
     await addMany(queue, 20)
     const worker = queue.work(processor)
-    await begun
+    await started
     row.run({ worker })
     await expect.poll(() => running.length).toBe(10)
   },
@@ -166,9 +166,9 @@ const QUEUES_AND_WORKERS: Record<string, Check> = {
   },
   'worker.close(), worker.close(true)': async (row, { queue }) => {
     for (const [index, state] of ['done', 'queued'].entries()) {
-      const { processor, begun, release, running } = slowHandler()
+      const { processor, started, release, running } = slowHandler()
       const [worker, job] = [queue.work(processor), await queue.add(data)]
-      await begun
+      await started
       const closing = row.run({ worker }, index)
       if (state === 'done') release()
       await closing
@@ -337,13 +337,13 @@ const IN_A_HANDLER: Record<string, Check> = {
     expect(await job.get()).toMatchObject({ state: 'done', attempt: 1 })
   },
   'a stalled job, maxStalledCount: 1': async (row, { queue, broker }) => {
-    const { processor, begun } = slowHandler()
+    const { processor, started } = slowHandler()
     await using proxy = await FaultProxy.start(new URL(broker.url).host)
     const lost = await connect(`gomq://${proxy.address}`)
     onTestFinished(() => lost.close({ timeoutMs: 0 }))
     lost.queue('emails', { ackTimeoutMs: 1000, maxAttempts: 1, ...row.run() }).work(processor)
     const job = await queue.add(data)
-    await begun
+    await started
     await expect.poll(async () => (await job.get()).begunAt).not.toBeNull()
     await proxy[Symbol.asyncDispose]()
     queue.work(({ attempt }) => attempt)
@@ -364,9 +364,9 @@ const OPTIONS_OF_A_JOB: Record<string, Check> = {
     expect(await job.get()).toMatchObject({ state: 'dead', attempt: 3 })
   },
   'attempts: 1, the default': async (row, { mq }) => {
-    const [queue, { processor, begun }] = [mq.queue('emails', row.run()), slowHandler()]
+    const [queue, { processor, started }] = [mq.queue('emails', row.run()), slowHandler()]
     const [old, interrupted] = [queue.work(processor), await queue.add(data)]
-    await begun
+    await started
     await old.close({ timeoutMs: 0 })
     queue.work(() => Promise.reject(new Error('in the next worker')))
     await expect(interrupted.result()).rejects.toThrow('in the next worker')
@@ -405,17 +405,17 @@ const OPTIONS_OF_A_JOB: Record<string, Check> = {
     expect((await queue.add(data, options)).isDuplicate).toBe(false)
   },
   'deduplication: { id }': async (row, { queue }) => {
-    const { processor, begun } = slowHandler()
+    const { processor, started } = slowHandler()
     queue.work(processor)
     const { id } = await queue.add(data, row.run({ id: 'ann' }))
-    await begun
+    await started
     expect(await queue.add(data, row.run({ id: 'ann' }))).toMatchObject({ id, isDuplicate: true })
   },
   'deduplication: { id, keepLastIfActive: true }': async (row, { queue }) => {
-    const { processor, begun, release, running } = slowHandler()
+    const { processor, started, release, running } = slowHandler()
     const add = (value: number) => queue.add(value, row.run({ id: 'ann' }))
     queue.work(processor, { concurrency: 5 })
-    await Promise.all([add(1), begun])
+    await Promise.all([add(1), started])
     await add(2)
     await add(3)
     release()
@@ -561,9 +561,9 @@ const ONE_JOB: Record<string, Check> = {
     expect(await queue.counts()).toEqual(NO_JOBS)
   },
   'worker.cancelJob(id)': async (row, { queue, broker }) => {
-    const { processor, begun, running } = slowHandler()
+    const { processor, started, running } = slowHandler()
     queue.work(processor)
-    const [{ id }] = await Promise.all([queue.add(data), begun])
+    const [{ id }] = await Promise.all([queue.add(data), started])
     await using other = await connect(broker.url)
     expect(await row.run({ queue: other.queue('emails'), id })).toBe(true)
     await expect.poll(() => running[0]!.signal.aborted).toBe(true)

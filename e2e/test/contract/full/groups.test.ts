@@ -89,7 +89,7 @@ test('a worker keeps a message for as long as its handler runs, and the handler 
   await worker.close()
 })
 
-test('a worker that is closed finishes the messages that it has begun, and gives back the others', async () => {
+test('a worker that is closed finishes the messages that it has started, and gives back the others', async () => {
   const { client } = await broker()
   const finished: unknown[] = []
   const first = await client()

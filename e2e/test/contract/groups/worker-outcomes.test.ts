@@ -87,14 +87,14 @@ test('with one attempt, loops and batches get every message once', async () => {
 
 test('with one attempt, a job that a closing worker cuts off does not run again', async () => {
   const mq = await start('a')
-  let hasBegun = false
-  const worker = mq.worker('jobs', { ...options, maxAttempts: 1 }, () => new Promise(() => (hasBegun = true)))
-  await until('the handler began', async () => hasBegun)
+  let hasStarted = false
+  const worker = mq.worker('jobs', { ...options, maxAttempts: 1 }, () => new Promise(() => (hasStarted = true)))
+  await until('the handler began', async () => hasStarted)
   await worker.close({ timeoutMs: 0 })
   expect((await firstLetter(mq)).headers).toMatchObject({ 'dead-cause': expect.stringContaining('was closed') })
 })
 
-test('with one attempt, a client that closes leaves no dead letter of a job that it had not begun', async () => {
+test('with one attempt, a client that closes leaves no dead letter of a job that it had not started', async () => {
   const broker = await startTestBroker()
   onTestFinished(() => broker.stop())
   const [leaving, staying] = [await connect(broker.url), await connect(broker.url)]
@@ -104,11 +104,11 @@ test('with one attempt, a client that closes leaves no dead letter of a job that
     Array.from({ length: 200 }, (_, i) => i),
   )
   const once = { ...options, maxAttempts: 1, concurrency: 10 }
-  const begun: unknown[] = []
-  await leaving.worker('jobs', once, ({ value }) => void (begun.push(value) === 15 && leaving.close())).done
-  staying.worker('jobs', once, ({ value }) => void begun.push(value))
-  await until('all jobs have begun', async () => begun.length >= 200)
-  expect(new Set(begun).size).toBe(begun.length)
+  const started: unknown[] = []
+  await leaving.worker('jobs', once, ({ value }) => void (started.push(value) === 15 && leaving.close())).done
+  staying.worker('jobs', once, ({ value }) => void started.push(value))
+  await until('all jobs have begun', async () => started.length >= 200)
+  expect(new Set(started).size).toBe(started.length)
 })
 
 test('a job whose thread ends before the handler is called runs in another thread', async () => {

@@ -131,13 +131,13 @@ test('a thread that hangs is ended after timeoutMs, and when its worker closes',
 
 test("a thread's handler ends its work after the worker's signal, and its message is done", async () => {
   const { mq, file, directory } = await start()
-  const begun = join(directory, 'begun')
+  const started = join(directory, 'begun')
   const handler = file(
     'slow.mjs',
     `import { writeFileSync } from 'node:fs'
      export default async ({ signal }) => {
        const aborted = new Promise((resolve) => signal.addEventListener('abort', resolve))
-       writeFileSync(${JSON.stringify(begun)}, '')
+       writeFileSync(${JSON.stringify(started)}, '')
        await aborted
        await new Promise((resolve) => setTimeout(resolve, 1500))
        return 'ok'
@@ -147,7 +147,7 @@ test("a thread's handler ends its work after the worker's signal, and its messag
   const stop = new AbortController()
   const worker = mq.worker('jobs', { ...options, signal: stop.signal }, handler)
   const events = eventsOf(worker)
-  await until('the handler has begun', async () => existsSync(begun))
+  await until('the handler has begun', async () => existsSync(started))
   stop.abort()
   await worker.done
   expect(events).toEqual(['a: "ok"'])

@@ -24,7 +24,7 @@ test('an operator sees a parent, its children and their results, but no topic of
   expect(await listOf(topics.list())).toMatchObject([{ topic: 't' }])
 })
 
-test('an operator cancels a plain message that the group has not begun', async () => {
+test('an operator cancels a plain message that the group has not started', async () => {
   const { mq } = await startJobWorld()
   const { groups } = admin(mq)
   await groups.set('plain', { filters: ['p'] })

@@ -34,11 +34,11 @@ test('watch() begins with the present progress and ends with the end, and progre
 test('a running job is stopped from another client, keeps its key until the handler ends, and is not retried', async () => {
   const { group, work, events } = await startJobWorld()
   const { opened, open } = gate()
-  const begun: string[] = []
+  const started: string[] = []
   let reason: unknown
   work(
     async ({ text, signal }) => {
-      begun.push(text)
+      started.push(text)
       if (text !== 'a') return
       await once(signal, 'abort')
       reason = signal.reason
@@ -48,13 +48,13 @@ test('a running job is stopped from another client, keeps its key until the hand
     { concurrency: 3, orderBy: 'key' },
   )
   const [job, next] = await Promise.all(['a', 'b'].map((value) => group.add('t', value, { key: 'k' })))
-  await expect.poll(() => begun).toEqual(['a'])
+  await expect.poll(() => started).toEqual(['a'])
   expect(await Promise.all([job!.cancel(), job!.cancel()])).toEqual([true, false])
   await expect(job!.result()).rejects.toMatchObject({ code: 'JOB_CANCELLED' })
   await expect.poll(() => reason).toMatchObject({ code: 'JOB_CANCELLED' })
   await group.add('t', 'other key')
   await expect.poll(() => events).toEqual(['completed other key'])
-  expect(begun).toEqual(['a', 'other key'])
+  expect(started).toEqual(['a', 'other key'])
   open()
   await next!.result()
   await expect.poll(() => events).toEqual(['completed other key', 'cancelled a', 'completed b'])
@@ -119,7 +119,7 @@ test('a worker that comes back after a crash of the broker is told of a cancella
   await expect.poll(() => events).toEqual(['cancelled a'])
 })
 
-test('a cancelled job or message that has not begun never runs, also if it is delayed', async () => {
+test('a cancelled job or message that has not started never runs, also if it is delayed', async () => {
   const { broker, mq, group, work, events } = await startJobWorld()
   const { opened, open } = gate()
   await work(() => opened).ready

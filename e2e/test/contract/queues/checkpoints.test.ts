@@ -131,16 +131,16 @@ test('a job that runs at most once runs on in a closing worker', async () => {
 
 test.for(['saves', 'returns'])('a handler that %s at the timeout of close keeps its attempt', async (does) => {
   const queue = (await queueWorld()).mq.queue('q')
-  const begun = gate()
+  const started = gate()
   const worker = queue.work(async (job) => {
-    begun.open()
+    started.open()
     await once(job.signal, 'abort')
     // Timers fire in order, so this one comes before the worker's bound on any machine.
     await delay(20)
     if (does === 'saves') await job.saveCheckpoint(230)
   })
   const job = await queue.add(1)
-  await begun.opened
+  await started.opened
   await queue.work(({ attempt, checkpoint = 0 }) => [attempt, checkpoint]).ready
   await worker.close({ timeoutMs: 0 })
   expect(await job.result()).toEqual([1, does === 'saves' ? 230 : 0])
@@ -231,7 +231,7 @@ test('a worker over HTTP saves while it has the job, and the checkpoint survives
 
 test('a closing worker repeats no concurrent step that its handler awaits with allSettled', async () => {
   const queue = (await queueWorld()).mq.queue<number[]>('q')
-  const [begun, closing, calls] = [gate(), gate(), [] as number[]]
+  const [started, closing, calls] = [gate(), gate(), [] as number[]]
   const scan = async (job: QueueJob<number[], number[]>) => {
     const done = [...(job.checkpoint ?? [])]
     const step = async (page: number, turn: Promise<unknown>) => {
@@ -244,12 +244,12 @@ test('a closing worker repeats no concurrent step that its handler awaits with a
     const steps: Promise<unknown>[] = []
     for (const page of job.value.filter((page) => !done.includes(page)))
       steps.push(step(page, Promise.allSettled([closing.opened, ...steps])))
-    begun.open()
+    started.open()
     for (const end of await Promise.allSettled(steps)) if (end.status === 'rejected') throw end.reason
   }
   const worker = queue.work(scan)
   const job = await queue.add([1, 2, 3])
-  await begun.opened
+  await started.opened
   const closed = worker.close()
   closing.open()
   await closed

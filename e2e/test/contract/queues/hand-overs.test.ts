@@ -8,7 +8,7 @@ test.for([false, true])('a running job outlives its ttlMs if its client closes; 
   const job = await queue.add(1, { ttlMs: 30_000 })
   other.queue('q').work(() => new Promise(() => {}))
   await reaches(job, { state: 'inWork' })
-  const unbegun = await queue.add(2, { ttlMs: 30_000 })
+  const unstarted = await queue.add(2, { ttlMs: 30_000 })
   await other.close()
   await reaches(job, { state: 'queued' })
   // This stores the hand-over too. After an earlier crash, the broker would wait `ackTimeoutMs` for the worker.
@@ -17,5 +17,5 @@ test.for([false, true])('a running job outlives its ttlMs if its client closes; 
   if (crashes) await broker.crash().then(() => broker.start())
   queue.work(() => 'resumed')
   expect(await job.result()).toBe('resumed')
-  await reaches(unbegun, { state: 'cancelled' })
+  await reaches(unstarted, { state: 'cancelled' })
 })

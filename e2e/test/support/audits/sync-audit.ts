@@ -18,7 +18,7 @@ interface SegmentFile {
   /** Batches, by base offset, whose write has ended and that no sync has covered yet. */
   written: BatchWrite[]
   /** A batch of which only a part is written. */
-  begun: BatchWrite | undefined
+  started: BatchWrite | undefined
 }
 
 interface BatchWrite {
@@ -38,7 +38,7 @@ interface Call {
 
 /**
  * Audits a broker's trace, which `strace -f -y -s 1048576` wrote to a file, with or without timestamps. Before each
- * PUBACK was sent, the batch must have been written, and a sync of the file must have begun after that and succeeded.
+ * PUBACK was sent, the batch must have been written, and a sync of the file must have started after that and succeeded.
  * For a new file, the same goes for a sync of its directory. The audit relies on the order of the lines: strace writes
  * a line when a call begins or ends.
  */
@@ -62,7 +62,7 @@ export class SyncAudit {
   readonly #files = new Map<string, SegmentFile>()
   readonly #batches = new Map<number, BatchWrite>()
   readonly #sockets = new Map<string, FrameSplitter>()
-  /** Calls that have begun and not ended, by thread. */
+  /** Calls that have started and not ended, by thread. */
   readonly #unfinished = new Map<string, Call>()
   #lines = 0
   /** Id of the main thread. */
@@ -108,7 +108,7 @@ export class SyncAudit {
       const isMade = flags.includes('O_CREAT') && !this.#files.has(path)
       if (isMade) this.segmentsMade++
       if (!this.#files.has(path))
-        this.#files.set(path, { durableAt: isMade ? NEVER : 0, written: [], begun: undefined })
+        this.#files.set(path, { durableAt: isMade ? NEVER : 0, written: [], started: undefined })
     }
   }
 
@@ -156,8 +156,8 @@ export class SyncAudit {
     const chunks = stringsOf(args)
     return (result) => {
       let end = 0
-      if (file.begun !== undefined && result > 0) file.written.push(file.begun)
-      file.begun = undefined
+      if (file.started !== undefined && result > 0) file.written.push(file.started)
+      file.started = undefined
       for (const { bytes, length } of chunks) {
         const start = end
         end += length
@@ -165,7 +165,7 @@ export class SyncAudit {
         const batch: BatchWrite = { file, syncedAt: NEVER }
         this.#batches.set(baseOffsetOf(bytes), batch)
         if (end <= result) file.written.push(batch)
-        else file.begun = batch
+        else file.started = batch
       }
     }
   }

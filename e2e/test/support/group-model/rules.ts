@@ -45,8 +45,8 @@ const CHECKS: readonly Check[] = [
   delaysHold,
   commitsAreTrue,
   redrivesAreTrue,
-  begunAttemptsCount,
-  onlyBegunAttemptsCount,
+  startedAttemptsCount,
+  onlyStartedAttemptsCount,
   deathsAreEarned,
   suspectsRunApart,
   jobsRunOnceAtATime,
@@ -148,7 +148,7 @@ function* redrivesAreTrue(model: Model, { deadOffsets, deadLetters }: Outcome): 
   }
 }
 
-function* begunAttemptsCount(model: Model): Iterable<Violation> {
+function* startedAttemptsCount(model: Model): Iterable<Violation> {
   for (const { previous, story, beginMs, attempt, run, job } of model.runs) {
     const maxAttempts = Math.max(...model.possible('maxAttempts', story.publishingMs, beginMs))
     if (attempt > maxAttempts) yield broken(3, `has attempt ${attempt} of ${maxAttempts}`, job)
@@ -160,7 +160,7 @@ function* begunAttemptsCount(model: Model): Iterable<Violation> {
   }
 }
 
-function* onlyBegunAttemptsCount(model: Model): Iterable<Violation> {
+function* onlyStartedAttemptsCount(model: Model): Iterable<Violation> {
   for (const { story, beginMs, attempt, run, job } of model.runs) {
     const sinceMs = story.redrivesMs.findLast((atMs) => atMs < beginMs) ?? 0
     const earlier = story.runs.filter((each) => each.beginMs > sinceMs && each.beginMs < beginMs && mayCount(each))

@@ -36,7 +36,7 @@ export class WorkerProcess {
     this.ended = this.#watch()
   }
 
-  /** Whether the process lives, and the test has not begun to end it. */
+  /** Whether the process lives, and the test has not started to end it. */
   get isRunning(): boolean {
     return !this.#isEnding && !this.#hasEnded
   }

@@ -54,8 +54,8 @@ export class JobCrew {
   readonly #processes: ChildProcess[] = []
   readonly #killed = new Set<ChildProcess>()
   readonly #closing: Promise<unknown>[] = []
-  /** By job: the processes that have begun it. */
-  readonly #begun = new Map<number, ChildProcess[]>()
+  /** By job: the processes that have started it. */
+  readonly #started = new Map<number, ChildProcess[]>()
   readonly #events: { readonly job: number; readonly text: string }[] = []
 
   /** @param workers  number of workers in each process */
@@ -116,7 +116,7 @@ export class JobCrew {
 
   /** Lists the events of jobs that were started again although their process was alive, and of workers that crashed. */
   faults(): string[] {
-    const repeated = [...this.#begun].filter(([, processes]) =>
+    const repeated = [...this.#started].filter(([, processes]) =>
       processes.slice(0, -1).some((each) => !this.#killed.has(each)),
     )
     return [NO_JOB, ...repeated.map(([id]) => id)].flatMap((id) => {
@@ -133,6 +133,6 @@ export class JobCrew {
     const atMs = Date.now() - this.#beganMs
     this.#events.push({ job, text: `${what} at ${atMs} by ${child.pid} ${error}`.trim() })
     if (what === 'ended') this.ended.add(job)
-    if (what === 'begun') this.#begun.set(job, [...(this.#begun.get(job) ?? []), child])
+    if (what === 'begun') this.#started.set(job, [...(this.#started.get(job) ?? []), child])
   }
 }

@@ -17,7 +17,7 @@ const COMPACTED = { brief: VALUES, lasting: [...VALUES, ['deleted', '']] }
 type Left = { readonly writtenAtMs: number }
 
 /**
- * Compacts parts of compressed batches. One tombstone is removed, and the time of another has begun. Then stops the
+ * Compacts parts of compressed batches. One tombstone is removed, and the time of another has started. Then stops the
  * broker, which stores that time.
  * @param connect  from the release that writes the data
  */

@@ -140,7 +140,7 @@ export interface SettleItem {
   readonly causes?: string | undefined
   /** For `retry`: whether the attempt has failed because a full broker refused a job. */
   readonly lacksRoom?: boolean | undefined
-  /** For `done`: whether it counts although later attempts have begun. */
+  /** For `done`: whether it counts although later attempts have started. */
   readonly late?: boolean | undefined
   /** For `done`: the result of a job, as any JSON value. */
   readonly result?: unknown

@@ -57,7 +57,7 @@ export class ClientDriver {
   /** Whether the next call makes the first connection. */
   #isUnused = true
   #isFinished = false
-  /** Whether the client has begun to connect without {@link open}. */
+  /** Whether the client has started to connect without {@link open}. */
   #isLazy = false
   #closing: Promise<void> | undefined
   #whenIdle: (() => void) | null = null
@@ -68,7 +68,7 @@ export class ClientDriver {
     this.session = new ClientSession({
       ...options,
       patienceMs: addresses.length > 1 ? CLUSTER_PATIENCE_MS : PATIENCE_MS_DEFAULT,
-      // The fake `Date` of a test may stand at 0, and a batch may have been begun before now.
+      // The fake `Date` of a test may stand at 0, and a batch may have been started before now.
       wallMs: (nowMs) => Math.max(0, this.clock.wallMs(nowMs)),
       agent: 'gomq-client-node',
       random: systemRandom,

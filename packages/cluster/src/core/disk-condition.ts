@@ -66,7 +66,7 @@ export function isExhausted(disk: DiskMeasures | undefined): boolean {
   return disk?.space === 'none'
 }
 
-/** Whether commits would wait for this disk. One that has only begun to use its reserve is as quick as any other. */
+/** Whether commits would wait for this disk. One that has only started to use its reserve is as quick as any other. */
 export function holdsUpCommits(report: DiskReport | undefined): boolean {
   return report?.isSlow === true || isExhausted(report)
 }

@@ -239,7 +239,7 @@ export class FollowerProgress {
 
   /**
    * Handles an offset that the follower has confirmed.
-   * @returns whether its confirmed offset has increased, or it has begun to follow
+   * @returns whether its confirmed offset has increased, or it has started to follow
    */
   handleSynced(offset: Offset, nowMs: number): boolean {
     this.heardAtMs = nowMs

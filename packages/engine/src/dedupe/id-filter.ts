@@ -316,7 +316,7 @@ export class IdFilter {
   #isWaiting(offset: number, atMs: number): boolean {
     if (this.#pendingOffsets.has(offset)) return true
     if (!this.#delayed.isWaiting(offset, atMs)) return false
-    // A suspended job has begun its work, so no later one replaces it.
+    // A suspended job has started its work, so no later one replaces it.
     return !this.#context.jobs.hasSuspended(offset)
   }
 

@@ -199,7 +199,7 @@ export class ConsumerGroups {
 
   /**
    * Like {@link whenReady}, but the members of an earlier leader first get their time to come back. Only they know
-   * which messages they hold and have begun.
+   * which messages they hold and have started.
    */
   whenMembersAreKnown(name: string, run: (coordinator: GroupCoordinator | undefined) => void): void {
     this.whenReady(name, (coordinator) => {

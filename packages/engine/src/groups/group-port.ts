@@ -170,7 +170,7 @@ export type HandedState = { readonly failures: number } & (
   | {
       readonly state: 'inWork'
       readonly attempt: number
-      readonly isBegun: boolean
+      readonly isStarted: boolean
       readonly member: Worker | undefined
     }
   | { readonly state: 'waiting'; readonly dueMs: number }
@@ -184,7 +184,7 @@ export interface MessageHolder {
   readonly isInWork: boolean
   /** Also true while it is not known what the members of an earlier leader have. */
   readonly mayBeInWork: boolean
-  readonly isBegun: boolean
+  readonly isStarted: boolean
 }
 
 /** See {@link MessagesOfGroup.notesOf}. */

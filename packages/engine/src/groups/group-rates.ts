@@ -171,7 +171,7 @@ export class GroupRates {
   /** Must be called when a member is cut off or silent, while it still holds its messages. @internal */
   handleLost(member: Member, tenants: TenantsInWork | undefined): void {
     if (member.memberId === undefined || (!this.#mayRefund && this.ofTenants.size === 0)) return
-    const sent = [...member.unbegunDispatches()].filter(
+    const sent = [...member.unstartedDispatches()].filter(
       ({ number, ranges }) => number >= member.sentFrom && ranges.length > 0,
     )
     if (sent.length === 0) return

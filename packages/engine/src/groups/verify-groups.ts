@@ -50,8 +50,8 @@ function* verifyCoordinator({ holders, messages }: GroupCoordinator): Generator<
   if (held.length !== inWork + messages.inherited.heldBack.count)
     yield `it counts ${inWork} messages in work, and ${held.length} are held`
   for (const member of all)
-    for (const offset of offsetsOf(member.heldByStart.begun))
-      if (!member.has(offset)) yield `message ${offset} is begun by a member that does not hold it`
+    for (const offset of offsetsOf(member.heldByStart.started))
+      if (!member.has(offset)) yield `message ${offset} is started by a member that does not hold it`
   const { tenantQueues } = messages.ready
   if (tenantQueues === undefined) return
   const placed = new Set(offsetsOf(tenantQueues.inWork.ranges))

@@ -105,8 +105,8 @@ export interface WorkerRun {
   readonly worker: string
   /** See `JoinPacket.process`. */
   readonly process: string | undefined
-  /** When it has begun them, or else has got them, ms since 1970. */
-  readonly begunMs: number
+  /** When it has started them, or else has got them, ms since 1970. */
+  readonly startedMs: number
   attemptOf(offset: number): number
 }
 
@@ -200,7 +200,7 @@ export interface JobsOfGroup {
    * @param run  without a worker: the start is only assumed, or was reported before
    * @param isClaimed  whether the worker has returned with the messages, and so may repeat its report
    */
-  handleBegun(ranges: readonly number[], run: WorkerRun | Pick<WorkerRun, 'attemptOf'>, isClaimed?: boolean): void
+  handleStarted(ranges: readonly number[], run: WorkerRun | Pick<WorkerRun, 'attemptOf'>, isClaimed?: boolean): void
   /** A worker no longer has the messages. Another report follows. @param run  undefined: it has told no outcome */
   handleLeft(ranges: readonly number[], run?: WorkerRun): void
   /** Follows {@link handleLeft} if a handler has had the messages. */

@@ -52,7 +52,7 @@ export class JobResults {
 
   addFailure(job: Job, failed: FailedDelivery, run: JobRun | undefined): void {
     const [texts, numbers, details = []] = storedDeliveries([failed])
-    const start = run === undefined ? [] : [Math.floor(run.begunMs), run.process ?? null]
+    const start = run === undefined ? [] : [Math.floor(run.startedMs), run.process ?? null]
     const value = encodeMsgpack([texts, numbers, details, [], ...start]).slice()
     this.add(job, { offset: job.offset, value, code: null, error: null }, 'failure')
   }
@@ -65,8 +65,8 @@ export class JobResults {
   }
 
   /** Notes a run that ends with a suspension. It is kept among the lines of the job's log, and under their limits. */
-  addSuspendedRun(job: Job, { attempt, begunMs, worker, process }: JobRun, nowMs: number): void {
-    const line: StoredLine = [attempt, Math.floor(nowMs), 'suspended', Math.floor(begunMs), worker, process ?? null]
+  addSuspendedRun(job: Job, { attempt, startedMs, worker, process }: JobRun, nowMs: number): void {
+    const line: StoredLine = [attempt, Math.floor(nowMs), 'suspended', Math.floor(startedMs), worker, process ?? null]
     this.add(job, { offset: job.offset, value: encodeMsgpack(line).slice(), code: null, error: null }, 'line')
   }
 
@@ -138,31 +138,31 @@ type StoredLine = [
   attempt: number,
   atMs: number,
   text: string,
-  begunMs?: number,
+  startedMs?: number,
   worker?: string,
   process?: string | null,
 ]
 
 /** A line of a handler, or with `run` the end of a run that has suspended. */
 export interface JobLine extends LoggedLine {
-  readonly run?: Pick<JobRun, 'begunMs' | 'worker' | 'process'>
+  readonly run?: Pick<JobRun, 'startedMs' | 'worker' | 'process'>
 }
 
 /** The line in a record of {@link JobResults.addLines} or {@link JobResults.addSuspendedRun}. */
 export function lineIn({ value }: DecodedRecord): JobLine {
-  const [attempt, atMs, text, begunMs, worker, process] = decodeMsgpack(value) as StoredLine
-  if (begunMs === undefined) return { attempt, atMs, text }
-  return { attempt, atMs, text, run: { begunMs, worker: worker!, process: process ?? undefined } }
+  const [attempt, atMs, text, startedMs, worker, process] = decodeMsgpack(value) as StoredLine
+  if (startedMs === undefined) return { attempt, atMs, text }
+  return { attempt, atMs, text, run: { startedMs, worker: worker!, process: process ?? undefined } }
 }
 
 /** One delivery. Records of releases before 0.6.0 lack the last two fields. */
-type StoredFailure = readonly [...StoredDeliveries, begunMs?: number, process?: string | null]
+type StoredFailure = readonly [...StoredDeliveries, startedMs?: number, process?: string | null]
 
 /** The failed attempt in a record of {@link JobResults.addFailure}. */
 export function failureIn({ value }: DecodedRecord): FailedAttempt {
-  const [texts, numbers, details = [], , begunMs, process] = decodeMsgpack(value) as StoredFailure
+  const [texts, numbers, details = [], , startedMs, process] = decodeMsgpack(value) as StoredFailure
   const failed = fromStoredDeliveries([texts, numbers, details])[0]!
-  return { ...failed, ...(begunMs !== undefined && { begunMs }), ...(process && { process }) }
+  return { ...failed, ...(startedMs !== undefined && { startedMs }), ...(process && { process }) }
 }
 
 /** Upper bound for the bytes that a result needs in the log. */

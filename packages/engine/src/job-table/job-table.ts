@@ -40,7 +40,7 @@ import type { QueueEvents } from './queue-events.js'
 export interface TableWatcher {
   /**
    * The state that delays and leases give a job which is delayed or queued in the log.
-   * @param member  null: no member has begun it
+   * @param member  null: no member has started it
    */
   restore(job: Job, member?: null): PassingEvent
   /** Asks for a look at a job at this time, or earlier. */

@@ -17,7 +17,7 @@ export interface Progress {
 }
 
 /**
- * Who has begun which job, and how far it is, as far as no record says so. This causes no write of its own: it goes
+ * Who has started which job, and how far it is, as far as no record says so. This causes no write of its own: it goes
  * into the next record of the groups. Progress does so only when its attempt ends, because it may be told very often.
  */
 export class PendingJobRuns {
@@ -74,23 +74,23 @@ export class PendingJobRuns {
   }
 
   /** @param isClaimed  whether its worker has returned with the job. The attempt then keeps a known start */
-  handleBegun(job: Job, run: JobRun, isClaimed = false): void {
+  handleStarted(job: Job, run: JobRun, isClaimed = false): void {
     const known = this.of(job.rowId)
-    if (isClaimed && known?.attempt === run.attempt && known.begunMs >= job.atMs) return
+    if (isClaimed && known?.attempt === run.attempt && known.startedMs >= job.atMs) return
     this.#begin(job, run, known)
   }
 
   #begin({ rowId, attributes, stage, atMs }: Job, run: JobRun, earlier: JobRun | undefined): void {
     // A retry or a postponement waits on purpose, so only the first start counts.
-    if (stage === 'queued' && run.attempt === 1 && (earlier === undefined || earlier.begunMs < atMs))
-      this.#outbox.jobsMeasured?.(attributes.group, 'waited', Math.max(0, run.begunMs - atMs))
+    if (stage === 'queued' && run.attempt === 1 && (earlier === undefined || earlier.startedMs < atMs))
+      this.#outbox.jobsMeasured?.(attributes.group, 'waited', Math.max(0, run.startedMs - atMs))
     this.#note(rowId, run, earlier?.postponements, earlier?.pausesInRow)
   }
 
   #note(rowId: number, run: JobRun, postponements?: number, pausesInRow?: number, handedOverOffset?: number): void {
     const last = this.#pending.at(-1)
     if (
-      last?.begunMs === run.begunMs &&
+      last?.startedMs === run.startedMs &&
       isSameAttempt(last, run) &&
       last.postponements === postponements &&
       last.pausesInRow === pausesInRow &&
@@ -99,7 +99,7 @@ export class PendingJobRuns {
       last.rowIds.push(rowId)
     else
       this.#pending.push({
-        begunMs: run.begunMs,
+        startedMs: run.startedMs,
         attempt: run.attempt,
         worker: run.worker,
         process: run.process,
@@ -116,11 +116,11 @@ export class PendingJobRuns {
     const known = this.of(job.rowId)
     const isKnown = known !== undefined && isSameAttempt(known, run)
     // A job that was redriven counts its attempts from 1 again.
-    const isNew = !isKnown || (job.stage === 'queued' && known.begunMs < job.atMs)
+    const isNew = !isKnown || (job.stage === 'queued' && known.startedMs < job.atMs)
     if (isNew) this.#begin(job, run, known)
     // A postponed job has the same attempt again, so a known start may be older than this dispatch.
-    const begunMs = isNew ? run.begunMs : Math.max(known.begunMs, run.begunMs)
-    this.#outbox.jobsMeasured?.(job.attributes.group, 'ran', Math.max(0, this.#nowMs() - begunMs))
+    const startedMs = isNew ? run.startedMs : Math.max(known.startedMs, run.startedMs)
+    this.#outbox.jobsMeasured?.(job.attributes.group, 'ran', Math.max(0, this.#nowMs() - startedMs))
     this.keepProgress(job.rowId)
   }
 

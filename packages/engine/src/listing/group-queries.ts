@@ -134,7 +134,7 @@ export class GroupQueries {
     this.#context.calls.once(connection, packet, answerOf, (reply) => {
       const principal = new Principal(this.#context.authorizer, connection.identity)
       checkManagesGroup(principal, this.#groupOf(principal, name))
-      if (isCancelled) return this.#commands.cancelUnbegun(name, offsets, reply)
+      if (isCancelled) return this.#commands.cancelUnstarted(name, offsets, reply)
       const waiting = this.#listing.waitingAmong(name, [...new Set(offsets)] as Offset[])
       this.#commands.retryNow(name, waiting, nowMs, reply)
     })

@@ -507,10 +507,10 @@ export class Listing {
     }
   }
 
-  /** Number of the messages of a group that consumers have begun. */
+  /** Number of the messages of a group that consumers have started. */
   runningIn(name: string): number {
     const coordinator = this.#coordinatorOf(name)
-    return coordinator === undefined ? 0 : coordinator.holders.inWork - countOf(coordinator.holders.unbegun.toArray())
+    return coordinator === undefined ? 0 : coordinator.holders.inWork - countOf(coordinator.holders.unstarted.toArray())
   }
 
   /** Those of `offsets` that are dead messages of the group. */

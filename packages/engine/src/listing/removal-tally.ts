@@ -27,7 +27,7 @@ type StateAt = (offset: number) => ReturnType<typeof messageState>
 /** Some messages that would go. */
 export interface Tally {
   count: number
-  /** Those of them that a consumer has begun. */
+  /** Those of them that a consumer has started. */
   running: number
 }
 
@@ -190,7 +190,7 @@ export class RemovalTally {
         dispatched.set(owner, group && this.#dispatchedIn(group, this.#groups.coordinatorOf(owner)))
       const now = dispatched.get(owner)?.(job.offset)
       if (this.#keepsDispatched && (now !== undefined || (of === 'group' && job.stage !== 'queued'))) continue
-      count(tallyIn(this.byGroup, owner), now?.state === 'inWork' && now.isBegun)
+      count(tallyIn(this.byGroup, owner), now?.state === 'inWork' && now.isStarted)
       // The job of a topic that leaves its group waits for days, because the topic may return.
       if (of !== 'filters') this.parents.end(jobs, job)
     }
@@ -216,7 +216,7 @@ export class RemovalTally {
       const isNew = offset >= firstNew && (!needsKeys || offset >= firstNewOf(topic, this.#groups.keyAt(batch, index)))
       const now = isNew || this.#keepsDispatched ? undefined : dispatched(offset)
       if (isNew ? !mayCome : now === undefined) continue
-      visit(index, tallyIn(this.byGroup, name), now?.state === 'inWork' && now.isBegun)
+      visit(index, tallyIn(this.byGroup, name), now?.state === 'inWork' && now.isStarted)
       if (job !== undefined) this.parents.end(this.#context.jobs, job)
     }
   }

@@ -560,7 +560,7 @@ function progressOf({ lastMs, nextMs, publishedMs, offset, runCount }: ScheduleP
 
 /**
  * A program may give "now" as the start of its interval each time it starts. Counting from there would put the next run
- * off again and again, so a schedule that has begun keeps its start.
+ * off again and again, so a schedule that has started keeps its start.
  */
 function withKnownStart(settings: ScheduleSettings, known: Schedule | undefined, nowMs: number): ScheduleSettings {
   const { startAt, everyMs, ...others } = settings

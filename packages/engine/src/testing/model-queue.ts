@@ -913,7 +913,7 @@ export class ModelQueue implements QueueCalls {
   }
 }
 
-/** Whether a job keeps its `dedupeId` beyond `dedupeMs`, and can be replaced. A suspended one has begun its work. */
+/** Whether a job keeps its `dedupeId` beyond `dedupeMs`, and can be replaced. A suspended one has started its work. */
 function holdsId(row: Row): boolean {
   return isEarly(row) && !row.hasSuspended
 }

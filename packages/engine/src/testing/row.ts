@@ -47,7 +47,7 @@ export interface Row extends NewJob {
   pausesAtTry?: number | undefined
   /** Whether a job of its line has ended or suspended since it began to pause. */
   mayBeBad?: boolean
-  /** Whether another pause has begun or was lifted since its own ended. */
+  /** Whether another pause has started or was lifted since its own ended. */
   hasSeenLaterPause?: boolean
   /** Whether an HTTP or SQS worker has its running or last attempt. */
   isReceived?: boolean

@@ -453,7 +453,7 @@ test('a queue that is far beyond a lowered limit takes follow-up jobs, up to a s
   }
 })
 
-test('fewer workers keep the capacity for the trees that more have begun', () => {
+test('fewer workers keep the capacity for the trees that more have started', () => {
   const bench = new CapacityBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
   bench.fill(1)
   const handed = bench.begin(1, 3)

@@ -88,7 +88,7 @@ test('beyond the limit of cancellations the history is unknown, and those ahead 
   bench.work(1)
   bench.publishFrom('jobs/a', ['done', 'cancelled'])
   const [done, cancelled] = bench.takeHanded(1)
-  bench.command(({ groups }) => groups.cancelUnbegun('g', [cancelled!.offset], () => {}))
+  bench.command(({ groups }) => groups.cancelUnstarted('g', [cancelled!.offset], () => {}))
   const ahead = Array.from({ length: GROUP_CANCELLED_RANGES_MAX + 1 }, (_, i) => 1_000 + 2 * i)
   bench.state.cancelled.add('g', ahead)
   bench.settle(1, [done!, cancelled!])

@@ -95,7 +95,7 @@ describe('a group', () => {
     expect(bench.takeSettled(3)).toMatchObject([{ late: [a!.offset, a!.offset + 1] }])
   })
 
-  test('counts an attempt for each message that a lost member had begun: all before the last one that it settled, and the next', () => {
+  test('counts an attempt for each message that a lost member had started: all before the last one that it settled, and the next', () => {
     const bench = working(['a', 'b', 'c'])
     bench.publishFrom('jobs/b', ['d', 'e', 'f'])
     const handed = bench.takeHanded(1)

@@ -473,7 +473,7 @@ describe('after a crash of the broker', () => {
     bench.cut(1)
     bench.join(2, 'g', { member: 2, settings: {} })
     live(bench, 20_000)
-    expect(bench.stored('dead/g'), 'only the first one counts as begun').toMatchObject([{ text: 'a' }])
+    expect(bench.stored('dead/g'), 'only the first one counts as started').toMatchObject([{ text: 'a' }])
     bench.crash()
     bench.join(3, 'g', { ...options, claims: [], givenUp: [b] })
     expect(settled(bench, 3, [b], outcome)).toEqual([[b.offset, b.offset + 1]])

@@ -180,7 +180,7 @@ class Story {
 }
 
 test.each<GroupSettingsPart>([{}, { orderBy: 'key' }, { priorities: [0, 9] }])(
-  'no message is begun twice while its member lives, whatever becomes of connections and the broker: %j',
+  'no message is started twice while its member lives, whatever becomes of connections and the broker: %j',
   (settings) => {
     for (let seed = 0; seed < 20; seed++) {
       const story = new Story(seed, settings)

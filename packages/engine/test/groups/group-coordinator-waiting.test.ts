@@ -148,7 +148,7 @@ function tenHeld() {
   return { bench, handed: bench.takeHanded(1), from: bench.controlRecords().length }
 }
 
-test('the messages that a lost member had begun are recorded in steps, and all are delivered again', () => {
+test('the messages that a lost member had started are recorded in steps, and all are delivered again', () => {
   const { bench, handed, from } = tenHeld()
   bench.settle(1, [handed[9]!])
   bench.lose(1)

@@ -174,11 +174,11 @@ test('of idle tenants, those that have used most come first', () => {
   expect(Object.entries(bench.used).flat()).toEqual(['b', 90, 'a', 20])
 })
 
-test('a message that has not begun gets its prepayment back, also under a short rate', () => {
+test('a message that has not started gets its prepayment back, also under a short rate', () => {
   const bench = new Bench(under({ count: 1_000, perMs: MINUTE_MS, costPerJob: 10 }))
   bench.add('a')
   const jobs = bench.start(1)
-  bench.settle(1, jobs, 'returned', { isUnbegun: true })
+  bench.settle(1, jobs, 'returned', { isUnstarted: true })
   expect([bench.used, bench.state.spentRates.allOf('g')]).toEqual([{ a: 0 }, undefined])
 })
 
@@ -317,23 +317,26 @@ describe.each(['group', 'tenant'] as const)('an attempt that pauses its %s', (pa
   })
 })
 
-test.for([false, true])('a message that has not begun costs a budget nothing; given back before a crash: %s', (was) => {
-  const bench = new Bench(under(DAILY))
-  bench.add('a', 2)
-  const [other, job] = bench.start(1, 2)
-  bench.settle(1, [other!])
-  if (was) bench.settle(1, [job!], 'returned', { isUnbegun: true })
-  bench.crash()
-  bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], givenUp: [job!] })
-  bench.settle(1, [job!], 'returned', { isUnbegun: true })
-  expect(bench.used).toEqual({ a: 10 })
-})
+test.for([false, true])(
+  'a message that has not started costs a budget nothing; given back before a crash: %s',
+  (was) => {
+    const bench = new Bench(under(DAILY))
+    bench.add('a', 2)
+    const [other, job] = bench.start(1, 2)
+    bench.settle(1, [other!])
+    if (was) bench.settle(1, [job!], 'returned', { isUnstarted: true })
+    bench.crash()
+    bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], givenUp: [job!] })
+    bench.settle(1, [job!], 'returned', { isUnstarted: true })
+    expect(bench.used).toEqual({ a: 10 })
+  },
+)
 
-test('of two messages in one dispatch, the one that has not begun gets one prepayment back', () => {
+test('of two messages in one dispatch, the one that has not started gets one prepayment back', () => {
   const bench = new Bench({ rate: DAILY })
   bench.add('a', 2)
   const [, job] = bench.start(1, 2)
-  bench.settle(1, [job!], 'returned', { isUnbegun: true })
+  bench.settle(1, [job!], 'returned', { isUnstarted: true })
   bench.pass(300)
   expect(bench.usedByGroup).toBe(10)
 })
@@ -469,12 +472,12 @@ describe('a reset', () => {
   test('leaves a running attempt only its later charges, and refunds nothing from before', () => {
     const bench = new Bench(under(DAILY))
     bench.add('a', 2)
-    const [running, unbegun] = bench.start(1, 2)
+    const [running, unstarted] = bench.start(1, 2)
     bench.charge(1, running!, 300)
     bench.pass(1)
     expect(bench.reset('a')).toBe(310)
     bench.charge(1, running!, 305)
-    bench.settle(1, [unbegun!], 'returned', { isUnbegun: true })
+    bench.settle(1, [unstarted!], 'returned', { isUnstarted: true })
     expect(bench.used).toEqual({ a: 5 })
   })
 

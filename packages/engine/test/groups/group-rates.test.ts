@@ -98,12 +98,12 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     [true, false, 3],
     [true, true, 3],
     [false, false, 1],
-  ] as const)('gets back only what never started (unbegun: %s, restart: %s)', ([isUnbegun, restarts, left]) => {
+  ] as const)('gets back only what never started (unstarted: %s, restart: %s)', ([isUnstarted, restarts, left]) => {
     const bench = new Bench(under({ count: 5, perMs, burst: 5 }))
     bench.run(2)
     bench.work(1, { settings: {}, messages: 2 }, QUEUE)
     bench.pass(50)
-    bench.settle(1, bench.takeHanded(1), 'returned', { isUnbegun })
+    bench.settle(1, bench.takeHanded(1), 'returned', { isUnstarted })
     bench.leave(1)
     expect((restarts ? bench.restart(1) : bench).run()).toBe(left)
   })
@@ -166,7 +166,7 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     bench.pass(50)
     bench.set(under({ count: 5, perMs, burst: 5 }))
     expect(bench.run()).toBe(5)
-    bench.settle(1, handed, 'returned', { isUnbegun: true })
+    bench.settle(1, handed, 'returned', { isUnstarted: true })
     expect(bench.run()).toBe(0)
   })
 })

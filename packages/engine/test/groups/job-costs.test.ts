@@ -200,12 +200,12 @@ test('a job gets back what it has prepaid, although costPerJob has changed', () 
   expect(bench.usedBy('a')).toBe(503)
 })
 
-test('a rate that is no longer a budget refunds a message that has not begun once', () => {
+test('a rate that is no longer a budget refunds a message that has not started once', () => {
   const bench = new Bench({ rate: BUDGET })
   bench.add('a', 2)
   const [, job] = bench.start(2)
   bench.putGroup('g', { rate: { ...BUDGET, burst: 1_000 } })
-  bench.settle(bench.worker, [job!], 'returned', { isUnbegun: true })
+  bench.settle(bench.worker, [job!], 'returned', { isUnstarted: true })
   bench.pass(300)
   expect(bench.usedByGroup).toBe(PREPAYMENT)
 })

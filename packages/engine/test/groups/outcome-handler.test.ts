@@ -26,7 +26,7 @@ function takeOver(bench: GroupBench, consumer: 'loop' | 'worker' = 'worker'): vo
 const attempts = (handed: readonly Handed[]) => handed.map(({ text, attempt }) => `${text}${attempt}`).sort()
 
 describe('when a consumer is lost', () => {
-  test('exactly the messages that it had begun count as attempts', () => {
+  test('exactly the messages that it had started count as attempts', () => {
     const { bench, held } = usage()
     bench.sendBegin(1, [held[1]!, held[3]!])
     bench.sendBegin(1, [held[0]!], 'answered')
@@ -62,7 +62,7 @@ describe('when a consumer is lost', () => {
     expect(bench.stored('dead/g')).toHaveLength(5)
   })
 
-  test('together with the broker, the messages that it had begun are suspects, and the others cost no attempt', () => {
+  test('together with the broker, the messages that it had started are suspects, and the others cost no attempt', () => {
     const { bench, held } = usage()
     bench.sendBegin(1, held.slice(0, 2))
     bench.pass(LEASE_AFTER_MS_MAX)
@@ -71,9 +71,9 @@ describe('when a consumer is lost', () => {
     bench.pass(29_000)
     expect(bench.takeHanded(2), 'the report of a start may have been lost').toEqual([])
     bench.pass(1_200)
-    const unbegun = bench.takeHanded(2)
-    expect(attempts(unbegun)).toEqual(['c1', 'd1', 'e1'])
-    bench.settle(2, unbegun)
+    const unstarted = bench.takeHanded(2)
+    expect(attempts(unstarted)).toEqual(['c1', 'd1', 'e1'])
+    bench.settle(2, unstarted)
     for (let i = 0; i < 4; i++) {
       bench.credit(2, 1)
       bench.pass(10_000)
@@ -98,7 +98,7 @@ describe('with one attempt', () => {
     ])
   })
 
-  test('a consumer that leaves gives back only what it has not begun', () => {
+  test('a consumer that leaves gives back only what it has not started', () => {
     const { bench, held } = usage({ maxAttempts: 1 })
     bench.sendBegin(1, held.slice(0, 2), 'stored')
     bench.settle(1, [held[1]!], 'returned')
@@ -270,7 +270,7 @@ describe('after a restart of the broker', () => {
     bench.join(4, 'g', worker(3))
     bench.settle(3, again, 'returned')
     bench.pass(3_000)
-    expect([...bench.takeHanded(3), ...bench.takeHanded(4)]).toMatchObject([{ attempt: 2, afterCrash: 'begun' }])
+    expect([...bench.takeHanded(3), ...bench.takeHanded(4)]).toMatchObject([{ attempt: 2, afterCrash: 'started' }])
   })
 
   test('a member that claims a suspect on its last attempt gets nothing beside it', () => {

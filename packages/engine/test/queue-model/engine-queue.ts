@@ -608,7 +608,7 @@ export class EngineQueue implements QueueCalls {
   }
 
   /** Also checks that the job still has all that it was added with. */
-  #detailsOf({ job, name, message, begunMs }: DescribedJob): Details {
+  #detailsOf({ job, name, message, startedMs }: DescribedJob): Details {
     const status = statusOf(job)
     const added = this.#added.get(status.id)!
     assert(message !== null, `the value of job ${status.id} is gone`)
@@ -622,7 +622,7 @@ export class EngineQueue implements QueueCalls {
       unique: name,
       progress: job.progress && decodeUtf8(job.progress),
       checkpoint: checkpoint ? decodeUtf8(checkpoint) : null,
-      hasRun: begunMs !== null,
+      hasRun: startedMs !== null,
     }
   }
 

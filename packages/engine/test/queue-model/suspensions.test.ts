@@ -50,7 +50,10 @@ class Run {
   readonly order: Record<string, string[]> = {}
   readonly #queue: Comparison
   readonly #exclusive: boolean | undefined
-  readonly #jobs = new Map<number, { readonly plan: Plan; deedCount: number; children: number[]; hasBegun: boolean }>()
+  readonly #jobs = new Map<
+    number,
+    { readonly plan: Plan; deedCount: number; children: number[]; hasStarted: boolean }
+  >()
 
   /** @param exclusive  undefined: the handlers await */
   constructor({ tenants, hasTinyLimits, adds, gaps }: Program, exclusive?: boolean) {
@@ -79,8 +82,8 @@ class Run {
   #act({ id, key, unique }: Row): void {
     const job = this.#jobs.get(id)!
     const order = (this.order[key ?? unique ?? `job ${id}`] ??= [])
-    if (!job.hasBegun) order.push(`${id} begins`)
-    job.hasBegun = true
+    if (!job.hasStarted) order.push(`${id} begins`)
+    job.hasStarted = true
     const deed = job.plan.deeds[job.deedCount++]
     if (deed === undefined) {
       order.push(`${id} ends`)
@@ -102,7 +105,7 @@ class Run {
   #jobsOf(plans: readonly Plan[]): NewJob[] {
     return plans.map((plan) => {
       const id = this.#jobs.size + 1
-      this.#jobs.set(id, { plan, deedCount: 0, children: [], hasBegun: false })
+      this.#jobs.set(id, { plan, deedCount: 0, children: [], hasStarted: false })
       return { id, ...plan.options }
     })
   }

@@ -154,7 +154,7 @@ test.for(Object.keys(ENDS))('without failFast, a request whose consumer %s runs 
   expect(bench.takeHanded(SPARE)).toHaveLength(1)
 })
 
-test('a request that a leaving worker has not begun goes to another', () => {
+test('a request that a leaving worker has not started goes to another', () => {
   const bench = new RequestBench({ consumer: 'worker' })
   bench.ask()
   bench.join(SPARE, 'service')

@@ -244,7 +244,7 @@ describe('after a broker crash', () => {
     expectAfter(bench, 8_000, 'lost')
   })
 
-  test('a delay that had begun continues, but the will is not published before 5 s', () => {
+  test('a delay that had started continues, but the will is not published before 5 s', () => {
     const bench = withListener()
     bench.connect(1, 'c', { will: will('short'), willDelaySec: 10 })
     bench.connect(2, 'd', { will: will('long'), willDelaySec: 30 })

@@ -170,14 +170,14 @@ export class GroupBench extends EngineBench {
       reason = null,
       details,
       lacksRoom,
-      isUnbegun,
+      isUnstarted,
       pauses,
     }: {
       delayMs?: number | null
       reason?: string | null
       details?: FailureDetails
       lacksRoom?: boolean | undefined
-      isUnbegun?: boolean
+      isUnstarted?: boolean
       pauses?: 'tenant' | 'group' | undefined
     } = {},
   ): number {
@@ -192,7 +192,7 @@ export class GroupBench extends EngineBench {
       reason,
       details,
       lacksRoom,
-      isUnbegun,
+      isUnstarted,
       pauses,
     })
     return requestId

@@ -174,7 +174,7 @@ export const RECORDS: ControlRecord[] = [
     kind: 'leases',
     name: 'billing',
     salt: 4_000_000_000,
-    begun: [[{ number: 9, user: 'ann', remote: '192.0.2.1:4711', sinceMs: 1_700_000_000_000 }, [812, 5_000_000_000]]],
+    started: [[{ number: 9, user: 'ann', remote: '192.0.2.1:4711', sinceMs: 1_700_000_000_000 }, [812, 5_000_000_000]]],
     ended: (['done', 'retry', 'dead', 'returned', 'lapsed', 'cancelled', 'lost'] as const).map((outcome, i) => ({
       ...{ delivery: 8, offset: 800 + i, outcome, dueMs: 1_700_000_060_000 },
     })),
@@ -258,7 +258,7 @@ export const RECORDS: ControlRecord[] = [
   },
   {
     kind: 'jobRuns',
-    runs: [{ begunMs: 1_767_225_600_000, attempt: 2, worker: 'mailer-1', rowIds: [812, 813] }],
+    runs: [{ startedMs: 1_767_225_600_000, attempt: 2, worker: 'mailer-1', rowIds: [812, 813] }],
     progress: [[812, Uint8Array.of(50)]],
   },
   { kind: 'usersFile', names: ['ann'], isInFile: false },

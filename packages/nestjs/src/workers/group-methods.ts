@@ -11,7 +11,7 @@ interface Method extends NamedHandler {
 /**
  * The methods of an application. A group gives each message to one worker. So if several methods of a group name the
  * message's topic, the worker that gets the message calls them all, in the order in which they were found. It does so
- * also if their own workers have not begun or have ended, because its acknowledgement counts for them all.
+ * also if their own workers have not started or have ended, because its acknowledgement counts for them all.
  */
 export class GroupMethods {
   /** `sharing` has the methods that may want the same messages, including the method itself. */

@@ -85,7 +85,7 @@ test('groups of one name on different clients are different groups', async () =>
   expect(got).toEqual(['eu a', 'eu too a'])
 })
 
-test('a method gets a message although its own worker has not begun', async () => {
+test('a method gets a message although its own worker has not started', async () => {
   const { got, first } = methodsOf(['bill', 'a'], ['ship', 'a'])
   await first(messageOf('a'))
   expect(got).toEqual(['bill a', 'ship a'])

@@ -62,7 +62,8 @@ export class BatchBuilder {
    * builder is empty.
    */
   begin(topic: string, attributes: number, ttlMs: number = 0, delay: number = 0): void {
-    if (this.#count !== 0) invariant(false, `a batch of ${this.#count} records has already been begun; finish it first`)
+    if (this.#count !== 0)
+      invariant(false, `a batch of ${this.#count} records has already been started; finish it first`)
     if (!(Number.isSafeInteger(ttlMs) && ttlMs >= 0))
       invariant(false, `the time to live ${ttlMs} is not a whole number of ms, 0 or more`)
     this.#attributes = attributes | (ttlMs > 0 ? Attribute.EXPIRING : 0) | (delay > 0 ? Attribute.DELAYED : 0)

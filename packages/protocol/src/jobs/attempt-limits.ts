@@ -30,7 +30,7 @@ export function diesOfInterruption(attempt: Attempt, limits: AttemptLimits): boo
     : (attempt.interruptions ?? 0) >= maxInterruptions
 }
 
-/** Whether a message that has begun must not begin again, even if its consumer is closed in good order. */
+/** Whether a message that has started must not begin again, even if its consumer is closed in good order. */
 export function bearsNoInterruption(limits: AttemptLimits): boolean {
   return diesOfInterruption({ attempt: 1 }, limits)
 }

@@ -61,11 +61,11 @@ import { type Suspension, suspensionsField } from './suspension.js'
 export type SettleOutcome = 'done' | 'retry' | 'dead' | 'returned'
 
 /**
- * What a lost member had done with a message that is dispatched again. `begun`: its program had started on the message,
- * which may have ended the process, and the client should run it apart from others. `unknown`: the member had not
- * reported a start, or the client need not set the message apart.
+ * What a lost member had done with a message that is dispatched again. `started`: its program had started on the
+ * message, which may have ended the process, and the client should run it apart from others. `unknown`: the member had
+ * not reported a start, or the client need not set the message apart.
  */
-export type CrashHint = 'unknown' | 'begun'
+export type CrashHint = 'unknown' | 'started'
 
 /** What a member knows about an error besides its message. Null: the error has none. */
 export interface FailureDetails {
@@ -301,7 +301,7 @@ export interface SettlePacket {
    */
   readonly lacksRoom?: boolean | null | undefined
   /** For `returned`: whether the program never got the messages. They then do not count for a quota. */
-  readonly isUnbegun?: boolean | null | undefined
+  readonly isUnstarted?: boolean | null | undefined
 }
 
 /** The outcome of the messages is safe. */
@@ -519,7 +519,7 @@ export const DISPATCH: PacketTable<DispatchPacket> = {
     header: nullable(bytes),
     ranges: nullable(ranges(BATCH_RECORDS_MAX / 2, BATCH_RECORDS_MAX)),
     payload: bytes,
-    afterCrash: addedLater(oneOf('unknown', 'begun')),
+    afterCrash: addedLater(oneOf('unknown', 'started')),
     interruptions: addedLater(u32),
     topics: addedLater(topicsField),
     turns: addedLater(list(u32, BATCH_RECORDS_MAX)),
@@ -552,7 +552,7 @@ export const SETTLE: PacketTable<SettlePacket> = {
     pauses: addedLater(oneOf('tenant', 'group')),
     canWait: addedLater(bool),
     lacksRoom: addedLater(bool),
-    isUnbegun: addedLater(bool),
+    isUnstarted: addedLater(bool),
   },
 }
 

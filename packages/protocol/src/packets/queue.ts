@@ -197,7 +197,7 @@ export interface DescribedJob {
   /** Its `unique` name. */
   readonly name: string | null
   /** When its running or last attempt began, ms since 1970; nil before the first. */
-  readonly begunMs: number | null
+  readonly startedMs: number | null
   /** The client id of that attempt's worker; nil before the first attempt, or if the user may not see it. */
   readonly worker: string | null
   /** A batch with only its message; nil if that is no longer in the log. */
@@ -312,7 +312,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
 const describedJob = tuple<DescribedJob>({
   job: listedJobField,
   name: nullable(text(JOB_NAME_BYTES_MAX)),
-  begunMs: nullable(counter),
+  startedMs: nullable(counter),
   worker: nullable(message(JOB_NAME_BYTES_MAX)),
   message: nullable(bytes),
   maxAttempts: addedLater(u32),

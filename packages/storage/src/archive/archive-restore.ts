@@ -155,11 +155,11 @@ class Restore {
     const { log, to, random, nowMs, onWarning } = this.#options
     const sourceOf = ({ key }: ListedBase) => `${log.logId} ${key}`
     const found = await readProgress(this.#options)
-    const begun = candidates.find((base) => found?.source === sourceOf(base) && isBefore(found, to))
-    const ordered = begun === undefined ? candidates : [begun, ...candidates.filter((base) => base !== begun)]
+    const started = candidates.find((base) => found?.source === sourceOf(base) && isBefore(found, to))
+    const ordered = started === undefined ? candidates : [started, ...candidates.filter((base) => base !== started)]
     for (let i = 0; ; i++) {
       const listed = ordered[i]!
-      const progress = listed === begun ? found : undefined
+      const progress = listed === started ? found : undefined
       const links = linksTo(to, listed, this.#objects)
       const written = await orDamage(this.#writeBase(listed, sourceOf(listed), progress, links))
       if (written instanceof GomqError) {

@@ -46,7 +46,7 @@ const CONTEST_MS = 2_000
  * same pid. So each owner touches its claim (sets the file's time) every second. A claim whose process cannot be
  * checked is watched for 4 seconds, and is dead if it is not touched. If an owner was paused for that long, its claim
  * may be removed. The owner is then notified through `onLost`. `fencedFileSystem` stops changes that the owner had
- * already begun; for this, the lock reports which earlier owners are proven to be gone.
+ * already started; for this, the lock reports which earlier owners are proven to be gone.
  *
  * macOS and Windows have files that only one process can open ({@link openSole}). There such a file refuses a second
  * process on the same machine at once, even while the first one is paused.

@@ -7,7 +7,7 @@ export class ColdReads {
   #running = 0
   /** The numbers of the operations that are at the disk, oldest first. */
   readonly #unfinished = new Set<number>()
-  #begun = 0
+  #started = 0
   readonly #waiting: (() => void)[] = []
   /** Called when the last running read has ended. Set while {@link alone} waits or runs. */
   #onIdle: (() => void) | undefined
@@ -27,15 +27,15 @@ export class ColdReads {
     return this.#onIdle === undefined && this.#running < this.#atOnce
   }
 
-  /** How many watched operations have begun, and how many of them came before the oldest unfinished one. */
+  /** How many watched operations have started, and how many of them came before the oldest unfinished one. */
   get progress(): { readonly asked: number; readonly done: number } {
-    const [done = this.#begun] = this.#unfinished
-    return { asked: this.#begun, done }
+    const [done = this.#started] = this.#unfinished
+    return { asked: this.#started, done }
   }
 
   /** Counts a single operation on a file in {@link progress}. One read may need many. @internal */
   watch(operation: Promise<unknown>): void {
-    const number = this.#begun++
+    const number = this.#started++
     this.#unfinished.add(number)
     const handleEnded = () => this.#unfinished.delete(number)
     operation.then(handleEnded, handleEnded)

@@ -15,7 +15,7 @@ export class IndexCache {
   /** Sealed segments whose index is loaded, the least recently used first. */
   readonly #loaded = new Set<Segment>()
   readonly #loading = new Map<Segment, Promise<SegmentIndex>>()
-  /** Loads that {@link peek} has begun. */
+  /** Loads that {@link peek} has started. */
   readonly #peeking = new Map<Segment, Promise<SegmentIndex>>()
   readonly #sketches = new Map<Segment, TopicSketch>()
   #sketchBytes = 0
@@ -68,7 +68,7 @@ export class IndexCache {
 
   /**
    * The first offset from `from` on at which a sealed segment may have a batch that matches one of the filters. Loads
-   * nothing, and continues a {@link sketch} that was begun. @internal
+   * nothing, and continues a {@link sketch} that was started. @internal
    */
   skip(segment: Segment, filters: readonly string[], from: Offset): Offset {
     const sketch = this.#sketches.get(segment)

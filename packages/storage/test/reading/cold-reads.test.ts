@@ -4,18 +4,18 @@ import { ColdReads } from '../../src/reading/cold-reads.js'
 import { settle } from '../support/open-sim-log.js'
 
 /** A read that runs until the test calls `end`. */
-function slowRead(): { run: () => Promise<string>; end: () => void; begun: () => boolean } {
+function slowRead(): { run: () => Promise<string>; end: () => void; started: () => boolean } {
   let end = () => {}
-  let begun = false
+  let started = false
   const gate = new Promise<void>((resolve) => (end = resolve))
   return {
     run: async () => {
-      begun = true
+      started = true
       await gate
       return 'read'
     },
     end: () => end(),
-    begun: () => begun,
+    started: () => started,
   }
 }
 
@@ -64,15 +64,15 @@ describe('cold reads', () => {
     })
     const waiting = reads.run(later.run)
     await settle()
-    expect([isAlone, later.begun()]).toEqual([false, false])
+    expect([isAlone, later.started()]).toEqual([false, false])
     first.end()
     await running
     await settle()
-    expect([isAlone, later.begun()]).toEqual([true, false])
+    expect([isAlone, later.started()]).toEqual([true, false])
     leave()
     await alone
     await settle()
-    expect(later.begun()).toBe(true)
+    expect(later.started()).toBe(true)
     later.end()
     expect(await waiting).toBe('read')
   })

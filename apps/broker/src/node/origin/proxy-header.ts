@@ -77,7 +77,7 @@ export function mayBeProxyHeader(bytes: Buffer): boolean {
   return startsLike(bytes, SIGNATURE) || startsLike(bytes, LINE_START)
 }
 
-/** The refusal of a connection that should have begun with a header. */
+/** The refusal of a connection that should have started with a header. */
 export function missingProxyHeader(): GomqError {
   return refused('does not begin with one')
 }

@@ -9,7 +9,7 @@ import { leftUsersText } from './left-users.js'
 import { isPassword } from './secrets.js'
 import { administratorsIn, type DeclaredUser, readUsersFile, type UsersFile } from './users-file.js'
 
-/** Interval between checks whether this broker of a cluster has begun to lead, and must apply the file. */
+/** Interval between checks whether this broker of a cluster has started to lead, and must apply the file. */
 const CHECK_INTERVAL_MS = 250
 
 const NAMES_PER_RECORD = 1_000

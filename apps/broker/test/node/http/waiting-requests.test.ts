@@ -52,7 +52,7 @@ test.each(['the leader', 'a member'])("at %s, one user's waits stop no other use
     const { json } = await ask('root', 'addUser', { name, publish: own, subscribe: own, administer: own })
     logins.set(name, basic(name, json['password'] as string))
   }
-  /** An event stream waits like the others, but says when it has begun, and has no end. */
+  /** An event stream waits like the others, but says when it has started, and has no end. */
   const stream = (user: string) =>
     new Promise<number | undefined>((resolve, reject) => {
       const path = `/v1/subscribe?topic=${user}/news`

@@ -28,7 +28,7 @@ test('small frames are sent as one chunk, and large payloads without a copy, all
 
 test.each([
   {},
-  { afterCrash: 'begun' },
+  { afterCrash: 'started' },
   { interruptions: 1 },
   { topics: [['a'], []] },
   { turns: [1, 0] },

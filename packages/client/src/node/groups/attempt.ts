@@ -132,7 +132,7 @@ export class Attempt {
   handleStarted<M extends AttemptedMessage>(onCheckpoint?: (message: M) => void): void {
     this.#onCheckpoint = onCheckpoint as ((message: AttemptedMessage) => void) | undefined
     this.#handlerState = 'running'
-    lateSaves.handleBegun(this.#message)
+    lateSaves.handleStarted(this.#message)
     this.#owner.extend(this.held, Number.POSITIVE_INFINITY)
   }
 

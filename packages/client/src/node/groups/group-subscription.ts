@@ -324,7 +324,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
 
   /**
    * Like {@link begin}, for all messages of a batch or none. Those that are no longer here are left out.
-   * @returns the message for which to wait; undefined: they have begun
+   * @returns the message for which to wait; undefined: they have started
    * @internal
    */
   [internal.beginAll](messages: readonly GroupMessage<T>[]): GroupMessage<T> | undefined {

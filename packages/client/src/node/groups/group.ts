@@ -266,9 +266,9 @@ export class Group {
   }
 
   /**
-   * Cancels messages that the group has not begun, or that wait for a retry: they are not delivered, and do not become
-   * dead letters. Ignores other offsets. Resolves with the number of affected messages when the broker has stored the
-   * change. To stop running work, add it as a job and call `job.cancel()`.
+   * Cancels messages that the group has not started, or that wait for a retry: they are not delivered, and do not
+   * become dead letters. Ignores other offsets. Resolves with the number of affected messages when the broker has
+   * stored the change. To stop running work, add it as a job and call `job.cancel()`.
    *
    * @param offsets  from `client.publish`, or from {@link waiting}
    * @throws GomqError  as {@link retry}

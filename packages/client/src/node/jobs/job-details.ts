@@ -86,7 +86,7 @@ export function askAboutQueue(
 
 /** Decodes a job of QUEUERESP. */
 export function detailsOf<Value, Result, Progress>(described: DescribedJob): JobDetails<Value, Result, Progress> {
-  const { job, name, begunMs, worker, message, maxAttempts } = described
+  const { job, name, startedMs, worker, message, maxAttempts } = described
   const queue = queueOf(job.group)
   const { id, state, attempt, atMs, error, code } = job
   const { kind = null, tenant = null, priority = 0 } = jobTraitsOf(job.topic)
@@ -105,7 +105,7 @@ export function detailsOf<Value, Result, Progress>(described: DescribedJob): Job
     attempt,
     addedAt,
     dueAt: dateOf(dueMs),
-    begunAt: dateOf(begunMs),
+    begunAt: dateOf(startedMs),
     endedAt: dateOf(endedMs),
     worker,
     progress: orBytes(job.progress, unpacked) as Progress,

@@ -318,8 +318,8 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   }
 
   /**
-   * Cancels the job. If it has not begun, it never runs. If it is running, `message.signal` aborts, and the job is not
-   * tried again. Resolves when the broker has stored that: with true, or with false if the job had already ended.
+   * Cancels the job. If it has not started, it never runs. If it is running, `message.signal` aborts, and the job is
+   * not tried again. Resolves when the broker has stored that: with true, or with false if the job had already ended.
    * With `children` it is true if any job of the flow was cancelled.
    *
    * @throws GomqError NO_SUCH_JOB     the group has no such job, or no longer keeps it

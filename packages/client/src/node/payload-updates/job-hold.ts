@@ -67,7 +67,7 @@ export class JobHold {
     if (this.#end !== undefined) this.#need(2 * this.#ms)
     warnOnce(
       `late save of ${queue}`,
-      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun. From now on next attempts wait longer for this worker's handlers; call update first`,
+      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had started. From now on next attempts wait longer for this worker's handlers; call update first`,
     )
   }
 

@@ -10,7 +10,7 @@ class LateSaves {
     return this.#calls.size > 0 && this.#calls.get(job.jobId!) === job
   }
 
-  handleBegun(job: Job): void {
+  handleStarted(job: Job): void {
     if (this.#calls.size > 0) this.#calls.delete(job.jobId!)
   }
 

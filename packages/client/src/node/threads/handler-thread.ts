@@ -63,7 +63,7 @@ export class HandlerThread {
   #becomeReady!: { resolve(): void; reject(error: UnusableHandler): void }
   #work: Work | undefined
   #lastId = 0
-  readonly #begunId = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
+  readonly #startedId = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   readonly #progress = new SharedProgress()
   /** True from loading the file until {@link end}. If the thread then exits between messages, a warning is emitted. */
   #isIdle = false
@@ -77,7 +77,7 @@ export class HandlerThread {
     const isWithoutFlags = process.execArgv.some((flag) => flag.startsWith('--input-type'))
     const workerData: ThreadData = {
       file: pathToFileURL(path).href,
-      begunId: this.#begunId,
+      startedId: this.#startedId,
       progress: this.#progress.buffer,
     }
     this.#thread = startThread({ workerData, ...(isWithoutFlags && { execArgv: [] }) })
@@ -93,7 +93,7 @@ export class HandlerThread {
 
   /** Whether the thread has ended without calling the handler for its last message. */
   get hasEndedBeforeWork(): boolean {
-    return this.#hasEnded && Atomics.load(this.#begunId, 0) !== (this.#lastId | 0)
+    return this.#hasEnded && Atomics.load(this.#startedId, 0) !== (this.#lastId | 0)
   }
 
   /**

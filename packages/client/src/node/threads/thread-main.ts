@@ -35,7 +35,7 @@ type Order = Extract<ToThread, { kind: 'work' }>
 type Handler = (message: GroupMessage | TypedGroupMessage<unknown>) => unknown
 
 const port = parentPort!
-const { file, begunId, progress } = workerData as ThreadData
+const { file, startedId, progress } = workerData as ThreadData
 const sharedProgress = new SharedProgress(progress)
 const calls = new Map<number, { resolve(result: unknown): void; reject(error: unknown): void }>()
 let lastCall = 0
@@ -137,7 +137,7 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked, runnin
         : new TypedGroupMessage(message, checked.value)
   current = work
   handlerThread.running = running && { ...running, handlePromoted: () => send({ kind: 'promoted', id }) }
-  Atomics.store(begunId, 0, id)
+  Atomics.store(startedId, 0, id)
   try {
     const result = await inTrace(traceHeaders, () => handler(given))
     await message[internal.attempt].unheededCall

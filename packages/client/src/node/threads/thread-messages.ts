@@ -8,7 +8,7 @@ export interface ThreadData {
   /** URL of the file whose default export is the handler. */
   readonly file: string
   /** One shared number: the id of the last message for which the thread has called the handler. */
-  readonly begunId: Int32Array
+  readonly startedId: Int32Array
   /** The memory of a `SharedProgress`. */
   readonly progress: SharedArrayBuffer
 }

@@ -61,14 +61,14 @@ export class DrainedEvent<T> {
   /** A worker with kinds may never get a job, because all that wait are of other kinds. */
   scheduleFirst(): void {
     const { closing, subscription } = this.#parts
-    if (this.#stopTimer === undefined && !closing.hasBegun && subscription()?.[internal.hasKinds]) this.schedule(true)
+    if (this.#stopTimer === undefined && !closing.hasStarted && subscription()?.[internal.hasKinds]) this.schedule(true)
   }
 
   /** Holds the event back until the broker has answered an outcome. */
   waitFor(stored: Promise<void>): void {
     const handleAnswer = () => {
       this.#storingCount--
-      if (!this.#parts.closing.hasBegun) this.schedule()
+      if (!this.#parts.closing.hasStarted) this.schedule()
     }
     this.#storingCount++
     stored.then(handleAnswer, handleAnswer)

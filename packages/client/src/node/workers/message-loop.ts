@@ -51,7 +51,7 @@ export class MessageLoop<T> {
         // Checks again after each wait: another loop's handler may have blocked the event loop meanwhile. So the
         // handler must start directly after the last check.
         while (turns.pending !== undefined) await turns.pending
-        if (closing.hasBegun) subscription[internal.putBack](message)
+        if (closing.hasStarted) subscription[internal.putBack](message)
         answer = subscription[internal.begin](message, false)
       }
       giveThreadBack?.()

@@ -34,7 +34,7 @@ interface ClosingPort<T> {
  * its last handler has ended.
  *
  *     stage         reached by                     what it means for a running handler
- *     begun         `close`                        it goes on; a job stops at its next checkpoint
+ *     started         `close`                        it goes on; a job stops at its next checkpoint
  *     aborted       the worker's signal            its signal fires; a success counts, an error is not a failure
  *     interrupted   the timeout of `close`         its outcome no longer counts, but it may still save
  *     abandoned     a time after one of these two  it loses its message, and the worker ends without it
@@ -45,20 +45,20 @@ export class WorkerClosing<T> {
   readonly #running: RunningMessages<T>
   readonly #port: ClosingPort<T>
   #resolveAbandoned!: () => void
-  #hasBegun: boolean
+  #hasStarted: boolean
   #isAborted = false
   #interruption: GomqError | undefined
 
-  /** @param hasBegun  whether the worker is closed from its start */
-  constructor(running: RunningMessages<T>, hasBegun: boolean, port: ClosingPort<T>) {
+  /** @param hasStarted  whether the worker is closed from its start */
+  constructor(running: RunningMessages<T>, hasStarted: boolean, port: ClosingPort<T>) {
     this.#running = running
-    this.#hasBegun = hasBegun
+    this.#hasStarted = hasStarted
     this.#port = port
     this.abandoned = new Promise((resolve) => (this.#resolveAbandoned = resolve))
   }
 
-  get hasBegun(): boolean {
-    return this.#hasBegun
+  get hasStarted(): boolean {
+    return this.#hasStarted
   }
 
   get isAborted(): boolean {
@@ -72,8 +72,8 @@ export class WorkerClosing<T> {
 
   /** Safe to call again. */
   begin(): void {
-    if (this.#hasBegun) return
-    this.#hasBegun = true
+    if (this.#hasStarted) return
+    this.#hasStarted = true
     this.#port.stopTaking()
   }
 
@@ -113,7 +113,7 @@ export class WorkerClosing<T> {
    * @throws GomqError ABORTED
    */
   readonly handleCheckpoint = (job: GroupMessage<T>): void => {
-    if (!this.#hasBegun || job.isSettled || runsOnce(job)) return
+    if (!this.#hasStarted || job.isSettled || runsOnce(job)) return
     const attempt = job[internal.attempt]
     // An attempt that has passed its time limit must fail.
     if (attempt.isGivenUp && this.#interruption === undefined && !attempt.isStoppedAtCheckpoint) return

@@ -172,7 +172,7 @@ export class Worker<T = unknown> {
 
     // The broker is told how many messages the handlers can have at a time.
     const slots = () => this.#loops.wanted * (batch?.size ?? 1)
-    this.#subscribing = closing.hasBegun ? Promise.resolve(undefined) : this.#join(() => subscribe(options, slots))
+    this.#subscribing = closing.hasStarted ? Promise.resolve(undefined) : this.#join(() => subscribe(options, slots))
     this.done = this.#run()
     if (signal) this.#forgetSignal = onAbort(signal, () => closing.abort(signal.reason))
   }
@@ -266,7 +266,7 @@ export class Worker<T = unknown> {
   /** Joins the group. Retries after a timeout, so that a worker survives a broker outage. */
   async #join(subscribe: () => Promise<GroupSubscription<T>>): Promise<GroupSubscription<T> | undefined> {
     await this.#threads?.start()
-    while (!this.#closing.hasBegun)
+    while (!this.#closing.hasStarted)
       try {
         this.#subscription = await subscribe()
         this.#listenForDeaths()

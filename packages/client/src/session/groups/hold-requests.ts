@@ -19,7 +19,7 @@ interface HoldRequestsPort {
 export class HoldRequests {
   readonly #port: HoldRequestsPort
   readonly #lasting = new Set<HoldRequest>()
-  #begun: HoldRequest[] = []
+  #started: HoldRequest[] = []
   #ended: HoldRequest[] = []
 
   constructor(port: HoldRequestsPort) {
@@ -29,19 +29,19 @@ export class HoldRequests {
   /** @returns what ends the hold with the next {@link flush} */
   add(hold: HoldRequest): () => void {
     this.#lasting.add(hold)
-    this.#begun.push(hold)
+    this.#started.push(hold)
     return () => void (this.#lasting.delete(hold) && this.#ended.push(hold))
   }
 
   /** Must be called before any JOIN, after which the broker would dispatch the held jobs. */
   handleConnected(): void {
-    this.#begun = [...this.#lasting]
+    this.#started = [...this.#lasting]
     this.flush()
   }
 
   /** Must be called before outcomes are sent. */
   flush(): void {
-    if (this.#begun.length > 0) this.#send('hold', this.#begun.splice(0))
+    if (this.#started.length > 0) this.#send('hold', this.#started.splice(0))
     if (this.#ended.length > 0) this.#send('unhold', this.#ended.splice(0))
   }
 

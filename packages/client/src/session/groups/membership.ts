@@ -2,15 +2,15 @@
 // be sent with `takeCredit`, `takeStarts` and so on. The program calls `take`, `begin` and `settle`.
 //
 //     the membership   joining -> joined <-> disconnected;  then leaving -> ended
-//     a message        in the inbox -take-> taken -begin-> begun -settle-> settled
+//     a message        in the inbox -take-> taken -begin-> started -settle-> settled
 //
 // The client grants credit, and the broker uses it to send messages in numbered packets, the dispatches. An attempt
 // counts from `begin`. Usually the client begins at once and reports that. It first asks the broker when it may have
 // lost the message, or when a crash would make it a dead letter. A message can leave this path in five ways:
 //
-//     given back   it has not begun, and the client does not want it; no attempt counts
+//     given back   it has not started, and the client does not want it; no attempt counts
 //     recalled     the same, at the broker's request
-//     cancelled    its job was cancelled; if it has begun, the program is told and must still settle it
+//     cancelled    its job was cancelled; if it has started, the program is told and must still settle it
 //     revoked      a seek or a purge has taken it; no outcome counts, and it goes back when the work has ended
 //     lost         its time has passed, or the client was away for too long; another consumer may have it
 //
@@ -53,7 +53,7 @@ import {
   type SettleDetails,
   type Settlement,
   Settlements,
-  UNBEGUN,
+  UNSTARTED,
 } from './settlements.js'
 import { StartLine } from './start-line.js'
 import { limitsOf, type Startable, type StartReport, StartReports } from './start-reports.js'
@@ -128,12 +128,12 @@ export class Membership {
   // Where the messages are
   /** The credit and the inbox. */
   readonly #prefetch: Prefetch<Dispatch>
-  /** Messages that are taken or begun, and not settled. */
+  /** Messages that are taken or started, and not settled. */
   readonly #held = new HeldMessages<HeldMessage>((message, change) => {
     this.#prefetch.countHeld(message, change)
-    if (change < 0 && message.start !== 'begun') this.#wakeNextInLine()
+    if (change < 0 && message.start !== 'started') this.#wakeNextInLine()
   })
-  /** The held messages that have not begun, in the order in which they must begin. */
+  /** The held messages that have not started, in the order in which they must begin. */
   readonly #startLine = new StartLine<HeldMessage>()
   /** Messages that a transaction without an answer acknowledges. */
   readonly #inTransactions = new Set<HeldMessage>()
@@ -429,7 +429,7 @@ export class Membership {
     const answer = this.prepare(message, nowMs)
     if (answer !== 'now') return answer
     if (this.#isWorker && !this.#startLine.hasTurn(message)) return 'later'
-    if (!this.#markBegun(message, nowMs)) return 'now'
+    if (!this.#markStarted(message, nowMs)) return 'now'
     // A message that may have ended a process is always reported first. So it counts if it does that again.
     if (message.dispatch.afterCrash !== undefined) return 'after a flush'
     return this.#startReports.takePromptReport(nowMs) ? 'after a flush' : 'now'
@@ -461,7 +461,7 @@ export class Membership {
    */
   advance(nowMs: number): HeldMessage | undefined {
     const message = this.take(nowMs)
-    if (message !== undefined) this.#markBegun(message, nowMs)
+    if (message !== undefined) this.#markStarted(message, nowMs)
     return message
   }
 
@@ -474,7 +474,7 @@ export class Membership {
    * Called when the broker has answered a BEGIN.
    * @param late  half-open ranges of the messages that the member no longer has; null: none
    */
-  handleBegun(
+  handleStarted(
     { asked, isStored }: StartReport<HeldMessage>,
     late: readonly number[] | null,
     nowMs: number = this.#nowMs,
@@ -501,10 +501,10 @@ export class Membership {
     this.#startReports.doubt()
   }
 
-  /** Marks a message as begun. @returns whether the broker is still to be told */
-  #markBegun(message: HeldMessage, nowMs: number): boolean {
+  /** Marks a message as started. @returns whether the broker is still to be told */
+  #markStarted(message: HeldMessage, nowMs: number): boolean {
     const isReported = !message.isStartStored
-    message.start = 'begun'
+    message.start = 'started'
     this.#startReports.handleStarted()
     message.onAnswer = undefined
     this.#wakeNextInLine()
@@ -599,7 +599,7 @@ export class Membership {
       settlement.onFinished(() => (message.isDying = rangesOf(settlement.dying).has(message.offset)))
     // The pause is for the messages in the inbox, too.
     if (details?.pauses !== undefined)
-      this.#giveBackUnbegun(
+      this.#giveBackUnstarted(
         ({ tenant }) => details.pauses === 'group' || (tenant !== undefined && tenant === message.tenant),
       )
     return settlement
@@ -656,17 +656,17 @@ export class Membership {
     return lostBy === undefined && this.#end === undefined
   }
 
-  // 5. Giving back messages that have not begun
+  // 5. Giving back messages that have not started
 
   /** Gives back a message that the program has taken and will not start on, and the later ones with it. */
   putBack(message: HeldMessage): void {
     if (!message.isSettled) this.#giveBackTaken([message, ...this.#startLine.takeBehind(message)])
   }
 
-  /** The broker wants these messages back, unless the program has begun them. */
+  /** The broker wants these messages back, unless the program has started them. */
   #obeyRecall(offsets: OffsetRanges): void {
     this.#obeyedRecalls++
-    this.#giveBackUnbegun(({ offset }) => offsets.has(offset))
+    this.#giveBackUnstarted(({ offset }) => offsets.has(offset))
   }
 
   /** The number of recalls to confirm, after the outcomes and starts. */
@@ -676,9 +676,9 @@ export class Membership {
     return count
   }
 
-  /** Gives back the whole inbox, and the affected messages that are taken and not begun. */
-  #giveBackUnbegun(isAffected: (message: HeldMessage) => boolean = () => true): void {
-    this.#giveBackTaken(this.#held.toArray().filter((message) => message.start !== 'begun' && isAffected(message)))
+  /** Gives back the whole inbox, and the affected messages that are taken and not started. */
+  #giveBackUnstarted(isAffected: (message: HeldMessage) => boolean = () => true): void {
+    this.#giveBackTaken(this.#held.toArray().filter((message) => message.start !== 'started' && isAffected(message)))
   }
 
   /** Gives back taken messages without counting an attempt. The inbox goes too, or its messages would overtake them. */
@@ -686,7 +686,7 @@ export class Membership {
     this.#prefetch.giveBack(undefined, taken.length > 0)
     for (const message of taken) {
       this.#held.settle(message)
-      const settlement = this.#settlements.add(message.dispatch, message.offset, 'returned', UNBEGUN)
+      const settlement = this.#settlements.add(message.dispatch, message.offset, 'returned', UNSTARTED)
       settlement.takesBackStart ||= diesOfInterruption(message.dispatch, limitsOf(message.dispatch, this.#settings!))
     }
     // A loop would start the next message at once.
@@ -696,7 +696,7 @@ export class Membership {
   // 6. Messages that are cancelled, revoked or lost
 
   /**
-   * Called when messages that this member holds are cancelled. The program never gets those that it has not begun.
+   * Called when messages that this member holds are cancelled. The program never gets those that it has not started.
    *
    * @param cancelled  half-open ranges of offsets
    * @param asked      outcomes that were sent and not answered
@@ -707,7 +707,7 @@ export class Membership {
     this.#prefetch.giveBack(offsets)
     for (const message of [...this.#held.toArray(), ...this.#inTransactions]) {
       if (message.cancelledBy !== undefined || !offsets.has(message.offset)) continue
-      if (message.start === 'begun') {
+      if (message.start === 'started') {
         message.cancelledBy = cancelledError(this.#nouns)
         message.onLost?.(message.cancelledBy)
       } else {
@@ -717,7 +717,7 @@ export class Membership {
     }
   }
 
-  /** A seek or a purge has taken these messages. Begun ones go back only when the program has finished with them. */
+  /** A seek or a purge has taken these messages. Started ones go back only when the program has finished with them. */
   #revoke(offsets: OffsetRanges): void {
     this.#prefetch.giveBack()
     const error = reassigned(`the ${this.#nouns.group} has taken it back`, this.#nouns)
@@ -726,7 +726,7 @@ export class Membership {
       if (!offsets.has(message.offset)) continue
       this.#held.settle(message)
       this.#revoked.add(message)
-      if (message.start !== 'begun') this.#giveBackRevoked(message)
+      if (message.start !== 'started') this.#giveBackRevoked(message)
       // A loop need not settle a message that it has lost.
       else if (consumer === 'loop' && message.deadlineMs === Number.POSITIVE_INFINITY)
         message.deadlineMs = this.#nowMs + this.#settings!.ackTimeoutMs
@@ -806,7 +806,7 @@ export class Membership {
   handleClosed(asked: readonly Settlement[]): void {
     this.#startReports.doubt()
     this.#dispatchTimes.handleClosed()
-    this.#giveBackUnbegun()
+    this.#giveBackUnstarted()
     this.#obeyedRecalls = 0
     this.#prefetch.handleClosed()
     this.#settlements.handleClosed(asked)
@@ -819,7 +819,7 @@ export class Membership {
   leave(): void {
     if (this.isOver) return
     this.#isLeaving = true
-    this.#giveBackUnbegun()
+    this.#giveBackUnstarted()
     if (this.isWorking) this.#markDirty()
     this.#listener.handleReadable()
   }

@@ -154,7 +154,7 @@ export class Memberships {
     this.#sendLeave(entry)
   }
 
-  /** Takes no more messages in any group, and gives back those that the program has not begun. */
+  /** Takes no more messages in any group, and gives back those that the program has not started. */
   stopAll(): void {
     for (const { membership } of [...this.#entries.values()]) membership.leave()
   }
@@ -268,7 +268,7 @@ export class Memberships {
     this.#asked.delete(requestId)
     if (asked.what === 'creditReset') return asked.entry.membership.handleRecalled()
     asked.entry.membership.handleAnswer(asked.sentMs)
-    if (asked.what === 'begin') return asked.entry.membership.handleBegun(asked.report, late, this.#port.nowMs())
+    if (asked.what === 'begin') return asked.entry.membership.handleStarted(asked.report, late, this.#port.nowMs())
     const error =
       late === null ? null : reassigned('its time limit passed', nounsOf(asked.entry.membership.request.group))
     const ranges = new OffsetRanges()
@@ -447,7 +447,7 @@ export class Memberships {
     if (leaving === null || leaving.isSent || !entry.isStanding) return
     if (this.#asked.values().some((each) => each.what === 'settle' && each.entry === entry)) return
     leaving.isSent = true
-    // The broker gives a quota back what the member has not begun.
+    // The broker gives a quota back what the member has not started.
     this.#sendStarts(entry)
     const requestId = this.#port.nextRequestId()
     this.#asked.set(requestId, { what: 'leave', entry })

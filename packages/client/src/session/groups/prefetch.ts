@@ -2,7 +2,7 @@ import type { DeliveredRecords, DispatchPacket, GroupSettings, OffsetRanges } fr
 import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX, PROMOTED_EXACT_MS } from '../limits.js'
 import { type Arrived, type Inbox, PlainInbox } from './inbox.js'
 import type { MembershipRequest } from './membership-request.js'
-import { type NumberedDispatch, type Settlements, UNBEGUN } from './settlements.js'
+import { type NumberedDispatch, type Settlements, UNSTARTED } from './settlements.js'
 import { TenantShares } from './tenant-shares.js'
 import { WorkSpeed } from './work-speed.js'
 
@@ -227,7 +227,7 @@ export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number 
     this.#inbox.drain((dispatch, offset) =>
       cancelled?.has(offset)
         ? this.#settlements.add(dispatch, offset, 'done')
-        : this.#settlements.add(dispatch, offset, 'returned', UNBEGUN),
+        : this.#settlements.add(dispatch, offset, 'returned', UNSTARTED),
     )
     this.#markDirty()
   }

@@ -23,8 +23,8 @@ export interface SettleDetails {
   readonly details?: FailureDetails | undefined
   /** See `SettlePacket.lacksRoom`. */
   readonly lacksRoom?: boolean | undefined
-  /** See `SettlePacket.isUnbegun`. */
-  readonly isUnbegun?: true
+  /** See `SettlePacket.isUnstarted`. */
+  readonly isUnstarted?: true
   /** Who else gets no message during the delay. */
   readonly pauses?: 'tenant' | 'group' | undefined
 }
@@ -32,7 +32,7 @@ export interface SettleDetails {
 const NO_DETAILS: SettleDetails = { delayMs: null, reason: null }
 
 /** The details of messages that go back before the program has got them. */
-export const UNBEGUN: SettleDetails = { ...NO_DETAILS, isUnbegun: true }
+export const UNSTARTED: SettleDetails = { ...NO_DETAILS, isUnstarted: true }
 
 /** The encoded result of a job, or why it could not be encoded. */
 export type PackedResult = Omit<JobResult, 'offset'>
@@ -67,7 +67,7 @@ export class Settlement {
   readonly messages: number[] = []
   /** For each range, how often its messages were dispatched. */
   readonly attempts: number[] = []
-  /** Whether the broker may count some of the messages as begun, although the program never got them. */
+  /** Whether the broker may count some of the messages as started, although the program never got them. */
   takesBackStart = false
   /** The results of those messages that are jobs. */
   readonly results: JobResult[] = []
@@ -108,7 +108,7 @@ export class Settlement {
 
   says(outcome: SettleOutcome, other: SettleDetails): boolean {
     if (this.outcome !== outcome || this.details.lacksRoom !== other.lacksRoom) return false
-    if (this.details.isUnbegun !== other.isUnbegun) return false
+    if (this.details.isUnstarted !== other.isUnstarted) return false
     const { delayMs, reason, details, pauses } = this.details
     if (delayMs !== other.delayMs || reason !== other.reason || pauses !== other.pauses) return false
     return details === other.details || JSON.stringify(details) === JSON.stringify(other.details)
@@ -213,7 +213,7 @@ export class Settlements {
 export function settlePacket(
   {
     outcome,
-    details: { delayMs, reason, details, lacksRoom, pauses, isUnbegun },
+    details: { delayMs, reason, details, lacksRoom, pauses, isUnstarted },
     messages,
     results,
     isAwaited,
@@ -244,6 +244,6 @@ export function settlePacket(
     pauses,
     canWait: (outcome === 'done' && !isAwaited) || undefined,
     lacksRoom,
-    isUnbegun,
+    isUnstarted,
   }
 }

@@ -39,10 +39,10 @@ export class StartLine<M extends Startable> {
 }
 
 function waits({ isSettled, start }: Startable): boolean {
-  return !isSettled && start !== 'begun'
+  return !isSettled && start !== 'started'
 }
 
 /** A suspect of a crash has started before, and now waits until others have ended. */
 function isApart({ dispatch }: Startable): boolean {
-  return dispatch.afterCrash === 'begun'
+  return dispatch.afterCrash === 'started'
 }

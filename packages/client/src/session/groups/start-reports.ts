@@ -29,10 +29,10 @@ const LATE_ANSWERS_MAX = 3
 /**
  * How far the start of a message has come.
  *
- *     taken -> begun
- *       '-> asked -> allowed -> begun
+ *     taken -> started
+ *       '-> asked -> allowed -> started
  */
-export type StartState = 'taken' | 'asked' | 'allowed' | 'begun'
+export type StartState = 'taken' | 'asked' | 'allowed' | 'started'
 
 /** The part of a held message that concerns its start. */
 export interface Startable {
@@ -201,7 +201,7 @@ export class StartReports<M extends Startable> {
     const waitsForOthers = (message: M) =>
       heldCount > 1 &&
       isLast(message) &&
-      message.dispatch.afterCrash === 'begun' &&
+      message.dispatch.afterCrash === 'started' &&
       nowMs - message.dispatch.arrivedMs < GROUP_DRAIN_MS_MAX
     const unasked = this.#unasked.filter(({ isSettled }) => !isSettled)
     const asked = unasked.filter((message) => !waitsForOthers(message))

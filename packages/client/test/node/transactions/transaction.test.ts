@@ -6,7 +6,7 @@ import { PublishEncoder } from '../../../src/node/publishing/publish-encoder.js'
 import { Transaction } from '../../../src/node/transactions/transaction.js'
 
 /** A transaction that is not sent to a broker, and the values of each batch that it would send. */
-function begun(): { transaction: Transaction; committed: () => Promise<string[][]> } {
+function started(): { transaction: Transaction; committed: () => Promise<string[][]> } {
   const encoder = new PublishEncoder(1000)
   let nowMs = 5000
   let sent: readonly Uint8Array[] = []
@@ -34,7 +34,7 @@ function begun(): { transaction: Transaction; committed: () => Promise<string[][
 }
 
 test('consecutive messages to one topic share a batch, and a retained message has its own', async () => {
-  const { transaction, committed } = begun()
+  const { transaction, committed } = started()
   transaction.publish('a', '1').publish('a', '2').publish('b', '3').publish('a', '4')
   transaction.publish('r', '5', { retain: true }).publish('r', '6', { retain: true })
   expect(await committed()).toEqual([
@@ -47,7 +47,7 @@ test('consecutive messages to one topic share a batch, and a retained message ha
 })
 
 test('a message is stored with the bytes that it had when it was published, even if the program changes them later', async () => {
-  const { transaction, committed } = begun()
+  const { transaction, committed } = started()
   const bytes = new TextEncoder().encode('1')
   transaction.publish('a', bytes)
   bytes.set(new TextEncoder().encode('2'))

@@ -64,24 +64,24 @@ test('a handler is given up when all its messages have been cancelled for ackTim
 
 test.each([false, true])('a worker goes on beside a cancelled handler that hangs; it ends later: %s', async (ends) => {
   const { subscription, membership } = memberWith(['hangs'], 'worker')
-  const begun: string[] = []
+  const started: string[] = []
   const finish: ((result?: unknown) => void)[] = []
   const worker = new Worker(
     async () => subscription,
     { group: 'g' },
     ({ text }) => {
-      begun.push(text)
+      started.push(text)
       return new Promise((resolve) => finish.push(resolve))
     },
   )
   await vi.advanceTimersByTimeAsync(1)
   membership.handleCancelled([0, 1], [])
   dispatch(membership, 2, ['next', 'third'])
-  await vi.waitUntil(() => vi.advanceTimersByTimeAsync(31_000).then(() => begun.length > 1), 60_000)
+  await vi.waitUntil(() => vi.advanceTimersByTimeAsync(31_000).then(() => started.length > 1), 60_000)
   expect(membership.takeSettlements()).toMatchObject([{ outcome: 'done', messages: [1, 0, 1] }])
   if (ends) finish[0]!()
   await vi.advanceTimersByTimeAsync(1)
-  expect([begun, worker.isWorking]).toEqual([['hangs', 'next'], true])
+  expect([started, worker.isWorking]).toEqual([['hangs', 'next'], true])
   const closing = worker.close()
   finish[1]!()
   await closing

@@ -24,18 +24,18 @@ test('after a handler that computes, the client can send and receive before the 
 
 test("a worker that is closed while a handler computes gives back the messages that arrived with the handler's message", async () => {
   const { subscription, membership } = memberWith(['a', 'b'], 'worker')
-  const begun: string[] = []
+  const started: string[] = []
   const worker = new Worker(
     async () => subscription,
     { group: 'g', concurrency: 2 },
     ({ text }) => {
-      begun.push(text)
+      started.push(text)
       for (const endMs = performance.now() + 110; performance.now() < endMs;);
       void worker.close()
     },
   )
   await worker.done
-  expect(begun).toEqual(['a'])
+  expect(started).toEqual(['a'])
   const said = membership.takeSettlements().map(({ outcome, messages }) => [outcome, ...messages])
   expect(said).toEqual([
     ['returned', 1, 1, 2],
@@ -60,18 +60,18 @@ test('a finished message is reported before the next handler begins, which may e
 
 test('a cancelled message that was fetched ahead is done without a call of the handler', async () => {
   const { subscription, membership } = memberWith(['a', 'b'], 'worker')
-  const begun: string[] = []
+  const started: string[] = []
   const worker = new Worker(
     async () => subscription,
     { group: 'g' },
     async ({ text }) => {
-      begun.push(text)
+      started.push(text)
       membership.handleCancelled([1, 2], [])
       setImmediate(() => void worker.close())
     },
   )
   await worker.done
-  expect(begun).toEqual(['a'])
+  expect(started).toEqual(['a'])
   expect(membership.takeSettlements()).toMatchObject([{ outcome: 'done', messages: [1, 1, 2, 1, 0, 1] }])
 })
 

@@ -68,13 +68,13 @@ test('a member that reconnects claims the messages that the application works on
   expect(story.join().member, 'the key stays').toBe(member)
 })
 
-test('a member that reconnects gives back messages that the application has not begun, so that they need not wait for it', () => {
+test('a member that reconnects gives back messages that the application has not started, so that they need not wait for it', () => {
   const story = new Story()
   story.dispatch(1, 1, 10, 3)
   story.membership.advance(story.nowMs)
   story.session.handleClosed()
   expect(story.join()).toMatchObject({ claims: [1, 1, 10, 11], givenUp: [1, 1, 11, 13] })
-  expect(story.said()).toMatchObject([{ outcome: 'returned', messages: [1, 11, 13], isUnbegun: true }])
+  expect(story.said()).toMatchObject([{ outcome: 'returned', messages: [1, 11, 13], isUnstarted: true }])
 })
 
 test('a message that the group has given to another member is lost, and the application learns it', () => {

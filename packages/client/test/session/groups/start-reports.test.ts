@@ -86,7 +86,7 @@ test('the last attempt of a suspect waits until the program has no other message
   const other = story.next()
   story.begin(other)
   story.flushed(PacketType.BEGIN)
-  story.begin(story.next({ attempt: 2, afterCrash: 'begun' }))
+  story.begin(story.next({ attempt: 2, afterCrash: 'started' }))
   expect(story.flushed(PacketType.BEGIN)).toEqual([])
   story.membership.settle(other, 'done')
   expect(story.answer().messages).toEqual([11, 11, 12])
@@ -95,7 +95,7 @@ test('the last attempt of a suspect waits until the program has no other message
 test('the last attempt of a suspect does not wait for a long job for ever', () => {
   const story = new Story({ maxAttempts: 2 })
   story.begin(story.next())
-  story.begin(story.next({ attempt: 2, afterCrash: 'begun' }))
+  story.begin(story.next({ attempt: 2, afterCrash: 'started' }))
   story.live(GROUP_DRAIN_MS_MAX - 100)
   expect(story.flushed(PacketType.BEGIN)).toMatchObject([{ isStored: false }])
   story.live(100)
@@ -141,7 +141,7 @@ test('in a group with priorities, messages that were fetched ahead go back even 
   takeOne()
   story.live(GROUP_QUEUED_MS_MAX, takeOne)
   expect(story.flushed(PacketType.SETTLE)).toMatchObject([
-    { outcome: 'returned', messages: [10, 14, 60], isUnbegun: true },
+    { outcome: 'returned', messages: [10, 14, 60], isUnstarted: true },
   ])
 })
 
@@ -271,7 +271,7 @@ describe('a worker that has been idle for four seconds', () => {
     const hand = (number: number) =>
       story.receive({ ...dispatchOf(story.membership, number, 1, batchAt(number, 't', 'x')), clockMs, sinceClockMs })
     hand(1)
-    expect(story.flushed(PacketType.SETTLE).filter(({ isUnbegun }) => isUnbegun)).toHaveLength(returned)
+    expect(story.flushed(PacketType.SETTLE).filter(({ isUnstarted }) => isUnstarted)).toHaveLength(returned)
     story.membership.handleRecalled()
     hand(2)
     expect(story.membership.take(story.nowMs)?.offset).toBe(1 + returned)

@@ -10,7 +10,7 @@ import type { GroupParts } from './group-parts.js'
 /**
  * How a member goes.
  *
- * - `left`: it gave its messages back. Those that it had begun and that bear no interruption are dead.
+ * - `left`: it gave its messages back. Those that it had started and that bear no interruption are dead.
  * - `lost`: its connection ended without a DISCONNECT. A member with a key keeps its messages for a while, because
  *   its process may still be running.
  * - `stopped`: this broker stops. A member with a key keeps its messages for `ackTimeoutMs`, also with the next
@@ -19,7 +19,7 @@ import type { GroupParts } from './group-parts.js'
 export type Departure = 'left' | 'lost' | 'stopped'
 
 /** Describes the attempts that a member has started. */
-type RunOf = (member: Member, begunMs: number) => WorkerRun
+type RunOf = (member: Member, startedMs: number) => WorkerRun
 
 /** Decides what becomes of the messages of a member that has left, is lost, or is silent. */
 export class Departures {
@@ -36,7 +36,7 @@ export class Departures {
     const messages = this.#parts.messages()
     // A member cannot return a dispatch that was still on its way, or waited for the record of its rate.
     if (end === 'left')
-      for (const { ranges, handedMs } of member.unbegunDispatches())
+      for (const { ranges, handedMs } of member.unstartedDispatches())
         rates.refund(ranges, handedMs, messages.ready.tenantQueues?.inWork)
     else rates.handleLost(member, messages.ready.tenantQueues?.inWork)
     const isLost = end === 'lost' && (member.heldCount > 0 || member.isSilent)
@@ -54,12 +54,12 @@ export class Departures {
     else if (end === 'stopped' && isKept) {
       this.lease(member.heldByStart, ackTimeoutMs, nowMs)
       holders.disconnected.keep(member, nowMs + ackTimeoutMs, nowMs)
-    } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
+    } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.started)].some(runsOnce))
       this.takeBack(member, CAUSES.left, nowMs, (offset) => end === 'left' && !runsOnce(offset))
     else {
       // A client that closes with running handlers reports no outcome for them.
       if (end === 'left' && member.reportsStarts)
-        messages.jobs.handleReturned(member.heldByStart.begun, 'handOver', this.#runOf(member, nowMs))
+        messages.jobs.handleReturned(member.heldByStart.started, 'handOver', this.#runOf(member, nowMs))
       messages.takeBack(memberSet.releaseAll(member), nowMs)
     }
     if (end === 'left') sharedLosses.handleLeft(member.connection, member.id)
@@ -80,13 +80,13 @@ export class Departures {
     const { context, counts, holders, memberSet, name, sharedLosses } = this.#parts
     const messages = this.#parts.messages()
     const loss = member.reportsStarts ? sharedLosses.of(name, member.connection) : undefined
-    const { begun: reported, waiting: unreported, all } = memberSet.lose(member)
+    const { started: reported, waiting: unreported, all } = memberSet.lose(member)
     // The report of a start may be lost with its member, and a request with `failFast` must not run again.
-    const mayHaveBegun = (offset: number) => cause !== CAUSES.left && context.failFast.has(offset)
-    const waiting = filterRanges(unreported, (offset) => !mayHaveBegun(offset))
-    const started = countOf(waiting) === countOf(unreported) ? reported : differenceOf(all, waiting)
-    const begun = filterRanges(started, (offset) => !isHandedOver(offset))
-    const handedOver = filterRanges(started, isHandedOver)
+    const mayHaveStarted = (offset: number) => cause !== CAUSES.left && context.failFast.has(offset)
+    const waiting = filterRanges(unreported, (offset) => !mayHaveStarted(offset))
+    const running = countOf(waiting) === countOf(unreported) ? reported : differenceOf(all, waiting)
+    const started = filterRanges(running, (offset) => !isHandedOver(offset))
+    const handedOver = filterRanges(running, isHandedOver)
     if (memberSet.members.has(member)) holders.roster.add(member)
     else holders.roster.set(member.memberId, undefined)
     if (member.memberId !== undefined) holders.roster.recordFirst(all)
@@ -95,16 +95,16 @@ export class Departures {
     const error = messages.policy.worded(cause)
     const lost = { clientId, remote, cause: cause(GROUP_NOUNS), messages: countOf(all) }
     context.options.outbox.consumerLost?.(name, isOfQueue(name) ? { ...lost, jobError: error } : lost)
-    counts.failed += countOf(begun)
-    messages.jobs.handleLeft(begun)
+    counts.failed += countOf(started)
+    messages.jobs.handleLeft(started)
     const { suspects } = messages
     if (member.reportsStarts) suspects.add(waiting, 'unknown')
     // The started messages get no backoff, because the cause of this failure may affect only this member.
-    messages.fail(begun, {
+    messages.fail(started, {
       cause: error,
       clientId,
       reason: 'lost',
-      crash: loss && { ...loss, ...suspects.crashOf(offsetsOf(begun), loss.isShared) },
+      crash: loss && { ...loss, ...suspects.crashOf(offsetsOf(started), loss.isShared) },
       isFinal: false,
       delayMs: 0,
       atMs: nowMs,
@@ -118,12 +118,12 @@ export class Departures {
   }
 
   /**
-   * Records leases, which outlast this leader. The report of a start may be on its way, so unbegun messages get one
+   * Records leases, which outlast this leader. The report of a start may be on its way, so unstarted messages get one
    * too. Theirs is short, because the member may never have got them.
    */
-  lease({ begun, unbegun }: HeldByStart, forMs: number, nowMs: number): void {
+  lease({ started, unstarted }: HeldByStart, forMs: number, nowMs: number): void {
     const messages = this.#parts.messages()
-    messages.lease(begun, nowMs + forMs, 'begun')
-    messages.lease(unbegun, nowMs + Math.min(forMs, GROUP_AWAY_MS), 'unbegun')
+    messages.lease(started, nowMs + forMs, 'started')
+    messages.lease(unstarted, nowMs + Math.min(forMs, GROUP_AWAY_MS), 'unstarted')
   }
 }

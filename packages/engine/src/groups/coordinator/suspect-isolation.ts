@@ -41,7 +41,7 @@ export class SuspectIsolation {
   lostWorkOf(connection: Connection | undefined): LostWork {
     const { suspects, inherited } = this.#parts.messages()
     return suspects.lostWorkOf(
-      offsetsOf(connection ? this.#parts.memberSet.begunOn(connection) : inherited.leased.begun),
+      offsetsOf(connection ? this.#parts.memberSet.startedOn(connection) : inherited.leased.started),
     )
   }
 

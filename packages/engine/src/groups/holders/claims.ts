@@ -131,7 +131,7 @@ export class Claims {
     let left = GROUP_CLAIMED_MAX
     const restored: { readonly dispatchId: number; readonly ranges: readonly number[] }[] = []
     const own = new OffsetRanges()
-    const begun: Claim[] = []
+    const started: Claim[] = []
     const firstDispatchId = this.#port.inheritedMembers.firstDispatchIdOf(member.memberId)
     const hasRivals = this.#port.inheritedMembers.hasOthersThan(member.memberId, nowMs)
     const sequences = new Map(pairsOf(written ?? []))
@@ -143,9 +143,9 @@ export class Claims {
       }
       const held = new OffsetRanges()
       for (let offset = from; offset < to; offset++) {
-        // A message that was given up had begun if it has a lease, for which the log counts its attempt.
+        // A message that was given up had started if it has a lease, for which the log counts its attempt.
         if (what !== 'given up' || attempts.failuresOf(offset) === attempt)
-          begun.push([dispatchId, attempt, offset, offset + 1])
+          started.push([dispatchId, attempt, offset, offset + 1])
         const isStale =
           (hasRivals && dispatchId < firstDispatchId) ||
           messages.jobs.isSuperseded(offset, deliveryTo(member, dispatchId)) ||
@@ -175,7 +175,7 @@ export class Claims {
     for (const claim of [...claimsOf(givenUp)].reverse()) restore(claim, 'given up')
     restored.sort((a, b) => a.dispatchId - b.dispatchId)
     for (const { dispatchId, ranges } of restored) this.#port.memberSet.restore(member, dispatchId, ranges)
-    for (const [dispatchId, , from, to] of begun) member.begin(dispatchId, from, to, nowMs)
+    for (const [dispatchId, , from, to] of started) member.begin(dispatchId, from, to, nowMs)
     if (forfeited.count > 0) member.handleLost(forfeited)
     if (member.heldCount > 0) this.#port.leases.handleServed(member, nowMs)
     return lost.toArray()

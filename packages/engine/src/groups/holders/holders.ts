@@ -28,10 +28,10 @@ export interface Holder {
   /** Whether it is in work without a `member`. */
   readonly isInherited: boolean
   /** Whether a program is known to have started on it. */
-  readonly isBegun: boolean
+  readonly isStarted: boolean
 }
 
-const NONE: Holder = { kind: 'none', member: undefined, isInWork: false, isInherited: false, isBegun: false }
+const NONE: Holder = { kind: 'none', member: undefined, isInWork: false, isInherited: false, isStarted: false }
 const UNKNOWN: Holder = { ...NONE, kind: 'unknown' }
 const HELD_BACK: Holder = { ...NONE, kind: 'heldBack', isInWork: true, isInherited: true }
 
@@ -82,7 +82,7 @@ export class Holders {
     const { memberSet, context } = this.#port
     const { inherited, attempts } = this.#port.messages()
     const { leased, heldBack } = inherited
-    if (leased.has(offset)) return { ...HELD_BACK, kind: 'inherited', isBegun: leased.hasBegun(offset) }
+    if (leased.has(offset)) return { ...HELD_BACK, kind: 'inherited', isStarted: leased.hasStarted(offset) }
     if (heldBack.has(offset)) return HELD_BACK
     if (memberSet.inWork > 0) {
       const httpWorker = this.#port.httpLeases().httpWorkerOf(offset)
@@ -138,14 +138,17 @@ export class Holders {
   }
 
   /** The messages that wait in the clients of members, as far as these report their starts. */
-  get unbegun(): OffsetRanges {
-    return rangeSetOf(this.all.flatMap(({ heldByStart }) => heldByStart.unbegun))
+  get unstarted(): OffsetRanges {
+    return rangeSetOf(this.all.flatMap(({ heldByStart }) => heldByStart.unstarted))
   }
 
-  /** The messages that a worker has begun, if that worker can be told of a cancellation. Half-open ranges. */
+  /** The messages that a worker has started, if that worker can be told of a cancellation. Half-open ranges. */
   get running(): number[] {
     const told = this.all.filter((member) => member.reportsStarts || member.isRequest)
-    return [this.#port.messages().inherited.leased.begun, ...told.map(({ heldByStart }) => heldByStart.begun)].flat()
+    return [
+      this.#port.messages().inherited.leased.started,
+      ...told.map(({ heldByStart }) => heldByStart.started),
+    ].flat()
   }
 
   /**
@@ -171,5 +174,5 @@ export class Holders {
 }
 
 function heldBy(kind: Holder['kind'], member: Member, offset: number): Holder {
-  return { kind, member, isInWork: true, isInherited: false, isBegun: member.hasBegun(offset) }
+  return { kind, member, isInWork: true, isInherited: false, isStarted: member.hasStarted(offset) }
 }

@@ -5,7 +5,7 @@ export class InheritedLeases {
   /** Number of messages. */
   count = 0
   readonly #all = new ScatteredOffsets()
-  readonly #begun = new ScatteredOffsets()
+  readonly #started = new ScatteredOffsets()
 
   /** The messages from an offset on, as ascending half-open ranges. */
   within(from: number): number[] {
@@ -13,8 +13,8 @@ export class InheritedLeases {
   }
 
   /** The messages whose start was reported, as ascending half-open ranges. */
-  get begun(): number[] {
-    return this.#begun.within(0, Number.POSITIVE_INFINITY)
+  get started(): number[] {
+    return this.#started.within(0, Number.POSITIVE_INFINITY)
   }
 
   has(offset: number): boolean {
@@ -22,20 +22,20 @@ export class InheritedLeases {
   }
 
   /** Whether the member had reported the start of the message. */
-  hasBegun(offset: number): boolean {
-    return this.count > 0 && this.#begun.has(offset)
+  hasStarted(offset: number): boolean {
+    return this.count > 0 && this.#started.has(offset)
   }
 
-  add(offset: number, isBegun: boolean): void {
+  add(offset: number, isStarted: boolean): void {
     if (!this.has(offset)) this.count++
     this.#all.add(offset, offset + 1)
-    if (isBegun) this.#begun.add(offset, offset + 1)
+    if (isStarted) this.#started.add(offset, offset + 1)
   }
 
   delete(offset: number): void {
     if (!this.has(offset)) return
     this.count--
     this.#all.remove(offset, offset + 1)
-    this.#begun.remove(offset, offset + 1)
+    this.#started.remove(offset, offset + 1)
   }
 }

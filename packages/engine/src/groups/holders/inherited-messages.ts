@@ -94,11 +94,11 @@ export class InheritedMessages {
     }
   }
 
-  /** Leased -> ready, waiting, dying or done, unless a member is still awaited. Only a begun attempt counts. */
+  /** Leased -> ready, waiting, dying or done, unless a member is still awaited. Only a started attempt counts. */
   handleLeaseEnded(offset: number, nowMs: number): void {
     const { inheritedMembers, retries } = this.#port
     if (inheritedMembers.areAwaited(nowMs)) return void this.#overdue.add(offset)
-    const crash = this.leased.hasBegun(offset) ? this.#sharedCrash() : undefined
+    const crash = this.leased.hasStarted(offset) ? this.#sharedCrash() : undefined
     this.leased.delete(offset)
     this.#states.locks.leave(offset, offset + 1)
     if (this.#states.finishIfCancelled(offset)) return
@@ -113,7 +113,7 @@ export class InheritedMessages {
   #sharedCrash(): Crash {
     if (this.#crash === undefined) {
       const loss = this.#port.inheritedLoss()
-      this.#crash = { ...loss, ...this.#states.suspects.crashOf(offsetsOf(this.leased.begun), loss.isShared) }
+      this.#crash = { ...loss, ...this.#states.suspects.crashOf(offsetsOf(this.leased.started), loss.isShared) }
     }
     return this.#crash
   }

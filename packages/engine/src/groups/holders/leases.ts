@@ -7,10 +7,10 @@ import type { Attempts } from '../failures/attempts.js'
 import type { PendingProgress } from '../messages/pending-progress.js'
 
 /**
- * `unbegun`: the member has not reported a start. `begun`: the attempt counts. `awaited`: it counts, and the member
+ * `unstarted`: the member has not reported a start. `started`: the attempt counts. `awaited`: it counts, and the member
  * waits for the record. `prefetched`: it does not count, and the member waits for the record.
  */
-export type LeaseKind = 'unbegun' | 'begun' | 'awaited' | 'prefetched'
+export type LeaseKind = 'unstarted' | 'started' | 'awaited' | 'prefetched'
 
 /** The parts of a group that {@link Leases} updates. */
 export interface LeasesParts {
@@ -62,7 +62,7 @@ export class Leases {
     if (ranges.length === 0) return
     const { attempts, pending, perRecord } = this.#parts
     const isAwaited = kind === 'awaited' || kind === 'prefetched'
-    const counts = kind === 'awaited' || kind === 'begun'
+    const counts = kind === 'awaited' || kind === 'started'
     for (const offset of offsetsOf(ranges)) {
       if (this.#notedCount >= perRecord && !isAwaited) break
       this.#notedCount++

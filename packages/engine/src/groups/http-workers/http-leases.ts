@@ -47,7 +47,7 @@ export type Verdict = Pick<
   SettlePacket,
   'outcome' | 'delayMs' | 'reason' | 'details' | 'lacksRoom' | 'results' | 'pauses'
 > & {
-  /** For `done`: whether it counts although later attempts have begun. */
+  /** For `done`: whether it counts although later attempts have started. */
   readonly mayBeLate?: boolean | undefined
   /** For `returned` without a delay: the worker is closing, and has stopped the handler. */
   readonly handOver?: boolean | undefined
@@ -196,14 +196,14 @@ export class HttpLeases {
         this.#pending.begin(delivery, offset)
       }
     for (const lease of leases) {
-      const isPrefetched = !httpWorker.hasBegun(lease.offset)
+      const isPrefetched = !httpWorker.hasStarted(lease.offset)
       lease.extraMs = isPrefetched ? graceMs + START_PERMIT_MS : graceMs
       if (isPrefetched) this.#unstarted.set(lease, nowMs + START_PERMIT_MS)
     }
     this.#port.messages().jobs.handleDelivered(httpWorker.held, httpDelivery(delivery.number))
     this.#port
       .messages()
-      .jobs.handleBegun(httpWorker.heldByStart.begun, this.#port.outcomeHandler.runOf(httpWorker, nowMs))
+      .jobs.handleStarted(httpWorker.heldByStart.started, this.#port.outcomeHandler.runOf(httpWorker, nowMs))
     this.renew(leases, leaseMs, nowMs)
     this.afterCommit(() => {
       const messages = this.#port.messages()
@@ -293,7 +293,7 @@ export class HttpLeases {
     this.#pending.begin(lease.delivery, offset)
     if (this.#unstarted.delete(lease)) {
       httpWorker.handleStarted(offset, nowMs)
-      this.#port.messages().jobs.handleBegun([offset, offset + 1], this.#port.outcomeHandler.runOf(httpWorker, nowMs))
+      this.#port.messages().jobs.handleStarted([offset, offset + 1], this.#port.outcomeHandler.runOf(httpWorker, nowMs))
     }
     this.renew([lease], leaseMs, nowMs)
     return this.#port.messages().isCancelled(offset) ? cancelled(this.#port.name) : undefined
@@ -335,7 +335,7 @@ export class HttpLeases {
     }
     const isLate = verdict.mayBeLate && verdict.outcome === 'done' && this.#endOf(delivery, offset)?.outcome !== 'lost'
     const lease = this.#find(receipt, holder) ?? (isLate ? this.#findLate(receipt, holder, nowMs) : undefined)
-    // A lease that had lapsed may have begun again.
+    // A lease that had lapsed may have started again.
     this.charge(receipt, verdict.cost)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
       const { httpWorker, dispatchId } = lease
@@ -358,8 +358,8 @@ export class HttpLeases {
   }
 
   /** How a client reports a message that it gives back: only a hand-over has a reason, and may be the message's end. */
-  #returnOf(lease: Lease, { handOver, reason }: Verdict): Pick<SettlePacket, 'outcome' | 'reason' | 'isUnbegun'> {
-    if (!handOver) return { outcome: 'returned', reason: null, isUnbegun: this.#unstarted.has(lease) }
+  #returnOf(lease: Lease, { handOver, reason }: Verdict): Pick<SettlePacket, 'outcome' | 'reason' | 'isUnstarted'> {
+    if (!handOver) return { outcome: 'returned', reason: null, isUnstarted: this.#unstarted.has(lease) }
     const { policy } = this.#port.messages()
     const outcome = bearsNoInterruption(policy.limitsOf(lease.offset)) ? 'dead' : 'returned'
     return { outcome, reason: reason ?? policy.worded(CAUSES.closed) }
@@ -428,8 +428,8 @@ export class HttpLeases {
       const { clientId } = partsOfSessionKey(httpWorker.connection.clientId)
       const messages = this.#port.messages()
       // The leases of a request lapse one by one, and the first still sees what was running together.
-      const { begun } = httpWorker.heldByStart
-      httpWorker.crash ??= messages.suspects.crashOf(offsetsOf(begun), countOf(begun) > 1)
+      const { started } = httpWorker.heldByStart
+      httpWorker.crash ??= messages.suspects.crashOf(offsetsOf(started), countOf(started) > 1)
       const how = { reason: 'lapsed', crash: httpWorker.crash, isFinal: false, delayMs: 0 } as const
       this.#port.counts.failed++
       messages.fail(this.#release(lease), { cause: messages.policy.worded(CAUSES.notSettled), clientId, atMs, ...how })
@@ -507,7 +507,7 @@ export class HttpLeases {
     if (isUnstarted) {
       httpWorker.handlePrefetched(offset)
       this.#unstarted.set(lease, 0)
-    } else messages.reportHeld({ begun: [offset, offset + 1], unbegun: [] })
+    } else messages.reportHeld({ started: [offset, offset + 1], unstarted: [] })
     return lease
   }
 

@@ -115,14 +115,14 @@ export class HttpWorker extends Member {
     return super.releaseAll()
   }
 
-  override hasBegun(offset: number): boolean {
+  override hasStarted(offset: number): boolean {
     return this.#prefetched.has(offset) ? this.#prefetched.get(offset) !== undefined : this.has(offset)
   }
 
   override get heldByStart(): HeldByStart {
     if (this.#prefetched.size === 0) return super.heldByStart
-    const where = (isBegun: boolean) => filterRanges(this.held, (offset) => this.hasBegun(offset) === isBegun)
-    return { begun: where(true), unbegun: where(false) }
+    const where = (isStarted: boolean) => filterRanges(this.held, (offset) => this.hasStarted(offset) === isStarted)
+    return { started: where(true), unstarted: where(false) }
   }
 
   /** An HTTP worker settles one message at a time. A prefetched one without a report of its start counts 0. */

@@ -2,16 +2,16 @@ import type { LeaseEnd, LeasesRecord, TakenDelivery } from '../../state/groups/s
 
 /** What is to be appended for the pending leases, after the group's progress record. */
 export interface LeaseRecords {
-  readonly content: Pick<LeasesRecord, 'begun' | 'ended'> | undefined
+  readonly content: Pick<LeasesRecord, 'started' | 'ended'> | undefined
   handleCommitted(): void
 }
 
 /** By the number of the delivery, then by offset. */
 type Ends = Map<number, Map<number, LeaseEnd>>
 
-/** The leases that have begun or ended and whose record has not committed, and the callers that wait for it. */
+/** The leases that have started or ended and whose record has not committed, and the callers that wait for it. */
 export class PendingLeases {
-  #begun = new Map<TakenDelivery, Set<number>>()
+  #started = new Map<TakenDelivery, Set<number>>()
   #ended: Ends = new Map()
   /** The ends in records that have not committed, the oldest first. */
   readonly #pending: Ends[] = []
@@ -24,14 +24,14 @@ export class PendingLeases {
   }
 
   begin(delivery: TakenDelivery, offset: number): void {
-    const offsets = this.#begun.get(delivery)
-    if (offsets === undefined) this.#begun.set(delivery, new Set([offset]))
+    const offsets = this.#started.get(delivery)
+    if (offsets === undefined) this.#started.set(delivery, new Set([offset]))
     else offsets.add(offset)
   }
 
   /** A record's ends are applied before its beginnings. */
   end(delivery: TakenDelivery, end: LeaseEnd): void {
-    this.#begun.get(delivery)?.delete(end.offset)
+    this.#started.get(delivery)?.delete(end.offset)
     this.#ended.set(end.delivery, (this.#ended.get(end.delivery) ?? new Map<number, LeaseEnd>()).set(end.offset, end))
   }
 
@@ -42,23 +42,23 @@ export class PendingLeases {
 
   /** Forgets what is in no record yet, because the group was moved. */
   clear(): void {
-    this.#begun.clear()
+    this.#started.clear()
     this.#ended.clear()
   }
 
   /** Undefined: nothing is pending, and nobody waits. */
   take(): LeaseRecords | undefined {
-    const [begun, ended, waiting] = [this.#begun, this.#ended, this.#waiting]
-    const isEmpty = begun.size === 0 && ended.size === 0
+    const [started, ended, waiting] = [this.#started, this.#ended, this.#waiting]
+    const isEmpty = started.size === 0 && ended.size === 0
     if (isEmpty && waiting.length === 0) return undefined
-    this.#begun = new Map()
+    this.#started = new Map()
     this.#ended = new Map()
     this.#waiting = []
     this.#pending.push(ended)
     const ends: LeaseEnd[] = []
     for (const each of ended.values()) ends.push(...each.values())
     const content = {
-      begun: [...begun].map(([delivery, offsets]) => [delivery, [...offsets]] as const),
+      started: [...started].map(([delivery, offsets]) => [delivery, [...offsets]] as const),
       ended: ends,
     }
     const handleCommitted = () => {

@@ -161,9 +161,9 @@ export class MemberSet {
     return lost
   }
 
-  /** The messages that the members of a connection have begun, as half-open ranges. */
-  begunOn(connection: Connection): number[] {
-    return this.#membersOf(connection).flatMap(({ heldByStart }) => heldByStart.begun)
+  /** The messages that the members of a connection have started, as half-open ranges. */
+  startedOn(connection: Connection): number[] {
+    return this.#membersOf(connection).flatMap(({ heldByStart }) => heldByStart.started)
   }
 
   /** See {@link HeldSuspects.holdUp}. @internal */

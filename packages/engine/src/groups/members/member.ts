@@ -5,19 +5,19 @@ import type { Connection } from '../../connections/connection.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'
 import { deliveryTo } from '../holders/deliveries.js'
 import { rangeSetOf } from '../range-sets.js'
-import { BegunMessages } from './begun-messages.js'
 import type { ClockEcho } from './clock-echo.js'
 import { HeldMessages } from './held-messages.js'
 import { HeldSuspects } from './held-suspects.js'
 import { Pace } from './pace.js'
+import { StartedMessages } from './started-messages.js'
 
 /** Number of times that the group has taken a member's messages which the member remembers. */
 const LOSSES_MAX = 8
 
-/** Held messages as half-open ranges. All messages of a member that reports no starts count as begun. */
+/** Held messages as half-open ranges. All messages of a member that reports no starts count as started. */
 export interface HeldByStart {
-  readonly begun: readonly number[]
-  readonly unbegun: readonly number[]
+  readonly started: readonly number[]
+  readonly unstarted: readonly number[]
 }
 
 /** What a member is made from. An HTTP request has only the required fields. */
@@ -98,14 +98,14 @@ export class Member {
   readonly #keepsSlots: boolean
   readonly #consumer: SessionJoinPacket['consumer']
   /** Undefined: the member does not report its starts. */
-  readonly #begun: BegunMessages | undefined
+  readonly #started: StartedMessages | undefined
   #held = new HeldMessages()
   #nextDispatchId: number
   /**
    * The dispatch of the last settled message, and the offset after that message. Members process messages in order, so
    * the member has started all earlier messages. Only needed if the member does not report its starts.
    */
-  #begunTo = { dispatchId: 0, offset: 0 }
+  #startedTo = { dispatchId: 0, offset: 0 }
   /** The messages that the group has taken from the member, the latest last. Its client may not know that yet. */
   readonly #lost: HeldMessages[] = []
   /** Messages settled on an earlier connection. That connection may have ended before the answer arrived. */
@@ -138,7 +138,7 @@ export class Member {
     this.creditMessages = join.creditMessages
     this.creditBytes = join.creditBytes
     this.#consumer = join.consumer
-    this.#begun = join.consumer == null ? undefined : new BegunMessages()
+    this.#started = join.consumer == null ? undefined : new StartedMessages()
     this.#nextDispatchId = dispatchIdMax + 1
     // A number that the client still knows from an earlier leader must not name other messages.
     for (const [dispatchId] of claimsOf(join.claims, join.givenUp, join.done))
@@ -154,7 +154,7 @@ export class Member {
   /** Whether the member can get messages now. */
   get isReady(): boolean {
     if (!this.isStored) return false
-    if (this.#alone !== undefined && this.has(this.#alone) && (this.isRequest || !this.hasBegun(this.#alone)))
+    if (this.#alone !== undefined && this.has(this.#alone) && (this.isRequest || !this.hasStarted(this.#alone)))
       return false
     if (this.suspects?.isOneAlone || (this.pace !== undefined && this.heldCount >= this.pace.heldMax)) return false
     return this.isReceptive
@@ -174,7 +174,7 @@ export class Member {
 
   /** Whether the member sends BEGIN. */
   get reportsStarts(): boolean {
-    return this.#begun !== undefined
+    return this.#started !== undefined
   }
 
   /** Whether the member understands `DispatchPacket.turns`. */
@@ -232,26 +232,26 @@ export class Member {
 
   get heldByStart(): HeldByStart {
     const { held } = this
-    return { begun: this.#begun?.ranges ?? held, unbegun: this.#begun?.missingIn(held) ?? [] }
+    return { started: this.#started?.ranges ?? held, unstarted: this.#started?.missingIn(held) ?? [] }
   }
 
-  /** For each dispatch of this leader, the messages that the member has not begun, if it reports its starts. */
-  *unbegunDispatches(): Generator<{
+  /** For each dispatch of this leader, the messages that the member has not started, if it reports its starts. */
+  *unstartedDispatches(): Generator<{
     /** @internal */
     readonly number: number
     readonly ranges: number[]
     readonly handedMs: number
   }> {
-    if (this.#begun === undefined) return
+    if (this.#started === undefined) return
     for (const { number, offsets, handedMs = this.servedMs } of this.#held)
-      if (number >= this.claimedBelow) yield { number, ranges: this.#begun.missingIn(offsets.toArray()), handedMs }
+      if (number >= this.claimedBelow) yield { number, ranges: this.#started.missingIn(offsets.toArray()), handedMs }
   }
 
-  /** The messages that the member got before this time and has not begun, if it reports its starts. */
-  *unbegunSince(timeMs: number): Generator<number> {
-    if (this.#begun === undefined) return
+  /** The messages that the member got before this time and has not started, if it reports its starts. */
+  *unstartedSince(timeMs: number): Generator<number> {
+    if (this.#started === undefined) return
     for (const { offsets, handedMs = this.servedMs } of this.#held)
-      if (handedMs < timeMs) yield* offsetsOf(this.#begun.missingIn(offsets.toArray()))
+      if (handedMs < timeMs) yield* offsetsOf(this.#started.missingIn(offsets.toArray()))
   }
 
   /** Whether the member holds the message. */
@@ -260,8 +260,8 @@ export class Member {
   }
 
   /** Whether the program has started on the message, as in {@link heldByStart}. */
-  hasBegun(offset: number): boolean {
-    return this.#begun?.has(offset) ?? this.has(offset)
+  hasStarted(offset: number): boolean {
+    return this.#started?.has(offset) ?? this.has(offset)
   }
 
   /** Number of separate ranges of held messages. */
@@ -295,7 +295,7 @@ export class Member {
 
   /** How long the program has worked on these messages together; undefined: it does not report its starts. */
   runMsOf(ranges: readonly number[], nowMs: number): number | undefined {
-    return this.#begun?.runMsOf(ranges, nowMs)
+    return this.#started?.runMsOf(ranges, nowMs)
   }
 
   /** When the member got a dispatch that it has not fully settled, in ms. */
@@ -316,7 +316,7 @@ export class Member {
     return dispatchId
   }
 
-  /** @internal The member gets nothing more until it has begun this message, so that no other shares its batch. */
+  /** @internal The member gets nothing more until it has started this message, so that no other shares its batch. */
   startAlone(offset: number): void {
     this.#alone = offset
   }
@@ -335,7 +335,7 @@ export class Member {
   /** Removes the messages in [from, to) of a dispatch. @returns those that the member held, as half-open ranges */
   release(dispatchId: number, from: number, to: number): number[] {
     const ranges = this.#held.remove(dispatchId, from, to)
-    this.#begun?.remove(ranges)
+    this.#started?.remove(ranges)
     this.suspects?.remove(ranges)
     return ranges
   }
@@ -367,7 +367,7 @@ export class Member {
   /** Records that the program starts on the messages in [from, to) of a dispatch. @returns the held ones */
   begin(dispatchId: number, from: number, to: number, nowMs: number): number[] {
     const ranges = this.heldWithin(dispatchId, from, to)
-    this.#begun?.add(ranges, nowMs)
+    this.#started?.add(ranges, nowMs)
     return ranges
   }
 
@@ -376,29 +376,29 @@ export class Member {
    * @param ranges  half-open ranges of messages that it held
    */
   handleProcessed(dispatchId: number, ranges: readonly number[]): void {
-    const { dispatchId: last, offset: lastOffset } = this.#begunTo
+    const { dispatchId: last, offset: lastOffset } = this.#startedTo
     const offset = ranges.at(-1)
     if (offset !== undefined && (dispatchId > last || (dispatchId === last && offset > lastOffset)))
-      this.#begunTo = { dispatchId, offset }
+      this.#startedTo = { dispatchId, offset }
   }
 
   /**
    * Takes all messages from a lost member.
-   * @returns three lists of half-open ranges. `begun`: the messages that the program had started on. `waiting`: the
+   * @returns three lists of half-open ranges. `started`: the messages that the program had started on. `waiting`: the
    *   other messages, which were only queued in its client. `all`: both lists together, ascending
    */
-  lose(): { readonly begun: number[]; readonly waiting: number[]; readonly all: number[] } {
-    const begun = this.#begun?.ranges ?? this.#guessBegun()
+  lose(): { readonly started: number[]; readonly waiting: number[]; readonly all: number[] } {
+    const started = this.#started?.ranges ?? this.#guessStarted()
     const all = this.forgetAll()
     this.firstDispatchId = this.#nextDispatchId
-    return { begun, waiting: rangeSetOf(all, begun).toArray(), all }
+    return { started, waiting: rangeSetOf(all, started).toArray(), all }
   }
 
   /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending */
   releaseAll(): number[] {
     const ranges = this.held
     this.#held = new HeldMessages()
-    this.#begun?.clear()
+    this.#started?.clear()
     this.suspects = undefined
     return ranges
   }
@@ -507,7 +507,7 @@ export class Member {
     const newMs = (this.#served[0]?.atMs ?? Number.POSITIVE_INFINITY) + afterMs
     return Math.min(
       this.#leasedTo === 0 ? newMs : Math.min(newMs, this.#renewMs),
-      this.#begun?.nextLeaseMs(afterMs) ?? newMs,
+      this.#started?.nextLeaseMs(afterMs) ?? newMs,
     )
   }
 
@@ -528,8 +528,11 @@ export class Member {
       for (const bound of offsets.toArray()) ranges.push(bound)
     }
     this.#leasedTo = leasedTo
-    if (this.#begun === undefined) return { begun: ranges, unbegun: [] }
-    return { begun: this.#begun.takeLongHeld(afterMs, ackTimeoutMs, nowMs), unbegun: this.#begun.missingIn(ranges) }
+    if (this.#started === undefined) return { started: ranges, unstarted: [] }
+    return {
+      started: this.#started.takeLongHeld(afterMs, ackTimeoutMs, nowMs),
+      unstarted: this.#started.missingIn(ranges),
+    }
   }
 
   /** Records that a message was done before this broker became the leader. The member may report it again. */
@@ -572,20 +575,20 @@ export class Member {
    * The messages that a member without reports has probably started on: those before the last one that it settled, and
    * the next one. So a message that crashes its consumer every time eventually becomes a dead letter.
    */
-  #guessBegun(): number[] {
-    const begun: number[] = []
+  #guessStarted(): number[] {
+    const started: number[] = []
     for (const { number: dispatchId, offsets: held } of this.#held) {
-      const before = dispatchId < this.#begunTo.dispatchId
+      const before = dispatchId < this.#startedTo.dispatchId
       const border = before
         ? Number.POSITIVE_INFINITY
-        : dispatchId === this.#begunTo.dispatchId
-          ? this.#begunTo.offset
+        : dispatchId === this.#startedTo.dispatchId
+          ? this.#startedTo.offset
           : 0
-      for (const bound of held.within(0, border)) begun.push(bound)
+      for (const bound of held.within(0, border)) started.push(bound)
       const next = held.firstFrom(border)
-      if (next !== undefined) return [...begun, next, next + 1]
+      if (next !== undefined) return [...started, next, next + 1]
     }
-    return begun
+    return started
   }
 }
 

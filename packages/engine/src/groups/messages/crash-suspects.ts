@@ -33,7 +33,7 @@ export class CrashSuspects {
   /** The limits of the suspects of repeated crashes. They are not stored: a new leader halves again. */
   readonly #limits = new OffsetNumbers()
   readonly #byHint: Readonly<Record<CrashHint, ScatteredOffsets>> = {
-    begun: new ScatteredOffsets(),
+    started: new ScatteredOffsets(),
     unknown: new ScatteredOffsets(),
   }
 
@@ -49,14 +49,14 @@ export class CrashSuspects {
 
   /** Undefined: no member was lost with the message. */
   hintOf(offset: number): CrashHint | undefined {
-    const { begun, unknown } = this.#byHint
-    if (begun.count > 0 && begun.has(offset)) return 'begun'
+    const { started, unknown } = this.#byHint
+    if (started.count > 0 && started.has(offset)) return 'started'
     return unknown.count > 0 && unknown.has(offset) ? 'unknown' : undefined
   }
 
   /** Whether a consumer was lost while it worked on the message, and no other has survived the message since. */
   has(offset: number): boolean {
-    return this.hintOf(offset) === 'begun'
+    return this.hintOf(offset) === 'started'
   }
 
   /** {@link ALONE} if the next crash would make the message dead; undefined: it is not a suspect. */
@@ -72,10 +72,10 @@ export class CrashSuspects {
     return diesOfInterruption(next, this.#policy.limitsOf(offset))
   }
 
-  /** The hint for a suspect's client. With `begun` a client runs it apart, and at its last start alone. */
+  /** The hint for a suspect's client. With `started` a client runs it apart, and at its last start alone. */
   hintToSend(offset: number): CrashHint {
     const limit = this.limitOf(offset)
-    return limit === ALONE || (limit !== NO_LIMIT && !this.isAtLastStart(offset)) ? 'begun' : 'unknown'
+    return limit === ALONE || (limit !== NO_LIMIT && !this.isAtLastStart(offset)) ? 'started' : 'unknown'
   }
 
   /** Sums up the messages that were running in a lost process. Must be called before their attempts count. @internal */
@@ -115,7 +115,7 @@ export class CrashSuspects {
       ? this.#mayBeSpared(offset)
       : crash.isShared && this.#survivesSharedLoss(offset)
     const isSpared = isInDoubt && this.isAtLastStart(offset)
-    this.add([offset, offset + 1], 'begun')
+    this.add([offset, offset + 1], 'started')
     if (isRepeated) this.halve(offset, crash)
     return isSpared
   }
@@ -132,8 +132,8 @@ export class CrashSuspects {
   }
 
   remove(from: number, to: number): void {
-    const { begun, unknown } = this.#byHint
-    if (begun.count > 0) begun.remove(from, to)
+    const { started, unknown } = this.#byHint
+    if (started.count > 0) started.remove(from, to)
     if (unknown.count > 0) unknown.remove(from, to)
     dropOffsets(this.#limits, from, to)
   }

@@ -12,7 +12,7 @@ export interface KeyOrderPort {
   nameAt(batch: Uint8Array, index: number): string | undefined
   /** Undefined: no suspended job keeps the key. */
   holderOf(key: string): KeyHolder | undefined
-  /** Called when {@link holderOf} has begun to give another job. */
+  /** Called when {@link holderOf} has started to give another job. */
   handleNewHolder(key: string): void
   /** Called for each message with a key that {@link KeyOrder.admit} lets through. */
   handleAdmitted(key: string, offset: number): void

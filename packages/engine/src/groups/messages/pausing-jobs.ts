@@ -93,7 +93,7 @@ export class PausingJobs {
 
   /**
    * Must be called for the job that would start next. If it must let a try pass, this moves it to the back until that
-   * try has begun.
+   * try has started.
    * @returns whether it was moved
    */
   yieldsTurn(offset: number): boolean {
@@ -158,9 +158,9 @@ export class PausingJobs {
 
   /** A job has paused, although the job of the latest try has got through. @returns whether it goes to the back */
   #handlePauseAfterSuccess(inquiry: Inquiry, offset: number): boolean {
-    // A job that has had no try pauses, so a new outage may have begun. Its run counts as a try that has paused.
+    // A job that has had no try pauses, so a new outage may have started. Its run counts as a try that has paused.
     if (offset > inquiry.triedUpTo) this.#noteTry(inquiry, { is: 'paused', offset })
-    // One pause proves nothing: with several slots, that run may have begun in an outage that ended before the try.
+    // One pause proves nothing: with several slots, that run may have started in an outage that ended before the try.
     else if (!inquiry.pausedSinceSuccess.has(offset)) inquiry.pausedSinceSuccess.add(offset)
     else inquiry.atBack.add(offset)
     return inquiry.atBack.has(offset)
@@ -179,9 +179,9 @@ export class PausingJobs {
     this.#setTry(inquiry, { is: 'wanted' })
   }
 
-  #noteTry(inquiry: Inquiry, begun: Extract<Try, { readonly offset: number }>): void {
-    this.#setTry(inquiry, begun)
-    inquiry.triedUpTo = Math.max(inquiry.triedUpTo, begun.offset)
+  #noteTry(inquiry: Inquiry, started: Extract<Try, { readonly offset: number }>): void {
+    this.#setTry(inquiry, started)
+    inquiry.triedUpTo = Math.max(inquiry.triedUpTo, started.offset)
     inquiry.pausedSinceSuccess.clear()
     this.#restorePlaces(inquiry)
   }

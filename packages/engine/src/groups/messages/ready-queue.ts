@@ -127,7 +127,7 @@ export class ReadyQueue {
   }
 
   /**
-   * Like {@link addAgain}, for messages that may not have begun.
+   * Like {@link addAgain}, for messages that may not have started.
    * No later one of their priority and tenant passes them.
    */
   addGivenBack(from: number, to: number): void {

@@ -33,7 +33,7 @@ export function* recover(
     else retries.schedule(offset, wait)
     if (reason === 'returned' || reason === 'redriven') retries.givenBack.set(offset, 0)
     if (reason === 'diskFullError') hasRefused = true
-    if (hasCrashed(wait)) suspects.add([offset, offset + 1], 'begun')
+    if (hasCrashed(wait)) suspects.add([offset, offset + 1], 'started')
     if (isLease(reason)) {
       inherited.leased.add(offset, reason === 'running')
       locks.enter(offset)

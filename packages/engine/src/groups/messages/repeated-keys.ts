@@ -1,7 +1,7 @@
 import { GROUP_REPEATED_KEYS_MAX } from '../../limits.js'
 
 /**
- * The keys with which this leader may have begun again. An earlier leader may have dispatched several messages of a
+ * The keys with which this leader may have started again. An earlier leader may have dispatched several messages of a
  * key without recording it. Once the first of them is repeated, the later ones must be repeated too, even if their
  * member returns and reports them as done.
  *

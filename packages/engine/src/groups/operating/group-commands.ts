@@ -26,7 +26,7 @@ import { unstatedIn, withAuthor } from '../../state/groups/setting-authors.js'
 import { changeByOperator } from '../../state/groups/setting-pins.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { type FindQueued, TenantCommands } from './tenant-commands.js'
-import { UnbegunCancelling } from './unbegun-cancelling.js'
+import { UnstartedCancelling } from './unstarted-cancelling.js'
 
 /** Changes to a group. Missing fields stay as they are. */
 export interface GroupChange extends GroupSettingsPart, PinChange {
@@ -56,7 +56,7 @@ export class GroupCommands {
   readonly tenants: TenantCommands
   readonly #context: EngineContext
   readonly #consumerGroups: ConsumerGroups
-  readonly #unbegun: UnbegunCancelling
+  readonly #unstarted: UnstartedCancelling
   readonly #removeSchedules: (group: string) => ScheduleChanges
 
   constructor(
@@ -68,7 +68,7 @@ export class GroupCommands {
   ) {
     this.#removeSchedules = removeSchedules
     this.tenants = new TenantCommands(context, consumerGroups, reads, findQueued)
-    this.#unbegun = new UnbegunCancelling(context, consumerGroups, reads)
+    this.#unstarted = new UnstartedCancelling(context, consumerGroups, reads)
     this.#context = context
     this.#consumerGroups = consumerGroups
   }
@@ -325,14 +325,14 @@ export class GroupCommands {
   }
 
   /**
-   * Like {@link cancel}, for any message that the group has not begun. It may have to read the log first.
+   * Like {@link cancel}, for any message that the group has not started. It may have to read the log first.
    * @param onCommitted  gets the number of cancelled messages
    * @param isDry        only counts them
    * @throws GomqError NO_SUCH_GROUP
    */
-  cancelUnbegun(name: string, offsets: readonly number[], onCommitted: Reply<number>, isDry = false): void {
+  cancelUnstarted(name: string, offsets: readonly number[], onCommitted: Reply<number>, isDry = false): void {
     this.#of(name)
-    this.#unbegun.cancel(name, offsets, onCommitted, isDry)
+    this.#unstarted.cancel(name, offsets, onCommitted, isDry)
   }
 
   /** Cancels the running jobs that a seek will pass. So their workers hear the same end as their callers. */

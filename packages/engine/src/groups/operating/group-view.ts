@@ -174,7 +174,7 @@ function membersOf(coordinator: GroupCoordinator, connections: EngineContext['co
       remote,
       ...partsOfProcess(process),
       inWork,
-      ...(slots !== undefined && { slots, slotsInUse: countOf(member.heldByStart.begun) }),
+      ...(slots !== undefined && { slots, slotsInUse: countOf(member.heldByStart.started) }),
       ...(activeAt > 0 && { activeAt }),
     })
   }

@@ -76,8 +76,8 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   holderOf(offset: number): MessageHolder {
-    const { kind = 'none', member, isInWork = false, isBegun = false } = this.#coordinator?.holders.of(offset) ?? {}
-    return { member, isInWork, mayBeInWork: kind !== 'none', isBegun }
+    const { kind = 'none', member, isInWork = false, isStarted = false } = this.#coordinator?.holders.of(offset) ?? {}
+    return { member, isInWork, mayBeInWork: kind !== 'none', isStarted }
   }
 
   isHeldBy(offset: number, holder: JobHolder | string): boolean | undefined {

@@ -14,7 +14,7 @@ export type MessageState = {
       readonly state: 'inWork'
       readonly attempt: number
       /** Whether the member's program has started on it. */
-      readonly isBegun: boolean
+      readonly isStarted: boolean
       /** Undefined: its member has not returned to this leader, or has just settled it. */
       readonly member: Member | undefined
     }
@@ -54,7 +54,7 @@ export function messageState(
   const messages = coordinator?.messages
   if (member !== null) {
     const [failures, attempt] = [messages!.attempts.failuresOf(offset), messages!.attempts.attemptOf(offset)]
-    return { state: 'inWork', failures, attempt, isBegun: member.hasBegun(offset), member }
+    return { state: 'inWork', failures, attempt, isStarted: member.hasStarted(offset), member }
   }
   const wait = currentWaitOf(now, offset)
   if (wait === undefined)
@@ -66,9 +66,9 @@ export function messageState(
   if (messages?.leases.has(offset)) return { state: 'returned', failures }
   switch (reason) {
     case 'running':
-      return { state: 'inWork', failures: failures - 1, attempt: failures, isBegun: true, member: undefined }
+      return { state: 'inWork', failures: failures - 1, attempt: failures, isStarted: true, member: undefined }
     case 'reserved':
-      return { state: 'inWork', failures, attempt: failures + 1, isBegun: false, member: undefined }
+      return { state: 'inWork', failures, attempt: failures + 1, isStarted: false, member: undefined }
     case 'returned':
     case 'redriven':
     case 'dying':

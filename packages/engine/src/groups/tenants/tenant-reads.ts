@@ -49,7 +49,7 @@ export class TenantReads {
   readonly waiting: Set<TenantQueue> = new Set()
   /** Queues whose first redelivery was not in the group's topics. It may have one that the group no longer has. */
   readonly #needAllTopics = new WeakSet<TenantQueue>()
-  /** As in the last read. It tells what a pending read probably covers, so that no other read is begun for that. */
+  /** As in the last read. It tells what a pending read probably covers, so that no other read is started for that. */
   #bytesPerOffset = 256
   #readBytes = TENANT_READ_BYTES_MAX
   /** Set when all reads are in use, until all have ended. Otherwise each would let only a few messages out. */

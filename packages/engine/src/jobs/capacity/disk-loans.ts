@@ -144,12 +144,12 @@ export class DiskLoans implements Timed {
     this.allowance.overdraw(value!.byteLength, Number.POSITIVE_INFINITY)
   }
 
-  /** Called when a job is done, before its run is stored as ended. @param begunMs  by this leader's knowledge */
-  handleDone(job: Job, begunMs: number): void {
+  /** Called when a job is done, before its run is stored as ended. @param startedMs  by this leader's knowledge */
+  handleDone(job: Job, startedMs: number): void {
     if (this.#sinceMs === undefined) return
     const { runs, outputs } = this.#context.jobs
     // A job that began earlier may have had its capacity then.
-    if (Math.min(begunMs, runs.of(job.rowId)?.begunMs ?? begunMs) < this.#sinceMs || outputs.of(job.rowId)) return
+    if (Math.min(startedMs, runs.of(job.rowId)?.startedMs ?? startedMs) < this.#sinceMs || outputs.of(job.rowId)) return
     const [{ group }, kind] = [job.attributes, this.#kindOf(job)]
     const facts = this.#factsOf(group, kind)
     const left = Math.max(0, this.#refusalsLeft.get(facts) ?? 0)

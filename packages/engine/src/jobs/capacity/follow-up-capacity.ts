@@ -48,7 +48,7 @@ interface Mark {
   /** Its least size since `atMs`. */
   readonly size: TableUsage
   readonly atMs: number
-  /** The most handlers that have run at once. Fewer workers must still finish the trees that these have begun. */
+  /** The most handlers that have run at once. Fewer workers must still finish the trees that these have started. */
   runningMax: number
 }
 

@@ -208,7 +208,7 @@ export class StartedCapacity implements Timed {
   }
 
   /**
-   * Called when a started job has begun to wait for this one. Releases it and its descendants, if they are held back.
+   * Called when a started job has started to wait for this one. Releases it and its descendants, if they are held back.
    */
   handleAwaited(id: number): void {
     if (this.#shortages.size === 0) return
@@ -271,13 +271,13 @@ export class StartedCapacity implements Timed {
    */
   #assumeWaitsForFollowUps(group: string): void {
     const { stored, states, runs } = this.#context.jobs
-    const begunMsOf = (id: number) => runs.of(id)?.begunMs ?? Number.POSITIVE_INFINITY
+    const startedMsOf = (id: number) => runs.of(id)?.startedMs ?? Number.POSITIVE_INFINITY
     let oldest: number | undefined
     for (const name of stored.groupNames)
       for (const id of states.oldest(name, 'inWork', SEARCHED_MAX))
-        if (begunMsOf(id) < begunMsOf(oldest ?? NO_JOB) && this.isUnderWay(id)) oldest = id
+        if (startedMsOf(id) < startedMsOf(oldest ?? NO_JOB) && this.isUnderWay(id)) oldest = id
     if (oldest === undefined) return
-    const isYounger = (id: number) => stored.get(id)!.atMs >= begunMsOf(oldest)
+    const isYounger = (id: number) => stored.get(id)!.atMs >= startedMsOf(oldest)
     // Searches backwards from the newest job.
     const younger = states.listOf(group, 'queued')?.find(Number.MAX_SAFE_INTEGER, -1, SEARCHED_MAX, isYounger).found
     for (const id of younger ?? []) this.#noteWaiter(id, oldest)
@@ -329,7 +329,7 @@ export class StartedCapacity implements Timed {
     return this.#shareOf(bytes) >= shareMax
   }
 
-  /** Returns the shortage that has begun already, if there is one. */
+  /** Returns the shortage that has started already, if there is one. */
   #beginShortage(group: string): Shortage {
     const shortage = this.#shortages.get(group) ?? {
       loan: new MemoryLoan(this.#bytesOf(DEBT_SHARE_MAX)),

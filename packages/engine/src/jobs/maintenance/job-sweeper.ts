@@ -295,7 +295,7 @@ export class JobSweeper implements Timed, TableWatcher {
     const { state } = this.#context
     if (stage === 'delayed') return { type: 'wait', failures: 0, dueMs: state.delays.dueMsOf(rowId) ?? 0 }
     const now = this.#parts.groups.of(attributes.group).stateOf(offset, member)
-    if (now?.state === 'inWork' && now.isBegun) return { type: 'begin', attempt: now.attempt }
+    if (now?.state === 'inWork' && now.isStarted) return { type: 'begin', attempt: now.attempt }
     return { type: 'wait', failures: now?.failures ?? 0, dueMs: now?.state === 'waiting' ? now.dueMs : 0 }
   }
 

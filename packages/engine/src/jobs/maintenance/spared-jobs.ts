@@ -151,7 +151,7 @@ export class SparedJobs {
   #firstStartMs(): number {
     if (this.#startMs !== undefined) return this.#startMs
     const { stored, states, runs } = this.#context.jobs
-    const startMsOf = (rowId: number) => runs.of(rowId)?.begunMs ?? stored.get(rowId)!.atMs
+    const startMsOf = (rowId: number) => runs.of(rowId)?.startedMs ?? stored.get(rowId)!.atMs
     this.#startMs = this.#groups.awaitsMembers ? 0 : Number.POSITIVE_INFINITY
     for (const group of stored.groupNames) {
       const first = states

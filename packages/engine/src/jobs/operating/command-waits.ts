@@ -58,7 +58,7 @@ export class CommandWaits implements Timed {
     }
   }
 
-  /** Those of the jobs that a worker has, and has not reported as begun. */
+  /** Those of the jobs that a worker has, and has not reported as started. */
   fetched(some: readonly JobRow[], group: string): JobRow[] {
     const held = this.#parts.groups.of(group).held()
     const waits = (state: JobState = 'done') => state !== 'inWork' && !isJobEnd(state)

@@ -191,12 +191,12 @@ export class JobReports {
   /** What {@link describe} knows without the log. */
   #knownOf(principal: Principal, { rowId, offset, name, attributes, stage, cancelledBy }: Job) {
     const { state, jobs } = this.#context
-    const { member, isBegun } = this.#groups.of(attributes.group).holderOf(offset)
+    const { member, isStarted } = this.#groups.of(attributes.group).holderOf(offset)
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
-    const taken = member !== undefined && !member.reportsStarts && isBegun && member.heldFrom(offset, 1)[0]
+    const taken = member !== undefined && !member.reportsStarts && isStarted && member.heldFrom(offset, 1)[0]
     const run = taken
       ? {
-          begunMs: taken.sinceMs,
+          startedMs: taken.sinceMs,
           worker: partsOfSessionKey(member.connection.clientId).clientId,
           process: member.process,
         }
@@ -206,11 +206,11 @@ export class JobReports {
     return {
       name: name ?? null,
       maxAttempts: jobTraitsOf(attributes.topic).maxAttempts ?? (settings && attemptsMaxOf(attributes.group, settings)),
-      begunMs: run === undefined ? null : Math.floor(run.begunMs),
+      startedMs: run === undefined ? null : Math.floor(run.startedMs),
       worker: run !== undefined && seesClients ? run.worker : null,
       process: seesClients ? run?.process : undefined,
       cancelledBy: (seesClients && cancelledBy) || null,
-      isStopping: stage === 'cancelled' && member !== undefined && isBegun,
+      isStopping: stage === 'cancelled' && member !== undefined && isStarted,
       mayChange: mayChangeJob(principal, attributes),
       progress: jobs.runs.progressOf(rowId)?.value ?? state.jobs.runs.progressOf(rowId) ?? null,
     }

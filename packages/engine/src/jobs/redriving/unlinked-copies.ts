@@ -35,8 +35,8 @@ export function findUnlinkedCopies(
 }
 
 function addedDuringLastAttempt(jobs: JobTable, target: string, { rowId, detail: letterOffset }: JobRow): number[] {
-  const { begunMs = 0 } = jobs.runs.of(rowId) ?? {}
-  const isLater = (other: number) => other > rowId && jobs.stored.get(other)!.atMs >= begunMs
+  const { startedMs = 0 } = jobs.runs.of(rowId) ?? {}
+  const isLater = (other: number) => other > rowId && jobs.stored.get(other)!.atMs >= startedMs
   return (['queued', 'delayed', 'retrying', 'inWork'] as const).flatMap(
     (state) => jobs.states.listOf(target, state)?.find(letterOffset, -1, SEARCHED_MAX, isLater).found ?? [],
   )

@@ -34,7 +34,7 @@ export class ComingStarts {
     /** Kinds that no worker has. */
     const unhandled = new Set<string>()
     const rowIds: number[] = []
-    const begun = new Set<number>()
+    const started = new Set<number>()
     let [isFound, isAnyMoving, waitsForAny] = [false, false, false]
 
     const examine = () => {
@@ -46,7 +46,7 @@ export class ComingStarts {
         else if (reason === 'key' || reason === 'window' || reason === 'memory') waitsForAny = true
         else if (movesBy(wait, endMs)) {
           isAnyMoving = true
-          isFound ||= reason === 'retry' ? hasRate : !begun.has(rowId)
+          isFound ||= reason === 'retry' ? hasRate : !started.has(rowId)
         } else if (reason === 'pause') stopped.add(tenant)
       }
       isFound ||= waitsForAny && isAnyMoving
@@ -58,7 +58,7 @@ export class ComingStarts {
       return !stopped.has(tenant) && !unhandled.has(kind)
     }
     const visit = (rowId: number, jobState: JobState) => {
-      if (jobState === 'inWork') begun.add(rowId)
+      if (jobState === 'inWork') started.add(rowId)
       if (rowIds.push(rowId) === JOB_SAMPLE_MAX) examine()
       return !isFound && !stopped.has(undefined)
     }

@@ -26,12 +26,12 @@ export class JobReasons {
 
   of(job: JobRow): JobWaitFacts {
     const [{ state, jobs, reserve }, facts, nowMs] = [this.#context, this.#facts, this.#nowMs]
-    const lastMs = Math.max(job.atMs, jobs.runs.of(job.rowId)?.begunMs ?? 0)
+    const lastMs = Math.max(job.atMs, jobs.runs.of(job.rowId)?.startedMs ?? 0)
     if (job.state === 'blocked')
       return { reason: 'children', since: lastMs, heldBy: jobs.idOf(jobs.parents.failedChildOf(job.rowId) ?? -1) }
     const isPublished = job.stage === 'queued'
     const message = isPublished ? facts.stateOf(job.offset) : undefined
-    if (message?.state === 'inWork') return this.#withWorker(job, message.member, message.isBegun, lastMs)
+    if (message?.state === 'inWork') return this.#withWorker(job, message.member, message.isStarted, lastMs)
     const dueMs = message?.state === 'waiting' ? message.dueMs : (state.delays.dueMsOf(job.rowId) ?? 0)
     const shortage = dueMs > nowMs && facts.shortageOf(job.offset)
     if (shortage) return { reason: shortage, since: lastMs }
@@ -58,19 +58,19 @@ export class JobReasons {
   }
 
   /** @param member  undefined: the worker of an earlier leader has the job */
-  #withWorker(job: JobRow, member: Worker | undefined, isBegun: boolean, lastMs: number): JobWaitFacts {
+  #withWorker(job: JobRow, member: Worker | undefined, isStarted: boolean, lastMs: number): JobWaitFacts {
     const run = this.#context.jobs.runs.of(job.rowId)
-    const earlier = isBegun ? this.#lastWorkerOf(job) : undefined
+    const earlier = isStarted ? this.#lastWorkerOf(job) : undefined
     const worker = member ? workerNameOf(member.connection, member.process) : earlier
     const lostMs = this.#facts.lostSinceMs(job.offset)
     if (lostMs !== undefined)
-      return { reason: 'lostWorker', since: isBegun || run ? Math.max(lastMs, lostMs) : lastMs, worker }
+      return { reason: 'lostWorker', since: isStarted || run ? Math.max(lastMs, lostMs) : lastMs, worker }
     // The due time of a retry is gone once a worker has fetched it.
-    const isKnown = isBegun ? member?.reportsStarts : run === undefined
+    const isKnown = isStarted ? member?.reportsStarts : run === undefined
     const since = isKnown ? lastMs : (member?.heldFrom(job.offset, 1)[0]?.sinceMs ?? lastMs)
-    const behind = member && !isBegun ? this.#facts.cancelledAt(member) : undefined
+    const behind = member && !isStarted ? this.#facts.cancelledAt(member) : undefined
     if (behind !== undefined) return { reason: 'busy', since, worker, heldBy: this.#idAt(behind) }
-    return { reason: isBegun ? 'running' : 'busy', since, worker }
+    return { reason: isStarted ? 'running' : 'busy', since, worker }
   }
 
   #idAt(offset: number): string | undefined {

@@ -17,7 +17,7 @@ export interface FailedAttempt {
   readonly atMs: number
   readonly clientId: string
   /** As in `JobRun`. Only the failures that a queue's job keeps have this and `process`. */
-  readonly begunMs?: number
+  readonly startedMs?: number
   readonly process?: string
   readonly error: string
   /** Kept only for the newest attempt of a message, because details are long. */

@@ -33,13 +33,13 @@ export interface TakenDelivery {
   readonly sinceMs: number
 }
 
-/** Leases that have begun or ended. It follows the progress record, which has their attempts and their due times. */
+/** Leases that have started or ended. It follows the progress record, which has their attempts and their due times. */
 export interface LeasesRecord {
   readonly kind: 'leases'
   readonly name: string
   /** See {@link TakenOfGroup.salt}. */
   readonly salt: number
-  readonly begun: readonly (readonly [delivery: TakenDelivery, offsets: readonly number[]])[]
+  readonly started: readonly (readonly [delivery: TakenDelivery, offsets: readonly number[]])[]
   readonly ended: readonly LeaseEnd[]
 }
 
@@ -64,18 +64,18 @@ export class StoredHttpLeases implements Feature {
   readonly records: RecordFormats<LeasesRecord> = {
     leases: {
       type: 67,
-      toBody: ({ name, salt, begun, ended }) => [
+      toBody: ({ name, salt, started, ended }) => [
         name,
         salt,
-        begun.map(([{ number, user, remote, sinceMs }, offsets]) => [number, user, remote, sinceMs, offsets]),
+        started.map(([{ number, user, remote, sinceMs }, offsets]) => [number, user, remote, sinceMs, offsets]),
         storedEnds(ended),
       ],
-      fromBody: ([name, salt, begun, ended]) => ({
+      fromBody: ([name, salt, started, ended]) => ({
         kind: 'leases',
         name,
         salt,
         ended: endsIn(ended),
-        begun: (begun as [number, string, string, number, number[]][]).map(
+        started: (started as [number, string, string, number, number[]][]).map(
           ([number, user, remote, sinceMs, offsets]) => [{ number, user, remote, sinceMs }, offsets],
         ),
       }),
@@ -113,7 +113,7 @@ export class StoredHttpLeases implements Feature {
     } else if (record.kind === 'leases') {
       const taken = this.#put(record.name, record.salt)
       for (const each of record.ended) end(taken, each)
-      for (const [delivery, offsets] of record.begun) begin(taken, delivery, offsets)
+      for (const [delivery, offsets] of record.started) begin(taken, delivery, offsets)
     }
   }
 

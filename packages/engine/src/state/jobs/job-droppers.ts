@@ -17,7 +17,7 @@ export interface DropperRecord {
 
 /**
  * Who has last dropped the jobs of a group or a topic. The leader cancels them in portions, and gives each this name,
- * also if another leader has begun. Committed state.
+ * also if another leader has started. Committed state.
  */
 export class JobDroppers implements Feature {
   readonly records: RecordFormats<DropperRecord> = {

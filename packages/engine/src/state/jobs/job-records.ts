@@ -60,7 +60,7 @@ export interface JobChange extends JobStep {
   readonly rowId: number
 }
 
-/** Attempts that have begun, and the last progress of attempts that have ended. Earlier versions skip it. */
+/** Attempts that have started, and the last progress of attempts that have ended. Earlier versions skip it. */
 export interface JobRunsRecord {
   readonly kind: 'jobRuns'
   readonly runs: readonly (JobRun & { readonly rowIds: readonly number[] })[]
@@ -196,19 +196,19 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobRuns: {
     type: 144,
     toBody: ({ runs, progress }) => [
-      runs.map(({ begunMs, attempt, worker, rowIds, process, postponements, pausesInRow, handedOverOffset }) => {
+      runs.map(({ startedMs, attempt, worker, rowIds, process, postponements, pausesInRow, handedOverOffset }) => {
         const added = [process ?? '', postponements ?? 0, pausesInRow ?? 0]
         if (handedOverOffset !== undefined) added.push(handedOverOffset)
         else while (added.length > 0 && !added.at(-1)) added.pop()
-        return [begunMs, attempt, worker, rowIds, ...added]
+        return [startedMs, attempt, worker, rowIds, ...added]
       }),
       progress,
     ],
     fromBody: ([runs, progress]) => ({
       kind: 'jobRuns',
       runs: (runs as [number, number, string, number[], string?, number?, number?, number?][]).map(
-        ([begunMs, attempt, worker, rowIds, process, postponements, pausesInRow, handedOverOffset]) => ({
-          begunMs,
+        ([startedMs, attempt, worker, rowIds, process, postponements, pausesInRow, handedOverOffset]) => ({
+          startedMs,
           attempt,
           worker,
           rowIds,

@@ -78,14 +78,14 @@ export class JobRuns {
   }
 
   #setRun(rowId: number, run: JobRun): void {
-    const { begunMs, attempt, worker, process, postponements, pausesInRow, handedOverOffset } = run
+    const { startedMs, attempt, worker, process, postponements, pausesInRow, handedOverOffset } = run
     const row = this.#rows.rowOf(rowId)
     if (row === NO_ROW) return
     const last = this.#last
     if (last?.worker !== worker || last.process !== process)
-      this.#last = { begunMs, attempt, worker: this.#shared(worker), process: process && this.#shared(process) }
-    else if (last.begunMs !== begunMs || last.attempt !== attempt)
-      this.#last = { begunMs, attempt, worker: last.worker, process: last.process }
+      this.#last = { startedMs, attempt, worker: this.#shared(worker), process: process && this.#shared(process) }
+    else if (last.startedMs !== startedMs || last.attempt !== attempt)
+      this.#last = { startedMs, attempt, worker: last.worker, process: last.process }
     const isShared = (postponements ?? pausesInRow ?? handedOverOffset) === undefined
     this.#rows.setRun(row, isShared ? this.#last! : { ...this.#last!, postponements, pausesInRow, handedOverOffset })
   }
@@ -100,7 +100,7 @@ export class JobRuns {
     this.forget(rowId)
     this.#progress.set(rowId, Uint8Array.from(value))
     this.#progressBytes += value.byteLength + PROGRESS_OVERHEAD_BYTES
-    if (!this.#isInherited(this.of(rowId)?.begunMs ?? Number.POSITIVE_INFINITY))
+    if (!this.#isInherited(this.of(rowId)?.startedMs ?? Number.POSITIVE_INFINITY))
       this.#evictable.set(rowId, value.byteLength + PROGRESS_OVERHEAD_BYTES)
     while (this.#evictable.bytes > this.#progressBytesMax) this.forget(this.#evictable.takeOldest())
     if (this.#progressBytes <= KEPT_PROGRESS_BYTES_MAX) return
@@ -114,7 +114,7 @@ export class JobRuns {
   #snapshotRows(): Iterable<Row> {
     return sparseRows(this.#rows.rows(), (row) => {
       const [rowId, run] = [this.#rows.rowIdAt(row), this.#rows.runAt(row)]
-      return run && [rowId, run.begunMs, run.attempt, run.worker, this.#progress.get(rowId) ?? null]
+      return run && [rowId, run.startedMs, run.attempt, run.worker, this.#progress.get(rowId) ?? null]
     })
   }
 
@@ -138,7 +138,7 @@ export class JobRuns {
 
   #restore(rows: StateRows): void {
     const rowId = rows.number()
-    this.#setRun(rowId, { begunMs: rows.number(), attempt: rows.number(), worker: rows.text() })
+    this.#setRun(rowId, { startedMs: rows.number(), attempt: rows.number(), worker: rows.text() })
     const progress = rows.bytesOrNull()
     if (progress !== null) this.#setProgress(rowId, progress)
   }

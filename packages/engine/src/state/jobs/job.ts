@@ -83,7 +83,7 @@ export interface JobStep {
 /** An attempt of a job. */
 export interface JobRun {
   /** When its worker began, or got it if the start was not reported, ms since 1970. */
-  readonly begunMs: number
+  readonly startedMs: number
   readonly attempt: number
   /** The client id of the worker. */
   readonly worker: string

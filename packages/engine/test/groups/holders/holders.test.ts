@@ -14,7 +14,7 @@ test.each(['connected', 'away', 'absent'] as const)('the holder of a job is foun
   expect(bench.engine.commands.verify(bench.nowMs)).toEqual([])
 })
 
-test('a message that a worker of an earlier leader has begun is not cancelled as unbegun', () => {
+test('a message that a worker of an earlier leader has started is not cancelled as unstarted', () => {
   const bench = new JobBench({ groupReturnMs: 2_000 })
   bench.work(1, { settings: { filters: ['jobs/#'], ackTimeoutMs: 1_800_000 } })
   bench.add({ number: 1 })
@@ -23,7 +23,7 @@ test('a message that a worker of an earlier leader has begun is not cancelled as
   bench.pass(100)
   bench.crash()
   const counts: unknown[] = []
-  bench.command(({ groups }) => groups.cancelUnbegun('g', [held[0]!.offset], (count) => void counts.push(count)))
+  bench.command(({ groups }) => groups.cancelUnstarted('g', [held[0]!.offset], (count) => void counts.push(count)))
   bench.pass(20_000)
   expect([counts, bench.status(1)]).toEqual([[0], 'inWork'])
 })

@@ -17,7 +17,7 @@ const LIMITS: Record<string, GroupSettingsPart> = {
   'the order of a key': { orderBy: 'key' },
 }
 
-/** A worker has begun job 1, which has a lease. */
+/** A worker has started job 1, which has a lease. */
 function running(settings: GroupSettingsPart = {}): { bench: JobBench; held: Handed[] } {
   const bench = new JobBench({ groupReturnMs: 2_000 })
   bench.work(1, { settings: { filters: ['jobs/#'], ackTimeoutMs: ACK_TIMEOUT_MS, ...settings } })

@@ -19,7 +19,7 @@ function workQuickly(memberId: number | null, ackTimeoutMs: number): number[] {
   const leases = new LeaseWatch(memberSet, 5_000)
   const named: number[] = []
   for (let nowMs = 0; nowMs < 2000; nowMs += 100) {
-    leases.check(ackTimeoutMs, nowMs, ({ begun }) => named.push(...begun))
+    leases.check(ackTimeoutMs, nowMs, ({ started }) => named.push(...started))
     const dispatchId = memberSet.hold(member, [nowMs, nowMs + 1])
     leases.handleServed(member, nowMs)
     // If the member still remembered earlier dispatches, their lease would be due by now.
@@ -52,6 +52,6 @@ test.each([10, 100])('of %i members, a look visits only those that hold messages
   }
   leases.check(30_000, leases.nextMs, () => undefined)
   const renewed: unknown[] = []
-  leases.check(30_000, leases.nextMs, ({ begun }) => renewed.push(begun))
+  leases.check(30_000, leases.nextMs, ({ started }) => renewed.push(started))
   expect(renewed).toEqual([[0, 1]])
 })

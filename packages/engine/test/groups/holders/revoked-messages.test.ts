@@ -26,7 +26,7 @@ function withWorker(settings: GroupChange = {}, messages = 1) {
   return bench
 }
 
-/** Worker 1 has begun the message `a`, and has a lease. Worker 2 is free. */
+/** Worker 1 has started the message `a`, and has a lease. Worker 2 is free. */
 function withRunning(settings?: GroupChange) {
   const bench = withWorker(settings)
   publish(bench, 'a')

@@ -128,7 +128,7 @@ describe.each(['the same leader', 'a new leader'])('under %s', (leader) => {
     const { bench, a, b, c } = prefetched((bench, [, b]) => bench.extend([b!]))
     const counts: number[] = []
     for (const { offset } of [a, b, c])
-      bench.command(({ groups }) => groups.cancelUnbegun('g', [offset], (count) => void counts.push(count)))
+      bench.command(({ groups }) => groups.cancelUnstarted('g', [offset], (count) => void counts.push(count)))
     expect(counts).toEqual([0, 0, 1])
   })
 
@@ -201,7 +201,7 @@ describe('a pause', () => {
     bench.answerRead()
     expect(bench.view.inWork).toBe(3)
     pause(bench)
-    bench.command(({ groups }) => groups.cancelUnbegun('g', [bench.stored('jobs/a')[0]!.offset], () => {}))
+    bench.command(({ groups }) => groups.cancelUnstarted('g', [bench.stored('jobs/a')[0]!.offset], () => {}))
     bench.command(({ groups }, nowMs) => groups.pause('g', false, nowMs))
     expect(shown(asked.answer as Item[])).toBe('b1 c1? d1?')
   })
@@ -266,9 +266,9 @@ describe('a prefetched job', () => {
 
   test('is queued until its start is reported', () => {
     const { bench, start } = prefetched()
-    expect(bench.get(2)).toMatchObject({ job: { state: 'queued', attempt: 0 }, begunMs: null })
+    expect(bench.get(2)).toMatchObject({ job: { state: 'queued', attempt: 0 }, startedMs: null })
     start()
-    expect(bench.get(2)).toMatchObject({ job: { state: 'inWork', attempt: 1 }, begunMs: expect.any(Number) })
+    expect(bench.get(2)).toMatchObject({ job: { state: 'inWork', attempt: 1 }, startedMs: expect.any(Number) })
   })
 
   test('is removed only when its worker has returned it', () => {

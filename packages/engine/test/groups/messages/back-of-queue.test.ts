@@ -55,7 +55,7 @@ describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax
   })
 
   test('a job that workers only fetch keeps its place', () => {
-    expect(queueWith(settings, {}, {}).run(5, ['returned', { isUnbegun: true }], undefined, false)).toBe('11111')
+    expect(queueWith(settings, {}, {}).run(5, ['returned', { isUnstarted: true }], undefined, false)).toBe('11111')
   })
 
   test.for([FAIL, POSTPONE])('a new leader keeps a job between older and newer ones: %s', (report) => {

@@ -64,7 +64,7 @@ describe.each([false, true])('only a poison job dies (the broker crashes too: %s
 
 test('a client is told to run a suspect alone only when the halving has singled it out', () => {
   const queue = queueWith(ONE_INTERRUPTION, 4)
-  for (const hint of [undefined, 'unknown', 'unknown', 'begun']) {
+  for (const hint of [undefined, 'unknown', 'unknown', 'started']) {
     expect(queue.begin()[0]!.afterCrash).toBe(hint)
     queue.crash()
   }
@@ -108,6 +108,6 @@ test.each([
 ])('if the halving makes no progress in %i interruptions, a suspect has the limit %d', (count, limit) => {
   const attempts = { attemptOf: () => count + 1, interruptionsOf: () => count }
   const suspects = new CrashSuspects(attempts as never, { limitsOf: () => ONE_INTERRUPTION } as never)
-  suspects.add([7, 8], 'begun')
+  suspects.add([7, 8], 'started')
   expect(suspects.limitOf(7)).toBe(limit)
 })

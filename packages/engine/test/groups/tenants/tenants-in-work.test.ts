@@ -5,11 +5,11 @@ import { JobBench } from '../../support/job-bench.js'
 const [HANGING, HEALTHY] = [1, 2]
 
 /** One worker gets ten messages of `b`, and begins some. @returns what another worker gets a moment later */
-function nextBeside(begun: number, how: 'hangs' | 'is killed'): string {
+function nextBeside(started: number, how: 'hangs' | 'is killed'): string {
   const bench = new JobBench()
   bench.work(HANGING, { settings: { filters: ['jobs/#'], tenants: { by: { topicLevel: 2 } } }, messages: 10 })
   bench.publishFrom('jobs/b', Array(20).fill('b'))
-  bench.sendBegin(HANGING, bench.takeHanded(HANGING).slice(0, begun))
+  bench.sendBegin(HANGING, bench.takeHanded(HANGING).slice(0, started))
   bench.publishFrom('jobs/a', Array(20).fill('a'))
   if (how === 'is killed') bench.engine.handleClosed(HANGING, bench.nowMs)
   bench.pass(600)
@@ -25,6 +25,6 @@ test.each(['hangs', 'is killed'] as const)('what a worker has fetched ahead cost
   expect(nextBeside(2, how)).toBe('aaaabb')
 })
 
-test('messages that have begun count however long they run', () => {
+test('messages that have started count however long they run', () => {
   expect(nextBeside(10, 'hangs')).toBe('aaaaaa')
 })

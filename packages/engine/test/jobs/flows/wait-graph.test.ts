@@ -8,7 +8,7 @@ import { cycleIn, FlowBench, type FlowJob } from '../../support/flow-bench.js'
 import { idOf } from '../../support/job-bench.js'
 import { QUEUE } from '../../support/queue-bench.js'
 
-/** A bench whose workers have begun all that they can of these jobs. */
+/** A bench whose workers have started all that they can of these jobs. */
 function benchWith(...jobs: FlowJob[]): FlowBench {
   const bench = new FlowBench()
   bench.enqueue(...jobs)

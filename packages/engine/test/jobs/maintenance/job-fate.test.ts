@@ -202,7 +202,7 @@ test('the review after a purge ends when the last of many jobs is cancelled', ()
   expect(open).toBe(0)
 })
 
-/** Worker 1 has begun job 1, and has a lease. */
+/** Worker 1 has started job 1, and has a lease. */
 function withRunningJob(settings = {}, job = {}) {
   const bench = new JobBench({ groupReturnMs: 2_000 })
   put(bench, ['jobs/#'], settings)

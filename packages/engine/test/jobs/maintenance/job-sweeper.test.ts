@@ -19,7 +19,7 @@ describe('a job that leaves its group without a worker', () => {
     'its topic was deleted': ({ policies }, nowMs) => policies.deleteTopic('jobs/a', nowMs),
     'its group was deleted': ({ groups }, nowMs) => groups.remove('g', nowMs),
     'its group was purged, or moved past it': ({ groups }, nowMs, _, end) => groups.seek('g', end, nowMs),
-    'it was cancelled': ({ groups }, _, offset) => groups.cancelUnbegun('g', [offset], () => {}),
+    'it was cancelled': ({ groups }, _, offset) => groups.cancelUnstarted('g', [offset], () => {}),
     'it was erased': ({ erasing }, nowMs, offset) => erasing.erase([{ offset, topic: 'jobs/a' }], nowMs),
   }
 

@@ -45,7 +45,7 @@ describe.for([
     expect([answers, bench.takeHanded(2)]).toMatchObject([[{ count: 1 }], []])
   })
 
-  test('it runs again if it was begun and has failed, once the removal has ended', () => {
+  test('it runs again if it was started and has failed, once the removal has ended', () => {
     const { bench, remove, held } = fetched()
     bench.work(2, { settings: {}, messages: 1 }, QUEUE)
     const answers = remove()
@@ -65,7 +65,7 @@ describe.for([
     expect(bench.takeHanded(2)).toEqual([])
   })
 
-  test('a new leader waits for the worker, which has begun it', () => {
+  test('a new leader waits for the worker, which has started it', () => {
     const { bench, remove, held } = fetched()
     bench.crash()
     const answers = remove()

@@ -8,24 +8,24 @@ import { JOB_IN, jobsInEveryState, QUEUE, QueueBench, queueJob } from '../../sup
 
 test('a job shows its worker, start, error and canceller, also after a restart from a cleaned log and a snapshot', () => {
   const bench = jobsInEveryState()
-  const begunMs = bench.nowMs - 10
+  const startedMs = bench.nowMs - 10
   const all = () =>
     Object.values(JOB_IN).map((number) => {
       const { message, ...job } = bench.get(number)
       return { ...job, value: storedRecord(message!, 0).value }
     })
-  const ran = { worker: 'c1', begunMs, cancelledBy: null, mayChange: true }
-  const unbegun = { worker: null, begunMs: null, cancelledBy: null, name: null }
+  const ran = { worker: 'c1', startedMs, cancelledBy: null, mayChange: true }
+  const unstarted = { worker: null, startedMs: null, cancelledBy: null, name: null }
   const before = all()
   expect(before).toMatchObject([
-    { ...ran, name: 'name 1', job: { error: null, code: null, atMs: begunMs } },
-    { ...ran, job: { error: 'down for good', code: 'E_DOWN', atMs: begunMs } },
-    { ...ran, job: { error: 'down for now', code: 'E_DOWN', atMs: begunMs + 60_000 } },
-    { ...ran, begunMs: bench.nowMs, job: { error: 'down once', code: null, attempt: 2 } },
-    unbegun,
-    { ...unbegun, job: { atMs: bench.nowMs + 60_000 } },
-    { ...unbegun, cancelledBy: expect.stringContaining('caller') },
-    { ...unbegun, job: { children: 1 } },
+    { ...ran, name: 'name 1', job: { error: null, code: null, atMs: startedMs } },
+    { ...ran, job: { error: 'down for good', code: 'E_DOWN', atMs: startedMs } },
+    { ...ran, job: { error: 'down for now', code: 'E_DOWN', atMs: startedMs + 60_000 } },
+    { ...ran, startedMs: bench.nowMs, job: { error: 'down once', code: null, attempt: 2 } },
+    unstarted,
+    { ...unstarted, job: { atMs: bench.nowMs + 60_000 } },
+    { ...unstarted, cancelledBy: expect.stringContaining('caller') },
+    { ...unstarted, job: { children: 1 } },
   ])
   const rows = [...bench.state.jobs.values()]
   expect([...restoredFrom(bench.state.entries(bench.highWatermark)).jobs.values()]).toEqual(rows)
@@ -43,12 +43,12 @@ test('a job whose records the log has lost says so, and a dead one still has its
   expect(bench.get(JOB_IN.dead).job).toMatchObject({ error: 'down for good', code: 'E_DOWN' })
 })
 
-test('a worker that reports no starts has begun each job when it got it', () => {
+test('a worker that reports no starts has started each job when it got it', () => {
   const bench = new QueueBench()
   bench.join(1, QUEUE, { settings: {} })
   for (const number of [1, 2]) {
     bench.add(queueJob(number))
-    const run = { worker: 'c1', begunMs: bench.nowMs }
+    const run = { worker: 'c1', startedMs: bench.nowMs }
     bench.pass(20)
     expect(bench.get(number)).toMatchObject(run)
     bench.settle(1, bench.takeHanded(1))

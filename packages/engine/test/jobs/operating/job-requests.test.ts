@@ -135,7 +135,7 @@ test.each([
   { isCancelled: true, workedMs: 150, awayMs: 0 },
   { isCancelled: true, workedMs: 5000, awayMs: 5000 },
   { isCancelled: false, workedMs: 5000, awayMs: 5000 },
-])('a begun message does not count as one that waits while its worker is on its way back: %j', (given) => {
+])('a started message does not count as one that waits while its worker is on its way back: %j', (given) => {
   const { bench, job } = working()
   live(bench, given.workedMs)
   bench.crash()
@@ -164,11 +164,11 @@ test('a delayed job that is cancelled never runs, also while it is being publish
   }
 })
 
-test('any message that the group has not begun can be cancelled by its offset, and no other', () => {
+test('any message that the group has not started can be cancelled by its offset, and no other', () => {
   const bench = new JobBench()
   bench.work(1, { messages: 2 })
   bench.work(2, {}, 'other')
-  bench.publishFrom('jobs/a', ['begun', 'fetched', 'new', 'kept'])
+  bench.publishFrom('jobs/a', ['started', 'fetched', 'new', 'kept'])
   bench.publishFrom('elsewhere', ['not of the group'])
   bench.sendBegin(1, bench.takeHanded(1).slice(0, 1))
   const offsets = [...bench.stored('jobs/a').slice(0, 3), ...bench.stored('elsewhere')].map(({ offset }) => offset)
@@ -180,7 +180,7 @@ test('any message that the group has not begun can be cancelled by its offset, a
   bench.crash()
   bench.work(1)
   bench.pass(10_000)
-  expect(texts(bench.takeHanded(1)).toSorted()).toEqual(['begun', 'kept'])
+  expect(texts(bench.takeHanded(1)).toSorted()).toEqual(['started', 'kept'])
   bench.work(2, {}, 'other')
   bench.pass(10_000)
   expect(bench.takeHanded(2)).toHaveLength(4)

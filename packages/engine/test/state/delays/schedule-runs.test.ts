@@ -18,12 +18,12 @@ const STEPS: readonly ((runs: ScheduleRuns) => void)[] = [
 
 test('a snapshot of any moment gives the same rows, also if the log is applied from an earlier place', () => {
   for (let written = 0; written <= STEPS.length; written++)
-    for (let begun = 0; begun <= written; begun++) {
+    for (let started = 0; started <= written; started++) {
       const [first, second] = [new ScheduleRuns(), new ScheduleRuns()]
       for (const step of STEPS.slice(0, written)) step(first)
       const rows = StateRows.of([...first.snapshot.entries(0)])
       for (let left = rows.count; left > 0; left--) second.snapshot.restore(rows)
-      for (const step of STEPS.slice(begun)) step(second)
+      for (const step of STEPS.slice(started)) step(second)
       expect([...second.snapshot.entries(0)]).toEqual([
         ['s', 5, 100, 4, 1, 220],
         ['s', 7, 200, null, 5, null],

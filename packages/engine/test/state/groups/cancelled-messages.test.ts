@@ -10,7 +10,7 @@ test.each([false, { by: 'key' }] as const)(
     put(['jobs/a', 'jobs/b'])
     bench.publishFrom('jobs/a', ['cancelled', 'wanted'])
     bench.publishFrom('jobs/b', ['other'])
-    bench.command(({ groups }) => groups.cancelUnbegun('g', [bench.stored('jobs/a')[0]!.offset], () => {}))
+    bench.command(({ groups }) => groups.cancelUnstarted('g', [bench.stored('jobs/a')[0]!.offset], () => {}))
     put(['jobs/b'])
     bench.join(1, 'g', { settings: {} })
     bench.settle(1, bench.takeHanded(1))

@@ -8,7 +8,7 @@ test('a snapshot keeps the process of each run, also if workers share their clie
   const rowIds = [...bench.state.jobs.values()].map(({ rowId }) => rowId)
   const processes = ['1@a', '2@a', undefined]
   const runs = rowIds.map((rowId, i) => ({
-    begunMs: 5,
+    startedMs: 5,
     attempt: 1,
     worker: 'http',
     process: processes[i],

@@ -89,7 +89,7 @@ export class SqsRoutes {
       logChange(log, { ...auditOf(request), request: `SQS ${change}` }, { queue }, { ...answer }),
     )
     send(reply, await answerRequest(sqsRequestOf(request), body, queues))
-    // Otherwise Fastify would end a stream that has not begun yet.
+    // Otherwise Fastify would end a stream that has not started yet.
     return reply
   }
 

@@ -74,15 +74,15 @@ export class ErasureRuns {
   }
 
   /**
-   * Begins an erasure, or joins the one that an earlier run of the request has begun. Settles at its end, or when the
+   * Begins an erasure, or joins the one that an earlier run of the request has started. Settles at its end, or when the
    * archive or a broker is away. It then goes on by itself.
    * @throws GomqError LIMIT_EXCEEDED, and the errors of {@link ErasureSearch.begin}
    */
   async erase(query: ErasureQuery, requester: Requester, memory: RequestMemory | undefined): Promise<Erasure> {
     const all = this.#broker.storedErasures
-    const begun = all.find(({ id }) => id === memory?.progress)
-    if (begun !== undefined)
-      return this.#mayGoOn(begun) ? this.#resume(begun, wantedBy(query, requester)) : described(begun)
+    const started = all.find(({ id }) => id === memory?.progress)
+    if (started !== undefined)
+      return this.#mayGoOn(started) ? this.#resume(started, wantedBy(query, requester)) : described(started)
     if (all.filter(({ isOpen }) => isOpen).length >= OPEN_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',

@@ -112,7 +112,7 @@ export function messageChangeHandlers(
         broker,
         caller.memory,
         (cancelled: number) => ({ answer: answerOf(cancelled) }),
-        ({ groups }, _, reply) => groups.cancelUnbegun(name, offsets, givenBy(caller, reply), dryRun),
+        ({ groups }, _, reply) => groups.cancelUnstarted(name, offsets, givenBy(caller, reply), dryRun),
       )
       return outcome.answer
     },

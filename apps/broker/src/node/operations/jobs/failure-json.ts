@@ -14,13 +14,13 @@ export function readFailures(broker: Broker, group: string, offset: number): Pro
 
 /** A failed attempt, with as much as the requester may see. */
 export function failureJson(
-  { attempt, begunMs, atMs, clientId, process, error, details }: Failures[number],
+  { attempt, startedMs, atMs, clientId, process, error, details }: Failures[number],
   seesClient: boolean,
   seesDetails: boolean,
 ): FailedAttempt {
   return {
     attempt,
-    ...(begunMs !== undefined && { startedAt: begunMs }),
+    ...(startedMs !== undefined && { startedAt: startedMs }),
     at: atMs,
     clientId: seesClient ? clientId : null,
     ...(seesClient && partsOfProcess(process)),

@@ -140,7 +140,7 @@ async function historyOf(
     const worker = seesWorkers(requester, topic)
       ? { worker: run.worker, ...partsOfProcess(run.process) }
       : { worker: null }
-    return { attempt, startedAt: run.begunMs, at: atMs, ...worker }
+    return { attempt, startedAt: run.startedMs, at: atMs, ...worker }
   })
   return { ...(logs.length > 0 && { logs }), ...(suspensions.length > 0 && { suspensions }) }
 }

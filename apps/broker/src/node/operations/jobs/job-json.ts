@@ -18,10 +18,10 @@ export function jobJson({ atMs, version: _, progress, result, ...rest }: ListedJ
 
 /** A job with its optional fields, but without its failed attempts. */
 export function wholeJobJson(details: JobDetails, nowMs: number): JobInfo {
-  const { job, name, begunMs, worker, message, cancelledBy, mayChange } = details
+  const { job, name, startedMs, worker, message, cancelledBy, mayChange } = details
   const { kind = null, tenant = null, priority = 0 } = jobTraitsOf(job.topic)
   const endMs = job.state === 'inWork' ? nowMs : job.state === 'done' || job.state === 'dead' ? job.atMs : null
-  const durationMs = begunMs === null || endMs === null ? null : Math.max(0, Math.floor(endMs - begunMs))
+  const durationMs = startedMs === null || endMs === null ? null : Math.max(0, Math.floor(endMs - startedMs))
   return {
     ...jobJson(job),
     queue: queueOf(job.group) ?? null,
@@ -30,7 +30,7 @@ export function wholeJobJson(details: JobDetails, nowMs: number): JobInfo {
     priority,
     name,
     ...(message !== null && contentJson(message)),
-    begunAt: begunMs,
+    begunAt: startedMs,
     durationMs,
     worker,
     lastProgress: packedJson(job.progress),

@@ -66,7 +66,7 @@ const END_MARK = 9e14
 
 /** How far a change of many jobs has come. It is stored with each step, so that a resent request goes on from there. */
 interface Progress extends ChangedJobs {
-  /** Where it has begun. */
+  /** Where it has started. */
   readonly before: number
   readonly effect?: readonly JobConsequence[]
 }

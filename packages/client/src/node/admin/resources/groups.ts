@@ -164,7 +164,7 @@ export class GroupsAdmin {
   }
 
   /**
-   * Cancels the messages at `offsets` that the group has not begun, or else all that wait for a retry. They are not
+   * Cancels the messages at `offsets` that the group has not started, or else all that wait for a retry. They are not
    * delivered again, and do not become dead letters.
    */
   cancel(name: string, options?: MessageSelectionOptions): Promise<CancelResult> {

@@ -14,7 +14,7 @@ import { type BatchOptions, callsFor, gather } from './worker-batch.js'
 export class BatchLoop<T> {
   readonly #parts: LoopParts<T>
   readonly #options: BatchOptions
-  /** The calls of divided batches that have not begun. Any loop takes the oldest, because they start in order. */
+  /** The calls of divided batches that have not started. Any loop takes the oldest, because they start in order. */
   readonly #waitingCalls: GroupMessage<T>[][] = []
   /** How long the previous batch took, with all its calls. */
   #previousBatchMs = 0
@@ -61,22 +61,22 @@ export class BatchLoop<T> {
     // Wait until all may start.
     for (;;) {
       while (turns.pending !== undefined) await turns.pending
-      if (closing.hasBegun) for (const message of taken) subscription[internal.putBack](message)
+      if (closing.hasStarted) for (const message of taken) subscription[internal.putBack](message)
       const waiting = subscription[internal.beginAll](taken)
       if (waiting === undefined) break
       await subscription[internal.answerFor](waiting)
     }
 
     // Start those that this worker still has.
-    const begun = taken.filter((message) => !message.isSettled && message[internal.attempt].lostBy === undefined)
+    const started = taken.filter((message) => !message.isSettled && message[internal.attempt].lostBy === undefined)
     const steps = new BatchSteps(performance.now())
     const onCheckpoint = (job: GroupMessage<T>): void => {
       steps.handleSaved(job, performance.now())
       // The error would end the call for all its jobs.
-      if (closing.hasBegun && !begun.some(runsOnce)) closing.handleCheckpoint(job)
+      if (closing.hasStarted && !started.some(runsOnce)) closing.handleCheckpoint(job)
     }
-    for (const message of begun) putInSlot(message)[internal.attempt].handleStarted(onCheckpoint)
-    for (const message of begun) announce(message)
+    for (const message of started) putInSlot(message)[internal.attempt].handleStarted(onCheckpoint)
+    for (const message of started) announce(message)
 
     // Call the handler. If it throws, call it with smaller parts to find the bad messages.
     const fail = (message: GroupMessage<T>, error: unknown) => {
@@ -89,12 +89,12 @@ export class BatchLoop<T> {
       for (const message of messages)
         if (message.isSettled || message[internal.attempt].cancelledBy !== undefined) fail(message, error)
         // It is not known to be bad, so it keeps its attempt.
-        else if (closing.hasBegun) message[internal.attempt].giveUp('returned', 'its worker ends')
+        else if (closing.hasStarted) message[internal.attempt].giveUp('returned', 'its worker ends')
         else open.push(message)
       return this.#callHandler(open, steps)
     }
     const renew = (message: GroupMessage<T>) => (message.isSettled ? message : putInSlot(message[internal.renewed]()))
-    const failed = await this.#callHandler(begun, steps)
+    const failed = await this.#callHandler(started, steps)
     if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, isRetry, renew, call, fail })
 
     for (const slot of slotOf.values()) running.slots[slot]![internal.attempt].handleEnded()
@@ -121,7 +121,7 @@ export class BatchLoop<T> {
     const open: GroupMessage<T>[] = []
     const late = endLimits()
     for (const { [internal.attempt]: attempt } of messages) if (attempt.writing !== undefined) await attempt.writing
-    if (closing.hasBegun && messages.some((each) => each[internal.attempt].isStoppedAtCheckpoint))
+    if (closing.hasStarted && messages.some((each) => each[internal.attempt].isStoppedAtCheckpoint))
       await closing.stopBatch(messages, steps.longestMs)
     // An error does not concern the messages that the handler has settled before.
     for (const message of messages.filter((each) => !late.has(each)))

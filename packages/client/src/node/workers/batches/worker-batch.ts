@@ -107,5 +107,5 @@ export function callsFor<T>(messages: GroupMessage<T>[], size: number): GroupMes
 
 /** Whether a consumer was lost while it worked on the message. */
 function isSuspect({ [internal.attempt]: attempt }: GroupMessage<unknown>): boolean {
-  return (attempt.held as HeldMessage).dispatch.afterCrash === 'begun'
+  return (attempt.held as HeldMessage).dispatch.afterCrash === 'started'
 }

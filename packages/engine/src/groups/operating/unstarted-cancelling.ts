@@ -15,8 +15,8 @@ interface Stored {
   readonly keys: ReadonlyMap<number, MessageKey>
 }
 
-/** Cancels single messages that a group has not begun: new ones, retries, and those that wait in a client. */
-export class UnbegunCancelling {
+/** Cancels single messages that a group has not started: new ones, retries, and those that wait in a client. */
+export class UnstartedCancelling {
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
   readonly #reads: LogReads
@@ -55,11 +55,11 @@ export class UnbegunCancelling {
   ): void {
     const { state, delivery, queue } = this.#context
     const { name, messages, holders } = coordinator
-    const { unbegun } = holders
+    const { unstarted } = holders
     const firstNew = firstNewIn(state, state.groups.get(name)!, coordinator)
     // The group cannot take out a message that is new or waits in a client.
     const needsMark = (offset: number) => {
-      if (unbegun.has(offset)) return true
+      if (unstarted.has(offset)) return true
       const stored = read.get(offset)
       if (!stored?.keys.has(offset)) return false
       return offset >= firstNew(messages.jobs.topicAt(offset, stored.topic), stored.keys.get(offset))
@@ -67,8 +67,8 @@ export class UnbegunCancelling {
     const isMarked = (offset: number) =>
       !messages.isCancelled(offset) && (needsMark(offset) || holders.of(offset).isInherited)
     const left = offsets.filter((offset) => {
-      const { isInherited, isBegun } = holders.of(offset)
-      return !(isInherited && isBegun)
+      const { isInherited, isStarted } = holders.of(offset)
+      return !(isInherited && isStarted)
     })
     if (isDry) {
       const now = { state, group: state.groups.get(name)!, coordinator, nowMs: delivery.nowMs }

@@ -3,9 +3,9 @@ import { offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import { deleteOffsets } from '../../state/groups/groups.js'
 
 /** The messages that a member's program has started on, for a member that reports this. */
-export class BegunMessages {
+export class StartedMessages {
   readonly #all = new OffsetRanges()
-  /** Those without a lease. The first of them was begun at `#unleasedSinceMs`. */
+  /** Those without a lease. The first of them was started at `#unleasedSinceMs`. */
   readonly #unleased = new OffsetRanges()
   /** By offset, when the start was reported. */
   readonly #sinceMs = new Map<number, number>()
@@ -49,7 +49,7 @@ export class BegunMessages {
     return sum
   }
 
-  /** The messages in these half-open ranges that are not begun. */
+  /** The messages in these half-open ranges that are not started. */
   missingIn(ranges: readonly number[]): number[] {
     return [...pairsOf(ranges)].flatMap(([from, to]) => this.#all.gaps(from, to))
   }
