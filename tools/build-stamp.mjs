@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { join } from 'node:path'
 
 /**
- * Tells whether the programs of `npm start` and `npm run demo` were built from the present sources. It says nothing
+ * Reports whether the programs of `npm start` and `npm run demo` were built from the present sources. It says nothing
  * about types, and turbo never reads it. Make the stamp before a build, so that an edit during the build outdates it.
  */
 export function buildStamp(root) {

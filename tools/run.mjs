@@ -277,8 +277,8 @@ function runTurbo(filters, task = 'build') {
  * {@link build} checks them.
  */
 function buildPrograms() {
-  const tell = () => process.stderr.write('gomq: waiting for another start, which is building\n')
-  return withBuildLock(root, tell, compilePrograms)
+  const notify = () => process.stderr.write('gomq: waiting for another start, which is building\n')
+  return withBuildLock(root, notify, compilePrograms)
 }
 
 async function compilePrograms() {

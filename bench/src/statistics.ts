@@ -41,7 +41,7 @@ export function median(samples: ArrayLike<number>): number {
 export function summarize(latenciesUs: ArrayLike<number>): LatencySummary {
   const sorted = Float64Array.from(latenciesUs).sort()
   const at = (share: number) => Math.round(percentileOfSorted(sorted, share))
-  const tailAt = (share: number) => (isTold(share, sorted.length) ? at(share) : undefined)
+  const tailAt = (share: number) => (isSignificant(share, sorted.length) ? at(share) : undefined)
   const shares = Array.from({ length: DECADES * POINTS_PER_DECADE + 1 }, (_, i) => 1 - 10 ** (-i / POINTS_PER_DECADE))
   return {
     count: sorted.length,
@@ -55,7 +55,7 @@ export function summarize(latenciesUs: ArrayLike<number>): LatencySummary {
 }
 
 /** Whether there are enough samples for a percentile: at least five above it. */
-export function isTold(share: number, samples: number): boolean {
+export function isSignificant(share: number, samples: number): boolean {
   return Math.round(1e6 * (1 - share) * samples) / 1e6 >= BEYOND_MIN
 }
 

@@ -7,7 +7,7 @@ export function checkRetention(history: History, losses: Losses, report: Report)
   checkResurrections(history, losses, report)
   for (const life of history.lives) {
     checkMissed(history, life, report)
-    if (life.durable === null) checkTold(life, losses, report)
+    if (life.durable === null) checkReported(life, losses, report)
   }
 }
 
@@ -41,7 +41,7 @@ function checkMissed({ policies }: History, life: SubscriptionLife, report: Repo
  * Checks that the broker reports every message that was published after a subscription started and removed before
  * delivery. The report must arrive before later messages. It may be lost if the connection breaks.
  */
-function checkTold(life: SubscriptionLife, losses: Losses, report: Report): void {
+function checkReported(life: SubscriptionLife, losses: Losses, report: Report): void {
   if (life.connections > 1) return
   const seen = new Set<number>(life.delivered.map(({ offset }) => offset))
   const end = life.delivered.reduce((max, { offset }) => Math.max(max, offset), -1)

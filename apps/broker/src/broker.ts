@@ -325,8 +325,8 @@ export class Broker {
    * log.
    * @param isRetained  whether clients that subscribe later get it, too
    */
-  tellStatus(topic: string, text: string, isRetained: boolean = false): void {
-    if (this.state === 'serving') this.#leaderRole().driver.tellStatus(topic, text, isRetained)
+  publishStatus(topic: string, text: string, isRetained: boolean = false): void {
+    if (this.state === 'serving') this.#leaderRole().driver.publishStatus(topic, text, isRetained)
   }
 
   /**
@@ -462,8 +462,8 @@ export class Broker {
   }
 
   /**
-   * Ends at once, like a crash of the process: clients are not told, nothing more is acknowledged, and the directory is
-   * unlocked.
+   * Ends at once, like a crash of the process: clients are not notified, nothing more is acknowledged, and the
+   * directory is unlocked.
    */
   async crash(): Promise<void> {
     if (this.#phase !== 'running') return
@@ -532,9 +532,9 @@ export class Broker {
     const code = error instanceof GomqError ? error.code : 'INTERNAL'
     this.#hosted.fail(new GomqError(code, 'the broker has failed and stops; its log says why'), error)
     this.#opening?.reject(error)
-    const tell = (): void => this.#options.onFailure(error)
-    if (this.#options.cluster === undefined || this.#replication === undefined) tell()
-    else void atMost(this.#options.scheduler, LEAVING_TIMEOUT_MS, this.#replication.stop()).then(tell)
+    const notify = (): void => this.#options.onFailure(error)
+    if (this.#options.cluster === undefined || this.#replication === undefined) notify()
+    else void atMost(this.#options.scheduler, LEAVING_TIMEOUT_MS, this.#replication.stop()).then(notify)
   }
 }
 

@@ -10,12 +10,12 @@ const SHOWN_MS = 10_000
 const notice = new UserState('')
 
 /** Shows a short text about a finished action, on every page. Screen readers read it aloud. */
-export function tell(text: string): void {
+export function showNotice(text: string): void {
   notice.set(text)
   keepFocus()
 }
 
-/** The place where {@link tell} shows its text. */
+/** The place where {@link showNotice} shows its text. */
 export function Notice(): JSX.Element {
   const text = useShared(notice)
   useEffect(() => {

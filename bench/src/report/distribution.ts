@@ -1,4 +1,4 @@
-import { isTold } from '../statistics.js'
+import { isSignificant } from '../statistics.js'
 import { rounded, svgOf, textAt } from './svg.js'
 
 /** The distribution of one system's latency. */
@@ -30,7 +30,7 @@ const SHARES = [0, 0.9, 0.99, 0.999, 0.9999]
  */
 export function distributionChart(title: string, foot: string, all: readonly Line[]): string {
   const lines = all
-    .map((line) => ({ ...line, points: line.points.filter(([share]) => isTold(share, line.samples)) }))
+    .map((line) => ({ ...line, points: line.points.filter(([share]) => isSignificant(share, line.samples)) }))
     .toSorted((a, b) => (b.points.at(-1)?.[1] ?? 0) - (a.points.at(-1)?.[1] ?? 0))
   const times = lines.flatMap(({ points }) => points.map(([, us]) => Math.max(1, us)))
   const lowest = Math.floor(Math.log10(Math.min(...times, 1e3)))

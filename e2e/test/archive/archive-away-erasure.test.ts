@@ -13,15 +13,15 @@ test('while the archive is away, gomqctl and the admin client say what an erasur
   await using broker = await BrokerProcess.start({ args: ['--archive', `${parent}/archive`] })
   await using mq = await connect(broker.url)
   for (const key of ['ann', 'bob', 'cat']) await mq.publish('a', `text-${key}`, { key })
-  const told = expect.stringMatching(/the messages in the log are erased, but the archive could not be/)
+  const reported = expect.stringMatching(/the messages in the log are erased, but the archive could not be/)
 
   await expect(admin(mq).messages.erase({ filter: 'a', key: 'ann' })).rejects.toMatchObject({
     code: 'ERASURE_INCOMPLETE',
-    message: told,
+    message: reported,
   })
   expect(await gomqctlProcess(broker, ['topics', 'erase', 'a', '--key', 'bob'])).toMatchObject({
     code: 65,
-    stderr: told,
+    stderr: reported,
   })
   expect(await readAll(broker.url, 'a')).toEqual(['text-cat'])
 })

@@ -17,7 +17,7 @@ async function publish(urls: string[], text: string): Promise<void> {
   await client.publish('orders', text, { qos: 1 })
 }
 
-test('a single broker becomes a cluster with its messages, and no reader is told of a loss', async () => {
+test('a single broker becomes a cluster with its messages, and no reader is notified of a loss', async () => {
   const dataDirectory = temporaryDirectory()
   await using single = await BrokerProcess.start({ dataDirectory })
   await publish([single.url], 'alone')

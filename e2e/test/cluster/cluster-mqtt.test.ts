@@ -60,7 +60,7 @@ test('a client that a follower has forwarded has its address and protocol in the
       ],
     })
   const client = await connectMqtt(mqttUrl, { ...options, protocolVersion: 5 })
-  const told = new Promise((resolve) => client.once('disconnect', resolve))
+  const reported = new Promise((resolve) => client.once('disconnect', resolve))
   expect((await fetch(`${httpUrl}/v1/clients?clientId=till`, { method: 'DELETE' })).status).toBe(200)
-  expect(await told).toMatchObject({ reasonCode: 0x98 })
+  expect(await reported).toMatchObject({ reasonCode: 0x98 })
 })

@@ -50,21 +50,21 @@ test('a member of etcd that hangs or is down, and an alarm, show in the metrics 
   for (const member of members) context.onTestFinished(() => member[Symbol.asyncDispose]())
   const [first, second, third] = members as [EtcdProcess, EtcdProcess, EtcdProcess]
   await using broker = await startMember(first)
-  const expectTold = async (metric: string, code: number, text: string) => {
+  const expectNotified = async (metric: string, code: number, text: string) => {
     await expect.poll(async () => (await fetch(`${broker.httpUrl}/metrics`)).text()).toContain(`\n${metric}\n`)
     await expect
       .poll(() => gomqctlProcess(broker, ['cluster', '--strict']))
       .toMatchObject({ code, stderr: expect.stringContaining(text) })
   }
   second.signal('SIGSTOP')
-  await expectTold('gomq_etcd_members_down 1', 75, '1 of 3 members of etcd (e2)')
+  await expectNotified('gomq_etcd_members_down 1', 75, '1 of 3 members of etcd (e2)')
   second.signal('SIGCONT')
-  await expectTold('gomq_etcd_members_down 0', 0, '')
+  await expectNotified('gomq_etcd_members_down 0', 0, '')
   await third.kill()
-  await expectTold('gomq_etcd_members_down 1', 75, '1 of 3 members of etcd (e3)')
+  await expectNotified('gomq_etcd_members_down 1', 75, '1 of 3 members of etcd (e3)')
   await expect.poll(() => gomqctlProcess(broker, ['cluster'])).toMatchObject({ code: 0 })
   await ask(first, 'maintenance/alarm', { action: 'ACTIVATE', alarm: 'NOSPACE', memberID: '1' })
-  await expectTold('gomq_etcd_alarms 1', 75, 'alarm of etcd (NOSPACE)')
+  await expectNotified('gomq_etcd_alarms 1', 75, 'alarm of etcd (NOSPACE)')
 })
 
 test('a broker that has just started does not report an etcd with an alarm as sound', async () => {

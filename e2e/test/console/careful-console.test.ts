@@ -145,7 +145,7 @@ describe('with the demo', () => {
 })
 
 describe('with an empty broker', () => {
-  test('the overview shows a first command, and tells of a frozen broker and of a group that only fails', async () => {
+  test('the overview shows a first command, and reports a frozen broker and of a group that only fails', async () => {
     await using broker = await BrokerProcess.start()
     const page = await open(broker.httpUrl)
     await see(page, `curl ${broker.httpUrl}/v1/publish`)

@@ -56,7 +56,7 @@ async function busyQueue(name: string) {
   return { queue, add, done, running, delayed }
 }
 
-test('one click from the overview tells how many jobs wait, which is the oldest, what fails and what runs', async () => {
+test('one click from the overview reports how many jobs wait, which is the oldest, what fails and what runs', async () => {
   const { running } = await busyQueue('mails')
   const page = await open()
   await follow(page, '30 queued jobs of mails')

@@ -43,11 +43,11 @@ describe('one command', () => {
     jobs = await busyQueue('mail')
   })
 
-  test('tells how many jobs wait', async () => {
+  test('reports how many jobs wait', async () => {
     expect((await run('queues')).rows).toContainEqual('mail 1 1 0 3 1 0 0 3 0 paused'.split(' '))
   })
 
-  test('tells which is the oldest', async () => {
+  test('reports which is the oldest', async () => {
     const { rows } = await run('jobs list --queue mail --state queued -n 1')
     expect(rows.map(([id, , , , added]) => [id, Date.parse(added!) > 0])).toEqual([[jobs.queued[0], true]])
   })

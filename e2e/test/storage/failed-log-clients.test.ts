@@ -15,7 +15,7 @@ test('a broker whose log has failed tells every client before it ends', async ()
   const { hostname, port } = new URL(broker.mqttUrl)
   expect(Number(port)).toBeGreaterThan(0)
   const closed: Promise<unknown>[] = []
-  let told = 0
+  let reported = 0
   const open = async (i: number): Promise<Socket> => {
     const socket = connect(Number(port), hostname)
     socket.on('error', () => undefined)
@@ -26,7 +26,7 @@ test('a broker whose log has failed tells every client before it ends', async ()
     const [first] = (await once(socket, 'data')) as [Buffer]
     expect(first[0]).toBe(CONNACK)
     socket.on('data', (chunk: Buffer) => {
-      if (chunk[0] === DISCONNECT) told++
+      if (chunk[0] === DISCONNECT) reported++
     })
     return socket
   }
@@ -38,5 +38,5 @@ test('a broker whose log has failed tells every client before it ends', async ()
   clients[0]!.write(Buffer.from([0x32, 7, 0, 1, 0x61, 0, 1, 0, 0x78]))
   await broker.ended
   await Promise.all(closed)
-  expect(told).toBe(CLIENTS)
+  expect(reported).toBe(CLIENTS)
 })

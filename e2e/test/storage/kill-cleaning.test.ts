@@ -138,13 +138,13 @@ test(`after kill -9 at ${ROUNDS} moments of appends, cleaning, snapshots, rolls 
   const hitsOf = (...what: string[]) => what.reduce((sum, each) => sum + (hits.get(each) ?? 0), 0)
   const atLeast = Math.max(1, Math.floor(ROUNDS / 20))
   // A run with few publishes, or without a kill during cleaning, proves nothing, so the test continues.
-  const isTelling = () =>
+  const isReporting = () =>
     acked() >= ACKED_MIN &&
     hitsOf('rewrite', 'swap', 'start moves') >= atLeast &&
     hitsOf('starting, before', 'starting, inside') >= atLeast &&
     hitsOf('moves of the start') >= atLeast
   let round = 0
-  for (; round < ROUNDS || (!isTelling() && round < 12 * ROUNDS); round++) {
+  for (; round < ROUNDS || (!isReporting() && round < 12 * ROUNDS); round++) {
     if (failure !== undefined) throw failure
     const aim = ROUND_AIMS[round % ROUND_AIMS.length]
     const laterMs = random.chance(0.5) ? 0 : random.below(8)

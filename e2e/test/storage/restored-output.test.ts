@@ -75,11 +75,11 @@ test('no job that runs through a restore is done with a hole in its output', asy
 
   const texts = await Promise.all(jobs.map(async ([name, job]) => [name, await textOf(job)]))
   expect.soft(texts).toEqual(jobs.map(([name, , before]) => [name, `${before}b`]))
-  for (const { id, receipt, ...told } of [early, { ...late, sequence: 1 }]) {
+  for (const { id, receipt, ...reported } of [early, { ...late, sequence: 1 }]) {
     const answers = [
-      await post('jobs/update', { id, receipt, checkpoint: 1, ...told }, 'PUT'),
-      (await post('groups/settle', { items: [{ receipt, outcome: 'done', late: true, ...told }] })).items[0],
-      await post('jobs/suspend', { receipt, after: [], ...told }),
+      await post('jobs/update', { id, receipt, checkpoint: 1, ...reported }, 'PUT'),
+      (await post('groups/settle', { items: [{ receipt, outcome: 'done', late: true, ...reported }] })).items[0],
+      await post('jobs/suspend', { receipt, after: [], ...reported }),
     ]
     expect(answers.map((answer) => answer?.code)).toEqual(Array(3).fill('MESSAGE_REASSIGNED'))
   }

@@ -170,7 +170,7 @@ test('while retention, compaction and appends run at full speed, readers at ever
   console.log(
     `readers beside the cleaner (seed ${seed}): ${truth.count} acked; ${JSON.stringify(readers)}; ${stretches} stretches missed; ${JSON.stringify(counts)}; ${JSON.stringify(report)}`,
   )
-  expect(counts, `seed ${seed}; ${first}`).toEqual({ wrong: 0, outOfOrder: 0, lost: 0, untold: 0 })
+  expect(counts, `seed ${seed}; ${first}`).toEqual({ wrong: 0, outOfOrder: 0, lost: 0, unreported: 0 })
   expect(report.turns, 'a race without a cleaner proves nothing').toBeGreaterThan(2)
   expect(logStartOf(broker.dataDirectory)).toBeGreaterThan(0)
   expect(stretches).toBeGreaterThan(0)
@@ -261,7 +261,7 @@ test('a backup taken beside the cleaner has every message acknowledged before, a
     const messages = await readMessages(second.url, '+/+')
     const reading = { reader: 'restored', wants: () => true, from: 0, messages, missed: undefined }
     const { first, ...counts } = truth.audit([{ ...reading, to: acked, floor: await floorOf(second, 'run/#') }])
-    expect(counts, first).toEqual({ wrong: 0, outOfOrder: 0, lost: 0, untold: 0 })
+    expect(counts, first).toEqual({ wrong: 0, outOfOrder: 0, lost: 0, unreported: 0 })
     const there = new Set(messages.map(({ offset }) => offset as number))
     expect(
       living.filter((offset) => !there.has(offset)),

@@ -63,7 +63,7 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
   }
   if (!replica.isFollowing)
     return waiting(`${leader.id} leads, and ${facts.id} does not hear from it: check the network between the two`)
-  return replica.toldOutage
+  return replica.reportedOutage
 }
 
 /** What is wrong between this broker and the coordinator; undefined if nothing is. */

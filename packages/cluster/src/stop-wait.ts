@@ -64,13 +64,13 @@ class StopWait {
   async run(): Promise<StopVerdict> {
     const { clock, timeoutMs, leaseMs, onWaiting } = this.#options
     const untilMs = clock.monotonicMs() + timeoutMs
-    let told: string | undefined
+    let reported: string | undefined
     for (;;) {
       const verdict = await this.#check()
       const nowMs = clock.monotonicMs()
       if (verdict.mayStop || nowMs >= untilMs || nowMs - this.#heardMs >= 2 * leaseMs) return verdict
-      if (verdict.reason !== told) onWaiting(verdict.reason)
-      told = verdict.reason
+      if (verdict.reason !== reported) onWaiting(verdict.reason)
+      reported = verdict.reason
       await new Promise<void>((resolve) => clock.schedule(STOP_POLL_MS, resolve))
     }
   }

@@ -80,7 +80,7 @@ class Bench {
   }
 
   /** The bytes sent to the MQTT client since the last call, in hex. */
-  told(): string {
+  reported(): string {
     return Buffer.concat(this.client.take()).toString('hex')
   }
 }
@@ -90,20 +90,20 @@ test('a packet id of QoS 2 becomes free only when the acknowledgement is stored,
   bench.say(0x10, 13, 0, 4, 77, 81, 84, 84, 4, 0, 0, 60, 0, 1, 99)
   expect(bench.asked()).toEqual(['CONNECT'])
   bench.client.add(CONNACK)
-  expect([bench.asked(), bench.told()], 'CONNACK waits for the session').toEqual([['RESUME'], ''])
+  expect([bench.asked(), bench.reported()], 'CONNACK waits for the session').toEqual([['RESUME'], ''])
   const subscriptions = [{ name: 'mqtt:a', filters: ['a'], qos: 2 }]
   bench.answer({ type: SessionPacketType.RESUMED, subscriptions, received: [], sent: [] })
-  expect([bench.told(), bench.asked()]).toEqual(['20020100', ['SUBSCRIBE']])
+  expect([bench.reported(), bench.asked()]).toEqual(['20020100', ['SUBSCRIBE']])
   bench.answer({ type: PacketType.SUBACK, subscriptionId: 1, startOffset: 10, resumed: true })
 
   bench.client.add(delivery(10))
-  expect([bench.told(), bench.asked()], 'first the packet id is safe').toEqual(['', ['KEEP_PACKET_IDS']])
+  expect([bench.reported(), bench.asked()], 'first the packet id is safe').toEqual(['', ['KEEP_PACKET_IDS']])
   bench.answer({ type: PacketType.ACKED })
-  expect(bench.told(), 'PUBLISH').toBe('3406000161000178')
+  expect(bench.reported(), 'PUBLISH').toBe('3406000161000178')
   bench.say(0x50, 2, 0, 1)
-  expect([bench.asked(), bench.told()]).toEqual([['KEEP_PACKET_IDS'], ''])
+  expect([bench.asked(), bench.reported()]).toEqual([['KEEP_PACKET_IDS'], ''])
   bench.answer({ type: PacketType.ACKED })
-  expect([bench.told(), bench.asked()], 'PUBREL').toEqual(['62020001', ['ACK']])
+  expect([bench.reported(), bench.asked()], 'PUBREL').toEqual(['62020001', ['ACK']])
   bench.say(0x70, 2, 0, 1)
   expect(bench.asked(), 'the acknowledgement is not safe yet').toEqual([])
   bench.answer({ type: PacketType.ACKED })
@@ -121,7 +121,7 @@ function resumed(clients: MqttClients, leaderEpoch = 1): Bench {
   bench.answer({ type: SessionPacketType.RESUMED, sessionKey: 'c', subscriptions, received: [], sent: [] })
   bench.asked()
   bench.answer({ type: PacketType.SUBACK, subscriptionId: 1, startOffset: 12, resumed: true })
-  bench.told()
+  bench.reported()
   return bench
 }
 
@@ -130,11 +130,11 @@ test('a late acknowledgement for a message of another leader does not acknowledg
   const clients = new MqttClients({ ...PARTS, random: { next: () => chance } })
   const first = resumed(clients)
   first.client.add(delivery(10))
-  expect(first.told(), 'under 1').toBe('3a06000161000178')
+  expect(first.reported(), 'under 1').toBe('3a06000161000178')
   chance = 0.5
   const later = resumed(clients, 3)
   for (const offset of [10, 12]) later.client.add(delivery(offset))
-  expect(later.told(), 'far from what the client may have got meanwhile').toBe('3a060001618000783206000161800178')
+  expect(later.reported(), 'far from what the client may have got meanwhile').toBe('3a060001618000783206000161800178')
 })
 
 test('[MQTT-4.4.0-1] a QoS 1 message keeps its packet id over connections that end before it was sent again', () => {
@@ -142,9 +142,9 @@ test('[MQTT-4.4.0-1] a QoS 1 message keeps its packet id over connections that e
   const connected = () => resumed(clients)
   const first = connected()
   for (const offset of [10, 11]) first.client.add(delivery(offset))
-  expect(first.told(), 'under 1 and 2').toBe('3a060001610001783a06000161000278')
+  expect(first.reported(), 'under 1 and 2').toBe('3a060001610001783a06000161000278')
   connected()
   const last = connected()
   last.client.add(delivery(11))
-  expect(last.told()).toBe('3a06000161000278')
+  expect(last.reported()).toBe('3a06000161000278')
 })

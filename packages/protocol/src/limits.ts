@@ -131,7 +131,7 @@ export const LOG_RUNS_MAX = 32
 export const FILTERS_PER_SUBSCRIBE_MAX = 1000
 
 /** Topic filters in one SUBSCRIBE if the broker's CONNACK does not state a number. */
-export const FILTERS_PER_SUBSCRIBE_UNTOLD = 64
+export const FILTERS_PER_SUBSCRIBE_DEFAULT = 64
 
 /**
  * Ranges of offsets that one durable subscription may have delivered but not acknowledged. Beyond this, deliveries wait

@@ -52,7 +52,7 @@ function* wrongEnds(history: JobHistory, job: Job): Generator<string> {
   if (ends.size > 1) yield `is ${[...ends].join(' and ')}`
   if (ends.has('cancelled') && history.changesOf(job, 'cancel', 'remove', 'sweep').length === 0)
     yield 'is cancelled, which no caller has asked for'
-  for (const told of ends)
-    if (told.startsWith('done') && !job.runs.some(({ end }) => told === `${end?.outcome} ${end?.result}`))
-      yield `is ${told}, which no worker has said`
+  for (const reported of ends)
+    if (reported.startsWith('done') && !job.runs.some(({ end }) => reported === `${end?.outcome} ${end?.result}`))
+      yield `is ${reported}, which no worker has said`
 }

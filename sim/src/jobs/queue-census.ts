@@ -34,8 +34,8 @@ export async function takeCensus(world: World, client: JobClient, history: JobHi
 
 async function compareAnswers(client: JobClient, history: JobHistory, all: readonly DescribedJob[]): Promise<string[]> {
   const findings: string[] = []
-  const compare = (what: string, told: string, listed: string) => {
-    if (told !== listed) findings.push(`${what} says [${told}], and the list of all jobs [${listed}]`)
+  const compare = (what: string, reported: string, listed: string) => {
+    if (reported !== listed) findings.push(`${what} says [${reported}], and the list of all jobs [${listed}]`)
   }
   const byState = JOB_STATES.map((state) => all.filter(({ job }) => job.state === state))
   const counted = await client.askQueue('counts')

@@ -3,7 +3,7 @@ import { Deliveries } from '../../src/cluster/deliveries.js'
 import { letterValue, resultValue } from '../../src/groups/group-plan.js'
 
 /** Deliveries where offset 10 has committed at 100 ms, and 20 at 200 ms. */
-function told() {
+function reported() {
   const broken: string[] = []
   let nowMs = 0
   const deliveries = new Deliveries(
@@ -21,7 +21,7 @@ function told() {
 }
 
 it('a client may only get messages that had committed when the broker sent them', () => {
-  const { broken, deliveries } = told()
+  const { broken, deliveries } = reported()
   deliveries.handleSent('s', [8, 9], 100)
   deliveries.handleSent('s', [19], 200)
   expect(broken).toEqual([])
@@ -31,7 +31,7 @@ it('a client may only get messages that had committed when the broker sent them'
 })
 
 it('a publisher may only get acknowledgements for committed messages', () => {
-  const { broken, deliveries } = told()
+  const { broken, deliveries } = reported()
   deliveries.handleAcknowledged('p', 19)
   expect(broken).toEqual([])
   deliveries.handleAcknowledged('p', 20)
@@ -39,7 +39,7 @@ it('a publisher may only get acknowledgements for committed messages', () => {
 })
 
 it('all readers find the same message at an offset, and each message at one offset', () => {
-  const { broken, deliveries } = told()
+  const { broken, deliveries } = reported()
   deliveries.handleRead('s', 3, 'p#1')
   deliveries.handleRead('t', 3, 'p#1')
   deliveries.handleRead('s', -1, 'p#1')
@@ -50,14 +50,14 @@ it('all readers find the same message at an offset, and each message at one offs
 })
 
 it('a will may arrive once for each connection', () => {
-  const { broken, deliveries } = told()
+  const { broken, deliveries } = reported()
   deliveries.handleRead('s', 3, 'will:p')
   deliveries.handleRead('s', 9, 'will:p')
   expect(broken).toEqual([])
 })
 
 it('a message has one dead letter, and one more if it was dispatched again after its death', () => {
-  const { broken, deliveries } = told()
+  const { broken, deliveries } = reported()
   const letter = letterValue('hurried', '3', '0')
   deliveries.handleRead('s', 9, letter)
   deliveries.handleRedriven()
@@ -71,7 +71,7 @@ it('a message has one dead letter, and one more if it was dispatched again after
 })
 
 it('results and published messages have one offset, also if dead messages are dispatched again', () => {
-  const { broken, deliveries } = told()
+  const { broken, deliveries } = reported()
   const values = ['p#1', resultValue('mixed-0.1', 3, 1)]
   for (const [index, value] of values.entries()) deliveries.handleRead('s', 8 + index, value)
   deliveries.handleRedriven()

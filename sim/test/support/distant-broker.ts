@@ -21,7 +21,7 @@ export const QUEUE: string = groupOfQueue('mail')
 
 const TICK_MS = 100
 
-/** The only things that take time, so a duration tells how many of each were waited for. */
+/** The only things that take time, so a duration reports how many of each were waited for. */
 export interface Delays {
   /** Must be even. */
   readonly roundTripMs: number

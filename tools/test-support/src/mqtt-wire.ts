@@ -177,11 +177,11 @@ export class MqttWire {
 }
 
 /** MQTT 5 properties that the texts leave out: limits that every CONNACK has, and reasons for people to read. */
-const UNTOLD = new Set(['receiveMaximum', 'topicAliasMaximum', 'maximumPacketSize', 'reasonString'])
+const OMITTED = new Set(['receiveMaximum', 'topicAliasMaximum', 'maximumPacketSize', 'reasonString'])
 
 function wordsOf(packet: Packet): Words {
   const properties = Object.entries('properties' in packet ? { ...packet.properties } : {})
-    .filter(([name]) => !UNTOLD.has(name))
+    .filter(([name]) => !OMITTED.has(name))
     .map(([name, value]) => `${name}=${value instanceof Buffer ? value.toString() : JSON.stringify(value)}`)
   return [packetWords(packet), ...properties].join(' ')
 }

@@ -32,8 +32,8 @@ export class ClientAudit {
   readonly #refused = new WeakSet<object>()
   /** The text of the refusal that {@link handleEnded} has just logged. */
   #loggedReason: string | undefined
-  /** Codes of the refusals already logged by {@link handleUntold}. */
-  readonly #untold = new WeakMap<object, Set<ErrorCode>>()
+  /** Codes of the refusals already logged by {@link handleSilentRefusal}. */
+  readonly #unreported = new WeakMap<object, Set<ErrorCode>>()
 
   /** @param pacedLog  rate-limited log for refusals, because a client can cause any number of them */
   constructor(log: BrokerLog, pacedLog: BrokerLog) {
@@ -106,13 +106,13 @@ export class ClientAudit {
    * Logs a refused message or subscription when the protocol does not tell the client why, or its clients ignore the
    * reason. Each code is logged once per connection.
    */
-  handleUntold(connection: ClientConnection, { code, message }: Pick<GomqError, 'code' | 'message'>): void {
+  handleSilentRefusal(connection: ClientConnection, { code, message }: Pick<GomqError, 'code' | 'message'>): void {
     const claim = this.#claims.get(connection)
     // {@link handleRefusal} has already logged this refusal.
     if (claim !== undefined && code === 'NOT_AUTHORIZED') return
-    const codes = this.#untold.get(connection) ?? new Set()
+    const codes = this.#unreported.get(connection) ?? new Set()
     if (codes.has(code)) return
-    this.#untold.set(connection, codes.add(code))
+    this.#unreported.set(connection, codes.add(code))
     const who = claim ?? { remote: connection.remote, clientId: printable(connection.clientId) }
     this.#pacedLog.warn({ ...who, code, reason: printable(message) }, 'a request of a client was refused')
   }

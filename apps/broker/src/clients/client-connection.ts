@@ -89,7 +89,7 @@ export class ClientConnection implements Peer, WireHandler {
   /** When the client last sent something, or reading from it was last resumed. */
   #heardMs: number
   /** When the client last got a progress report for a large frame that it is sending. */
-  #toldMs = 0
+  #reportedMs = 0
 
   constructor(connectionId: number, wire: Wire, translator: Translator, traffic: Traffic, host: ConnectionHost) {
     this.connectionId = connectionId
@@ -229,7 +229,7 @@ export class ClientConnection implements Peer, WireHandler {
     if (chunks.length > 0) this.#wire.write(chunks)
     this.#output.handleWritten(chunks, this.#isGone ? 0 : this.#wire.pendingBytes)
     for (const chunk of chunks) this.traffic.sentBytes += chunk.byteLength
-    this.#tellRefusal()
+    this.#sendRefusal()
     if (!this.#isOpen) this.#wire.end()
     else if (!this.#isOverLimit && this.#wire.pendingBytes > PENDING_OUTPUT_BYTES_MAX) {
       this.#isOverLimit = true
@@ -260,9 +260,9 @@ export class ClientConnection implements Peer, WireHandler {
    * Reports to the client that its large request is arriving. The client's other requests wait behind the large one and
    * get no answer. Without the report, the client could not know that the broker is alive. Called within a step.
    */
-  tellReceiving(): void {
+  sendReceiving(): void {
     if (!this.#isEstablished) return
-    this.#toldMs = this.#host.monotonicMs()
+    this.#reportedMs = this.#host.monotonicMs()
     this.#translator.addReceiving()
     this.#host.handleDirty(this)
   }
@@ -344,7 +344,7 @@ export class ClientConnection implements Peer, WireHandler {
         if (hasManyCommands || hasTakenLong) this.#host.handleTurnOver(this)
       }
       if (translator.hasOutput) this.#host.handleDirty(this)
-      this.#tellRefusal()
+      this.#sendRefusal()
       this.#host.partialFrames.count(this, translator.bufferedBytes)
       if (translator.takeGrowth()) this.#handleGrowth()
     } catch (error) {
@@ -364,7 +364,7 @@ export class ClientConnection implements Peer, WireHandler {
     return false
   }
 
-  #tellRefusal(): void {
+  #sendRefusal(): void {
     const refusal = this.#translator.takeRefusal?.()
     if (refusal !== undefined) this.#host.handleRefusal(this, refusal)
   }
@@ -372,7 +372,7 @@ export class ClientConnection implements Peer, WireHandler {
   /** Must be called when more of a large request has arrived, or is checked. */
   #handleGrowth(): void {
     this.#heardMs = this.#host.monotonicMs()
-    if (this.#heardMs - this.#toldMs >= RECEIVING_INTERVAL_MS) this.tellReceiving()
+    if (this.#heardMs - this.#reportedMs >= RECEIVING_INTERVAL_MS) this.sendReceiving()
   }
 
   #finish(reason: ErrorCode | null, message: string): void {

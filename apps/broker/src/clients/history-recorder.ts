@@ -86,7 +86,7 @@ export class HistoryRecorder {
   }
 
   /** A message or subscription of an MQTT client was refused. {@link handleRefusal} has noted a missing permission. */
-  handleUntold(peer: Peer, { code, message }: Pick<GomqError, 'code' | 'message'>): void {
+  handleSilentRefusal(peer: Peer, { code, message }: Pick<GomqError, 'code' | 'message'>): void {
     if (code !== 'NOT_AUTHORIZED') this.#add(peer, 'request-refused', 'error', code, message)
   }
 

@@ -8,7 +8,7 @@ import { PauseReason, type Peer } from './peer.js'
 export interface Sender extends Pick<Peer, 'pause' | 'resume'> {
   refuse(code: ErrorCode, message: string): void
   /** Tells the client that the broker is alive. */
-  tellReceiving(): void
+  sendReceiving(): void
 }
 
 /**
@@ -89,7 +89,7 @@ export class PartialFrames {
 
   /** Tells the waiting senders that the broker is alive, and ends a turn that takes too long. */
   #check(): void {
-    for (const sender of this.#waiting) sender.tellReceiving()
+    for (const sender of this.#waiting) sender.sendReceiving()
     const turn = this.#turn!
     // Intervals are counted, because the sender is not at fault while this process is busy.
     turn.awaitedMs += RECEIVING_INTERVAL_MS

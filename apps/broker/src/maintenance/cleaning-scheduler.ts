@@ -271,7 +271,7 @@ export class CleaningScheduler {
     const { log, cleaner } = this.#options
     const rules = this.#surveyRules(known)
     const { floors, policies, damages } = await cleaner.survey(log, rules)
-    this.#tell(damages)
+    this.#report(damages)
     return { floors: [...floors, ...(await agedFloors(log, rules))], policies }
   }
 
@@ -317,7 +317,7 @@ export class CleaningScheduler {
       if (rules === undefined) return false
       const urgency = { isScrub, isDiskLow: !this.#isFull && isDiskLow?.() === true }
       const { damages, ...cleaned } = await cleaner.clean(log, { ...rules, ...urgency }, this.#budgetBytes)
-      this.#tell(damages)
+      this.#report(damages)
       // Urgent work does not use the budget, or ordinary cleaning would rest for long after it.
       if (!isScrub && !urgency.isDiskLow) this.#budgetBytes -= cleaned.rewrittenBytes
       this.#removedBytes += cleaned.removedBytes
@@ -330,7 +330,7 @@ export class CleaningScheduler {
     }
   }
 
-  #tell(damages: readonly SegmentDamage[]): void {
+  #report(damages: readonly SegmentDamage[]): void {
     for (const damage of damages) this.#options.onDamage?.(damage)
     this.#hasSkipped = damages.length > 0
   }

@@ -173,7 +173,7 @@ export class DiskSpace {
     this.#hasRunOut ||= this.isFull
     if (error === undefined) brokerLog.info({ directory }, 'the disk has room again: what waited is stored')
     else brokerLog.error({ directory, reason: error.message }, 'the disk is full: nothing is stored until it has room')
-    this.#tell()
+    this.#notify()
     void this.#check()
   }
 
@@ -181,7 +181,7 @@ export class DiskSpace {
   handleFullFollower(id: string | undefined): void {
     if (id === this.#fullFollowerId) return
     this.#fullFollowerId = id
-    this.#tell()
+    this.#notify()
   }
 
   async #check(): Promise<void> {
@@ -213,7 +213,7 @@ export class DiskSpace {
     this.#hasRunOut &&= this.#isLow || this.isFull
     this.#hasRunOut ||= freeBytes < this.#cleanerBytes
     if (!this.#isLow && !wasLow) return
-    this.#tell()
+    this.#notify()
     if (this.#isLow === wasLow) return
     const fields = { directory, freeBytes: this.#freeBytes, reserveBytes: this.#reserveBytes }
     const effect = this.#options.isInCluster ? 'this broker takes no publishes as a leader' : 'publishes are refused'
@@ -221,7 +221,7 @@ export class DiskSpace {
     else brokerLog.info(fields, 'the disk has room again: publishes are taken')
   }
 
-  #tell(): void {
+  #notify(): void {
     this.#options.onDiskSpace(this.diskFullError)
   }
 

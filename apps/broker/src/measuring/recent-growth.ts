@@ -1,4 +1,4 @@
-/** Tells how much counters have grown of late. It forgets a counter that is no longer asked about. */
+/** Reports how much counters have grown of late. It forgets a counter that is no longer asked about. */
 export class RecentGrowth {
   readonly #halfMs: number
   /** The counters as they were at the last two turns. */

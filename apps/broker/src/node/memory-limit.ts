@@ -31,7 +31,7 @@ export function memoryLimit(
 }
 
 /** Logs the memory, and the limits that follow from it. */
-export function tellMemory(configuration: Configuration, log: BrokerLog): void {
+export function logMemory(configuration: Configuration, log: BrokerLog): void {
   const { memoryBytes, notesBytesMax } = configuration
   if (memoryBytes === undefined) return
   const { budgetBytes } = memoryPlan(memoryBytes)

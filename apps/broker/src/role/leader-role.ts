@@ -147,14 +147,14 @@ export class LeaderRole implements SnapshotState {
   /**
    * Ends the role: disconnects every client, and acknowledges nothing that has not committed. Calling it again does
    * nothing.
-   * @param told    the error for the clients
+   * @param refusal    the error for the clients
    * @param leader  addresses of the broker that leads
    * @param error   the error for callers inside the broker that wait for a command or a commit
    */
-  end(told: GomqError, leader: LeaderAddress | null, error: Error = told): void {
+  end(refusal: GomqError, leader: LeaderAddress | null, error: Error = refusal): void {
     if (this.#end !== undefined) return
     this.#finish(error)
-    this.driver.abandon(told.code, told.message, leader)
+    this.driver.abandon(refusal.code, refusal.message, leader)
   }
 
   /** Ends the role without notifying the clients, as if the process had died. */

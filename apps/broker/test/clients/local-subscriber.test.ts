@@ -9,10 +9,10 @@ const OFFSET = 7 as Offset
 /** A local subscriber whose host and reader record their calls. */
 function subscriberWith(reader: Partial<SubscriptionReader> = {}): {
   subscriber: LocalSubscriber
-  told: unknown[]
+  reported: unknown[]
   given: string[]
 } {
-  const told: unknown[] = []
+  const reported: unknown[] = []
   const given: string[] = []
   const names = new Map<number, string>(Object.entries(PacketType).map(([name, type]) => [type, name]))
   const subscriber = new LocalSubscriber(
@@ -24,15 +24,15 @@ function subscriberWith(reader: Partial<SubscriptionReader> = {}): {
     },
     { filters: ['a'], from: { kind: 'new' }, retained: false, creditMessages: 1, creditBytes: 1 },
     {
-      handleSubscribed: (offset) => told.push(offset),
-      handleDelivery: ({ payload }) => told.push(payload),
-      handleTail: (offset) => told.push(['tail', offset]),
-      handleMissed: (from, to) => told.push(['missed', from, to]),
-      handleEnded: ({ code }) => told.push(code),
+      handleSubscribed: (offset) => reported.push(offset),
+      handleDelivery: ({ payload }) => reported.push(payload),
+      handleTail: (offset) => reported.push(['tail', offset]),
+      handleMissed: (from, to) => reported.push(['missed', from, to]),
+      handleEnded: ({ code }) => reported.push(code),
       ...reader,
     },
   )
-  return { subscriber, told, given }
+  return { subscriber, reported, given }
 }
 
 const connack = { type: PacketType.CONNACK } as Packet
@@ -41,7 +41,7 @@ const missed = { type: PacketType.MISSED, from: 3, to: OFFSET } as Packet
 const tail = { type: PacketType.TAIL, offset: OFFSET } as Packet
 
 test('a local subscriber subscribes when it is accepted, and calls its reader in the order of the engine', () => {
-  const { subscriber, told, given } = subscriberWith()
+  const { subscriber, reported, given } = subscriberWith()
   subscriber.connect('test')
   subscriber.send(connack)
   subscriber.flush()
@@ -50,12 +50,12 @@ test('a local subscriber subscribes when it is accepted, and calls its reader in
   subscriber.send(tail)
   subscriber.send({ type: PacketType.DISCONNECT, code: 'NOT_LEADER', message: '' })
   subscriber.close()
-  expect(told).toEqual([OFFSET, ['missed', 3, OFFSET], ['tail', OFFSET], 'NOT_LEADER'])
+  expect(reported).toEqual([OFFSET, ['missed', 3, OFFSET], ['tail', OFFSET], 'NOT_LEADER'])
   expect(given).toEqual(['CONNECT', 'SUBSCRIBE', 'over'])
 })
 
 test('a local subscriber that has ended neither grants credit nor calls its reader', () => {
-  const { subscriber, told, given } = subscriberWith()
+  const { subscriber, reported, given } = subscriberWith()
   subscriber.send(suback)
   subscriber.end()
   subscriber.end()
@@ -65,12 +65,12 @@ test('a local subscriber that has ended neither grants credit nor calls its read
   subscriber.send(tail)
   subscriber.flush()
   subscriber.close()
-  expect(told).toEqual([])
+  expect(reported).toEqual([])
   expect(given).toEqual(['over'])
 })
 
 test('an error that a reader throws ends its own subscriber and nothing else', () => {
-  const { subscriber, told, given } = subscriberWith({
+  const { subscriber, reported, given } = subscriberWith({
     handleTail: () => {
       throw new GomqError('LIMIT_EXCEEDED', 'too much')
     },
@@ -79,6 +79,6 @@ test('an error that a reader throws ends its own subscriber and nothing else', (
   subscriber.send(tail)
   subscriber.send(tail)
   subscriber.flush()
-  expect(told).toEqual([OFFSET, 'LIMIT_EXCEEDED'])
+  expect(reported).toEqual([OFFSET, 'LIMIT_EXCEEDED'])
   expect(given).toEqual(['over'])
 })

@@ -235,7 +235,7 @@ test('if the disk is full again before the next run, the log is cleaned up to it
   expect(snapshots.olderBeginOffset).toBe(200)
 })
 
-test('the cleaner is told of a nearly full disk, and that work leaves its budget alone', async () => {
+test('the cleaner is notified of a nearly full disk, and that work leaves its budget alone', async () => {
   const calls: unknown[] = []
   const clean: Cleaner['clean'] = async (_, { isDiskLow }, budgetBytes) => {
     calls.push([isDiskLow, budgetBytes > 0])

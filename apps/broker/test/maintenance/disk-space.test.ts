@@ -22,7 +22,7 @@ function lines(): BrokerLog & { readonly all: string[] } {
 async function watched(freeBytes: number | Error) {
   const scheduler = new ManualScheduler()
   const brokerLog = lines()
-  const told: (string | undefined)[] = []
+  const reported: (string | undefined)[] = []
   const disk = { freeBytes, looks: 0, unsyncedBytes: 0 }
   const space = new DiskSpace({
     fs: {
@@ -39,14 +39,14 @@ async function watched(freeBytes: number | Error) {
     reserveBytes: () => 80 * MIB,
     unsyncedBytes: () => disk.unsyncedBytes,
     logBytes: () => disk.looks * MIB,
-    onDiskSpace: (diskFullError) => told.push(diskFullError?.message),
+    onDiskSpace: (diskFullError) => reported.push(diskFullError?.message),
   })
   await space.start()
   const second = async () => {
     scheduler.advance(1_000)
     for (let i = 0; i < 5; i++) await Promise.resolve()
   }
-  return { space, disk, told, brokerLog, second, settle: second }
+  return { space, disk, reported, brokerLog, second, settle: second }
 }
 
 test('after a minute the counts say how long the space above the reserve lasts', async () => {
@@ -102,29 +102,29 @@ test('R28: free space beyond a quota does not count as space for a log', async (
 })
 
 test('R28: publishes are refused while commits need a full follower', async () => {
-  const { space, told } = await watched(200 * MIB)
+  const { space, reported } = await watched(200 * MIB)
   space.handleFullFollower('b2')
   expect([space.space, space.spareBytes]).toEqual(['ample', 0])
   space.handleFullFollower('b2')
   space.handleFullFollower(undefined)
-  expect(told).toEqual([expect.stringContaining('the disk of broker b2 is full'), undefined])
+  expect(reported).toEqual([expect.stringContaining('the disk of broker b2 is full'), undefined])
 })
 
 describe('the free space of the disk', () => {
   test('is checked each second, and below the reserve publishes are refused until an eighth more is free', async () => {
-    const { space, disk, told, brokerLog, second } = await watched(200 * MIB)
-    expect([told, space.diskFullError]).toEqual([[], undefined])
+    const { space, disk, reported, brokerLog, second } = await watched(200 * MIB)
+    expect([reported, space.diskFullError]).toEqual([[], undefined])
     disk.freeBytes = 79 * MIB
     await second()
-    expect(told).toEqual([
+    expect(reported).toEqual([
       'the disk of the broker is nearly full: it has 79 MiB free, and publishes are accepted again from 90 MiB on; free 11 MiB there, or lower --disk-reserve-bytes',
     ])
     disk.freeBytes = 85 * MIB
     await second()
-    expect(told.at(-1)).toContain('has 85 MiB free')
+    expect(reported.at(-1)).toContain('has 85 MiB free')
     disk.freeBytes = 90 * MIB
     await second()
-    expect(told.at(-1)).toBeUndefined()
+    expect(reported.at(-1)).toBeUndefined()
     expect(brokerLog.all).toEqual([
       'error: the disk is nearly full: publishes are refused until there is room',
       'info: the disk has room again: publishes are taken',
@@ -175,14 +175,14 @@ describe('the free space of the disk', () => {
   })
 
   test('if none is left is logged at the beginning and at the end, and clients do not learn the name of the directory', async () => {
-    const { space, told, brokerLog, second } = await watched(200 * MIB)
+    const { space, reported, brokerLog, second } = await watched(200 * MIB)
     space.handleFull(new GomqError('DISK_FULL', 'the disk of /srv/data is full'))
     await second()
     expect([space.isFull, space.stats['isDiskFull']]).toEqual([true, 1])
-    expect(told.at(-1)).toBe('the disk of the broker is full; free some space there, and publish again')
+    expect(reported.at(-1)).toBe('the disk of the broker is full; free some space there, and publish again')
     space.handleFull(undefined)
     await second()
-    expect([space.isFull, told.at(-1)]).toEqual([false, undefined])
+    expect([space.isFull, reported.at(-1)]).toEqual([false, undefined])
     expect(brokerLog.all).toEqual([
       'error: the disk is full: nothing is stored until it has room',
       'info: the disk has room again: what waited is stored',

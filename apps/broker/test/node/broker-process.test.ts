@@ -87,10 +87,13 @@ test('a directory that cannot be used is refused with what to do', async () => {
 test('the first start on a data directory logs that it serves MQTT if no option asked for that', async () => {
   const mqtt = { host: '127.0.0.1', port: 0, isAuto: true }
   const configuration = { ...configurationOf(await temporaryDirectory()), mqtt }
-  const told: string[] = []
-  const log = pino({ level: 'info' }, { write: (line: string) => void (/serves MQTT/.test(line) && told.push(line)) })
+  const reported: string[] = []
+  const log = pino(
+    { level: 'info' },
+    { write: (line: string) => void (/serves MQTT/.test(line) && reported.push(line)) },
+  )
   for (let start = 0; start < 2; start++) await (await BrokerProcess.start(configuration, log, () => undefined)).stop()
-  expect(told).toHaveLength(1)
+  expect(reported).toHaveLength(1)
 })
 
 test('the ready line has the address for MQTT, and without the option the broker runs even if that port is taken', async () => {

@@ -19,12 +19,12 @@ const TOO_OLD = {
 const need = (broker: Broker, level: number) =>
   broker.command((commands, nowMs) => commands.needFeatureLevel(level, 'a novelty', nowMs))
 
-function recordingLog(): { log: BrokerLog; told: object[] } {
-  const told: object[] = []
+function recordingLog(): { log: BrokerLog; reported: object[] } {
+  const reported: object[] = []
   const info: BrokerLog['info'] = (fields, message) => {
-    if ('featureLevel' in fields) told.push({ ...fields, message })
+    if ('featureLevel' in fields) reported.push({ ...fields, message })
   }
-  return { log: { ...silentLog, info }, told }
+  return { log: { ...silentLog, info }, reported }
 }
 
 test('a single broker raises the feature level when it first needs to, and before that an older version can use its log', async () => {
@@ -38,11 +38,11 @@ test('a single broker raises the feature level when it first needs to, and befor
   expect([older.featureLevel, older.stats['retainedMessages']]).toEqual([FEATURE_LEVEL_WRITTEN_MIN, 1])
   await older.shutdown()
 
-  const { log, told } = recordingLog()
+  const { log, reported } = recordingLog()
   const newer = await openBroker({ disk, log, featureLevelMax: NEXT })
   await need(newer, NEXT)
   expect([newer.featureLevel, newer.featureLevelMax]).toEqual([NEXT, NEXT])
-  expect(told.at(-1)).toMatchObject({ featureLevel: NEXT, message: `the log has feature level ${NEXT}` })
+  expect(reported.at(-1)).toMatchObject({ featureLevel: NEXT, message: `the log has feature level ${NEXT}` })
   await newer.shutdown()
   await expect(openBroker({ disk })).rejects.toMatchObject(TOO_OLD)
   // The process of the older release has ended, which releases its lock.

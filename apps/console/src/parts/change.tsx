@@ -2,7 +2,7 @@ import { type AnswerOf, OPERATIONS, type OperationName } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { ask, call, onceHeader } from '../broker.js'
-import { tell } from '../notice.js'
+import { showNotice } from '../notice.js'
 import { RequestError } from '../request-error.js'
 import { forgetPassword, ownPasswordHeader } from '../session.js'
 import { useForm } from './form.js'
@@ -98,7 +98,7 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
         onWarning,
       })
       close()
-      tell(change.done(answer) + sentencesOf(answer) + note)
+      showNotice(change.done(answer) + sentencesOf(answer) + note)
       onDone?.(answer)
     })
   const handleKey = (event: KeyboardEvent) => {

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
-import { tell } from '../notice.js'
+import { showNotice } from '../notice.js'
 import { Change } from '../parts/change.js'
 import { CheckField, Field } from '../parts/fields.js'
 import { Form } from '../parts/form.js'
@@ -29,7 +29,7 @@ export function FirstUserForm(): JSX.Element | null {
     setAdded(true)
     // If this fails, the next request leads to the sign-in page.
     signIn(name, password).then(
-      () => tell(done()),
+      () => showNotice(done()),
       () => undefined,
     )
   }

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { tell } from '../notice.js'
+import { showNotice } from '../notice.js'
 import { Change } from '../parts/change.js'
 import { Field } from '../parts/fields.js'
 import { FormCard } from '../parts/form-card.js'
@@ -23,7 +23,7 @@ export function PasswordForm({ onClose }: { readonly onClose: () => void }): JSX
     onClose()
     // If this fails, the next request leads to the sign-in page.
     signIn(name, password).then(
-      () => tell(DONE),
+      () => showNotice(DONE),
       () => undefined,
     )
   }

@@ -81,7 +81,7 @@ async function resizeWithin(
   waitMs: number,
 ): Promise<ClusterInfo> {
   const untilMs = performance.now() + waitMs
-  for (let told = ''; ; await sleep(RESIZE_AGAIN_MS)) {
+  for (let lastReported = ''; ; await sleep(RESIZE_AGAIN_MS)) {
     try {
       const cluster = await call({ replicas })
       if (!isCluster(cluster) || cluster.publishes !== 'waiting' || performance.now() >= untilMs) return cluster
@@ -90,8 +90,8 @@ async function resizeWithin(
       // A valid number is refused only while brokers are missing, or have not joined the cluster.
       const isEarly = error.code === 'INVALID_ARGUMENT' && replicas >= 1 && replicas <= REPLICAS_MAX
       if (!isEarly && !error.retriable) throw error
-      if (error.message !== told) reporter.warn(printable(error.message))
-      told = error.message
+      if (error.message !== lastReported) reporter.warn(printable(error.message))
+      lastReported = error.message
       if (performance.now() >= untilMs) throw new Exit(ExitCode.TEMPORARY)
     }
   }

@@ -60,7 +60,7 @@ export class ExportWriter {
     return matching.length > 0 || (this.#filters.length === 0 && !topic.startsWith(EVENTS_PREFIX))
   }
 
-  /** Tells of messages that the export lacks. */
+  /** Reports messages that the export lacks. */
   warn(text: string): void {
     this.#isComplete = false
     this.#reporter.warn(text)

@@ -116,7 +116,7 @@ export class JobImporter {
     }
   }
 
-  /** Tells of the jobs that were not added. */
+  /** Reports the jobs that were not added. */
   report(): void {
     const { finished, unknown } = this.#leftOut
     if (finished > 0)

@@ -13,9 +13,9 @@ test.each([
   const program = buildProgram()
   program.setOptionValue('context', context)
   program.setOptionValueWithSource('connect', ['gomq://old:9000'], source)
-  const told = withOrigin(FAILURE, program) as GomqError
-  expect(told.code).toBe('UNAVAILABLE')
-  expect(told.message).toBe(`${FAILURE.message}; the address comes from ${origin}`)
+  const reported = withOrigin(FAILURE, program) as GomqError
+  expect(reported.code).toBe('UNAVAILABLE')
+  expect(reported.message).toBe(`${FAILURE.message}; the address comes from ${origin}`)
 })
 
 test('no origin is added for an address from the command line, a default one, or another failure', () => {

@@ -115,13 +115,13 @@ test('when one of many fails, the count of those that succeeded is a lower bound
 
 test('successes are reported as they come', async () => {
   const client = new FakeClient()
-  const told: number[] = []
-  const publisher = new Publisher(client, 'A', {}, (count) => told.push(count))
+  const reported: number[] = []
+  const publisher = new Publisher(client, 'A', {}, (count) => reported.push(count))
   await publisher.publish(['a', 'b'])
   await publisher.publish(['c'])
   for (const call of client.calls) call.resolve()
   await publisher.finish()
-  expect(told).toEqual([2, 3])
+  expect(reported).toEqual([2, 3])
 })
 
 test('a refusal that arrives after the publish succeeded is a failure, and ends the publishing', async () => {

@@ -168,7 +168,7 @@ test('consumers and metrics show that too many messages of a group are not done'
   const mq = await connect(started.url)
   onTestFinished(() => mq.close({ timeoutMs: 1000 }))
   const windows: boolean[] = []
-  const told = new Promise<undefined>((resolve) => {
+  const reported = new Promise<undefined>((resolve) => {
     mq.on('groupWindow', ({ isFull }) => {
       windows.push(isFull)
       resolve(undefined)
@@ -187,7 +187,7 @@ test('consumers and metrics show that too many messages of a group are not done'
     expect(taken).toBeLessThan(300_000)
     await mq.publishAll('jobs', numbers(20_000))
     for (const end = taken + 20_000; taken < end && windows.length === 0;) {
-      const next = await Promise.race([loop.next(), told])
+      const next = await Promise.race([loop.next(), reported])
       for (const message of next?.value ?? []) {
         if (taken++ % 2 === 0) kept.push(message)
         else void message.ack()

@@ -8,8 +8,8 @@ test('the first consumer of a group that names no start learns which messages th
   onTestFinished(() => started.stop())
   const mq = await connect(started.url)
   onTestFinished(() => mq.close({ timeoutMs: 100 }))
-  const told: [string, number][] = []
-  mq.on('passedOver', ({ subscription, offset }) => told.push([subscription.settings!.deadLetterTopic, offset]))
+  const reported: [string, number][] = []
+  mq.on('passedOver', ({ subscription, offset }) => reported.push([subscription.settings!.deadLetterTopic, offset]))
   const { offset } = await mq.publish('orders', 'early')
   for (const [group, from] of [
     ['quiet', 'new'],
@@ -19,7 +19,7 @@ test('the first consumer of a group that names no start learns which messages th
   ] as const)
     await mq.subscribe('orders', { group, ...(from && { from }) })
   await mq.subscribe('other', { group: 'other' })
-  expect(told).toEqual([['dead/late', offset]])
+  expect(reported).toEqual([['dead/late', offset]])
 })
 
 test.for(['one broker', 'the next broker'])(

@@ -169,10 +169,10 @@ test('an error event, or an exception if nobody listens, names the group of a wo
   const listener = (error: unknown) => unhandled.push(error)
   process.on('unhandledRejection', listener)
   onTestFinished(() => void process.off('unhandledRejection', listener))
-  const told: Error[] = []
-  mq.worker('jobs/#/all', options, never).on('error', (error) => told.push(error))
-  await until('the listener is told', async () => told.length > 0)
-  expect(told[0]).toMatchObject({ code: 'INVALID_FILTER', message: expect.stringMatching(ended) })
+  const reported: Error[] = []
+  mq.worker('jobs/#/all', options, never).on('error', (error) => reported.push(error))
+  await until('the listener is told', async () => reported.length > 0)
+  expect(reported[0]).toMatchObject({ code: 'INVALID_FILTER', message: expect.stringMatching(ended) })
   await sleep(20)
   expect(unhandled).toEqual([])
   // A signal does not count as a listener.
@@ -233,9 +233,9 @@ test('a worker of a typed topic rejects messages that do not fit, and a consumer
   expect(dead[0]).toBeInstanceOf(InvalidMessageError)
   await worker.close()
 
-  const told: unknown[] = []
+  const reported: unknown[] = []
   const onInvalid = async ({ source }: InvalidMessageError<GroupMessage>) => {
-    told.push(source.value)
+    reported.push(source.value)
     await source.fail('strange')
   }
   const subscription = await orders.subscribe({ ...options, group: 'h', onInvalid })
@@ -245,7 +245,7 @@ test('a worker of a typed topic rejects messages that do not fit, and a consumer
     await order.ack()
     if (order.value.id === 8) break
   }
-  expect(told).toEqual(['strange'])
+  expect(reported).toEqual(['strange'])
   await subscription.close()
 })
 

@@ -107,7 +107,7 @@ test('a worker reports a job as cancelled if the cancellation passes its acknowl
   await expect.poll(() => events).toEqual(['cancelled acks', 'cancelled returns'])
 })
 
-test('a worker that comes back after a crash of the broker is told of a cancellation that it has missed', async () => {
+test('a worker that comes back after a crash of the broker is notified of a cancellation that it has missed', async () => {
   const { broker, group, work, events } = await startJobWorld()
   work(({ signal }) => once(signal, 'abort'))
   const job = await group.add('t', 'a')

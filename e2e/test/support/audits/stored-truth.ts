@@ -42,7 +42,7 @@ export interface ReadingsAudit {
   /** The message was not seen, although it was not removed. */
   readonly lost: number
   /** Retention removed the message after the reader had seen an earlier one, and the broker did not report it. */
-  readonly untold: number
+  readonly unreported: number
   readonly first: string
 }
 
@@ -94,10 +94,10 @@ export class StoredTruth {
 
   /** Compares readings with what was stored. Call it when all publishes are acknowledged. */
   audit(readings: readonly Reading[]): ReadingsAudit {
-    const audit = { wrong: 0, outOfOrder: 0, lost: 0, untold: 0, first: '' }
+    const audit = { wrong: 0, outOfOrder: 0, lost: 0, unreported: 0, first: '' }
     for (const reading of readings) {
       const { reader, from, to, messages, missed, floor, wants } = reading
-      const find = (what: 'wrong' | 'outOfOrder' | 'lost' | 'untold', offset: number) => {
+      const find = (what: 'wrong' | 'outOfOrder' | 'lost' | 'unreported', offset: number) => {
         audit[what]++
         if (audit.first === '')
           audit.first = `${reader}: ${what} at ${offset}; asked for ${from} to ${to}, floor ${floor}, saw ${messages[0]?.offset} to ${messages.at(-1)?.offset}, told of ${JSON.stringify(missed)}`
@@ -111,7 +111,7 @@ export class StoredTruth {
         last = offset
         seen.add(offset)
       }
-      // The reader is not told about messages that were removed before it began. The first message without a key marks
+      // The reader is not notified of messages that were removed before it began. The first message without a key marks
       // that point, because compaction keeps older messages with keys.
       const begin = messages.find(({ offset }) => this.#stored.get(offset)?.key === undefined)?.offset ?? to
       for (const { offset, topic, key } of this.#stored.values()) {
@@ -120,7 +120,7 @@ export class StoredTruth {
         if (key !== undefined && this.#lastOfKey.get(key)! > offset) continue
         if (offset >= floor || key !== undefined) find('lost', offset)
         else if (offset > begin && missed?.some((each) => each.from <= offset && offset < each.to) === false)
-          find('untold', offset)
+          find('unreported', offset)
       }
     }
     return audit

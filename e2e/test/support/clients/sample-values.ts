@@ -61,7 +61,7 @@ export async function expectArrivals(
   }
 }
 
-/** Checks that values arrive as the table in the manual says, or that their sender is told. */
+/** Checks that values arrive as the table in the manual says, or that their sender is notified. */
 export async function expectTable(paths: Paths): Promise<void> {
   const warnings = collectWarnings()
   await expectArrivals(paths, Object.values(ARRIVING).flat(), fc.oneof(fc.double(), fc.string({ unit: 'binary' })))

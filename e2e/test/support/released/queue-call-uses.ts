@@ -24,14 +24,14 @@ export async function leaveQueueCalls(
 ): Promise<LeftQueues> {
   const mq = await connect(broker.url)
   const left = await leaveHalves(broker, mq, beforeKill, async (half) => {
-    const told = mq.queue(`${half}/events`, { events: true, maxAttempts: 2, retry: { delaysMs: [1] } })
-    await (await told.add('cancelled')).cancel()
+    const reported = mq.queue(`${half}/events`, { events: true, maxAttempts: 2, retry: { delaysMs: [1] } })
+    await (await reported.add('cancelled')).cancel()
     await using reader = await connect(broker.url, READER)
-    await reader.queue(told.name).events({ name: half })
-    await using worker = told.work((job) => (job.value === 'dead' ? job.nack() : 'sent'))
+    await reader.queue(reported.name).events({ name: half })
+    await using worker = reported.work((job) => (job.value === 'dead' ? job.nack() : 'sent'))
     await worker.ready
-    await (await told.add('done', { kind: 'bill' })).result()
-    await expect((await told.add('dead')).result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+    await (await reported.add('done', { kind: 'bill' })).result()
+    await expect((await reported.add('dead')).result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
 
     for (const [name, settings] of Object.entries(LIMITED)) {
       const queue = mq.queue(`${half}/${name}`, settings)

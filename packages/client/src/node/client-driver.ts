@@ -81,9 +81,9 @@ export class ClientDriver {
         connected: (connack) => {
           this.encoder.messageBytesMax = connack.messageBytesMax
           this.link.handleEstablished(connack.frameBytesMax)
-          this.listeners.tell('connected', { clientId: connack.clientId, brokerId: connack.brokerId })
+          this.listeners.emit('connected', { clientId: connack.clientId, brokerId: connack.brokerId })
         },
-        refused: (error) => this.listeners.tell('refused', error),
+        refused: (error) => this.listeners.emit('refused', error),
         expelled: (error) => {
           this.#fatal = error
           if (this.session.connack === undefined) return this.#handleFirstRefusal(error)
@@ -114,8 +114,8 @@ export class ClientDriver {
           if (!isBlocked) this.flushSoon()
         },
         handleClosed: () => this.session.handleClosed(),
-        handleLost: (error) => this.listeners.tell('disconnected', error),
-        handleReconnecting: (attempt, delayMs) => this.listeners.tell('reconnecting', { attempt, delayMs }),
+        handleLost: (error) => this.listeners.emit('disconnected', error),
+        handleReconnecting: (attempt, delayMs) => this.listeners.emit('reconnecting', { attempt, delayMs }),
         isInHurry: () => this.session.isMember,
       },
     )

@@ -100,8 +100,8 @@ export class ClientListeners extends Listeners<ClientEvents> {
    * Emits `missed`. Without a listener, a loss of a group or durable subscription becomes a warning of the process.
    * @param name  of the group or durable subscription; null: the subscription is not durable
    */
-  tellMissed(info: Parameters<ClientEvents['missed']>[0], name: string | null): void {
-    if (this.has('missed') || name === null) return this.tell('missed', info)
+  emitMissed(info: Parameters<ClientEvents['missed']>[0], name: string | null): void {
+    if (this.has('missed') || name === null) return this.emit('missed', info)
     const who = `the ${info.group === undefined ? 'subscription' : 'group'} ${JSON.stringify(name)}`
     warnOnce(
       `missed by ${who}`,
@@ -110,16 +110,16 @@ export class ClientListeners extends Listeners<ClientEvents> {
   }
 
   /** Emits `dropped`, and a warning of the process. */
-  tellDropped(info: Parameters<ClientEvents['dropped']>[0], name: string | null): void {
+  emitDropped(info: Parameters<ClientEvents['dropped']>[0], name: string | null): void {
     warn(
       `the subscription ${JSON.stringify(name)} drops ${info.count}${info.isExact ? '' : ' or more'} unacknowledged messages, because its filters no longer match them; to get them, subscribe to their topics under a new name with from: 'earliest'`,
     )
-    this.tell('dropped', info)
+    this.emit('dropped', info)
   }
 
   /** Emits `passedOver`, or without a listener a warning of the process. */
-  tellPassedOver(info: Parameters<ClientEvents['passedOver']>[0], group: string): void {
-    if (this.has('passedOver')) return this.tell('passedOver', info)
+  emitPassedOver(info: Parameters<ClientEvents['passedOver']>[0], group: string): void {
+    if (this.has('passedOver')) return this.emit('passedOver', info)
     // The broker says this once. The same name and offset at another broker are other messages.
     warn(
       `the group ${JSON.stringify(group)} skips messages from offset ${info.offset} on, because they were stored before it had their topic; 'gomqctl groups seek' to that offset delivers all messages from there. Set from: 'new' if they are to be skipped`,

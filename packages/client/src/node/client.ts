@@ -790,7 +790,7 @@ export class GomqClient {
     }
   }
 
-  /** What every hook is told about the client. */
+  /** What every hook is notified of the client. */
   #caller(): { readonly clientId: string; readonly server: ServerAddress } {
     const { host, port } = this.#driver.link.address
     return { clientId: this.clientId, server: { host, port } }

@@ -49,15 +49,15 @@ export class Consumers {
       flushLater: () => this.#driver.acks.flushLater(),
       unsubscribe: (state, forget) => this.#unsubscribe(state, forget),
       publish: this.#port.publish,
-      handleLag: (subscription, lagRecords) => this.#driver.listeners.tell('lag', { subscription, lagRecords }),
+      handleLag: (subscription, lagRecords) => this.#driver.listeners.emit('lag', { subscription, lagRecords }),
       handleMissed: (subscription, from, to) =>
-        this.#driver.listeners.tellMissed({ subscription, from, to }, request.name),
+        this.#driver.listeners.emitMissed({ subscription, from, to }, request.name),
       parsesJson: options.parseJson ?? false,
       handleDropped: (subscription, count, isExact) =>
-        this.#driver.listeners.tellDropped({ subscription, count, isExact }, request.name),
-      handleRewound: (subscription, from, to) => this.#driver.listeners.tell('rewound', { subscription, from, to }),
+        this.#driver.listeners.emitDropped({ subscription, count, isExact }, request.name),
+      handleRewound: (subscription, from, to) => this.#driver.listeners.emit('rewound', { subscription, from, to }),
       handleStalled: (subscription, unackedRanges) =>
-        this.#driver.listeners.tell('stalled', { subscription, unackedRanges }),
+        this.#driver.listeners.emit('stalled', { subscription, unackedRanges }),
     }
     const subscription = new Subscription(owner, request.qos, options.ack === 'auto', hooks)
     let state!: SubscriptionState
@@ -112,10 +112,10 @@ export class Consumers {
         hold: (hold) => addHold(this.#driver.session, hold),
         publish: this.#port.publish,
         handleWindow: (group, isFull, openMessages) =>
-          this.#driver.listeners.tell('groupWindow', { subscription: group, isFull, openMessages }),
+          this.#driver.listeners.emit('groupWindow', { subscription: group, isFull, openMessages }),
         // The type of the event names only `Subscription`, and widening it would break programs.
         handleMissed: (group, from, to) =>
-          this.#driver.listeners.tellMissed(
+          this.#driver.listeners.emitMissed(
             { subscription: group as never, from, to, group: options.group },
             options.group,
           ),
@@ -129,7 +129,7 @@ export class Consumers {
         // A program that asks for new messages needs no event.
         handlePassedOver: (group, offset) => {
           if (options.from !== 'new')
-            this.#driver.listeners.tellPassedOver({ subscription: group, offset }, options.group)
+            this.#driver.listeners.emitPassedOver({ subscription: group, offset }, options.group)
         },
       },
       options.ack === 'auto',

@@ -169,16 +169,16 @@ export class HookedPublish {
       this.fail(error)
       throw error
     }
-    this.#tell({ error: undefined, ...stored(result) })
+    this.#emit({ error: undefined, ...stored(result) })
     return result
   }
 
   /** Reports to the hooks that the call failed. Some of its messages may be stored. */
   fail(error: unknown): void {
-    this.#tell({ error, ...FAILED })
+    this.#emit({ error, ...FAILED })
   }
 
-  #tell(outcome: PublishOutcome): void {
+  #emit(outcome: PublishOutcome): void {
     for (const end of this.#ends)
       try {
         end(outcome)

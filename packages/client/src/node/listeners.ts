@@ -38,7 +38,7 @@ export class Listeners<Events extends EventsOf<Events>> {
    * Calls the listeners of an event. If one throws, that is a bug of the program: the error becomes an uncaught
    * exception, and the other listeners are still called.
    */
-  tell<E extends keyof Events>(event: E, info: Parameters<NonNullable<Events[E]>>[0]): void {
+  emit<E extends keyof Events>(event: E, info: Parameters<NonNullable<Events[E]>>[0]): void {
     for (const listener of [...this.#byEvent.get(event)!]) {
       try {
         listener(info as never)

@@ -90,7 +90,7 @@ export const takesDeaths: unique symbol = Symbol.for('gomq.member.takesDeaths')
 /** A member of `Queue`. */
 export const target: unique symbol = Symbol.for('gomq.member.target')
 /** A member of `Worker`. */
-export const tellActive: unique symbol = Symbol.for('gomq.member.tellActive')
+export const emitActive: unique symbol = Symbol.for('gomq.member.emitActive')
 /** A member of `Message`. */
 export const toBatch: unique symbol = Symbol.for('gomq.member.toBatch')
 /** A member of `GroupMessage` and `Message`. */

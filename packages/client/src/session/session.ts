@@ -3,7 +3,7 @@ import {
   DEFLATE_FEATURE,
   type Deflate,
   type ErrorCode,
-  FILTERS_PER_SUBSCRIBE_UNTOLD,
+  FILTERS_PER_SUBSCRIBE_DEFAULT,
   frameBytesMaxFor,
   GomqError,
   type LogRun,
@@ -125,7 +125,7 @@ export class ClientSession {
         return isEstablished()
       },
       get filtersMax() {
-        return connackOf()?.filtersMax ?? FILTERS_PER_SUBSCRIBE_UNTOLD
+        return connackOf()?.filtersMax ?? FILTERS_PER_SUBSCRIBE_DEFAULT
       },
       get frameBytesMax() {
         return frameBytesMaxFor(connackOf()?.messageBytesMax ?? MESSAGE_BYTES_LIMIT)

@@ -74,10 +74,10 @@ class Story {
   }
 
   publish(text: string): void {
-    const told = (what: string) => this.lines.push(`  publish '${text}': ${what}`)
+    const reported = (what: string) => this.lines.push(`  publish '${text}': ${what}`)
     const waiter = {
-      resolve: (ack: PublishAck) => void told(`offset ${ack.offset}, ${ack.durability}`),
-      reject: (error: Error) => void told(String(error)),
+      resolve: (ack: PublishAck) => void reported(`offset ${ack.offset}, ${ack.durability}`),
+      reject: (error: Error) => void reported(String(error)),
     }
     this.pair.session.publish(message('t/a', text), waiter, this.pair.nowMs)
   }

@@ -14,7 +14,7 @@ export class ElectionPromise {
     this.#records = records
   }
 
-  /** Promises for `forMs` from now. @returns whether the leader may be told, which needs the promise on disk */
+  /** Promises for `forMs` from now. @returns whether the leader may be notified, which needs the promise on disk */
   give(forMs: number, nowMs: number): boolean {
     const records = this.#records
     this.#untilMs = Math.max(this.#endMs(nowMs), nowMs + forMs)

@@ -6,6 +6,7 @@ import type { Outage, ReplicaMessage } from '../messages.js'
 import type { ReplicaRecord } from '../replica-log.js'
 import type { ReplicaRole } from '../replication.js'
 import type { LinkFailure } from '../transport.js'
+import { AnnouncedLeader } from './announced-leader.js'
 import { Candidacy } from './candidacy.js'
 import { isExhausted, type OwnCondition } from './disk-condition.js'
 import { formationOf, isOwnKey, mismatchOf } from './election.js'
@@ -21,7 +22,6 @@ import type { KnownLeader, LinkId, Ready } from './ready.js'
 import { RecordKeeper } from './record-keeper.js'
 import { includesReplica, isSameReplica } from './same-replica.js'
 import { CopyMarks } from './stale-copy-marks.js'
-import { ToldLeader } from './told-leader.js'
 
 /** Options of a replica. */
 export interface ReplicaOptions {
@@ -66,7 +66,7 @@ export class Replica {
   #refused: { readonly epoch: Epoch; readonly warning: string } | undefined
   readonly #probe: LeaderProbe
   readonly #lastLeader = new LastLeader()
-  readonly #told: ToldLeader
+  readonly #announced: AnnouncedLeader
   #ready: Ready[] = []
   #numbers = 0
   #view: ClusterView | undefined
@@ -88,7 +88,7 @@ export class Replica {
     this.records = new RecordKeeper(record, emit)
     this.#promise = new ElectionPromise(this.records)
     this.#probe = new LeaderProbe(emit)
-    this.#told = new ToldLeader(emit)
+    this.#announced = new AnnouncedLeader(emit)
     const { self, records } = this
     const { appliedOffset, run } = options
     const copies = new CopyMarks({ self, log, records, emit, run })
@@ -154,7 +154,7 @@ export class Replica {
     return this.#follower.isCompacting
   }
   /** Why no publish can commit, according to the leader. */
-  get toldOutage(): Outage | undefined {
+  get reportedOutage(): Outage | undefined {
     return this.#follower.leaderOutage
   }
   /** Whether this log has never had any records and belongs to no cluster. */
@@ -503,7 +503,7 @@ export class Replica {
       )
         this.#follower.fence(this.epoch)
     }
-    this.#tell()
+    this.#announce()
   }
 
   #lead(key: NonNullable<ClusterView['leader']>, view: ClusterView, nowMs: number): void {
@@ -525,7 +525,7 @@ export class Replica {
     const context = { ...own, lagMs: this.#options.lagMs, takeNumber: () => ++this.#numbers, handleBehind }
     this.#leadership = new Leadership(context, key, view, nowMs)
     this.#isWithoutLease = false
-    this.#told.handleLead()
+    this.#announced.handleLead()
     this.#ready.push({ kind: 'lead', epoch: key.epoch })
     this.#checkLease(nowMs)
     this.#leadership.handleView(view, nowMs)
@@ -537,8 +537,8 @@ export class Replica {
     this.#leadership = undefined
     this.#isWithoutLease = false
     if (wasResigning) this.#candidacy.rest(nowMs + this.#options.restMs)
-    this.#told.handleStepDown()
-    this.#tell()
+    this.#announced.handleStepDown()
+    this.#announce()
   }
 
   /** Halts or resumes the leadership according to the lease and the followers' promises (R18). */
@@ -556,8 +556,8 @@ export class Replica {
   }
 
   /** Reports the current leader to the broker, if it has changed. */
-  #tell(): void {
-    if (this.#leadership === undefined && this.#view?.cluster !== undefined) this.#told.tell(this.otherLeader)
+  #announce(): void {
+    if (this.#leadership === undefined && this.#view?.cluster !== undefined) this.#announced.announce(this.otherLeader)
   }
 }
 

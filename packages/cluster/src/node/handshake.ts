@@ -66,11 +66,11 @@ export async function shakeHands(
     const mine = randomBytes(NONCE_BYTES)
     socket.write(Buffer.concat([MAGICS[side === 'opener' ? purpose : 'replication'], Buffer.of(VERSION), mine]))
     const hello = await take(HELLO_BYTES)
-    const told = purposeOf(hello.subarray(0, MAGIC_BYTES))
-    if (told === undefined) throw new Error('the other end is not a broker')
+    const announced = purposeOf(hello.subarray(0, MAGIC_BYTES))
+    if (announced === undefined) throw new Error('the other end is not a broker')
     if (hello[MAGIC_BYTES] !== VERSION)
       throw new Error(`the other broker speaks version ${hello[MAGIC_BYTES]} of replication, this one ${VERSION}`)
-    const agreed = side === 'opener' ? purpose : told
+    const agreed = side === 'opener' ? purpose : announced
     const theirs = hello.subarray(MAGIC_BYTES + 1)
     const nonces = side === 'opener' ? [mine, theirs] : [theirs, mine]
     const label = (end: string) => (agreed === 'replication' ? end : `${agreed}-${end}`)

@@ -157,7 +157,7 @@ export class CoordinatorStore {
     this.#cluster = this.#inSync = this.#leader = undefined
     this.#brokers.clear()
     this.#copies.clear()
-    this.#tell()
+    this.#notify()
   }
 
   /** Calls `onChange` after each change, except a change of a mark. @returns function that ends the watch */
@@ -194,10 +194,10 @@ export class CoordinatorStore {
 
   #change(): void {
     this.#revision++
-    this.#tell()
+    this.#notify()
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const onChange of this.#watchers) onChange()
   }
 }

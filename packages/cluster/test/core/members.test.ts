@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import { AnnouncedLeader } from '../../src/core/announced-leader.js'
 import { LastLeader } from '../../src/core/last-leader.js'
 import { absentMembersOf } from '../../src/core/members.js'
-import { ToldLeader } from '../../src/core/told-leader.js'
 import { cluster } from '../support/small-cluster.js'
 
 /** All brokers have lost etcd, and a follower has it back. */
@@ -93,7 +93,7 @@ test("the broker hears of its leader again if a newer view corrects that leader'
   const leader = (await cluster()).coordinator.store.view().leader!
   const moved = { ...leader, addresses: { ...leader.addresses, http: 'elsewhere:8000' } }
   const heard: unknown[] = []
-  const told = new ToldLeader((ready) => void heard.push(ready))
-  for (const each of [leader, leader, moved]) told.tell(each)
+  const reported = new AnnouncedLeader((ready) => void heard.push(ready))
+  for (const each of [leader, leader, moved]) reported.announce(each)
   expect(heard).toMatchObject([leader, moved].map(({ addresses }) => ({ leader: { addresses } })))
 })

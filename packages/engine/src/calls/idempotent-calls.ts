@@ -71,12 +71,13 @@ export class IdempotentCalls {
   ): void {
     const { requestId, call } = request
     const { send, handleDone } = this.#port
-    const told = (answer: Answer) => {
+    const toPacket = (answer: Answer) => {
       if ('type' in request && answer.type !== PacketType.ERROR) handleDone(connection, request, answer)
       return answer
     }
     const by = clientNameOf(connection)
-    if (call == null) return run(Object.assign((result: Result) => send(connection.id, told(answerOf(result))), { by }))
+    if (call == null)
+      return run(Object.assign((result: Result) => send(connection.id, toPacket(answerOf(result))), { by }))
     const known = this.answerTo(connection, call)
     if (known !== undefined && !maySee(known)) throw withheldAnswer()
     if (known !== undefined) return this.#port.whenInForce(request, () => send(connection.id, { ...known, requestId }))
@@ -89,7 +90,7 @@ export class IdempotentCalls {
         'the call was sent before, and the broker no longer knows its answer; check whether it took effect',
       )
     let stored: Answer | undefined
-    const reply = (result: Result) => this.#answer(key, told(stored ?? answerOf(result)))
+    const reply = (result: Result) => this.#answer(key, toPacket(stored ?? answerOf(result)))
     const records = (result: Result) => [this.record(connection, call, (stored = answerOf(result)))]
     this.#running.set(key, [asker])
     try {

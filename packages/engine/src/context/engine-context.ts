@@ -54,7 +54,7 @@ export interface EngineContext {
   /** Ends a connection with a reason. Its will is published. */
   disconnect(connection: Connection, code: ErrorCode, message: string, nowMs: number): void
   /** See `Outbox.requestEnded`. */
-  tellEnded(connection: Connection, request: EngineRequest, error?: GomqError, answer?: Packet): void
+  notifyEnded(connection: Connection, request: EngineRequest, error?: GomqError, answer?: Packet): void
 }
 
 /** What the parts need of `FailFastRequests`. */

@@ -92,7 +92,7 @@ export class Subscription {
    * and the position.
    */
   readonly earlyAcks: OffsetRanges = new OffsetRanges()
-  /** Whether early acknowledgements were dropped because there were too many, and the client was not told yet. */
+  /** Whether early acknowledgements were dropped because there were too many, and the client was not notified yet. */
   hasLostAcks: boolean = false
   /**
    * For a subscription that started from 'earliest': the floors of the policies at that time. Messages that were
@@ -117,7 +117,7 @@ export class Subscription {
   /** Whether a publisher was paused for this subscription for the longest allowed time, with no new credit since. */
   isStalled: boolean = false
   /** Whether the driver was told that the subscription waits for acknowledgements. */
-  isStallTold: boolean = false
+  isStallReported: boolean = false
   readonly holdBudget: BackpressureBudget = new BackpressureBudget()
   /** Until this time, no publisher is paused for this subscription. */
   slowUntilMs: number = 0

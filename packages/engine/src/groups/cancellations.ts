@@ -8,7 +8,7 @@ import { rangeSetOf } from './range-sets.js'
 
 const NONE: readonly number[] = []
 
-/** The messages that a group must never dispatch, with those whose cancellation is pending. Tells their members. */
+/** The messages that a group must never dispatch, with those whose cancellation is pending. Notifies their members. */
 export class Cancellations {
   readonly #context: EngineContext
   readonly #name: string
@@ -29,22 +29,22 @@ export class Cancellations {
     return this.#pending.count === 0 ? committed : [...committed, ...this.#pending.within(from, to)]
   }
 
-  /** Notes messages for the next record. When that has committed, those of `members` that hold one are told. */
+  /** Notes messages for the next record. When that has committed, those of `members` that hold one are notified. */
   add(offsets: readonly number[], members: ReadonlySet<Member>): void {
     for (const offset of offsets) this.#pending.add(offset, offset + 1)
     this.#unrecorded.add(this.#name, offsets, () => {
       for (const offset of offsets) this.#pending.remove(offset, offset + 1)
       for (const member of members) {
         const held = offsets.flatMap((offset) => (member.has(offset) ? [offset, offset + 1] : []))
-        this.tell(member, held)
+        this.notify(member, held)
       }
     })
   }
 
   /** Tells a member which of these messages have a committed cancellation. @param ranges  half-open */
-  tell(member: Member, ranges: readonly number[]): void {
+  notify(member: Member, ranges: readonly number[]): void {
     const committed = this.#context.state.cancelled.of(this.#name)
-    // Members that report no starts, such as MQTT clients, cannot be told.
+    // Members that report no starts, such as MQTT clients, cannot be notified.
     if (committed === undefined || !member.reportsStarts) return
     const cancelled = rangeSetOf([...pairsOf(ranges)].flatMap(([from, to]) => committed.within(from, to)))
     this.#notices.sendRanges(member, 'cancelled', cancelled.toArray())

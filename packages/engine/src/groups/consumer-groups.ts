@@ -470,7 +470,7 @@ export class ConsumerGroups {
       coordinator.window.noteMemory()
       for (const filter of coordinator.settings.filters) this.#trie.add(filter, coordinator)
       this.#dismiss(coordinator, nowMs)
-      this.losses.tell(name)
+      this.losses.notify(name)
     }
     this.#matches.clear()
   }

@@ -87,7 +87,7 @@ export interface MessagesOfGroup {
   errorIn(letter: DecodedRecord): LetterError | undefined
   /** Why these messages of an existing group wait. */
   waitsOf(offsets: readonly number[], nowMs: number): WaitFacts
-  /** @internal Tells whether a tenant's messages are held back as the application has planned. */
+  /** @internal Reports whether a tenant's messages are held back as the application has planned. */
   plannedHolds(nowMs: number): { readonly hasFreeWorker: boolean; holds(tenant: string): boolean } | undefined
   /** @internal For each priority, the offset from which on the group has not looked at its messages. */
   readonly reach: readonly number[]

@@ -185,13 +185,13 @@ export class GroupRecords {
       }
       for (const record of beside)
         if (record.kind === 'pauses') this.#port.coordinatorOf(record.name)?.pauses.handleCommitted(record.pauses)
-      for (const { connectionId, tellCancelled, recalls, ...settled } of answers) {
-        const tell = () => {
-          tellCancelled?.()
+      for (const { connectionId, notifyCancelled, recalls, ...settled } of answers) {
+        const notify = () => {
+          notifyCancelled?.()
           send(connectionId, { type: PacketType.SETTLED, ...settled })
         }
-        if (recalls === undefined) tell()
-        else recalls.whenOver(tell)
+        if (recalls === undefined) notify()
+        else recalls.whenOver(notify)
       }
       for (const noted of leases) noted.handleCommitted()
       for (const noted of cancelled) noted.onCommitted?.()

@@ -77,7 +77,7 @@ export class Qos0Messages {
         entry.missed += recordCountOf(batch)
         entry.missedMs = appendTimeMsOf(batch)
       }
-      if (!this.#storing.has(entry.name)) coordinator?.notices.tellMissedQos0(coordinator.members)
+      if (!this.#storing.has(entry.name)) coordinator?.notices.notifyMissedQos0(coordinator.members)
     }
   }
 

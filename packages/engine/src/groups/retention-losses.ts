@@ -90,28 +90,28 @@ export class RetentionLosses {
 
   /** Called when a record of {@link recordsFor} has committed. */
   handleCommitted(record: MissedRecord): void {
-    const { name, count, untold } = record
+    const { name, count, unreported } = record
     if (this.#pending.get(name) === record) this.#pending.delete(name)
     const messages = this.#added.get(record)
     if (messages === undefined) return
-    this.#context.options.outbox.messagesMissed?.(name, { messages, total: count, beforeOffset: untold![1] })
-    this.tell(name)
+    this.#context.options.outbox.messagesMissed?.(name, { messages, total: count, beforeOffset: unreported![1] })
+    this.notify(name)
   }
 
-  /** Tells the consumers of a group what no consumer was told yet. MQTT has no packet for it. */
-  tell(name: string): void {
+  /** Notifies the consumers of a group what no consumer was notified yet. MQTT has no packet for it. */
+  notify(name: string): void {
     const { state, queue, delivery, send } = this.#context
     const missed = state.missed.get(name)
-    if (missed?.untold == null || this.#pending.has(name) || this.#port.records.changing.has(name)) return
+    if (missed?.unreported == null || this.#pending.has(name) || this.#port.records.changing.has(name)) return
     const members = [...(this.#port.coordinatorOf(name)?.members ?? [])].filter(
       (each) => !each.isSubscriber && !each.isRequest,
     )
     if (members.length === 0) return
-    const [from, to] = missed.untold as [Offset, Offset]
+    const [from, to] = missed.unreported as [Offset, Offset]
     for (const { connection, id } of members)
       send(connection.id, { type: PacketType.MISSED, subscriptionId: id, from, to })
-    const told = this.#expect({ ...missed, untold: null })
-    queue.appendControl([told], delivery.nowMs, () => this.handleCommitted(told))
+    const reported = this.#expect({ ...missed, unreported: null })
+    queue.appendControl([reported], delivery.nowMs, () => this.handleCommitted(reported))
   }
 
   /** The groups that have not reached a new floor of their topics, each with the offsets that it may lose. */
@@ -168,9 +168,15 @@ export class RetentionLosses {
     const keys = last?.dispatched === dispatched ? last.keys : new Set<string>()
     const spans = withSpans(known?.spans ?? [], found.values(), keys)
     this.#growing.set(group, { dispatched, keys: new Set([...keys, ...found.keys()]) })
-    let [from, to] = known?.untold ?? [Number.POSITIVE_INFINITY, 0]
+    let [from, to] = known?.unreported ?? [Number.POSITIVE_INFINITY, 0]
     for (const span of found.values()) [from, to] = [Math.min(from, span[2]), Math.max(to, span[3])]
-    const record = this.#expect({ name, count: (known?.count ?? 0) + count, atMs: nowMs, spans, untold: [from, to] })
+    const record = this.#expect({
+      name,
+      count: (known?.count ?? 0) + count,
+      atMs: nowMs,
+      spans,
+      unreported: [from, to],
+    })
     this.#added.set(record, count)
     return record
   }

@@ -201,7 +201,7 @@ export interface JobsOfGroup {
    * @param isClaimed  whether the worker has returned with the messages, and so may repeat its report
    */
   handleStarted(ranges: readonly number[], run: WorkerRun | Pick<WorkerRun, 'attemptOf'>, isClaimed?: boolean): void
-  /** A worker no longer has the messages. Another report follows. @param run  undefined: it has told no outcome */
+  /** A worker no longer has the messages. Another report follows. @param run  undefined: it has reported no outcome */
   handleLeft(ranges: readonly number[], run?: WorkerRun): void
   /** Follows {@link handleLeft} if a handler has had the messages. */
   handleReturned(ranges: readonly number[], cause: ReturnCause, run: WorkerRun): void

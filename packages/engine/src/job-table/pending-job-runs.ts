@@ -7,7 +7,7 @@ import type { ReturnCause } from './job-port.js'
 /** Most runs, and most values of progress, in one record. So it fits into one atomic unit with other batches. */
 const RUNS_PER_RECORD = 500
 
-/** The progress that the worker of a job has told last. */
+/** The progress that the worker of a job has reported last. */
 export interface Progress {
   readonly attempt: number
   /** msgpack. */

@@ -48,8 +48,8 @@ function whyMisfiled(
   if (job.state === 'delayed' && job.stage === 'delayed' && job.dueMs <= nowMs) return undefined
   if (groups.of(job.attributes.group).notesOf(job.offset).isDying) return undefined
   const textOf = ({ state, attempt, dueMs }: JobRow) => `${state} at attempt ${attempt} until ${Math.max(dueMs, nowMs)}`
-  const [told, found] = [job, isPassing(job) ? jobs.after(job, sweep.restore(job), nowMs) : job].map(textOf)
-  return told === found ? undefined : `its row says ${told}, and its message ${found}`
+  const [stored, found] = [job, isPassing(job) ? jobs.after(job, sweep.restore(job), nowMs) : job].map(textOf)
+  return stored === found ? undefined : `its row says ${stored}, and its message ${found}`
 }
 
 /** Another group than a queue may be moved back, and then dispatches the messages of ended jobs again. */

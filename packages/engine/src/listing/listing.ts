@@ -444,7 +444,7 @@ export class Listing {
     return `${policies.version} ${deletedBefore} ${erasures.erasedAt}`
   }
 
-  /** Tells why stored batches are kept. Each walk over the log needs its own. */
+  /** Reports why stored batches are kept. Each walk over the log needs its own. */
   keepers(): RetentionReasons {
     return new RetentionReasons(this.#context.state)
   }

@@ -132,7 +132,7 @@ export class PublishHandler {
 
   /**
    * Publishes a batch. A QoS 0 batch that the client may not publish, and for which it expects no answer, is dropped
-   * and counted; the client is told about that at intervals.
+   * and counted; the client is notified of that at intervals.
    * @param records  stored together with the batch or not at all; only for a batch that is stored
    * @throws GomqError  the batch is refused, and nothing of it is stored
    */
@@ -256,10 +256,10 @@ export class PublishHandler {
     this.#remember(batch, nowMs)
   }
 
-  tellStatus(batch: Uint8Array, nowMs: number): void {
+  publishStatus(batch: Uint8Array, nowMs: number): void {
     const { options, delivery } = this.#context
     stampUnlogged(batch, nowMs, options.crc32)
-    delivery.tellStatus(batch, topicOf(batch))
+    delivery.publishStatus(batch, topicOf(batch))
   }
 
   /**

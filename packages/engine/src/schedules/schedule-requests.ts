@@ -67,7 +67,7 @@ export class ScheduleRequests {
         run(atMs)
       } catch (error) {
         if (!(error instanceof GomqError)) throw error
-        this.#context.tellEnded(connection, packet, error)
+        this.#context.notifyEnded(connection, packet, error)
         this.#context.send(connection.id, {
           type: PacketType.ERROR,
           requestId: packet.requestId,

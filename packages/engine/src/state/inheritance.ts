@@ -2,8 +2,8 @@ import { LIMITS_VERSION } from '../limits.js'
 import type { Feature, SnapshotPart } from './feature.js'
 
 /**
- * Tells which entries an earlier release has stored, under its own limits. No limit that follows from the memory drops
- * such an inherited entry. Each leader names its {@link LIMITS_VERSION} in its first record. Committed state.
+ * Reports which entries an earlier release has stored, under its own limits. No limit that follows from the memory
+ * drops such an inherited entry. Each leader names its {@link LIMITS_VERSION} in its first record. Committed state.
  *
  *     leaders:   0.4.0 | this | 0.4.0 | this | this
  *                <---- inherited ---->

@@ -253,17 +253,17 @@ test('the failed attempts of a full backlog leave the reserve to other queues', 
 
 test.for(['log', 'snapshot'])('the reader of a result that was dropped early is told so, also from a %s', (source) => {
   const bench = new CapacityBench({ jobsMax: 10 })
-  const isTold = (group: string) =>
+  const isNotified = (group: string) =>
     /dropped finished jobs early/.test(JSON.stringify(bench.answerTo(bench.sendAsk(1, 'result', { group }))))
   bench.run(1, 10)
   bench.run(1, 3)
   expect([bench.state.jobs.rowIdOf(idOf(1)), bench.stats.jobsDroppedEarly]).toEqual([undefined, 3])
   if (source === 'snapshot') bench.takeSnapshot()
   bench.crash()
-  expect([groupOf(1), '', groupOf(2)].map(isTold)).toEqual([true, true, false])
+  expect([groupOf(1), '', groupOf(2)].map(isNotified)).toEqual([true, true, false])
   bench.nowMs += 2 * KEEP_MS
   bench.crash()
-  expect([isTold(groupOf(1)), bench.stats.jobs, bench.stats.jobsDroppedEarly]).toEqual([false, 0, 0])
+  expect([isNotified(groupOf(1)), bench.stats.jobs, bench.stats.jobsDroppedEarly]).toEqual([false, 0, 0])
 })
 
 test('a parent whose child was dropped early is told why, and what to do', () => {

@@ -38,7 +38,7 @@ interface Stored {
 interface Consumer {
   readonly clientId: string
   readonly filters: string[]
-  /** Whether it never loses its connection. It must then be told about every message that it misses. */
+  /** Whether it never loses its connection. It must then be notified of every message that it misses. */
   readonly isSteady: boolean
   connectionId: number | undefined
   /** Batches that were already dead or removed when it first subscribed. */

@@ -74,12 +74,12 @@ test('dead messages that are delivered again while a group starts are delivered 
   bench.crash()
   bench.connect(2, 'c2')
   bench.sendJoin(2, 'g', { settings: {}, messages: 2 * MESSAGES, bytes: 0xffff_ffff })
-  let isTold = false
-  bench.engine.commands.groups.redrive('g', [offset], bench.nowMs, () => (isTold = true))
+  let isNotified = false
+  bench.engine.commands.groups.redrive('g', [offset], bench.nowMs, () => (isNotified = true))
   bench.commit(Number.POSITIVE_INFINITY)
-  expect(isTold).toBe(false)
+  expect(isNotified).toBe(false)
   bench.commitAll()
-  expect(isTold).toBe(true)
+  expect(isNotified).toBe(true)
   expect(bench.takeHanded(2)).toMatchObject([{ text: 'dead', attempt: 1 }])
   bench.pass(2 * DELAY_MS)
   expect(bench.takeHanded(2)).toHaveLength(MESSAGES)

@@ -321,7 +321,7 @@ test('the processing time of a message counts from its start, not from its dispa
   bench.add(queueJob(1), queueJob(2), queueJob(3))
   const [first, second, quick] = bench.takeHanded(1)
   for (const handed of [first!, second!]) {
-    bench.sendBegin(1, [handed], 'told')
+    bench.sendBegin(1, [handed], 'reported')
     bench.pass(100)
     bench.settle(1, [handed])
   }

@@ -19,7 +19,7 @@ const missedOf = (bench: GroupBench) => bench.engine.listing.group('g')!.missed?
 const statesOf = (bench: GroupBench, topic: string) =>
   bench.stored(topic).map(({ offset }) => bench.engine.listing.standingIn('g', topic, offset as Offset)?.state)
 
-test('jobs that a limit removes are counted once, and the next consumer is told, also after a restart', () => {
+test('jobs that a limit removes are counted once, and the next consumer is notified, also after a restart', () => {
   const bench = deserted()
   bench.publishFrom('jobs/a', ['a', 'b'])
   bench.publishFrom('other', ['x'])

@@ -6,7 +6,7 @@ import { GroupBench } from '../support/group-bench.js'
 const PER_BATCH = 5000
 
 /** What a member learned about the window since the last call. Other packets are discarded. */
-const told = (bench: GroupBench, connectionId: number) =>
+const reported = (bench: GroupBench, connectionId: number) =>
   bench.take(connectionId).flatMap((packet) => (packet.type === PacketType.WINDOW ? [packet.isFull] : []))
 
 test('if too many separate messages are not done, members get no new ones and learn it, until a quarter of them is done', () => {
@@ -28,10 +28,10 @@ test('if too many separate messages are not done, members get no new ones and le
   }
   const isFull = () => bench.engine.listing.group('g')!.isWindowFull
   bench.publishFrom('jobs/a', ['new'])
-  expect([told(bench, 1), isFull()]).toEqual([[true], true])
+  expect([reported(bench, 1), isFull()]).toEqual([[true], true])
   // A member that joins now learns it, too.
   bench.join(2, 'g', { settings: {}, messages: 0 })
-  expect(told(bench, 2)).toEqual([true])
+  expect(reported(bench, 2)).toEqual([true])
 
   // An end that frees a place is stored at once, also if its worker does not wait for that.
   const { dispatchId, offset } = left.pop()!
@@ -42,10 +42,10 @@ test('if too many separate messages are not done, members get no new ones and le
 
   const some = Math.floor(GROUP_OPEN_RANGES_MAX / 5)
   bench.settle(1, left.slice(0, some))
-  expect([told(bench, 1), isFull()]).toEqual([[], true])
+  expect([reported(bench, 1), isFull()]).toEqual([[], true])
   bench.settle(1, left.slice(some, 2 * some))
   const packets = bench.take(1)
   expect(packets).toContainEqual(expect.objectContaining({ type: PacketType.WINDOW, isFull: false }))
   expect(packets.filter(({ type }) => type === PacketType.DISPATCH)).toHaveLength(1)
-  expect([told(bench, 2), isFull()]).toEqual([[false], false])
+  expect([reported(bench, 2), isFull()]).toEqual([[false], false])
 })

@@ -362,7 +362,7 @@ export class Comparison {
     const { rate, tenants } = this.#model.settings
     const isOfCost = (tenant === undefined ? rate || undefined : tenants ? tenants.rate : undefined)?.costPerJob
     assert.equal(used, reason === 'rate' && isOfCost ? this.#model.usedBy(tenant) : undefined)
-    const told = [reason, heldBy ?? tenant ?? []].flat().join(' ')
+    const reported = [reason, heldBy ?? tenant ?? []].flat().join(' ')
     const reasons = this.#model.reasonsOf(row, this.#engine.hasIdleWorker)
     // An SQS worker counts for a while after its last request.
     if (reasons.includes('noWorker') && this.calls.some(([call]) => call === 'receive'))
@@ -371,7 +371,7 @@ export class Comparison {
     const running = this.#model.rows.filter(isRunning).map(({ id }) => id)
     const beside = this.#engine.hasIdleWorker ? this.#engine.jobsOfIdleWorker : running
     if (this.#model.mayIsolate(row, beside)) reasons.push('isolation')
-    assert(reasons.includes(told), `job ${row.id} waits for ${told}, and not for one of [${reasons}]`)
+    assert(reasons.includes(reported), `job ${row.id} waits for ${reported}, and not for one of [${reasons}]`)
     const times = this.#model.timesOf(row)
     const isRight = times.some((ms) => Math.abs(sinceMs - ms) < ROUND_MS / 2)
     assert(isRight, `job ${row.id} waits since ${sinceMs}, and not ${times}`)

@@ -72,7 +72,7 @@ test('interruptions are counted over snapshots and crashes, and a later worker h
 test('an interruption uses up no attempt and no delay', () =>
   run({ maxInterruptions: 1, retry: { delaysMs: [1_000, 3 * ROUND_MS] } }, add({}), start, kill, fail, wait, fail))
 
-test('no worker is told of a job that was retried and has then died in a worker', () =>
+test('no worker is notified of a job that was retried and has then died in a worker', () =>
   run({ maxAttempts: 1 }, add({}), start, kill, retry, giveUp))
 
 test.for([giveUp, kill])('only the last death of a job counts if an update has requeued it ($does)', (end) =>

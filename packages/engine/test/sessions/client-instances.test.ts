@@ -57,7 +57,7 @@ describe('a CONNECT of a process that has ended', () => {
 })
 
 describe('two processes with one client id', () => {
-  test('the newer one gets the session, and the other one is told, also when it reconnects after a lost connection', () => {
+  test('the newer one gets the session, and the other one is notified, also when it reconnects after a lost connection', () => {
     const bench = new EngineBench()
     bench.connect(1, 'c', { instance: A, attempt: 1 })
     bench.connect(2, 'c', { instance: B, attempt: 1 })

@@ -81,7 +81,7 @@ describe('a durable subscription', () => {
     expect(bench.engine.stats['durableSubscriptions']).toBe(0)
   })
 
-  test('that expires with a backlog is counted, and its client is told once, also after a restart', () => {
+  test('that expires with a backlog is counted, and its client is notified once, also after a restart', () => {
     const bench = away('billing', 60)
     bench.publishFrom('other', ['x'])
     bench.publishFrom('orders/eu', ['a'])

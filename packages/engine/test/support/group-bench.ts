@@ -142,11 +142,15 @@ export class GroupBench extends EngineBench {
     return all
   }
 
-  /** Sends BEGIN. Nothing commits. @param how  `told`: no answer is wanted */
-  sendBegin(connectionId: number, messages: readonly Handed[], how: 'told' | 'answered' | 'stored' = 'told'): void {
+  /** Sends BEGIN. Nothing commits. @param how  `reported`: no answer is wanted */
+  sendBegin(
+    connectionId: number,
+    messages: readonly Handed[],
+    how: 'reported' | 'answered' | 'stored' = 'reported',
+  ): void {
     this.packet(connectionId, {
       type: PacketType.BEGIN,
-      requestId: how === 'told' ? 0 : this.requestId(),
+      requestId: how === 'reported' ? 0 : this.requestId(),
       subscriptionId: messages[0]?.subscriptionId ?? 1,
       messages: messages.flatMap(({ dispatchId, offset }) => [dispatchId, offset, offset + 1]),
       isStored: how === 'stored',

@@ -167,7 +167,7 @@ export const RECORDS: ControlRecord[] = [
   },
   {
     ...{ kind: 'missed', name: 'billing', count: 12, atMs: 1_700_000_000_000 },
-    ...{ spans: [['orders/#', 1, 812, 5_000_000_000]], untold: [812, 900] },
+    ...{ spans: [['orders/#', 1, 812, 5_000_000_000]], unreported: [812, 900] },
   },
   { kind: 'cancelled', name: 'billing', offsets: [812, 5_000_000_000] },
   {

@@ -40,10 +40,10 @@ export class Transcript {
   do(what: string, run: (bench: EngineBench) => void): void {
     this.#lines.push(`> ${what}`)
     run(this.bench)
-    this.#tell()
+    this.#notify()
   }
 
-  #tell(): void {
+  #notify(): void {
     const { bench } = this
     this.#logged = Math.min(this.#logged, bench.log.length)
     for (const batch of bench.log.slice(this.#logged)) this.#lines.push(`  log      ${describeBatch(batch)}`)

@@ -71,8 +71,8 @@ export class Publishing {
   }
 
   /**
-   * Handles PUBLISH. MQTT 5 clients are told why a message is beyond a limit. Older clients cannot be told, and would
-   * send it for ever, so it is stored as a dead letter and acknowledged.
+   * Handles PUBLISH. MQTT 5 clients are told why a message is beyond a limit. Older clients cannot be notified, and
+   * would send it for ever, so it is stored as a dead letter and acknowledged.
    * @param cutBytes  bytes of the payload that were not read, because it is too large
    * @throws GomqError  the connection must close; the error says why
    */

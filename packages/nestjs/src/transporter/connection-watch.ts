@@ -25,7 +25,7 @@ export class ConnectionWatch {
     this.#clients.next(undefined)
   }
 
-  /** Listens to an event of the client. A listener of `connected` is also told of the connection that exists. */
+  /** Listens to an event of the client. A listener of `connected` is also notified of the connection that exists. */
   on(event: string, listener: (info: never) => void): void {
     this.#clients.pipe(switchMap((client) => (client === undefined ? EMPTY : eventsOf(client, event)))).subscribe({
       next: (info) => listener(info as never),

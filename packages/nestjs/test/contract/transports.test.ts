@@ -297,7 +297,7 @@ describe.each(['MQTT', 'GoMQ'])('over %s', (transport) => {
       expect(own).toEqual([either('only/mqtt', 'shop.only.gomq')])
     })
 
-    test('has told its status and its listeners of the connection', () => {
+    test('has reported its status and its listeners of the connection', () => {
       expect(story.toSorted()).toEqual(['connected', 'listener'])
     })
 

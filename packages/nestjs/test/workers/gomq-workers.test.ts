@@ -204,11 +204,11 @@ describe('known faults of other integrations:', () => {
     ['returns an empty Observable', () => EMPTY],
     ['writes an HTTP response', (host: ArgumentsHost) => host.switchToHttp().getResponse().status(500)],
   ])('a filter that only tells about an error and %s does not finish the message', async (_, answer) => {
-    const told: unknown[] = []
+    const reported: unknown[] = []
     @Catch()
     class Filter implements ExceptionFilter {
       catch(error: Error, host: ArgumentsHost) {
-        told.push(error.message)
+        reported.push(error.message)
         return answer(host)
       }
     }
@@ -224,7 +224,7 @@ describe('known faults of other integrations:', () => {
     const letter = await deadLetter(mq, 'orders')
     expect(letter).toMatchObject({ value: 7 })
     expect(JSON.stringify(letter)).toContain('broken')
-    expect(told).toEqual(['broken', 'broken'])
+    expect(reported).toEqual(['broken', 'broken'])
   })
 
   test('an exception filter of the method can reject the message for good', async () => {
@@ -389,7 +389,7 @@ test('an empty Observable is a success, and an EmptyError of the method is not',
     }
     @OnGomqWorkerEvent('completed')
     @OnGomqWorkerEvent('dead')
-    tell({ message, error }: { message: GroupMessage; error?: Error }) {
+    notify({ message, error }: { message: GroupMessage; error?: Error }) {
       outcomes.push(`${message.topic} ${error?.name ?? 'done'}`)
     }
   }
@@ -414,7 +414,7 @@ test('an Observable that stays open is unsubscribed after timeoutMs', async () =
 })
 
 test('each failed attempt is logged, and told to the listeners of its class and of its group', async () => {
-  const told: string[] = []
+  const reported: string[] = []
   @Injectable()
   class Orders {
     @GomqWorker('orders', { group: 'orders', ...again })
@@ -423,7 +423,7 @@ test('each failed attempt is logged, and told to the listeners of its class and 
     }
     @OnGomqWorkerEvent('failed')
     failed({ message }: { message: GroupMessage }) {
-      told.push(`failed ${message.attempt}`)
+      reported.push(`failed ${message.attempt}`)
       throw new Error('a bug of the listener')
     }
   }
@@ -431,16 +431,16 @@ test('each failed attempt is logged, and told to the listeners of its class and 
   class Alerts {
     @OnGomqWorkerEvent('dead', { group: 'orders' })
     dead({ error }: { error: Error }) {
-      told.push(`dead ${error.message}`)
+      reported.push(`dead ${error.message}`)
     }
     @OnGomqWorkerEvent('dead', { group: 'others' })
     @OnGomqWorkerEvent('failed')
     other() {
-      told.push('other')
+      reported.push('other')
     }
   }
   await (await startApp([Orders, Alerts])).get(GomqClient).publish('orders', 1)
-  await expect.poll(() => told).toEqual(['failed 1', 'failed 2', 'dead broken'])
+  await expect.poll(() => reported).toEqual(['failed 1', 'failed 2', 'dead broken'])
   expect(logged.filter((line) => /^group 'orders' failed in attempt \d .*broken/.test(line))).toHaveLength(2)
   expect(logged).toContain('Orders.failed: a bug of the listener')
   expect(logged.join()).toContain('Alerts.other is never called')

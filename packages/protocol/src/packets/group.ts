@@ -182,7 +182,7 @@ export interface JoinedPacket {
   readonly expectsBegin?: boolean | null | undefined
   /**
    * Half-open ranges of offsets that the member holds, and that are cancelled. It stops the work on them, and then
-   * settles them in any way: they are not tried again. It is told again after each JOIN. Missing or null: none.
+   * settles them in any way: they are not tried again. It is notified again after each JOIN. Missing or null: none.
    */
   readonly cancelled?: number[] | null | undefined
   /**
@@ -206,7 +206,7 @@ export interface JoinedPacket {
   readonly recalled?: number[] | null | undefined
   /**
    * The group has missed a QoS 0 message, because it lacks `storeQos0`. For a queue: such a message was published to
-   * the topic with its name. A member is told once.
+   * the topic with its name. A member is notified once.
    */
   readonly hasMissedQos0?: boolean | null | undefined
 }
@@ -312,7 +312,7 @@ export interface SettledPacket {
    * Half-open ranges of offsets that the member no longer had: another member has them, or they are done. Null: none.
    */
   readonly late: number[] | null
-  /** Half-open ranges of a queue's jobs whose death waits for space on the disk. DEATHS tells of them later. */
+  /** Half-open ranges of a queue's jobs whose death waits for space on the disk. DEATHS reports them later. */
   readonly dying?: number[] | null | undefined
 }
 

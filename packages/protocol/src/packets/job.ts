@@ -180,7 +180,7 @@ export interface Charge {
   readonly total: number
 }
 
-/** A member tells how far it is with a job. The leader keeps the last value in memory. There is no answer. */
+/** A member reports how far it is with a job. The leader keeps the last value in memory. There is no answer. */
 export interface ProgressPacket {
   readonly type: typeof PacketType.PROGRESS
   readonly subscriptionId: number
@@ -243,7 +243,7 @@ export interface ListedJob {
   readonly attempt: number
   /** In ms since 1970: when a delayed or retrying job is due, or when the job ended. Otherwise nil. */
   readonly atMs: number | null
-  /** msgpack; nil unless the job is in work and has told its progress. */
+  /** msgpack; nil unless the job is in work and has reported its progress. */
   readonly progress: Uint8Array | null
   /** msgpack; nil if the job has none, or it was not asked for. */
   readonly result: Uint8Array | null

@@ -11,7 +11,7 @@ const [SEED] = seedsOf(20_260_101)
 const valid = samplePackets.map(([, packet]) => encodeFrame(packet).subarray(4))
 
 /** Bytes with a special meaning in msgpack: the limits of every tag, and numbers near lengths. */
-const TELLING = [
+const REPORTING = [
   0x00, 0x01, 0x7f, 0x80, 0x81, 0x8f, 0x90, 0x91, 0x9f, 0xa0, 0xbf, 0xc0, 0xc1, 0xc2, 0xc4, 0xc6, 0xc7, 0xc9, 0xca,
   0xcb, 0xcf, 0xd3, 0xd4, 0xd8, 0xd9, 0xdb, 0xdc, 0xdd, 0xde, 0xdf, 0xe0, 0xff, 0x72,
 ]
@@ -19,7 +19,7 @@ const TELLING = [
 function mutated(random: SeededRandom): Uint8Array {
   const kind = random.below(10)
   if (kind === 0) return Uint8Array.from({ length: random.below(64) }, () => random.below(256))
-  if (kind === 1) return Uint8Array.from({ length: random.below(64) }, () => random.pick(TELLING))
+  if (kind === 1) return Uint8Array.from({ length: random.below(64) }, () => random.pick(REPORTING))
   const frame = random.pick(valid)
   if (kind === 2) return frame.slice(0, random.below(frame.byteLength))
   if (kind === 3)
@@ -28,7 +28,7 @@ function mutated(random: SeededRandom): Uint8Array {
   const reach = random.chance(0.5) ? Math.min(12, bytes.byteLength) : bytes.byteLength
   for (let i = random.below(4); i >= 0; i--) {
     const at = random.below(reach)
-    bytes[at] = random.chance(0.6) ? random.pick(TELLING) : random.below(256)
+    bytes[at] = random.chance(0.6) ? random.pick(REPORTING) : random.below(256)
   }
   return bytes
 }

@@ -38,7 +38,7 @@ export function headersOf(attributes: readonly MessageAttribute[], metadata: Met
 }
 
 /**
- * The metadata of a job, with what the engine tells of a dead job's copy. Release 0.7.0 wrote that into the metadata.
+ * The metadata of a job, with what the engine reports a dead job's copy. Release 0.7.0 wrote that into the metadata.
  */
 export function metadataOf({ headers = {} }: { readonly headers?: Headers | undefined }): Metadata {
   const metadata = storedMetadata(headers)

@@ -11,13 +11,13 @@ function opening(failures: number, code: string): () => Promise<string> {
 test.each(['EMFILE', 'ENFILE'])(
   '%s is waited for, and said once when it begins and once when it ends',
   async (code) => {
-    const told: (GomqError | undefined)[] = []
-    const wait = new DescriptorWait({ onShortage: (error) => told.push(error) })
+    const reported: (GomqError | undefined)[] = []
+    const wait = new DescriptorWait({ onShortage: (error) => reported.push(error) })
     const files = Promise.all([wait.run(opening(2, code)), wait.run(opening(3, code)), wait.run(opening(0, code))])
     await expect.poll(() => wait.waiting).toBe(2)
     expect(await files).toEqual(['file', 'file', 'file'])
-    expect(told.map((error) => error?.code)).toEqual(['UNAVAILABLE', undefined])
-    expect(told[0]!.message).toContain(code === 'EMFILE' ? 'ulimit -n' : 'fs.file-max')
+    expect(reported.map((error) => error?.code)).toEqual(['UNAVAILABLE', undefined])
+    expect(reported[0]!.message).toContain(code === 'EMFILE' ? 'ulimit -n' : 'fs.file-max')
     expect(wait.waiting).toBe(0)
   },
 )

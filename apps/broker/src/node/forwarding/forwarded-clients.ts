@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import type { BrokerLog } from '../../broker-log.js'
-import { tellOrigin } from '../origin/client-origin.js'
+import { setForwardedOrigin } from '../origin/client-origin.js'
 import { readProxyHeader } from '../origin/read-proxy-header.js'
 import type { ClientIntake } from '../sockets/client-intake.js'
 
@@ -22,7 +22,7 @@ export interface ForwardedClientsOptions {
 export function takeForwardedClients({ intake, isProved, log }: ForwardedClientsOptions): (socket: Socket) => void {
   const take = async (socket: Socket) => {
     const origin = await readProxyHeader(socket)
-    if (origin !== undefined) tellOrigin(socket, isProved ? origin : { ...origin, certificateName: undefined })
+    if (origin !== undefined) setForwardedOrigin(socket, isProved ? origin : { ...origin, certificateName: undefined })
     intake.take(socket)
   }
   return (socket) =>

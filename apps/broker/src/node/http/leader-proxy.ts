@@ -175,8 +175,8 @@ interface Forwarded {
   readonly upstream: ClientRequest
 }
 
-/** @param told  headers that this broker adds */
-function forward(request: FastifyRequest, where: string, agent: Agent, told: IncomingHttpHeaders): Forwarded {
+/** @param addedHeaders  headers that this broker adds */
+function forward(request: FastifyRequest, where: string, agent: Agent, addedHeaders: IncomingHttpHeaders): Forwarded {
   const { host, port } = endpoint(where)
   // This broker's guard has checked Host and Origin. They would not match the leader's address.
   const { origin: _, ...headers } = endToEnd(request.headers)
@@ -191,7 +191,7 @@ function forward(request: FastifyRequest, where: string, agent: Agent, told: Inc
       host: where,
       expect: '100-continue',
       ...(!hasBody(request) && { 'content-length': '0' }),
-      ...told,
+      ...addedHeaders,
       // If the client sent a chunked body, set this header for every HTTP method, even GET or DELETE. Without it, the
       // leader would parse the body as the next request.
       ...(request.headers['transfer-encoding'] !== undefined && { 'transfer-encoding': 'chunked' }),

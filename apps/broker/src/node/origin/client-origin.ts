@@ -15,28 +15,28 @@ export interface ClientOrigin {
 }
 
 /** The origins that a trusted broker or load balancer has reported for the clients that it forwards. */
-const TOLD = new WeakMap<Socket, ClientOrigin>()
+const FORWARDED = new WeakMap<Socket, ClientOrigin>()
 
 /** Sets the address of the client of this socket. The caller must make sure that the source can be trusted. */
-export function tellOrigin(socket: Socket, origin: ClientOrigin): void {
-  TOLD.set(socket, origin)
+export function setForwardedOrigin(socket: Socket, origin: ClientOrigin): void {
+  FORWARDED.set(socket, origin)
 }
 
-/** Whether {@link tellOrigin} was called for the socket, or for the socket below its TLS connection. */
-export function isOriginTold(socket: Socket): boolean {
-  return TOLD.has(socket)
+/** Whether {@link setForwardedOrigin} was called for the socket, or for the socket below its TLS connection. */
+export function hasForwardedOrigin(socket: Socket): boolean {
+  return FORWARDED.has(socket)
 }
 
 /** Copies the client's address from a socket to the TLS connection on it. */
 export function inheritOrigin(from: Socket, to: Socket): void {
-  const origin = TOLD.get(from)
-  if (origin !== undefined) TOLD.set(to, { ...origin, certificateName: certificateNameOf(to) })
+  const origin = FORWARDED.get(from)
+  if (origin !== undefined) FORWARDED.set(to, { ...origin, certificateName: certificateNameOf(to) })
 }
 
 /** Address and certificate of the client of a socket; undefined if the socket has closed. */
 export function originOf(socket: Socket): ClientOrigin | undefined {
-  const told = TOLD.get(socket)
-  if (told !== undefined) return told
+  const forwarded = FORWARDED.get(socket)
+  if (forwarded !== undefined) return forwarded
   const place = placeOf(socket)
   return place && { ...place, certificateName: certificateNameOf(socket) }
 }
@@ -44,7 +44,7 @@ export function originOf(socket: Socket): ClientOrigin | undefined {
 /** Like {@link originOf}, but without the certificate, which is slow to read. */
 export function placeOf(socket: Socket): Omit<ClientOrigin, 'certificateName'> | undefined {
   const { remoteAddress: address, remotePort: port } = socket
-  return TOLD.get(socket) ?? (address === undefined || port === undefined ? undefined : { address, port })
+  return FORWARDED.get(socket) ?? (address === undefined || port === undefined ? undefined : { address, port })
 }
 
 /** `address:port` of the client of a socket, for logs and limits; IPv6 without brackets. */

@@ -1,6 +1,6 @@
 import { BlockList, isIPv6, type Server, type Socket } from 'node:net'
 import type { RefusalRecorder } from '../sockets/refusal-recorder.js'
-import { isOriginTold, originOf, remoteOf, tellOrigin } from './client-origin.js'
+import { hasForwardedOrigin, originOf, remoteOf, setForwardedOrigin } from './client-origin.js'
 import { readProxyHeader } from './read-proxy-header.js'
 
 /**
@@ -37,7 +37,7 @@ export class LoadBalancers {
       for (const listener of listeners) listener.call(server, socket)
     }
     server.on('connection', (socket: Socket) => {
-      if (isOriginTold(socket) || !this.#has(socket)) return pass(socket)
+      if (hasForwardedOrigin(socket) || !this.#has(socket)) return pass(socket)
       this.#learnOrigin(socket, takesBrokers).then(
         () => pass(socket),
         (error: Error) => {
@@ -56,9 +56,9 @@ export class LoadBalancers {
 
   async #learnOrigin(socket: Socket, mayLack: boolean): Promise<void> {
     const own = originOf(socket)
-    const told = await readProxyHeader(socket, mayLack)
+    const forwarded = await readProxyHeader(socket, mayLack)
     // The certificate name in the header is ignored: the load balancer may trust other CAs than this broker does.
-    if (told !== undefined) tellOrigin(socket, { ...told, certificateName: undefined })
-    else if (own !== undefined) tellOrigin(socket, own)
+    if (forwarded !== undefined) setForwardedOrigin(socket, { ...forwarded, certificateName: undefined })
+    else if (own !== undefined) setForwardedOrigin(socket, own)
   }
 }

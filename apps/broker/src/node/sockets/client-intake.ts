@@ -47,7 +47,7 @@ export class ClientIntake {
   readonly #turns = new TimeSlicer(LOOP)
   /** For each socket of a WebSocket client, the stream that carries the client's bytes. */
   readonly #streams = new WeakMap<Socket, Duplex>()
-  /** For each socket of a refused client, the reason. Kept until TLS is established and the client can be told. */
+  /** For each socket of a refused client, the reason. Kept until TLS is established and the client can be notified. */
   readonly #refusals = new WeakMap<Socket, GomqError>()
 
   constructor(options: ClientIntakeOptions) {

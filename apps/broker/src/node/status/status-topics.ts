@@ -17,16 +17,16 @@ const CHECK_INTERVAL_MS = 1_000
  * uses.
  */
 export class StatusTopics {
-  readonly #broker: Pick<Broker, 'state' | 'stats' | 'tellStatus' | 'usedOffsets'>
+  readonly #broker: Pick<Broker, 'state' | 'stats' | 'publishStatus' | 'usedOffsets'>
   readonly #intervalMs: number
   readonly #timer: NodeJS.Timeout
   #averages = new LoadAverages()
-  #toldMs: number | undefined
+  #reportedMs: number | undefined
   #connectionsMax = 0
   #heapBytesMax = 0
 
   constructor(
-    broker: Pick<Broker, 'state' | 'stats' | 'tellStatus' | 'usedOffsets'>,
+    broker: Pick<Broker, 'state' | 'stats' | 'publishStatus' | 'usedOffsets'>,
     intervalMs: number = INTERVAL_MS,
   ) {
     this.#broker = broker
@@ -42,18 +42,18 @@ export class StatusTopics {
 
   #check(): void {
     if (this.#broker.state !== 'serving') {
-      this.#toldMs = undefined
+      this.#reportedMs = undefined
       return
     }
     const nowMs = performance.now()
     // A new leader starts its counts at 0.
-    if (this.#toldMs === undefined) this.#averages = new LoadAverages()
-    const passedMs = nowMs - (this.#toldMs ?? nowMs - this.#intervalMs)
+    if (this.#reportedMs === undefined) this.#averages = new LoadAverages()
+    const passedMs = nowMs - (this.#reportedMs ?? nowMs - this.#intervalMs)
     // A timer may fire a millisecond early.
     if (passedMs < this.#intervalMs - 1) return
-    this.#toldMs = nowMs
+    this.#reportedMs = nowMs
     for (const [name, value] of Object.entries(this.#numbers(passedMs / 60_000)))
-      this.#broker.tellStatus(`$SYS/broker/${name}`, String(value), true)
+      this.#broker.publishStatus(`$SYS/broker/${name}`, String(value), true)
   }
 
   #numbers(minutes: number): Readonly<Record<string, string | number>> {

@@ -38,7 +38,7 @@ export class DeclaredUsers {
   private constructor(options: DeclaredUsersOptions, declaration: UsersFile) {
     this.#options = options
     this.#declaration = declaration
-    this.#timer = setInterval(() => void this.#say().catch((error) => this.#tell(error)), CHECK_INTERVAL_MS).unref()
+    this.#timer = setInterval(() => void this.#say().catch((error) => this.#report(error)), CHECK_INTERVAL_MS).unref()
   }
 
   /**
@@ -79,10 +79,10 @@ export class DeclaredUsers {
     try {
       this.#declaration = await readUsersFile(this.#options.file)
     } catch (error) {
-      return this.#tell(error as Error, 'nothing was changed')
+      return this.#report(error as Error, 'nothing was changed')
     }
     this.#saidIn = undefined
-    await this.#say().catch((error) => this.#tell(error))
+    await this.#say().catch((error) => this.#report(error))
   }
 
   close(): void {
@@ -90,7 +90,7 @@ export class DeclaredUsers {
   }
 
   /** Logs why the file could not be applied. Retriable errors are not logged, because the broker tries again. */
-  #tell(error: Error, effect = 'changes before the error stay, and the rest were not made'): void {
+  #report(error: Error, effect = 'changes before the error stay, and the rest were not made'): void {
     if (error instanceof GomqError && error.retriable) return
     this.#options.log.warn({ reason: error.message }, `the users in --users-file cannot be applied; ${effect}`)
   }

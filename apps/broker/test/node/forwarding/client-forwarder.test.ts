@@ -11,7 +11,7 @@ import type { Broker } from '../../../src/broker.js'
 import type { Wire } from '../../../src/clients/wire.js'
 import { ClientForwarder } from '../../../src/node/forwarding/client-forwarder.js'
 import { takeForwardedClients } from '../../../src/node/forwarding/forwarded-clients.js'
-import { tellOrigin } from '../../../src/node/origin/client-origin.js'
+import { setForwardedOrigin } from '../../../src/node/origin/client-origin.js'
 import { ClientIntake } from '../../../src/node/sockets/client-intake.js'
 import { OpenConnections } from '../../../src/node/sockets/open-connections.js'
 import { mqttProtocol } from '../../../src/protocols/mqtt/mqtt-protocol.js'
@@ -65,7 +65,7 @@ async function startPair({ isProved = true, secret = 's', turn = async () => {},
   })
   const door = new ClientIntake({ protocol, connections, accept: (wire) => forwarder.accept(wire, protocol) })
   const server = createServer({ allowHalfOpen: true }, (socket) => {
-    tellOrigin(socket, { address: '192.0.2.7', port: socket.remotePort!, certificateName: 'd7' })
+    setForwardedOrigin(socket, { address: '192.0.2.7', port: socket.remotePort!, certificateName: 'd7' })
     door.take(socket)
   })
   server.listen(0, '127.0.0.1')

@@ -41,14 +41,14 @@ test('while the reader does not read, lines wait and are then dropped and counte
 }) => {
   skip(process.platform !== 'linux', 'needs mkfifo and /dev/full')
   const { writer, read } = await pipe()
-  const told: number[] = []
-  const output = new DiagnosticOutput(writer, (dropped) => told.push(dropped))
+  const reported: number[] = []
+  const output = new DiagnosticOutput(writer, (dropped) => reported.push(dropped))
   const count = 2000
   for (let i = 0; i < count; i++) output.write(`${i} ${LINE}`)
   expect(output.droppedLines).toBeGreaterThan(0)
-  expect(told).toEqual([])
+  expect(reported).toEqual([])
   let text = ''
-  await expect.poll(() => (text += read()) && told).toEqual([output.droppedLines])
+  await expect.poll(() => (text += read()) && reported).toEqual([output.droppedLines])
   text += read()
   const lines = text.trimEnd().split('\n')
   expect(lines.map((line) => Number(line.split(' ')[0]))).toEqual(lines.map((_, i) => i))

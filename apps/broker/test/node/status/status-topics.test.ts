@@ -18,11 +18,11 @@ test('counts, and clients that connect and disconnect, are published to subscrib
   })
   onTestFinished(() => usage.mockRestore())
   const status = new StatusTopics(broker.broker, 20)
-  const told = () =>
+  const reported = () =>
     Object.fromEntries(watcher.messages.map(({ topic, text }) => [topic.replace('$SYS/broker/', ''), text]))
-  await expect.poll(() => told()).toMatchObject({ 'subscriptions/count': '2', 'bytes/sent': expect.anything() })
+  await expect.poll(() => reported()).toMatchObject({ 'subscriptions/count': '2', 'bytes/sent': expect.anything() })
   status.close()
-  expect(told()).toMatchObject({
+  expect(reported()).toMatchObject({
     'new/clients': 'device/7',
     'disconnect/clients': 'device/7',
     version: expect.stringMatching(/^gomq version \d/),

@@ -423,11 +423,11 @@ Examples:
 
 /** Returns a function that gets each page, and tells a person how far a long search has come. */
 function searchProgress(reporter: Reporter): (page: JobsPage) => void {
-  let [count, toldMs] = [0, Date.now()]
+  let [count, reportedMs] = [0, Date.now()]
   return ({ searched, next }) => {
     count += searched ?? 0
-    if (count === 0 || next === undefined || Date.now() - toldMs < PROGRESS_MS) return
-    toldMs = Date.now()
+    if (count === 0 || next === undefined || Date.now() - reportedMs < PROGRESS_MS) return
+    reportedMs = Date.now()
     reporter.hint(`searched ${count} jobs so far; Ctrl-C stops the search`)
   }
 }

@@ -92,18 +92,18 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
         : mq.queue(queue).work(handle, shared)
     const close = () => void worker.close().catch(() => {})
     handler.closing.addEventListener('abort', close)
-    const tell = ({ topic, offset, jobId }: GroupMessage, what: string) =>
+    const report = ({ topic, offset, jobId }: GroupMessage, what: string) =>
       reporter.warn(printable(`${queue === undefined ? `${topic} ${offset}` : `job ${jobId}`} ${what}`))
     worker.on('failed', ({ message, error }) =>
-      tell(message, `has failed in attempt ${message.attempt}: ${error.name}`),
+      report(message, `has failed in attempt ${message.attempt}: ${error.name}`),
     )
     // The application may have to clean up after a job that has died without a worker. The field is internal.
     Object.assign(worker, { [takesDeaths]: false })
     worker.on('dead', ({ message, error }) =>
-      tell(message, `${queue === undefined ? 'becomes a dead letter' : 'is dead'}: ${error.name}`),
+      report(message, `${queue === undefined ? 'becomes a dead letter' : 'is dead'}: ${error.name}`),
     )
-    worker.on('lost', ({ message, error }) => tell(message, `is lost to this worker: ${error.message}`))
-    worker.on('cancelled', ({ message }) => tell(message, 'is cancelled'))
+    worker.on('lost', ({ message, error }) => report(message, `is lost to this worker: ${error.message}`))
+    worker.on('cancelled', ({ message }) => report(message, 'is cancelled'))
     await worker.ready
     reporter.hint(`working for the ${queue === undefined ? `group ${group}` : `queue ${queue}`}; Ctrl-C ends it`)
     await worker.done

@@ -112,13 +112,13 @@ An erasure goes through the stages log, archive, objects and disks, and ends as 
 }
 
 /** Tells how far the newest open erasure of the filter is, if the user may know. Returns a function that ends that. */
-function followErasure(globals: GlobalOptions, filter: string, tell: (text: string) => void): () => void {
-  let [told, isOver] = ['', false]
+function followErasure(globals: GlobalOptions, filter: string, show: (text: string) => void): () => void {
+  let [shown, isOver] = ['', false]
   const poll = async () => {
     const { items } = await ask(globals, 'listErasures', {}, PROGRESS_MS)
     const erasure = items.find((one) => one.filter === filter && one.stage in STAGE_TEXTS)
     const text = erasure && `${STAGE_TEXTS[erasure.stage]}; ${erasure.messages + erasure.copies} erased so far`
-    if (text !== undefined && text !== told && !isOver) tell((told = text))
+    if (text !== undefined && text !== shown && !isOver) show((shown = text))
   }
   const timer = setInterval(
     () =>
@@ -159,12 +159,12 @@ Readable messages are not affected. A broker that is down scrubs its files when 
 async function whenDone(
   globals: GlobalOptions,
   first: ScrubStatus,
-  tell: (text: string) => void,
+  show: (text: string) => void,
 ): Promise<ScrubStatus> {
-  let [status, told] = [first, '']
+  let [status, shown] = [first, '']
   while (status.isRequested && !status.isDone) {
-    if (told !== statusText(status)) tell(statusText(status))
-    told = statusText(status)
+    if (shown !== statusText(status)) show(statusText(status))
+    shown = statusText(status)
     await sleep(CHECK_MS)
     status = await ask(globals, 'getScrub', {})
   }

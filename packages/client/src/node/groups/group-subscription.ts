@@ -212,13 +212,13 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       wait: (reader) => {
         this.#readers.push(reader)
-        this.#tellReaders()
+        this.#reportReaders()
       },
       withdraw: (reader) => {
         this.#readers.withdraw(reader)
         for (const { [internal.attempt]: attempt } of this.#starting.splice(this.#readers.count))
           this.#membership.putBack(attempt.held as HeldMessage)
-        this.#tellReaders()
+        this.#reportReaders()
       },
     }
   }
@@ -350,10 +350,10 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
 
   /** Sets who hears of the jobs that die without a worker. @internal */
   [internal.onDeath](listener: ((info: { message: GroupMessage<T>; error: GomqError }) => void) | undefined): void {
-    const tell = ({ job, message }: DescribedJob) =>
+    const emit = ({ job, message }: DescribedJob) =>
       message &&
       listener!({ message: this.#deadMessage(job, message), error: new GomqError('JOB_DEAD', job.error ?? '') })
-    this.#membership.onDeaths = listener && ((jobs) => jobs.forEach(tell))
+    this.#membership.onDeaths = listener && ((jobs) => jobs.forEach(emit))
     this.#owner.flushAfterTurn()
   }
 
@@ -420,7 +420,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     return new (messageClassOf(topic))(records, 0, this.#messageOwner, this.#groupOwner, held)
   }
 
-  #tellReaders(): void {
+  #reportReaders(): void {
     this.#membership.handleReaders(Math.max(0, this.#readers.count - this.#starting.length))
     this.#owner.flushSoon()
   }
@@ -429,7 +429,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     if (this.#membership === undefined) return
     const before = this.#readers.count - this.#starting.length
     this.#readers.serve(() => this.#take())
-    if (this.#readers.count - this.#starting.length !== before) this.#tellReaders()
+    if (this.#readers.count - this.#starting.length !== before) this.#reportReaders()
     if (this.#membership.isOver) for (const listener of this.#onEnd.splice(0)) listener()
   }
 

@@ -185,7 +185,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
       parseJson: true,
     } as WorkerOptions
     const checked = jobHandler(this[internal.target], handler, 'batch' in all && all.batch != null, (job) =>
-      worker[internal.tellActive](job),
+      worker[internal.emitActive](job),
     )
     const worker: Worker = this.#port.worker(all, checked)
     worker[internal.checksFirst] = checked !== handler

@@ -25,7 +25,7 @@ export class SharedProgress {
     this.#value = new Uint8Array(buffer, HEAD_BYTES)
   }
 
-  /** Called by the handler's thread. @returns whether the main thread must be told; else it will read anyway */
+  /** Called by the handler's thread. @returns whether the main thread must be notified; else it will read anyway */
   write(id: number, value: Uint8Array): boolean {
     let before: number
     do before = Atomics.exchange(this.#head, STATE, LOCKED)
@@ -38,7 +38,7 @@ export class SharedProgress {
   }
 
   /**
-   * Called by the main thread after it was told. Never waits, because the thread may be terminated while it writes.
+   * Called by the main thread after it was notified. Never waits, because the thread may be terminated while it writes.
    *
    * @returns undefined if the thread is writing; then try again later
    */

@@ -50,7 +50,7 @@ export class DrainedEvent<T> {
           .catch((error) => isFirst || error.code !== 'NOT_AUTHORIZED'))
       if (!isIdle) return
       if (expectsJob) this.schedule(isFirst)
-      else listeners.tell('drained', undefined)
+      else listeners.emit('drained', undefined)
     })
     this.#stopTimer = () => {
       isIdle = false

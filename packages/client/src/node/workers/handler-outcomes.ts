@@ -64,14 +64,14 @@ export class HandlerOutcomes<T> {
     if (message.isSettled && attempt.outcome !== 'done') {
       // If the message is settled but has no outcome, a transaction has acknowledged it.
       if (attempt.outcome === undefined && attempt.lostBy === undefined)
-        listeners.tell('completed', { message, result })
+        listeners.emit('completed', { message, result })
       else this.#emitFailure(message)
       return
     }
     if (hasListener) void message.ack({ result })
     else attempt.acknowledge(result)
     if (attempt.outcome === 'dead') this.#emitFailure(message, { error: attempt.failure })
-    else if (hasListener) this.#whenStored(message, () => listeners.tell('completed', { message, result }))
+    else if (hasListener) this.#whenStored(message, () => listeners.emit('completed', { message, result }))
   }
 
   /** Called when the handler has thrown, or has passed its time limit. */
@@ -115,11 +115,11 @@ export class HandlerOutcomes<T> {
   #watchSignal(message: GroupMessage<T>): void {
     const { listeners } = this.#parts
     const attempt = message[internal.attempt]
-    const tell = () => {
+    const emit = () => {
       if (attempt.lostBy !== undefined && attempt.cancelledBy === undefined)
-        listeners.tell('lost', { message, error: attempt.lostBy })
+        listeners.emit('lost', { message, error: attempt.lostBy })
     }
-    message.signal.addEventListener('abort', tell, { once: true })
+    message.signal.addEventListener('abort', emit, { once: true })
   }
 
   #settleFailed(message: GroupMessage<T>, error: unknown): void {
@@ -130,8 +130,8 @@ export class HandlerOutcomes<T> {
   /** Called when the handler of a cancelled message has ended, in whatever way. Until now the message kept its key. */
   #handleCancelled(message: GroupMessage<T>): void {
     const { listeners } = this.#parts
-    const tell = () => listeners.tell('cancelled', { message })
-    message[internal.attempt].endCancelled().then(tell, tell)
+    const emit = () => listeners.emit('cancelled', { message })
+    message[internal.attempt].endCancelled().then(emit, emit)
   }
 
   /**
@@ -150,18 +150,18 @@ export class HandlerOutcomes<T> {
     const error = thrown === undefined ? (attempt.failure ?? 'the handler gave no reason') : thrown.error
     this.#whenStored(message, () => {
       const event = isDead ? 'dead' : 'failed'
-      if (listeners.has(event) && !attempt.held.isDying) listeners.tell(event, { message, error: asError(error) })
+      if (listeners.has(event) && !attempt.held.isDying) listeners.emit(event, { message, error: asError(error) })
     })
   }
 
-  /** Calls `tell` when the broker has stored the outcome. If that does not count, the listeners hear why. */
-  #whenStored(message: GroupMessage<T>, tell: () => void): void {
+  /** Calls `emit` when the broker has stored the outcome. If that does not count, the listeners hear why. */
+  #whenStored(message: GroupMessage<T>, emit: () => void): void {
     const { drained, listeners } = this.#parts
     const attempt = message[internal.attempt]
     if (listeners.has('drained')) drained.waitFor(attempt.stored)
-    attempt.stored.then(tell, (error: GomqError) => {
-      if (error.code === 'JOB_CANCELLED') listeners.tell('cancelled', { message })
-      else if (attempt.lostBy === undefined) listeners.tell('lost', { message, error })
+    attempt.stored.then(emit, (error: GomqError) => {
+      if (error.code === 'JOB_CANCELLED') listeners.emit('cancelled', { message })
+      else if (attempt.lostBy === undefined) listeners.emit('lost', { message, error })
     })
   }
 }

@@ -102,7 +102,7 @@ export class Worker<T = unknown> {
   [internal.parseDead]: ((job: GroupMessage) => Promise<unknown>) | undefined;
   /** Whether a listener for `dead` also gets jobs that die without a worker. Only one worker gets each. @internal */
   [internal.takesDeaths] = true;
-  /** Whether a schema checks each job before the handler, and then calls {@link tellActive}. @internal */
+  /** Whether a schema checks each job before the handler, and then calls {@link emitActive}. @internal */
   [internal.checksFirst] = false
   readonly #group: string
   /** The queue or group, as an error names it. */
@@ -258,9 +258,9 @@ export class Worker<T = unknown> {
   }
 
   /** Emits `active`, once for each attempt. @internal */
-  [internal.tellActive](message: GroupMessage<T>): void {
+  [internal.emitActive](message: GroupMessage<T>): void {
     if (this.#listeners.has('active') && message[internal.attempt].announce())
-      this.#listeners.tell('active', { message })
+      this.#listeners.emit('active', { message })
   }
 
   /** Joins the group. Retries after a timeout, so that a worker survives a broker outage. */
@@ -289,7 +289,7 @@ export class Worker<T = unknown> {
     } catch (cause) {
       const { code, message } = GomqError.from(cause)
       const error = new GomqError(code, `the worker of ${this.#name} has ended: ${message}`, { cause })
-      this.#listeners.tell('error', error)
+      this.#listeners.emit('error', error)
       throw error
     } finally {
       this.#forgetSignal?.()
@@ -316,7 +316,7 @@ export class Worker<T = unknown> {
       outcomes: this.#outcomes,
       drained: this.#drained,
       announce: (message) => {
-        if (!this[internal.checksFirst]) this[internal.tellActive](message)
+        if (!this[internal.checksFirst]) this[internal.emitActive](message)
       },
     }
     if (this.#batchOptions === undefined) {
@@ -330,12 +330,12 @@ export class Worker<T = unknown> {
   /** While `dead` has a listener, asks the broker for the jobs that die without a worker, as after a crash. */
   #listenForDeaths(): void {
     const listeners = this.#listeners
-    const tell: WorkerEvents<T>['dead'] = async (info) => {
+    const emit: WorkerEvents<T>['dead'] = async (info) => {
       // A value that does not match the schema stays as it is.
       if (this[internal.parseDead] !== undefined) await this[internal.parseDead](info.message).catch(() => {})
-      listeners.tell('dead', info)
+      listeners.emit('dead', info)
     }
-    this.#subscription?.[internal.onDeath](this[internal.takesDeaths] && listeners.has('dead') ? tell : undefined)
+    this.#subscription?.[internal.onDeath](this[internal.takesDeaths] && listeners.has('dead') ? emit : undefined)
   }
 }
 

@@ -15,27 +15,27 @@ const READING_MS_MAX = 30_000
  */
 export class DispatchTimes {
   /** Whether a reading was sent on this connection. */
-  #isTold = false
+  #isClockSent = false
   #readingMs = Number.NEGATIVE_INFINITY
   /** The readings up to this one are from before the clock stood still. */
   #voidToMs = Number.NEGATIVE_INFINITY
 
   /** Whether the broker has a reading that should be replaced. */
   isReadingDue(nowMs: number): boolean {
-    if (!this.#isTold) return false
+    if (!this.#isClockSent) return false
     return this.#readingMs === this.#voidToMs || nowMs - this.#readingMs >= READING_MS_MAX
   }
 
   /** The `clockMs` of a CREDIT that is sent at `nowMs` or later. */
   takeReading(nowMs: number): number {
-    this.#isTold = true
+    this.#isClockSent = true
     this.#readingMs = Math.floor(nowMs)
     return this.#readingMs
   }
 
   /** The next connection has no reading. */
   handleClosed(): void {
-    this.#isTold = false
+    this.#isClockSent = false
   }
 
   handleSlept(): void {

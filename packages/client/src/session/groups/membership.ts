@@ -153,7 +153,7 @@ export class Membership {
   #settings: GroupSettings | undefined
   /** Number of the last dispatch that has arrived since the client last joined; 0: none. */
   #lastDispatchId = 0
-  /** Tells how old a dispatch is. A fresh one proves that the broker still counts on this member. */
+  /** Reports how old a dispatch is. A fresh one proves that the broker still counts on this member. */
   readonly #dispatchTimes = new DispatchTimes()
 
   #nowMs = Number.NEGATIVE_INFINITY
@@ -212,7 +212,7 @@ export class Membership {
     this.#markDirty()
   }
 
-  /** The latest time that this membership was told. The present may be later. */
+  /** The latest time that this membership was notified. The present may be later. */
   get knownMs(): number {
     return this.#nowMs
   }
@@ -501,7 +501,7 @@ export class Membership {
     this.#startReports.doubt()
   }
 
-  /** Marks a message as started. @returns whether the broker is still to be told */
+  /** Marks a message as started. @returns whether the broker is still to be notified */
   #markStarted(message: HeldMessage, nowMs: number): boolean {
     const isReported = !message.isStartStored
     message.start = 'started'

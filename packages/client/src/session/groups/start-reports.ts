@@ -209,7 +209,7 @@ export class StartReports<M extends Startable> {
     const reports = [
       ...reportsOf(
         this.#unreported.filter(({ isSettled }) => !isSettled),
-        'told',
+        'reported',
       ),
       ...reportsOf(asked.filter(mustStore), 'stored'),
       ...this.#askForPermit(asked.filter((message) => !mustStore(message))),
@@ -241,7 +241,7 @@ export function limitsOf({ maxAttempts }: Startable['dispatch'], settings: Group
 
 function* reportsOf<M extends Startable>(
   all: readonly M[],
-  how: 'told' | 'answered' | 'stored',
+  how: 'reported' | 'answered' | 'stored',
 ): Generator<StartReport<M>> {
   const countMax = Math.min(BEGIN_STORED_MAX, ACK_RANGES_MAX)
   for (let first = 0; first < all.length; first += countMax) {
@@ -250,6 +250,6 @@ function* reportsOf<M extends Startable>(
     for (const { dispatch, offset } of some)
       if (messages.at(-3) === dispatch.number && messages.at(-1) === offset) messages[messages.length - 1] = offset + 1
       else messages.push(dispatch.number, offset, offset + 1)
-    yield { messages, isStored: how === 'stored', asked: how === 'told' ? [] : some }
+    yield { messages, isStored: how === 'stored', asked: how === 'reported' ? [] : some }
   }
 }

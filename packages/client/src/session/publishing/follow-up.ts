@@ -23,7 +23,7 @@ export interface FollowUp {
    * call may pass one whose list is empty.
    */
   readonly orderNames?: readonly string[] | undefined
-  /** Tells the worker of the running job that the jobs are promoted. */
+  /** Notifies the worker of the running job that the jobs are promoted. */
   handlePromoted(): void
   /** Called each time that the jobs were refused, and wait. */
   handleBrokerFull?(): void

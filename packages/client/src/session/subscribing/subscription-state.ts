@@ -120,8 +120,8 @@ export class SubscriptionState {
   #isPastStart = false
   #isLeaving = false
   #lagRecords = 0
-  #isStallTold = false
-  /** The listener was told about all missed records before this offset. */
+  #isStallReported = false
+  /** The listener was notified of all missed records before this offset. */
   #missedTo = 0
   #end: GomqError | null | undefined
   /** Deliveries since the log was rewound (see {@link handleLogParted}); undefined if it never was. */
@@ -492,10 +492,10 @@ export class SubscriptionState {
    */
   #checkForStall(): void {
     const { count } = this.#unacked
-    if (count > OUTSTANDING_RANGES_MAX && !this.#isStallTold) {
-      this.#isStallTold = true
+    if (count > OUTSTANDING_RANGES_MAX && !this.#isStallReported) {
+      this.#isStallReported = true
       this.#listener.handleStalled?.(count)
-    } else if (count < OUTSTANDING_RANGES_MAX / 2) this.#isStallTold = false
+    } else if (count < OUTSTANDING_RANGES_MAX / 2) this.#isStallReported = false
   }
 
   #checkDirty(): void {

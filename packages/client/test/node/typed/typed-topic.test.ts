@@ -102,16 +102,16 @@ describe('a typed topic', () => {
   })
 
   test('passes such messages to onInvalid if that is given, also those that cannot be decoded, and continues', async () => {
-    const told: InvalidMessageError[] = []
-    const onInvalid = (error: InvalidMessageError) => void told.push(error)
+    const reported: InvalidMessageError[] = []
+    const onInvalid = (error: InvalidMessageError) => void reported.push(error)
     const subscription = await mq.topic('orders', order).subscribe({ onInvalid })
     const headers = { 'content-type': 'application/msgpack' }
     await mq.publish('orders', new Uint8Array([0xc1]), { headers })
     await mq.publish('orders', 'text')
     await mq.publish('orders', { id: 1, tags })
     expect((await subscription.next()).value!.value.id).toBe(1)
-    expect(told.map((each) => each.issues.length)).toEqual([0, 1])
-    expect(told[0]!.cause).toMatchObject({ code: 'BAD_RECORD' })
+    expect(reported.map((each) => each.issues.length)).toEqual([0, 1])
+    expect(reported[0]!.cause).toMatchObject({ code: 'BAD_RECORD' })
   })
 
   test('with automatic acknowledgement acknowledges messages that onInvalid got, and never those that were thrown', async () => {

@@ -6,7 +6,7 @@ import { GROUP_WAIT_MS_MAX } from '../../../src/session/limits.js'
 import { dispatchOf, joinedMembership, SETTINGS } from '../../harness/group-member.js'
 import { batchAt } from '../../harness/scripted-broker.js'
 
-function tell(membership: Membership, mayFetchAhead: boolean): void {
+function emit(membership: Membership, mayFetchAhead: boolean): void {
   const settings = { ...SETTINGS, tenants: { by: { topicLevel: 1 }, inWorkMax: 0 } }
   membership.handleJoined({ type: PacketType.JOINED, requestId: 0, subscriptionId: 1, settings, mayFetchAhead }, false)
 }
@@ -19,7 +19,7 @@ function dispatch(membership: Membership, offset: number, tenant: string, nowMs 
 /** A worker with two loops that has asked for messages, and got one of each of these tenants. */
 function workerWith(mayFetchAhead: boolean, ...tenants: string[]): Membership {
   const membership = joinedMembership({ handleReadable() {} }, 'worker')
-  tell(membership, mayFetchAhead)
+  emit(membership, mayFetchAhead)
   membership.handleReaders(2)
   membership.takeCredit()
   for (const [offset, tenant] of tenants.entries()) dispatch(membership, offset, tenant)
@@ -141,7 +141,7 @@ test('the order of the broker stands if nothing was fetched ahead', () => {
 
 test('a limit or a pause sends back what was fetched ahead, and takes back the credit', () => {
   const membership = workerWith(true, 'acme')
-  tell(membership, false)
+  emit(membership, false)
   expect([membership.advance(0), returned(membership), membership.takeRecall()]).toEqual([undefined, [1, 0, 1], true])
 })
 
@@ -195,7 +195,7 @@ test.for([
   [200, 1_000],
 ] as const)('after %i messages in 5 ms, a worker fetches %i ahead', ([count, ahead]) => {
   const membership = joinedMembership({ handleReadable() {} }, 'worker', 8_192)
-  tell(membership, true)
+  emit(membership, true)
   membership.handleReaders(1)
   membership.takeCredit()
   for (let offset = 0; offset < count; offset++) {

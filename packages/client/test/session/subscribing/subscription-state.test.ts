@@ -186,17 +186,17 @@ test('messages that a resumed subscription gets again do not count as retained',
 })
 
 test('the client reports once if there are more separate unacknowledged messages than the broker can track, until most are acknowledged', () => {
-  const told: number[] = []
-  const listener = { ...DEAF, handleStalled: (ranges: number) => told.push(ranges) }
+  const reported: number[] = []
+  const listener = { ...DEAF, handleStalled: (ranges: number) => reported.push(ranges) }
   const state = new SubscriptionState(1, { ...DURABLE, prefetchMessages: 100_000, prefetchBytes: 1e9 }, listener)
   const count = 2 * OUTSTANDING_RANGES_MAX + 10
   state.handleDeliver(recordsAt(0, ...Array<string>(count).fill('x')))
   drain(state)
   for (let i = 1; i < count; i += 2) state.ack(offset(i))
-  expect(told).toEqual([OUTSTANDING_RANGES_MAX + 1])
+  expect(reported).toEqual([OUTSTANDING_RANGES_MAX + 1])
   for (let i = 0; i < count; i += 2) state.ack(offset(i))
   state.handleDeliver(recordsAt(count, ...Array<string>(count).fill('x')))
   drain(state)
   for (let i = 1; i < count; i += 2) state.ack(offset(count + i))
-  expect(told.length).toBe(2)
+  expect(reported.length).toBe(2)
 })

@@ -7,8 +7,8 @@ import { DEAF, DURABLE, drain, SessionPair } from '../../harness/session-pair.js
 function subscribed(init: Partial<typeof DURABLE> = {}) {
   const pair = new SessionPair()
   const { session } = pair
-  const told: number[][] = []
-  const listener = { ...DEAF, handleMissed: (from: Offset, to: Offset) => void told.push([from, to]) }
+  const reported: number[][] = []
+  const listener = { ...DEAF, handleMissed: (from: Offset, to: Offset) => void reported.push([from, to]) }
   const state = session.subscribe({ ...DURABLE, ...init }, listener, new Outcome(), 1000)
   const missed = (from: number, to: number, subscriptionId = 1) =>
     pair.receive({ type: PacketType.MISSED, subscriptionId, from, to })
@@ -21,15 +21,15 @@ function subscribed(init: Partial<typeof DURABLE> = {}) {
     return packet
   }
   connect(0)
-  return { session, state, told, missed, deliver, connect }
+  return { session, state, reported, missed, deliver, connect }
 }
 
 test('a range that retention removed is reported, and later messages are delivered', () => {
-  const { state, told, missed, deliver } = subscribed()
+  const { state, reported, missed, deliver } = subscribed()
   deliver(0, 'a')
   missed(1, 40)
   deliver(40, 'b')
-  expect(told).toEqual([[1, 40]])
+  expect(reported).toEqual([[1, 40]])
   expect(drain(state)).toEqual([
     [0, 'a'],
     [40, 'b'],
@@ -37,27 +37,27 @@ test('a range that retention removed is reported, and later messages are deliver
 })
 
 test('a missed range is reported once, and the next connection continues after it', () => {
-  const { told, missed, connect } = subscribed({ name: null })
+  const { reported, missed, connect } = subscribed({ name: null })
   missed(0, 40)
   expect(connect(0).from).toEqual({ kind: 'offset', offset: 40 })
   missed(0, 40)
-  expect(told).toEqual([[0, 40]])
+  expect(reported).toEqual([[0, 40]])
   missed(20, 50)
-  expect(told).toEqual([
+  expect(reported).toEqual([
     [0, 40],
     [40, 50],
   ])
 })
 
 test('messages that were delivered before do not count as missed, even if the broker no longer has them', () => {
-  const { state, told, missed, deliver, connect } = subscribed()
+  const { state, reported, missed, deliver, connect } = subscribed()
   deliver(0, 'a', 'b', 'c')
   drain(state)
   connect(3)
   missed(0, 2)
-  expect(told).toEqual([])
+  expect(reported).toEqual([])
   missed(1, 10)
-  expect(told).toEqual([[3, 10]])
+  expect(reported).toEqual([[3, 10]])
 })
 
 test('a message in a missed range is delivered if it arrives after all', () => {
@@ -69,9 +69,9 @@ test('a message in a missed range is delivered if it arrives after all', () => {
 })
 
 test('a closed or unknown subscription gets no report', () => {
-  const { session, state, told, missed } = subscribed()
+  const { session, state, reported, missed } = subscribed()
   missed(0, 10, 7)
   session.unsubscribe(state, false, new Outcome(), 1000)
   missed(0, 10)
-  expect(told).toEqual([])
+  expect(reported).toEqual([])
 })

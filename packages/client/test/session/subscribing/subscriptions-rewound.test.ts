@@ -10,8 +10,8 @@ const run = (id: string, startOffset: number): LogRun => ({ id, startOffset: sta
 function subscribed(init: Partial<typeof DURABLE> = {}) {
   const pair = new SessionPair()
   const { session } = pair
-  const told: number[][] = []
-  const listener = { ...DEAF, handleRewound: (from: Offset, to: Offset) => void told.push([from, to]) }
+  const reported: number[][] = []
+  const listener = { ...DEAF, handleRewound: (from: Offset, to: Offset) => void reported.push([from, to]) }
   const state = session.subscribe({ ...DURABLE, ...init }, listener, new Outcome(), 1000)
   const deliver = (offset: number, ...values: string[]) => pair.deliver(batchAt(offset, 't/a', ...values))
   /** Connects to a broker whose log has these runs. @returns SUBSCRIBE and the acknowledgements that were sent */
@@ -23,7 +23,7 @@ function subscribed(init: Partial<typeof DURABLE> = {}) {
   }
   connect([run('a', 0)])
   deliver(0, 'old 0', 'old 1', 'old 2')
-  return { session, pair, state, told, deliver, connect }
+  return { session, pair, state, reported, deliver, connect }
 }
 
 /** Takes all waiting messages, each with its delivery. */
@@ -36,18 +36,18 @@ function takeAll({ state }: ReturnType<typeof subscribed>) {
 describe('after a reconnect to a log that was reset, or to another log,', () => {
   test('new messages at known offsets are delivered, and the subscription learns from which offset on', () => {
     const all = subscribed({ name: null })
-    const { state, told, deliver, connect } = all
+    const { state, reported, deliver, connect } = all
     takeAll(all)
     const { subscribe } = connect([run('a', 0), run('x', 1)])
     expect(subscribe.from).toEqual({ kind: 'offset', offset: 1 })
-    expect(told).toEqual([[1, 3]])
+    expect(reported).toEqual([[1, 3]])
     deliver(1, 'new 1', 'new 2')
     expect(drain(state)).toEqual([
       [1, 'new 1'],
       [2, 'new 2'],
     ])
     connect([run('q', 0)])
-    expect(told.slice(1)).toEqual([[0, 3]])
+    expect(reported.slice(1)).toEqual([[0, 3]])
   })
 
   test('an acknowledgement of a lost message does not acknowledge the new one at its offset, whenever it was made', () => {
@@ -81,11 +81,11 @@ describe('after a reconnect to a log that was reset, or to another log,', () => 
 })
 
 test('a log that was only continued, or a broker that does not report the runs of its log, changes nothing', () => {
-  const { state, told, deliver, connect } = subscribed({ name: null })
+  const { state, reported, deliver, connect } = subscribed({ name: null })
   drain(state)
   for (const runs of [[run('a', 0), run('b', 3)], undefined, [run('c', 900)], [run('c', 900), run('d', 1000)]]) {
     expect(connect(runs).subscribe.from).toEqual({ kind: 'offset', offset: 3 })
     deliver(0, 'old 0', 'old 1', 'old 2')
   }
-  expect([told, drain(state)]).toEqual([[], []])
+  expect([reported, drain(state)]).toEqual([[], []])
 })

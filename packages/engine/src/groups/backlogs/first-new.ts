@@ -22,7 +22,7 @@ export type FirstNew = (topic: string, key: MessageKey | undefined) => number
 const FORMER_TOPICS = new WeakMap<FormerBacklogs, GroupTopics>()
 
 /**
- * Tells how far a group has dispatched its messages, as of now.
+ * Reports how far a group has dispatched its messages, as of now.
  * @param leader  undefined: as the log says
  */
 export function firstNewIn(

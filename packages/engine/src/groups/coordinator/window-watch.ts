@@ -28,11 +28,11 @@ export class WindowWatch {
     const ranges = Math.max(this.#openRanges, memberSet.inWorkRanges)
     const waiting = this.#waiting
     if (this.#window.update(ranges, waiting, memory.fillOfUnfinished(ranges, waiting)))
-      for (const member of memberSet.members) this.tell(member)
+      for (const member of memberSet.members) this.notify(member)
     return this.#window.isFull
   }
 
-  tell({ connection, id, isRequest }: Member): void {
+  notify({ connection, id, isRequest }: Member): void {
     const { context, holders } = this.#parts
     if (isRequest) return
     const open = Math.min(holders.inWork + this.#parts.group().waiting.size, 0xffff_ffff)

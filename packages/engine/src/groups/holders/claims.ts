@@ -195,7 +195,7 @@ export class Claims {
     const doneBy = what === 'done' ? member : undefined
     const state = isStale ? this.#claimFree(offset, attempt, doneBy, true) : this.#claim(what, offset, attempt, doneBy)
     if (state === 'held') return state
-    // The member is told of the cancellation instead, and its report is refused.
+    // The member is notified of the cancellation instead, and its report is refused.
     if (member.reportsStarts && messages.isCancelled(offset)) return 'answered'
     if (what === 'given up') return attempts.counts(offset, attempt, state === 'done') ? 'answered' : 'lost'
     // If a message in work is done, another member has settled it.

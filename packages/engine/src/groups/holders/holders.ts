@@ -142,12 +142,12 @@ export class Holders {
     return rangeSetOf(this.all.flatMap(({ heldByStart }) => heldByStart.unstarted))
   }
 
-  /** The messages that a worker has started, if that worker can be told of a cancellation. Half-open ranges. */
+  /** The messages that a worker has started, if that worker can be notified of a cancellation. Half-open ranges. */
   get running(): number[] {
-    const told = this.all.filter((member) => member.reportsStarts || member.isRequest)
+    const reporting = this.all.filter((member) => member.reportsStarts || member.isRequest)
     return [
       this.#port.messages().inherited.leased.started,
-      ...told.map(({ heldByStart }) => heldByStart.started),
+      ...reporting.map(({ heldByStart }) => heldByStart.started),
     ].flat()
   }
 

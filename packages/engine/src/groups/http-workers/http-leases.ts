@@ -263,7 +263,9 @@ export class HttpLeases {
     return this.#leases.has(offset) || this.#port.hasSlotFor(offset) ? this.#find(receipt, holder) : undefined
   }
 
-  /** Records that the leases end `leaseMs` from now. This leader counts from the commit, when their worker is told. */
+  /**
+   * Records that the leases end `leaseMs` from now. This leader counts from the commit, when their worker is notified.
+   */
   renew(leases: readonly Lease[], leaseMs: number, nowMs: number): void {
     const [started, unstarted]: [number[], number[]] = [[], []]
     for (const lease of leases) {

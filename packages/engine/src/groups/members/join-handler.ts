@@ -88,7 +88,7 @@ export class JoinHandler {
   /** Like {@link #later}, for a JOIN that has made or changed its group. */
   #afterChange(connection: Connection, packet: SessionJoinPacket, progress: JoinProgress): () => void {
     return () => {
-      this.#context.tellEnded(connection, packet)
+      this.#context.notifyEnded(connection, packet)
       this.#later(connection, packet, progress)()
     }
   }
@@ -169,12 +169,12 @@ export class JoinHandler {
       setByWorkers: group.history?.setBy?.workers.filter((setting) => !isPinned(group, setting)),
     })
     coordinator.join(member, lost.slice(2 * ACK_RANGES_MAX), packet.lastDispatchId ?? undefined)
-    this.#consumerGroups.losses.tell(name)
-    if (progress.topicsBefore !== undefined) this.#tellPassedOver(member, group, progress.topicsBefore)
+    this.#consumerGroups.losses.notify(name)
+    if (progress.topicsBefore !== undefined) this.#notifyPassedOver(member, group, progress.topicsBefore)
   }
 
   /** Tells a member if the topics that it has added to its group begin after some of their stored messages. */
-  #tellPassedOver(member: Member, group: Group, before: GroupTopics): void {
+  #notifyPassedOver(member: Member, group: Group, before: GroupTopics): void {
     const { connection, id: subscriptionId } = member
     const after = topicsOf(group)
     const starts = group.periods

@@ -48,7 +48,7 @@ export class Member {
   readonly answersRecalls: boolean
   /** The numbers of recalls so far. */
   readonly recalls = { asked: 0, answered: 0 }
-  /** Undefined: the member has not told its clock. */
+  /** Undefined: the member has not reported its clock. */
   clock: ClockEcho | undefined
   /** See `JoinPacket.process`. */
   readonly process: string | undefined

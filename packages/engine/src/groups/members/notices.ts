@@ -8,7 +8,7 @@ export class Notices {
   readonly #group: string
   readonly #settings: () => GroupSettings
   readonly #mayFetchAhead: () => boolean
-  readonly #toldOfQos0 = new WeakSet<Member>()
+  readonly #notifiedOfQos0 = new WeakSet<Member>()
   /** What the members were told last. */
   #couldFetchAhead: boolean
 
@@ -26,7 +26,7 @@ export class Notices {
     return this.#couldFetchAhead || undefined
   }
 
-  /** Tells the members if they may now fetch ahead, or no longer. @returns whether they were told */
+  /** Tells the members if they may now fetch ahead, or no longer. @returns whether they were notified */
   reviewFetching(members: Iterable<Member>): boolean {
     if (this.#couldFetchAhead === this.#mayFetchAhead()) return false
     this.#couldFetchAhead = !this.#couldFetchAhead
@@ -35,15 +35,15 @@ export class Notices {
   }
 
   /** Sends `hasMissedQos0` to the members that have not got it yet. @internal */
-  tellMissedQos0(members: Iterable<Member>): void {
+  notifyMissedQos0(members: Iterable<Member>): void {
     for (const member of members) {
-      if (this.#toldOfQos0.has(member)) continue
-      this.#toldOfQos0.add(member)
+      if (this.#notifiedOfQos0.has(member)) continue
+      this.#notifiedOfQos0.add(member)
       this.#send(member, { hasMissedQos0: true })
     }
   }
 
-  /** Does nothing for MQTT subscribers and HTTP requests, which cannot be told. */
+  /** Does nothing for MQTT subscribers and HTTP requests, which cannot be notified. */
   send(member: Member, news: Pick<JoinedPacket, RangeList | 'passedOver' | 'recalled'> = {}): void {
     this.#send(member, news)
   }

@@ -17,7 +17,7 @@ export interface MessageExpiryPort {
   wake(): void
 }
 
-/** Tells which messages a group may no longer deliver. */
+/** Reports which messages a group may no longer deliver. */
 export class MessageExpiry {
   readonly #port: MessageExpiryPort
   readonly #jobs: JobsOfGroup

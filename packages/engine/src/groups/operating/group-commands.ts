@@ -212,7 +212,7 @@ export class GroupCommands {
     records.change(name, [{ kind: 'seekGroup', name, position }], nowMs, onCommitted)
   }
 
-  /** Checks a {@link seek}, and tells whether it moves the group back. Changes nothing. @throws GomqError  as that */
+  /** Checks a {@link seek}, and reports whether it moves the group back. Changes nothing. @throws GomqError  as that */
   planSeek(name: string, position: Offset): { readonly isBack: boolean } {
     this.#of(name)
     if (this.#ownsMessages(name))

@@ -138,7 +138,7 @@ export class JobMessages implements MessagesOfGroup {
 
   errorIn(letter: DecodedRecord): LetterError | undefined {
     const header = (name: keyof typeof DEAD_LETTER_HEADERS) => headerOf(letter, DEAD_LETTER_HEADERS[name])
-    // A message that is a dead letter itself gets no new one, and its headers tell of another group.
+    // A message that is a dead letter itself gets no new one, and its headers report another group.
     if (header('group') !== this.#name) return undefined
     const error = header('cause')
     return { error, code: header('code'), causes: header('causes'), isForgotten: error === CAUSES.forgotten }

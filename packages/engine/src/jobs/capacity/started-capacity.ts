@@ -81,7 +81,7 @@ interface Shortage {
  * A job is named by its `id`, which is its `rowId` in the table of jobs.
  *
  * Example: each job of the queue "agents" writes output, and then suspends for a child of the same kind and tenant. The
- * percentages tell how much of the memory for jobs is in use. In this example nothing else takes any.
+ * percentages report how much of the memory for jobs is in use. In this example nothing else takes any.
  *
  *     80%      The started jobs take four times what is free, so the queue has a _shortage_. From now on, what a kind
  *              and tenant takes is its _debt_.

@@ -258,7 +258,7 @@ export class JobSweeper implements Timed, TableWatcher {
       case 'groupProgress':
         return this.#checkSoon(offsetsOf(record.cancelled ?? []))
       case 'missed':
-        return record.untold === null ? undefined : this.handlePassed(record.name, record.untold)
+        return record.unreported === null ? undefined : this.handlePassed(record.name, record.unreported)
       case 'group':
       case 'seekGroup':
       case 'forgetGroup':

@@ -20,7 +20,7 @@ interface Queue {
   readonly members: ReadonlySet<Worker>
 }
 
-/** Jobs that one worker is being told of. */
+/** Jobs that one worker is being notified of. */
 interface Notice {
   /** Undefined: the worker has confirmed them, and that is not stored yet. */
   readonly member: Worker | undefined
@@ -30,7 +30,9 @@ interface Notice {
   readonly untilMs: number
 }
 
-/** Handles DEATHREQ: tells one worker of each job that has died without a worker. A queue has one notice at a time. */
+/**
+ * Handles DEATHREQ: notifies one worker of each job that has died without a worker. A queue has one notice at a time.
+ */
 export class DeathNotices implements Timed {
   nextDeadlineMs: number | undefined
   readonly #context: EngineContext
@@ -101,12 +103,12 @@ export class DeathNotices implements Timed {
       if (job?.stage === 'dead' && dead.push(job) === PAGE_JOBS) break
       if (job?.stage !== 'dead' && job?.stage !== 'queued') gone.push(offset)
     }
-    if (dead.length > 0) this.#tell(queue, member, dead, nowMs)
+    if (dead.length > 0) this.#notify(queue, member, dead, nowMs)
     else if (gone.length > 0) this.#store(queue, gone)
     return dead.length > 0
   }
 
-  #tell(queue: Queue, member: Worker, dead: readonly JobRow[], nowMs: number): void {
+  #notify(queue: Queue, member: Worker, dead: readonly JobRow[], nowMs: number): void {
     const { connection, id: subscriptionId } = member
     const untilMs =
       nowMs + Math.max(this.#context.state.groups.get(queue.name)!.settings.ackTimeoutMs, GROUP_SILENCE_MS_MIN)

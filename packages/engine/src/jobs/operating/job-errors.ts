@@ -129,6 +129,6 @@ function lastErrorOf(failed: FailedAttempt | undefined, copies: readonly (Failed
 function withLetter(last: LastError, group: MessagesOfGroup, offset: number, find: Find): LastError | GomqError {
   const stored = find(offset)
   if (stored instanceof GomqError) return stored
-  const told = decodedAt(offset, find, (letter) => group.errorIn(letter))
-  return told === undefined || (told.isForgotten && last.error !== null) ? last : told
+  const inLetter = decodedAt(offset, find, (letter) => group.errorIn(letter))
+  return inLetter === undefined || (inLetter.isForgotten && last.error !== null) ? last : inLetter
 }

@@ -87,8 +87,8 @@ export class JobReports {
     const { jobs } = this.#context.state
     const hasDueTime = dueMs > (state === 'delayed' ? 0 : this.#context.delivery.nowMs)
     const atMs = isJobEnd(state) ? job.atMs : hasDueTime ? dueMs : null
-    const told = this.#context.jobs.runs.progressOf(rowId)
-    const progress = state === 'inWork' && told?.attempt === attempt ? told : undefined
+    const reported = this.#context.jobs.runs.progressOf(rowId)
+    const progress = state === 'inWork' && reported?.attempt === attempt ? reported : undefined
     const step = progress === undefined ? '' : `${this.#context.options.epoch}.${progress.number}`
     const listed = {
       id: jobs.idOf(rowId)!,

@@ -5,7 +5,7 @@ import type { JobAttributes } from '../../state/jobs/job.js'
 import type { JobScans } from '../operating/job-scans.js'
 import type { QueueWaitReasons } from './queue-wait-reasons.js'
 
-/** Tells whether an idle worker can expect another job of its queue. It checks no permissions. */
+/** Reports whether an idle worker can expect another job of its queue. It checks no permissions. */
 export class ComingStarts {
   readonly #context: EngineContext
   readonly #waits: QueueWaitReasons

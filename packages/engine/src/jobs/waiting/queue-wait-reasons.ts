@@ -44,7 +44,7 @@ interface Estimate {
   readonly isMixed: boolean
 }
 
-/** Tells why the jobs of queues wait. It checks no permissions, and waits for no commit. */
+/** Reports why the jobs of queues wait. It checks no permissions, and waits for no commit. */
 export class QueueWaitReasons {
   readonly #context: EngineContext
   readonly #groups: GroupPort

@@ -11,7 +11,9 @@ const STATES: readonly JobState[] = ['inWork', 'delayed', 'retrying', 'queued']
 /** The reasons for a wait that one more worker would end. */
 const FOR_WORKERS: readonly string[] = ['busy', 'noWorker', 'lostWorker']
 
-/** Tells how many waiting jobs their keys would let run at once. Keys are only in the log. It checks no permissions. */
+/**
+ * Reports how many waiting jobs their keys would let run at once. Keys are only in the log. It checks no permissions.
+ */
 export class StartableKeys {
   readonly #context: EngineContext
   readonly #reads: RecordReads

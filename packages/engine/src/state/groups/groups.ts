@@ -321,9 +321,9 @@ export class Groups implements Feature {
   }
 
   #noMessages(name: string): Pick<Group, 'open' | 'waiting' | 'dead' | 'failed' | 'reasons' | 'cancelled'> {
-    const dead = new DeadMessages(this.#pins, (from, to) => this.#tellWatchers(name, from, to))
+    const dead = new DeadMessages(this.#pins, (from, to) => this.#notifyWatchers(name, from, to))
     const onChange = (offset: number) => {
-      if (dead.has(offset)) this.#tellWatchers(name, offset, offset + 1)
+      if (dead.has(offset)) this.#notifyWatchers(name, offset, offset + 1)
     }
     return {
       open: new ScatteredOffsets(),
@@ -335,7 +335,7 @@ export class Groups implements Feature {
     }
   }
 
-  #tellWatchers(name: string, from: number, to: number): void {
+  #notifyWatchers(name: string, from: number, to: number): void {
     for (const watcher of this.#deadWatchers.get(name) ?? []) watcher(from, to)
   }
 

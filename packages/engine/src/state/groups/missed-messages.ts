@@ -15,8 +15,8 @@ export interface Missed {
   readonly atMs: number
   /** The newest ones, the oldest first. */
   readonly spans: readonly MissedSpan[]
-  /** The half-open range of offsets about which no consumer was told yet; null: there is none. */
-  readonly untold: readonly [from: number, to: number] | null
+  /** The half-open range of offsets about which no consumer was notified yet; null: there is none. */
+  readonly unreported: readonly [from: number, to: number] | null
 }
 
 /** Replaces what is known about a group. Earlier versions skip it. */
@@ -24,9 +24,9 @@ export interface MissedRecord extends Missed {
   readonly kind: 'missed'
 }
 
-const toBody = ({ name, count, atMs, spans, untold }: Missed) => [name, count, atMs, spans, untold]
-const fromBody = ([name, count, atMs, spans, untold]: readonly never[]) =>
-  ({ kind: 'missed', name: name!, count: count!, atMs: atMs!, spans: spans!, untold: untold! }) as const
+const toBody = ({ name, count, atMs, spans, unreported }: Missed) => [name, count, atMs, spans, unreported]
+const fromBody = ([name, count, atMs, spans, unreported]: readonly never[]) =>
+  ({ kind: 'missed', name: name!, count: count!, atMs: atMs!, spans: spans!, unreported: unreported! }) as const
 
 /** What each group has missed. Committed state. */
 export class MissedMessages implements Feature {

@@ -9,7 +9,7 @@ import {
   type RetentionPolicy,
   topicMatches,
 } from '@gomq/protocol'
-import { DELETION_FLOORS_MAX, DELETIONS_TOLD_MAX, FORMER_FLOORS_MAX, FORMER_TOPIC_FLOORS_MAX } from '../../limits.js'
+import { DELETION_FLOORS_MAX, DELETIONS_LISTED_MAX, FORMER_FLOORS_MAX, FORMER_TOPIC_FLOORS_MAX } from '../../limits.js'
 import type { ArraysPart, Feature, RecordFormats } from '../feature.js'
 import { floorFor, lowestFor, lowestOf, NO_FLOOR, type PolicyFloor, raise } from './policy-floor.js'
 import {
@@ -111,7 +111,7 @@ export class Policies implements Feature {
         : {
             byFilter: new Map([...this.#byFilter.values()].map(({ filter, floor }) => [filter, floor])),
             removed: this.#removedBefore,
-            deleted: this.#formerKeys.deletions.slice(-DELETIONS_TOLD_MAX).map((key) => this.#former.get(key)!),
+            deleted: this.#formerKeys.deletions.slice(-DELETIONS_LISTED_MAX).map((key) => this.#former.get(key)!),
             floorOf: floorsNow(this.#byFilter.values(), this.#formerFloors),
           }
     return this.#floors

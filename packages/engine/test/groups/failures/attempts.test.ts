@@ -68,15 +68,15 @@ test('the failure of a last attempt is answered when the job is dead', () => {
 test('a death that waits for space on the disk is told when it is stored', () => {
   const { bench, begin, wait } = queueWith({ maxAttempts: 1 }, 1)
   const handed = begin(1)
-  const isTold = () => bench.take(1).some(({ type }) => type === PacketType.DEATHS)
+  const isNotified = () => bench.take(1).some(({ type }) => type === PacketType.DEATHS)
   bench.packet(1, { type: PacketType.DEATHREQ, subscriptionId: 1, isListening: true })
   bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'no room'))
   bench.sendSettle(1, handed, 'retry')
   wait()
   const { offset } = handed[0]!
   expect(bench.get(1).job.state).toBe('retrying')
-  expect([bench.takeSettled(1).at(-1)!.dying, isTold()]).toEqual([[offset, offset + 1], false])
+  expect([bench.takeSettled(1).at(-1)!.dying, isNotified()]).toEqual([[offset, offset + 1], false])
   bench.engine.handleDiskSpace(undefined)
   wait()
-  expect([bench.get(1).job.state, isTold()]).toEqual(['dead', true])
+  expect([bench.get(1).job.state, isNotified()]).toEqual(['dead', true])
 })

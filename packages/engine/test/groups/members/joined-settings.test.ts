@@ -185,20 +185,20 @@ test('if the order changes, consumers keep their messages, and no message is ski
 
 test('a member is told if a topic that it adds begins after stored messages, and not if a topic returns', () => {
   const bench = new GroupBench()
-  const toldOf = (connectionId: number, filters: string[]) => {
+  const reportsOf = (connectionId: number, filters: string[]) => {
     bench.join(connectionId, 'g', { settings: { filters }, from: { kind: 'new' } })
-    const told = bench.take(connectionId).flatMap((packet) => ('passedOver' in packet && packet.passedOver) || [])
+    const reported = bench.take(connectionId).flatMap((packet) => ('passedOver' in packet && packet.passedOver) || [])
     bench.leave(connectionId)
-    return told
+    return reported
   }
   bench.publishFrom('other', ['x'])
   bench.publishFrom('jobs/b', ['b'])
-  expect(toldOf(1, ['jobs/a'])).toEqual([])
-  expect(toldOf(2, ['jobs/a', 'jobs/c'])).toEqual([])
-  expect(toldOf(3, ['jobs/a', 'jobs/b'])).toEqual([bench.stored('jobs/b')[0]!.offset])
-  expect(toldOf(4, ['jobs/a'])).toEqual([])
+  expect(reportsOf(1, ['jobs/a'])).toEqual([])
+  expect(reportsOf(2, ['jobs/a', 'jobs/c'])).toEqual([])
+  expect(reportsOf(3, ['jobs/a', 'jobs/b'])).toEqual([bench.stored('jobs/b')[0]!.offset])
+  expect(reportsOf(4, ['jobs/a'])).toEqual([])
   bench.publishFrom('jobs/b', ['c'])
-  expect(toldOf(5, ['jobs/#'])).toEqual([])
+  expect(reportsOf(5, ['jobs/#'])).toEqual([])
 })
 
 test('a group that begins after stored messages of its topics reports that', () => {

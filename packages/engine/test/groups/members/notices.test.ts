@@ -13,7 +13,7 @@ function running() {
 }
 
 describe('workers of a group with tenants', () => {
-  const told = (bench: JobBench, connectionId: number) =>
+  const reported = (bench: JobBench, connectionId: number) =>
     bench.take(connectionId).flatMap((each) => (each.type === PacketType.JOINED ? each.mayFetchAhead === true : []))
 
   test.each([
@@ -26,7 +26,7 @@ describe('workers of a group with tenants', () => {
   ])('with %s are told whether they may fetch ahead', (_, settings, expected) => {
     const bench = new JobBench()
     bench.work(WORKER, { settings: { filters: ['jobs/#'], ...settings } })
-    expect(told(bench, WORKER).at(-1)).toBe(expected)
+    expect(reported(bench, WORKER).at(-1)).toBe(expected)
   })
 
   test('stop fetching ahead while a tenant has limits of its own', () => {
@@ -34,27 +34,27 @@ describe('workers of a group with tenants', () => {
     bench.setTenant('acme', { isPaused: true })
     bench.setTenant('globex', { inWorkMax: 1 })
     bench.setTenant('acme', { isPaused: false })
-    expect(told(bench, WORKER)).toEqual([false])
+    expect(reported(bench, WORKER)).toEqual([false])
     bench.setTenant('globex', { inWorkMax: null })
-    expect(told(bench, WORKER)).toEqual([true])
+    expect(reported(bench, WORKER)).toEqual([true])
   })
 
   test('stop fetching ahead while an operator has paused the group', () => {
     const { bench } = running()
     for (const isPaused of [true, false]) {
       bench.command(({ groups }, nowMs) => groups.put('g', { isPaused }, undefined, nowMs))
-      expect(told(bench, WORKER).at(-1)).toBe(!isPaused)
+      expect(reported(bench, WORKER).at(-1)).toBe(!isPaused)
     }
   })
 
   test.each(['tenant', 'group'] as const)('stop fetching ahead while a handler has paused the %s', (pauses) => {
     const { bench, handed } = running()
     bench.settle(WORKER, [handed[0]!], 'returned', { delayMs: 5000, pauses })
-    expect(told(bench, WORKER)).toEqual([false])
+    expect(reported(bench, WORKER)).toEqual([false])
     bench.crash()
     bench.work(2, { settings: { filters: ['jobs/#'], tenants } })
-    expect(told(bench, 2)).toEqual([false])
+    expect(reported(bench, 2)).toEqual([false])
     bench.pass(6000)
-    expect(told(bench, 2)).toEqual([true])
+    expect(reported(bench, 2)).toEqual([true])
   })
 })

@@ -181,11 +181,11 @@ describe('an operator', () => {
     const { groups } = bench.engine.commands
     const { listing } = bench.engine
     const [a, b, c] = listing.deadOf('g', 0, 10).map(({ offset }) => offset)
-    let isTold = false
-    expect(groups.discard('g', [a!, 7777], bench.nowMs, () => (isTold = true))).toBe(1)
-    expect(isTold).toBe(false)
+    let isNotified = false
+    expect(groups.discard('g', [a!, 7777], bench.nowMs, () => (isNotified = true))).toBe(1)
+    expect(isNotified).toBe(false)
     bench.commitAll()
-    expect(isTold).toBe(true)
+    expect(isNotified).toBe(true)
     groups.redrive('g', [b!], bench.nowMs)
     groups.discard('g', [b!], bench.nowMs)
     bench.commitAll()

@@ -221,11 +221,11 @@ test.each([
 ] as const)('after a %s the worker of a running job is told what its caller is', (_, move, end) => {
   const { bench, range } = withRunningJob()
   move(bench)
-  const told = { cancelled: [] as number[], lost: [] as number[] }
+  const reported = { cancelled: [] as number[], lost: [] as number[] }
   for (const packet of bench.take(1))
     if (packet.type === PacketType.JOINED)
-      for (const list of ['cancelled', 'lost'] as const) told[list].push(...(packet[list] ?? []))
-  expect(told).toEqual({ cancelled: [], lost: [], [end]: range })
+      for (const list of ['cancelled', 'lost'] as const) reported[list].push(...(packet[list] ?? []))
+  expect(reported).toEqual({ cancelled: [], lost: [], [end]: range })
   expect(bench.status(1) === SKIPPED).toBe(end === 'cancelled')
 })
 

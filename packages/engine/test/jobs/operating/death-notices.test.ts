@@ -19,7 +19,7 @@ class Scene extends QueueBench {
   }
 
   /** The workers that are told within this time. */
-  toldWithin(ms: number): number[] {
+  reportedWithin(ms: number): number[] {
     for (let left = ms; left > 0; left -= 100) {
       this.pass(100)
       this.commitAll()
@@ -33,12 +33,12 @@ test.for<[string, (scene: Scene) => void, number, number[]]>([
   ['has no listener any more', (scene) => scene.listen(2, false), 500, [3]],
   ['is lost', (scene) => scene.lose(2), 500, [3]],
   ['is silent', () => {}, 2_500, [3]],
-])('one live worker is told of a death, and then %s', ([, act, ms, others]) => {
+])('one live worker is notified of a death, and then %s', ([, act, ms, others]) => {
   const scene = new Scene()
   for (const id of [1, 2, 3]) scene.listen(id)
-  expect(scene.toldWithin(3_000), 'worker 1 is frozen').toEqual([2])
+  expect(scene.reportedWithin(3_000), 'worker 1 is frozen').toEqual([2])
   act(scene)
-  expect(scene.toldWithin(ms)).toEqual(others)
+  expect(scene.reportedWithin(ms)).toEqual(others)
 })
 
 test('a queue remembers only its latest deaths', () => {

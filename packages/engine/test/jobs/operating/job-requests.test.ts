@@ -37,11 +37,11 @@ test('progress writes nothing to the log, wakes a watcher, and counts only from 
   const seen = first?.type === PacketType.JOBRESP ? first.jobs[0]!.version : ''
   const watching = bench.sendAsk(1, 'status', { seen, waitMs: 60_000 })
   const { logEnd } = bench
-  const tell = (connectionId: number, text: string) =>
+  const notify = (connectionId: number, text: string) =>
     bench.packet(connectionId, { ...job, type: PacketType.PROGRESS, value: new TextEncoder().encode(text) })
-  tell(2, 'not mine')
+  notify(2, 'not mine')
   expect(bench.answerTo(watching)).toBeUndefined()
-  tell(1, 'half')
+  notify(1, 'half')
   expect([textOf(bench.answerTo(watching)), bench.logEnd]).toEqual(['inWork: half', logEnd])
 })
 

@@ -9,7 +9,7 @@ const ADDRESSES_MAX = 1000
 /** Logs each address that sends requests without a user, once. */
 export class AnonymousRequests {
   readonly #log: BrokerLog
-  readonly #told = new Set<string>()
+  readonly #logged = new Set<string>()
 
   constructor(log: BrokerLog) {
     this.#log = log
@@ -18,9 +18,9 @@ export class AnonymousRequests {
   /** Called for each request that was accepted. */
   handleRequest(request: FastifyRequest): void {
     const address = clientAddressOf(request)
-    if (requesterOf(request).user !== undefined || this.#told.has(address)) return
-    if (this.#told.size === ADDRESSES_MAX) this.#told.clear()
-    this.#told.add(address)
+    if (requesterOf(request).user !== undefined || this.#logged.has(address)) return
+    if (this.#logged.size === ADDRESSES_MAX) this.#logged.clear()
+    this.#logged.add(address)
     this.#log.info({ audit: 'anonymous', ...auditOf(request), address }, 'a request names no user')
   }
 }

@@ -47,9 +47,9 @@ export class RequestClients {
   handleRequest(request: FastifyRequest): GomqError | undefined {
     const peer = placeOf(request.raw.socket)
     const isNear = () => isLoopback(peer?.address ?? '')
-    const told = this.#signed.read(request, CLIENT_HEADER)
-    if (told !== undefined) {
-      const client: RequestClient = JSON.parse(told)
+    const forwarded = this.#signed.read(request, CLIENT_HEADER)
+    if (forwarded !== undefined) {
+      const client: RequestClient = JSON.parse(forwarded)
       // The loopback address of another machine must not pass for this machine's.
       const address = isLoopback(client.address) && !isNear() ? (peer?.address ?? '') : client.address
       return void FORWARDED.set(request.raw, { ...client, address })
@@ -102,8 +102,8 @@ export function clientAddressOf(request: FastifyRequest): string {
 /** The header Host as the client has sent it; empty if it has sent none. */
 export function clientHostOf(request: FastifyRequest): string {
   const { address, host = '' } = clientOf(request)
-  const told = request.headers[HOST_HEADER]
-  return told !== undefined && isLoopback(address) ? String(told) : host
+  const forwarded = request.headers[HOST_HEADER]
+  return forwarded !== undefined && isLoopback(address) ? String(forwarded) : host
 }
 
 /** Whether the request was made on this machine. */

@@ -9,9 +9,9 @@ import type { Metric } from './exposition.js'
  * Largest number of groups in the metrics; the first ones by name are taken. The limit protects the metrics database:
  * each group adds 19 series, or 62 with jobs, and the database keeps every name that it has ever seen.
  */
-export const GROUPS_TOLD_MAX = 200
+export const GROUPS_LISTED_MAX = 200
 /** The same for groups that do not exist, and for which jobs wait. */
-const MISSING_TOLD_MAX = 20
+const MISSING_LISTED_MAX = 20
 
 interface GroupMetric extends Omit<Metric, 'samples'> {
   numberOf(group: MeasuredGroup): number
@@ -119,8 +119,8 @@ export async function measuredNames(broker: Broker): Promise<MeasuredName[] | un
   const missing = onlyIf(listing.groupNamesOfJobs(), (name) => listing.jobsWithoutGroup(name) !== undefined)
   // A group may be made between the two searches.
   const names = new Set([
-    ...(await smallestAbove(missing, undefined, MISSING_TOLD_MAX)),
-    ...(await smallestAbove(listing.groupNames(), undefined, GROUPS_TOLD_MAX)),
+    ...(await smallestAbove(missing, undefined, MISSING_LISTED_MAX)),
+    ...(await smallestAbove(listing.groupNames(), undefined, GROUPS_LISTED_MAX)),
   ])
   const [lags, work] = [new LagCounter(broker), new LongWork()]
   const measured: MeasuredName[] = []

@@ -4,7 +4,7 @@ import { nameOf, smallestAbove } from '../../operations/listing-page.js'
 import type { LabelledMetric } from './exposition.js'
 
 /** Largest number of schedules in the metrics; the first ones by name are taken. Each adds seven series. */
-const SCHEDULES_TOLD_MAX = 200
+const SCHEDULES_LISTED_MAX = 200
 
 /** The metrics of each schedule, from the outcomes of its last runs. The label `schedule` holds its name. */
 export const SCHEDULE_METRICS: readonly LabelledMetric<readonly RunOutcome[]>[] = [
@@ -25,6 +25,6 @@ export const SCHEDULE_METRICS: readonly LabelledMetric<readonly RunOutcome[]>[] 
 export async function measuredSchedules(broker: Broker): Promise<Map<string, RunOutcome[]> | undefined> {
   if (broker.state !== 'serving') return undefined
   const { listing } = broker
-  const names = await smallestAbove([...listing.schedules()].map(nameOf), undefined, SCHEDULES_TOLD_MAX)
+  const names = await smallestAbove([...listing.schedules()].map(nameOf), undefined, SCHEDULES_LISTED_MAX)
   return new Map(names.map((name) => [name, listing.scheduleRuns(name).map(({ outcome }) => outcome)]))
 }

@@ -2,7 +2,7 @@ import type { SubscriptionWaits } from '../../operations/clients/subscription-wa
 import type { Metric } from './exposition.js'
 
 /** Most subscriptions with a series of their own. Each device may have a subscription, and all may fall behind. */
-const TOLD_MAX = 20
+const LISTED_MAX = 20
 
 interface SubscriptionMetric extends Omit<Metric, 'samples'> {
   /** The names of its labels, with commas between them. */
@@ -29,10 +29,10 @@ export const SUBSCRIPTION_METRICS: readonly SubscriptionMetric[] = [
   },
   {
     name: 'gomq_subscription_behind_seconds',
-    help: `Longest wait of a message in a subscription that is behind. Only for the ${TOLD_MAX} with the oldest connections.`,
+    help: `Longest wait of a message in a subscription that is behind. Only for the ${LISTED_MAX} with the oldest connections.`,
     label: 'user,client,subscription',
     samplesOf: ({ behind }) =>
-      behind.slice(0, TOLD_MAX).map(({ user, clientId, name, waitSec }) => ({
+      behind.slice(0, LISTED_MAX).map(({ user, clientId, name, waitSec }) => ({
         labels: { user: user ?? '', client: clientId, subscription: name },
         value: waitSec,
       })),

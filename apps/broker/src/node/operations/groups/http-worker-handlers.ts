@@ -89,8 +89,8 @@ export function httpWorkerHandlers(
         stopChecks()
       }
     },
-    extendLeases: async ({ receipts, leaseMs, progress: told, log, cost }, caller) => {
-      const bytes = told == null ? undefined : packValue(told, { name: 'progress', mendsText: true })
+    extendLeases: async ({ receipts, leaseMs, progress: progressValue, log, cost }, caller) => {
+      const bytes = progressValue == null ? undefined : packValue(progressValue, { name: 'progress', mendsText: true })
       const progress = bytes && bytes.byteLength <= JOB_PROGRESS_BYTES_MAX ? bytes : undefined
       if (log !== undefined && receipts.length > 1)
         throw new GomqError('INVALID_ARGUMENT', 'log belongs to one job; send it with one receipt')

@@ -1,14 +1,14 @@
 import type { FastifyRequest } from 'fastify'
 import { expect, test } from 'vitest'
 import { clientOf, isOnThisMachine, RequestClients } from '../../../../src/node/http/access/forwarded-identity.js'
-import { type ClientOrigin, tellOrigin } from '../../../../src/node/origin/client-origin.js'
+import { type ClientOrigin, setForwardedOrigin } from '../../../../src/node/origin/client-origin.js'
 
 const NAME = 'Gerät. 7'
 const CLIENT = { address: '192.0.2.1', port: 1, host: 'mq.example', scheme: 'https' }
 const MEMBER = { address: '10.0.0.2', port: 2 }
 
 function request(origin: ClientOrigin, headers: object, method = 'GET', socket = {}): FastifyRequest {
-  tellOrigin(socket as FastifyRequest['raw']['socket'], origin)
+  setForwardedOrigin(socket as FastifyRequest['raw']['socket'], origin)
   return { method, url: '/v1/topics', headers, raw: { socket } } as unknown as FastifyRequest
 }
 

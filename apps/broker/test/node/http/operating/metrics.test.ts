@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { GROUP_METRICS, GROUPS_TOLD_MAX, measuredNames } from '../../../../src/node/http/operating/group-metrics.js'
+import { GROUP_METRICS, GROUPS_LISTED_MAX, measuredNames } from '../../../../src/node/http/operating/group-metrics.js'
 import { METRICS, Metrics } from '../../../../src/node/http/operating/metrics.js'
 import { startBroker } from '../../../harness/broker-process.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'
@@ -123,9 +123,9 @@ describe('GET /metrics', () => {
     const started = await startBroker()
     const { broker } = started
     await broker.command(({ groups }, nowMs) => {
-      for (let i = 0; i <= GROUPS_TOLD_MAX; i++) groups.put(`g${i}`, { filters: ['a'] }, undefined, nowMs)
+      for (let i = 0; i <= GROUPS_LISTED_MAX; i++) groups.put(`g${i}`, { filters: ['a'] }, undefined, nowMs)
     })
-    expect(await measuredNames(broker)).toHaveLength(GROUPS_TOLD_MAX)
+    expect(await measuredNames(broker)).toHaveLength(GROUPS_LISTED_MAX)
   })
 
   test('has the name and description of each metric once', () => {

@@ -140,9 +140,9 @@ test('[MQTT-3.1.2-8] a client that an operator disconnects gets 0x98, its will i
   const watcher = await subscribe('watcher', { filters: ['state'] })
   const { client } = await device('lamp', { ...kept, will: WILL })
   await client.subscribeAsync('orders', { qos: 1 })
-  const told = new Promise((resolve) => client.once('disconnect', resolve))
+  const reported = new Promise((resolve) => client.once('disconnect', resolve))
   await send('DELETE', '/v1/clients?clientId=lamp')
-  expect(await told).toMatchObject({ reasonCode: 0x98 })
+  expect(await reported).toMatchObject({ reasonCode: 0x98 })
   expect(await watcher.values(1)).toEqual(['off'])
   expect(await get('/v1/clients/history')).toMatchObject({
     items: [{ clientId: 'lamp', reason: 'operator', count: 1 }],

@@ -83,7 +83,7 @@ test.for(['open', 'closed'])('a token loses its %s session to a stored user of i
   expect(await again.texts(1)).toEqual(['for the token'])
 })
 
-test('the connection of a key that gets another namespace is told of a change', async () => {
+test('the connection of a key that gets another namespace is notified of a change', async () => {
   const { broker, addApp, page, writeKeys } = await startWithTokens()
   await addApp()
   const ann = await page('ann')

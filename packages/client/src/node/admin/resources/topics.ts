@@ -58,7 +58,7 @@ export class TopicsAdmin {
     return this.#calls.call<'getDiskUsage', DiskOptions>('getDiskUsage', {}, options)
   }
 
-  /** Removes all stored messages of a topic. A dry run also tells how many bytes they have. */
+  /** Removes all stored messages of a topic. A dry run also reports how many bytes they have. */
   delete<IsDry extends boolean = false>(
     topic: string,
     options?: DryRunOptions<IsDry>,

@@ -2,10 +2,10 @@ import type { BrokerAddresses } from '../cluster-view.js'
 import type { Emit, KnownLeader } from './ready.js'
 
 /** Remembers which leader was reported to the broker, so that each change is reported once. */
-export class ToldLeader {
+export class AnnouncedLeader {
   readonly #emit: Emit
-  #told: KnownLeader | 'itself' | undefined
-  #isTold = false
+  #announced: KnownLeader | 'itself' | undefined
+  #isAnnounced = false
 
   constructor(emit: Emit) {
     this.#emit = emit
@@ -13,21 +13,22 @@ export class ToldLeader {
 
   /** Called when this broker becomes the leader. */
   handleLead(): void {
-    this.#told = 'itself'
+    this.#announced = 'itself'
   }
 
-  /** Called when this broker stops leading. The next {@link tell} reports even if the leader has not changed. */
+  /** Called when this broker stops leading. The next {@link announce} reports even if the leader has not changed. */
   handleStepDown(): void {
-    this.#isTold = false
+    this.#isAnnounced = false
   }
 
   /** Reports the leader, if it has changed. */
-  tell(key: KnownLeader | undefined): void {
-    const told = this.#told === 'itself' ? undefined : this.#told
-    if (this.#isTold && told?.epoch === key?.epoch && areSameAddresses(told?.addresses, key?.addresses)) return
-    this.#isTold = true
-    this.#told = key && { id: key.id, addresses: key.addresses, epoch: key.epoch }
-    this.#emit({ kind: 'follow', leader: this.#told })
+  announce(key: KnownLeader | undefined): void {
+    const announced = this.#announced === 'itself' ? undefined : this.#announced
+    if (this.#isAnnounced && announced?.epoch === key?.epoch && areSameAddresses(announced?.addresses, key?.addresses))
+      return
+    this.#isAnnounced = true
+    this.#announced = key && { id: key.id, addresses: key.addresses, epoch: key.epoch }
+    this.#emit({ kind: 'follow', leader: this.#announced })
   }
 }
 
