@@ -3,7 +3,7 @@ import { messageValue } from './checker.js'
 import type { Delivered, History, PublishCall, Report, SubscriptionLife } from './history.js'
 
 /** Describes a reset of the data directory to an earlier state. */
-export interface PutBack {
+export interface Restoration {
   /** True for a backup restored with GoMQ's tools, false for a volume snapshot. */
   readonly isBackup: boolean
   readonly replacedMs: number
@@ -13,7 +13,7 @@ export interface PutBack {
  * Checks the guarantees after a reset. Messages stored after the copy was made are lost, even acknowledged ones. But a
  * client that keeps running must not skip a new message as a duplicate of a lost one.
  */
-export function checkRestored(history: History, { isBackup, replacedMs }: PutBack, report: Report): void {
+export function checkRestored(history: History, { isBackup, replacedMs }: Restoration, report: Report): void {
   const fresh = history.publishes.filter(
     ({ calledMs, outcome, isLogged }) => calledMs > replacedMs && outcome === 'ok' && isLogged,
   )

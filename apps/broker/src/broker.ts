@@ -480,10 +480,10 @@ export class Broker {
     this.#phase = 'running'
     this.#outages = new OutageWatch({ scheduler, brokerLog, outage: () => this.outage })
     this.#outages.start()
-    if (cluster !== undefined) await this.#replication.start().catch((error) => this.#giveUp(error))
+    if (cluster !== undefined) await this.#replication.start().catch((error) => this.#failStart(error))
   }
 
-  async #giveUp(error: unknown): Promise<never> {
+  async #failStart(error: unknown): Promise<never> {
     await this.crash()
     throw error
   }

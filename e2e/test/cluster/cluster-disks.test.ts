@@ -9,7 +9,7 @@ import { EtcdCoordinator } from '@gomq/cluster/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { isLong, LONG_MS, rounds, seed } from '../support/campaign.js'
-import { copyOf, putBack } from '../support/faults/old-copy.js'
+import { copyOf, requeue } from '../support/faults/old-copy.js'
 import { SmallDisk } from '../support/faults/small-disk.js'
 import { straceMissing } from '../support/faults/strace.js'
 import { survive } from '../support/loads/survival.js'
@@ -72,7 +72,7 @@ describe('brokers that lose their disk', () => {
             await until('two are in sync', async () => (await inSyncCount(leader)) === 2, 60_000)
           }
           await Promise.all((beside === 'nobody' ? cluster.brokers : [old]).map((broker) => broker.kill()))
-          putBack(copy, old)
+          requeue(copy, old)
           const said = old.stderr.length
           await old.restart()
           await until('the old copy is known', async () => old.stderr.slice(said).includes('is an older copy'), 60_000)

@@ -2,7 +2,7 @@ import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { readAll } from '../support/clients/read-all.js'
-import { copyOf, putBack } from '../support/faults/old-copy.js'
+import { copyOf, requeue } from '../support/faults/old-copy.js'
 import type { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
@@ -36,7 +36,7 @@ test.each([['a snapshot of its volume', true] as const, ['a backup of a stopped 
       await cluster.settled()
     }
     await Promise.all(cluster.brokers.map((broker) => broker.kill()))
-    putBack(copy, old)
+    requeue(copy, old)
     await old.restart()
     await until('the old copy is known', async () => old.stderr.includes('is an older copy'))
     await until('nobody leads any more', async () => {

@@ -6,7 +6,7 @@ import { freePort } from '@gomq/test-support'
 import { missing } from '@gomq/test-support/node'
 import { expect, test } from 'vitest'
 import { readAll } from '../support/clients/read-all.js'
-import { copyOf, putBack } from '../support/faults/old-copy.js'
+import { copyOf, requeue } from '../support/faults/old-copy.js'
 import { archiveArgs, archivedMoment, restoreTo } from '../support/faults/restored-broker.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
@@ -22,7 +22,7 @@ const LOSSES: Record<string, (broker: BrokerProcess, archive: string) => Promise
   },
   'gets an older copy of its disk': async (broker) => {
     const copy = await copyOf(broker, true)
-    return () => putBack(copy, broker)
+    return () => requeue(copy, broker)
   },
   'starts on an empty disk': async (broker) => () => rmSync(broker.dataDirectory, { recursive: true }),
   'only crashes': async () => () => {},

@@ -95,7 +95,7 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
     const { add, start } = await scene(kind)
     const passing = await add([['postponeOnce'], ['failBefore', 3], ['log', 'at last'], ['return', { pages: 3 }]])
     const failing = await add([['failBefore', 9]])
-    const hopeless = await add([['giveUp', 'no such file']])
+    const hopeless = await add([['deadLetter', 'no such file']])
     start()
     expect(await passing.result()).toEqual({ pages: 3 })
     expect(await passing.logs()).toMatchObject([{ attempt: 3, text: 'at last' }])
@@ -212,7 +212,7 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
       ['write', 'joined'],
       ['collect'],
     ]
-    const job = await add(script('wrong', ['giveUp', 'the wrong document']))
+    const job = await add(script('wrong', ['deadLetter', 'the wrong document']))
     start()
     await expect(job.result()).rejects.toThrow('the wrong document')
     await job.update({ value: script('right') })
@@ -237,7 +237,7 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
       small: [['charge', 3]],
       retried: [...charges, ['failBefore', 2]],
       postponed: [...charges, ['postponeOnce']],
-      dead: [...charges, ['giveUp', 'no']],
+      dead: [...charges, ['deadLetter', 'no']],
       suspended: [...charges, ['split', [[]]]],
       large: [['charge', 5_000]],
     }

@@ -100,7 +100,7 @@ export class ClusterReplication implements Replication {
   #isPumping = false
   #isOver = false
   #resigned: (() => void) | undefined
-  #giveUpCompaction: (() => void) | undefined
+  #abortCompaction: (() => void) | undefined
 
   constructor(options: ClusterReplicationOptions) {
     this.#options = options
@@ -175,7 +175,7 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * Gives up leadership. Settles when this broker no longer leads. If the members do not confirm within `timeoutMs`,
+   * Resigns as leader. Settles when this broker no longer leads. If the members do not confirm within `timeoutMs`,
    * the promise settles at the timeout and the broker continues to lead. Settles at once if this broker does not lead.
    */
   async resign(timeoutMs: number): Promise<void> {
@@ -298,7 +298,7 @@ export class ClusterReplication implements Replication {
     this.#isOver = true
     this.#tick?.cancel()
     this.#resigned?.()
-    for (const giveUp of this.#opening.values()) giveUp()
+    for (const abort of this.#opening.values()) abort()
     this.#opening.clear()
     for (const link of [...this.#links.values()]) link.close()
     await this.#rounds?.stop()
@@ -315,7 +315,7 @@ export class ClusterReplication implements Replication {
     this.#tick = this.#options.clock.schedule(TICK_MS, () => this.#handleTick())
     const { health } = this.#options
     if (health !== undefined) this.#input((replica, nowMs) => replica.handleCondition(health.condition, nowMs))
-    if (health?.condition.measures?.needsRefill) this.#giveUpCompaction?.()
+    if (health?.condition.measures?.needsRefill) this.#abortCompaction?.()
     health?.handleSlow?.(this.#replica?.disk.report?.isSlow === true)
     health?.handleFullFollower?.(this.#replica?.leadership?.fullFollowerId(this.#nowMs()))
     this.#input((replica, nowMs) => replica.handleTick(nowMs, outageOf(this.#outageFacts, nowMs)))
@@ -461,7 +461,7 @@ export class ClusterReplication implements Replication {
   /** Gives up with false if the compaction waits for a replay that cannot go on. A busy follower gets no refill. */
   #compactToFollow(offset: Offset): Promise<boolean> {
     return new Promise((resolve, reject) => {
-      this.#giveUpCompaction = () => resolve(false)
+      this.#abortCompaction = () => resolve(false)
       this.#compactUpTo(offset).then(() => resolve(true), reject)
     })
   }
@@ -512,7 +512,7 @@ export class ClusterReplication implements Replication {
   }
 
   #open(id: LinkId, address: string): void {
-    const giveUp = this.#options.transport.open(
+    const abort = this.#options.transport.open(
       address,
       (link) => {
         this.#opening.delete(id)
@@ -526,7 +526,7 @@ export class ClusterReplication implements Replication {
         this.#input((replica, nowMs) => replica.handleLinkClosed(id, nowMs, reason))
       },
     )
-    this.#opening.set(id, giveUp)
+    this.#opening.set(id, abort)
   }
 
   #handlerOf(id: LinkId, link: Link): LinkHandler {

@@ -108,7 +108,7 @@ export interface Replication {
    */
   mayAcknowledge(): boolean
   /**
-   * Gives up leadership when every member in sync has the whole log. Settles when another broker may lead, or after
+   * Resigns as leader when every member in sync has the whole log. Settles when another broker may lead, or after
    * `timeoutMs`. Nothing may be appended meanwhile.
    */
   resign(timeoutMs: number): Promise<void>

@@ -6,8 +6,8 @@ import { defer, fromEvent, lastValueFrom, map, type Observable, of, takeUntil } 
  * rejects when the worker gives the message up, as after `timeoutMs`.
  */
 export function completion(result: Observable<unknown>, { signal }: GroupMessage): Promise<unknown> {
-  const givenUp = defer(() => (signal.aborted ? of(null) : fromEvent(signal, 'abort')))
-  return lastValueFrom(result.pipe(takeUntil(givenUp.pipe(map(() => signal.throwIfAborted())))), {
+  const abandoned = defer(() => (signal.aborted ? of(null) : fromEvent(signal, 'abort')))
+  return lastValueFrom(result.pipe(takeUntil(abandoned.pipe(map(() => signal.throwIfAborted())))), {
     defaultValue: undefined,
   })
 }

@@ -152,7 +152,7 @@ export const GROUP_ACK_TIMEOUT_MS_MIN = 100
 /** Longest ack timeout of a group, in ms: a day. */
 export const GROUP_ACK_TIMEOUT_MS_MAX: number = 24 * 60 * 60 * 1000
 
-/** Largest `maxAttempts` of a group: the number of deliveries before a message is given up. */
+/** Largest `maxAttempts` of a group: the number of deliveries before a message is dead-lettered. */
 export const GROUP_ATTEMPTS_MAX = 1000
 
 /**

@@ -57,7 +57,7 @@ export async function advanceStart(parts: LogParts, to: Offset): Promise<void> {
   try {
     await writer.checkpoint()
   } catch (error) {
-    state.handleStartTakenBack()
+    state.handleStartReverted()
     throw error
   }
   state.handleStartWritten()

@@ -90,7 +90,7 @@ export class LogState {
   get promisedStartOffset(): Offset {
     return this.#promisedStartOffset
   }
-  /** Whether the checkpoint on disk may still have the start from a failed move, see {@link handleStartTakenBack}. */
+  /** Whether the checkpoint on disk may still have the start from a failed move, see {@link handleStartReverted}. */
   get isStartInDoubt(): boolean {
     return this.#isStartInDoubt
   }
@@ -194,7 +194,7 @@ export class LogState {
    * Called when the checkpoint with the new start could not be written. Later checkpoints have the old start, but the
    * one on disk may have the new one.
    */
-  handleStartTakenBack(): void {
+  handleStartReverted(): void {
     this.#promisedStartOffset = this.logStartOffset
     this.#isStartInDoubt = true
   }

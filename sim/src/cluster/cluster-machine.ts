@@ -103,7 +103,7 @@ export class ClusterMachine {
   }
 
   /** Simulates a power failure, and restarts the machine with the backup as its disk. */
-  putBack(restartMs: number): void {
+  restoreOlderDisk(restartMs: number): void {
     this.#world.trace.add(this.id, 'power fails, and an older copy of the disk is put back')
     this.#die()
     this.disk.crash()

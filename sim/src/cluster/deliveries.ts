@@ -38,8 +38,8 @@ export class Deliveries {
   }
 
   /**
-   * Called when the dead messages of all groups are redriven. A redriven message that has expired is given up again and
-   * gets a second dead letter.
+   * Called when the dead messages of all groups are redriven. A redriven message that has expired is dead-lettered
+   * again and gets a second dead letter.
    */
   handleRedriven(): void {
     this.#redrivenFrom = this.#committedTo(this.#nowMs())

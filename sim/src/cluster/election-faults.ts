@@ -28,8 +28,12 @@ export const ELECTION_FAULTS: readonly {
 }[] = [
   { name: 'leader deposed unawares', weight: 5, strike: deposeUnawares },
   { name: 'left behind and alone', weight: 7, strike: leaveBehind },
-  { name: 'older copy of a disk', weight: 4, strike: (world, cluster) => putBack(world, cluster, false) },
-  { name: 'older copy of a disk is there first', weight: 4, strike: (world, cluster) => putBack(world, cluster, true) },
+  { name: 'older copy of a disk', weight: 4, strike: (world, cluster) => restoreOlderDisk(world, cluster, false) },
+  {
+    name: 'older copy of a disk is there first',
+    weight: 4,
+    strike: (world, cluster) => restoreOlderDisk(world, cluster, true),
+  },
 ]
 
 /**
@@ -79,7 +83,7 @@ function leaveBehind(world: World, cluster: Vulnerable): boolean {
  * Copies the disk of an in-sync broker and restores it later, like a backup or a volume snapshot. With `isFirst`, all
  * other machines lose power too, so that this machine starts first (R24, R25).
  */
-function putBack(world: World, cluster: Vulnerable, isFirst: boolean): boolean {
+function restoreOlderDisk(world: World, cluster: Vulnerable, isFirst: boolean): boolean {
   const machine = world.random.pick(cluster.machines)
   if (machine.isOld || !isInSync(cluster, machine)) return false
   machine.backUp()
@@ -89,7 +93,7 @@ function putBack(world: World, cluster: Vulnerable, isFirst: boolean): boolean {
     if (!machine.hasOldBackup || !cluster.mayWipe(machine)) return void world.clock.schedule(CHECK_MS, look)
     cluster.hasOldCopies = true
     world.faults.add('older copies put back')
-    machine.putBack(100)
+    machine.restoreOlderDisk(100)
     if (isFirst) for (const other of cluster.machines) if (other !== machine) other.crash(OLD_ALONE_MS)
   }
   world.clock.schedule(OLD_MS_MIN, look)

@@ -152,8 +152,9 @@ function checkLetters(group: GroupHistory, fates: ReadonlyMap<number, Fate>, his
     if (dead.get(Number(offset)) !== letterOffset)
       report('one dead letter for each dead message', `${value} is at ${letterOffset}, and the group does not know it`)
     dead.delete(Number(offset))
-    const wasGivenUp = fate?.words.some(({ said, outcome }) => said === 'dead' && outcome !== 'fail')
-    if (!wasGivenUp && Number(attempts) < settings.maxAttempts) report('attempts are right', `${value} died too early`)
+    const wasDeadLettered = fate?.words.some(({ said, outcome }) => said === 'dead' && outcome !== 'fail')
+    if (!wasDeadLettered && Number(attempts) < settings.maxAttempts)
+      report('attempts are right', `${value} died too early`)
     if (fate?.ends.some(({ settledMs }) => settledMs < group.redrivenMs))
       report('a message is done once', `${value}, and it was done before`)
   }

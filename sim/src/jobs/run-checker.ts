@@ -37,10 +37,10 @@ function* checkStart(history: JobHistory, job: Job, run: JobRun): Generator<Find
 function* checkRepeat(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
   for (const earlier of job.runs.slice(0, job.runs.indexOf(run))) {
     const { end, confirmedMs = NEVER } = earlier
-    const isGivenUp = end !== undefined && end.atMs <= run.startedMs && end.outcome !== 'done'
+    const isAbandoned = end !== undefined && end.atMs <= run.startedMs && end.outcome !== 'done'
     const detail = `repeats ${nameOf(job, earlier)}`
     if (confirmedMs < run.handedMs) yield ['done is final', detail]
-    else if (!isGivenUp && isOwed(history, earlier, run.startedMs))
+    else if (!isAbandoned && isOwed(history, earlier, run.startedMs))
       yield ['no job runs twice while its worker lives', detail]
   }
 }

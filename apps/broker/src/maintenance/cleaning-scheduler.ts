@@ -79,7 +79,7 @@ export class CleaningScheduler {
   /** Bytes appended since then. */
   #tailBytes = 0
   /** Stops waiting for floors to commit. */
-  #giveUpWaiting: () => void = () => undefined
+  #stopWaiting: () => void = () => undefined
   #removedBytes = 0
   #rewrittenBytes = 0
   /** Whether the cleaner has skipped a damaged segment. */
@@ -161,7 +161,7 @@ export class CleaningScheduler {
    */
   handleFull(isFull: boolean): void {
     this.#isFull = isFull
-    if (isFull) this.#giveUpWaiting()
+    if (isFull) this.#stopWaiting()
   }
 
   /**
@@ -262,7 +262,7 @@ export class CleaningScheduler {
   /** Settles with `work`, or when the log begins to wait for disk space, because nothing commits then. */
   async #unlessFull(work: Promise<void>): Promise<void> {
     const full = new Promise<void>((resolve) => {
-      this.#giveUpWaiting = resolve
+      this.#stopWaiting = resolve
     })
     await Promise.race([work, full])
   }

@@ -109,7 +109,7 @@ export class ProgramHandler implements Disposable {
   }
 
   /**
-   * Gives up a message whose program has started. A stopped worker counts no attempt for what its handler throws,
+   * Abandons a message whose program has started. A stopped worker counts no attempt for what its handler throws,
    * unless the message must not run twice: then it becomes a dead letter.
    */
   #abandon(cause: Error): never {

@@ -153,8 +153,8 @@ function* startedAttemptsCount(model: Model): Iterable<Violation> {
     const maxAttempts = Math.max(...model.possible('maxAttempts', story.publishingMs, beginMs))
     if (attempt > maxAttempts) yield broken(3, `has attempt ${attempt} of ${maxAttempts}`, job)
     if (previous === undefined) continue
-    const hasGivenBack = isGivingBack(previous) && previous.endMs < beginMs
-    if (maxAttempts === 1 && !hasGivenBack) yield broken(3, `began again as ${run}, with maxAttempts 1`, job)
+    const hasReleased = isReleasing(previous) && previous.endMs < beginMs
+    if (maxAttempts === 1 && !hasReleased) yield broken(3, `began again as ${run}, with maxAttempts 1`, job)
     else if (attempt <= previous.attempt && hasFailedForSure(model, previous, beginMs))
       yield broken(3, `has attempt ${attempt} as ${run}, so ${previous.run} did not count`, job)
   }
@@ -332,12 +332,12 @@ function isOrdered(model: Model, fromMs: number, toMs: number): boolean {
   return !model.possible('orderBy', fromMs, toMs).includes('none')
 }
 
-function isGivingBack({ act }: Run): boolean {
+function isReleasing({ act }: Run): boolean {
   return act === 'release' || act === 'postpone'
 }
 
 function mayCount(run: Run): boolean {
-  return !isGivingBack(run) || run.answer !== 'ok'
+  return !isReleasing(run) || run.answer !== 'ok'
 }
 
 /** Whether the broker must know by `atMs` that the run has failed. */

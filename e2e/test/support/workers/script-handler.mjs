@@ -23,7 +23,7 @@ export default async function runScript(job) {
     else if (does === 'postponeOnce' && job.postponements === 0) return job.postpone(1)
     else if (does === 'pauseTwice' && job.postponements < 2)
       return job.postpone(10, argument === 'tenant' ? { wholeTenant: true } : { wholeGroup: true })
-    else if (does === 'giveUp') return job.fail(argument)
+    else if (does === 'deadLetter') return job.fail(argument)
     else if (does === 'wait') {
       say('waiting')
       while (!existsSync(argument) && !job.signal.aborted) await sleep(10)

@@ -46,7 +46,7 @@ def take_step(job, at, does, argument=None):
         return job.postpone(delay_ms=1), True
     elif does == 'pauseTwice' and job.postponements < 2:
         return job.postpone(delay_ms=10, **{f'whole_{argument}': True}), True
-    elif does == 'giveUp':
+    elif does == 'deadLetter':
         return job.fail(argument), True
     elif does == 'split':
         return job.suspend(children=map(queue.prepare, argument), checkpoint=at + 1), True

@@ -5,7 +5,7 @@ import { startProgram, startPython, type WorkerProcess } from './worker-process.
 
 /** One step of a job's script. A handler begins behind the last `save` or `split`. */
 export type Step =
-  | readonly ['say' | 'log' | 'giveUp', text: string]
+  | readonly ['say' | 'log' | 'deadLetter', text: string]
   | readonly ['write' | 'progress' | 'return', value: unknown]
   | readonly ['save' | 'postponeOnce' | 'collect']
   /** Kills the process of its handler. */

@@ -72,7 +72,7 @@ export const parsesJson: unique symbol = Symbol.for('gomq.member.parsesJson')
 /** A member of `Schedules`. */
 export const put: unique symbol = Symbol.for('gomq.member.put')
 /** A member of `GroupSubscription`. */
-export const putBack: unique symbol = Symbol.for('gomq.member.putBack')
+export const requeue: unique symbol = Symbol.for('gomq.member.requeue')
 /** A member of `GroupSubscription`. */
 export const resetCredit: unique symbol = Symbol.for('gomq.member.recallCredit')
 /** A member of `Message`. */

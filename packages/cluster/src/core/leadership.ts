@@ -104,7 +104,7 @@ export class Leadership {
   get hasCommitted(): boolean {
     return this.#context.log.highWatermark > this.#electedEnd
   }
-  /** Whether this broker is giving up leadership. */
+  /** Whether this broker is resigning as leader. */
   get isResigning(): boolean {
     return this.#resigning !== 'no'
   }
@@ -149,14 +149,14 @@ export class Leadership {
         follower.askPromise(Math.floor(nowMs - this.#electedMs))
     }
     if (isLate) this.#awakeAtMs = nowMs
-    else if (this.#isUnfit || this.#isOutOfTouch(nowMs)) this.giveUp()
+    else if (this.#isUnfit || this.#isOutOfTouch(nowMs)) this.resignNow()
     const again = this.inSync.takeUnsettled()
     if (again !== undefined) this.#ask(again)
     this.#review(nowMs)
     this.advance(nowMs)
   }
 
-  /** Compares the disks at each tick, and gives up leadership if another broker would serve better (R28). */
+  /** Compares the disks at each tick, and resigns as leader if another broker would serve better (R28). */
   handleCondition(own: OwnCondition, nowMs: number): void {
     const { disk: ownDisk, lease, lagMs } = this.#context
     const majority = copiesMin(this.#replicas)
@@ -175,7 +175,7 @@ export class Leadership {
     ownDisk.majority = majorityOf([{ disk: own, report: ownDisk.report }, ...others], majority)
     // Without the coordinator no successor can be elected.
     if (!lease.isValid(nowMs) || !hasBetterSuccessor(own, ownDisk.report, others, majority)) this.#bestAtMs = nowMs
-    else if (own.fault !== undefined || nowMs - this.#bestAtMs >= HANDOVER_AFTER_MS) this.giveUp()
+    else if (own.fault !== undefined || nowMs - this.#bestAtMs >= HANDOVER_AFTER_MS) this.resignNow()
     const hasCopies = own.fault === undefined && !this.#isUnfit && this.#intactCopies >= majority
     for (const follower of this.#followers.values()) {
       const mayEmpty = hasCopies && !this.#counts(follower) && nowMs - follower.heardAtMs <= lagMs
@@ -265,7 +265,7 @@ export class Leadership {
       if (lack !== undefined) {
         this.#isUnfit = true
         this.#context.handleBehind(lack)
-        return this.giveUp()
+        return this.resignNow()
       }
       const reason = follower.handleWelcome(message, isInSync, this.compaction?.tombstonesTo)
       if (follower.isBehind) this.#review(nowMs)
@@ -297,7 +297,7 @@ export class Leadership {
   }
 
   /**
-   * Gives up leadership as soon as all copies that count for commits have the whole log. Calling it again does nothing.
+   * Resigns as leader as soon as all copies that count for commits have the whole log. Calling it again does nothing.
    */
   resign(): void {
     if (this.#resigning === 'no') this.#resigning = 'waiting'
@@ -313,9 +313,9 @@ export class Leadership {
   }
 
   /**
-   * Gives up leadership without waiting for followers. Publishes that they have not confirmed were never acknowledged.
+   * Resigns as leader without waiting for followers. Publishes that they have not confirmed were never acknowledged.
    */
-  giveUp(): void {
+  resignNow(): void {
     if (this.#resigning === 'asked') return
     this.#resigning = 'asked'
     this.#context.emit({ kind: 'removeLeader', leaderRevision: this.leaderRevision })
@@ -483,7 +483,7 @@ export class Leadership {
   #resignIfReady(): void {
     if (this.#resigning !== 'waiting') return
     const end = this.#context.log.logEndOffset
-    if (this.inSync.commitPoint((replica) => this.syncedOf(replica)) >= end) this.giveUp()
+    if (this.inSync.commitPoint((replica) => this.syncedOf(replica)) >= end) this.resignNow()
   }
 
   #linkToMembers(view: ClusterView, nowMs: number): void {

@@ -385,7 +385,7 @@ export class Replica {
   }
 
   /**
-   * Gives up leadership as soon as all followers in sync have the whole log. This broker does not try to lead again for
+   * Resigns as leader as soon as all followers in sync have the whole log. This broker does not try to lead again for
    * a while.
    */
   resign(nowMs: number): void {

@@ -72,11 +72,11 @@ export class TcpTransport implements Transport {
     const { host, port } = placeOf(address)
     if (this.#security?.isNextSecure(address)) return this.#openSecure(address, host, port, accept, onFailed)
     const socket = connect({ host, port, noDelay: true })
-    let isGivenUp = false
+    let isAbandoned = false
     const fail = (reason: LinkFailure) => {
       clearTimeout(timer)
-      if (isGivenUp) return
-      isGivenUp = true
+      if (isAbandoned) return
+      isAbandoned = true
       socket.destroy()
       onFailed(reason)
     }
@@ -88,11 +88,11 @@ export class TcpTransport implements Transport {
     socket.once('connect', () => {
       clearTimeout(timer)
       socket.off('error', onError)
-      if (isGivenUp) return
+      if (isAbandoned) return
       this.#greet(socket, 'opener', (link) => accept(link)).catch(() => fail('failed'))
     })
     return () => {
-      isGivenUp = true
+      isAbandoned = true
       clearTimeout(timer)
       socket.destroy()
     }
@@ -105,20 +105,20 @@ export class TcpTransport implements Transport {
     accept: (link: Link) => LinkHandler,
     onFailed: (reason: LinkFailure) => void,
   ): () => void {
-    let isGivenUp = false
+    let isAbandoned = false
     let opened: Socket | undefined
     const open = async () => {
       opened = await this.#security!.open(address, host, port)
-      if (isGivenUp || this.#isClosed) opened.destroy()
+      if (isAbandoned || this.#isClosed) opened.destroy()
       else await this.#greet(opened, 'opener', accept)
     }
     open().catch((error: NodeJS.ErrnoException) => {
-      if (isGivenUp) return
+      if (isAbandoned) return
       if (error instanceof CertificateError) this.#options.onRefused?.(address, `it ${error.message}`)
       onFailed(error.code === 'ECONNREFUSED' ? 'refused' : 'failed')
     })
     return () => {
-      isGivenUp = true
+      isAbandoned = true
       opened?.destroy()
     }
   }

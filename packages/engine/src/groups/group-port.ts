@@ -115,7 +115,7 @@ export interface MessagesOfGroup {
   /** @internal Called when other jobs wait for disk space than before. Recalls those that members have fetched. */
   reviewDiskHolds(): void
 
-  /** Asks the members to give back those of the messages that they have fetched and not started. */
+  /** Asks the members to release those of the messages that they have fetched and not started. */
   recall(offsets: readonly number[]): void
 
   /** @internal Called when the job that keeps a key, or its flow, has changed. @param offsets  may use the key now */
@@ -140,7 +140,7 @@ export interface MessagesOfGroup {
   revive(offsets: readonly number[], isAlone?: boolean): void
   /** @internal Takes the message of a suspended job back. @returns a function to call when that has committed */
   resume(offset: number): () => void
-  /** Gives up the message of a queue's job that a child has failed. */
+  /** Dead-letters the message of a queue's job that a child has failed. */
   failByChild(offset: number): void
   /** Forgets dead messages. */
   discard(offsets: readonly number[]): void

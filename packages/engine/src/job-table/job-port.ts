@@ -170,7 +170,7 @@ export interface JobsOfGroup {
   childFailureAt(offset: number): { readonly cause: string } | undefined
   /** Whether an unfinished or dead parent needs the job. */
   isNeeded(offset: number): boolean
-  /** Whether a job that the member with this id has given back still waits for its handler. */
+  /** Whether a job that the member with this id has released still waits for its handler. */
   waitsFor(member: number): boolean
   /** @param handleFree  gets a parked message that may pass now */
   admission(handleFree: (offset: number) => void): Admission

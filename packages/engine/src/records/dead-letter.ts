@@ -19,7 +19,7 @@ import { publisherNumberOf } from '../state/producers/publisher-names.js'
 import type { Cause } from './causes.js'
 import { storedRecord } from './stored-record.js'
 
-/** A message that a group has given up. */
+/** A message that a group has dead-lettered. */
 export interface DeadMessage extends Cause {
   /** The uncompressed batch that contains the message. */
   readonly batch: Uint8Array

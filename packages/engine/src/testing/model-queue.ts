@@ -340,8 +340,8 @@ export class ModelQueue implements QueueCalls {
     if (outcome.is === 'returned' && !(outcome.pauses === 'group' || (outcome.pauses && this.settings.tenants)))
       this.#quotas.keep(row)
     else if (outcome.is === 'returned' || outcome.is === 'handedOver') this.#quotas.release(this.settings, row)
-    if (outcome.is === 'handedOver') return this.#giveBack(row, 0)
-    if (outcome.is === 'returned') return this.#giveBack(row, outcome.delayMs ?? 0, outcome.pauses)
+    if (outcome.is === 'handedOver') return this.#release(row, 0)
+    if (outcome.is === 'returned') return this.#release(row, outcome.delayMs ?? 0, outcome.pauses)
     const { maxAttempts, retry } = { ...this.settings, ...row }
     row.error = outcome.error
     const failures = row.attempt - (row.interruptions ?? 0)
@@ -396,7 +396,7 @@ export class ModelQueue implements QueueCalls {
   }
 
   /** The attempt does not count. */
-  #giveBack(row: Row, delayMs: number, pauses?: 'group' | 'tenant'): void {
+  #release(row: Row, delayMs: number, pauses?: 'group' | 'tenant'): void {
     if (delayMs === 0) row.returnedMs = this.now.ms
     this.#wait(row, delayMs, row.attempt - 1)
     if (pauses) this.pauseFor(delayMs, pauses === 'tenant' ? (row.tenant ?? '') : undefined)
@@ -721,7 +721,7 @@ export class ModelQueue implements QueueCalls {
     ].filter((reason) => reason !== false)
   }
 
-  /** Since when an open job waits or runs. An attempt that its worker has given back may count as waiting. */
+  /** Since when an open job waits or runs. An attempt that its worker has released may count as waiting. */
   timesOf(row: Row): number[] {
     const { state, movedMs, dueMs, returnedMs } = row
     if (this.#stateOf(row) !== state) return [movedMs, Math.max(movedMs, dueMs)]

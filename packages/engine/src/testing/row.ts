@@ -18,7 +18,7 @@ export interface Row extends NewJob {
   dueMs: number
   /** When it was added, got a new place, was freed by its children, was retried when dead, or last started. */
   movedMs: number
-  /** When a worker last gave it back without a delay. */
+  /** When a worker last released it without a delay. */
   returnedMs?: number
   /** When it first became `queued`. That gives it its place in the queue, and starts its time to live. */
   queued?: Moment

@@ -220,7 +220,7 @@ class Run {
       reports.filter(({ outcome }) => (outcome === 'done') === isDone).map(({ handed }) => handed)
     worker.connectionId = this.#nextConnection++
     worker.credit = 0
-    const claims = { claims: [...worker.held], done: handedOf(true), givenUp: handedOf(false) }
+    const claims = { claims: [...worker.held], done: handedOf(true), abandoned: handedOf(false) }
     this.#bench.join(worker.connectionId, 'g', { settings: {}, messages: 0, member: worker.key, ...claims })
     worker.reports = new Map()
     for (const report of reports) this.#send(worker, report)

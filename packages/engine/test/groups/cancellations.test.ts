@@ -60,7 +60,7 @@ test.each([
   bench.settle(1, held, outcome)
   if (fault === 'lose') bench.lose(1)
   else bench.crash()
-  bench.work(2, { member: 1, settings: {}, claims: [], ...(outcome === 'done' ? { done: held } : { givenUp: held }) })
+  bench.work(2, { member: 1, settings: {}, claims: [], ...(outcome === 'done' ? { done: held } : { abandoned: held }) })
   expect(bench.take(2).find(({ type }) => type === PacketType.JOINED)).toMatchObject({ lost: null })
   bench.settle(2, held, outcome)
   const range = [held[0]!.offset, held[0]!.offset + 1]

@@ -181,7 +181,7 @@ const layout = fc.uniqueArray(fc.tuple(fc.constantFrom(...FILTERS), fc.constantF
 })
 const step = fc.oneof(
   { weight: 4, arbitrary: fc.record({ publish: fc.constantFrom(...TOPICS) }) },
-  { weight: 3, arbitrary: fc.record({ work: fc.integer({ min: 1, max: 4 }), givesBack: fc.boolean() }) },
+  { weight: 3, arbitrary: fc.record({ work: fc.integer({ min: 1, max: 4 }), releasesIfSurplus: fc.boolean() }) },
   { weight: 3, arbitrary: fc.record({ layout, commits: fc.boolean() }) },
   fc.constant({ crash: true }),
 )
@@ -198,9 +198,9 @@ test('however the topics and priorities change, no message of a topic that the g
       bench.engine.commands.groups.put('g', change, undefined, bench.nowMs)
       for (const topic of TOPICS) if (change.filters.some((filter) => topicMatches(filter, topic))) had.add(topic)
     }
-    const work = (messages: number, givesBack: boolean) => {
+    const work = (messages: number, releasesIfSurplus: boolean) => {
       bench.join(++id, 'g', { settings: {}, messages })
-      const handed = bench.takeHanded(id).slice(givesBack ? 1 : 0)
+      const handed = bench.takeHanded(id).slice(releasesIfSurplus ? 1 : 0)
       if (handed.length > 0) bench.settle(id, handed)
       done.push(...texts(handed))
       bench.leave(id)
@@ -210,7 +210,7 @@ test('however the topics and priorities change, no message of a topic that the g
       if ('layout' in each) put(each.layout)
       if (!('commits' in each) || each.commits) bench.commitAll()
       if ('crash' in each) bench.crash()
-      else if ('work' in each) work(each.work, each.givesBack)
+      else if ('work' in each) work(each.work, each.releasesIfSurplus)
       else if ('publish' in each) {
         bench.publishFrom(each.publish, [`${each.publish} ${i}`])
         if (had.has(each.publish)) owed.push(`${each.publish} ${i}`)

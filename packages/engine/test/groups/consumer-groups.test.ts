@@ -126,7 +126,7 @@ describe('a group', () => {
     expect(texts(bench.stored('dead/g'))).toEqual(['poison'])
   })
 
-  test('does not count a delivery that the member gave back, or that was left when it disconnected normally', () => {
+  test('does not count a delivery that the member released, or that was left when it disconnected normally', () => {
     const bench = working(['a', 'b'])
     const [a] = bench.takeHanded(1)
     bench.settle(1, [a!], 'returned')

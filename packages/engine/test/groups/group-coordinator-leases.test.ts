@@ -208,7 +208,7 @@ describe('a member whose connection is lost', () => {
     expect(bench.takeHanded(2)).toEqual([])
   })
 
-  test('gives back messages that it does not claim, and no attempt counts', () => {
+  test('releases messages that it does not claim, and no attempt counts', () => {
     const { bench } = withLostMember()
     bench.publishFrom('jobs/a', ['b'])
     const [b] = bench.takeHanded(1)
@@ -460,7 +460,7 @@ describe('after a crash of the broker', () => {
     bench.join(2, 'g', { member: 2 })
     live(bench, 30_500)
     expect(bench.takeHanded(2)).toMatchObject([{ attempt: hasCommitted ? 2 : 1 }])
-    bench.join(3, 'g', { ...options, messages: 0, claims: [], givenUp: handed })
+    bench.join(3, 'g', { ...options, messages: 0, claims: [], abandoned: handed })
     const { offset } = handed[0]!
     expect(settled(bench, 3, handed, 'retry')).toEqual([hasCommitted ? null : [offset, offset + 1]])
   })
@@ -475,7 +475,7 @@ describe('after a crash of the broker', () => {
     live(bench, 20_000)
     expect(bench.stored('dead/g'), 'only the first one counts as started').toMatchObject([{ text: 'a' }])
     bench.crash()
-    bench.join(3, 'g', { ...options, claims: [], givenUp: [b] })
+    bench.join(3, 'g', { ...options, claims: [], abandoned: [b] })
     expect(settled(bench, 3, [b], outcome)).toEqual([[b.offset, b.offset + 1]])
   })
 
@@ -491,7 +491,7 @@ describe('after a crash of the broker', () => {
     bench.crash()
     bench.join(4, 'g', { member: 2, claims: [], done: again })
     expect(settled(bench, 4, again)).toEqual([null])
-    bench.join(3, 'g', { ...options, claims: [], givenUp: handed })
+    bench.join(3, 'g', { ...options, claims: [], abandoned: handed })
     expect(settled(bench, 3, handed, 'retry')).toEqual([null])
   })
 
@@ -512,7 +512,7 @@ describe('after a crash of the broker', () => {
     const again = bench.takeHanded(1)
     expect(again).toMatchObject([{ attempt: 2 }])
     bench.crash()
-    bench.join(3, 'g', { ...options, claims: again, givenUp: handed })
+    bench.join(3, 'g', { ...options, claims: again, abandoned: handed })
     expect(joined(bench, 3)).toMatchObject([{ lost: null }])
     expect(settled(bench, 3, handed, 'retry')).toEqual([null])
     live(bench, 2_500)
@@ -533,7 +533,7 @@ describe('after a crash of the broker', () => {
         const again = bench.takeHanded(2)
         expect(again).toHaveLength(1)
         bench.crash()
-        const comeBack = () => bench.join(3, 'g', { ...options, messages: 0, claims: [], givenUp: handed })
+        const comeBack = () => bench.join(3, 'g', { ...options, messages: 0, claims: [], abandoned: handed })
         if (isFirst) comeBack()
         bench.join(4, 'g', { member: 2, claims: again })
         if (!isFirst) comeBack()
@@ -556,17 +556,17 @@ describe('after a crash of the broker', () => {
     expect(again).toMatchObject([{ attempt: 2 }])
     bench.crash()
     const members = [
-      { member: KEY, givenUp: handed },
-      { member: 2, givenUp: again },
+      { member: KEY, abandoned: handed },
+      { member: 2, abandoned: again },
     ]
     for (const i of order) bench.join(3 + i, 'g', { ...members[i]!, messages: 0, claims: [] })
-    for (const i of order) expect(settled(bench, 3 + i, members[i]!.givenUp, 'retry')).toEqual([null])
+    for (const i of order) expect(settled(bench, 3 + i, members[i]!.abandoned, 'retry')).toEqual([null])
     bench.join(5, 'g')
     live(bench, 60_000)
     expect(bench.takeHanded(5)).toMatchObject([{ attempt: 3 }])
   })
 
-  test('the failure of a member counts, even if the one that gave the message back before returns later', () => {
+  test('the failure of a member counts, even if the one that released the message before returns later', () => {
     const { bench, handed } = withLostMember({}, 1)
     bench.join(2, 'g', { member: 2, messages: 1 })
     bench.sendSettle(1, handed, 'returned')
@@ -574,9 +574,9 @@ describe('after a crash of the broker', () => {
     const again = bench.takeHanded(2)
     expect(again).toMatchObject([{ attempt: 1 }])
     bench.crash()
-    bench.join(3, 'g', { member: 2, messages: 0, claims: [], givenUp: again })
+    bench.join(3, 'g', { member: 2, messages: 0, claims: [], abandoned: again })
     expect(settled(bench, 3, again, 'retry')).toEqual([null])
-    bench.join(4, 'g', { member: KEY, messages: 0, claims: [], givenUp: handed })
+    bench.join(4, 'g', { member: KEY, messages: 0, claims: [], abandoned: handed })
     expect(settled(bench, 4, handed, 'returned')).toEqual([null])
     bench.join(5, 'g')
     live(bench, 60_000)
@@ -590,7 +590,7 @@ describe('after a crash of the broker', () => {
     bench.answerRead()
     const again = bench.takeHanded(2)
     bench.crash()
-    bench.join(3, 'g', { ...options, messages: 0, claims: [], givenUp: handed })
+    bench.join(3, 'g', { ...options, messages: 0, claims: [], abandoned: handed })
     bench.connect(4, 'c4')
     bench.sendSettle(3, handed, 'retry', { delayMs: 500 })
     bench.sendJoin(4, 'g', { member: 2, settings: {}, claims: again })

@@ -95,7 +95,7 @@ class Story {
     this.#bench.connect(client.connectionId, `c${client.connectionId}`)
     const saidOf = (isDone: boolean) =>
       client.said.filter(({ outcome }) => (outcome === 'done') === isDone).flatMap(({ messages }) => messages)
-    const claims = { claims: [...client.held.values()], done: saidOf(true), givenUp: saidOf(false) }
+    const claims = { claims: [...client.held.values()], done: saidOf(true), abandoned: saidOf(false) }
     this.#bench.sendJoin(client.connectionId, 'g', {
       ...{ member: client.member, settings: settings ?? {}, messages: 0, ...(settings === undefined && claims) },
     })

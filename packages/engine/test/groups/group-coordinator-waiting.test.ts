@@ -174,7 +174,7 @@ describe('a member with more leases than one record can name', () => {
   }
 
   /** The group has just taken the lost member's messages back, and has handed the first one to another member. */
-  function takenBack() {
+  function requeued() {
     const { bench, handed } = leased()
     bench.lose(1)
     bench.join(2, 'g', { member: 2, messages: 1 })
@@ -232,7 +232,7 @@ describe('a member with more leases than one record can name', () => {
   })
 
   test('has them ended in steps when it is lost', () => {
-    const { bench, from } = takenBack()
+    const { bench, from } = requeued()
     bench.commitAll()
     expect(failuresNoted(bench, from).filter(Boolean)).toEqual([3, 3, 3, 3])
     bench.pass(300)
@@ -241,7 +241,7 @@ describe('a member with more leases than one record can name', () => {
   })
 
   test('has all of them ended before the broker stops', () => {
-    const { bench } = takenBack()
+    const { bench } = requeued()
     bench.engine.shutdown(bench.nowMs)
     bench.commit(Number.POSITIVE_INFINITY)
     bench.crash()
@@ -249,13 +249,13 @@ describe('a member with more leases than one record can name', () => {
   })
 
   test('has all of them ended before the group changes', () => {
-    const { bench } = takenBack()
+    const { bench } = requeued()
     bench.command(({ groups }, nowMs) => groups.put('g', { orderBy: 'key' }, undefined, nowMs))
     expectFree(bench)
   })
 
   test('can claim its messages meanwhile', () => {
-    const { bench, handed } = takenBack()
+    const { bench, handed } = requeued()
     bench.sendConnect(3, null)
     bench.sendJoin(3, 'g', { member: 1, messages: 0, claims: handed.slice(-2) })
     bench.nowMs += 300
@@ -267,7 +267,7 @@ describe('a member with more leases than one record can name', () => {
   })
 
   test('does not keep another member from getting a lease meanwhile', () => {
-    const { bench } = takenBack()
+    const { bench } = requeued()
     bench.wake()
     bench.nowMs += 300
     bench.engine.handleTick(bench.nowMs)

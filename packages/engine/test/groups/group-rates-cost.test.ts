@@ -236,12 +236,12 @@ describe('a total that is sent again', () => {
   test('counts once beside an outcome whose answer was lost', () => {
     const bench = new Bench(BOTH)
     bench.add('a')
-    const givenUp = bench.start(1)
+    const abandoned = bench.start(1)
     for (let times = 0; times < 2; times++) {
-      bench.charge(1, givenUp[0]!, 300)
-      bench.settle(1, givenUp, 'returned')
+      bench.charge(1, abandoned[0]!, 300)
+      bench.settle(1, abandoned, 'returned')
       bench.crash()
-      bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], givenUp })
+      bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], abandoned })
     }
     expect(usage(bench)).toEqual([300, 300])
   })
@@ -309,7 +309,7 @@ describe.each(['group', 'tenant'] as const)('an attempt that pauses its %s', (pa
     bench.settle(1, [other!])
     for (let times = 0; times < 3; times++) {
       bench.crash()
-      bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], givenUp: [job!] })
+      bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], abandoned: [job!] })
       pause(bench, [job!])
       bench.pass(50)
     }
@@ -317,20 +317,17 @@ describe.each(['group', 'tenant'] as const)('an attempt that pauses its %s', (pa
   })
 })
 
-test.for([false, true])(
-  'a message that has not started costs a budget nothing; given back before a crash: %s',
-  (was) => {
-    const bench = new Bench(under(DAILY))
-    bench.add('a', 2)
-    const [other, job] = bench.start(1, 2)
-    bench.settle(1, [other!])
-    if (was) bench.settle(1, [job!], 'returned', { isUnstarted: true })
-    bench.crash()
-    bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], givenUp: [job!] })
-    bench.settle(1, [job!], 'returned', { isUnstarted: true })
-    expect(bench.used).toEqual({ a: 10 })
-  },
-)
+test.for([false, true])('a message that has not started costs a budget nothing; released before a crash: %s', (was) => {
+  const bench = new Bench(under(DAILY))
+  bench.add('a', 2)
+  const [other, job] = bench.start(1, 2)
+  bench.settle(1, [other!])
+  if (was) bench.settle(1, [job!], 'returned', { isUnstarted: true })
+  bench.crash()
+  bench.join(1, 'g', { settings: {}, member: 1, messages: 0, claims: [], abandoned: [job!] })
+  bench.settle(1, [job!], 'returned', { isUnstarted: true })
+  expect(bench.used).toEqual({ a: 10 })
+})
 
 test('of two messages in one dispatch, the one that has not started gets one prepayment back', () => {
   const bench = new Bench({ rate: DAILY })

@@ -152,9 +152,9 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     const bench = new Bench(under({ count: 2, perMs, burst: 2 }))
     bench.work(1, { settings: {} }, QUEUE)
     bench.pass(50)
-    const givenUp = bench.takeHanded(1)
-    const again = { settings: {}, messages: 0, member: 1, claims: [], givenUp }
-    bench.work(2, { ...again, lastDispatchId: givenUp.at(-1)!.dispatchId }, QUEUE)
+    const abandoned = bench.takeHanded(1)
+    const again = { settings: {}, messages: 0, member: 1, claims: [], abandoned }
+    bench.work(2, { ...again, lastDispatchId: abandoned.at(-1)!.dispatchId }, QUEUE)
     bench.work(3, { ...again, lastDispatchId: 0 }, QUEUE)
     expect(bench.run()).toBe(0)
   })

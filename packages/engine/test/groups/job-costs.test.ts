@@ -171,13 +171,13 @@ test.for([
 test('a postponement that is sent to a new leader again pays once', () => {
   const bench = new Bench()
   bench.add('a')
-  const givenUp = bench.start(2)
-  bench.settle(bench.worker, givenUp, 'returned', { delayMs: 0 })
+  const abandoned = bench.start(2)
+  bench.settle(bench.worker, abandoned, 'returned', { delayMs: 0 })
   bench.pass(50)
   expect(bench.usedBy('a')).toBe(2 * PREPAYMENT)
   bench.crash()
-  bench.join(bench.worker, 'g', { settings: {}, member: bench.worker, messages: 0, claims: [], givenUp })
-  bench.settle(bench.worker, givenUp, 'returned', { delayMs: 0 })
+  bench.join(bench.worker, 'g', { settings: {}, member: bench.worker, messages: 0, claims: [], abandoned })
+  bench.settle(bench.worker, abandoned, 'returned', { delayMs: 0 })
   expect([bench.start().length, bench.usedBy('a')]).toEqual([1, 2 * PREPAYMENT])
 })
 

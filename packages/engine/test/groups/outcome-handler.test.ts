@@ -98,7 +98,7 @@ describe('with one attempt', () => {
     ])
   })
 
-  test('a consumer that leaves gives back only what it has not started', () => {
+  test('a consumer that leaves releases only what it has not started', () => {
     const { bench, held } = usage({ maxAttempts: 1 })
     bench.sendBegin(1, held.slice(0, 2), 'stored')
     bench.settle(1, [held[1]!], 'returned')
@@ -120,7 +120,7 @@ test.each([
   ['retry', 20_000],
   ['returned', 3_600_000],
 ] as const)(
-  'a delay (%s, %i ms) holds when an earlier consumer gives the message back again after a crash',
+  'a delay (%s, %i ms) holds when an earlier consumer releases the message again after a crash',
   (outcome, delayMs) => {
     const { bench, held } = usage()
     bench.join(2, 'g', worker(2))
@@ -128,7 +128,7 @@ test.each([
     bench.settle(2, bench.takeHanded(2), outcome, { delayMs })
     bench.settle(1, held.slice(1))
     bench.crash()
-    bench.join(3, 'g', { ...worker(1), claims: [], givenUp: held.slice(0, 1) })
+    bench.join(3, 'g', { ...worker(1), claims: [], abandoned: held.slice(0, 1) })
     bench.settle(3, held.slice(0, 1), 'returned')
     bench.pass(10_000)
     expect(bench.takeHanded(3)).toEqual([])
@@ -144,10 +144,10 @@ test.each([
     const { bench, held } = usage()
     bench.settle(1, held.slice(1))
     bench.crash()
-    const givenUp = held.slice(0, 1)
-    for (const member of [1, 2]) bench.join(2 + member, 'g', { ...worker(member), messages: 0, claims: [], givenUp })
+    const abandoned = held.slice(0, 1)
+    for (const member of [1, 2]) bench.join(2 + member, 'g', { ...worker(member), messages: 0, claims: [], abandoned })
     const report = (connectionId: number, outcome: 'retry' | 'returned') => {
-      bench.settle(connectionId, givenUp, outcome)
+      bench.settle(connectionId, abandoned, outcome)
       return bench.takeSettled(connectionId).at(-1)!.late === null
     }
     const confirmed = { [first]: report(3, first), [second]: report(4, second) }
@@ -166,7 +166,7 @@ test('a postponement is refused if the consumer has lost the message, and confir
   }
   postpone(1, held[0]!)
   bench.crash()
-  bench.join(2, 'g', { ...worker(1), claims: held.slice(1), givenUp: held.slice(0, 1) })
+  bench.join(2, 'g', { ...worker(1), claims: held.slice(1), abandoned: held.slice(0, 1) })
   expect(postpone(2, held[0]!)).toBeNull()
   bench.command(({ groups }, nowMs) => groups.seek('g', bench.engine.highWatermark, nowMs))
   expect(postpone(2, held[1]!)).toEqual([held[1]!.offset, held[1]!.offset + 1])
@@ -185,7 +185,7 @@ describe('a repeated transaction', () => {
     bench.settle(1, [held[0]!], 'returned')
     const again = bench.takeHanded(1)
     bench.lose(1)
-    bench.join(2, 'g', { ...worker(1), claims: [], givenUp: [held[0]!], done: again })
+    bench.join(2, 'g', { ...worker(1), claims: [], abandoned: [held[0]!], done: again })
     expect(repeat(bench, 2, again[0]!)).toMatchObject({ type: PacketType.TRANSACTED })
     expect(texts(bench.stored('results'))).toEqual(['r'])
   })
@@ -236,7 +236,7 @@ describe('after a restart of the broker', () => {
     bench.sendBegin(2, again, 'stored')
     bench.commitAll()
     bench.crash()
-    bench.join(3, 'g', { ...worker(2), claims: [], givenUp: again })
+    bench.join(3, 'g', { ...worker(2), claims: [], abandoned: again })
     bench.settle(3, again, 'returned', { delayMs: 500 })
     bench.pass(3_000)
     expect(attempts(bench.takeHanded(3))).toEqual(['a1'])

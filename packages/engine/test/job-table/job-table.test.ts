@@ -12,7 +12,7 @@ function fetched(...numbers: number[]) {
   return { bench, held: bench.takeHanded(1) }
 }
 
-test('a job that is given back before it has a lease is queued again', () => {
+test('a job that is released before it has a lease is queued again', () => {
   const { bench, held } = fetched(1)
   bench.sendBegin(1, held)
   bench.settle(1, held, 'returned')

@@ -88,7 +88,7 @@ test.for([
 test.for([
   ['claims', 0],
   ['claims', 120_000],
-  ['givenUp', 120_000],
+  ['abandoned', 120_000],
 ] as const)('an attempt fails once if its worker brings it to the next leader in %s after %i ms', ([list, awayMs]) => {
   const bench = queueWith()
   bench.work(1, { settings: { ackTimeoutMs: 1000 } }, QUEUE)

@@ -11,7 +11,7 @@ const add = (...jobs: JobPlan[]): Deed => ({ does: 'add', jobs })
 const work = (outcome: Outcome): Deed => ({ does: 'work', job: 0, outcome })
 const finish = work({ is: 'done', result: null })
 const fail = work({ is: 'retry', error: 'no', delayMs: null })
-const giveUp = work({ is: 'dead', error: 'no' })
+const deadLetter = work({ is: 'dead', error: 'no' })
 const retry: Deed = { does: 'change', action: 'retry', job: 0 }
 const start: Deed = { does: 'startWorker' }
 const wait: Deed = { does: 'wait' }
@@ -19,7 +19,7 @@ const crash: Deed = { does: 'crash' }
 const keepDeadBriefly = { keep: { done: KEEP_ALL, dead: { ...KEEP_ALL, ms: 1_500 } } }
 
 test('a dead job that is retried runs before the later jobs of its key', () =>
-  run({}, add({ key: 'a' }), giveUp, add({}), finish, retry, add({ key: 'a' })))
+  run({}, add({ key: 'a' }), deadLetter, add({}), finish, retry, add({ key: 'a' })))
 
 test('a new leader dispatches a retry that is due before a job of a lower priority', () =>
   run({}, add({ priority: 3 }), fail, wait, crash, add({})))
@@ -54,7 +54,7 @@ test('a command to an idle broker ends a job at the present time', () =>
   run({}, add({}), start, wait, { does: 'purge' }))
 
 test('keep.dead removes a job that dies a second time', () =>
-  run(keepDeadBriefly, add({}), giveUp, retry, wait, giveUp, wait))
+  run(keepDeadBriefly, add({}), deadLetter, retry, wait, deadLetter, wait))
 
 test('a dead job keeps its cause while only its parent keeps the job', () =>
   run(keepDeadBriefly, add({ ttlMs: 1_000 }, { after: [0] }), fail, wait, start, wait, { does: 'clean' }))
@@ -73,9 +73,9 @@ test('an interruption uses up no attempt and no delay', () =>
   run({ maxInterruptions: 1, retry: { delaysMs: [1_000, 3 * ROUND_MS] } }, add({}), start, kill, fail, wait, fail))
 
 test('no worker is notified of a job that was retried and has then died in a worker', () =>
-  run({ maxAttempts: 1 }, add({}), start, kill, retry, giveUp))
+  run({ maxAttempts: 1 }, add({}), start, kill, retry, deadLetter))
 
-test.for([giveUp, kill])('only the last death of a job counts if an update has requeued it ($does)', (end) =>
+test.for([deadLetter, kill])('only the last death of a job counts if an update has requeued it ($does)', (end) =>
   run({ maxAttempts: 1 }, add({}), start, kill, { does: 'update', job: 0, update: { delayMs: 0 } }, start, end),
 )
 
@@ -109,12 +109,12 @@ test('a job that has expired behind its key is not the reason why the next one w
 test('a job that has expired behind its key does not hold up one of a higher priority', () =>
   run({}, add({ key: 'a' }, expiring), start, start, wait, settle, add({ priority: 3 }, { key: 'a', priority: 9 })))
 
-const giveBack: Deed = { does: 'settle', job: 0, outcome: { is: 'returned', delayMs: null } }
+const release: Deed = { does: 'settle', job: 0, outcome: { is: 'returned', delayMs: null } }
 
 test.for<Deed>([purge, { does: 'cancel', job: 0 }])(
   'a job that comes back after a $does frees its key at once',
   (end) =>
-    run({}, add({ key: 'a' }), start, end, add({ key: 'a', priority: 9 }, {}), start, add({ priority: 3 }), giveBack),
+    run({}, add({ key: 'a' }), start, end, add({ key: 'a', priority: 9 }, {}), start, add({ priority: 3 }), release),
 )
 
 test.for<[string, Deed[]]>([
@@ -128,7 +128,7 @@ test.for<[string, Deed[]]>([
 const whileWaiting = add({ unique: 'a', uniqueWhile: 'waiting' })
 
 test('a retried job holds its name while it waits, although a newer one with that name runs', () =>
-  run({}, whileWaiting, giveUp, whileWaiting, start, retry, whileWaiting))
+  run({}, whileWaiting, deadLetter, whileWaiting, start, retry, whileWaiting))
 
 const fairShares = { tenants: { inWorkMax: 0 } }
 const endFairShares: Deed = { does: 'configure', settings: { tenants: false } }
@@ -155,10 +155,10 @@ const failsWith = (child: number, more: JobPlan = {}): JobPlan => ({ after: [chi
 test.for<[string, Deed[]]>([
   [
     'the first waits for another parent (seeds 1043, 1772)',
-    [add({}, failsWith(0), failsWith(1), failsWith(0)), giveUp],
+    [add({}, failsWith(0), failsWith(1), failsWith(0)), deadLetter],
   ],
-  ['the second is queued first (seed 1583)', [add({}, {}, failsWith(1), failsWith(0)), giveUp, giveUp]],
-  ['the second has a higher priority (seed 1614)', [add({}, failsWith(0), failsWith(0, { priority: 3 })), giveUp]],
+  ['the second is queued first (seed 1583)', [add({}, {}, failsWith(1), failsWith(0)), deadLetter, deadLetter]],
+  ['the second has a higher priority (seed 1614)', [add({}, failsWith(0), failsWith(0, { priority: 3 })), deadLetter]],
 ])('keep.dead keeps the parent that fails last, if %s', ([, deeds]) =>
   run({ keep: { done: KEEP_ALL, dead: { ...KEEP_ALL, count: 1 } } }, ...deeds, start, wait),
 )
@@ -166,7 +166,7 @@ test.for<[string, Deed[]]>([
 test('a job that has just lost its place in keep does not push out an older one (seed 1120)', () =>
   run(
     { keep: { done: { ...KEEP_ALL, count: 1 }, dead: KEEP_ALL } },
-    ...[add({}, { after: [0] }), finish, giveUp, wait],
+    ...[add({}, { after: [0] }), finish, deadLetter, wait],
     ...[add({}, {}), finish, finish, add({ after: [3] })],
     { does: 'changeAll', action: 'remove', filter: { states: ['dead'] } },
   ))
@@ -180,13 +180,13 @@ test('a parent that died before a purge of its other child is not dropped when i
     { does: 'update', job: 0, update: { value: 'a', delayMs: 21_000, priority: 3 } },
   ))
 
-test.for<Deed>([{ does: 'cancel', job: 0 }, giveUp])(
+test.for<Deed>([{ does: 'cancel', job: 0 }, deadLetter])(
   'a retried parent names the child that has ended since, by $does (seed 113)',
   (end) =>
     run(
       {},
       add({}, {}, { kind: 'b', after: [0, 1], onChildFailure: 'fail' }),
-      giveUp,
+      deadLetter,
       { does: 'changeAll', action: 'retry', filter: { states: ['dead'], kind: 'b' } },
       end,
     ),

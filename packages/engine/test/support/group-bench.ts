@@ -49,14 +49,14 @@ export interface JoinOptions {
   /** Messages from an earlier connection that the member still processes. */
   claims?: readonly Handed[]
   /** Messages from an earlier connection that the member has given up without settling them. */
-  givenUp?: readonly Handed[]
+  abandoned?: readonly Handed[]
   /** Messages from an earlier connection that the member has reported as done without getting an answer. */
   done?: readonly Handed[]
   /** The topics that the member consumes if the settings do not name any. */
   filters?: string[]
   /** Given if the member reports its starts. */
   consumer?: 'loop' | 'worker'
-  /** Whether the member gives back the messages that a seek takes from it. */
+  /** Whether the member releases the messages that a seek takes from it. */
   returnsRevoked?: boolean
   answersRecalls?: boolean
   kinds?: string[] | undefined
@@ -90,7 +90,7 @@ export class GroupBench extends EngineBench {
       from = { kind: 'earliest' },
       member,
       claims,
-      givenUp,
+      abandoned,
       done,
       filters,
       consumer,
@@ -125,7 +125,7 @@ export class GroupBench extends EngineBench {
       lastDispatchId,
       written,
       claims: claims?.flatMap(claimOf),
-      givenUp: givenUp?.flatMap(claimOf),
+      abandoned: abandoned?.flatMap(claimOf),
       done: done?.flatMap(claimOf),
     })
   }

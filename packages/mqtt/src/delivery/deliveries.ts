@@ -234,7 +234,7 @@ export class Deliveries {
     for (const packetId of this.#rememberedIds) {
       if (waiting.has(packetId)) continue
       this.#rememberedIds.delete(packetId)
-      if (this.#loggedIds.delete(packetId)) this.#giveUp(packetId)
+      if (this.#loggedIds.delete(packetId)) this.#discard(packetId)
     }
   }
 
@@ -242,7 +242,7 @@ export class Deliveries {
    * Sends PUBREL for a QoS 2 message that was removed from the log before the client confirmed it. The client may have
    * the message, and would otherwise treat the next one with the same packet id as a duplicate.
    */
-  #giveUp(packetId: number): void {
+  #discard(packetId: number): void {
     const key = NO_OFFSET
     const inflight: Inflight = { key, qos: 2, copies: [], isReceived: true, isCompleted: false, repeaters: 0 }
     this.#inflight.set(packetId, inflight)

@@ -84,7 +84,7 @@ export class Answers {
       if (!isError && !('response' in packet)) headers[EMPTY_HEADER] = '1'
       return this.#publishPart(request, data ?? null, headers)
     }
-    const giveUp = async (error: unknown) => {
+    const abort = async (error: unknown) => {
       if (hasFailed) return
       hasFailed = true
       failure = error
@@ -101,7 +101,7 @@ export class Answers {
       const stopTopic = beginsStream ? await this.#listenForStops() : undefined
       if (beginsStream) timers.add(timer(HEARTBEAT_MS, HEARTBEAT_MS).subscribe(() => void respond({})))
       // Publishes to one topic keep their order, so a part need not wait for the one before it.
-      if (!hasFailed) inflight.push(publish(packet, stopTopic).catch(giveUp))
+      if (!hasFailed) inflight.push(publish(packet, stopTopic).catch(abort))
       if ('response' in packet) backlog--
       if (beginsStream || inflight.length >= INFLIGHT_PARTS_MAX) await inflight.shift()
       if (isOver) {

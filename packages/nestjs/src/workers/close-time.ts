@@ -1,6 +1,6 @@
 import type { GomqModuleOptions } from '../module-options.js'
 
-/** Milliseconds that a step still gets when the time is up, to give back messages and send its last ones. */
+/** Milliseconds that a step still gets when the time is up, to release messages and send its last ones. */
 const STEP_MS_MIN = 100
 
 /** The longest pause, in milliseconds, between two steps of one close. */

@@ -69,8 +69,8 @@ function ofPg(poolOf: () => Foreign, { channel, wake }: Listening): Connections 
     close: destroy,
     async open(signal) {
       const pool = poolOf()
-      const giveUp = () => destroy()
-      signal.addEventListener('abort', giveUp)
+      const abort = () => destroy()
+      signal.addEventListener('abort', abort)
       try {
         if (!isPgPool(pool) || pool.ending) throw new Error('the pool has ended; close the relay first')
         const own = client ?? (await connect(pool))
@@ -79,7 +79,7 @@ function ofPg(poolOf: () => Foreign, { channel, wake }: Listening): Connections 
         if (!signal.aborted) destroy()
         throw error
       } finally {
-        signal.removeEventListener('abort', giveUp)
+        signal.removeEventListener('abort', abort)
       }
     },
   }

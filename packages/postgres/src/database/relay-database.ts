@@ -24,14 +24,14 @@ export class RelayDatabase {
   async transact<T>(work: (run: Run) => Promise<T>): Promise<T> {
     const running = (this.#running = new AbortController())
     const { signal } = running
-    const giveUp = () => running.abort(silence())
-    let timer = setTimeout(giveUp, SILENCE_MS_MAX)
+    const abort = () => running.abort(silence())
+    let timer = setTimeout(abort, SILENCE_MS_MAX)
     const watched =
       (run: Run): Run =>
       async (statement) => {
         signal.throwIfAborted()
         clearTimeout(timer)
-        timer = setTimeout(giveUp, SILENCE_MS_MAX)
+        timer = setTimeout(abort, SILENCE_MS_MAX)
         return run(statement)
       }
     try {

@@ -40,7 +40,7 @@ export function readFirstBytes<Parsed extends { readonly byteLength: number }>(
       stop()
       resolve('ended')
     }
-    const giveUp = () => {
+    const abort = () => {
       stop()
       resolve('late')
     }
@@ -60,7 +60,7 @@ export function readFirstBytes<Parsed extends { readonly byteLength: number }>(
       }
     }
     // If the process was paused, bytes that have arrived meanwhile are read first.
-    const timer = setTimeout(() => setImmediate(giveUp), timeoutMs)
+    const timer = setTimeout(() => setImmediate(abort), timeoutMs)
     socket.on('readable', take).on('end', end).on('close', end)
   })
 }

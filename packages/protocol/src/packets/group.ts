@@ -96,7 +96,7 @@ export interface JoinPacket {
   readonly member?: number | null | undefined
   /**
    * The messages that the member still works on when it joins again. Four numbers for each range: dispatch, attempt,
-   * first offset and end offset. Messages that are not in `claims`, `givenUp` or `done` return to the group.
+   * first offset and end offset. Messages that are not in `claims`, `abandoned` or `done` return to the group.
    */
   readonly claims?: number[] | null | undefined
   /**
@@ -109,7 +109,7 @@ export interface JoinPacket {
    * member repeats these reports after it has joined. If another member already works on such a message, that member
    * keeps it.
    */
-  readonly givenUp?: number[] | null | undefined
+  readonly abandoned?: number[] | null | undefined
   /**
    * Like `claims`, but for messages that the member has reported as done, alone or in a transaction, without getting an
    * answer. The member repeats these reports after it has joined.
@@ -199,7 +199,7 @@ export interface JoinedPacket {
   /** For a queue, in the answer to JOIN: the names of the settings that a worker has given last. */
   readonly setByWorkers?: string[] | null | undefined
   /**
-   * Half-open ranges of offsets that the member must give back unless it has started on them. It then confirms that
+   * Half-open ranges of offsets that the member must release unless it has started on them. It then confirms that
    * with `recalls` in CREDIT. The broker waits one second for this, so a member starts a message only if it has read a
    * JOINED, SETTLED or DISPATCH that the broker made within the last second.
    */
@@ -474,7 +474,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     member: addedLater(integer(1, Number.MAX_SAFE_INTEGER)),
     claims: addedLater(claims),
     filters: addedLater(list(text(TOPIC_BYTES_MAX), FILTERS_PER_SUBSCRIBE_MAX)),
-    givenUp: addedLater(claims),
+    abandoned: addedLater(claims),
     done: addedLater(claims),
     consumer: addedLater(oneOf('loop', 'worker')),
     returnsRevoked: addedLater(bool),

@@ -165,7 +165,7 @@ export class CleanedStretch {
     } catch (error) {
       const isRefused = isOutOfSpace(error) || (error instanceof GomqError && error.code === 'DISK_FULL')
       if (!isRefused) throw error
-      await this.#takeBack(context)
+      await this.#undo(context)
       return { refusal: error }
     }
   }
@@ -174,7 +174,7 @@ export class CleanedStretch {
    * Undoes {@link #place}. The new active segment is removed before the cleaned one. In the other order, a crash would
    * leave a gap, and the log would count as damaged.
    */
-  async #takeBack({ fs, folder }: LogParts['context']): Promise<void> {
+  async #undo({ fs, folder }: LogParts['context']): Promise<void> {
     await fs.remove(`${folder}/${segmentName(this.#endOffset)}`)
     await fs.syncDirectory(folder)
     await this.#writer.abandon()

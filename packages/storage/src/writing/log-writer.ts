@@ -415,7 +415,7 @@ export class LogWriter {
     } catch (error) {
       if (!isDiskFull(error)) throw error
       await this.cut(position)
-      if (this.#failure === undefined) this.#queue.putBack(round)
+      if (this.#failure === undefined) this.#queue.requeue(round)
       this.#dropTruncated()
       throw error
     }

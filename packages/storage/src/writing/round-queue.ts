@@ -29,7 +29,7 @@ export class RoundQueue {
     this.#bytes += batch.byteLength
   }
 
-  putBack({ batches, bytes }: Round): void {
+  requeue({ batches, bytes }: Round): void {
     this.#batches = [...batches, ...this.#batches]
     this.#bytes += bytes
   }

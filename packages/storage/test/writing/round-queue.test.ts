@@ -66,7 +66,7 @@ test('a queue of rounds behaves like an array, whatever is added, taken, put bac
           expect(round === undefined).toBe(twin.length === 0)
           const beforeLast = (round?.bytes ?? 0) - (round?.batches.at(-1)?.byteLength ?? 0)
           expect(beforeLast).toBeLessThan(Math.max(1, Math.min(bytesMax, Math.max(WHOLE_ROUND_BYTES_MAX, waiting / 2))))
-          if (round !== undefined && each.kind === 'fail') queue.putBack(round)
+          if (round !== undefined && each.kind === 'fail') queue.requeue(round)
           else twin = twin.slice(round?.batches.length ?? 0)
         }
         expect(queue.length).toBe(twin.length)

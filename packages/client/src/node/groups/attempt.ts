@@ -44,17 +44,17 @@ interface AttemptedMessage extends Message {
  * Three things change independently:
  *
  *     the handler   none -> running -> ended     a loop and a thread stay at "none"
- *     who settles   the program -> the worker    see `isGivenUp`
+ *     who settles   the program -> the worker    see `isAbandoned`
  *     the outcome   none -> reported -> stored   only the first one counts
  *
- * At any time the broker may cancel the message or take it back. The session records that in {@link held}.
+ * At any time the broker may cancel the message or requeue it. The session records that in {@link held}.
  */
 export class Attempt {
   /** The session's record of the message. */
   readonly held: HeldState
   /** Whether a closing worker has stopped the job, so that another worker goes on from its checkpoint. */
   isStoppedAtCheckpoint = false
-  /** Whether a closing worker has told the handler to stop, and gives the message back if the handler throws. */
+  /** Whether a closing worker has told the handler to stop, and releases the message if the handler throws. */
   isHandedOver = false
   /** Whether the program has added the message's acknowledgement to a transaction. */
   isInTransaction = false
@@ -69,7 +69,7 @@ export class Attempt {
   #controller: AbortController | undefined
   #isAwaited = false
   /** Why the worker settles the message in place of the program. */
-  #givenUpBy: GomqError | undefined
+  #abandonedBy: GomqError | undefined
   /** The program's last call of {@link extend}. */
   #extension: { readonly atMs: number; readonly ms: number | undefined } | undefined
 
@@ -91,7 +91,7 @@ export class Attempt {
   /** The last checkpoint that this attempt has stored. */
   #checkpoint: Uint8Array | undefined
   #onCheckpoint: ((message: AttemptedMessage) => void) | undefined
-  /** Set if a running handler has given its job back. */
+  /** Set if a running handler has released its job. */
   #hold: JobHold | undefined
 
   constructor(message: AttemptedMessage, owner: GroupMessageOwner<HeldState>, held: HeldState) {
@@ -160,7 +160,7 @@ export class Attempt {
   renew<M extends { readonly [internal.attempt]: Attempt }>(
     create: (owner: GroupMessageOwner<HeldState>, held: HeldState) => M,
   ): M {
-    this.#givenUpBy = this.#reassigned('its batch has failed')
+    this.#abandonedBy = this.#reassigned('its batch has failed')
     this.#handlerState = 'ended'
     const message = create(this.#owner, this.held)
     const next = message[internal.attempt]
@@ -193,7 +193,7 @@ export class Attempt {
    * @param hasFailed  whether the attempt has failed, so that the program can no longer settle the message
    */
   abort(reason: unknown, hasFailed = false): void {
-    if (hasFailed && !this.isSettled) this.#givenUpBy = this.#reassigned(reasonOf(reason))
+    if (hasFailed && !this.isSettled) this.#abandonedBy = this.#reassigned(reasonOf(reason))
     void this.signal
     this.#controller!.abort(reason)
   }
@@ -211,7 +211,7 @@ export class Attempt {
 
   /** See `GroupMessage.extend`. */
   extend(ms?: number): Promise<void> {
-    const refusal = this.lostBy ?? this.#givenUpBy
+    const refusal = this.lostBy ?? this.#abandonedBy
     return refusal === undefined ? silent(this.#extend(ms)) : silent(Promise.reject(refusal))
   }
 
@@ -250,8 +250,8 @@ export class Attempt {
   }
 
   /** Whether the worker settles the message in place of the program. */
-  get isGivenUp(): boolean {
-    return this.#givenUpBy !== undefined
+  get isAbandoned(): boolean {
+    return this.#abandonedBy !== undefined
   }
 
   /**
@@ -280,7 +280,7 @@ export class Attempt {
   acknowledge(result?: unknown): void {
     if (this.#outcome !== undefined) return
     const call = this.unheededCall
-    if (call !== undefined) return void call.catch((error) => this.giveUp('retry', error))
+    if (call !== undefined) return void call.catch((error) => this.abandon('retry', error))
     const packed = this.packResult(result)
     if (packed?.value === null) return void this.ack(packed)
     if (this.#isOutputOpen) return void this.#report('done', undefined, undefined, packed)
@@ -305,7 +305,7 @@ export class Attempt {
 
   /** Settles for the program. A job that goes back is held for a while, because its handler may still save. */
   settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
-    if (this.#givenUpBy !== undefined) return silent(Promise.reject(this.#givenUpBy))
+    if (this.#abandonedBy !== undefined) return silent(Promise.reject(this.#abandonedBy))
     if (outcome === 'done' || outcome === 'dead' || this.#usesCheckpoints || !this.#maySave)
       return this.#report(outcome, details, reason, result)
     const { ackTimeoutMs = 0, retry } = this.traits
@@ -323,11 +323,11 @@ export class Attempt {
    * Settles the message in place of the program. The program's own later calls to settle it are rejected.
    * `returned` is then a hand-over, which the broker tells from a release by its reason.
    */
-  giveUp(outcome: SettleOutcome, thrown: unknown): void {
+  abandon(outcome: SettleOutcome, thrown: unknown): void {
     const reason = reasonOf(thrown)
     if (outcome === 'retry' && this.#waitsForCapacity(thrown)) void silent(this.#report('returned', CAPACITY_WAIT))
     else void silent(this.#report(outcome, { delayMs: null, reason, ...factsOf(thrown) }))
-    this.#givenUpBy = this.#reassigned(reason)
+    this.#abandonedBy = this.#reassigned(reason)
   }
 
   /** Frees the places of a cancelled message, whose handler has ended. */
@@ -345,7 +345,7 @@ export class Attempt {
       this.#outcome = isFinal ? 'dead' : outcome
       this.#failure = reason
       if (outcome !== 'done' && this.#handlerState === 'running' && !this.held.isSettled)
-        lateSaves.handleGivenBack(this.#message)
+        lateSaves.handleReleased(this.#message)
       // A closing worker is about to leave, and the next attempt discards what is still on its way.
       const waits = this.#isOutputOpen && !(this.isHandedOver && outcome === 'returned')
       this.#stored = waits
@@ -386,7 +386,7 @@ export class Attempt {
     }
     const transacted = this.#owner.transacted(this.held, packed)
     const { reserve } = transacted
-    return Object.assign(transacted, { reserve: () => !this.isGivenUp && !this.isSettled && reserve() })
+    return Object.assign(transacted, { reserve: () => !this.isAbandoned && !this.isSettled && reserve() })
   }
 
   /** How far a suspension of the job has come; undefined: the program has asked for none. */
@@ -553,12 +553,12 @@ export class Attempt {
     if (this.group === undefined) return send()
     this.#hold?.handleSave()
     // Past its time limit a handler may save where it has stopped. One that goes on saving ignores its signal.
-    const overrun = this.#hasSavedPastLimit ? this.#givenUpBy : undefined
-    this.#hasSavedPastLimit = this.isGivenUp
+    const overrun = this.#hasSavedPastLimit ? this.#abandonedBy : undefined
+    this.#hasSavedPastLimit = this.isAbandoned
     await this.#openSaves()
       .save(send)
       .catch((error) => {
-        const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handlerState === 'running' && !this.isGivenUp
+        const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handlerState === 'running' && !this.isAbandoned
         if (isLate && this.#loss === undefined) this.#hold?.handleOvertaken(queueOf(this.#message.topic)!)
         throw error
       })
@@ -591,13 +591,13 @@ export class Attempt {
   /** Why a handler can no longer save, although its job is neither lost nor cancelled. */
   #whyOver(): GomqError | undefined {
     if (this.#handlerState === 'ended')
-      return this.#givenUpBy ?? this.#reassigned('its handler has ended; await update')
+      return this.#abandonedBy ?? this.#reassigned('its handler has ended; await update')
     if (!this.held.isSettled || lateSaves.allows(this.#message)) return undefined
     return this.#reassigned('it is settled, and is done or has another attempt; call update first')
   }
 
   #tooLateFor(call: string): GomqError {
-    return this.#loss ?? this.#givenUpBy ?? this.#reassigned(`it has an outcome; call ${call} first`)
+    return this.#loss ?? this.#abandonedBy ?? this.#reassigned(`it has an outcome; call ${call} first`)
   }
 
   #reassigned(why: string): GomqError {

@@ -58,7 +58,7 @@ export interface GroupMessageOwner<Held extends HeldState = HeldMessage> {
   commit?(message: TransactedMessage, children: readonly ChildJob[]): Promise<unknown>
   /** In a thread, in place of `commit`: lets the main thread suspend the job. @internal */
   passSuspension?(terms: SuspensionTerms, children: readonly ChildJob[]): Promise<void>
-  /** Lets no worker get a job that is about to be given back, until the returned function is called or for `ms`. */
+  /** Lets no worker get a job that is about to be released, until the returned function is called or for `ms`. */
   hold?(held: Held, jobId: string, ms: number): () => void
   /** Asks for the jobs that a job has waited for, from an index on. */
   children(jobId: string, from: number): Promise<readonly (ListedJob | null)[]>

@@ -213,7 +213,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /**
-   * Gives the message back. The group delivers it again at once, and does not count the attempt.
+   * Releases the message. The group delivers it again at once, and does not count the attempt.
    *
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
    */
@@ -289,7 +289,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#attempt.outcome
   }
 
-  /** @internal Whether a closing worker gives the message back, so that its handler's error is not a failure. */
+  /** @internal Whether a closing worker releases the message, so that its handler's error is not a failure. */
   get [internal.isHandedOver](): boolean {
     return this.#attempt.isHandedOver && (this.#attempt.outcome ?? 'returned') === 'returned'
   }

@@ -217,7 +217,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       withdraw: (reader) => {
         this.#readers.withdraw(reader)
         for (const { [internal.attempt]: attempt } of this.#starting.splice(this.#readers.count))
-          this.#membership.putBack(attempt.held as HeldMessage)
+          this.#membership.requeue(attempt.held as HeldMessage)
         this.#reportReaders()
       },
     }
@@ -337,9 +337,9 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     return waiting ?? messages.find((message) => this[internal.begin](message, true) === 'later')
   }
 
-  /** See `Membership.putBack`. @internal */
-  [internal.putBack]({ [internal.attempt]: attempt }: GroupMessage<T>): void {
-    this.#membership.putBack(attempt.held as HeldMessage)
+  /** See `Membership.requeue`. @internal */
+  [internal.requeue]({ [internal.attempt]: attempt }: GroupMessage<T>): void {
+    this.#membership.requeue(attempt.held as HeldMessage)
     this.#owner.flushSoon()
   }
 
@@ -379,7 +379,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   /**
-   * Stops receiving messages, and gives back those that no loop has taken. The program keeps the messages that it works
+   * Stops receiving messages, and releases those that no loop has taken. The program keeps the messages that it works
    * on, and can still acknowledge them, until {@link close}.
    */
   stop(): void {

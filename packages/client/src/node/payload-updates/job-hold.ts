@@ -6,7 +6,7 @@ import { warnOnce } from '../options/option-rules.js'
 /** The least milliseconds after which the broker ends a hold by itself. They include the sync of the outcome. */
 const HOLD_MS_MIN = 5_000
 
-/** By worker whose handler has saved after giving a job back: for how many milliseconds it holds its jobs. */
+/** By worker whose handler has saved after releasing a job: for how many milliseconds it holds its jobs. */
 const neededMs = new WeakMap<object, number>()
 
 /** What a {@link JobHold} needs to know of the attempt. */
@@ -19,7 +19,7 @@ interface Attempt {
   pendingSaves(): Promise<unknown> | undefined
 }
 
-/** Lets the next attempt of a job wait for a payload update of the handler that gives the job back. */
+/** Lets the next attempt of a job wait for a payload update of the handler that releases the job. */
 export class JobHold {
   readonly #attempt: Attempt
   /** For how long the next attempt waits for the end of the handler. */

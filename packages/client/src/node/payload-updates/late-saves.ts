@@ -1,5 +1,5 @@
 /**
- * Knows which handlers of this process may save although they have given their job back. The broker knows only which
+ * Knows which handlers of this process may save although they have released their job. The broker knows only which
  * client has run a job last, and not which of its handlers.
  */
 class LateSaves {
@@ -14,7 +14,7 @@ class LateSaves {
     if (this.#calls.size > 0) this.#calls.delete(job.jobId!)
   }
 
-  handleGivenBack(job: Job): void {
+  handleReleased(job: Job): void {
     if (job.jobId !== undefined) this.#calls.set(job.jobId, job)
   }
 

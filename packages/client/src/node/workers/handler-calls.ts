@@ -18,7 +18,7 @@ export type Work<T> = GroupMessage<T> | readonly GroupMessage<T>[]
 export interface Call<T> {
   /** Undefined between two messages. */
   work: Work<T> | undefined
-  readonly giveUp: (error: GomqError) => void
+  readonly abort: (error: GomqError) => void
   /** For how long at least none of its messages has been wanted. */
   unwantedMs: number
 }
@@ -54,9 +54,9 @@ export class HandlerCalls<T> {
     return isPlain ? this.#handler(work) : this.#runWatched(work, timeoutMs)
   }
 
-  /** Calls `giveUp` if the messages are cancelled or lost for too long before {@link end}. */
-  watch(work: Work<T> | undefined, giveUp: Call<T>['giveUp']): Call<T> {
-    const call = { work, giveUp, unwantedMs: 0 }
+  /** Calls `abort` if the messages are cancelled or lost for too long before {@link end}. */
+  watch(work: Work<T> | undefined, abort: Call<T>['abort']): Call<T> {
+    const call = { work, abort, unwantedMs: 0 }
     this.#calls.add(call)
     if (work !== undefined) this.renew(call, work)
     return call
@@ -82,11 +82,11 @@ export class HandlerCalls<T> {
 
   async #runWatched(work: Work<T>, timeoutMs: number): Promise<unknown> {
     let call!: Call<T>
-    const givenUp = new Promise<never>((_, reject) => (call = this.watch(work, reject)))
-    const stop = startLimit(work, timeoutMs, this.#hasThreads, (error) => this.#giveUp(call, error))
+    const abandoned = new Promise<never>((_, reject) => (call = this.watch(work, reject)))
+    const stop = startLimit(work, timeoutMs, this.#hasThreads, (error) => this.#abort(call, error))
     try {
       // The handler may change its array.
-      const result = await Promise.race([this.#handler(Array.isArray(work) ? [...work] : work), givenUp])
+      const result = await Promise.race([this.#handler(Array.isArray(work) ? [...work] : work), abandoned])
       const lateness = stop()
       if (lateness !== undefined) throw lateness
       return result
@@ -104,18 +104,18 @@ export class HandlerCalls<T> {
       const error = whyUnwanted([call.work!].flat())
       if (error === undefined) continue
       call.unwantedMs += CHECK_MS
-      if (call.unwantedMs >= Math.max(OVERTIME_MS, this.#ackTimeoutMs())) this.#giveUp(call, error)
+      if (call.unwantedMs >= Math.max(OVERTIME_MS, this.#ackTimeoutMs())) this.#abort(call, error)
     }
   }
 
-  #giveUp(call: Call<T>, error: GomqError): void {
+  #abort(call: Call<T>, error: GomqError): void {
     const { group } = [call.work!].flat()[0]![internal.attempt]
     warnOnce(
       `hung handler of ${group}`,
       `a handler of ${JSON.stringify(queueOf(group ?? '') ?? group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,
     )
     this.end(call)
-    call.giveUp(error)
+    call.abort(error)
   }
 }
 

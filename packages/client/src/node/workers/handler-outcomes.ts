@@ -52,10 +52,10 @@ export class HandlerOutcomes<T> {
     const { closing, listeners } = this.#parts
     const attempt = message[internal.attempt]
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
-    if (attempt.isStoppedAtCheckpoint) return attempt.giveUp('returned', STOPPED_AT_CHECKPOINT)
+    if (attempt.isStoppedAtCheckpoint) return attempt.abandon('returned', STOPPED_AT_CHECKPOINT)
     // A handler may return early because of its signal.
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
-    if (attempt.isGivenUp || attempt.suspension === 'stored') return
+    if (attempt.isAbandoned || attempt.suspension === 'stored') return
     if (attempt.lacksCommit) return this.handleFailure(message, new GomqError('INVALID_ARGUMENT', NOT_COMMITTED))
     if (attempt.writeFailure !== undefined && !message.isSettled)
       return this.handleFailure(message, attempt.writeFailure)
@@ -80,34 +80,34 @@ export class HandlerOutcomes<T> {
     const attempt = message[internal.attempt]
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (attempt.lostBy !== undefined) return
-    if (attempt.isStoppedAtCheckpoint) return attempt.giveUp('returned', STOPPED_AT_CHECKPOINT)
+    if (attempt.isStoppedAtCheckpoint) return attempt.abandon('returned', STOPPED_AT_CHECKPOINT)
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
     // If the handler was told to stop, the message has not failed.
     if (closing.isAborted) return message.isSettled ? undefined : this.abandon(message, error, error)
     if (!message.isSettled) this.#settleFailed(message, error)
     // A transaction has the message. If that fails too, the message is with this worker again.
-    else attempt.unheededCall?.catch(() => attempt.giveUp('retry', error))
+    else attempt.unheededCall?.catch(() => attempt.abandon('retry', error))
     this.#emitFailure(message, { error })
   }
 
   /**
-   * Gives up a message whose handler was told to stop. The attempt counts only if the message must not run twice.
+   * Abandons a message whose handler was told to stop. The attempt counts only if the message must not run twice.
    * @param cause  for the dead letter
    * @param error  for the listeners
    */
   abandon(message: GroupMessage<T>, cause: unknown, error: unknown): void {
-    if (message.isSettled || !runsOnce(message)) return message[internal.attempt].giveUp('returned', cause)
-    message[internal.attempt].giveUp('dead', cause)
+    if (message.isSettled || !runsOnce(message)) return message[internal.attempt].abandon('returned', cause)
+    message[internal.attempt].abandon('dead', cause)
     this.#emitFailure(message, { error })
   }
 
-  /** Gives up a message whose handler a closing worker has interrupted. */
+  /** Abandons a message whose handler a closing worker has interrupted. */
   abandonInterrupted(message: GroupMessage<T>): void {
     const { closing } = this.#parts
     this.abandon(message, closing.interruption!.message, closing.interruption)
   }
 
-  /** Called before a handler starts. Emits `lost` if the group takes the message back. */
+  /** Called before a handler starts. Emits `lost` if the group requeues the message. */
   emitIfLost(message: GroupMessage<T>): void {
     if (this.#parts.listeners.has('lost')) this.#watchSignal(message)
   }
@@ -123,8 +123,8 @@ export class HandlerOutcomes<T> {
   }
 
   #settleFailed(message: GroupMessage<T>, error: unknown): void {
-    if (diesOfRefusal(message, error)) message[internal.attempt].giveUp('dead', error)
-    else message[internal.attempt].giveUp('retry', error)
+    if (diesOfRefusal(message, error)) message[internal.attempt].abandon('dead', error)
+    else message[internal.attempt].abandon('retry', error)
   }
 
   /** Called when the handler of a cancelled message has ended, in whatever way. Until now the message kept its key. */

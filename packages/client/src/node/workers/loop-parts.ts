@@ -29,10 +29,10 @@ export interface LoopParts<T> {
   announce(message: GroupMessage<T>): void
 }
 
-/** Gives back the messages that a loop has waited for, if the concurrency was lowered meanwhile. Then the loop ends. */
-export function givesBack<T>(parts: LoopParts<T>, messages: readonly GroupMessage<T>[], loop: number): boolean {
+/** Releases the messages that a loop has waited for, if the concurrency was lowered meanwhile. Then the loop ends. */
+export function releasesIfSurplus<T>(parts: LoopParts<T>, messages: readonly GroupMessage<T>[], loop: number): boolean {
   if (!parts.loops.retires(loop)) return false
-  for (const message of messages) parts.subscription[internal.putBack](message)
+  for (const message of messages) parts.subscription[internal.requeue](message)
   parts.drained.schedule()
   return true
 }

@@ -6,7 +6,7 @@ import { UnusableHandler } from '../threads/handler-thread.js'
 import { asError } from '../thrown-value.js'
 import { atMost } from '../timer.js'
 import type { Call } from './handler-calls.js'
-import { givesBack, type LoopParts } from './loop-parts.js'
+import { type LoopParts, releasesIfSurplus } from './loop-parts.js'
 
 /** Milliseconds for which a loop takes no message after its thread has failed to start. */
 const THREAD_PAUSE_MS = 5_000
@@ -35,7 +35,7 @@ export class MessageLoop<T> {
       // 1. Take a message.
       const waiting = subscription[internal.takeNext]()
       const message = waiting ?? (await this.#waitForNext())
-      if (message === undefined || (message !== waiting && givesBack(this.#parts, [message], loop))) return
+      if (message === undefined || (message !== waiting && releasesIfSurplus(this.#parts, [message], loop))) return
       drained.cancel()
       running.busyLoops++
 
@@ -44,17 +44,17 @@ export class MessageLoop<T> {
       let answer = isReady ? subscription[internal.begin](message, message === waiting) : undefined
       let threadError: unknown
       // The start of a thread is no part of the attempt.
-      const giveThreadBack = threads && (await threads.reserve().catch((error) => void (threadError = error)))
+      const releaseThread = threads && (await threads.reserve().catch((error) => void (threadError = error)))
       if (threadError !== undefined) answer = 'never'
       while (answer === undefined || answer === 'later') {
         if (answer === 'later') await subscription[internal.answerFor](message)
         // Checks again after each wait: another loop's handler may have blocked the event loop meanwhile. So the
         // handler must start directly after the last check.
         while (turns.pending !== undefined) await turns.pending
-        if (closing.hasStarted) subscription[internal.putBack](message)
+        if (closing.hasStarted) subscription[internal.requeue](message)
         answer = subscription[internal.begin](message, false)
       }
-      giveThreadBack?.()
+      releaseThread?.()
 
       // 3. Call the handler, and settle the message.
       if (answer !== 'never') {
@@ -125,7 +125,7 @@ export class MessageLoop<T> {
    */
   async #handleUnusable(message: GroupMessage<T>, error: unknown): Promise<void> {
     const { group, subscription, threads } = this.#parts
-    subscription[internal.putBack](message)
+    subscription[internal.requeue](message)
     if (threads!.isEmpty) throw error
     warnOnce(`thread of ${group}`, `${asError(error).message}; the worker goes on with its other threads`)
     this.#subscriptionEnd ??= new Promise((resolve) => subscription[internal.onEnd](resolve))

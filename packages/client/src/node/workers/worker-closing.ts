@@ -20,7 +20,7 @@ export const STOPPED_AT_CHECKPOINT = 'the worker is closing; another worker goes
 
 /** What closing needs from its worker. */
 interface ClosingPort<T> {
-  /** Gives back the messages that no handler has started, and takes no more. */
+  /** Releases the messages that no handler has started, and takes no more. */
   stopTaking(): void
   /** Settles a message whose handler has not ended in time. */
   abandon(message: GroupMessage<T>): void
@@ -116,7 +116,7 @@ export class WorkerClosing<T> {
     if (!this.#hasStarted || job.isSettled || runsOnce(job)) return
     const attempt = job[internal.attempt]
     // An attempt that has passed its time limit must fail.
-    if (attempt.isGivenUp && this.#interruption === undefined && !attempt.isStoppedAtCheckpoint) return
+    if (attempt.isAbandoned && this.#interruption === undefined && !attempt.isStoppedAtCheckpoint) return
     const error = new GomqError('ABORTED', STOPPED_AT_CHECKPOINT)
     attempt.isStoppedAtCheckpoint = true
     attempt.isHandedOver = true

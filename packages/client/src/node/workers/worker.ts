@@ -235,7 +235,7 @@ export class Worker<T = unknown> {
   }
 
   /**
-   * Stops taking messages, gives back those that no handler has started, and waits for the running handlers. A job goes
+   * Stops taking messages, releases those that no handler has started, and waits for the running handlers. A job goes
    * back at its next `saveCheckpoint`. After `timeoutMs`, `message.signal` aborts. When their handlers have ended, or
    * within a second, the messages go to other workers without counting the attempt. They become dead letters with
    * `maxInterruptions: 0`, or with `maxAttempts: 1` alone. Waits without a limit by default. If it is called several

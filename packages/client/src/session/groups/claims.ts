@@ -23,14 +23,14 @@ export function claimsOf<M extends Claimable>(
   revoked: Iterable<M>,
   held: readonly M[],
   onExcess: (message: M) => void,
-): Required<Pick<JoinPacket, 'claims' | 'givenUp' | 'done'>> & Pick<JoinPacket, 'written'> {
+): Required<Pick<JoinPacket, 'claims' | 'abandoned' | 'done'>> & Pick<JoinPacket, 'written'> {
   const claims: number[] = []
-  const givenUp: number[] = []
+  const abandoned: number[] = []
   const done: number[] = []
   const written = unconfirmed.flatMap((settlement) => settlement.written)
   for (const { outcome, messages, attempts } of unconfirmed)
     for (const [i, attempt] of attempts.entries())
-      (outcome === 'done' ? done : givenUp).push(
+      (outcome === 'done' ? done : abandoned).push(
         ...[messages[3 * i]!, attempt, messages[3 * i + 1]!, messages[3 * i + 2]!],
       )
   // A seek has reset the attempts of these messages.
@@ -47,7 +47,7 @@ export function claimsOf<M extends Claimable>(
   }
   return {
     claims,
-    givenUp: givenUp.slice(0, CLAIMS_MAX),
+    abandoned: abandoned.slice(0, CLAIMS_MAX),
     done: done.slice(0, CLAIMS_MAX),
     ...(written.length > 0 && { written: written.slice(0, 2 * ACK_RANGES_MAX) }),
   }

@@ -8,7 +8,7 @@
 // counts from `begin`. Usually the client begins at once and reports that. It first asks the broker when it may have
 // lost the message, or when a crash would make it a dead letter. A message can leave this path in five ways:
 //
-//     given back   it has not started, and the client does not want it; no attempt counts
+//     released   it has not started, and the client does not want it; no attempt counts
 //     recalled     the same, at the broker's request
 //     cancelled    its job was cancelled; if it has started, the program is told and must still settle it
 //     revoked      a seek or a purge has taken it; no outcome counts, and it goes back when the work has ended
@@ -64,7 +64,7 @@ export interface HeldMessage extends Startable, Charged {
   readonly offset: Offset
   /** Set for a worker of a group with tenants. */
   readonly tenant?: string | undefined
-  /** When the group takes the message back. The program may ask for more time. */
+  /** When the group requeues the message. The program may ask for more time. */
   deadlineMs: number
   isSettled: boolean
   /** Whether a transaction with an unknown outcome acknowledged the message on an earlier connection. */
@@ -320,7 +320,7 @@ export class Membership {
     return !this.isOver && this.#dispatchTimes.isReadingDue(this.#nowMs)
   }
 
-  /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
+  /** Queues messages that have arrived. If the client is leaving the group, it releases them. */
   handleDispatch(packet: DispatchPacket, records: DeliveredRecords, nowMs: number): void {
     const { dispatchId: number, attempt, afterCrash, interruptions, turns, isNearlyFull } = packet
     this.#lastDispatchId = Math.max(this.#lastDispatchId, number)
@@ -583,7 +583,7 @@ export class Membership {
     details?: SettleDetails,
     result?: PackedResult,
   ): Settlement | undefined {
-    if (message.lostBy !== undefined) this.#giveBackRevoked(message)
+    if (message.lostBy !== undefined) this.#releaseRevoked(message)
     if (message.isSettled) return undefined
     if (!this.#isStillOurs(message)) {
       message.isSettled = true
@@ -599,7 +599,7 @@ export class Membership {
       settlement.onFinished(() => (message.isDying = rangesOf(settlement.dying).has(message.offset)))
     // The pause is for the messages in the inbox, too.
     if (details?.pauses !== undefined)
-      this.#giveBackUnstarted(
+      this.#releaseUnstarted(
         ({ tenant }) => details.pauses === 'group' || (tenant !== undefined && tenant === message.tenant),
       )
     return settlement
@@ -656,17 +656,17 @@ export class Membership {
     return lostBy === undefined && this.#end === undefined
   }
 
-  // 5. Giving back messages that have not started
+  // 5. Releasing messages that have not started
 
-  /** Gives back a message that the program has taken and will not start on, and the later ones with it. */
-  putBack(message: HeldMessage): void {
-    if (!message.isSettled) this.#giveBackTaken([message, ...this.#startLine.takeBehind(message)])
+  /** Releases a message that the program has taken and will not start on, and the later ones with it. */
+  requeue(message: HeldMessage): void {
+    if (!message.isSettled) this.#releaseTaken([message, ...this.#startLine.takeBehind(message)])
   }
 
   /** The broker wants these messages back, unless the program has started them. */
   #obeyRecall(offsets: OffsetRanges): void {
     this.#obeyedRecalls++
-    this.#giveBackUnstarted(({ offset }) => offsets.has(offset))
+    this.#releaseUnstarted(({ offset }) => offsets.has(offset))
   }
 
   /** The number of recalls to confirm, after the outcomes and starts. */
@@ -676,18 +676,18 @@ export class Membership {
     return count
   }
 
-  /** Gives back the whole inbox, and the affected messages that are taken and not started. */
-  #giveBackUnstarted(isAffected: (message: HeldMessage) => boolean = () => true): void {
-    this.#giveBackTaken(this.#held.toArray().filter((message) => message.start !== 'started' && isAffected(message)))
+  /** Releases the whole inbox, and the affected messages that are taken and not started. */
+  #releaseUnstarted(isAffected: (message: HeldMessage) => boolean = () => true): void {
+    this.#releaseTaken(this.#held.toArray().filter((message) => message.start !== 'started' && isAffected(message)))
   }
 
-  /** Gives back taken messages without counting an attempt. The inbox goes too, or its messages would overtake them. */
-  #giveBackTaken(taken: readonly HeldMessage[]): void {
-    this.#prefetch.giveBack(undefined, taken.length > 0)
+  /** Releases taken messages without counting an attempt. The inbox goes too, or its messages would overtake them. */
+  #releaseTaken(taken: readonly HeldMessage[]): void {
+    this.#prefetch.release(undefined, taken.length > 0)
     for (const message of taken) {
       this.#held.settle(message)
       const settlement = this.#settlements.add(message.dispatch, message.offset, 'returned', UNSTARTED)
-      settlement.takesBackStart ||= diesOfInterruption(message.dispatch, limitsOf(message.dispatch, this.#settings!))
+      settlement.withdrawsStart ||= diesOfInterruption(message.dispatch, limitsOf(message.dispatch, this.#settings!))
     }
     // A loop would start the next message at once.
     for (const message of taken) message.onAnswer?.()
@@ -704,7 +704,7 @@ export class Membership {
   handleCancelled(cancelled: readonly number[], asked: readonly Settlement[]): void {
     const offsets = rangesOf(cancelled)
     for (const settlement of [...asked, ...this.#settlements.waiting]) settlement.handleCancelled(offsets, this.#nouns)
-    this.#prefetch.giveBack(offsets)
+    this.#prefetch.release(offsets)
     for (const message of [...this.#held.toArray(), ...this.#inTransactions]) {
       if (message.cancelledBy !== undefined || !offsets.has(message.offset)) continue
       if (message.start === 'started') {
@@ -719,14 +719,14 @@ export class Membership {
 
   /** A seek or a purge has taken these messages. Started ones go back only when the program has finished with them. */
   #revoke(offsets: OffsetRanges): void {
-    this.#prefetch.giveBack()
+    this.#prefetch.release()
     const error = reassigned(`the ${this.#nouns.group} has taken it back`, this.#nouns)
     const { consumer = 'loop' } = this.request
     for (const message of this.#held.toArray()) {
       if (!offsets.has(message.offset)) continue
       this.#held.settle(message)
       this.#revoked.add(message)
-      if (message.start !== 'started') this.#giveBackRevoked(message)
+      if (message.start !== 'started') this.#releaseRevoked(message)
       // A loop need not settle a message that it has lost.
       else if (consumer === 'loop' && message.deadlineMs === Number.POSITIVE_INFINITY)
         message.deadlineMs = this.#nowMs + this.#settings!.ackTimeoutMs
@@ -735,7 +735,7 @@ export class Membership {
   }
 
   /** Tells the broker that the work on a revoked message has ended. Does nothing for another message. */
-  #giveBackRevoked(message: HeldMessage): void {
+  #releaseRevoked(message: HeldMessage): void {
     if (!this.#revoked.delete(message)) return
     this.#settlements.add(message.dispatch, message.offset, 'returned')
     this.#markDirty()
@@ -744,7 +744,7 @@ export class Membership {
   /** @param lost  half-open ranges of the messages that the group may have given to others */
   #handleLost(lost: readonly number[], isNew: boolean): void {
     // The messages in the inbox arrived before this packet, so they are lost too.
-    this.#prefetch.giveBack()
+    this.#prefetch.release()
     const why = isNew
       ? 'the connection to the broker was lost for too long'
       : `the ${this.#nouns.group} has taken it back`
@@ -779,7 +779,7 @@ export class Membership {
     this.#startReports.handleTick(nowMs)
     this.#enforceDeadlines(nowMs)
     if (this.#startReports.awaitsPermit) this.#prefetch.handleHeldUp(nowMs)
-    if (wasFrozen || this.#prefetch.hasWaitedTooLong(nowMs)) this.#prefetch.giveBack()
+    if (wasFrozen || this.#prefetch.hasWaitedTooLong(nowMs)) this.#prefetch.release()
     const hasReports = !this.#startReports.isEmpty || !this.#progressReports.isEmpty
     if (this.#prefetch.wantsCredit || this.#isClockReadingDue || hasReports) this.#markDirty()
   }
@@ -794,32 +794,32 @@ export class Membership {
       this.settle(message, 'retry', { delayMs: null, reason: `the consumer ${lapse}` })
       lose(message, reassigned(`the ${this.#nouns.consumer} ${lapse}`, this.#nouns))
     }
-    for (const message of this.#revoked) if (nowMs >= message.deadlineMs) this.#giveBackRevoked(message)
+    for (const message of this.#revoked) if (nowMs >= message.deadlineMs) this.#releaseRevoked(message)
   }
 
   /**
    * Called when the connection is lost. The program continues with the messages that it has. Messages in the inbox
-   * are given back on the next connection, because a new leader cannot know that the program has not started on them.
+   * are released on the next connection, because a new leader cannot know that the program has not started on them.
    *
    * @param asked  outcomes that were sent and not answered
    */
   handleClosed(asked: readonly Settlement[]): void {
     this.#startReports.doubt()
     this.#dispatchTimes.handleClosed()
-    this.#giveBackUnstarted()
+    this.#releaseUnstarted()
     this.#obeyedRecalls = 0
     this.#prefetch.handleClosed()
     this.#settlements.handleClosed(asked)
   }
 
   /**
-   * Stops taking messages and gives back those in the inbox. The program may still settle the messages that it has.
+   * Stops taking messages and releases those in the inbox. The program may still settle the messages that it has.
    * Calling it again does nothing.
    */
   leave(): void {
     if (this.isOver) return
     this.#isLeaving = true
-    this.#giveBackUnstarted()
+    this.#releaseUnstarted()
     if (this.isWorking) this.#markDirty()
     this.#listener.handleReadable()
   }

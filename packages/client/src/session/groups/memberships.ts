@@ -130,7 +130,7 @@ export class Memberships {
   }
 
   /**
-   * Leaves a group. Gives back waiting messages at once, and finishes when the broker has stored the outcomes that the
+   * Leaves a group. Releases waiting messages at once, and finishes when the broker has stored the outcomes that the
    * program reported. Messages without an outcome go to other consumers. Calling it again is safe.
    *
    * If the broker is unreachable, unsent outcomes wait as long as the broker may keep the messages (`ackTimeoutMs`),
@@ -154,7 +154,7 @@ export class Memberships {
     this.#sendLeave(entry)
   }
 
-  /** Takes no more messages in any group, and gives back those that the program has not started. */
+  /** Takes no more messages in any group, and releases those that the program has not started. */
   stopAll(): void {
     for (const { membership } of [...this.#entries.values()]) membership.leave()
   }
@@ -307,7 +307,7 @@ export class Memberships {
       this.#sendLeave(asked.entry)
     } else if (asked.what === 'creditReset') asked.entry.membership.handleRecalled()
     else if (asked.what === 'begin') {
-      for (const held of asked.report.asked) asked.entry.membership.putBack(held)
+      for (const held of asked.report.asked) asked.entry.membership.requeue(held)
     } else if (asked.what === 'join' && !asked.isNew && code === 'NO_SUCH_GROUP') {
       // The group was removed while it had no consumer. The client creates it again, unless it takes no more messages.
       if (!asked.entry.membership.isOver) this.#sendJoin(asked.entry, true)
@@ -328,7 +328,7 @@ export class Memberships {
       else if (opening !== null && nowMs >= opening.deadlineMs)
         this.#end(entry, new GomqError('TIMEOUT', `the broker did not answer within ${this.#port.requestTimeoutMs} ms`))
       else if (membership.isWorking && entry.isStanding && nowMs >= entry.nextSignMs) {
-        // Sends a ping, because the group takes back the messages of a silent member.
+        // Sends a ping, because the group requeues the messages of a silent member.
         const { ackTimeoutMs } = membership.settings!
         entry.nextSignMs = nowMs + Math.min(GROUP_SIGN_MS, ackTimeoutMs / 4)
         this.#port.send({ type: PacketType.PINGREQ, requestId: this.#port.nextRequestId() })

@@ -23,7 +23,7 @@ interface Member {
 /**
  * The messages of a member that the program has not taken: the credit for those that may come, and the inbox of those
  * that have. Messages should not wait here while another consumer is free to work on them. So the client asks for only
- * as many as the program finishes within {@link GROUP_AHEAD_MS}, and gives back those that wait for longer than
+ * as many as the program finishes within {@link GROUP_AHEAD_MS}, and releases those that wait for longer than
  * {@link GROUP_WAIT_MS_MAX}. `H` describes the packet of a message.
  */
 export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number }> {
@@ -80,7 +80,7 @@ export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number 
   /** Chooses the inbox for the group's settings. @param mayFetchAhead  see `JoinedPacket.mayFetchAhead` */
   handleSettings(settings: GroupSettings, mayFetchAhead: boolean): void {
     const inbox = settings.tenants && this.#member.request.consumer === 'worker' ? this.#tenantShares : this.#plainInbox
-    if (inbox !== this.#inbox) this.giveBack()
+    if (inbox !== this.#inbox) this.release()
     this.#inbox = inbox
     this.#tenantShares.isAllowed = mayFetchAhead && this.#member.request.consumer === 'worker'
     if (!this.#tenantShares.isAllowed && this.#tenantShares.isAhead) this.#stopFetchingAhead()
@@ -175,7 +175,7 @@ export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number 
     if (this.#inbox === this.#plainInbox) this.#plainInbox.push(dispatch, records)
     else isInTurn = this.#tenantShares.push(dispatch, records, this.#member.settings!, turns)
     if (!isInTurn || this.#member.isOver || this.#returnsArrivals) {
-      this.giveBack()
+      this.release()
       return false
     }
     this.#waitingSinceMs ??= dispatch.arrivedMs
@@ -186,7 +186,7 @@ export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number 
   take(nowMs: number): Arrived<H> | undefined {
     this.reviewSlots()
     // Also checked here: after a handler has blocked the event loop, `take` runs before the next `handleTick`.
-    if (this.#wasFrozen(nowMs) || (this.#tenantShares.isAhead && this.#mayHoldUpUrgent(nowMs))) this.giveBack()
+    if (this.#wasFrozen(nowMs) || (this.#tenantShares.isAhead && this.#mayHoldUpUrgent(nowMs))) this.release()
     if (this.#member.isOver || !this.#inbox.advance(nowMs)) return undefined
     this.#waitingSinceMs = this.#inbox.messages > 0 ? nowMs : undefined
     this.#speed.measure(nowMs)
@@ -216,11 +216,11 @@ export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number 
   }
 
   /**
-   * Gives back the messages that the program has not taken.
+   * Releases the messages that the program has not taken.
    * @param cancelled  these messages are done instead
    * @param followsOthers  whether earlier messages have just gone back
    */
-  giveBack(cancelled?: OffsetRanges, followsOthers = false): void {
+  release(cancelled?: OffsetRanges, followsOthers = false): void {
     const mayBePassed = (followsOthers || this.#inbox.messages > 0) && this.#grantedMessages > 0 && !this.#member.isOver
     if (mayBePassed) this.#resetCredit()
     this.#waitingSinceMs = undefined
@@ -271,7 +271,7 @@ export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number 
     this.#creditReset = undefined
     this.#returnsArrivals = false
     this.#grantedMessages = 0
-    if (this.#tenantShares.isAhead) this.giveBack()
+    if (this.#tenantShares.isAhead) this.release()
     this.#tenantShares.isAhead = false
     for (const then of waiting) then()
     this.#markDirty()
@@ -284,7 +284,7 @@ export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number 
   }
 
   #stopFetchingAhead(): void {
-    this.giveBack()
+    this.release()
     this.#resetCredit()
   }
 

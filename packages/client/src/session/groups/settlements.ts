@@ -68,7 +68,7 @@ export class Settlement {
   /** For each range, how often its messages were dispatched. */
   readonly attempts: number[] = []
   /** Whether the broker may count some of the messages as started, although the program never got them. */
-  takesBackStart = false
+  withdrawsStart = false
   /** The results of those messages that are jobs. */
   readonly results: JobResult[] = []
   /** See `JoinPacket.written`. */
@@ -94,11 +94,11 @@ export class Settlement {
   }
 
   /**
-   * Whether the settlement must reach the broker. Messages that are only given back reach other consumers anyway, a
+   * Whether the settlement must reach the broker. Messages that are only released reach other consumers anyway, a
    * little later.
    */
   get mustArrive(): boolean {
-    return this.outcome !== 'returned' || this.details.delayMs !== null || this.takesBackStart
+    return this.outcome !== 'returned' || this.details.delayMs !== null || this.withdrawsStart
   }
 
   /** Whether the program waits for the broker's answer. */

@@ -197,7 +197,7 @@ export class StartReports<M extends Startable> {
    */
   take(settings: GroupSettings, heldCount: number, nowMs: number): StartReport<M>[] {
     const isLast = ({ dispatch }: M) => diesOfInterruption(dispatch, limitsOf(dispatch, settings))
-    // A suspect of a crash has its last attempt alone, so that it is not given up for what another message does.
+    // A suspect of a crash has its last attempt alone, so that it is not dead-lettered for what another message does.
     const waitsForOthers = (message: M) =>
       heldCount > 1 &&
       isLast(message) &&

@@ -232,7 +232,7 @@ export class Transactions {
       transaction.isDoubted ||= requestId !== undefined
       transaction.requestId = undefined
       if (!transaction.isTimed) transaction.deadlineMs = nowMs + waitMs
-      if (waitMs === 0) this.#giveUp(transaction)
+      if (waitMs === 0) this.#abandon(transaction)
     }
   }
 
@@ -242,7 +242,7 @@ export class Transactions {
       if (nowMs >= (transaction.retryMs ?? Number.POSITIVE_INFINITY)) transaction.retryMs = undefined
       if (nowMs < transaction.deadlineMs) continue
       if (transaction.isTimed) this.#timeOut(transaction)
-      else if (transaction.requestId === undefined && !this.#port.isEstablished) this.#giveUp(transaction)
+      else if (transaction.requestId === undefined && !this.#port.isEstablished) this.#abandon(transaction)
     }
     this.flush()
   }
@@ -262,7 +262,7 @@ export class Transactions {
     for (const transaction of [...this.#pending]) {
       release(transaction)
       transaction.isDoubted ||= transaction.requestId !== undefined
-      this.#giveUp(transaction)
+      this.#abandon(transaction)
     }
   }
 
@@ -349,7 +349,7 @@ export class Transactions {
     transaction.waiter.reject(new GomqError(isUnknown ? 'OUTCOME_UNKNOWN' : 'TIMEOUT', message, { retriable }))
   }
 
-  #giveUp(transaction: Pending): void {
+  #abandon(transaction: Pending): void {
     this.#reject(transaction, new GomqError('CONNECTION_LOST', noConnectionText(nounsIn(transaction))))
   }
 

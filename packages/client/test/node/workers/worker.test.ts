@@ -22,7 +22,7 @@ test('after a handler that computes, the client can send and receive before the 
   expect(happened.join(' ')).toMatch(/a( timer)+ b( timer)+ c/)
 })
 
-test("a worker that is closed while a handler computes gives back the messages that arrived with the handler's message", async () => {
+test("a worker that is closed while a handler computes releases the messages that arrived with the handler's message", async () => {
   const { subscription, membership } = memberWith(['a', 'b'], 'worker')
   const started: string[] = []
   const worker = new Worker(

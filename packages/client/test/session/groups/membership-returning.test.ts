@@ -24,7 +24,7 @@ class Story extends SessionPair {
     const { requestId, subscriptionId } = join
     this.receive({ type: PacketType.JOINED, requestId, subscriptionId, settings: SETTINGS, ...answer })
     this.session.flush(this.nowMs)
-    return { member: join.member, claims: join.claims, givenUp: join.givenUp, done: join.done }
+    return { member: join.member, claims: join.claims, abandoned: join.abandoned, done: join.done }
   }
 
   /** Delivers messages to the client. */
@@ -56,7 +56,7 @@ test('a member that reconnects claims the messages that the application works on
   story.membership.settle(d!, 'retry', { delayMs: 5, reason: 'no' })
   const { member, ...claims } = story.join()
   expect(member).toBeGreaterThan(0)
-  expect(claims).toEqual({ claims: [1, 1, 11, 13], givenUp: [2, 4, 20, 21], done: [1, 1, 10, 11] })
+  expect(claims).toEqual({ claims: [1, 1, 11, 13], abandoned: [2, 4, 20, 21], done: [1, 1, 10, 11] })
   expect(story.said()).toMatchObject([
     { outcome: 'done', messages: [1, 10, 11] },
     { outcome: 'retry', messages: [2, 20, 21], delayMs: 5, reason: 'no' },
@@ -68,12 +68,12 @@ test('a member that reconnects claims the messages that the application works on
   expect(story.join().member, 'the key stays').toBe(member)
 })
 
-test('a member that reconnects gives back messages that the application has not started, so that they need not wait for it', () => {
+test('a member that reconnects releases messages that the application has not started, so that they need not wait for it', () => {
   const story = new Story()
   story.dispatch(1, 1, 10, 3)
   story.membership.advance(story.nowMs)
   story.session.handleClosed()
-  expect(story.join()).toMatchObject({ claims: [1, 1, 10, 11], givenUp: [1, 1, 11, 13] })
+  expect(story.join()).toMatchObject({ claims: [1, 1, 10, 11], abandoned: [1, 1, 11, 13] })
   expect(story.said()).toMatchObject([{ outcome: 'returned', messages: [1, 11, 13], isUnstarted: true }])
 })
 
@@ -169,7 +169,7 @@ test('a member leaves at once if the broker refuses the outcome of its last mess
   expect(left.isSettled).toBe(true)
 })
 
-test('a message that arrives after the member has stopped is given back at once, while the application finishes its messages', () => {
+test('a message that arrives after the member has stopped is released at once, while the application finishes its messages', () => {
   const story = new Story()
   const [a] = story.work(1, 1, 10, 1)
   story.membership.leave()

@@ -101,7 +101,7 @@ test('a member names the last dispatch that has arrived, until a join is answere
   expect(named).toEqual([1, 1, 0])
 })
 
-test('a worker names more slots before it uses them, and gives back what it has fetched ahead', () => {
+test('a worker names more slots before it uses them, and releases what it has fetched ahead', () => {
   const pair = connectedPair()
   let slots = 1
   const request = {

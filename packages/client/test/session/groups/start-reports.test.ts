@@ -114,7 +114,7 @@ test('a process that was stopped asks before it begins, also if it was stopped a
   expect(story.begin(message)).toBe('never')
 })
 
-test('a message that waits for the permission to begin is given back when the connection ends', () => {
+test('a message that waits for the permission to begin is released when the connection ends', () => {
   const story = new Story({ maxAttempts: 1 })
   const message = story.next()
   story.begin(message)
@@ -122,7 +122,7 @@ test('a message that waits for the permission to begin is given back when the co
   expect(story.begin(message)).toBe('never')
   expect(story.membership.outlivesConnection, 'a consumer that closes must still tell the broker').toBe(true)
   story.connect()
-  expect(story.takeOnly(PacketType.JOIN)).toMatchObject({ claims: [], givenUp: [10, 1, 10, 11] })
+  expect(story.takeOnly(PacketType.JOIN)).toMatchObject({ claims: [], abandoned: [10, 1, 10, 11] })
 })
 
 test('a worker notices a silent connection well within ackTimeoutMs', () => {
@@ -220,7 +220,7 @@ test('a recall takes back what has not started and what is on its way, and is co
 test('a message that is put back takes the later ones with it', () => {
   const story = new Story()
   const [first, second, third] = [story.next(), story.next(), story.next()]
-  story.membership.putBack(second)
+  story.membership.requeue(second)
   expect([first, second, third].map((each) => story.begin(each))).toEqual(['after a flush', 'never', 'never'])
 })
 
@@ -266,7 +266,7 @@ describe('a worker that has been idle for four seconds', () => {
     { sinceClockMs: 2000, rate: { count: 5, perMs: 1000 }, returned: 1 },
     { sinceClockMs: 3500, rate: { count: 5, perMs: 1000 }, returned: 0 },
     { sinceClockMs: 2000, rate: undefined, returned: 0 },
-  ])('gives back a dispatch of a rate that is over a second old, once: %j', ({ sinceClockMs, rate, returned }) => {
+  ])('releases a dispatch of a rate that is over a second old, once: %j', ({ sinceClockMs, rate, returned }) => {
     const { story, clockMs } = idle(rate && { rate })
     const hand = (number: number) =>
       story.receive({ ...dispatchOf(story.membership, number, 1, batchAt(number, 't', 'x')), clockMs, sinceClockMs })
@@ -347,7 +347,7 @@ describe('while a busy broker has not answered whether messages may start', () =
 
   test('a message asks for itself if those before it have gone back', () => {
     const { story, first } = asking()
-    story.membership.putBack(first)
+    story.membership.requeue(first)
     expect(story.begin(story.next())).toBe('later')
     expect(story.flushed(PacketType.BEGIN)).toMatchObject([{ messages: [13, 13, 14] }])
   })

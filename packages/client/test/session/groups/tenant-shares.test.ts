@@ -119,7 +119,7 @@ test.each([
   expect(membership.takeCredit()?.messages).toBe(count)
 })
 
-test('a tenant whose messages were given back no longer holds up another', () => {
+test('a tenant whose messages were released no longer holds up another', () => {
   const membership = workerWith(true, 'globex')
   membership.handleTick(GROUP_WAIT_MS_MAX)
   membership.handleRecalled()
@@ -148,12 +148,12 @@ test('a limit or a pause sends back what was fetched ahead, and takes back the c
 test.each<[string, (membership: Membership) => void]>([
   ['as unfair', (membership) => void [overtake(membership), membership.advance(0)]],
   ['after a wait', (membership) => membership.handleTick(GROUP_WAIT_MS_MAX)],
-])('a message that was on its way does not start before those that were given back %s', (_, giveBack) => {
+])('a message that was on its way does not start before those that were released %s', (_, release) => {
   const membership = workerWith(true)
   membership.handleReaders(8)
   membership.takeCredit()
   for (const [offset, tenant] of ['slow', 'slow', 'quick', 'slow'].entries()) dispatch(membership, offset, tenant)
-  giveBack(membership)
+  release(membership)
   expect([returned(membership).slice(-3), membership.takeRecall()]).toEqual([[4, 3, 4], true])
   dispatch(membership, 4, 'quick')
   expect([membership.advance(0)?.offset, returned(membership)]).toEqual([undefined, [5, 4, 5]])

@@ -37,7 +37,7 @@ test('a publish that was refused because the disk is full gets no more time for 
  * Publishes a message that gets no answer, while a megabyte arrives every `intervalMs`.
  * @returns when the publish failed; undefined if it did not within an hour
  */
-function givenUpMs(intervalMs: number): number | undefined {
+function abandonedMs(intervalMs: number): number | undefined {
   const { session } = new SessionPair()
   session.handleOpen(0)
   session.handlePacket(connack(), 0)
@@ -57,6 +57,6 @@ function givenUpMs(intervalMs: number): number | undefined {
 }
 
 test('endless large packets do not delay a timeout for ever, but a few over a slow link do delay it', () => {
-  expect(givenUpMs(1000)).toBeLessThan(180_000)
-  expect(givenUpMs(60_000)).toBeUndefined()
+  expect(abandonedMs(1000)).toBeLessThan(180_000)
+  expect(abandonedMs(60_000)).toBeUndefined()
 })

@@ -10,7 +10,7 @@ import type { GroupParts } from './group-parts.js'
 /**
  * How a member goes.
  *
- * - `left`: it gave its messages back. Those that it had started and that bear no interruption are dead.
+ * - `left`: it released its messages. Those that it had started and that bear no interruption are dead.
  * - `lost`: its connection ended without a DISCONNECT. A member with a key keeps its messages for a while, because
  *   its process may still be running.
  * - `stopped`: this broker stops. A member with a key keeps its messages for `ackTimeoutMs`, also with the next
@@ -50,17 +50,17 @@ export class Departures {
       member.memberId !== undefined && (member.heldCount > 0 || isInDoubt || messages.jobs.waitsFor(member.memberId))
     if (end === 'lost' && isKept)
       holders.disconnected.add(member, memberWatch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
-    else if (end === 'lost') this.takeBack(member, CAUSES.disconnected, nowMs)
+    else if (end === 'lost') this.requeue(member, CAUSES.disconnected, nowMs)
     else if (end === 'stopped' && isKept) {
       this.lease(member.heldByStart, ackTimeoutMs, nowMs)
       holders.disconnected.keep(member, nowMs + ackTimeoutMs, nowMs)
     } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.started)].some(runsOnce))
-      this.takeBack(member, CAUSES.left, nowMs, (offset) => end === 'left' && !runsOnce(offset))
+      this.requeue(member, CAUSES.left, nowMs, (offset) => end === 'left' && !runsOnce(offset))
     else {
       // A client that closes with running handlers reports no outcome for them.
       if (end === 'left' && member.reportsStarts)
         messages.jobs.handleReturned(member.heldByStart.started, 'handOver', this.#runOf(member, nowMs))
-      messages.takeBack(memberSet.releaseAll(member), nowMs)
+      messages.requeue(memberSet.releaseAll(member), nowMs)
     }
     if (end === 'left') sharedLosses.handleLeft(member.connection, member.id)
   }
@@ -71,7 +71,7 @@ export class Departures {
    * @param isHandedOver  tells the started messages that do not count as failed either
    * @returns all its messages, as ascending half-open ranges
    */
-  takeBack(
+  requeue(
     member: Member,
     cause: CauseText,
     nowMs: number,
@@ -111,9 +111,9 @@ export class Departures {
     })
     if (handedOver.length > 0) {
       messages.jobs.handleReturned(handedOver, 'handOver', this.#runOf(member, nowMs))
-      messages.takeBack(handedOver, nowMs)
+      messages.requeue(handedOver, nowMs)
     }
-    messages.takeBack(waiting, nowMs)
+    messages.requeue(waiting, nowMs)
     return all
   }
 

@@ -87,7 +87,7 @@ export class Attempts {
     return this.#recentNumbers.has(offset)
   }
 
-  /** Whether the message becomes a dead letter if it expires. One that was only given back, if anything, does not. */
+  /** Whether the message becomes a dead letter if it expires. One that was only released, if anything, does not. */
   endsInLetter(offset: number): boolean {
     return (this.waitOf(offset)?.reason ?? 'returned') !== 'returned'
   }
@@ -107,7 +107,7 @@ export class Attempts {
   /**
    * Whether an attempt has counted as failed. A member asks this when it repeats a report after a reconnect.
    * @param isDone  whether the message is done. Its wait is gone then, so only a remembered failure gives true. Being
-   *   done proves no failure: the message may have been taken back without one, and then have expired
+   *   done proves no failure: the message may have been requeued without one, and then have expired
    */
   counts(offset: number, attempt: number, isDone: boolean): boolean {
     if (!isDone) return this.failuresOf(offset) >= attempt || this.#group.dead.has(offset)
@@ -170,7 +170,7 @@ export class Attempts {
     return storedWaitOf(this.#state, this.#group, offset, this.#loadedMs)?.reason === 'running'
   }
 
-  /** Called when the member that held the message has failed with it, or has given it back. */
+  /** Called when the member that held the message has failed with it, or has released it. */
   handleReleased(offset: number): void {
     this.#overtaken.delete(offset)
   }

@@ -24,7 +24,7 @@ export interface DeadLetterWriterPort {
   handleDead(count: number): void
 }
 
-/** Turns the messages that a group has given up into dead letters. Reads them from the log again to do so. */
+/** Turns the messages that get no further attempt into dead letters. Reads them from the log again to do so. */
 export class DeadLetterWriter {
   readonly #port: DeadLetterWriterPort
 
@@ -32,7 +32,7 @@ export class DeadLetterWriter {
     this.#port = port
   }
 
-  /** Reads the next messages that the group has given up, if there are any, and appends their dead letters. */
+  /** Reads the next messages that get no further attempt, if there are any, and appends their dead letters. */
   resume(messages: MessageStates): void {
     const { dying } = messages
     const port = this.#port

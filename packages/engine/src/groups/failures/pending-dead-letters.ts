@@ -7,11 +7,11 @@ import { CAUSES, type Cause } from '../../records/causes.js'
 import type { DeadMessage } from '../../records/dead-letter.js'
 import type { FoundAgain } from '../group-reads.js'
 
-/** Messages that a group has given up. They are read from the log again and become dead letters. */
+/** Messages that get no further attempt. They are read from the log again and become dead letters. */
 export class PendingDeadLetters {
   /** Offsets that are not read yet. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
-  /** Why each message was given up. May be unknown for the messages of an earlier leader. */
+  /** Why each message was dead-lettered. May be unknown for the messages of an earlier leader. */
   readonly #causes = new Map<number, Cause>()
   readonly #readable: ReadableBatches | undefined
 
@@ -19,7 +19,7 @@ export class PendingDeadLetters {
     this.#readable = readable
   }
 
-  /** @param cause  why the message was given up, if this is known */
+  /** @param cause  why the message was dead-lettered, if this is known */
   add(offset: number, cause: Cause | undefined): void {
     this.unread.add(offset, offset + 1)
     if (cause !== undefined) this.#causes.set(offset, cause)

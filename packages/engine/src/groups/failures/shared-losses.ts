@@ -32,7 +32,7 @@ export interface SharedLossesPort {
 }
 
 /**
- * Judges the loss of a process for all its groups together. Each group takes its messages back at its own time, so the
+ * Judges the loss of a process for all its groups together. Each group requeues its messages at its own time, so the
  * first one that asks fixes the answers.
  */
 export class SharedLosses {

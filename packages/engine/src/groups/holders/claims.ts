@@ -55,13 +55,13 @@ export class Claims {
    * loaded.
    */
   knowsClaimed(packet: SessionJoinPacket, again: () => void): boolean {
-    const { member, claims, givenUp, done } = packet
+    const { member, claims, abandoned, done } = packet
     if (claims == null || this.#port.disconnected.has(member)) return true
     const messages = this.#port.messages()
     const { highWatermark } = this.#port.context.delivery
     const unrecorded = new OffsetRanges()
     // Claims show how far the earlier leader had dispatched messages. After a seek, that no longer matters.
-    for (const [, , from, end] of this.#hasMoved ? [] : claimsOf(claims, done, givenUp)) {
+    for (const [, , from, end] of this.#hasMoved ? [] : claimsOf(claims, done, abandoned)) {
       if (end > highWatermark) continue
       let to = end
       while (to > from && messages.progress.isNoted(to - 1)) to--
@@ -107,7 +107,7 @@ export class Claims {
     const disconnected = this.#port.disconnected.take(packet.member)
     if (disconnected !== undefined) {
       const { free, lost } = this.#port.memberSet.handleReturn(disconnected, connection, packet, nowMs)
-      this.#port.messages().giveBack(free, nowMs)
+      this.#port.messages().release(free, nowMs)
       this.#port.leases.watch(disconnected)
       return { member: disconnected, lost }
     }
@@ -121,7 +121,7 @@ export class Claims {
    * Gives a member that joined under an earlier leader the messages that it claims.
    * @returns half-open ranges of the messages that it has lost
    */
-  #restore(member: Member, { claims, givenUp, done, written }: SessionJoinPacket, nowMs: number): readonly number[] {
+  #restore(member: Member, { claims, abandoned, done, written }: SessionJoinPacket, nowMs: number): readonly number[] {
     const { highWatermark } = this.#port.context.delivery
     const messages = this.#port.messages()
     const { attempts } = messages
@@ -143,7 +143,7 @@ export class Claims {
       }
       const held = new OffsetRanges()
       for (let offset = from; offset < to; offset++) {
-        // A message that was given up had started if it has a lease, for which the log counts its attempt.
+        // A message that was abandoned had started if it has a lease, for which the log counts its attempt.
         if (what !== 'given up' || attempts.failuresOf(offset) === attempt)
           started.push([dispatchId, attempt, offset, offset + 1])
         const isStale =
@@ -151,7 +151,7 @@ export class Claims {
           messages.jobs.isSuperseded(offset, deliveryTo(member, dispatchId)) ||
           messages.jobs.lacksOutput(offset, sequences.get(offset))
         const outcome = own.has(offset) ? 'answered' : this.#decide(what, offset, attempt, member, isStale)
-        if (outcome === 'held' && what === 'given up') this.#port.inheritedMembers.handleGivenUp(offset)
+        if (outcome === 'held' && what === 'given up') this.#port.inheritedMembers.handleAbandoned(offset)
         const limit = outcome === 'held' ? messages.suspects.limitOf(offset) : undefined
         if (limit !== undefined && member.separatesSuspects(messages.suspects.isAtLastStart(offset)))
           member.handleSuspects([offset, offset + 1], limit)
@@ -172,7 +172,7 @@ export class Claims {
     // The latest claim comes first. If a failure was not recorded, the member may have got the same message twice.
     for (const claim of [...claimsOf(claims)].reverse()) restore(claim, 'in work')
     for (const claim of [...claimsOf(done)].reverse()) restore(claim, 'done')
-    for (const claim of [...claimsOf(givenUp)].reverse()) restore(claim, 'given up')
+    for (const claim of [...claimsOf(abandoned)].reverse()) restore(claim, 'given up')
     restored.sort((a, b) => a.dispatchId - b.dispatchId)
     for (const { dispatchId, ranges } of restored) this.#port.memberSet.restore(member, dispatchId, ranges)
     for (const [dispatchId, , from, to] of started) member.begin(dispatchId, from, to, nowMs)
@@ -203,7 +203,7 @@ export class Claims {
   }
 
   /**
-   * Like `#claimFree`. But if another member has claimed the message only to report that it gave up,
+   * Like `#claimFree`. But if another member has claimed the message only to report that it has abandoned it,
    * takes the message from that member.
    */
   #claim(what: Claimed, offset: number, attempt: number, doneBy: Member | undefined): 'held' | 'done' | 'lost' {
@@ -212,14 +212,14 @@ export class Claims {
     const state = this.#claimFree(offset, attempt, doneBy)
     if (state !== 'lost') return state
     for (const other of [...this.#port.memberSet.members, ...this.#port.disconnected.members])
-      for (const [dispatchId, otherAttempt, from, to] of other.givenUp) {
+      for (const [dispatchId, otherAttempt, from, to] of other.abandoned) {
         if (offset < from || offset >= to) continue
         // Only one report of an attempt is stored. The first stays, or its failure could be confirmed and not count.
         if (what === 'given up' && otherAttempt === attempt) continue
         const free = this.#port.memberSet.release(other, dispatchId, [offset, offset + 1])
         if (free.length === 0) continue
         other.handleAnswered(dispatchId, offset)
-        messages.giveBack(free, nowMs)
+        messages.release(free, nowMs)
         // Claim with the higher of the two attempt numbers, so that all earlier failures count.
         return this.#claimFree(offset, Math.max(attempt, otherAttempt))
       }

@@ -162,7 +162,7 @@ export class Holders {
   /** Number of failed messages that no member holds. */
   get waitingUnheld(): number {
     const { waiting } = this.#port.group()
-    let count = waiting.size - this.#port.messages().givenBack
+    let count = waiting.size - this.#port.messages().released
     if (count > 0) for (const [from, to] of pairsOf(this.held.toArray())) count -= waiting.countIn(from, to)
     return Math.max(0, count)
   }

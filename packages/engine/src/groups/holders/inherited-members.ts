@@ -39,8 +39,8 @@ export class InheritedMembers {
   #isHoldingBack = false
   /** When the wait is stored again. */
   #noteMs = Number.POSITIVE_INFINITY
-  /** Messages that a returned member has given up. The earlier leader may have passed them on to an absent one. */
-  readonly #givenUp = new Set<number>()
+  /** Messages that a returned member has abandoned. The earlier leader may have passed them on to an absent one. */
+  readonly #abandoned = new Set<number>()
 
   /** @param takeover  undefined: the group had no earlier leader */
   constructor(takeover: Takeover | undefined, stored: StoredRoster | undefined, ackTimeoutMs: number) {
@@ -97,9 +97,9 @@ export class InheritedMembers {
     if (this.entries.delete(memberId!) && this.entries.size > 0) this.#slots -= slotsOf(entry!)
   }
 
-  /** Called when a member has got a message back only to report that it has given it up. */
-  handleGivenUp(offset: number): void {
-    if (this.entries.size > 0) this.#givenUp.add(offset)
+  /** Called when a member has got a message back only to report that it has abandoned it. */
+  handleAbandoned(offset: number): void {
+    if (this.entries.size > 0) this.#abandoned.add(offset)
   }
 
   /** Holds back what absent members may have, and frees it when none is awaited. The messages must be loaded. */
@@ -109,8 +109,8 @@ export class InheritedMembers {
     if (!this.areAwaited(nowMs)) return this.#end(messages, roster)
     if (this.#isHoldingBack) {
       if (nowMs >= this.#noteMs) this.#storeWait(roster, nowMs)
-      for (const offset of this.#givenUp)
-        if (messages.inherited.holdBack(offset) || !messages.leases.has(offset)) this.#givenUp.delete(offset)
+      for (const offset of this.#abandoned)
+        if (messages.inherited.holdBack(offset) || !messages.leases.has(offset)) this.#abandoned.delete(offset)
     } else if (nowMs >= this.returnUntilMs && messages.ready.inheritUnrecorded())
       messages.load(this.#holdBack(group, messages, roster, clock))
   }
@@ -143,7 +143,7 @@ export class InheritedMembers {
       if (memberId !== ANYONE) roster.recordFirst()
     }
     this.entries.clear()
-    this.#givenUp.clear()
+    this.#abandoned.clear()
     if (this.#isHoldingBack) messages.load(messages.inherited.freeHeldBack())
     this.#isHoldingBack = false
   }

@@ -89,7 +89,7 @@ export class InheritedMessages {
       else if (wait && (wait.dueMs > context.delivery.nowMs || isSpent(wait, policy.limitsOf(offset))))
         retries.schedule(offset, wait)
       else if (wait && backPolicy.goesToBack(offset, wait)) back.add(offset, wait.dueMs)
-      else ready.addGivenBack(offset, offset + 1)
+      else ready.addReleased(offset, offset + 1)
       yield
     }
   }

@@ -359,7 +359,7 @@ export class HttpLeases {
     return outcome === verdict.outcome ? undefined : this.refusalOf(receipt)
   }
 
-  /** How a client reports a message that it gives back: only a hand-over has a reason, and may be the message's end. */
+  /** How a client reports a message that it releases: only a hand-over has a reason, and may be the message's end. */
   #returnOf(lease: Lease, { handOver, reason }: Verdict): Pick<SettlePacket, 'outcome' | 'reason' | 'isUnstarted'> {
     if (!handOver) return { outcome: 'returned', reason: null, isUnstarted: this.#unstarted.has(lease) }
     const { policy } = this.#port.messages()
@@ -407,7 +407,7 @@ export class HttpLeases {
     const messages = this.#port.messages()
     const ranges = this.#release(lease)
     messages.suspects.add(ranges, 'unknown')
-    messages.giveBack(ranges, nowMs)
+    messages.release(ranges, nowMs)
     this.#end(lease, 'lapsed', nowMs, messages.attempts.waitOf(lease.offset)?.dueMs)
   }
 

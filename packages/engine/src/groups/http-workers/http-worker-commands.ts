@@ -77,7 +77,7 @@ export class HttpWorkerCommands {
     checkWorksIn(principal, group)
     delivery.nowMs = nowMs
     let [taken, withdraw]: [Taken?, (() => void)?] = []
-    const giveBack = () => {
+    const release = () => {
       const receipts = [...(taken?.messages.values() ?? [])].map(({ receipt }) => receipt)
       taken = undefined
       const step: ReceiptStep = (coordinator, receipt, _, onNoted) =>
@@ -86,7 +86,7 @@ export class HttpWorkerCommands {
     }
     const end = (answer: Taken | GomqError) => {
       if (!(answer instanceof GomqError)) taken = answer
-      if (!this.#open.delete(end)) return giveBack()
+      if (!this.#open.delete(end)) return release()
       if (answer instanceof GomqError) withdraw?.()
       then(answer)
     }

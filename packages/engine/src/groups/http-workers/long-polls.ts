@@ -146,7 +146,7 @@ export class LongPolls {
       const { httpWorker, untilMs, searchUntilMs } = waiting
       const mayGetMore = httpWorker.isReady && nowMs < searchUntilMs && port.isSearching(nowMs)
       if (httpWorker.heldCount === 0 && nowMs < untilMs) {
-        // The group has taken the messages back.
+        // The group has requeued the messages.
         this.#due.delete(waiting)
         this.#deadlines.set(waiting, untilMs)
       } else if (
@@ -158,14 +158,14 @@ export class LongPolls {
     }
   }
 
-  /** Called when the group has another position. It has taken back the messages of its members. */
+  /** Called when the group has another position. It has requeued the messages of its members. */
   handleMoved(): void {
     for (const waiting of this.#waiting) this.#beginAgain(waiting)
   }
 
-  /** Takes back the messages that a request has gathered. The request goes on waiting. */
+  /** Requeues the messages that a request has gathered. The request goes on waiting. */
   empty(member: Member, nowMs: number): void {
-    this.#port.messages().giveBack(this.#port.memberSet.releaseAll(member), nowMs)
+    this.#port.messages().release(this.#port.memberSet.releaseAll(member), nowMs)
     for (const waiting of this.#due) if (waiting.httpWorker === member) this.#beginAgain(waiting)
   }
 
@@ -236,7 +236,7 @@ export class LongPolls {
   #withdraw(waiting: Waiting, nowMs: number): void {
     if (!this.#waiting.has(waiting)) return
     this.#remove(waiting, nowMs)
-    this.#port.messages().giveBack(this.#port.memberSet.releaseAll(waiting.httpWorker), nowMs)
+    this.#port.messages().release(this.#port.memberSet.releaseAll(waiting.httpWorker), nowMs)
     this.#port.wake()
   }
 

@@ -120,7 +120,7 @@ export class MemberSet {
     return ranges
   }
 
-  /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending */
+  /** Takes all messages from a member that abandons them. @returns half-open ranges, ascending */
   releaseAll(member: Member): number[] {
     this.inWork -= member.heldCount
     const ranges = member.releaseAll()
@@ -146,7 +146,7 @@ export class MemberSet {
   }
 
   /** Takes messages from a member before its client knows. @returns as {@link Member.forgetAll} */
-  takeBack(member: Member, kept: OffsetRanges): number[] {
+  revoke(member: Member, kept: OffsetRanges): number[] {
     const lost = member.forgetAll(kept)
     this.inWork -= countOf(lost)
     this.update(member)

@@ -25,7 +25,7 @@ export class MemberWatch {
 
   /**
    * Marks members that have been silent for too long. They get no more messages until their client sends a packet.
-   * @param onSilent  takes back the messages of such a member
+   * @param onSilent  requeues the messages of such a member
    */
   check(ackTimeoutMs: number, nowMs: number, onSilent: (member: Member, silentMs: number) => void): void {
     if (nowMs < this.#nextCheckMs) return

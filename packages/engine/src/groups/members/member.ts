@@ -59,10 +59,10 @@ export class Member {
   /** Undefined: only its credit limits the member. */
   readonly pace: Pace | undefined
   /**
-   * Messages that the member got from an earlier leader and gave up. That leader may not have learned of this, so the
+   * Messages that the member got from an earlier leader and abandoned. That leader may not have learned of this, so the
    * member reports them again.
    */
-  readonly givenUp: readonly Claim[]
+  readonly abandoned: readonly Claim[]
   creditMessages: number
   creditBytes: number
   /**
@@ -134,14 +134,14 @@ export class Member {
     this.pace = join.isPaced ? new Pace() : undefined
     this.filters = join.filters ?? join.settings.filters ?? undefined
     this.kinds = join.kinds ? new Set(join.kinds) : undefined
-    this.givenUp = [...claimsOf(join.givenUp)]
+    this.abandoned = [...claimsOf(join.abandoned)]
     this.creditMessages = join.creditMessages
     this.creditBytes = join.creditBytes
     this.#consumer = join.consumer
     this.#started = join.consumer == null ? undefined : new StartedMessages()
     this.#nextDispatchId = dispatchIdMax + 1
     // A number that the client still knows from an earlier leader must not name other messages.
-    for (const [dispatchId] of claimsOf(join.claims, join.givenUp, join.done))
+    for (const [dispatchId] of claimsOf(join.claims, join.abandoned, join.done))
       this.#nextDispatchId = Math.max(this.#nextDispatchId, dispatchId + 1)
     this.claimedBelow = this.sentFrom = this.#nextDispatchId
   }
@@ -394,7 +394,7 @@ export class Member {
     return { started, waiting: rangeSetOf(all, started).toArray(), all }
   }
 
-  /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending */
+  /** Takes all messages from a member that abandons them. @returns half-open ranges, ascending */
   releaseAll(): number[] {
     const ranges = this.held
     this.#held = new HeldMessages()
@@ -442,7 +442,7 @@ export class Member {
       creditMessages,
       creditBytes,
       claims,
-      givenUp,
+      abandoned,
       done,
       slots,
     }: Omit<MemberJoin, 'subscriptionId' | 'settings' | 'keepsSlots' | 'lastDispatchId'>,
@@ -454,12 +454,12 @@ export class Member {
     this.slots = slots ?? undefined
     this.sentFrom = this.#nextDispatchId
     this.isSilent = false
-    // A client gives back what it has not started when its connection ends.
+    // A client releases what it has not started when its connection ends.
     this.recalls.answered = this.recalls.asked
     const claimed = new Map<number, OffsetRanges>()
     const lost = new OffsetRanges()
     this.#answered = new HeldMessages()
-    for (const [dispatchId, , from, to] of claimsOf(claims, done, givenUp)) {
+    for (const [dispatchId, , from, to] of claimsOf(claims, done, abandoned)) {
       const ranges = claimed.get(dispatchId) ?? new OffsetRanges()
       ranges.add(from, to)
       claimed.set(dispatchId, ranges)

@@ -5,7 +5,7 @@ const COUNTED_MS = 100
 const FORGOTTEN_MS = 1_000
 
 /**
- * How many messages an MQTT subscriber may hold if it has not said so. It cannot give messages back, so those that wait
+ * How many messages an MQTT subscriber may hold if it has not said so. It cannot release messages, so those that wait
  * in its client are lost to idle members. It begins with one, and then may hold twice as many as it has just settled
  * within {@link COUNTED_MS}.
  */

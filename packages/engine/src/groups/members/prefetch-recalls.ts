@@ -14,7 +14,7 @@ export interface RecallsPort {
   nowMs(): number
   /** Until when members that have not joined this leader may start messages; not in the future if there are none. */
   inheritedUntilMs(): number
-  /** Takes back what an HTTP request has gathered and has not answered. */
+  /** Requeues what an HTTP request has gathered and has not answered. */
   emptyRequest(member: Member): void
   /** See `HttpLeases.watchPrefetched`. */
   watchPrefetched(isAffected: (offset: number) => boolean): () => boolean
@@ -30,7 +30,7 @@ interface Recall {
 
 /**
  * Reaches the messages that members have fetched and not started, for a pause, a new limit, a removal or an update. A
- * member gives them back and confirms that. One that does not answer cannot start them for long either: see
+ * member releases them and confirms that. One that does not answer cannot start them for long either: see
  * {@link START_PERMIT_MS}.
  */
 export class PrefetchRecalls {

@@ -37,11 +37,11 @@ export class DeliveryChecks {
       batch,
       this.#withoutExpired(batch, isNew ? left : this.#withoutSpent(base, left)),
     )
-    const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
+    const inOrder = hidden === undefined ? admitted : this.#deadLetterHidden(base, admitted, hidden)
     return this.#states.locks.admitByJob(base, inOrder, (offset) => {
       const cause = this.#states.jobs.childFailureAt(offset)
       if (cause === undefined) this.#states.finish([offset, offset + 1])
-      else this.#port.giveUp(offset, cause)
+      else this.#port.deadLetter(offset, cause)
     })
   }
 
@@ -66,7 +66,7 @@ export class DeliveryChecks {
     for (const offset of offsetsOf(offsets))
       if (isDeleted) this.#states.finish([offset, offset + 1])
       else if (hasExpired) this.#expire(offset)
-      else this.#port.giveUp(offset, { cause: CAUSES.notReadable })
+      else this.#port.deadLetter(offset, { cause: CAUSES.notReadable })
     return true
   }
 
@@ -90,10 +90,10 @@ export class DeliveryChecks {
   }
 
   /** @returns the other record positions */
-  #giveUpHidden(base: number, positions: readonly number[], isHidden: HiddenRecords): number[] {
+  #deadLetterHidden(base: number, positions: readonly number[], isHidden: HiddenRecords): number[] {
     return filterRanges(positions, (position) => {
       if (!isHidden(position)) return true
-      this.#port.giveUp(base + position, { cause: CAUSES.denied })
+      this.#port.deadLetter(base + position, { cause: CAUSES.denied })
       return false
     })
   }
@@ -111,7 +111,7 @@ export class DeliveryChecks {
   }
 
   #expire(offset: number): void {
-    if (this.#states.attempts.endsInLetter(offset)) this.#port.giveUp(offset, { cause: CAUSES.expired })
+    if (this.#states.attempts.endsInLetter(offset)) this.#port.deadLetter(offset, { cause: CAUSES.expired })
     else this.#states.finish([offset, offset + 1])
   }
 
@@ -130,5 +130,5 @@ interface DeliveryChecksPort
   /** Makes a message ready again, or a dead letter if no attempt is left. */
   handleDue(offset: number): void
   /** Makes a message a dead letter. */
-  giveUp(offset: number, cause: Cause): void
+  deadLetter(offset: number, cause: Cause): void
 }

@@ -427,7 +427,7 @@ export class MessageLocks {
    */
   #handleUnparked(offset: number): void {
     const { ready, jobs } = this.#port
-    if (jobs.hasSuspended(offset)) ready.addGivenBack(offset, offset + 1)
+    if (jobs.hasSuspended(offset)) ready.addReleased(offset, offset + 1)
     else ready.addAgain(offset, offset + 1)
   }
 

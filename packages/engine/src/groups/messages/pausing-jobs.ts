@@ -11,7 +11,7 @@ interface PausingJobsPort {
   /** Takes a message out of the ready queue. @returns whether it was there */
   takeOut(offset: number): boolean
   /** Puts a message into the ready queue, at its own place. */
-  putBack(offset: number): void
+  requeue(offset: number): void
 }
 
 /** How far the latest try of an {@link Inquiry} has come. */
@@ -115,7 +115,7 @@ export class PausingJobs {
   }
 
   /** A job that its worker has only fetched, or has handed over, has not had its try. So the try is wanted again. */
-  handleGivenBack(from: number, to: number): void {
+  handleReleased(from: number, to: number): void {
     if (this.#inquiries.size === 0) return
     for (const offset of offsetsOf([from, to])) {
       const inquiry = this.#inquiryOf(offset)
@@ -194,7 +194,7 @@ export class PausingJobs {
 
   /** Takes the jobs that this class has sent to the back to their own places again. */
   #restorePlaces({ atBack }: Inquiry): void {
-    for (const offset of atBack) if (this.#port.back.delete(offset)) this.#port.putBack(offset)
+    for (const offset of atBack) if (this.#port.back.delete(offset)) this.#port.requeue(offset)
     atBack.clear()
   }
 

@@ -59,8 +59,8 @@ export class ReadyQueue {
   #formerClaims!: FormerTopicClaims
   #tenantQueues: TenantQueues | undefined
   #unrecorded!: Generator<void>
-  /** The messages of {@link addGivenBack} that others could still pass are below this offset; 0: there are none. */
-  #givenBackEnd = 0
+  /** The messages of {@link addReleased} that others could still pass are below this offset; 0: there are none. */
+  #releasedEnd = 0
 
   /** The parameters are those of {@link restart}. */
   constructor(port: ReadyQueuePort, positions: readonly number[], stored: BacklogPlaces | undefined) {
@@ -115,14 +115,14 @@ export class ReadyQueue {
   }
 
   /**
-   * Whether nothing is dispatched, because the tenants of messages that were given back are not read yet. The lowest
+   * Whether nothing is dispatched, because the tenants of messages that were released are not read yet. The lowest
    * offsets are read first, so other redeliveries that are added meanwhile prolong this.
    */
-  get isReadingGivenBack(): boolean {
+  get isReadingReleased(): boolean {
     return (
       this.#tenantQueues !== undefined &&
-      this.#givenBackEnd > 0 &&
-      this.#levels.some((level) => this.#hasUnreadGivenBack(level))
+      this.#releasedEnd > 0 &&
+      this.#levels.some((level) => this.#hasUnreadReleased(level))
     )
   }
 
@@ -130,9 +130,9 @@ export class ReadyQueue {
    * Like {@link addAgain}, for messages that may not have started.
    * No later one of their priority and tenant passes them.
    */
-  addGivenBack(from: number, to: number): void {
+  addReleased(from: number, to: number): void {
     this.addAgain(from, to)
-    this.#givenBackEnd = Math.max(this.#givenBackEnd, to)
+    this.#releasedEnd = Math.max(this.#releasedEnd, to)
   }
 
   /** Adds the messages in [from, to), which were dispatched before. */
@@ -180,7 +180,7 @@ export class ReadyQueue {
         if (!port.isGone(level.slices[0]!)) queues.addNew(index, level.slices[0]!)
       if (!level.isTailing && level.isLow(port.readBytesMax())) this.#readLevel(level)
     }
-    if (!this.isReadingGivenBack) this.#givenBackEnd = 0
+    if (!this.isReadingReleased) this.#releasedEnd = 0
     return this.#bufferedCount < buffered
   }
 
@@ -192,7 +192,7 @@ export class ReadyQueue {
     // This comes first for all levels: a message that ends lets the next one of its key into the highest level.
     for (const { redeliveries } of this.#levels)
       while (redeliveries.count > 0 && this.#port.endIfGone(redeliveries.slices[0]!)) redeliveries.dropFirst()
-    if (this.#givenBackEnd > 0 && !this.hasRedeliveries) this.#givenBackEnd = 0
+    if (this.#releasedEnd > 0 && !this.hasRedeliveries) this.#releasedEnd = 0
     /** Whether a higher level is being read. Lower levels then only read ahead. */
     let isWaiting = false
     let takesNew: boolean | undefined
@@ -200,7 +200,7 @@ export class ReadyQueue {
       // Most queues use one of their ten levels. The first is never skipped, because its check updates the window.
       if (takesNew !== undefined && level.isIdle) continue
       const { redeliveries } = level
-      if (this.#hasUnreadGivenBack(level)) {
+      if (this.#hasUnreadReleased(level)) {
         if (redeliveries.isOutOfOrder) redeliveries.release()
         isWaiting ||= redeliveries.count === 0
       }
@@ -307,8 +307,8 @@ export class ReadyQueue {
     )
     for (const [index, level] of this.#levels.entries())
       if (!port.jobs.hasLevel(index)) level.advance(port.highWatermark, port.highWatermark)
-    this.#givenBackEnd = 0
-    for (const [from, to] of pairsOf(again)) this.addGivenBack(from, to)
+    this.#releasedEnd = 0
+    for (const [from, to] of pairsOf(again)) this.addReleased(from, to)
     this.#formerClaims = new FormerTopicClaims()
     this.#unrecorded = this.#passUnrecorded()
     this.#backlogs = new Backlogs(stored?.table.values() ?? [], positions, port.queueRangesMax)
@@ -339,7 +339,7 @@ export class ReadyQueue {
       level.release(this.#port.highWatermark)
       // Workers that take one job and leave could pass these each time while they are read again.
       for (const { offsets } of this.#port.jobs.rules.ownsMessages ? level.redeliveries.slices : [])
-        this.#givenBackEnd = Math.max(this.#givenBackEnd, offsets.at(-1)!)
+        this.#releasedEnd = Math.max(this.#releasedEnd, offsets.at(-1)!)
       level.redeliveries.release()
     }
   }
@@ -388,7 +388,7 @@ export class ReadyQueue {
   }
 
   #nextTurn(queues: TenantQueues, demand: Demand): TenantTurn | undefined {
-    if (this.isReadingGivenBack) return undefined
+    if (this.isReadingReleased) return undefined
     queues.setTakesNew(!this.#port.isWindowFull())
     for (let index = 0; index < this.#levels.length; index++) {
       const level = this.#levels[index]!
@@ -399,8 +399,8 @@ export class ReadyQueue {
     return undefined
   }
 
-  #hasUnreadGivenBack({ redeliveries }: PriorityLevel): boolean {
-    const end = this.#givenBackEnd
+  #hasUnreadReleased({ redeliveries }: PriorityLevel): boolean {
+    const end = this.#releasedEnd
     return end > 0 && (redeliveries.unread.min ?? end) < end
   }
 

@@ -19,7 +19,7 @@ export function* recover(
   const { attempts, dying, inherited, jobs, locks, policy, ready, suspects } = states
   const crashedAgain: number[] = []
   let hasRefused = false
-  for (const [from, to] of pairsOf(open.toArray())) yield ready.addGivenBack(from, to)
+  for (const [from, to] of pairsOf(open.toArray())) yield ready.addReleased(from, to)
   for (const [offset] of waiting) {
     const wait = attempts.waitOf(offset)!
     const { reason, dueMs } = wait
@@ -27,11 +27,11 @@ export function* recover(
     const isFree = !isLease(reason) && !suspects.waiting.has(offset) && !isSpent(wait, policy.limitsOf(offset))
     if (reason === 'dying') dying.add(offset, jobs.childFailureAt(offset) ?? policy.lastCauseOf(offset))
     else if (isFree && (reason === 'returned' || reason === 'requeued' || reason === 'redriven'))
-      ready.addGivenBack(offset, offset + 1)
+      ready.addReleased(offset, offset + 1)
     // Until the next tick, messages of a lower priority would pass it.
     else if (isFree && dueMs <= clock.nowMs) retries.handleDue(offset)
     else retries.schedule(offset, wait)
-    if (reason === 'returned' || reason === 'redriven') retries.givenBack.set(offset, 0)
+    if (reason === 'returned' || reason === 'redriven') retries.released.set(offset, 0)
     if (reason === 'diskFullError') hasRefused = true
     if (hasCrashed(wait)) suspects.add([offset, offset + 1], 'started')
     if (isLease(reason)) {

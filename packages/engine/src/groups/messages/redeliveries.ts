@@ -12,7 +12,7 @@ export interface EarlierDeliveries {
 }
 
 /**
- * Messages to dispatch again, because they have failed, or a member has given them back or lost them. They are read
+ * Messages to dispatch again, because they have failed, or a member has released them or lost them. They are read
  * from the log again, the lowest offsets first.
  */
 export class Redeliveries {

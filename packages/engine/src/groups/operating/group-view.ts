@@ -72,7 +72,7 @@ export interface GroupView {
   readonly inWorkSinceMs: number | undefined
   /** Number of messages that have failed and wait for a retry. */
   readonly waiting: number
-  /** Number of messages that consumers have given back, or that lost consumers had not started. Included in `lag`. */
+  /** Number of messages that consumers have released, or that lost consumers had not started. Included in `lag`. */
   readonly returned: number
   /** Number of the group's jobs that are delayed or blocked; undefined: it has no jobs. */
   readonly unpublishedJobs?: number | undefined

@@ -23,7 +23,7 @@ export type MessageStanding =
   | ({ readonly state: 'inWork' } & Omit<MessageInWork, 'offset'>)
   /** The message has failed and waits for a retry. */
   | ({ readonly state: 'waiting' } & Omit<MessageWaiting, 'offset'>)
-  /** A consumer has given the message back, or was lost. The next free consumer gets it. */
+  /** A consumer has released the message, or was lost. The next free consumer gets it. */
   | ({ readonly state: 'returned' } & BehindKey)
   | { readonly state: 'dead' }
   /** A job whose dead letter was discarded. That does not change its end. */

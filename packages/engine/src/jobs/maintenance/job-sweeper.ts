@@ -552,7 +552,7 @@ export class JobSweeper implements Timed, TableWatcher {
     // The child may be a retry that the erasure has cancelled before its own record.
     if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(rowId) !== undefined) return false
     if (isSkipped) return this.#settle(job, 'skipped')
-    // Any other group than a queue gives the parent up when it comes to its message.
+    // Any other group than a queue dead-letters the parent when it comes to its message.
     const isDoomed = this.#parts.parents.isDoomed(job) && jobRulesOf(job.attributes.group).ownsMessages
     const oldPlace = isDoomed ? undefined : oldPlaceOf(jobs.stored, job)
     if (oldPlace !== undefined) this.#resume(job, oldPlace, records, nowMs)

@@ -40,7 +40,7 @@ export class CommandWaits implements Timed {
 
   /**
    * Lets no worker get these jobs until the returned function is called.
-   * @param recalls  whether workers must give back those that they have fetched
+   * @param recalls  whether workers must release those that they have fetched
    */
   withhold(group: string, rowIds: readonly number[], recalls = true): () => void {
     const { withheld } = this.#context.jobs

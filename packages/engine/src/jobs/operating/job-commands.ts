@@ -212,7 +212,7 @@ export class JobCommands {
     })
   }
 
-  /** Only its worker knows whether it has started a job that it has fetched. It soon says so, or gives the job back. */
+  /** Only its worker knows whether it has started a job that it has fetched. It soon says so, or releases the job. */
   #removeWhenBack(step: Step, found: readonly JobRow[], reply: ChangeReply): void {
     const { waits } = this.#parts
     const releases = [...byGroup(found)].map(([group, own]) =>

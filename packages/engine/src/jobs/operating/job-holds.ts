@@ -7,7 +7,7 @@ import type { GroupPort } from '../../groups/group-port.js'
 import type { CommandWaits } from './command-waits.js'
 
 /**
- * Keeps the next attempt of a job from starting while the handler that gave it back may update the payload. A hold
+ * Keeps the next attempt of a job from starting while the handler that released it may update the payload. A hold
  * is not stored: a new leader waits for the group's members, and they repeat their holds before they join.
  */
 export class JobHolds {

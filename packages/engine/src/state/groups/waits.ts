@@ -18,7 +18,7 @@ const REASONS = [
   'lost',
   /** Its member has neither settled it nor renewed its lease. The attempt counts, as for `lost`. */
   'lapsed',
-  /** A member has given it back, and nothing else has happened to it. If it expires, it gets no dead letter. */
+  /** A member has released it, and nothing else has happened to it. If it expires, it gets no dead letter. */
   'returned',
   /** Like `returned`, for a message that gets a dead letter if it expires. */
   'requeued',

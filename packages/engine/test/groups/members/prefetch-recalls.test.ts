@@ -166,7 +166,7 @@ test('an HTTP request that is still gathering gets nothing after a pause', () =>
   expect(asked.answer).toMatchObject([{ text: 'a' }, { text: 'b' }])
 })
 
-test('no later message passes those that were given back, in whatever order they return', () => {
+test('no later message passes those that were released, in whatever order they return', () => {
   const bench = new JobBench()
   bench.work(WORKER, { messages: 2 })
   for (const text of 'abc') bench.publishFrom('jobs/a', [text])

@@ -27,7 +27,7 @@ class RoundBench extends JobBench {
   }
 }
 
-test('a round is one dispatch with a packet for each batch, also if it was given back', () => {
+test('a round is one dispatch with a packet for each batch, also if it was released', () => {
   const bench = new RoundBench()
   for (const key of 'abc') bench.publishOf(key)
   for (const number of [1, 2]) {
@@ -38,7 +38,7 @@ test('a round is one dispatch with a packet for each batch, also if it was given
   }
 })
 
-test('a retry keeps its attempt among messages that were given back', () => {
+test('a retry keeps its attempt among messages that were released', () => {
   const bench = new RoundBench()
   for (const key of 'abc') bench.publishOf(key)
   for (const [i, each] of bench.fetch(3).handed.entries())
@@ -72,7 +72,7 @@ test('a round has no topic that its worker has not asked for', () => {
   expect(texts(bench.fetch(6).handed)).toEqual(['a1', 'c1', 'a2', 'c2'])
 })
 
-test('messages that were given back do not come again once they are done', () => {
+test('messages that were released do not come again once they are done', () => {
   const bench = new RoundBench()
   bench.publishOf('a')
   bench.settle(1, bench.fetch(2).handed, 'returned')

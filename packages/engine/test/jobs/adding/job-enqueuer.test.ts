@@ -50,7 +50,7 @@ test('a name finds its newest open job', () => {
   expect(found()).toBe(1)
 })
 
-test('names, children, topics and groups take memory once, and give it back', () => {
+test('names, children, topics and groups take memory once, and release it', () => {
   const bench = new JobBench()
   let number = 0
   const bytesOf = (job: Partial<NewJob>) => {

@@ -19,7 +19,7 @@ describe.for([
     return { bench, remove, held: bench.takeHanded(1) }
   }
 
-  test('it is removed when the worker gives it back', () => {
+  test('it is removed when the worker releases it', () => {
     const { bench, remove, held } = fetched()
     const answers = remove()
     expect(answers).toEqual([])

@@ -33,7 +33,7 @@ test('a job whose start is on its way to the broker is not removed', () => {
   expect(bench.status(1)).toBe('inWork')
 })
 
-test('a job is removed when its worker gives it back', () => {
+test('a job is removed when its worker releases it', () => {
   const { bench, handed, answerAfter } = fetchedAndRemoved()
   bench.settle(1, [handed], 'returned')
   expect(answerAfter(100)).toMatchObject({ type: PacketType.QUEUERESP, counts: [1] })

@@ -26,7 +26,7 @@ function running() {
       const holder = { member: 1, dispatchId: 99 }
       bench.packet(1, { ...request, ...jobs, requestId: bench.requestId(), action, holder, holdMs: HOLD_MS })
     },
-    giveBack: () => bench.settle(1, handed, 'returned'),
+    release: () => bench.settle(1, handed, 'returned'),
     startsWithin(ms: number) {
       bench.pass(ms)
       return bench.takeHanded(2).length > 0
@@ -35,9 +35,9 @@ function running() {
 }
 
 test('only its own attempt replaces or ends a hold', () => {
-  const { send, giveBack, startsWithin } = running()
+  const { send, release, startsWithin } = running()
   send(1, 'hold')
-  giveBack()
+  release()
   for (const action of ['hold', 'unhold'] as const) send(2, action)
   for (const action of ['hold', 'unhold'] as const) send(1, action, 99)
   send(1, 'unhold', undefined, 2)
@@ -47,18 +47,18 @@ test('only its own attempt replaces or ends a hold', () => {
 })
 
 test('a hold ends at its time, which begins again when it is repeated', () => {
-  const { send, giveBack, startsWithin } = running()
+  const { send, release, startsWithin } = running()
   send(1, 'hold')
-  giveBack()
+  release()
   expect(startsWithin(2_000)).toBe(false)
   send(1, 'hold')
   expect([startsWithin(HOLD_MS - 500), startsWithin(1_000)]).toEqual([false, true])
 })
 
 test('a hold lasts while its worker may reconnect', () => {
-  const { bench, send, giveBack, startsWithin } = running()
+  const { bench, send, release, startsWithin } = running()
   send(1, 'hold')
-  giveBack()
+  release()
   bench.pass(SETTLE_DOUBT_MS)
   send(1, 'hold')
   expect(bench.engine.listing.waits.ofQueue(QUEUE, bench.nowMs)).toMatchObject([{ reason: 'busy' }])
@@ -68,16 +68,16 @@ test('a hold lasts while its worker may reconnect', () => {
 })
 
 test('no worker holds the job that another one runs', () => {
-  const { send, giveBack, startsWithin } = running()
+  const { send, release, startsWithin } = running()
   send(2, 'hold')
-  giveBack()
+  release()
   expect(startsWithin(100)).toBe(true)
 })
 
 test('one request holds or frees several jobs, even if one of them is gone', () => {
-  const { sendList, giveBack, startsWithin } = running()
+  const { sendList, release, startsWithin } = running()
   sendList('hold')
-  giveBack()
+  release()
   expect(startsWithin(2_000)).toBe(false)
   sendList('unhold')
   expect(startsWithin(100)).toBe(true)

@@ -15,7 +15,7 @@ function fetched() {
   return { bench, handed: bench.takeHanded(1) }
 }
 
-test('a job that its worker gives back is updated before any worker gets it again', () => {
+test('a job that its worker releases is updated before any worker gets it again', () => {
   const { bench, handed } = fetched()
   const answers = bench.update(1, { value: 'new' })
   expect(answers).toEqual([])

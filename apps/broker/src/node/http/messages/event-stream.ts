@@ -64,7 +64,7 @@ export class EventStream implements SubscriptionReader {
     this.#options = options
     this.#isRetainedDone = !options.withRetained
     const { response } = options
-    response.on('drain', () => this.#flush() && this.#giveBack())
+    response.on('drain', () => this.#flush() && this.#returnCredit())
     response.on('close', () => this.#finish())
     response.on('error', () => this.#finish())
   }
@@ -73,7 +73,7 @@ export class EventStream implements SubscriptionReader {
   use(subscriber: LocalSubscriber): void {
     this.#subscriber = subscriber
     if (this.#isOver) subscriber.end()
-    else if (this.#unsent.length === 0) this.#giveBack()
+    else if (this.#unsent.length === 0) this.#returnCredit()
   }
 
   handleSubscribed(startOffset: Offset): void {
@@ -100,7 +100,7 @@ export class EventStream implements SubscriptionReader {
       events.push([this.#idLine(message.offset), { topic, ...message }])
     }
     this.#owedBytes += bytes
-    if (this.#send(joinedPieces(eventPieces(events)), bytes)) this.#giveBack()
+    if (this.#send(joinedPieces(eventPieces(events)), bytes)) this.#returnCredit()
   }
 
   handleTail(offset: Offset): void {
@@ -167,7 +167,7 @@ export class EventStream implements SubscriptionReader {
   }
 
   /** Gives new credit for the messages that were sent. Called when no output is pending. */
-  #giveBack(): void {
+  #returnCredit(): void {
     const { response, held } = this.#options
     held.release(response.req)
     if (this.#owedMessages === 0 || this.#subscriber === undefined || this.#isOver) return

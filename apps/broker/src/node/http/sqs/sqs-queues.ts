@@ -130,9 +130,9 @@ export class SqsQueues implements QueuePort {
     if (this.settingsOf(queue) === undefined) throw noSuchGroup(queue)
     this.#caller.requester.reads(groupOfQueue(queue))
     const poll: Poll = { queue }
-    const ifUnanswered = (giveUp: () => void) => {
-      poll.end = giveUp
-      this.#caller.ifUnanswered?.(giveUp)
+    const ifUnanswered = (abort: () => void) => {
+      poll.end = abort
+      this.#caller.ifUnanswered?.(abort)
     }
     const caller = { ...this.#caller, ifUnanswered }
     this.#polls.waiting.add(poll)

@@ -65,22 +65,22 @@ export function httpWorkerHandlers(
       }
       let undo: ((nowMs: number) => void) | undefined
       // If this broker no longer leads, the leases end by their time.
-      const giveUp = () => void broker.command((_, nowMs) => undo?.(nowMs)).catch(() => undefined)
+      const abort = () => void broker.command((_, nowMs) => undo?.(nowMs)).catch(() => undefined)
       let refusal: GomqError | undefined
       const stopChecks = caller.requester.whileKnown((error) => {
         refusal = error
-        giveUp()
+        abort()
       })
       try {
         const taking = commandAnswer<Taken>(broker, ({ taking }, nowMs, then) => {
           undo = taking.take(name, request, nowMs, then)
         })
-        caller.ifUnanswered?.(giveUp)
+        caller.ifUnanswered?.(abort)
         const taken = await taking
         const items = itemsOf(taken, caller)
         return { items, mayPrefetch: (items.length > 0 && taken.mayPrefetch) || undefined }
       } catch (error) {
-        giveUp()
+        abort()
         // The worker's next request can go to the new leader.
         if (broker.cluster.replicas > 1 && GomqError.from(refusal ?? error).code === 'SHUTTING_DOWN')
           return { items: [] }

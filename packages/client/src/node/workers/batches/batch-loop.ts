@@ -4,7 +4,7 @@ import type { HeldState } from '../../groups/group-message-owner.js'
 import { diesOfRefusal } from '../../groups/refused-saves.js'
 import * as internal from '../../member-keys.js'
 import { isLastAttempt, isRetry, runsOnce } from '../last-attempt.js'
-import { givesBack, type LoopParts } from '../loop-parts.js'
+import { type LoopParts, releasesIfSurplus } from '../loop-parts.js'
 import { splitByLimit, startShorterLimits } from './batch-limits.js'
 import { type FailedCall, narrowDown } from './batch-narrowing.js'
 import { BatchSteps } from './batch-steps.js'
@@ -30,7 +30,7 @@ export class BatchLoop<T> {
     const batch = this.#options
     while (!loops.retires(loop)) {
       const gathered = await gather(subscription, batch, () => drained.cancel())
-      if (gathered.length === 0 || givesBack(this.#parts, gathered, loop)) return
+      if (gathered.length === 0 || releasesIfSurplus(this.#parts, gathered, loop)) return
       drained.cancel()
       running.busyLoops++
       const [usual, ...suspects] = callsFor(gathered, batch.size).map((call) =>
@@ -61,7 +61,7 @@ export class BatchLoop<T> {
     // Wait until all may start.
     for (;;) {
       while (turns.pending !== undefined) await turns.pending
-      if (closing.hasStarted) for (const message of taken) subscription[internal.putBack](message)
+      if (closing.hasStarted) for (const message of taken) subscription[internal.requeue](message)
       const waiting = subscription[internal.beginAll](taken)
       if (waiting === undefined) break
       await subscription[internal.answerFor](waiting)
@@ -89,7 +89,7 @@ export class BatchLoop<T> {
       for (const message of messages)
         if (message.isSettled || message[internal.attempt].cancelledBy !== undefined) fail(message, error)
         // It is not known to be bad, so it keeps its attempt.
-        else if (closing.hasStarted) message[internal.attempt].giveUp('returned', 'its worker ends')
+        else if (closing.hasStarted) message[internal.attempt].abandon('returned', 'its worker ends')
         else open.push(message)
       return this.#callHandler(open, steps)
     }

@@ -48,11 +48,11 @@ export async function narrowDown<M>(
     const messages = failed.messages.map(renew)
     const middle = Math.ceil(messages.length / 2)
     for (const half of [messages.slice(0, middle), messages.slice(middle)]) {
-      if (loneFailures >= LONE_FAILURES_MAX) await giveUp(half, error)
+      if (loneFailures >= LONE_FAILURES_MAX) await failAll(half, error)
       else if (half.length > 0) await search(await call(half, error))
     }
   }
-  const giveUp = async (messages: readonly M[], error: unknown): Promise<void> => {
+  const failAll = async (messages: readonly M[], error: unknown): Promise<void> => {
     for (const message of messages) if (!isLast(message)) fail(message, error)
     for (const message of messages) if (isLast(message)) await search(await call([message], error))
   }

@@ -18,7 +18,7 @@ function orderAfter(lose: (bench: JobBench, fetched: Handed[]) => void): string 
   return texts(bench.takeHanded(SECOND)).join('')
 }
 
-test('no later message of a tenant passes those that a worker gives back', () => {
+test('no later message of a tenant passes those that a worker releases', () => {
   expect(orderAfter((bench, fetched) => bench.sendSettle(FIRST, fetched, 'returned'))).toBe('1234')
 })
 
@@ -26,7 +26,7 @@ test('no later message of a tenant passes those of a worker that leaves', () => 
   expect(orderAfter((bench) => bench.sendLeave(FIRST))).toBe('1234')
 })
 
-test('messages that were given back stay the first when the settings of the group change', () => {
+test('messages that were released stay the first when the settings of the group change', () => {
   const bench = new JobBench()
   bench.work(FIRST, { settings, messages: 2 })
   bench.publishFrom('jobs/a', ['1', '2', '3', '4'])
@@ -40,7 +40,7 @@ test('messages that were given back stay the first when the settings of the grou
   expect(texts(bench.takeHanded(FIRST)).join('')).toBe('1234')
 })
 
-test.each([0, 5000])('messages that were given back after %i ms are also the first for the next leader', (heldMs) => {
+test.each([0, 5000])('messages that were released after %i ms are also the first for the next leader', (heldMs) => {
   const bench = new JobBench()
   bench.work(FIRST, { settings, messages: 2 })
   bench.publishFrom('jobs/a', ['1', '2', '3', '4'])
