@@ -16,7 +16,7 @@ export function pressOnce(): void {
     else first = (event.target as Element).closest('.change button') ? event : undefined
   }
   addEventListener('click', handleClick, true)
-  // Its second half must not take the focus from the question either.
+  // Its second half must not take the focus from the confirmation either.
   addEventListener('mousedown', (event) => isSecond(event) && event.preventDefault(), true)
   for (const type of ['keydown', 'input']) addEventListener(type, () => (first = undefined), true)
   addEventListener('keydown', (event) => event.repeat && isPress(event) && swallow(event), true)

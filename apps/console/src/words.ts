@@ -119,7 +119,7 @@ export function messageIn(text: string): { readonly topic: string | undefined; r
 }
 
 /** The question that confirms a redrive of dead messages. */
-export function redriveQuestion({ redriven }: RedriveResult): string {
+export function redriveConfirmation({ redriven }: RedriveResult): string {
   return `Redrive ${deadLettersText(redriven)}?`
 }
 

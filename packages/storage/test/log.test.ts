@@ -278,19 +278,19 @@ describe('the directory', () => {
     /** @param confirm  handles the log's nth call of `lock.confirm`; it may call `lose` */
     async function opened(confirm: (question: number, lose: () => void) => Promise<void> | undefined) {
       const fs = disk.mount()
-      let questions = 0
+      let requests = 0
       const sim = await openSimLog(disk, {
         fs: {
           ...faultyFiles(fs, () => undefined),
           lock: async (directory, onLost) => ({
             ...(await fs.lock(directory)),
-            confirm: () => confirm(++questions, () => onLost?.(new GomqError('DATA_DIR_LOCKED', 'taken'))),
+            confirm: () => confirm(++requests, () => onLost?.(new GomqError('DATA_DIR_LOCKED', 'taken'))),
           }),
         },
       })
       return {
         ...sim,
-        questions: () => questions,
+        requests: () => requests,
         bytes: () => disk.bytesOf('data/log/00000000000000000000.log').byteLength,
       }
     }
@@ -302,7 +302,7 @@ describe('the directory', () => {
       expect([held.bytes(), held.synced()]).toEqual([0, 0])
       answer()
       await settle()
-      expect([held.synced(), held.questions()]).toEqual([2, 2])
+      expect([held.synced(), held.requests()]).toEqual([2, 2])
     })
 
     test('gets no write if the lock was taken away', async () => {

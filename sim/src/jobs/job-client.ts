@@ -131,9 +131,9 @@ export class JobClient {
     return new Promise((resolve) => this.process.schedule(ms, resolve))
   }
 
-  #ask<T>(request: Parameters<ClientProcess['session']['inquire']>[0]): Promise<T | GomqError> {
+  #ask<T>(request: Parameters<ClientProcess['session']['request']>[0]): Promise<T | GomqError> {
     return new Promise((settle) => {
-      this.process.session.inquire(
+      this.process.session.request(
         request,
         { resolve: (answer) => settle(answer as T), reject: settle },
         this.process.nowMs(),

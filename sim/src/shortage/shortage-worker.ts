@@ -145,7 +145,7 @@ export class ShortageWorker {
     const holder = { member: dispatch.membership.memberId, dispatchId: dispatch.number }
     const write = { ...request, settings: null, holder, output: { sequence: 0, chunks } }
     return new Promise((resolve, reject) => {
-      process.session.inquire(write, { resolve, reject }, process.nowMs())
+      process.session.request(write, { resolve, reject }, process.nowMs())
       process.flush()
     })
   }

@@ -148,9 +148,9 @@ export class Backlog {
       selection: null,
       settings: null,
     } as const
-    const ask = (question: { action: 'write' | 'update' } & Record<string, unknown>) =>
+    const ask = (fields: { action: 'write' | 'update' } & Record<string, unknown>) =>
       this.#client.call((waiter, nowMs) =>
-        this.#client.session.inquire({ ...request, holder, ...question }, waiter, nowMs),
+        this.#client.session.request({ ...request, holder, ...fields }, waiter, nowMs),
       )
     await clock.sleep(job.group === TOOLS ? random.below(plan.childMs) : 5)
     for (let sequence = 0; job.group === TURNS && sequence < plan.chunks; sequence += CHUNKS_PER_WRITE)

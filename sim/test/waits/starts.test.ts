@@ -29,8 +29,8 @@ async function idleQueue(settings: GroupSettingsPart = {}, idleMs = 3_000) {
       if (held !== undefined) held.onAnswer = () => wake()
     }
   }
-  const ask = (request: Parameters<typeof producer.session.inquire>[0]) =>
-    producer.call((waiter, nowMs) => producer.session.inquire(request, waiter, nowMs))
+  const ask = (request: Parameters<typeof producer.session.request>[0]) =>
+    producer.call((waiter, nowMs) => producer.session.request(request, waiter, nowMs))
   const started = start()
   await site.pass(idleMs)
   return { site, producer, worker, membership, started, start, ask }

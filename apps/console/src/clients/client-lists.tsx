@@ -196,7 +196,7 @@ export function KeptState(filter: ClientFilter): JSX.Element {
             <Change
               label="Delete"
               about={`${name} of ${clientId}`}
-              question={`Delete the subscription ${name} of ${clientId}?`}
+              confirmation={`Delete the subscription ${name} of ${clientId}?`}
               operation="deleteSubscription"
               input={{ clientId, user, name }}
               done={() => `The subscription ${name} is deleted.`}
@@ -218,7 +218,7 @@ export function KeptState(filter: ClientFilter): JSX.Element {
             <Change
               label="Delete"
               about={`session of ${clientId}`}
-              question={`Delete the session of ${clientId}, with its subscriptions?`}
+              confirmation={`Delete the session of ${clientId}, with its subscriptions?`}
               operation="deleteSession"
               input={{ clientId, user }}
               done={() => `The session of ${clientId} is deleted.`}

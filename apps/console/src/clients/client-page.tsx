@@ -64,7 +64,7 @@ function Connection({ client, onEnded }: { readonly client: ClientInfo; readonly
             label="Disconnect"
             operation="disconnectClient"
             input={{ clientId, user }}
-            question={`Disconnect ${clientId}? ${will === null ? '' : 'This triggers its will. '}It may connect again.`}
+            confirmation={`Disconnect ${clientId}? ${will === null ? '' : 'This triggers its will. '}It may connect again.`}
             done={() => `${clientId} was disconnected.`}
             onDone={onEnded}
           />

@@ -17,8 +17,8 @@ import {
   messagesText,
   momentText,
   namesText,
+  redriveConfirmation,
   redrivenText,
-  redriveQuestion,
 } from '../words.js'
 
 interface DeadProps {
@@ -91,7 +91,7 @@ function OfOneKind(props: DeadProps & { readonly cause: DeadCause; readonly befo
           <Change
             label="Discard"
             about={cause}
-            question={{ dryRun: ({ discarded }) => `Discard ${deadLettersText(discarded)} permanently?` }}
+            confirmation={{ dryRun: ({ discarded }) => `Discard ${deadLettersText(discarded)} permanently?` }}
             operation="discard"
             input={input}
             done={({ discarded }) => `${deadLettersText(discarded)} ${discarded === 1 ? 'is' : 'are'} discarded.`}
@@ -145,7 +145,7 @@ function Redrive(props: {
     <Change
       isMain={isMain}
       label={label}
-      question={{ dryRun: redriveQuestion }}
+      confirmation={{ dryRun: redriveConfirmation }}
       operation="redrive"
       input={input}
       done={redrivenText}

@@ -26,7 +26,7 @@ export function PauseButton({ group, onDone }: ButtonProps): JSX.Element {
         <Change
           key={place}
           label={label}
-          question={label === 'Pause' ? pause : resume}
+          confirmation={label === 'Pause' ? pause : resume}
           operation="setGroup"
           input={{ name, isPaused: label === 'Pause' }}
           done={() => `${groupText(name)} is ${label === 'Pause' ? 'paused' : 'resumed'}.`}
@@ -44,7 +44,7 @@ export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.El
     <>
       <Change
         label="Purge"
-        question={`Drop all unfinished work? ${isQueue ? 'Finished jobs' : 'Dead letters'} stay.`}
+        confirmation={`Drop all unfinished work? ${isQueue ? 'Finished jobs' : 'Dead letters'} stay.`}
         operation="purgeGroup"
         input={{ name }}
         done={() => `${groupText(name)} is purged.`}
@@ -52,7 +52,7 @@ export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.El
       />
       <Change
         label="Delete"
-        question={`Delete ${groupText(name)}?${isQueue ? '' : ' The messages stay in their topics.'}`}
+        confirmation={`Delete ${groupText(name)}?${isQueue ? '' : ' The messages stay in their topics.'}`}
         operation="deleteGroup"
         input={{ name }}
         done={() => `${groupText(name)} is deleted.`}

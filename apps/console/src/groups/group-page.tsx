@@ -108,14 +108,14 @@ function Waiting({ group, onDone }: { readonly group: GroupInfo; readonly onDone
   const retry = (
     refresh: () => void,
     label: string,
-    question: string,
+    confirmation: string,
     offsets?: readonly number[],
   ): ComponentChildren =>
     mayChange && (
       <Change
         label={label}
         {...(offsets?.length === 1 && { about: offsets[0]! })}
-        question={question}
+        confirmation={confirmation}
         operation="retryNow"
         input={{ name, offsets }}
         done={({ retried }) => `${messagesText(retried)} ${retried === 1 ? 'is' : 'are'} retried.`}

@@ -125,7 +125,7 @@ export function GroupTenants(props: {
                             key={place}
                             label={label}
                             about={tenant}
-                            question={`${label === 'Pause' ? 'Stop' : 'Continue'} delivering the ${jobs} of this tenant?`}
+                            confirmation={`${label === 'Pause' ? 'Stop' : 'Continue'} delivering the ${jobs} of this tenant?`}
                             operation="setTenant"
                             input={{ name, tenant, isPaused: label === 'Pause' }}
                             done={() => `The tenant is ${label === 'Pause' ? 'paused' : 'resumed'}.`}

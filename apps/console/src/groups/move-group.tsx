@@ -45,7 +45,7 @@ export function MoveGroup(props: {
         isSubmit
         label="Preview"
         isDisabled={error !== undefined}
-        question={{ dryRun }}
+        confirmation={{ dryRun }}
         operation="seekGroup"
         input={{ name, to }}
         done={({ position }) => `${name} continues at offset ${countText(position)}.`}

@@ -79,7 +79,7 @@ export function JobActions(props: {
         <Change
           isMain={state === 'dead'}
           label={`Retry ${retry.which}`}
-          question={{ dryRun: ({ retried }) => `Retry ${retry.text(retried)}?`, fixed }}
+          confirmation={{ dryRun: ({ retried }) => `Retry ${retry.text(retried)}?`, fixed }}
           operation="retryJobs"
           input={retry.input}
           timeoutMs={TIMEOUT_MS}
@@ -90,7 +90,7 @@ export function JobActions(props: {
       {run && (
         <Change
           label={`Run ${run.which} now`}
-          question={{ dryRun: ({ hurried }) => `Run ${run.text(hurried)} now?`, fixed }}
+          confirmation={{ dryRun: ({ hurried }) => `Run ${run.text(hurried)} now?`, fixed }}
           operation="runJobs"
           input={run.input}
           timeoutMs={TIMEOUT_MS}
@@ -101,7 +101,7 @@ export function JobActions(props: {
       {cancel && (
         <Change
           label={`Cancel ${cancel.which}`}
-          question={{
+          confirmation={{
             dryRun: ({ cancelled }) =>
               `Cancel ${cancel.text(cancelled)}?${cancel.input.states.length > 1 && cancel.input.states.includes('inWork') ? ' This includes running jobs.' : ''}`,
             fixed,
@@ -116,7 +116,7 @@ export function JobActions(props: {
       {remove && (
         <Change
           label={`Remove ${remove.which}`}
-          question={{
+          confirmation={{
             dryRun: ({ removed }) =>
               `Remove ${remove.text(removed)} permanently?${remove.input.states.length > 1 ? ' Running jobs stay.' : ''}`,
             fixed,

@@ -14,7 +14,7 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
         <Change
           isMain
           label="Retry"
-          question="Retry this job and reset its attempts?"
+          confirmation="Retry this job and reset its attempts?"
           operation="retryJob"
           input={{ id }}
           done={() => 'The job is retried.'}
@@ -24,7 +24,7 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
       {state === 'dead' && job.checkpoint !== undefined && (
         <Change
           label="Start over"
-          question="Clear its checkpoint and retry? Finished steps run again."
+          confirmation="Clear its checkpoint and retry? Finished steps run again."
           operation="retryJob"
           input={{ id, clearCheckpoint: true }}
           done={() => 'The job is retried from the beginning.'}
@@ -34,7 +34,7 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
       {RUN_STATES.includes(state) && (
         <Change
           label="Run now"
-          question="Run it now?"
+          confirmation="Run it now?"
           operation="runJob"
           input={{ id }}
           done={() => 'The job is queued.'}
@@ -45,7 +45,7 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
         <Change
           key="remove"
           label="Remove"
-          question="Remove it permanently, with its result?"
+          confirmation="Remove it permanently, with its result?"
           operation="removeJob"
           input={{ id }}
           done={() => 'The job is removed.'}
@@ -55,7 +55,7 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
         <Change
           key="cancel"
           label="Cancel"
-          question={`Cancel it, even if it is running?${children > 0 ? ' Its children are not cancelled.' : ''}`}
+          confirmation={`Cancel it, even if it is running?${children > 0 ? ' Its children are not cancelled.' : ''}`}
           operation="cancelJob"
           input={{ id }}
           done={({ isCancelled }) => (isCancelled ? 'The job is cancelled.' : 'The job had already finished.')}
@@ -65,7 +65,7 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
       {children > 0 && state !== 'done' && (
         <Change
           label="Cancel flow"
-          question="Cancel it and its descendants, even running ones? Those that another parent needs go on."
+          confirmation="Cancel it and its descendants, even running ones? Those that another parent needs go on."
           operation="cancelJob"
           input={{ id, children: true }}
           done={({ isCancelled }) => (isCancelled ? 'The flow is cancelled.' : 'The flow had already finished.')}
@@ -75,7 +75,7 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
       {children > 0 && isJobEnd(state) && (
         <Change
           label="Remove flow"
-          question="Remove it and its descendants permanently? Those that another parent needs stay."
+          confirmation="Remove it and its descendants permanently? Those that another parent needs stay."
           operation="removeJob"
           input={{ id, children: true }}
           done={() => 'The flow is removed.'}

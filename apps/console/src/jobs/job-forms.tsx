@@ -42,7 +42,7 @@ function RetryForm({ job, onClose }: FormProps & { readonly job: JobInfo }): JSX
         isSubmit
         label="Save and retry"
         isDisabled={body === undefined}
-        question="Replace the payload, reset the attempts and retry?"
+        confirmation="Replace the payload, reset the attempts and retry?"
         operation="updateJob"
         // With a time, the update also opens the job again.
         input={{ id: job.id, ...body, delayMs: 0 }}
@@ -69,7 +69,7 @@ export function CompleteForm({ id, onClose }: FormProps & { readonly id: string 
         isSubmit
         label="Mark as done"
         isDisabled={error !== undefined}
-        question={`Complete it ${text === '' ? 'without a result' : `with ${shown} as its result`}? Its handler will not run.`}
+        confirmation={`Complete it ${text === '' ? 'without a result' : `with ${shown} as its result`}? Its handler will not run.`}
         operation="completeJob"
         input={{ id, result }}
         done={() => 'The job is done.'}
@@ -118,7 +118,7 @@ export function AddForm(props: FormProps & { readonly queue: string; readonly li
         isSubmit
         label="Enqueue"
         isDisabled={body === undefined || delay === 'invalid'}
-        question={`Enqueue this job in ${queue}${due}?${like?.children ? ' The new job has no children.' : ''}`}
+        confirmation={`Enqueue this job in ${queue}${due}?${like?.children ? ' The new job has no children.' : ''}`}
         operation="addJob"
         input={input}
         done={({ isDuplicate }) =>

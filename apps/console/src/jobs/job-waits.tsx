@@ -55,7 +55,7 @@ export function WaitRemedy(props: {
       return mayChange ? (
         <Change
           label={tenant === undefined ? 'Resume the queue' : 'Resume the tenant'}
-          question="Let the workers take these jobs again?"
+          confirmation="Let the workers take these jobs again?"
           operation={tenant === undefined ? 'setGroup' : 'setTenant'}
           input={{ name: group, isPaused: false, ...(tenant !== undefined && { tenant }) }}
           done={() => `${tenant ?? groupText(group)} is resumed.`}
@@ -77,7 +77,7 @@ export function WaitRemedy(props: {
       return mayChange ? (
         <Change
           label="Retry now"
-          question={{
+          confirmation={{
             dryRun: ({ hurried }) => `Run ${jobsText(hurried, 'retrying')} now?`,
             fixed: ({ before }) => ({ before }),
           }}

@@ -3,7 +3,7 @@ import { isOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Change } from '../parts/change.js'
-import { alikeAttempts, countText, momentText, pageUrl, redrivenText, redriveQuestion, spanText } from '../words.js'
+import { alikeAttempts, countText, momentText, pageUrl, redriveConfirmation, redrivenText, spanText } from '../words.js'
 
 /** The state of a message in one group, what happens next, and the buttons that change it. */
 export function GroupStep(props: {
@@ -66,7 +66,7 @@ export function GroupStep(props: {
               <Change
                 isMain
                 label="Retry now"
-                question="Retry it now?"
+                confirmation="Retry it now?"
                 operation="retryNow"
                 input={input}
                 done={() => `${group} retries it.`}
@@ -74,7 +74,7 @@ export function GroupStep(props: {
               />
               <Change
                 label="Cancel"
-                question="Never retry it?"
+                confirmation="Never retry it?"
                 operation="cancelRetries"
                 input={input}
                 done={() => `${group} does not retry it.`}
@@ -99,7 +99,7 @@ export function GroupStep(props: {
               <Change
                 isMain
                 label="Redrive"
-                question={{ dryRun: redriveQuestion }}
+                confirmation={{ dryRun: redriveConfirmation }}
                 operation="redrive"
                 input={input}
                 done={redrivenText}
@@ -127,7 +127,7 @@ export function GroupStep(props: {
             <div class="buttons">
               <Change
                 label="Cancel"
-                question={`Never deliver it to ${group}?`}
+                confirmation={`Never deliver it to ${group}?`}
                 operation="cancelRetries"
                 input={input}
                 done={({ cancelled }) =>

@@ -143,7 +143,7 @@ function Published(props: {
             <div class="buttons">
               <Change
                 label="Deliver now"
-                question="Deliver it now?"
+                confirmation="Deliver it now?"
                 operation="deliverDelayed"
                 input={{ topic, offset }}
                 done={() => 'It is delivered.'}
@@ -151,7 +151,7 @@ function Published(props: {
               />
               <Change
                 label="Cancel"
-                question="Never deliver it?"
+                confirmation="Never deliver it?"
                 operation="cancelDelayed"
                 input={{ topic, offset }}
                 done={() => 'It is cancelled.'}

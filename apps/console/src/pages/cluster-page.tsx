@@ -89,7 +89,7 @@ function ResizeForm({
         isSubmit
         label="Save"
         isDisabled={replicas === before}
-        question={`Change the number of replicas from ${before} to ${replicas}? A message is then acknowledged when it is on ${Math.floor(replicas / 2) + 1} of them.`}
+        confirmation={`Change the number of replicas from ${before} to ${replicas}? A message is then acknowledged when it is on ${Math.floor(replicas / 2) + 1} of them.`}
         operation="resizeCluster"
         input={{ replicas }}
         done={() => `The number of replicas is ${replicas}.`}

@@ -35,7 +35,7 @@ export function Erasures(): JSX.Element {
         {mayAdminister && (
           <Change
             label="Scrub now"
-            question="Wipe removed messages from the files of all brokers? This rewrites files, and can take long."
+            confirmation="Wipe removed messages from the files of all brokers? This rewrites files, and can take long."
             operation="startScrub"
             input={{}}
             done={() => 'The scrub has started.'}

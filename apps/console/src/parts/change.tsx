@@ -5,16 +5,16 @@ import { ask, call, onceHeader } from '../broker.js'
 import { showNotice } from '../notice.js'
 import { RequestError } from '../request-error.js'
 import { forgetPassword, ownPasswordHeader } from '../session.js'
+import { type Confirmation, confirmationOf, type Proposal, sentencesOf } from './confirmation.js'
 import { useForm } from './form.js'
 import { Failure } from './loaded.js'
 import { PasswordPrompt } from './password-prompt.js'
-import { type Proposal, type Question, questionOf, sentencesOf } from './question.js'
 import { useAction } from './use-action.js'
 
 /** The properties of a {@link Change}. */
 interface ChangeProps<Name extends OperationName> extends Proposal<Name> {
   readonly label: string
-  /** Runs before the question and before the change. @throws RequestError  the change must not be made */
+  /** Runs before the confirmation and before the change. @throws RequestError  the change must not be made */
   readonly check?: () => unknown
   /** The text that is shown after the change. Its effect follows. */
   readonly done: (answer: AnswerOf<Name>) => string
@@ -30,21 +30,21 @@ interface ChangeProps<Name extends OperationName> extends Proposal<Name> {
   readonly onDone?: (answer: AnswerOf<Name>) => void
 }
 
-/** An open dialog. Without a question it asks for the user's password. */
+/** An open dialog. Without a confirmation it asks for the user's password. */
 interface Dialog<Name extends OperationName> {
-  readonly question?: Question<Name>
-  /** The properties at the moment of the question. Polling does not change them. */
+  readonly confirmation?: Confirmation<Name>
+  /** The properties at the moment of the confirmation. Polling does not change them. */
   readonly change: ChangeProps<Name>
-  /** One key for each question, so that a second Yes after a lost answer does not repeat the change. */
+  /** One key for each confirmation, so that a second Yes after a lost answer does not repeat the change. */
   readonly once: Record<string, string>
   /** The edits of the form until then. Another edit closes the dialog. */
   readonly edits: number
 }
 
 /**
- * A button that changes something. The first press shows a question, and the second one makes the change that the
- * question has described. A dry run is repeated before the change, and asks again if it affects more by then. If the
- * session's token does not suffice for the operation, the button first asks for the password.
+ * A button that changes something. The first press shows a confirmation, and the second one makes the change that the
+ * confirmation has described. A dry run is repeated before the change, and asks again if it affects more by then. If
+ * the session's token does not suffice for the operation, the button first asks for the password.
  */
 export function Change<Name extends OperationName>(props: ChangeProps<Name>): JSX.Element {
   const { label, operation, isMain = false, isSubmit = false, isDisabled = false, about, timeoutMs, onDone } = props
@@ -75,20 +75,25 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
   const begin = () =>
     authorized(async (headers) => {
       await props.check?.()
-      setDialog({ question: await questionOf(props, { headers, timeoutMs }), change: props, once: onceHeader(), edits })
+      setDialog({
+        confirmation: await confirmationOf(props, { headers, timeoutMs }),
+        change: props,
+        once: onceHeader(),
+        edits,
+      })
     })
   const confirm = () =>
     authorized(async (headers) => {
       const { change, once } = dialog!
-      const { input, amount } = dialog!.question!
+      const { input, amount } = dialog!.confirmation!
       await change.check?.()
       if (amount !== undefined) {
-        const again = await questionOf({ ...change, input }, { headers, timeoutMs })
+        const again = await confirmationOf({ ...change, input }, { headers, timeoutMs })
         // The user may have said No during a long count.
         if (open.current !== dialog) return
-        // The second question names no fixed amount, or a change to a busy topic could never be confirmed.
+        // The second confirmation names no fixed amount, or a change to a busy topic could never be confirmed.
         const text = `The number has grown, and later arrivals will be included too. ${again.text}`
-        if (again.amount! > amount) return setDialog({ ...dialog!, question: { text, input } })
+        if (again.amount! > amount) return setDialog({ ...dialog!, confirmation: { text, input } })
       }
       let note = ''
       const onWarning = (text: string) => (note = ` Note: ${text}.`)
@@ -121,11 +126,11 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
         >
           {label}
         </button>
-      ) : dialog.question === undefined ? (
+      ) : dialog.confirmation === undefined ? (
         <PasswordPrompt isBusy={isBusy} onGiven={begin} onCancel={close} />
       ) : (
-        <span role="alert" key={dialog.question.text}>
-          {dialog.question.text}{' '}
+        <span role="alert" key={dialog.confirmation.text}>
+          {dialog.confirmation.text}{' '}
           <span class="answers">
             <button
               type="button"
@@ -147,7 +152,7 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
   )
 }
 
-/** The focus is lost when a button and its question replace each other. */
+/** The focus is lost when a button and its confirmation replace each other. */
 function focusIfLost(button: HTMLElement | null): void {
   if (document.activeElement === document.body) button?.focus()
 }

@@ -23,7 +23,7 @@ export function useForm(): FormState {
 
 /**
  * A form that changes something. Enter presses its submit button, and so does Ctrl+Enter in a text of many lines. An
- * edit takes back an open question and the error of a field.
+ * edit takes back an open confirmation and the error of a field.
  */
 export function Form(props: { readonly class?: string; readonly children: ComponentChildren }): JSX.Element {
   const form = useRef<HTMLFormElement>(null)

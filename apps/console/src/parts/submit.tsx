@@ -8,7 +8,7 @@ import { useAction } from './use-action.js'
 /** A press within this time after a success, without an edit, belongs to the same intention. */
 const REPEAT_MS = 700
 
-/** The submit button of a form that needs no question, because it destroys nothing. */
+/** The submit button of a form that needs no confirmation, because it destroys nothing. */
 export function Submit(props: {
   readonly label: string
   /** @param once  the same header until an edit or a success, so that a press after a lost answer repeats nothing */

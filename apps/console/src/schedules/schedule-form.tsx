@@ -116,7 +116,7 @@ export function ScheduleForm(props: {
       {old === undefined ? (
         <Change
           {...change}
-          question={`${isForQueue ? 'Enqueue a job in' : 'Publish to'} ${target} ${whenText}? This replaces any schedule named ${name}.`}
+          confirmation={`${isForQueue ? 'Enqueue a job in' : 'Publish to'} ${target} ${whenText}? This replaces any schedule named ${name}.`}
           operation="setSchedule"
           input={{ name, ...to, ...times, ...content }}
           done={done}
@@ -126,7 +126,7 @@ export function ScheduleForm(props: {
           <Change
             {...change}
             isDisabled={!(hasNewTimes || hasNewValue) || body === undefined}
-            question={`${isForQueue ? 'Enqueue a job with' : 'Publish'} the ${hasNewValue ? 'new' : 'same'} payload ${whenText}?${hasNewValue && first.isJson ? ' Dates, bytes and long numbers in it become text.' : ''}`}
+            confirmation={`${isForQueue ? 'Enqueue a job with' : 'Publish'} the ${hasNewValue ? 'new' : 'same'} payload ${whenText}?${hasNewValue && first.isJson ? ' Dates, bytes and long numbers in it become text.' : ''}`}
             operation="editSchedule"
             input={{ name: old.name, ...(hasNewTimes && times), ...(hasNewValue && content) }}
             done={done}

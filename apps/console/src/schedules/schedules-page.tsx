@@ -125,14 +125,14 @@ function Buttons(props: { readonly schedule: ScheduleDetails; readonly onDone: (
   const { name, isPaused, pin } = props.schedule
   const button = (
     label: string,
-    question: string,
+    confirmation: string,
     operation: `${'run' | 'pause' | 'resume' | 'delete'}Schedule`,
     done: string,
   ) => (
     <Change
       label={label}
       about={name}
-      question={question}
+      confirmation={confirmation}
       operation={operation}
       input={{ name }}
       done={() => done}
@@ -149,7 +149,7 @@ function Buttons(props: { readonly schedule: ScheduleDetails; readonly onDone: (
         <Change
           label="Unpin"
           about={name}
-          question={`Return to ${timesText(pin.unpinned)}, and to all else that was declared last?`}
+          confirmation={`Return to ${timesText(pin.unpinned)}, and to all else that was declared last?`}
           operation="editSchedule"
           input={{ name, unpin: true }}
           done={() => `${name} is unpinned.`}

@@ -46,7 +46,7 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
             isSubmit
             label="Save settings"
             isDisabled={!form.isReady}
-            question={form.question}
+            confirmation={form.confirmation}
             // Also fails if the group is gone, which the change would make again.
             check={async () => form.check((await ask(call('listGroups', { name }))).items[0]!)}
             operation="setGroup"

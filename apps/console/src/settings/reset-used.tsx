@@ -13,7 +13,7 @@ export function ResetUsed(props: {
   return (
     <Change
       label="Reset usage"
-      question={`Discard what ${owner} has used of its rate? Waiting work starts at once.`}
+      confirmation={`Discard what ${owner} has used of its rate? Waiting work starts at once.`}
       operation="resetUsed"
       input={{ name: group, tenant: tenant ?? null }}
       done={({ cleared }) => `The usage is reset from ${countText(Math.round(cleared))} to 0.`}

@@ -27,7 +27,7 @@ export function SettingPin(props: {
         <Change
           label="Unpin"
           about={title}
-          question={`Return to ${value}?`}
+          confirmation={`Return to ${value}?`}
           operation="setGroup"
           input={{ name: group.name, unpin: [pin.setting] }}
           done={() => `The setting ${title} is unpinned.`}

@@ -9,7 +9,7 @@ export interface SettingsForm<Stored> {
   readonly rows: JSX.Element[]
   /** Only the edited settings, so that saving undoes no change by somebody else. */
   readonly input: object
-  readonly question: string
+  readonly confirmation: string
   readonly isReady: boolean
   /** @throws RequestError  somebody else has changed one of the edited settings */
   check(now: Stored): void
@@ -55,7 +55,7 @@ export function useSettingsForm<Stored>(
       </div>
     )),
     input: Object.fromEntries(edited.map(({ name, value }) => [name, value])),
-    question: `${changes.join(' ')} Save?`,
+    confirmation: `${changes.join(' ')} Save?`,
     isReady: sent.length > 0 && sent.every(({ error }) => error === undefined),
     check: (now) => {
       for (const { name, value, parts } of edited) {

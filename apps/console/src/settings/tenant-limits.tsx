@@ -68,14 +68,14 @@ function LimitsForm(props: LimitsProps & { readonly tenant: Tenant }): JSX.Eleme
         isSubmit
         label="Save limits"
         isDisabled={!form.isReady}
-        question={form.question}
+        confirmation={form.confirmation}
         input={{ ...target, ...form.input }}
       />
       {tenant.hasOwnLimits && (
         <Change
           {...change}
           label="Reset limits"
-          question="Use the same limits as for other tenants?"
+          confirmation="Use the same limits as for other tenants?"
           input={{ ...target, inWorkMax: null, rate: null }}
         />
       )}

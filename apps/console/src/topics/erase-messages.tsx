@@ -19,7 +19,7 @@ export function EraseButton(props: {
     <Change
       label="Erase"
       isSubmit={props.isSubmit ?? false}
-      question={{
+      confirmation={{
         dryRun: ({ messages }) => `Erase ${messagesText(messages)} permanently, also from the disks and the archive?`,
       }}
       operation="eraseMessages"

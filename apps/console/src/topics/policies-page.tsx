@@ -55,7 +55,7 @@ export function PoliciesPage(): JSX.Element {
                         <Change
                           label="Remove"
                           about={policy.filter}
-                          question={`Remove the policy of ${policy.filter}? Its messages stay forever, unless another policy covers them.`}
+                          confirmation={`Remove the policy of ${policy.filter}? Its messages stay forever, unless another policy covers them.`}
                           operation="deletePolicy"
                           input={{ filter: policy.filter }}
                           done={() => `The policy of ${policy.filter} is removed.`}

@@ -92,7 +92,7 @@ export function PolicyForm(props: {
         label="Preview"
         isDisabled={Object.values(amounts).includes('invalid')}
         check={check}
-        question={`${filter} will keep ${kept}.${replaced} Set the policy?`}
+        confirmation={`${filter} will keep ${kept}.${replaced} Set the policy?`}
         operation="setPolicy"
         // The form has no field for `tombstoneMs`, so it stays as it is.
         input={{ filter, ...amounts, isCompacted, isCompactedByTopic, isAckedRemoved, tombstoneMs: old?.tombstoneMs }}

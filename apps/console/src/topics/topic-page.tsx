@@ -61,7 +61,7 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
         {!isFilter && mayAdminister && (
           <Change
             label="Delete the topic"
-            question={`Delete all messages of ${topic} permanently? Dead letters in this topic lose their errors.`}
+            confirmation={`Delete all messages of ${topic} permanently? Dead letters in this topic lose their errors.`}
             operation="deleteTopic"
             input={{ topic }}
             done={() => `${topic} is deleted.`}

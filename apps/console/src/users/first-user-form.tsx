@@ -57,7 +57,7 @@ export function FirstUserForm(): JSX.Element | null {
         <Change
           isSubmit
           label="Add"
-          question={`Add ${name} as an administrator? ${consequence}`}
+          confirmation={`Add ${name} as an administrator? ${consequence}`}
           operation="addUser"
           input={{ name, password, publish: ALL, subscribe: ALL, administer: ALL, keepAnonymous }}
           done={done}

@@ -46,7 +46,7 @@ export function PasswordForm({ onClose }: { readonly onClose: () => void }): JSX
         isSubmit
         label="Change"
         check={check}
-        question="Change your password? The old one and your tokens stop working."
+        confirmation="Change your password? The old one and your tokens stop working."
         operation="changeUser"
         input={{ name, password }}
         done={() => DONE}

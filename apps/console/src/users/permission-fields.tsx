@@ -51,7 +51,7 @@ export function Permissions({ of }: { readonly of: TopicPermissions }): JSX.Elem
   )
 }
 
-/** For a question: `publish orders/#; not use orders/secret`. Empty if there are none. */
+/** For a confirmation: `publish orders/#; not use orders/secret`. Empty if there are none. */
 export function permissionsText(permissions: Partial<TopicPermissions>): string {
   return NAMES.flatMap((name) =>
     permissions[name]?.length ? `${VERBS[name]} ${rulesText(permissions[name])}` : [],

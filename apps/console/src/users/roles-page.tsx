@@ -49,7 +49,7 @@ export function RolesPage(): JSX.Element {
                         <Change
                           label="Remove"
                           about={role.name}
-                          question={`Remove the role ${role.name}?`}
+                          confirmation={`Remove the role ${role.name}?`}
                           operation="deleteRole"
                           input={{ name: role.name }}
                           done={() => `The role ${role.name} is removed.`}
@@ -102,7 +102,7 @@ function RoleForm(props: {
         label={old ? 'Save' : 'Add'}
         isDisabled={old !== undefined && Object.keys(edits).length === 0}
         check={check}
-        question={`${old ? 'Change' : 'Add'} the role ${name}? Its users may ${permissionsText(role) || 'do nothing by it'}.`}
+        confirmation={`${old ? 'Change' : 'Add'} the role ${name}? Its users may ${permissionsText(role) || 'do nothing by it'}.`}
         operation="setRole"
         input={role}
         done={() => `The role ${name} is saved.`}

@@ -53,7 +53,7 @@ export function TokensPage(): JSX.Element {
                     <Change
                       label="Revoke"
                       about={`${name} of ${user}`}
-                      question={`Revoke the token ${name} of ${user}?${isOfSession({ user, name }) ? ' This signs you out.' : ''}`}
+                      confirmation={`Revoke the token ${name} of ${user}?${isOfSession({ user, name }) ? ' This signs you out.' : ''}`}
                       operation="revokeToken"
                       input={{ user, name }}
                       done={() => `The token ${name} is revoked.`}
@@ -109,7 +109,7 @@ function TokenForm(props: {
         isSubmit
         label="Make"
         isDisabled={lifetime === 'invalid'}
-        question={`Make a token with the permissions of ${user}? It ${lifetimeMs ? `expires in ${spanText(lifetimeMs / 1000)}` : 'never expires'}.`}
+        confirmation={`Make a token with the permissions of ${user}? It ${lifetimeMs ? `expires in ${spanText(lifetimeMs / 1000)}` : 'never expires'}.`}
         operation="addToken"
         input={{ name, user, lifetimeMs, sqs }}
         done={() => `The token ${name} is made.`}

@@ -91,7 +91,7 @@ export function UserForm(props: {
   ]
   const common = {
     isSubmit: true,
-    question: `${old ? 'Change' : 'Add'} ${name}? The user ${summary.filter(Boolean).join(', and ')}.`,
+    confirmation: `${old ? 'Change' : 'Add'} ${name}? The user ${summary.filter(Boolean).join(', and ')}.`,
     onDone: (user: UserInfo) => {
       if (user.password !== undefined) showSecret(`The password of ${user.name}`, user.password)
       props.onDone()

@@ -107,7 +107,7 @@ function RemoveButton(props: {
     <Change
       label="Remove"
       about={name}
-      question={`Remove ${name}${name === signedInUser() ? ', your own user' : ''}? Its clients${clients ? ` (${clients} connected now)` : ''} are disconnected, and its sessions are deleted.`}
+      confirmation={`Remove ${name}${name === signedInUser() ? ', your own user' : ''}? Its clients${clients ? ` (${clients} connected now)` : ''} are disconnected, and its sessions are deleted.`}
       operation="deleteUser"
       input={{ name }}
       done={() => `${name} is removed.`}

@@ -29,9 +29,9 @@ function passwordIn(input: Uint8Array): string {
 }
 
 /** Reads a line from the terminal without echo. Handles Enter, Backspace, Ctrl-C and Ctrl-D. */
-function readHidden(question: string): Promise<string> {
+function readHidden(prompt: string): Promise<string> {
   const { stdin } = process
-  say(process.stderr, question)
+  say(process.stderr, prompt)
   stdin.setRawMode(true)
   stdin.setEncoding('utf8')
   return new Promise((resolve, reject) => {

@@ -80,7 +80,7 @@ interface AboutOperation<Name extends OperationName> extends Omit<About, 'needs'
 export interface AdminCommand<Name extends OperationName> extends AboutOperation<Name> {
   /** @param given  the values of its arguments, then its options */
   action(run: AdminRun<NoInfer<Name>>, ...given: never[]): Promise<unknown>
-  /** For an action that uses `makeChange`: adds `--dry-run`, and for one with a question also `--yes`. */
+  /** For an action that uses `makeChange`: adds `--dry-run`, and for one with a confirmation also `--yes`. */
   readonly previews?: true | 'and asks'
 }
 

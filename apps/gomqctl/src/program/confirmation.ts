@@ -33,8 +33,8 @@ export async function confirmRemoval(
   const { environment } = await ask(globals, 'getVersion', {})
   const lines = environment !== undefined || mayAlwaysAsk ? await linesOf(environment !== undefined) : undefined
   if (lines === undefined) return
-  const question = `${environment ? `This broker is in ${environment}. ` : ''}${lines.pop()} [y/N] `
-  say(process.stderr, [...lines, question].map((line) => printable(line)).join('\n'))
+  const prompt = `${environment ? `This broker is in ${environment}. ` : ''}${lines.pop()} [y/N] `
+  say(process.stderr, [...lines, prompt].map((line) => printable(line)).join('\n'))
   if (await readsYes(process.stdin)) return
   say(process.stderr, 'nothing is changed\n')
   throw new Exit(ExitCode.INTERRUPTED)

@@ -16,8 +16,8 @@ export interface ChangeWords<Answer> {
   /** Stands in place of an empty effect. */
   readonly otherwise?: (answer: Answer) => string
   /** Asked on a terminal, at a broker with an `--environment`. */
-  readonly question?: string | false | undefined
-  /** Whether a consequence is so grave that the question is asked at any broker. */
+  readonly confirmation?: string | false | undefined
+  /** Whether a consequence is so grave that the confirmation is asked at any broker. */
   readonly isGrave?: (consequence: Consequence) => boolean
   /** Follows the effect, also of a dry run whose answer has these fields. */
   readonly remark?: (answer: Answer) => string | false
@@ -39,13 +39,13 @@ export async function makeChange<Name extends PlannedName>(
   }: { readonly globals: GlobalOptions; readonly reporter: Reporter; readonly options: RemovalOptions },
   operation: Name,
   input: InputOf<Name>,
-  { done, otherwise, question, isGrave, remark, onBegin, timeoutMs }: ChangeWords<AnswerOf<Name>>,
+  { done, otherwise, confirmation, isGrave, remark, onBegin, timeoutMs }: ChangeWords<AnswerOf<Name>>,
 ): Promise<AnswerOf<Name>> {
   const preview = async () => (await ask(globals, operation, { ...input, dryRun: true }, timeoutMs)) as Preview
-  if (question && mayAsk(options))
+  if (confirmation && mayAsk(options))
     await confirmRemoval(globals, isGrave !== undefined && !globals.json, async (hasEnvironment) => {
       const found = await preview()
-      return hasEnvironment || found.effect.some(isGrave!) ? [...effectText(found), question] : undefined
+      return hasEnvironment || found.effect.some(isGrave!) ? [...effectText(found), confirmation] : undefined
     })
   if (!options.dryRun) onBegin?.()
   const answer = options.dryRun ? undefined : await ask(globals, operation, input, timeoutMs)

@@ -47,7 +47,7 @@ export class ClientDriver {
   readonly session: ClientSession
   readonly link: Link
   readonly encoder: PublishEncoder
-  /** One promise for each question that waits for adds. `close` waits for their answers, too. */
+  /** One promise for each request that waits for adds. `close` waits for their answers, too. */
   readonly #deferredRequests = new Set<Promise<unknown>>()
   #ticker: NodeJS.Timeout | undefined
   #tickMs = 0
@@ -173,7 +173,7 @@ export class ClientDriver {
   }
 
   /** Sends a request. @param adding  earlier adds that its answer should include */
-  async inquire(
+  async request(
     request: BrokerRequest,
     timeoutMs: number,
     adding: Promise<unknown> | undefined,
@@ -190,7 +190,7 @@ export class ClientDriver {
     // A first sign-in may have been refused meanwhile.
     if (this.#isUnused) this.#connectLazily(true)
     return new Promise((resolve, reject) => {
-      this.session.inquire(request, { resolve, reject }, this.clock.nowMs(), leftMs)
+      this.session.request(request, { resolve, reject }, this.clock.nowMs(), leftMs)
       if ('output' in request) this.#flushWritesLater()
     })
   }
@@ -233,7 +233,7 @@ export class ClientDriver {
     this.link.start(({ message }) => warnOnce(message, `${message}; the client keeps trying, and its calls wait`))
   }
 
-  /** Uses only half of the time, so that slow adds cannot make a question fail. @returns the ms that are left */
+  /** Uses only half of the time, so that slow adds cannot make a request fail. @returns the ms that are left */
   async #waitForAdds(adding: Promise<unknown>, timeoutMs: number): Promise<number> {
     const sinceMs = this.clock.nowMs()
     const held = atMost(timeoutMs / 2, adding)

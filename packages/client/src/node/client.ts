@@ -831,7 +831,7 @@ export class GomqClient {
   }
 
   #ask(request: BrokerRequest, timeoutMs = this.#options.requestTimeoutMs): Promise<BrokerAnswer> {
-    return this.#driver.inquire(request, timeoutMs, this.#pendingAdds.before(request))
+    return this.#driver.request(request, timeoutMs, this.#pendingAdds.before(request))
   }
 
   #bufferSpace(share: number): Promise<void> | undefined {

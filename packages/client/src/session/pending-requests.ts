@@ -267,7 +267,7 @@ export class PendingRequests {
     const [{ isEstablished, send }, { requestId }] = [this.#port, asked]
     if (!this.#asked.delete(requestId)) return
     if (isEstablished) send({ type: PacketType.WITHDRAW, requestId })
-    // A promise that stays open would hold the question for as long as the reader's signal lives.
+    // A promise that stays open would hold the request for as long as the reader's signal lives.
     fail(asked, new GomqError('ABORTED', 'the reader has left'))
   }
 

@@ -289,7 +289,7 @@ export class ClientSession {
   }
 
   /** See {@link PendingRequests.ask}. */
-  inquire(request: BrokerRequest, waiter: Waiter<BrokerAnswer>, nowMs: number, timeoutMs?: number): void {
+  request(request: BrokerRequest, waiter: Waiter<BrokerAnswer>, nowMs: number, timeoutMs?: number): void {
     this.#nowMs = nowMs
     this.#requests.ask(request, waiter, nowMs, timeoutMs)
   }

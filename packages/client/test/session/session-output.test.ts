@@ -10,7 +10,7 @@ const CHUNK = Uint8Array.of(1)
 function write({ session, nowMs }: SessionPair, id: string): Outcome<BrokerAnswer> {
   const outcome = new Outcome<BrokerAnswer>()
   const own = { holder: { member: 1, dispatchId: 2 }, output: { sequence: 3, chunks: [CHUNK] } }
-  session.inquire(
+  session.request(
     { type: PacketType.QUEUEREQ, action: 'write', group: 'g', id, selection: null, settings: null, ...own },
     outcome,
     nowMs,
@@ -20,7 +20,7 @@ function write({ session, nowMs }: SessionPair, id: string): Outcome<BrokerAnswe
 
 function read({ session, nowMs }: SessionPair) {
   const reader = { offsets: [] as number[], withdraw: () => {} }
-  session.inquire(
+  session.request(
     {
       ...{ type: PacketType.JOBREQ, action: 'output', group: 'g', id: 'a', name: null, waitMs: 1, seen: '7', from: 0 },
       listener: {
@@ -70,7 +70,7 @@ test('after a reconnect each write is sent once', () => {
   expect(pair.takeOnly(PacketType.WRITES).writes).toMatchObject([{ id: 'sent' }, { id: 'unsent' }])
 })
 
-test('after a reconnect a question goes on behind its pushed chunks, with the rest of its credit', () => {
+test('after a reconnect a request goes on behind its pushed chunks, with the rest of its credit', () => {
   const pair = connectedPair()
   const reader = read(pair)
   const first = pair.takeOnly(PacketType.JOBREQ)
@@ -81,7 +81,7 @@ test('after a reconnect a question goes on behind its pushed chunks, with the re
   expect(reader.offsets).toEqual([9])
 })
 
-test('a withdrawn question gets no pages and is not sent again, and the broker is told', () => {
+test('a withdrawn request gets no pages and is not sent again, and the broker is told', () => {
   const pair = connectedPair()
   const reader = read(pair)
   pair.take()

@@ -17,8 +17,8 @@ export class TableReserve {
   #largest: string | null = null
   /** The size of the largest user when it was found. */
   #foundSize = 0
-  /** The largest user is searched for again after as many questions as there are users, or when it has shrunk. */
-  #questionsLeft = 0
+  /** The largest user is searched for again after as many lookups as there are users, or when it has shrunk. */
+  #lookupsLeft = 0
 
   constructor(used: SharedUsage, sizeOf: (usage: TableUsage) => number) {
     this.#used = used
@@ -38,12 +38,12 @@ export class TableReserve {
   largestSize(): number {
     const used = this.#used
     const known = this.#sizeOf(used.of(this.#largest))
-    if (this.#questionsLeft-- > 0 && known > this.#foundSize / 2) return known
-    this.#foundSize = this.#questionsLeft = 0
+    if (this.#lookupsLeft-- > 0 && known > this.#foundSize / 2) return known
+    this.#foundSize = this.#lookupsLeft = 0
     for (const user of used.users()) {
       const size = this.#sizeOf(used.of(user))
       if (size > this.#foundSize) [this.#largest, this.#foundSize] = [user, size]
-      this.#questionsLeft++
+      this.#lookupsLeft++
     }
     return this.#foundSize
   }

@@ -6,7 +6,7 @@ import { LEADER_CLOCK_AHEAD_MS_MAX, LOOKUPS_PER_CONNECTION_MAX } from '../limits
 import type { LogReads } from '../log/log-reads.js'
 
 /** The fields `agoMs` and `offset` of FENCEREQ. */
-interface Question {
+interface Lookup {
   readonly agoMs: number
   readonly offset: number | null | undefined
 }
@@ -21,7 +21,7 @@ export class OutboxLookback {
   readonly #context: EngineContext
   readonly #groups: Pick<ConsumerGroups, 'findOffset'>
   readonly #reads: LogReads
-  /** A connection searches the log for one question at a time: the first of its list. */
+  /** A connection searches the log for one request at a time: the first of its list. */
   readonly #waiting = new Map<Connection, (() => void)[]>()
 
   constructor(context: EngineContext, groups: Pick<ConsumerGroups, 'findOffset'>, reads: LogReads) {
@@ -31,7 +31,7 @@ export class OutboxLookback {
   }
 
   /** Finds the `logEndOffset` for the answer. @throws GomqError TABLE_FULL */
-  ask(connection: Connection, { agoMs, offset }: Question, then: Answer): void {
+  ask(connection: Connection, { agoMs, offset }: Lookup, then: Answer): void {
     const { queue, delivery } = this.#context
     // While the clock is behind the log, as after a new leader, the times in the log tell no age.
     if (delivery.nowMs < queue.lastAppendMs) return then(queue.logEndOffset)
@@ -49,7 +49,7 @@ export class OutboxLookback {
     if (waiting.push(() => this.#search(timeMs, offset, answer)) === 1) waiting[0]!()
   }
 
-  /** Drops the questions of a connection that has ended. */
+  /** Drops the requests of a connection that has ended. */
   handleClosed(connection: Connection): void {
     this.#waiting.get(connection)?.splice(0)
     this.#waiting.delete(connection)
@@ -63,7 +63,7 @@ export class OutboxLookback {
     return Math.max(timeMs, ofEarlierLeader, options.outbox.clockSlowUntilMs?.() ?? 0)
   }
 
-  #search(timeMs: number, offset: Question['offset'], then: Answer): void {
+  #search(timeMs: number, offset: Lookup['offset'], then: Answer): void {
     this.#groups.findOffset(timeMs, (found) => {
       if ('error' in found) return then(GomqError.from(found.error))
       if (offset == null || offset < found.offset) return then(found.offset)

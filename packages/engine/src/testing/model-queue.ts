@@ -30,7 +30,7 @@ import { waitsForItself } from './cycles.js'
 import { Quotas } from './quotas.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 import type { Verdict } from './rules.js'
-import { checkPlace, countPass, noteOutcome, noteWait, takeTry } from './turns.js'
+import { checkPlace, countPass, noteOutcome, noteWait, takeProbe } from './turns.js'
 
 /** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
 export type Choice = (id: number) => BrokerJob | undefined
@@ -176,10 +176,10 @@ export class ModelQueue implements QueueCalls {
     const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
     const isBack = (row: Row) => row.backBy && row !== started && !this.#hasJustResumed(row) && !this.#awaitsKey(row)
     const passed = line.filter((row) => isBack(row) && couldStart(row) && this.#isBefore(row, started))
-    const isTry = passed.some(({ backBy }) => backBy === 'pause') && takeTry(line)
+    const isProbe = passed.some(({ backBy }) => backBy === 'pause') && takeProbe(line)
     // Jobs that have paused keep their order among each other, and so do those that have suspended.
     const isPeer = ({ backBy }: Row) => backBy === started.backBy && (backBy === 'pause' || backBy === 'suspension')
-    const isJudged = (row: Row) => (!started.hasRun || isPeer(row)) && !(isTry && row.backBy === 'pause')
+    const isJudged = (row: Row) => (!started.hasRun || isPeer(row)) && !(isProbe && row.backBy === 'pause')
     return passed.filter(isJudged).flatMap((row) => checkPlace(row, started))
   }
 
@@ -194,7 +194,7 @@ export class ModelQueue implements QueueCalls {
     return backBy === 'suspension' && key !== undefined && this.rows.some((row) => row.key === key && hasJustEnded(row))
   }
 
-  /** A new leader gives a try again that the last one has given. */
+  /** A new leader gives a probe again that the last one has given. */
   handleCrash(): void {
     for (const row of this.rows) {
       row.pausesAtTry = undefined

@@ -43,7 +43,7 @@ export interface Row extends NewJob {
   postponements?: number
   handOvers?: number
   pausesInRow?: number
-  /** The `pausesInRow` of the job that had the last try of its line, under this leader. */
+  /** The `pausesInRow` of the job that had the last probe of its line, under this leader. */
   pausesAtTry?: number | undefined
   /** Whether a job of its line has ended or suspended since it began to pause. */
   mayBeBad?: boolean

@@ -4,7 +4,7 @@ import type { Rule, Verdict } from './rules.js'
 
 /** How many failures, postponements and releases leave a job its place. */
 const RETURNS_IN_PLACE = 2
-/** After this many pauses in a row, and each time after as many more, a later job gets a try. */
+/** After this many pauses in a row, and each time after as many more, a later job gets a probe. */
 const PAUSES_IN_PLACE = 10
 /** How many suspensions for only delayed children leave a job its place. */
 const POLLS_IN_PLACE = 2
@@ -35,10 +35,10 @@ export function noteWait(row: Row, openChildren: readonly Row[]): boolean {
 }
 
 /**
- * Whether a start may pass pausing jobs. It is a try, which it uses up, or other jobs have got through.
+ * Whether a start may pass pausing jobs. It is a probe, which it uses up, or other jobs have got through.
  * @param line  the open jobs with its priority and tenant
  */
-export function takeTry(line: readonly Row[]): boolean {
+export function takeProbe(line: readonly Row[]): boolean {
   const pausers = line.filter(({ pausesInRow = 0 }) => pausesInRow > PAUSES_IN_PLACE)
   const triesOf = (pauses = 0) => Math.floor((pauses - 1) / PAUSES_IN_PLACE)
   const owing = pausers.filter((row) => triesOf(row.pausesInRow) > Math.max(0, triesOf(row.pausesAtTry)))
@@ -78,7 +78,7 @@ function ruleOfPlace({
  * @returns a breach if that job has now waited for too many starts
  */
 export function countPass(passed: Row, started: Row, lineLength: number): Verdict[] {
-  // Each other job of the line may cause a try before this one gets it, and the judgment of a try takes two pauses.
+  // Each other job of the line may cause a probe before this one gets it, and the judgment of a probe takes two pauses.
   const pausesLeft = (PAUSES_IN_PLACE + 3) * (lineLength - 1)
   const passes = (passed.passes ??= { left: STARTS_PER_TURN * lineLength, pausesLeft })
   const { id, backBy } = started
@@ -88,7 +88,7 @@ export function countPass(passed: Row, started: Row, lineLength: number): Verdic
   // The job only goes on with the turn that it had.
   if (backBy === 'handOver' || backBy === 'suspension') return []
   if (backBy === 'pause') return verdict('a job that keeps pausing lets the others run', --passes.pausesLeft)
-  // A job that has come back in another way has had one more try.
+  // A job that has come back in another way has had one more attempt.
   if (started.hasRun) passes.pausesLeft += PAUSES_IN_PLACE + 3
   return verdict(
     started.polls ? 'a job that keeps polling lets the others run' : 'each job gets its turn',

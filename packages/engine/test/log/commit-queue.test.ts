@@ -227,7 +227,7 @@ describe('pending control records', () => {
     expect(queue.records.withOffsets(['forgetGroup']).map(({ offset }) => offset)).toEqual([13, 14])
   })
 
-  test.each([20, 200])('are decoded once, also with a question after each of %i batches', (count) => {
+  test.each([20, 200])('are decoded once, also with a request after each of %i batches', (count) => {
     const { queue } = setup()
     queue.appendControl([queue.raiseFeatureLevel(12)], 1000)
     const decoded = new Set<object>()

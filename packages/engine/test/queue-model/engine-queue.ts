@@ -505,7 +505,7 @@ export class EngineQueue implements QueueCalls {
     return ids.sort((a, b) => a - b)
   }
 
-  // Questions
+  // Requests
 
   listed(id: number): ListedJob {
     return this.#askJob('result', { id: idOf(id) }).jobs[0]!

@@ -60,7 +60,7 @@ test('a row that a relay sends again does not bring back the job of a deleted qu
   expect(bench.status(2)).toMatch(/^cancelled/)
 })
 
-test('another name, a question and the end of a replaced sender fence nothing', () => {
+test('another name, a request and the end of a replaced sender fence nothing', () => {
   const bench = fenced()
   bench.fence(OTHER, 8)
   bench.fence(CALLER, (bench.token = 9))
@@ -88,7 +88,7 @@ test('a connection holds a limited number of names', () => {
   expect(bench.fence(OTHER, 5000, 'outbox 0')).toMatchObject({ type: PacketType.FENCERESP })
 })
 
-test('a connection looks back in the log for one question at a time, each from the moment at which it came', () => {
+test('a connection looks back in the log for one request at a time, each from the moment at which it came', () => {
   const bench = fenced()
   const askedMs = bench.nowMs
   const ids = Array.from({ length: LOOKUPS_PER_CONNECTION_MAX + 1 }, () => bench.lookBack(100))

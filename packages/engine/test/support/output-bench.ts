@@ -15,7 +15,7 @@ export interface Reader {
   cursor: string | null
   resets: number
   requestId?: number | undefined
-  /** With it, the reader's questions stay open. */
+  /** With it, the reader's requests stay open. */
   readonly creditBytes: number | undefined
 }
 
@@ -100,7 +100,7 @@ export class OutputBench extends QueueBench {
     return (reader.requestId ??= this.sendAsk(1, 'output', { seen, waitMs: 60_000, creditBytes }))
   }
 
-  /** The reader leaves its question. */
+  /** The reader leaves its request. */
   withdraw(reader: Reader): void {
     if (reader.requestId !== undefined) this.packet(CALLER, { type: PacketType.WITHDRAW, requestId: reader.requestId })
     reader.requestId = undefined
@@ -127,7 +127,7 @@ export class OutputBench extends QueueBench {
     return state && isJobEnd(state) && items.length <= itemsMax ? state : undefined
   }
 
-  /** Takes the pages that were pushed for a question. The engine sends each in a packet of its own. */
+  /** Takes the pages that were pushed for a request. The engine sends each in a packet of its own. */
   takePushed(requestId: number, connectionId = CALLER): OutputPage[] {
     const packets = this.sent.get(connectionId) ?? []
     const own = packets

@@ -4,17 +4,14 @@ import { type Block, childrenOf } from './flow-rows.js'
 import type { Store } from './store.js'
 
 /** Names a job by its id, or as the newest with a name before a `seq`. `key` is that of the answer. */
-type Question = { readonly key: string } & (
-  | { readonly id: string }
-  | { readonly named: string; readonly place: string }
-)
+type Lookup = { readonly key: string } & ({ readonly id: string } | { readonly named: string; readonly place: string })
 
 /**
  * Finds the sent jobs that these rows cancel. A name stands for the newest job of the outbox that has it: the broker
  * may have given the name to another job, if the relay is late or has sent jobs again.
  */
 export async function withCancelledJobs(store: Store, blocks: readonly Block[]): Promise<readonly Block[]> {
-  const asked = blocks.flat().flatMap(({ seq, entry }): Question[] => {
+  const asked = blocks.flat().flatMap(({ seq, entry }): Lookup[] => {
     if (entry instanceof Error || entry.kind === 'send' || entry.kind === 'cancelDelayed') return []
     if (entry.kind === 'cancelJob') return [{ key: seq, id: entry.id }]
     return [{ key: seq, named: `unique:${handlesOf(entry)[0]}`, place: seq }]
@@ -30,7 +27,7 @@ export async function earlierJobsOf(store: Store, rows: readonly Row[]): Promise
   return new Map([...(await sentJobs(store, asked))].map(([own, { id }]) => [own, id]))
 }
 
-async function sentJobs({ run, tables, isUpgraded }: Store, asked: readonly Question[]): Promise<Map<string, SentJob>> {
+async function sentJobs({ run, tables, isUpgraded }: Store, asked: readonly Lookup[]): Promise<Map<string, SentJob>> {
   if (!isUpgraded || asked.length === 0) return new Map()
   const { sent } = tables
   const found = await run<Omit<SentJob, 'standIn'> & { key: string; own: string | null }>(sql`

@@ -86,7 +86,7 @@ Exits with 75 if it has consumers, and with 65 if there is no such group.
         'deleteGroup',
         { name },
         {
-          question: `Remove ${placeText(name)}?`,
+          confirmation: `Remove ${placeText(name)}?`,
           done: () => `the group ${name} is removed; its messages stay in their topics`,
         },
       ),
@@ -117,7 +117,7 @@ export function purgeGroup(run: AdminRun<'purgeGroup'>, name: string): Promise<u
     'purgeGroup',
     { name },
     {
-      question: `${isOfQueue(name) ? 'Cancel all unfinished jobs' : 'Drop all unfinished messages'} of ${placeText(name)}?`,
+      confirmation: `${isOfQueue(name) ? 'Cancel all unfinished jobs' : 'Drop all unfinished messages'} of ${placeText(name)}?`,
       otherwise: ({ purged }) => countText(name, purged, 'purged'),
     },
   )
@@ -214,7 +214,7 @@ and are dropped otherwise. Answers from consumers for messages that they still h
         'seekGroup',
         { name, to },
         {
-          question: `Move ${placeText(name)}?`,
+          confirmation: `Move ${placeText(name)}?`,
           done: ({ position }) => `${name} goes on at offset ${position}`,
         },
       ),
@@ -304,7 +304,7 @@ For the group they are done: they are not delivered again, and do not become dea
         'cancelRetries',
         { name, offsets },
         {
-          question: offsets === undefined && `Cancel all retries of ${placeText(name)}?`,
+          confirmation: offsets === undefined && `Cancel all retries of ${placeText(name)}?`,
           otherwise: ({ cancelled }) => countText(name, cancelled, 'cancelled'),
         },
       ),
@@ -349,7 +349,7 @@ They cannot be redriven, and retention may remove them. The dead-letter topic ke
         'discard',
         { name, offsets },
         {
-          question:
+          confirmation:
             offsets === undefined && `Discard all dead ${isOfQueue(name) ? 'jobs' : 'letters'} of ${placeText(name)}?`,
           otherwise: ({ discarded }) => countText(name, discarded, 'discarded'),
         },

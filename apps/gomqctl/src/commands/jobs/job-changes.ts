@@ -170,7 +170,7 @@ async function changeMatching(
     all,
     { ...queryOf(options), allQueues },
     {
-      question: verb === 'remove' ? 'Remove all matching jobs?' : verb === 'cancel' && 'Cancel all matching jobs?',
+      confirmation: verb === 'remove' ? 'Remove all matching jobs?' : verb === 'cancel' && 'Cancel all matching jobs?',
       otherwise: (answer) => changedText(change, (answer as Partial<Record<typeof field, number>>)[field]!),
       timeoutMs: TIMEOUT_MS,
     },

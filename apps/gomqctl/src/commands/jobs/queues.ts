@@ -143,7 +143,7 @@ Exits with 75 if it has workers, and with 65 if there is no such queue.
         'deleteGroup',
         { name },
         {
-          question: `Remove the queue ${queueOf(name)}?`,
+          confirmation: `Remove the queue ${queueOf(name)}?`,
           isGrave: ({ noun, state }) => noun === 'job' && state !== 'done' && state !== 'cancelled',
           done: () => `the queue ${queueOf(name)} is removed`,
         },

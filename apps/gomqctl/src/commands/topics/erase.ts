@@ -12,10 +12,10 @@ import { parseOffsetOrJob, withOffsets } from '../../program/job-ids.js'
 import { type GlobalOptions, parseEach, parseFilter, parseQueueName } from '../../program/options.js'
 import { makeChange } from '../../program/planned-change.js'
 
-/** Milliseconds between two questions while `--wait` waits. */
+/** Milliseconds between two requests while `--wait` waits. */
 const CHECK_MS = 250
 
-/** Milliseconds between two questions about the progress of an erasure. */
+/** Milliseconds between two requests about the progress of an erasure. */
 const PROGRESS_MS = 2_000
 
 const STAGE_TEXTS: Partial<Record<Erasure['stage'], string>> = {
@@ -67,7 +67,7 @@ A terminal shows its progress. If interrupted, the erasure continues: see 'gomqc
         'eraseMessages',
         { filter, offsets, key },
         {
-          question: key !== undefined && `Erase the messages with the key ${key}?`,
+          confirmation: key !== undefined && `Erase the messages with the key ${key}?`,
           onBegin: () => {
             if (process.stderr.isTTY) stop = followErasure(globals, filter, (text) => reporter.report(text))
           },

@@ -110,7 +110,7 @@ Messages that the broker has removed do not come back. Exits with 65 if there is
         'deletePolicy',
         { filter },
         {
-          question: `Remove the policy of ${filter}?`,
+          confirmation: `Remove the policy of ${filter}?`,
           isGrave: () => true,
           done: () =>
             `the policy of ${filter} is removed; from now on another policy applies to its messages, or they are kept for ever`,
@@ -153,7 +153,7 @@ It prints how many bytes the policy would remove, how many would stay, and the o
         'setPolicy',
         { filter, ...settings },
         {
-          question: `Set the policy of ${filter}?`,
+          confirmation: `Set the policy of ${filter}?`,
           done: (answer) => policyWords(filter, answer as PolicyInfo),
         },
       )

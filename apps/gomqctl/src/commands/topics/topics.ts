@@ -116,7 +116,7 @@ The broker removes all stored messages of the topic permanently, the retained on
         'deleteTopic',
         { topic },
         {
-          question: `Remove all messages of ${topic}?`,
+          confirmation: `Remove all messages of ${topic}?`,
           otherwise: () => `all messages of ${topic} are removed`,
         },
       ),

@@ -40,7 +40,7 @@ Examples:
         run,
         'setRole',
         { name, ...permissionsOf(options) },
-        { question: `Set the role ${name}?`, isGrave: liftsDenial, done: () => `the role ${name} is set` },
+        { confirmation: `Set the role ${name}?`, isGrave: liftsDenial, done: () => `the role ${name} is set` },
       ),
   })
   withPermissionOptions(set).argument('<role>').option('--no-deny', "remove the role's deny rules")
@@ -54,7 +54,7 @@ Examples:
         run,
         'deleteRole',
         { name },
-        { question: `Remove the role ${name}?`, isGrave: liftsDenial, done: () => `the role ${name} is removed` },
+        { confirmation: `Remove the role ${name}?`, isGrave: liftsDenial, done: () => `the role ${name} is removed` },
       ),
   }).argument('<role>')
 }

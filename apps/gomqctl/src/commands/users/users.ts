@@ -83,7 +83,7 @@ GOMQ_USERNAME and GOMQ_PASSWORD_FILE.
         run,
         'deleteUser',
         { name },
-        { question: `Remove the user ${name}?`, done: () => `the user ${name} is removed` },
+        { confirmation: `Remove the user ${name}?`, done: () => `the user ${name} is removed` },
       ),
   }).argument('<user>')
   const importing = addAdminCommand(users, 'import', {
@@ -154,7 +154,7 @@ Removing a permission takes effect within a second.
         'changeUser',
         { name, ...grantsOf(grants) },
         {
-          question: `Change the permissions of ${name}?`,
+          confirmation: `Change the permissions of ${name}?`,
           isGrave: liftsDenial,
           done: () => `the permissions of ${name} are changed`,
         },

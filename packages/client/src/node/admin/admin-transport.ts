@@ -230,8 +230,8 @@ export class AdminTransport {
     const { call, address } = attempt
     const isDry = call.key === undefined && call.request.method !== 'GET'
     if ((checkedAddresses.has(address.text) && !isDry) || call.operation === OPERATIONS.getVersion) return
-    const question = { method: 'GET', url: OPERATIONS.getVersion.path, headers: this.#headers }
-    const { status, body } = await this.#send(attempt, question)
+    const probe = { method: 'GET', url: OPERATIONS.getVersion.path, headers: this.#headers }
+    const { status, body } = await this.#send(attempt, probe)
     // After any other refusal, the call itself gets the error that fits it.
     if (status === 401 || status > 501) throw this.#failuresOf(address).ofAnswer(status, body)
     const version: unknown = Object(body).gomq
@@ -248,8 +248,8 @@ export class AdminTransport {
   /** Asks whether the leader keeps its answer to this change, and would still have that to an earlier attempt. */
   async #keepsAnswer(attempt: Attempt): Promise<boolean> {
     const { call, address } = attempt
-    const question = { method: 'OPTIONS', url: call.operation.path, headers: this.#headers }
-    const { status, headers, body } = await this.#send(attempt, question)
+    const probe = { method: 'OPTIONS', url: call.operation.path, headers: this.#headers }
+    const { status, headers, body } = await this.#send(attempt, probe)
     if (status === 401 || status > 501) throw this.#failuresOf(address).ofAnswer(status, body)
     const keysSince = headers[KEYS_SINCE_HEADER]
     if (call.isInDoubt && keysSince !== undefined && keysSince !== call.keysSince) return false

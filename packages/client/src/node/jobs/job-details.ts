@@ -78,9 +78,9 @@ export interface JobDetails<Value = unknown, Result = unknown, Progress = unknow
 export function askAboutQueue(
   port: { ask(request: BrokerRequest): Promise<BrokerAnswer> },
   group: string,
-  question: Pick<QueuereqPacket, 'action'> & Partial<Omit<QueuereqPacket, 'type' | 'requestId' | 'group' | 'call'>>,
+  fields: Pick<QueuereqPacket, 'action'> & Partial<Omit<QueuereqPacket, 'type' | 'requestId' | 'group' | 'call'>>,
 ): Promise<QueuerespPacket> {
-  const request = { type: PacketType.QUEUEREQ, group, id: null, selection: null, settings: null, ...question } as const
+  const request = { type: PacketType.QUEUEREQ, group, id: null, selection: null, settings: null, ...fields } as const
   return port.ask(request) as Promise<QueuerespPacket>
 }
 

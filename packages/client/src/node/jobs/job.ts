@@ -132,7 +132,7 @@ export interface JobPort {
 }
 
 /** A JOBREQ without its request id, group and id. Fields that are left out have no effect. */
-type JobQuestion = Pick<JobreqPacket, 'action'> &
+type JobRequest = Pick<JobreqPacket, 'action'> &
   Partial<Pick<JobreqPacket, 'name' | 'waitMs' | 'seen' | 'from' | 'withChildren'>> & {
     readonly listener?: PageListener
   }
@@ -475,7 +475,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     wait: Wait,
     action: 'result' | 'status' | 'output',
     seen: string | null,
-    more?: Pick<JobQuestion, 'listener'>,
+    more?: Pick<JobRequest, 'listener'>,
   ): Promise<JobrespPacket> {
     const leftMs = this.#leftMsOf(wait)
     const asking = this.#ask({ action, seen, waitMs: Math.ceil(Math.min(leftMs, JOB_POLL_MS)), ...more }, leftMs)
@@ -486,9 +486,9 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     }
   }
 
-  async #ask(question: JobQuestion, timeoutMs?: number): Promise<JobrespPacket> {
+  async #ask(request: JobRequest, timeoutMs?: number): Promise<JobrespPacket> {
     if (this.#commit !== undefined) await whenCommitted(this.#commit)
-    return askAboutJob(this.#port, this.group, this.#storedId(), question, timeoutMs)
+    return askAboutJob(this.#port, this.group, this.#storedId(), request, timeoutMs)
   }
 
   async #do(
@@ -580,7 +580,7 @@ export function askAboutJob(
   port: Pick<JobPort, 'ask'>,
   group: string,
   id: string | null,
-  { action, name = null, waitMs = 0, seen = null, from = 0, ...more }: JobQuestion,
+  { action, name = null, waitMs = 0, seen = null, from = 0, ...more }: JobRequest,
   timeoutMs?: number,
 ): Promise<JobrespPacket> {
   const request = { type: PacketType.JOBREQ, action, group, id, name, waitMs, seen, from, ...more } as const

@@ -5,7 +5,7 @@ import type { PageListener } from '../../session/pending-requests.js'
 export interface OutputReader {
   /** The page behind a cursor; or the job, if the reader has all its output when the job or one poll ends. */
   read(cursor: string): Promise<OutputPage | ListedJob>
-  /** Ends the open question, if there is one. The signal of the wait does that too. */
+  /** Ends the open request, if there is one. The signal of the wait does that too. */
   close(): void
 }
 
@@ -17,10 +17,10 @@ interface ReaderPort {
   ask(cursor: string, listener: PageListener): Promise<JobrespPacket>
 }
 
-/** Asks the broker again only when the caller has taken all that the last question has brought. */
+/** Asks the broker again only when the caller has taken all that the last request has brought. */
 export class BrokerOutputReader implements OutputReader {
   readonly #port: ReaderPort
-  #question: Question | undefined
+  #request: OpenRequest | undefined
 
   constructor(port: ReaderPort) {
     this.#port = port
@@ -28,24 +28,24 @@ export class BrokerOutputReader implements OutputReader {
 
   async read(cursor: string): Promise<OutputPage | ListedJob> {
     this.#port.checkWait()
-    if (this.#question?.cursor !== cursor) this.close()
-    const question = (this.#question ??= new Question(this.#port, cursor))
-    if (question.isWaiting) await new Promise<void>((resolve) => (question.wake = resolve))
-    const page = question.takePage()
+    if (this.#request?.cursor !== cursor) this.close()
+    const request = (this.#request ??= new OpenRequest(this.#port, cursor))
+    if (request.isWaiting) await new Promise<void>((resolve) => (request.wake = resolve))
+    const page = request.takePage()
     if (page !== undefined) return page
-    this.#question = undefined
-    const { output, jobs } = await question.answer
+    this.#request = undefined
+    const { output, jobs } = await request.answer
     return output ?? jobs[0]!
   }
 
   close(): void {
-    this.#question?.end()
-    this.#question = undefined
+    this.#request?.end()
+    this.#request = undefined
   }
 }
 
 /** One JOBREQ, with the chunks that were pushed before its answer. */
-class Question implements PageListener {
+class OpenRequest implements PageListener {
   /** Behind the last chunk that was taken. */
   cursor: string
   wake: (() => void) | undefined

@@ -8,7 +8,7 @@ import type { BrokerRequest } from '../../session/pending-requests.js'
 export class PendingAdds {
   /** By group: its latest round, until that has ended. */
   readonly #rounds = new Map<string, Round>()
-  /** By group: the questions that wait. */
+  /** By group: the requests that wait. */
   readonly #waiting = new Map<string, Set<() => void>>()
 
   /** @returns the promise for the program, so that a rejection which it ignores is still reported */
@@ -65,7 +65,7 @@ export class PendingAdds {
   }
 }
 
-/** The calls between two questions. They share a counter, because there may be very many. */
+/** The calls between two requests. They share a counter, because there may be very many. */
 class Round {
   /** Whether more calls may join. */
   isOpen = true

@@ -15,7 +15,7 @@ import * as internal from '../member-keys.js'
 import type { Transaction } from './transaction.js'
 
 const PROBE_ID = '00000000-0000-0000-0000-000000000000'
-const JOB_QUESTION = { type: PacketType.JOBREQ, id: null, name: null, waitMs: 0, seen: null, from: 0 } as const
+const JOB_REQUEST = { type: PacketType.JOBREQ, id: null, name: null, waitMs: 0, seen: null, from: 0 } as const
 
 /** What a fence needs from its client. */
 export interface FencePort {
@@ -112,19 +112,19 @@ export class Fence {
    * The end that the log had so many ms ago. It is after `offset` if the message there has come from an outbox.
    */
   async endAgo(ms: number, offset?: number): Promise<number> {
-    const question = { name: this.#name, token: null, topics: [], agoMs: Math.max(0, Math.floor(ms)), offset }
-    return ((await this.#port.ask({ type: PacketType.FENCEREQ, ...question })) as FencerespPacket).logEndOffset
+    const fields = { name: this.#name, token: null, topics: [], agoMs: Math.max(0, Math.floor(ms)), offset }
+    return ((await this.#port.ask({ type: PacketType.FENCEREQ, ...fields })) as FencerespPacket).logEndOffset
   }
 
   /** The id of the job, if it was added below `before`. @throws GomqError NOT_AUTHORIZED, NO_SUCH_JOB */
   async find(group: string, which: { id: string } | { name: string }, before: number | undefined): Promise<string> {
-    const answer = await this.#port.ask({ ...JOB_QUESTION, action: 'status', group, ...which, before })
+    const answer = await this.#port.ask({ ...JOB_REQUEST, action: 'status', group, ...which, before })
     return (answer as JobrespPacket).jobs[0]!.id
   }
 
   /** As `job.cancel`. @throws GomqError PRODUCER_FENCED, NOT_AUTHORIZED, NO_SUCH_JOB */
   async cancel({ group, id }: { readonly group: string; readonly id: string }): Promise<boolean> {
-    const answer = await this.#port.ask({ ...JOB_QUESTION, action: 'cancel', group, id, fence: this.#token })
+    const answer = await this.#port.ask({ ...JOB_REQUEST, action: 'cancel', group, id, fence: this.#token })
     return (answer as JobrespPacket).isCancelled
   }
 

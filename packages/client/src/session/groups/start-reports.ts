@@ -220,7 +220,7 @@ export class StartReports<M extends Startable> {
   }
 
   /**
-   * A permit is for all messages of the member. So those that come while a question is on its way wait for its answer,
+   * A permit is for all messages of the member. So those that come while a request is on its way wait for its answer,
    * and {@link mustAsk} then decides again. A BEGIN for each of them would slow a busy broker down further.
    */
   #askForPermit(messages: readonly M[]): StartReport<M>[] {

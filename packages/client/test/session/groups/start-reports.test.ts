@@ -338,7 +338,7 @@ describe('while a busy broker has not answered whether messages may start', () =
     expect(story.answer().messages).toEqual([10, 11, 12])
   })
 
-  test('a message does not share a question from before a sleep', () => {
+  test('a message does not share a request from before a sleep', () => {
     const { story } = asking()
     story.membership.handleSlept()
     expect(story.begin(story.membership.take(story.nowMs)!)).toBe('later')

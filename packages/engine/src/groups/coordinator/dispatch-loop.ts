@@ -65,8 +65,8 @@ export class DispatchLoop {
         continue
       }
       if (messages.resumeBefore(firstOffset, wants) || messages.advanceBack(demand, firstOffset)) continue
-      const { awaitsTry } = messages.pausing
-      if (awaitsTry && messages.pausing.yieldsTurn(firstOffset)) continue
+      const { awaitsProbe } = messages.pausing
+      if (awaitsProbe && messages.pausing.yieldsTurn(firstOffset)) continue
       if (turns === 0 || turns > readyCount) turns = readyCount
       const share = Math.ceil(source.count / turns--)
       // Splitting a batch costs more than sending it. So a batch that is not much larger than the share stays whole.
@@ -77,12 +77,12 @@ export class DispatchLoop {
         member,
         messages,
         source,
-        Math.min(quota, awaitsTry ? 1 : wanted, capacity),
+        Math.min(quota, awaitsProbe ? 1 : wanted, capacity),
         nowMs,
       )
       const given = countOf(offsets)
-      // In one batch with a bad job, the try would pause too.
-      if (awaitsTry && given > 0 && messages.pausing.handleDispatched(firstOffset)) member.startAlone(firstOffset)
+      // In one batch with a bad job, the probe would pause too.
+      if (awaitsProbe && given > 0 && messages.pausing.handleDispatched(firstOffset)) member.startAlone(firstOffset)
       leaseWatch.handleServed(member, nowMs)
       counts.dispatched += given
       rates.take(given, nowMs)

@@ -10,8 +10,8 @@ import { NOTHING, type TableUsage } from '../../state/usage-by-user.js'
 import type { JobCapacity } from '../capacity/job-capacity.js'
 import { DueRows } from './due-rows.js'
 
-/** The largest backlog is searched for again after this many questions, or as many as there are backlogs if fewer. */
-const QUESTIONS_MAX = 100
+/** The largest backlog is searched for again after this many lookups, or as many as there are backlogs if fewer. */
+const LOOKUPS_MAX = 100
 
 /** Stands for the backlog of all inherited jobs. No group has this name. */
 const INHERITED = ''
@@ -48,7 +48,7 @@ export class FinishedJobRetention {
   readonly #counted = new Map<string, DueRows>()
   readonly #shares: JobCapacity
   #largest: KeptOfBacklog | undefined
-  #questionsLeft = 0
+  #lookupsLeft = 0
 
   /** @param capacity  of all jobs, also the ended ones */
   constructor(state: CommittedState, capacity: TableCapacity, shares: JobCapacity) {
@@ -137,9 +137,9 @@ export class FinishedJobRetention {
 
   #givingWay(): KeptOfBacklog | undefined {
     if (!this.#capacity.isFull) return undefined
-    if (--this.#questionsLeft <= 0 || !this.#largest || this.#byBacklog.get(this.#largest.backlog) !== this.#largest) {
+    if (--this.#lookupsLeft <= 0 || !this.#largest || this.#byBacklog.get(this.#largest.backlog) !== this.#largest) {
       this.#largest = this.#findLargest()
-      this.#questionsLeft = Math.min(this.#byBacklog.size, QUESTIONS_MAX)
+      this.#lookupsLeft = Math.min(this.#byBacklog.size, LOOKUPS_MAX)
     }
     return this.#largest && this.#shares.mustGiveWay(this.#largest.backlog) ? this.#largest : undefined
   }

@@ -63,7 +63,7 @@ export interface JobQueryParts {
 
 /**
  * Counts, lists and describes the jobs of a queue or of another group, for packets and for HTTP. An answer includes
- * everything that has reached the broker before the question. It checks the permissions of each caller.
+ * everything that has reached the broker before the request. It checks the permissions of each caller.
  */
 export class JobQueries {
   readonly scans: JobScans

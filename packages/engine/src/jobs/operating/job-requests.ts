@@ -31,7 +31,7 @@ import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
 import type { JobWaiters } from './job-waiters.js'
 
 /** What a caller wants to know of a job, as in JOBREQ. */
-export interface JobQuestion extends JobAddress, Pick<JobreqPacket, 'waitMs' | 'seen' | 'from'> {
+export interface JobRequest extends JobAddress, Pick<JobreqPacket, 'waitMs' | 'seen' | 'from'> {
   readonly action: 'status' | 'result' | 'children'
 }
 
@@ -49,7 +49,7 @@ export interface JobRequestParts {
 }
 
 /**
- * Answers questions about jobs and cancels them, for packets and for HTTP. It checks the permissions of each caller.
+ * Answers requests about jobs and cancels them, for packets and for HTTP. It checks the permissions of each caller.
  */
 export class JobRequests {
   readonly #context: EngineContext
@@ -141,9 +141,9 @@ export class JobRequests {
    *   a caller that waits gets NOT_LEADER
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED
    */
-  ask(principal: Principal, question: JobQuestion, nowMs: number, then: (jobs: Answer) => void): void {
-    const { action, waitMs, seen, from } = question
-    const found = findJob(this.#context.jobs, principal, question)
+  ask(principal: Principal, request: JobRequest, nowMs: number, then: (jobs: Answer) => void): void {
+    const { action, waitMs, seen, from } = request
+    const found = findJob(this.#context.jobs, principal, request)
     const { rowId, attributes, wait } = found
     checkSeesJob(principal, attributes)
     const answer = (job: ListedJob | GomqError) => then(job instanceof GomqError ? job : [job])

@@ -51,7 +51,7 @@ export class JobWaiters implements Timed {
   add(waiter: JobWaiter, waitMs: number, nowMs: number): void {
     const { budget } = this.#context
     const refusal = budget.capacities.waits.refusalOf(waiter.user, { count: 1, extraBytes: 0 })
-    // A question that needs no read and no wait is answered at once, and holds nothing.
+    // A request that needs no read and no wait is answered at once, and holds nothing.
     if (refusal !== undefined && (waitMs > 0 || waiter.wantsResult)) throw refusal
     budget.waits.add(waiter.user, 1)
     this.#unanswered.add(waiter)

@@ -6,7 +6,7 @@ import type { EngineContext } from '../../context/engine-context.js'
 import { OUTPUT_PAGE_BYTES } from '../../limits.js'
 import type { OpenRead, OutputReads } from './output-reads.js'
 
-/** The questions of each connection that stay open: JOBREQ `output` with `creditBytes`. */
+/** The requests of each connection that stay open: JOBREQ `output` with `creditBytes`. */
 export class OpenReads {
   readonly #send: EngineContext['send']
   readonly #reads: OutputReads

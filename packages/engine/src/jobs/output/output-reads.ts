@@ -17,11 +17,11 @@ import type { JobWaiter, JobWaiters } from '../operating/job-waiters.js'
 import { decodedAt, type RecordReads } from '../operating/record-reads.js'
 
 /** Asks for the output behind the cursor `seen`. */
-type OutputQuestion = JobAddress & Pick<JobreqPacket, 'seen' | 'waitMs'>
+type OutputRequest = JobAddress & Pick<JobreqPacket, 'seen' | 'waitMs'>
 
 type Then = (answer: OutputPage | ListedJob | GomqError) => void
 
-/** A question that stays open while new chunks are pushed to its reader. */
+/** A request that stays open while new chunks are pushed to its reader. */
 export interface OpenRead {
   /** Counted bytes of chunks that may still be pushed. */
   creditBytes: number
@@ -32,7 +32,7 @@ export interface OpenRead {
 }
 
 /**
- * Gives readers the committed output of jobs, for packets and for HTTP. A question brings one page, and before it at
+ * Gives readers the committed output of jobs, for packets and for HTTP. A request brings one page, and before it at
  * most its credit. So the broker keeps nothing for a reader that is slow. It needs the permissions of the job's result.
  */
 export class OutputReads {
@@ -51,17 +51,17 @@ export class OutputReads {
    *   the job or the wait ends
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT, LIMIT_EXCEEDED
    */
-  read(principal: Principal, question: OutputQuestion, then: Then, open?: OpenRead): void {
+  read(principal: Principal, request: OutputRequest, then: Then, open?: OpenRead): void {
     if (open?.isWithdrawn) return
     const { jobs, state, queue, delivery } = this.#context
-    let last = offsetOfCursor(question.seen)
-    const job = findJob(jobs, principal, question)
+    let last = offsetOfCursor(request.seen)
+    const job = findJob(jobs, principal, request)
     const { rowId, attributes } = job
     checkSeesJob(principal, attributes)
     if (state.isErased(job)) throw noLongerKept()
     // Another caller is adding the job right now.
     if (jobs.isPending(rowId) && jobs.committed(rowId) === undefined)
-      return queue.whenCommitted(() => orFail(then, () => this.read(principal, question, then, open)))
+      return queue.whenCommitted(() => orFail(then, () => this.read(principal, request, then, open)))
     const next = () => state.jobs.outputs.after(rowId, last, OUTPUT_CHUNKS_MAX, OUTPUT_PAGE_BYTES)
     const pushes = (page: Omit<OutputPage, 'chunks'>) => {
       if (open === undefined || !this.#push(rowId, page, open)) return false
@@ -82,10 +82,10 @@ export class OutputReads {
       handleOutput: () => this.#load(next(), then),
     }
     if (open !== undefined) open.waiter = waiter
-    this.#waiters.add(waiter, question.waitMs, delivery.nowMs)
+    this.#waiters.add(waiter, request.waitMs, delivery.nowMs)
   }
 
-  /** Ends an open question without an answer, unless its page is being read. */
+  /** Ends an open request without an answer, unless its page is being read. */
   withdraw(open: OpenRead): void {
     open.isWithdrawn = true
     if (open.waiter !== undefined) this.#waiters.remove(open.waiter)

@@ -85,8 +85,8 @@ test('a user who may add to all topics of a group without jobs may count them, a
   const bench = teamBench({ all: { publish: ['a', 'b'] }, some: { publish: ['a'] } })
   bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['a', 'b'] }, undefined, nowMs))
   const answers = [1, 2].map((user) => {
-    const question = { action: 'counts', group: 'g', id: null, selection: null, settings: null } as const
-    bench.request(user, { type: PacketType.QUEUEREQ, requestId: 1, ...question })
+    const fields = { action: 'counts', group: 'g', id: null, selection: null, settings: null } as const
+    bench.request(user, { type: PacketType.QUEUEREQ, requestId: 1, ...fields })
     return bench.take(user)[0]!.type
   })
   expect(answers).toEqual([PacketType.QUEUERESP, PacketType.ERROR])

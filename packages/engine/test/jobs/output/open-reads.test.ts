@@ -5,7 +5,7 @@ import { CALLER, textOf } from '../../support/job-bench.js'
 import { newReader, OutputBench } from '../../support/output-bench.js'
 import { queueJob } from '../../support/queue-bench.js'
 
-/** A running job, and a question for its output that is open. */
+/** A running job, and a request for its output that is open. */
 function reading(creditBytes?: number | null, init?: ConstructorParameters<typeof OutputBench>[0]) {
   const [bench, reader] = [new OutputBench(init), newReader(creditBytes)]
   const run = bench.start()
@@ -14,7 +14,7 @@ function reading(creditBytes?: number | null, init?: ConstructorParameters<typeo
   return { bench, reader, run, id, pushed }
 }
 
-test('an open question gets the chunks of each commit, none before it, and then the end of the job', () => {
+test('an open request gets the chunks of each commit, none before it, and then the end of the job', () => {
   const { bench, run, id, pushed } = reading()
   bench.write(run, 0, ['a'])
   bench.sendWrite(run, 1, ['b', 'c'])
@@ -24,7 +24,7 @@ test('an open question gets the chunks of each commit, none before it, and then 
   expect(textOf(bench.answerTo(id))).toBe('done')
 })
 
-test('a question without credit ends with its first page, as in release 0.10.0', () => {
+test('a request without credit ends with its first page, as in release 0.10.0', () => {
   const { bench, run, id, pushed } = reading(null)
   bench.write(run, 0, ['a'])
   expect([bench.answerTo(id), pushed()]).toMatchObject([{ output: { offsets: [expect.any(Number)] } }, []])
@@ -80,7 +80,7 @@ test.for(['withdraws', 'disconnects'])('a reader that %s frees its wait at once,
   expect([pushed(), bench.answerTo(id)]).toEqual([[], undefined])
 })
 
-test('a question that is withdrawn while its job is being added never begins to wait', () => {
+test('a request that is withdrawn while its job is being added never begins to wait', () => {
   const bench = new OutputBench({ jobWaitsMax: 1 })
   bench.sendAdd([queueJob(2)])
   const requestId = bench.sendAsk(2, 'output', { waitMs: 60_000, creditBytes: 1_000 })

@@ -5,14 +5,14 @@ import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 import { teamBench } from '../../support/team-bench.js'
 
 const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000]
-const QUESTION = {
+const REQUEST = {
   ...{ type: PacketType.QUEUEREQ, requestId: 1, action: 'counts' as const, group: QUEUE },
   ...{ id: null, selection: null, settings: null, soonMs: 2 * MINUTE_MS },
 } as const
 const TENANTS = { by: { topicLevel: tenantLevelOf(QUEUE) } }
 
 function startsSoon(bench: QueueBench): unknown {
-  bench.request(1, QUESTION)
+  bench.request(1, REQUEST)
   bench.pass(10)
   return bench.take(1).find((packet) => packet.type === PacketType.QUEUERESP)?.startsSoon
 }
@@ -75,7 +75,7 @@ test('one job is found behind many of a paused tenant', () => {
 
 test('a user who may only add jobs cannot ask', () => {
   const bench = teamBench({ sender: { publish: ['q'] } })
-  bench.request(1, QUESTION)
+  bench.request(1, REQUEST)
   expect(bench.take(1)).toMatchObject([{ code: 'NOT_AUTHORIZED' }])
 })
 

@@ -45,7 +45,7 @@ export async function admit(
   if (users === undefined) {
     // Until the broker has read the log, it knows no users and cannot authenticate. It still answers GET and HEAD from
     // this machine, because an operator may need the state of the broker and the cluster.
-    if (isOnThisMachine(request) && isQuestion(request)) return letIn(request, new Requester())
+    if (isOnThisMachine(request) && isRead(request)) return letIn(request, new Requester())
     throw new GomqError(
       'UNAVAILABLE',
       'the broker still reads the log and does not yet know its users; try again in a moment',
@@ -90,7 +90,7 @@ export async function admit(
 }
 
 /** Whether the request changes nothing. */
-function isQuestion({ method }: FastifyRequest): boolean {
+function isRead({ method }: FastifyRequest): boolean {
   return method === 'GET' || method === 'HEAD'
 }
 

@@ -21,7 +21,7 @@ import { jobJson, wholeJobJson, withShortValues } from './job-json.js'
 /** Most parents that the answer about a job names. */
 const PARENTS_MAX = 10
 
-type Question = Parameters<Commands['jobs']['ask']>[1]
+type JobRequest = Parameters<Commands['jobs']['ask']>[1]
 
 /** The operations on jobs. The engine checks who may see and cancel a job. */
 export function jobHandlers(broker: Broker): Pick<Handlers, 'getJob' | 'cancelJob' | 'getJobChildren'> {
@@ -98,10 +98,10 @@ function ask(
   broker: Broker,
   requester: Requester,
   choice: JobChoice,
-  asked: Pick<Question, 'action'> & Partial<Question>,
+  asked: Pick<JobRequest, 'action'> & Partial<JobRequest>,
 ): Promise<(ListedJob | null)[]> {
-  const question = { ...addressOf(choice), waitMs: 0, seen: null, from: 0, ...asked }
-  return commandAnswer(broker, ({ jobs }, nowMs, then) => jobs.ask(requester, question, nowMs, then))
+  const fields = { ...addressOf(choice), waitMs: 0, seen: null, from: 0, ...asked }
+  return commandAnswer(broker, ({ jobs }, nowMs, then) => jobs.ask(requester, fields, nowMs, then))
 }
 
 /** Undefined: the job has just been forgotten, or its message is damaged. @throws GomqError NOT_AUTHORIZED */

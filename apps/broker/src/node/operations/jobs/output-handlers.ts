@@ -40,7 +40,7 @@ export async function readOutput(
   left?: AbortSignal,
 ): Promise<OutputPage | ListedJob> {
   if (waitMs > 0) willWait?.('watch')
-  const question = { ...addressOf(choice), seen: after ?? null, waitMs }
+  const fields = { ...addressOf(choice), seen: after ?? null, waitMs }
   // Without credit nothing is pushed.
   const open = { creditBytes: 0, isWithdrawn: false, waiter: undefined, push: () => {} }
   let withdraw = () => {}
@@ -50,7 +50,7 @@ export async function readOutput(
       then(new GomqError('ABORTED', 'the caller has hung up'))
     }
     if (left?.aborted) return withdraw()
-    outputReads.read(requester, question, then, open)
+    outputReads.read(requester, fields, then, open)
     left?.addEventListener('abort', withdraw)
   })
   const found = await broker.whileServing(reading).finally(() => left?.removeEventListener('abort', withdraw))

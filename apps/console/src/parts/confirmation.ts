@@ -10,7 +10,7 @@ import {
 import { type AskOptions, ask, call } from '../broker.js'
 import { sentenceOf } from '../words.js'
 
-interface DryRunQuestion<Name extends OperationName> {
+interface DryRunConfirmation<Name extends OperationName> {
   readonly dryRun: (answer: AnswerOf<Name>) => string
   /** Input that keeps the change to what the dry run has seen. */
   readonly fixed?: (answer: AnswerOf<Name>) => Partial<InputOf<Name>>
@@ -21,29 +21,30 @@ export interface Proposal<Name extends OperationName> {
   readonly operation: Name
   readonly input: NoInfer<InputOf<Name>>
   /**
-   * The question that the user must confirm. If the operation has a dry run, its effect follows. Use `dryRun` for a
-   * question that needs more of that answer.
+   * The confirmation that the user must confirm. If the operation has a dry run, its effect follows. Use `dryRun` for a
+   * confirmation that needs more of that answer.
    */
-  readonly question: string | ('dryRun' extends keyof InputOf<Name> ? DryRunQuestion<Name> : never)
+  readonly confirmation: string | ('dryRun' extends keyof InputOf<Name> ? DryRunConfirmation<Name> : never)
 }
 
-/** A question that waits for its answer. */
-export interface Question<Name extends OperationName> {
+/** A confirmation that waits for its answer. */
+export interface Confirmation<Name extends OperationName> {
   readonly text: string
   /** What a Yes sends. */
   readonly input: InputOf<Name>
-  /** What the dry run has counted; undefined: the question does not promise an amount. */
+  /** What the dry run has counted; undefined: the confirmation does not promise an amount. */
   readonly amount?: number
 }
 
-/** The question for a change, with the effect of its dry run if it has one. @throws RequestError */
-export async function questionOf<Name extends OperationName>(
-  { operation, input, question }: Proposal<Name>,
+/** The confirmation for a change, with the effect of its dry run if it has one. @throws RequestError */
+export async function confirmationOf<Name extends OperationName>(
+  { operation, input, confirmation }: Proposal<Name>,
   options: AskOptions,
-): Promise<Question<Name>> {
-  if (!('dryRun' in OPERATIONS[operation].input)) return { text: question as string, input }
+): Promise<Confirmation<Name>> {
+  if (!('dryRun' in OPERATIONS[operation].input)) return { text: confirmation as string, input }
   const answer = await ask(call(operation, { ...input, dryRun: true }), options)
-  const { dryRun, fixed } = typeof question === 'string' ? { dryRun: () => question, fixed: undefined } : question
+  const { dryRun, fixed } =
+    typeof confirmation === 'string' ? { dryRun: () => confirmation, fixed: undefined } : confirmation
   return {
     text: dryRun(answer) + sentencesOf(answer),
     input: { ...input, ...fixed?.(answer) },
