@@ -4,8 +4,14 @@ import type { BrokerLog } from './broker-log.js'
 import { printable } from './printable.js'
 
 /** Whether a request that has succeeded is logged as a change. Publishing, consuming and signing in are not. */
-export function isAudited({ method, right }: { readonly method: string; readonly right: RequiredPermission }): boolean {
-  return method !== 'GET' && right !== 'publish' && right !== 'subscribe' && right !== 'open'
+export function isAudited({
+  method,
+  permission,
+}: {
+  readonly method: string
+  readonly permission: RequiredPermission
+}): boolean {
+  return method !== 'GET' && permission !== 'publish' && permission !== 'subscribe' && permission !== 'open'
 }
 
 /** The fields of a request that choose jobs or messages. Others are not logged, because they may be secret. */

@@ -1,6 +1,6 @@
 /** A failed request, with a message for the reader of the page. */
 export class RequestError extends Error {
-  /** Whether the request failed only because the user lacks a right. */
+  /** Whether the request failed only because the user lacks a permission. */
   readonly isForbidden: boolean
   /** The HTTP status of the broker's refusal; 0 for other failures. */
   readonly status: number

@@ -16,7 +16,7 @@ import { CertificateAuthority, type CertificateFiles, pem } from '../support/cli
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { embeddedBroker } from '../support/processes/embedded-broker.js'
 
-/** The id of a system user without rights. */
+/** The id of a system user without permissions. */
 const NOBODY = 65_534
 
 function authority(name?: string, signer?: CertificateAuthority): CertificateAuthority {

@@ -9,7 +9,7 @@ async function join(url: string, options: ConnectOptions = {}): Promise<GomqClie
   return client
 }
 
-test('a user and its rights survive a crash, and a change applies to connected clients', async () => {
+test('a user and its permissions survive a crash, and a change applies to connected clients', async () => {
   await using broker = await BrokerProcess.start({ args: ['--insecure'] })
   const stranger = await join(broker.url)
   const ends: GomqError[] = []
@@ -50,7 +50,7 @@ test('a user and its rights survive a crash, and a change applies to connected c
   for (const text of [password, rootPassword]) expect(broker.stderr).not.toContain(text)
 })
 
-test('a client that sends requests reads only its own replies, and a client that answers needs the right to publish them', async () => {
+test('a client that sends requests reads only its own replies, and a client that answers needs the permission to publish them', async () => {
   await using broker = await BrokerProcess.start()
   await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
   const joinAs = async (name: string, publish: string[], subscribe: string[]) =>

@@ -32,7 +32,7 @@ async function balancer(url: string, client: string): Promise<string> {
   return `gomq://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-test('a client lends its login, and has only its own rights', async () => {
+test('a client lends its login, and has only its own permissions', async () => {
   const { url, httpUrl } = await embeddedBroker()
   await admin(url).users.add(ROOT.name, ROOT_SETTINGS)
   await expect(admin(url).cluster.get()).rejects.toMatchObject({ code: 'AUTH_FAILED' })

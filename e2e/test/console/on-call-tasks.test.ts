@@ -229,7 +229,7 @@ test('No stops a change that is still being counted', async () => {
   expect(await states()).toEqual(['dead'])
 })
 
-test('a user with fewer rights is offered only what these allow', async () => {
+test('a user with fewer permissions is offered only what these allow', async () => {
   const [own, foreign] = await Promise.all([deadJobs('rita', 'initech'), deadJobs('foreign', 'initech')])
   const page = await open('jobs?text=initech', 'rita')
   expect(await page.getByLabel(`Select job ${foreign.jobs[0]!.id}`).isDisabled()).toBe(true)

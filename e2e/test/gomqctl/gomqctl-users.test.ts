@@ -6,7 +6,7 @@ import { gomqctl } from '../support/clients/gomqctl.js'
 import type { GomqctlOptions } from '../support/clients/gomqctl-series.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-test('an operator can add users, give them rights, and remove them', async () => {
+test('an operator can add users, give them permissions, and remove them', async () => {
   await using broker = await BrokerProcess.start()
   const ctl = (args: string, options: GomqctlOptions = {}) =>
     gomqctl(broker, args.split(' '), { ...options, env: { GOMQ_HTTP: broker.httpUrl, ...options.env } })

@@ -55,14 +55,14 @@ test('a pin that was set through a follower outlives a failover', async ({ skip 
   expect((await unpin(next)).inWorkMax).toBe(20)
 })
 
-test('a pin gives no user more rights', async () => {
+test('a pin gives no user more permissions', async () => {
   await using broker = await BrokerProcess.start()
   await admin(broker.httpUrl).groups.set(QUEUE, { deadLetterTopic: 'copies', pin: true })
   await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
-  const signIn = async (name: string, rights: object) =>
+  const signIn = async (name: string, permissions: object) =>
     connect(broker.url, {
       username: name,
-      password: await addUser(broker.httpUrl, { name, password: ROOT.password, ...rights }, ROOT),
+      password: await addUser(broker.httpUrl, { name, password: ROOT.password, ...permissions }, ROOT),
     })
   await using reader = await signIn('reader', { subscribe: ['q'] })
   await using worker = await signIn('worker', { subscribe: ['q'], publish: ['q'] })

@@ -85,7 +85,7 @@ test('MQTT clients, native clients and HTTP see the same messages', async () => 
   })
 })
 
-test('users connect over MQTT with their password, and have the same rights as elsewhere', async () => {
+test('users connect over MQTT with their password, and have the same permissions as elsewhere', async () => {
   const directory = temporaryDirectory()
   writeFileSync(join(directory, 'password.txt'), 'battery staple\n')
   const admin = { name: 'ann', administer: ['#'], passwordFile: 'password.txt' }

@@ -20,8 +20,8 @@ export interface Endpoint {
 export interface Operation<Input, Answer, Checked = Input> extends Endpoint {
   /** Another path of the same operation. */
   readonly formerPath?: string
-  /** The right that a caller needs if there are users. */
-  readonly right: RequiredPermission
+  /** The permission that a caller needs if there are users. */
+  readonly permission: RequiredPermission
   readonly summary: string
   /** See {@link isInQuery} for where each field is in a request. */
   readonly input: Fields<Checked>

@@ -1,5 +1,5 @@
 /**
- * The right that a request needs if there are users:
+ * The permission that a request needs if there are users:
  *
  * - `open`: none, not even a user
  * - `user`: a user; the answer shows only what that user may see

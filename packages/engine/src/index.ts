@@ -14,7 +14,7 @@ export {
   visibleChange,
   visibleGroup,
 } from './access/group-access.js'
-export { Principal, type Right } from './access/principal.js'
+export { type Permission, Principal } from './access/principal.js'
 export { refusalToAsk } from './access/reply-access.js'
 export { mayChangeSchedule, maySeeSchedule, scheduleGuard } from './access/schedule-access.js'
 export { ROLE_REMOVED } from './access/signed-permissions.js'

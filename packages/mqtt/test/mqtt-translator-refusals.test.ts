@@ -51,7 +51,7 @@ test('a message that is far too large for its connection is skipped while it arr
   )
 })
 
-test('a dead letter needs the right to the topic of its message, and a repeated one of QoS 2 is stored once', async () => {
+test('a dead letter needs the permission to the topic of its message, and a repeated one of QoS 2 is stored once', async () => {
   const mayPublish = (_: unknown, topic: string) =>
     topic.startsWith('open') ? undefined : new GomqError('NOT_AUTHORIZED', 'no')
   const bench = new MqttBench({ messageBytesMax: 4, authorizer: { ...allowAll, mayPublish } })
@@ -66,7 +66,7 @@ test('a dead letter needs the right to the topic of its message, and a repeated 
   expect(await all.messages()).toEqual(['dead/mqtt/refused open q0'])
 })
 
-test('a delayed message needs the right to its own topic', async () => {
+test('a delayed message needs the permission to its own topic', async () => {
   const refusal = new GomqError('NOT_AUTHORIZED', 'no')
   const mayPublish = (_: unknown, topic: string) => (topic === 'secret' ? refusal : undefined)
   const bench = new MqttBench({ authorizer: { ...allowAll, mayPublish } })

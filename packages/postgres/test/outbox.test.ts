@@ -95,7 +95,7 @@ test('a rollback publishes nothing, also to a savepoint', async () => {
   expect(await values()).toEqual([3])
 })
 
-test('ten migrate at once, and a user without the right to create works with the tables', async () => {
+test('ten migrate at once, and a user without the permission to create works with the tables', async () => {
   const { pool, server, poolOf, mq } = await setUp()
   const outbox = createOutbox()
   await Promise.all(range(10).map(() => outbox.migrate(pool)))

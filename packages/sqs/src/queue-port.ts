@@ -29,7 +29,9 @@ export interface QueuePort {
   nowMs(): number
   /** Runs an operation of the HTTP API. */
   call<Name extends Called>(name: Name, input: CheckedInputOf<Name>): AnswerOf<Name> | Promise<AnswerOf<Name>>
-  /** Undefined: there is no such queue, or the user has no right to it. A change of settings makes a new object. */
+  /**
+   * Undefined: there is no such queue, or the user has no permission to it. A change of settings makes a new object.
+   */
   settingsOf(queue: string): GroupSettings | undefined
   /** The settings that a queue would have if none were pinned. Only for a queue that `settingsOf` has just found. */
   settingsWithoutPins(queue: string): GroupSettings
@@ -39,7 +41,7 @@ export interface QueuePort {
    * @returns false if the stored count is the one that a client gave; nothing changes then
    */
   restorePolicy(queue: string, policy: string): Promise<boolean>
-  /** The first names above `after`, in order, of the wanted queues that the user has a right to. */
+  /** The first names above `after`, in order, of the wanted queues that the user has a permission to. */
   list(
     isWanted: (queue: string, settings: GroupSettings) => boolean,
     after: string,

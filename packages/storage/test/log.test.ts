@@ -276,7 +276,7 @@ describe('the directory', () => {
 
   describe('after its process was suspended and the lock may have been taken away', () => {
     /** @param confirm  handles the log's nth call of `lock.confirm`; it may call `lose` */
-    async function opened(confirm: (question: number, lose: () => void) => Promise<void> | undefined) {
+    async function opened(confirm: (check: number, lose: () => void) => Promise<void> | undefined) {
       const fs = disk.mount()
       let requests = 0
       const sim = await openSimLog(disk, {

@@ -11,7 +11,7 @@ type AnyOperation = (typeof OPERATIONS)[OperationName]
 /** The page explains these fields once for all lists. */
 const PAGING = ['after', 'limit']
 
-/** Every admin operation with its right, its input and its answer. */
+/** Every admin operation with its permission, its input and its answer. */
 export function printOperations(): string {
   const operations = Object.values(OPERATIONS).sort((a, b) => Number(a.path > b.path) - Number(a.path < b.path))
   /** For each table of an answer, the operation under which it stands. */
@@ -52,14 +52,14 @@ export function printEffect(): string {
 /** A route's permission in words. A POST that needs `subscribe` is a worker's, which a queue or an owner restricts. */
 export function permissionOf({
   method,
-  right,
+  permission,
 }: {
   readonly method: string
-  readonly right: RequiredPermission
+  readonly permission: RequiredPermission
 }): string {
-  return method === 'POST' && right === 'subscribe'
+  return method === 'POST' && permission === 'subscribe'
     ? 'subscribe to the topics or the queue; for a queue also publish, administer or own it; for a group with an owner also administer or own it'
-    : PERMISSION_WORDS[right]
+    : PERMISSION_WORDS[permission]
 }
 
 function inputOf(operation: AnyOperation, isList: boolean): string[] {

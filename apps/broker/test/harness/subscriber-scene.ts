@@ -27,8 +27,8 @@ export async function subscriberScene(users: Record<string, object> = {}) {
     expect(json).not.toHaveProperty('code')
     return json
   }
-  for (const [name, rights] of Object.entries(users))
-    await send('POST', '/v1/users', { name, password: PASSWORD, ...rights })
+  for (const [name, permissions] of Object.entries(users))
+    await send('POST', '/v1/users', { name, password: PASSWORD, ...permissions })
   const get = async <Answer>(path: string, user = 'root') =>
     (await call(broker, 'GET', path, undefined, basic(user, PASSWORD))).json as Answer
   return {

@@ -55,7 +55,7 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
   const open = useRef(dialog)
   open.current = dialog
   const close = () => setDialog(null)
-  const needsPassword = ['login', 'users'].includes(OPERATIONS[operation].right)
+  const needsPassword = ['login', 'users'].includes(OPERATIONS[operation].permission)
 
   /** Runs a step with the headers that the operation needs, or asks for the password. */
   const authorized = (step: (headers: Record<string, string>) => Promise<void>) => {

@@ -30,7 +30,7 @@ export interface About {
   readonly aliases?: readonly string[]
   /** The text below the options: examples, then remarks. */
   readonly help?: string
-  /** The right that it needs at a broker with users. Null: it uses only files, or only has subcommands. */
+  /** The permission that it needs at a broker with users. Null: it uses only files, or only has subcommands. */
   readonly needs: string | null
   /** The global options that it uses. It refuses the others on its command line. */
   readonly uses?: readonly GlobalUse[]
@@ -48,10 +48,10 @@ const ABOUT = new WeakMap<Command, About>()
 /** Adds a command. The caller adds its arguments, options and action. */
 export function addCommand(parent: Command, name: string, about: About): Command {
   const { description, summary = '', aliases = [], help = '', needs } = about
-  const right = needs === null ? '' : `\nRequired permission: ${needs}.\n`
+  const permission = needs === null ? '' : `\nRequired permission: ${needs}.\n`
   const command = parent.command(name).description(description).summary(summary).aliases(aliases)
   ABOUT.set(command, about)
-  return command.allowExcessArguments(false).addHelpText('after', GLOBAL_OPTIONS_HELP + help + right)
+  return command.allowExcessArguments(false).addHelpText('after', GLOBAL_OPTIONS_HELP + help + permission)
 }
 
 /** What {@link addCommand} was notified; undefined for the program itself. */
@@ -72,7 +72,7 @@ export interface AdminRun<Name extends OperationName> {
 
 interface AboutOperation<Name extends OperationName> extends Omit<About, 'needs'> {
   readonly operation: Name
-  /** Follows the right of the operation in the help, such as `it shows what you may read`. */
+  /** Follows the permission of the operation in the help, such as `it shows what you may read`. */
   readonly permissionRemark?: string
 }
 
@@ -90,10 +90,10 @@ export function addAdminCommand<Name extends OperationName>(
   name: string,
   { action, previews, operation, permissionRemark, ...about }: AdminCommand<Name>,
 ): Command {
-  const right = RIGHTS[OPERATIONS[operation].right]
+  const permission = PERMISSIONS[OPERATIONS[operation].permission]
   const command = addCommand(parent, name, {
     ...about,
-    needs: permissionRemark ? `${right}; ${permissionRemark}` : right,
+    needs: permissionRemark ? `${permission}; ${permissionRemark}` : permission,
   })
   if (previews) command.option(...DRY_RUN_OPTION)
   if (previews === 'and asks') command.option(...YES_OPTION)
@@ -159,7 +159,7 @@ export function withListWord(command: Command): Command {
 }
 
 /** The permissions of operations, in the words of the help. */
-const RIGHTS: Readonly<Record<RequiredPermission, string>> = {
+const PERMISSIONS: Readonly<Record<RequiredPermission, string>> = {
   open: 'nothing',
   user: 'a user account',
   publish: 'publish to the topic',

@@ -30,8 +30,8 @@ function helpOf(command: Command): string {
   return text.replace(GLOBAL_OPTIONS_HELP, '').trim()
 }
 
-/** The right that each command needs at a broker with users, by its path. Commands that need none are left out. */
+/** The permission that each command needs at a broker with users, by its path. Commands that need none are left out. */
 export function commandPermissions(): Record<string, string> {
-  const rights = descendantsOf(buildProgram()).map((command) => [pathOf(command), aboutOf(command)!.needs])
-  return Object.fromEntries(rights.filter(([, right]) => right !== null))
+  const permissions = descendantsOf(buildProgram()).map((command) => [pathOf(command), aboutOf(command)!.needs])
+  return Object.fromEntries(permissions.filter(([, permission]) => permission !== null))
 }

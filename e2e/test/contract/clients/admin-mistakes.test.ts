@@ -70,8 +70,8 @@ test('a user cannot read denied topics as dead letters in a topic of its own', a
   const { url } = await embeddedBroker()
   await admin(url).users.add(ROOT.name, { password: ROOT.password, administer: ['#'] })
   const root = admin(url, { username: ROOT.name, password: ROOT.password })
-  const rights = { administer: ['m/#'], subscribe: ['m/#', 'out'], publish: ['out'], deny: ['m/private'] }
-  const { password } = await root.users.add('ann', rights)
+  const permissions = { administer: ['m/#'], subscribe: ['m/#', 'out'], publish: ['out'], deny: ['m/private'] }
+  const { password } = await root.users.add('ann', permissions)
   const { groups } = admin(url, { username: 'ann', password: password! })
   const refused = { code: 'NOT_AUTHORIZED' }
 

@@ -14,8 +14,8 @@ test('publish lets a user add, subscribe lets it work and list, and both let it 
   const { url } = await embeddedBroker()
   await admin(url).users.add(ROOT.name, { password: ROOT.password, administer: ['#'] })
   const root = admin(url, { username: ROOT.name, password: ROOT.password })
-  const clientOf = async (username: string, rights: object) => {
-    const { password } = await root.users.add(username, rights)
+  const clientOf = async (username: string, permissions: object) => {
+    const { password } = await root.users.add(username, permissions)
     const mq = await connect(url, { username, password: password! })
     onTestFinished(() => mq.close({ timeoutMs: 100 }))
     return mq

@@ -97,7 +97,7 @@ test('mistakes are named: a queue without the setting, wrong options, a group th
   await mq.worker('t', { group: 'g', ...{ events: true } }, () => {}).ready
 })
 
-test('groups, MQTT and server-sent events read the events of a worker over HTTP, by the rights to the queue', async () => {
+test('groups, MQTT and server-sent events read the events of a worker over HTTP, by the permissions to the queue', async () => {
   const broker = await embeddedBroker({ mqtt: '127.0.0.1:0' })
   const password = 'a-long-password'
   const login = (user: string) => connect(broker.url.replace('//', `//${user}:${password}@`))

@@ -113,8 +113,8 @@ test('a monitor learns no tenant, id or error, and a reader no worker', async ()
   queue.work(({ value }) => (value === 0 ? Promise.reject(new Error('no mailbox')) : gate().opened), { concurrency: 2 })
   await reaches(failing, { state: 'retrying' })
   await reaches(first!, { state: 'inWork' })
-  const seenBy = async (username: string, rights: object) => {
-    const { password } = await admin(mq).users.add(username, rights)
+  const seenBy = async (username: string, permissions: object) => {
+    const { password } = await admin(mq).users.add(username, permissions)
     const { waits } = await admin(url, { username, password: password! }).groups.get('$queues/q')
     return ['acme', first!.id, 'mailer', 'no mailbox'].map((text) => JSON.stringify(waits).includes(text))
   }

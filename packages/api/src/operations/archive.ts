@@ -27,7 +27,7 @@ export interface ArchiveStatus {
 export const getArchive: Operation<NoInput, ArchiveStatus> = {
   method: 'GET',
   path: '/v1/archive',
-  right: 'monitor',
+  permission: 'monitor',
   summary: 'The status and lag of the archive.',
   input: {},
   answer: {

@@ -14,7 +14,7 @@ export interface Versions {
 export const getVersion: Operation<NoInput, Versions> = {
   method: 'GET',
   path: '/version',
-  right: 'user',
+  permission: 'user',
   summary: "The broker's version, and that of the gomqctl released with it.",
   input: {},
   answer: {
@@ -115,7 +115,7 @@ const CLUSTER = object<ClusterInfo>({
 export const getCluster: Operation<{ readonly local?: boolean | undefined }, ClusterInfo> = {
   method: 'GET',
   path: '/v1/cluster',
-  right: 'monitor',
+  permission: 'monitor',
   summary:
     'The cluster as its leader sees it, or this broker if there is no leader. A broker without a cluster describes itself.',
   input: { local: flag('Whether this broker answers for itself, even while another leads.') },
@@ -128,7 +128,7 @@ export const getCluster: Operation<{ readonly local?: boolean | undefined }, Clu
 export const resizeCluster: Operation<{ readonly replicas: number }, ClusterInfo> = {
   method: 'PUT',
   path: '/v1/cluster',
-  right: 'administer',
+  permission: 'administer',
   summary: 'Changes the number of replicas without downtime. Answers when the change is committed.',
   input: {
     replicas: required(
@@ -171,7 +171,7 @@ export const getStats: Operation<
 > = {
   method: 'GET',
   path: '/v1/stats',
-  right: 'monitor',
+  permission: 'monitor',
   summary: 'Rates, lag and resources of the last 15 minutes, or of the last day.',
   input: {
     last: oneOf(

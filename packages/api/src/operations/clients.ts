@@ -76,7 +76,7 @@ export interface ClientInfo extends ClientOwner {
 export const listClients: Listing<ByClientId, ClientInfo> = {
   method: 'GET',
   path: '/v1/clients',
-  right: 'user',
+  permission: 'user',
   summary: 'Native and MQTT clients that are connected, by client id: your own, or all for monitors.',
   input: PAGE_BY_CLIENT_ID,
   answer: {
@@ -130,7 +130,7 @@ export interface ClientSummary {
 export const getClientSummary: Operation<NoInput, ClientSummary> = {
   method: 'GET',
   path: '/v1/clients/summary',
-  right: 'user',
+  permission: 'user',
   summary:
     'Counts connected clients, and names those that keep dropping, are refused or are stuck: your own, or all for monitors.',
   input: {},
@@ -184,7 +184,7 @@ export interface ClientEvent extends ClientOwner {
 export const listClientHistory: Listing<ClientFilter & { readonly grouped?: boolean | undefined }, ClientEvent> = {
   method: 'GET',
   path: '/v1/clients/history',
-  right: 'user',
+  permission: 'user',
   summary:
     'Recent disconnects and refusals, the newest first and normal disconnects last: those of your own clients, or all for monitors. The leader keeps them in memory.',
   input: {
@@ -229,7 +229,7 @@ export interface ClientSubscription extends ClientOwner {
 export const listClientSubscriptions: Listing<{ readonly clientId: string }, ClientSubscription> = {
   method: 'GET',
   path: '/v1/clients/subscriptions',
-  right: 'user',
+  permission: 'user',
   summary: 'The subscriptions and groups of a connected client: one of your own, or any for monitors.',
   input: { ...PAGE_BY_NAME, clientId: required(text(NAME_LENGTH_MAX, 'The client id.')) },
   answer: {
@@ -255,7 +255,7 @@ export const listClientSubscriptions: Listing<{ readonly clientId: string }, Cli
 export const listClientTopics: Listing<{ readonly clientId: string }, LiveTopicInfo> = {
   method: 'GET',
   path: '/v1/clients/topics',
-  right: 'user',
+  permission: 'user',
   summary: 'The live topics that have a client among their last publishers: one of your own, or any for monitors.',
   input: { ...PAGE_BY_NAME, clientId: required(text(NAME_LENGTH_MAX, 'The client id.')) },
   answer: {
@@ -282,7 +282,7 @@ export interface SessionInfo extends ClientOwner {
 export const listSessions: Listing<ByClientId & { readonly absent?: boolean | undefined }, SessionInfo> = {
   method: 'GET',
   path: '/v1/sessions',
-  right: 'user',
+  permission: 'user',
   summary: 'Sessions that the broker keeps, by client id.',
   input: { ...PAGE_BY_CLIENT_ID, absent: flag('Only those whose client is not connected.') },
   answer: {
@@ -316,7 +316,7 @@ const USER = text(1024, 'The user that the client id belongs to; needed only whe
 export const disconnectClient: Operation<ClientInput, { readonly clientId: string }> = {
   method: 'DELETE',
   path: '/v1/clients',
-  right: 'user',
+  permission: 'user',
   summary:
     "Ends a client's connection as if it were lost: one of your own, or any for administrators. The client may connect again.",
   input: { clientId: CLIENT_ID, user: USER },
@@ -330,7 +330,7 @@ export const deleteSession: Planned<ClientInput, { readonly clientId: string }> 
 >({
   method: 'DELETE',
   path: '/v1/sessions',
-  right: 'user',
+  permission: 'user',
   summary: 'Removes the state of a client that is not connected: its session and durable subscriptions.',
   input: { clientId: CLIENT_ID, user: USER },
   answer: { description: 'The session is removed.', shape: object({ clientId: string() }) },
@@ -362,7 +362,7 @@ export interface SubscriptionInfo extends ClientOwner {
 export const listSubscriptions: Listing<ByClientId, SubscriptionInfo> = {
   method: 'GET',
   path: '/v1/subscriptions',
-  right: 'user',
+  permission: 'user',
   summary: 'Durable subscriptions, by client id and name.',
   input: PAGE_BY_CLIENT_ID,
   answer: {
@@ -396,7 +396,7 @@ export const deleteSubscription: Planned<
 > = planned<ClientInput & { readonly name: string }, { readonly clientId: string; readonly name: string }>({
   method: 'DELETE',
   path: '/v1/subscriptions',
-  right: 'user',
+  permission: 'user',
   summary: 'Removes a durable subscription that has no client attached.',
   input: {
     clientId: CLIENT_ID,

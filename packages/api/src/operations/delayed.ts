@@ -20,7 +20,7 @@ const TOPIC = topicName('The topic that the messages were published to.')
 export const listDelayed: Listing<{ readonly topic: string }, DelayedInfo, number> = {
   method: 'GET',
   path: '/v1/delayed',
-  right: 'publish',
+  permission: 'publish',
   summary: 'Delayed messages of a topic, by offset.',
   input: { topic: TOPIC, ...PAGE_BY_OFFSET },
   answer: {
@@ -43,7 +43,7 @@ export interface NextDelayed {
 export const getNextDelayed: Operation<NoInput, NextDelayed> = {
   method: 'GET',
   path: '/v1/delayed/next',
-  right: 'user',
+  permission: 'user',
   summary: 'The next 100 delayed messages, filtered to topics that the user may read. Excludes the jobs of queues.',
   input: {},
   answer: {
@@ -64,7 +64,7 @@ export const getNextDelayed: Operation<NoInput, NextDelayed> = {
 type DelayedChange = Operation<{ readonly topic: string; readonly offset: number }, { readonly count: number }>
 
 const CHANGE = {
-  right: 'publish',
+  permission: 'publish',
   input: {
     topic: TOPIC,
     offset: required(digits(0, Number.MAX_SAFE_INTEGER, 'Offset that the publish request returned.')),

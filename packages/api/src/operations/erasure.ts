@@ -56,7 +56,7 @@ const FILTER: Field<string> = {
 export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult> = {
   method: 'POST',
   path: '/v1/messages/erase',
-  right: 'manage',
+  permission: 'manage',
   summary:
     "Erases messages with their dead letters, delayed copies and recorded errors. Answers when they are gone from all brokers' files and the archive.",
   input: {
@@ -94,7 +94,7 @@ export interface Erasure extends Omit<ErasureResult, 'dryRun' | 'effect'> {
 export const listErasures: Operation<NoInput, { readonly items: readonly Erasure[] }> = {
   method: 'GET',
   path: '/v1/erasures',
-  right: 'monitor',
+  permission: 'monitor',
   summary: 'Running erasures and the last 100 finished ones.',
   input: {},
   answer: {
@@ -144,7 +144,7 @@ export const startScrub: Operation<NoInput, ScrubStatus> = {
   method: 'PUT',
   path: '/v1/scrub',
   isBodiless: true,
-  right: 'administer',
+  permission: 'administer',
   summary: 'Starts wiping removed and erased messages from the files of all brokers. Does not wait for the result.',
   input: {},
   answer: { description: 'The progress of each broker.', shape: STATUS },
@@ -154,7 +154,7 @@ export const startScrub: Operation<NoInput, ScrubStatus> = {
 export const getScrub: Operation<NoInput, ScrubStatus> = {
   method: 'GET',
   path: '/v1/scrub',
-  right: 'monitor',
+  permission: 'monitor',
   summary: 'Which brokers have finished the last scrub.',
   input: {},
   answer: { description: 'The progress of each broker.', shape: STATUS },

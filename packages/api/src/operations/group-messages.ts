@@ -32,7 +32,7 @@ type MessageList<Entry> = Listing<{ readonly name: string }, Entry, number>
 
 const MESSAGE_LIST = {
   method: 'GET',
-  right: 'subscribe',
+  permission: 'subscribe',
   input: { name: ONE_GROUP, ...PAGE_BY_OFFSET },
   problems: [404],
 } as const
@@ -157,7 +157,7 @@ export interface DeadCauses {
 export const getDeadCauses: Operation<{ readonly name: string }, DeadCauses> = {
   method: 'GET',
   path: '/v1/groups/dead/causes',
-  right: 'subscribe',
+  permission: 'subscribe',
   summary:
     'Counts all dead letters of a consumer group by the kind of their error. Errors that differ only in ids, addresses, times or amounts are one kind.',
   input: { name: ONE_GROUP },
@@ -221,7 +221,7 @@ function messageChange<Answer>(path: string, summary: string, shapes: Shapes<Ans
   return {
     method: 'PUT',
     path,
-    right: 'manage',
+    permission: 'manage',
     summary: `${summary} Answers when the change is committed.`,
     input: {
       name: ONE_GROUP,
@@ -303,7 +303,7 @@ export const purgeGroup: Operation<
 > = {
   method: 'PUT',
   path: '/v1/groups/purge',
-  right: 'manage',
+  permission: 'manage',
   summary:
     'Drops all unfinished messages of a consumer group: its lag, its retries, its running messages, and its delayed and blocked jobs. Its dead letters stay, and so do the messages in their topics. Answers when the change is committed.',
   input: {

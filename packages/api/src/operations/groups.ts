@@ -181,7 +181,7 @@ type GroupChoice = { readonly name?: string | undefined }
 export const listGroups: Operation<GroupChoice & PageInput, GroupPage, GroupChoice & CheckedPage> = {
   method: 'GET',
   path: '/v1/groups',
-  right: 'user',
+  permission: 'user',
   summary: 'Consumer groups and their lag, sorted by name; or one named group.',
   input: { ...PAGE_BY_NAME, name: groupName('The group with exactly this name, with its consumers.') },
   answer: {
@@ -215,7 +215,7 @@ export const getGroupStats: Operation<
 > = {
   method: 'GET',
   path: '/v1/groups/stats',
-  right: 'user',
+  permission: 'user',
   summary:
     'Chart data of a queue or consumer group. A week is stored for up to 200 queues. For the 200 most recently requested groups or other queues, the leader keeps a day in memory.',
   input: {
@@ -258,7 +258,7 @@ export interface GroupChange extends SomeGroupSettings, PinChange {
 export const setGroup: Planned<GroupChange, GroupInfo> = planned<GroupChange, GroupInfo>({
   method: 'PUT',
   path: '/v1/groups',
-  right: 'manage',
+  permission: 'manage',
   summary: 'Creates a consumer group, or changes the given settings of one. Answers when the change is committed.',
   input: {
     name: ONE_GROUP,
@@ -294,7 +294,7 @@ export const deleteGroup: Planned<{ readonly name: string }, GroupInfo> = planne
   {
     method: 'DELETE',
     path: '/v1/groups',
-    right: 'manage',
+    permission: 'manage',
     summary:
       'Removes a consumer group that has no consumers. Its messages stay in their topics. A queue is removed with its jobs and its schedules.',
     input: { name: ONE_GROUP },
@@ -313,7 +313,7 @@ export interface SeekResult extends Backlog, WithEffect {
 export const seekGroup: Operation<{ readonly name: string; readonly to: LogPosition } & DryRunInput, SeekResult> = {
   method: 'PUT',
   path: '/v1/groups/seek',
-  right: 'manage',
+  permission: 'manage',
   summary:
     'Moves a consumer group to another position: every message from there on is delivered, even if it was delivered before. Answers when the change is committed.',
   input: {

@@ -139,7 +139,7 @@ const IN_SUBSCRIPTION = object<MessageInSubscription>({
 export const getMessageHistory: Operation<{ readonly topic: string; readonly offset: number }, MessageHistory> = {
   method: 'GET',
   path: '/v1/messages/history',
-  right: 'subscribe',
+  permission: 'subscribe',
   summary: 'What has happened to a message in each consumer group and durable subscription, and what happens next.',
   input: {
     topic: topicName('The topic of the message.'),

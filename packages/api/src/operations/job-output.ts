@@ -19,7 +19,7 @@ export const writeJobOutput: Operation<NewChunks, { readonly sequence: number }>
   method: 'POST',
   path: '/v1/jobs/output',
   jobValuesIn: 'request',
-  right: 'subscribe',
+  permission: 'subscribe',
   summary: 'Adds chunks to the output of a running job of a queue. It is safe to send again.',
   input: {
     id: required(jobId('The id of the job.')),
@@ -74,7 +74,7 @@ export const getJobChunks: Operation<
   method: 'GET',
   path: '/v1/jobs/chunks',
   jobValuesIn: 'answer',
-  right: 'user',
+  permission: 'user',
   summary: 'The next page of the output of a job, for a client that does not read server-sent events.',
   input: {
     ...CHOICE_FIELDS,

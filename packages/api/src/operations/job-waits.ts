@@ -30,7 +30,7 @@ export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<Check
   method: 'POST',
   path: '/v1/jobs/suspend',
   jobValuesIn: 'request',
-  right: 'subscribe',
+  permission: 'subscribe',
   summary:
     'Ends the lease of a running job of a queue, and blocks the job until other jobs have finished. It is safe to send again. After `INVALID_ARGUMENT`, as for a cycle of jobs, settle the job as `dead`.',
   input: {

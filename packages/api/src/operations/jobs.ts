@@ -29,7 +29,7 @@ export const addJob: Operation<AnyJob & WithQueueSettings, AddedJob, CheckedJob 
   method: 'POST',
   path: '/v1/jobs',
   jobValuesIn: 'request',
-  right: 'publish',
+  permission: 'publish',
   summary: 'Enqueues a job in a queue or a group: a message with an id, a state and a result.',
   input: { ...NEW_JOB_FIELDS, settings: QUEUE_SETTINGS },
   example: '{"queue": ..., "body": ...}',
@@ -55,7 +55,7 @@ export const addJobs: Operation<NewJobs, { readonly jobs: readonly AddedJob[] },
   method: 'POST',
   path: '/v1/jobs/add-all',
   jobValuesIn: 'request',
-  right: 'publish',
+  permission: 'publish',
   summary: 'Enqueues many jobs atomically. The error for a malformed job begins with its index, as `jobs[0]`.',
   input: {
     queue: required(queueName('The queue, created if needed.')),
@@ -81,7 +81,7 @@ export const getJob: Operation<
   method: 'GET',
   path: '/v1/jobs',
   jobValuesIn: 'answer',
-  right: 'user',
+  permission: 'user',
   summary:
     'The state, payload, progress and result of a job that the user has enqueued, or whose topic the user may read.',
   input: {
@@ -104,7 +104,7 @@ export const cancelJob: Planned<FlowChoice, { readonly isCancelled: boolean }> =
 >({
   method: 'DELETE',
   path: '/v1/jobs',
-  right: 'user',
+  permission: 'user',
   summary: 'Cancels a job that the user has enqueued, or whose topic the user may administer.',
   input: { ...CHOICE_FIELDS, children: flag(WITH_CHILDREN) },
   answer: {
@@ -128,7 +128,7 @@ export const getJobChildren: Operation<JobChoice & { readonly from?: number | un
   method: 'GET',
   path: '/v1/jobs/children',
   jobValuesIn: 'answer',
-  right: 'user',
+  permission: 'user',
   summary: 'The jobs in the `after` of a job, with their results.',
   input: { ...CHOICE_FIELDS, from: digits(0, JOB_AFTER_MAX, 'The index of the first child; 0 by default.') },
   answer: {

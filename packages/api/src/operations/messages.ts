@@ -28,7 +28,7 @@ export const readMessages: Operation<PageQuery, MessagePage, Defaulted<PageQuery
   method: 'GET',
   path: '/v1/messages',
   formerPath: '/messages',
-  right: 'subscribe',
+  permission: 'subscribe',
   summary: 'Stored messages of one topic, oldest first. A page may hold fewer than `limit`, or none.',
   input: {
     topic: topicName('A topic name, no wildcards.'),
@@ -118,7 +118,7 @@ const TEXT_LENGTH_MAX = 1000
 export const searchMessages: Operation<SearchInput, SearchPage, Defaulted<SearchInput, 'limit' | 'timeoutMs'>> = {
   method: 'GET',
   path: '/v1/messages/search',
-  right: 'user',
+  permission: 'user',
   summary:
     'Stored messages that contain a text, key or header, the newest first, and the jobs that have the text as their id or `unique` name. Says how far it has searched.',
   input: {

@@ -15,7 +15,7 @@ const FILTER = topicFilter('The policy with exactly this filter.')
 export const listPolicies: Listing<{ readonly filter?: string | undefined }, PolicyInfo> = {
   method: 'GET',
   path: '/v1/policies',
-  right: 'user',
+  permission: 'user',
   summary: 'Retention policies with their floors, by filter; or only the one with the given filter.',
   input: { ...PAGE_BY_NAME, filter: FILTER },
   answer: { description: 'A page of policies.', shape: page(POLICY) },
@@ -65,7 +65,7 @@ export const setPolicy: Operation<
 > = {
   method: 'PUT',
   path: '/v1/policies',
-  right: 'manage',
+  permission: 'manage',
   summary: 'Stores a retention policy, and replaces one with the same filter. Answers when the change is committed.',
   input: {
     filter: required(withoutForeignWildcards(topicFilter('The topics that the policy governs.'))),
@@ -136,7 +136,7 @@ export const deletePolicy: Planned<{ readonly filter: string }, PolicyInfo> = pl
 >({
   method: 'DELETE',
   path: '/v1/policies',
-  right: 'manage',
+  permission: 'manage',
   summary:
     'Removes a retention policy. What it has removed stays removed, and a wider policy may take over its topics.',
   input: { filter: required(FILTER) },

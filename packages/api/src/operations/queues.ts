@@ -91,7 +91,7 @@ export interface QueueInfo {
 export const listQueues: Listing<{ readonly recent?: boolean | undefined }, QueueInfo> = {
   method: 'GET',
   path: '/v1/queues',
-  right: 'user',
+  permission: 'user',
   summary: 'The queues by name, with their workers and the number of jobs in each state.',
   input: { ...PAGE_BY_NAME, recent: flag('Whether to add the rates of the last five minutes.') },
   answer: {
@@ -192,7 +192,7 @@ export interface JobCounting extends Omit<JobQuery, 'error' | 'errorKind' | 'pay
 export const countJobs: Operation<JobCounting, JobCounts> = {
   method: 'GET',
   path: '/v1/jobs/counts',
-  right: 'user',
+  permission: 'user',
   summary:
     "Exact job counts by state, for all queues, one queue, a group or a job's children. Users who may read or enqueue get the totals; by kind, tenant or time they count the jobs that they may list. Monitors count all, but not by kind or tenant.",
   input: {
@@ -247,7 +247,7 @@ export const listJobs: Operation<
   method: 'GET',
   path: '/v1/jobs/list',
   jobValuesIn: 'answer',
-  right: 'user',
+  permission: 'user',
   summary:
     'The jobs of all queues, of one queue or group, or the children of a job, that the user has enqueued or may read.',
   input: {
@@ -298,7 +298,7 @@ type JobChange = Operation<JobChoice, { readonly isChanged: true }>
 const jobChange = (path: string, summary: string): JobChange => ({
   method: 'PUT',
   path,
-  right: 'user',
+  permission: 'user',
   summary: `${summary} The user must have enqueued it, or be allowed to administer it.`,
   input: CHOICE_FIELDS,
   example: '{"id": ...}',
@@ -401,7 +401,7 @@ function bulkChange<Answer>(path: string, summary: string, shapes: Shapes<Answer
   return {
     method: 'PUT',
     path,
-    right: 'user',
+    permission: 'user',
     summary: `${summary} It skips jobs in other states, and those that the user has not enqueued and may not administer.`,
     input: {
       ...QUERY_FIELDS,

@@ -20,7 +20,7 @@ const ROLE = object<RoleInfo>({ name: string(), ...PERMISSIONS })
 export const listRoles: Listing<NoInput, RoleInfo> = {
   method: 'GET',
   path: '/v1/roles',
-  right: 'user',
+  permission: 'user',
   summary: 'Roles by name; users who are not administrators see only their own.',
   input: PAGE_BY_NAME,
   answer: { description: 'A page of them.', shape: page(ROLE) },
@@ -32,7 +32,7 @@ export const setRole: Planned<{ readonly name: string } & SomePermissions, RoleI
 >({
   method: 'PUT',
   path: '/v1/roles',
-  right: 'users',
+  permission: 'users',
   summary: 'Stores a role. It replaces one with the same name, but keeps its `deny` unless that is given.',
   input: { name: accountName('Name of the role.'), ...PERMISSION_FIELDS },
   example: '{"name": ...}',
@@ -43,7 +43,7 @@ export const setRole: Planned<{ readonly name: string } & SomePermissions, RoleI
 export const deleteRole: Planned<{ readonly name: string }, RoleInfo> = planned<{ readonly name: string }, RoleInfo>({
   method: 'DELETE',
   path: '/v1/roles',
-  right: 'users',
+  permission: 'users',
   summary: 'Removes a role. Its users lose its permissions, and also its deny rules.',
   input: { name: accountName('The name.') },
   answer: { description: 'The role as it was.', shape: ROLE },

@@ -155,7 +155,7 @@ export const listSchedules: Listing<
 > = {
   method: 'GET',
   path: '/v1/schedules',
-  right: 'user',
+  permission: 'user',
   summary: 'Schedules of topics that the user may see, by name; or only the one with the given name.',
   input: {
     ...PAGE_BY_NAME,
@@ -214,7 +214,7 @@ function setting<T>({ schema }: Shape<T>): Field<T> {
 export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Checked<ScheduleChange>> = {
   method: 'PUT',
   path: '/v1/schedules',
-  right: 'publish',
+  permission: 'publish',
   summary:
     'Creates or replaces a schedule. Answers when the change is committed. If the stored `version` is higher, nothing changes and the answer has `isIgnored`; `PUT /v1/schedules/edit` corrects a schedule of any version.',
   input: {
@@ -261,7 +261,7 @@ const { name, cron, timeZone, everyMs, missed, skipWhileOpen, startAt, endAt, ma
 export const editSchedule: Operation<ScheduleEdit, ScheduleDetails, Checked<ScheduleEdit>> = {
   method: 'PUT',
   path: '/v1/schedules/edit',
-  right: 'publish',
+  permission: 'publish',
   summary:
     'Changes the given settings of a schedule, or its payload, and pins them. Everything else is kept, including key, headers and version. `null` removes `startAt`, `endAt` or `maxRuns`.',
   input: {
@@ -286,7 +286,7 @@ export const editSchedule: Operation<ScheduleEdit, ScheduleDetails, Checked<Sche
 type ScheduleAction = Operation<{ readonly name: string }, ScheduleDetails>
 
 const ACTION = {
-  right: 'publish',
+  permission: 'publish',
   input: { name: required(NAME) },
   example: '{"name": ...}',
   answer: { description: 'The schedule as it is now.', shape: SCHEDULE },

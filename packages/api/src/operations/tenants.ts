@@ -27,7 +27,7 @@ interface TenantPage {
 export const listTenants: Operation<TenantsInput, TenantPage, Defaulted<TenantsInput, 'limit'>> = {
   method: 'GET',
   path: '/v1/groups/tenants',
-  right: 'subscribe',
+  permission: 'subscribe',
   summary: 'The tenants of a group that have messages, limits of their own or a pause, and what each waits for.',
   input: {
     name: ONE_GROUP,
@@ -49,7 +49,7 @@ export const listTenants: Operation<TenantsInput, TenantPage, Defaulted<TenantsI
 export const setTenant: Operation<{ readonly name: string; readonly tenant: string } & TenantChange, TenantInfo> = {
   method: 'PUT',
   path: '/v1/groups/tenants',
-  right: 'manage',
+  permission: 'manage',
   summary: "Overrides the group's limits for one tenant, or pauses the tenant. Omitted fields do not change.",
   input: {
     name: ONE_GROUP,
@@ -69,7 +69,7 @@ export const resetUsed: Operation<
 > = {
   method: 'PUT',
   path: '/v1/groups/reset-used',
-  right: 'manage',
+  permission: 'manage',
   summary:
     'Forgets what a tenant or the group has used of its rate. Waiting messages start at once. Running ones count only what they charge afterwards.',
   input: {

@@ -34,7 +34,7 @@ const TOKEN = object<TokenInfo>(TOKEN_SHAPES)
 export const listTokens: Listing<NoInput, TokenInfo> = {
   method: 'GET',
   path: '/v1/tokens',
-  right: 'user',
+  permission: 'user',
   summary: 'Tokens by user and name; users who are not administrators see only their own.',
   input: PAGE_BY_NAME,
   answer: { description: 'A page of them.', shape: page(TOKEN) },
@@ -55,7 +55,7 @@ export interface NewToken {
 export const addToken: Operation<NewToken, AddedToken, Converted<NewToken, 'lifetimeMs'>> = {
   method: 'POST',
   path: '/v1/tokens',
-  right: 'login',
+  permission: 'login',
   summary: "Creates a token that gives HTTP requests a user's permissions.",
   input: {
     name: accountName('What the token is for; it is revoked by this name.'),
@@ -82,7 +82,7 @@ export const addToken: Operation<NewToken, AddedToken, Converted<NewToken, 'life
 export const revokeToken: Operation<Pick<NewToken, 'name' | 'user'>, TokenInfo> = {
   method: 'DELETE',
   path: '/v1/tokens',
-  right: 'user',
+  permission: 'user',
   summary: 'Revokes a token.',
   input: {
     name: accountName('The name.'),

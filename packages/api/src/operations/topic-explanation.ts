@@ -117,7 +117,7 @@ type Input = { readonly topic: string; readonly top?: number | undefined }
 export const explainTopic: Operation<Input, TopicExplanation, Defaulted<Input, 'top'>> = {
   method: 'GET',
   path: '/v1/topics/why',
-  right: 'user',
+  permission: 'user',
   summary: 'Who gets the messages of a topic, and what becomes of them, as far as the user may see them.',
   input: {
     topic: topicName('The topic, no wildcards. It needs no stored messages.'),

@@ -24,7 +24,7 @@ export interface TopicInfo {
 export const listTopics: Listing<{ readonly contains?: string | undefined }, TopicInfo> = {
   method: 'GET',
   path: '/v1/topics',
-  right: 'user',
+  permission: 'user',
   summary: 'Topics that have stored messages, by name.',
   input: { ...PAGE_BY_NAME, contains: text(NAME_LENGTH_MAX, 'Only names with this text, ignoring case.') },
   answer: {
@@ -115,7 +115,7 @@ export const listTopicLevels: Listing<
 > = {
   method: 'GET',
   path: '/v1/topics/tree',
-  right: 'user',
+  permission: 'user',
   summary: 'The next level of the topic names that begin with `under`, by name.',
   input: {
     ...PAGE_BY_NAME,
@@ -241,7 +241,7 @@ type DiskInput = { readonly top?: number | undefined }
 export const getDiskUsage: Operation<DiskInput, DiskUsage, Defaulted<DiskInput, 'top'>> = {
   method: 'GET',
   path: '/v1/disk',
-  right: 'user',
+  permission: 'user',
   summary: 'What fills the disk: the largest topics that the user may see, and what keeps their messages.',
   input: { top: withDefault(digits(1, 1000, 'Entries of each list.'), 20) },
   answer: {
@@ -277,7 +277,7 @@ export interface DeletedTopic extends LostWork, WithEffect {
 export const deleteTopic: Operation<{ readonly topic: string } & DryRunInput, DeletedTopic> = {
   method: 'DELETE',
   path: '/v1/topics',
-  right: 'manage',
+  permission: 'manage',
   summary: 'Removes all stored messages of a topic, for every reader at once. Answers when they are gone.',
   input: { topic: topicName('The topic, no wildcards.'), dryRun: flag('Only reports what would be removed.') },
   answer: {

@@ -51,7 +51,7 @@ const TROUBLE = object<Trouble>({
 export const getTroubles: Operation<{ readonly group?: string | undefined }, Troubles> = {
   method: 'GET',
   path: '/v1/troubles',
-  right: 'user',
+  permission: 'user',
   summary: 'The active alerts. If there is no leader, the broker reports only its own.',
   input: { group: groupName('Only the alerts of this group.') },
   answer: {

@@ -51,7 +51,7 @@ const USER = object<UserInfo>({
 export const listUsers: Listing<NoInput, UserInfo> = {
   method: 'GET',
   path: '/v1/users',
-  right: 'user',
+  permission: 'user',
   summary: 'Users by name; users who are not administrators see only themselves.',
   input: PAGE_BY_NAME,
   answer: { description: 'A page of them.', shape: page(USER) },
@@ -67,7 +67,7 @@ export interface OwnRights {
 export const getOwnRights: Operation<{ readonly topic?: string | undefined }, OwnRights> = {
   method: 'GET',
   path: '/v1/users/rights',
-  right: 'user',
+  permission: 'user',
   summary: 'What you may do with a topic or a queue. The console hides the other actions.',
   input: {
     topic: text(NAME_LENGTH_MAX, 'The name of a topic or a queue. Without it, a permission for any one counts.'),
@@ -143,7 +143,7 @@ export interface NewUser extends UserSettings {
 export const addUser: Operation<NewUser, UserInfo> = {
   method: 'POST',
   path: '/v1/users',
-  right: 'users',
+  permission: 'users',
   summary:
     "Adds a user. The first one must be an administrator, and is added from the leader's machine. From then on every client must log in.",
   input: {
@@ -176,7 +176,7 @@ export const changeUser: Planned<UserUpdate, UserInfo, Converted<UserUpdate, 'ke
 >({
   method: 'PUT',
   path: '/v1/users',
-  right: 'login',
+  permission: 'login',
   summary:
     "Changes the given fields of a user. Users may change their own passwords. Clients that used the old one are disconnected, and the user's tokens are revoked.",
   input: {
@@ -196,7 +196,7 @@ export const changeUser: Planned<UserUpdate, UserInfo, Converted<UserUpdate, 'ke
 export const deleteUser: Planned<{ readonly name: string }, UserInfo> = planned<{ readonly name: string }, UserInfo>({
   method: 'DELETE',
   path: '/v1/users',
-  right: 'users',
+  permission: 'users',
   summary: 'Removes a user with its tokens and sessions. Its clients are disconnected.',
   input: { name: accountName('The name.') },
   answer: { description: 'The user as it was.', shape: USER },
@@ -213,7 +213,7 @@ export interface AnonymousClient {
 export const listAnonymousClients: Listing<NoInput, AnonymousClient> = {
   method: 'GET',
   path: '/v1/users/anonymous',
-  right: 'administer',
+  permission: 'administer',
   summary:
     "Connected anonymous native and MQTT clients, by address. Anonymous HTTP requests appear in the broker's log.",
   input: PAGE_BY_NAME,

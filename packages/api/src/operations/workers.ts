@@ -289,7 +289,7 @@ export const takeMessages: Operation<TakeInput, TakenItems, Defaulted<TakeInput,
   method: 'POST',
   path: '/v1/groups/take',
   jobValuesIn: 'answer',
-  right: 'subscribe',
+  permission: 'subscribe',
   summary:
     'Leases messages of a group, or jobs of a queue. No other consumer gets them until they are settled or the lease expires.',
   input: {
@@ -368,7 +368,7 @@ export const extendLeases: Operation<
   method: 'POST',
   path: '/v1/groups/extend',
   jobValuesIn: 'request',
-  right: 'subscribe',
+  permission: 'subscribe',
   summary: 'Extends the leases of messages that were taken, and tells which of them were cancelled.',
   input: {
     receipts: itemList(receipt.schema, 'The receipts.', (value) => ({ receipt: receipt.parse(value, 'the receipt') })),
@@ -389,7 +389,7 @@ export const settleMessages: Operation<
   method: 'POST',
   path: '/v1/groups/settle',
   jobValuesIn: 'request',
-  right: 'subscribe',
+  permission: 'subscribe',
   summary: 'Reports the outcome of messages that were taken. It is safe to send the request again.',
   input: { items: itemList(bodySchema(SETTLE_FIELDS), 'The outcomes.', settleItemOf) },
   example: '{"items": [{"receipt": ..., "outcome": "done"}]}',

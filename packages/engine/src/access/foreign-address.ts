@@ -7,8 +7,8 @@ const URL = /^[a-z][a-z\d.-]*:\/\//i
 const NO_TOPIC = /^$|[+#]/
 
 /**
- * Whether a header `reply-to` is an address outside the broker, so that its sender needs no right to it. An address
- * that a permission names is a topic, as `ann@example.com` is with `%u/#` and a user of that name.
+ * Whether a header `reply-to` is an address outside the broker, so that its sender needs no permission to it. An
+ * address that a permission names is a topic, as `ann@example.com` is with `%u/#` and a user of that name.
  */
 export function isForeignAddress(replyTo: string, users: Users): boolean {
   if (NO_TOPIC.test(replyTo)) return true

@@ -113,7 +113,7 @@ export function checkKeepsSettings(
   group: GuardedGroup & KnownGroup,
   wanted: GroupSettings,
 ): void {
-  // Coming first gives a consumer no right to override a team.
+  // Coming first gives a consumer no permission to override a team.
   if (hasDefault(group, 'owner') ? principal.mayManage(group.settings.filters) : isOwner(principal, group)) return
   const changed = group.history?.teamSettings?.find((name) =>
     differingSetting(group.settings, {
@@ -190,7 +190,7 @@ export function checkSetsGroup(
   // Otherwise a user could use dead letters to write to a topic without the permission to publish there.
   if (change.deadLetterTopic !== undefined) principal.publishes(topic)
   const isRerouted = topic !== known?.deadLetterTopic || filters.some((filter) => !known.filters.includes(filter))
-  // Otherwise a user could read messages without the right, as dead letters in a topic of its own choice.
+  // Otherwise a user could read messages without the permission, as dead letters in a topic of its own choice.
   if (isRerouted && principal.mayRead(topic) && !principal.isAdministrator)
     for (const filter of change.filters === undefined ? (known?.filters ?? filters) : filters) principal.reads(filter)
 }

@@ -36,7 +36,7 @@ export function checkSeesJob(principal: Principal, attributes: JobAttributes): v
 
 /** Why the user may not see a job; undefined if it may. */
 export function refusalToSeeJob(principal: Principal, attributes: JobAttributes): GomqError | undefined {
-  return maySeeJob(principal, attributes) ? undefined : refusal('see', jobRulesOf(attributes.group).rights.toSee)
+  return maySeeJob(principal, attributes) ? undefined : refusal('see', jobRulesOf(attributes.group).permissions.toSee)
 }
 
 /** Whether the user may learn of a job by its `unique` name: it may see the job, or add one like it. */
@@ -46,7 +46,8 @@ export function mayNameJob(principal: Principal, { topic }: JobAttributes): bool
 
 /**
  * Whether the user may see a child of a job. The user who has added the parent has chosen to give its handler the
- * children's results. So while the parent can run, its workers need no right to their topics, unless one is denied.
+ * children's results. So while the parent can run, its workers need no permission to their topics, unless one is
+ * denied.
  * @param group  that of the parent; undefined: it does not exist
  */
 export function maySeeChild(
@@ -62,7 +63,7 @@ export function maySeeChild(
 
 /** @throws GomqError NOT_AUTHORIZED */
 export function checkChangesJob(principal: Principal, attributes: JobAttributes, action: string): void {
-  if (!mayChangeJob(principal, attributes)) throw refusal(action, jobRulesOf(attributes.group).rights.toChange)
+  if (!mayChangeJob(principal, attributes)) throw refusal(action, jobRulesOf(attributes.group).permissions.toChange)
 }
 
 /**
@@ -107,9 +108,9 @@ function isOwn(principal: Principal, { user, topic }: JobAttributes): boolean {
   return user === principal.user && principal.mayPublish(topic)
 }
 
-function refusal(action: string, right: string): GomqError {
+function refusal(action: string, permission: string): GomqError {
   return new GomqError(
     'NOT_AUTHORIZED',
-    `to ${action} the job of another user, you need the right to ${right}; an administrator can give it with gomqctl users`,
+    `to ${action} the job of another user, you need the right to ${permission}; an administrator can give it with gomqctl users`,
   )
 }

@@ -3,7 +3,7 @@ import type { Authorizer, Identity } from './authorizer.js'
 import { hiddenLetters } from './letter-access.js'
 
 /** What a user may do with topics. `monitor` is about the whole broker, so its topic is always `#`. */
-export type Right = 'publish' | 'read' | 'manage' | 'monitor'
+export type Permission = 'publish' | 'read' | 'manage' | 'monitor'
 
 /**
  * The sender of a packet or an HTTP request, and its permissions. Every answer follows the current permissions. A
@@ -91,10 +91,10 @@ export class Principal {
     this.demand(() => this.refusalOf('monitor', '#'))
   }
 
-  /** Why the user lacks a right; undefined if the user has it. All other methods ask this one. */
-  refusalOf(right: Right, filter: string): GomqError | undefined {
+  /** Why the user lacks a permission; undefined if the user has it. All other methods ask this one. */
+  refusalOf(permission: Permission, filter: string): GomqError | undefined {
     const [authorizer, identity] = [this.#authorizer, this.#identity]
-    switch (right) {
+    switch (permission) {
       case 'publish':
         return authorizer.mayPublish(identity, filter)
       case 'read':

@@ -6,9 +6,9 @@ import type { Principal } from './principal.js'
 import { isOwnTopic } from './signed-permissions.js'
 
 /**
- * The error if a message asks for replies on a topic to which its sender has no right. A service that replies may have
- * more permissions than the sender, and would publish there on its behalf. This cannot wait for the reply, because the
- * broker cannot tell a reply from other messages of the service.
+ * The error if a message asks for replies on a topic to which its sender has no permission. A service that replies may
+ * have more permissions than the sender, and would publish there on its behalf. This cannot wait for the reply, because
+ * the broker cannot tell a reply from other messages of the service.
  * @param replyTo  the header `reply-to`
  */
 export function refusalToAsk(principal: Principal, replyTo: string, users: Users): GomqError | undefined {

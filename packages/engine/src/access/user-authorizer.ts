@@ -50,7 +50,7 @@ class KnownIdentity implements Identity {
   }
 
   /** The current permissions; undefined if the user was removed or has a new password. */
-  get rights(): ClientPermissions | undefined {
+  get permissions(): ClientPermissions | undefined {
     const users = this.#users
     if (users.version === this.#version) return this.#permissions
     this.#version = users.version
@@ -68,11 +68,11 @@ class KnownIdentity implements Identity {
   }
 
   hasRole(role: string): boolean {
-    return this.rights !== undefined && this.#account!.roles.includes(role)
+    return this.permissions !== undefined && this.#account!.roles.includes(role)
   }
 
   get mayMonitor(): boolean {
-    return this.hasRole(MONITOR_ROLE) || (this.rights?.mayAdminister('#') ?? false)
+    return this.hasRole(MONITOR_ROLE) || (this.permissions?.mayAdminister('#') ?? false)
   }
 }
 
@@ -94,7 +94,7 @@ class SignedIdentity implements Identity {
   }
 
   /** The current permissions; undefined if the role was removed, or a stored user has taken the name. */
-  get rights(): ClientPermissions | undefined {
+  get permissions(): ClientPermissions | undefined {
     const role = signedRoleOf(this.#users, this.#signed)
     if (role !== this.#role) this.#permissions = role && new ClientPermissions(signedPermissionsOf(role), this)
     this.#role = role
@@ -163,12 +163,12 @@ export class UserAuthorizer implements Authorizer {
 
   readableOf(identity: Identity, filters: readonly string[], isPartial: boolean): Readable | GomqError {
     if (this.#mayAll(identity)) return { filters, denied: [] }
-    const rights = this.#permissionsOf(identity)
+    const permissions = this.#permissionsOf(identity)
     const inboxOwner = identity instanceof SignedIdentity ? null : (identity.user ?? '')
     const parts: Readable[] = []
     for (const filter of filters) {
-      const isOwnInbox = ownerOfInbox(filter) === inboxOwner && rights?.isDenied(filter) === false
-      const part = isOwnInbox ? { filters: [filter], denied: [] } : rights?.readableOf(filter, isPartial)
+      const isOwnInbox = ownerOfInbox(filter) === inboxOwner && permissions?.isDenied(filter) === false
+      const part = isOwnInbox ? { filters: [filter], denied: [] } : permissions?.readableOf(filter, isPartial)
       if (part === undefined) return refusalOf(identity, 'subscribe to', filter)
       parts.push(part)
     }
@@ -203,17 +203,17 @@ export class UserAuthorizer implements Authorizer {
    */
   refusalToStay(identity: Identity, filters: Iterable<string>): GomqError | undefined {
     if (this.#mayAll(identity)) return undefined
-    const rights = this.#permissionsOf(identity)
-    if (rights === undefined && identity instanceof SignedIdentity)
+    const permissions = this.#permissionsOf(identity)
+    if (permissions === undefined && identity instanceof SignedIdentity)
       return new GomqError('AUTH_FAILED', signedLoginRefusalOf(this.#users, identity.user)!)
-    if (rights === undefined)
+    if (permissions === undefined)
       return new GomqError(
         'AUTH_FAILED',
         identity instanceof KnownIdentity
           ? 'the user was removed, or its password was changed; connect with the new one'
           : NOBODY,
       )
-    for (const filter of filters) if (!rights.maySubscribe(filter)) return PERMISSIONS_CHANGED
+    for (const filter of filters) if (!permissions.maySubscribe(filter)) return PERMISSIONS_CHANGED
     return undefined
   }
 
@@ -237,7 +237,7 @@ export class UserAuthorizer implements Authorizer {
   }
 
   #permissionsOf(identity: Identity): ClientPermissions | undefined {
-    return this.#knownOf(identity).rights
+    return this.#knownOf(identity).permissions
   }
 
   #knownOf(identity: Identity): KnownIdentity | SignedIdentity {
@@ -250,7 +250,7 @@ function refusalOf(identity: Identity, what: string, given: string): GomqError {
   const filter = queueOf(given) ?? queueOfEvents(given) ?? given
   const shown = JSON.stringify(filter.length > 80 ? `${filter.slice(0, 80)}…` : filter)
   const who = whoOf(user)
-  const taken = identity instanceof KnownIdentity ? identity.rights?.takenLevel : undefined
+  const taken = identity instanceof KnownIdentity ? identity.permissions?.takenLevel : undefined
   const signed = signedUserOf(user)
   const remedy =
     taken !== undefined && filter.split('/', 1)[0] === taken

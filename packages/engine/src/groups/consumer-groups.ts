@@ -401,8 +401,10 @@ export class ConsumerGroups {
     for (const { coordinator } of this.#memberships.get(id)?.values() ?? []) yield* coordinator.settings.filters
   }
 
-  /** Called when permissions have changed. Ends the memberships and the waiting takes that have lost their right. */
-  handleRightsChanged(nowMs: number): void {
+  /**
+   * Called when permissions have changed. Ends the memberships and the waiting takes that have lost their permission.
+   */
+  handlePermissionsChanged(nowMs: number): void {
     for (const coordinator of [...this.#coordinators.values()]) this.#dismiss(coordinator, nowMs)
   }
 

@@ -538,7 +538,7 @@ export class PublishHandler {
     })
   }
 
-  /** The error if a message of the batch asks for replies on a topic to which the client has no right. */
+  /** The error if a message of the batch asks for replies on a topic to which the client has no permission. */
   #refusalToAsk({ identity, isOwn }: Connection, batch: Uint8Array): GomqError | undefined {
     const { authorizer, options, state } = this.#context
     if (isOwn || (identity.user === null && state.users.count === 0)) return undefined

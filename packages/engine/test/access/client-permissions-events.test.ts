@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ClientPermissions } from '../../src/access/client-permissions.js'
 import type { Permissions } from '../../src/state/users/user.js'
 
-const rightsOf = (some: Partial<Permissions>) =>
+const permissionsOf = (some: Partial<Permissions>) =>
   new ClientPermissions({ publish: [], subscribe: [], administer: [], ...some }, { user: 'acme', clientId: null })
 
 test.for<[Partial<Permissions>, boolean]>([
@@ -15,18 +15,18 @@ test.for<[Partial<Permissions>, boolean]>([
   [{ subscribe: ['#'], deny: ['acme/#'] }, false],
   [{ subscribe: ['#'], deny: ['$events/#'] }, false],
 ])('%j lets a user read the events of acme/q: %s', ([permissions, may]) => {
-  const rights = rightsOf(permissions)
+  const granted = permissionsOf(permissions)
   for (const filter of ['$events/acme/q', '$share/g/$events/acme/q'])
-    expect([rights.maySubscribe(filter), rights.readableOf(filter, true) !== undefined]).toEqual([may, may])
+    expect([granted.maySubscribe(filter), granted.readableOf(filter, true) !== undefined]).toEqual([may, may])
 })
 
 test('a wildcard reaches only the events of the queues that the user may list', () => {
-  const rights = rightsOf({ subscribe: ['%u/#'], administer: ['ops'], deny: ['acme/pay'] })
-  expect(rights.readableOf('$events/#', false)).toBeUndefined()
-  expect(rights.readableOf('$events/#', true)).toEqual({
+  const granted = permissionsOf({ subscribe: ['%u/#'], administer: ['ops'], deny: ['acme/pay'] })
+  expect(granted.readableOf('$events/#', false)).toBeUndefined()
+  expect(granted.readableOf('$events/#', true)).toEqual({
     filters: ['$events/acme/#', '$events/ops'],
     denied: ['$events/acme/pay'],
   })
-  expect([rights.maySubscribe('$events/acme/#'), rights.isDenied('$events/acme/pay')]).toEqual([false, true])
-  expect(['$events/ops', '$events/acme/q'].map((topic) => rights.mayAdminister(topic))).toEqual([true, false])
+  expect([granted.maySubscribe('$events/acme/#'), granted.isDenied('$events/acme/pay')]).toEqual([false, true])
+  expect(['$events/ops', '$events/acme/q'].map((topic) => granted.mayAdminister(topic))).toEqual([true, false])
 })

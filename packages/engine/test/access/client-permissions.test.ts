@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { ClientPermissions } from '../../src/access/client-permissions.js'
 
 const NOTHING = { publish: [], subscribe: [], administer: [] }
-const rights = (filters: string[], user = 'ann', clientId: string | null = 'c1') =>
+const granted = (filters: string[], user = 'ann', clientId: string | null = 'c1') =>
   new ClientPermissions({ publish: filters, subscribe: filters, administer: filters }, { user, clientId })
 
 test.each<[filters: string[], asked: string, may: boolean]>([
@@ -37,9 +37,9 @@ test.each<[filters: string[], asked: string, may: boolean]>([
   [['a/'], 'a', false],
   [['A'], 'a', false],
 ])('%j allow %s: %s', (filters, asked, may) => {
-  expect(rights(filters).maySubscribe(asked)).toBe(may)
-  expect(rights(filters).mayAdminister(asked)).toBe(may)
-  if (!/[+#]/.test(asked)) expect(rights(filters).mayPublish(asked)).toBe(may)
+  expect(granted(filters).maySubscribe(asked)).toBe(may)
+  expect(granted(filters).mayAdminister(asked)).toBe(may)
+  if (!/[+#]/.test(asked)) expect(granted(filters).mayPublish(asked)).toBe(may)
 })
 
 test('information about the broker is for users who administer everything, and for those with a permission that names it', () => {
@@ -69,12 +69,12 @@ test.each<[filter: string, topic: string, clientId: string | null, may: boolean]
   ['devices/%c', 'devices/c2', 'c1', false],
   ['devices/%c', 'devices/%c', null, false],
   ['devices/%u-%c/in', 'devices/ann-c1/in', 'c1', true],
-  // A wildcard as the client id gives a client no additional rights.
+  // A wildcard as the client id gives a client no additional permissions.
   ['devices/%c', 'devices/c2', '+', false],
   ['%c', 'a', '#', false],
   ['%c', 'a/b', 'a/b', false],
 ])('the placeholders of %s stand for user and client: %s for %s is %s', (filter, topic, clientId, may) => {
-  expect(rights([filter], 'ann', clientId).mayPublish(topic)).toBe(may)
+  expect(granted([filter], 'ann', clientId).mayPublish(topic)).toBe(may)
 })
 
 test.each<[subscribe: string[], deny: string[], asked: string, filters: string[], denied: string[]]>([
@@ -124,7 +124,7 @@ test('a subscription delivers a topic exactly if it matches, is allowed and is n
 test('an allowed filter matches no topic that is not allowed', async () => {
   await fc.assert(
     fc.property(fc.array(filter, { maxLength: 4 }), filter, topic, (allowed, asked, name) => {
-      const one = rights(allowed)
+      const one = granted(allowed)
       expect(one.mayPublish(name)).toBe(allowed.some((each) => topicMatches(each, name)))
       if (one.maySubscribe(asked) && topicMatches(asked, name)) expect(one.mayPublish(name)).toBe(true)
     }),
@@ -141,11 +141,11 @@ test('%c in a denied filter also applies to a client id that other permissions n
 test('the user of a signed token gets no queue, group or events of a topic that it may use', () => {
   const role = { publish: ['a'], subscribe: ['a'], administer: [] }
   const answers = ['ann', 'page:ann'].map((user) => {
-    const rights = new ClientPermissions(role, { user, clientId: null })
+    const granted = new ClientPermissions(role, { user, clientId: null })
     const reads = ['$queues/a', '$share/g/a', '$events/a']
     return [
-      rights.mayPublish('$queues/a'),
-      ...reads.flatMap((each) => [rights.maySubscribe(each), !!rights.readableOf(each, true)]),
+      granted.mayPublish('$queues/a'),
+      ...reads.flatMap((each) => [granted.maySubscribe(each), !!granted.readableOf(each, true)]),
     ]
   })
   expect(answers.map((each) => new Set(each))).toEqual([new Set([true]), new Set([false])])

@@ -179,7 +179,7 @@ describe('a delayed message', () => {
     expect(() => bench.putPolicy('$delayed/#')).toThrow(/wait until they are due/)
   })
 
-  test('needs the rights to its own topic', () => {
+  test('needs the permissions to its own topic', () => {
     const mayPublish = (_: unknown, topic: string) =>
       topic === 'secret' ? new GomqError('NOT_AUTHORIZED', 'no') : undefined
     const bench = started({ authorizer: { ...allowAll, mayPublish } })

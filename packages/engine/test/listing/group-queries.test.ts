@@ -42,15 +42,15 @@ test('a client outside of the group can list its messages, and have them retried
   expect(ask({ group: 'h' })).toMatchObject([{ code: 'NO_SUCH_GROUP' }])
 })
 
-test('listing needs the right to subscribe to the topics of the group, and a change the right to administer them', () => {
+test('listing needs the permission to subscribe to the topics of the group, and a change the permission to administer them', () => {
   const bench = new GroupBench()
   bench.join(1, 'g', { settings: { filters: ['a'] } })
-  const rights = { publish: [], subscribe: [], administer: [] }
+  const permissions = { publish: [], subscribe: [], administer: [] }
   const user = { secret: 's', roles: [] }
   bench.changeUsers(
     { kind: 'addUser', user: { ...user, name: 'root', publish: ['#'], subscribe: ['#'], administer: ['#'] } },
-    { kind: 'addUser', user: { ...user, ...rights, name: 'none' } },
-    { kind: 'addUser', user: { ...user, ...rights, name: 'reader', subscribe: ['a'] } },
+    { kind: 'addUser', user: { ...user, ...permissions, name: 'none' } },
+    { kind: 'addUser', user: { ...user, ...permissions, name: 'reader', subscribe: ['a'] } },
   )
   const refusals = ['none', 'reader', 'root'].map((name, i) => {
     bench.connectAs(name, 10 + i, 'c')

@@ -373,8 +373,8 @@ export class Comparison {
     if (this.#model.mayIsolate(row, beside)) reasons.push('isolation')
     assert(reasons.includes(reported), `job ${row.id} waits for ${reported}, and not for one of [${reasons}]`)
     const times = this.#model.timesOf(row)
-    const isRight = times.some((ms) => Math.abs(sinceMs - ms) < ROUND_MS / 2)
-    assert(isRight, `job ${row.id} waits since ${sinceMs}, and not ${times}`)
+    const isCorrect = times.some((ms) => Math.abs(sinceMs - ms) < ROUND_MS / 2)
+    assert(isCorrect, `job ${row.id} waits since ${sinceMs}, and not ${times}`)
   }
 
   /** Both sides do all that is due. A worker that waits must then have one of the jobs that are next. */

@@ -41,15 +41,18 @@ test('a list contains the schedules of topics that the user may publish to or re
   expect(ask(bench, 2, 'list')).toEqual(['of a'])
 })
 
-test.each(['pause', 'resume', 'run', 'remove'] as const)('%s needs the right to publish to the topic', (action) => {
-  const bench = benchWithUsers()
-  expect(ask(bench, 1, action, 'of b')).toBe('NOT_AUTHORIZED')
-  expect(ask(bench, 2, action, 'of a')).toBe('NOT_AUTHORIZED')
-  expect(ask(bench, 1, action, 'of a')).toEqual(['of a'])
-  expect(ask(bench, 1, action, 'of c')).toBe('NO_SUCH_SCHEDULE')
-})
+test.each(['pause', 'resume', 'run', 'remove'] as const)(
+  '%s needs the permission to publish to the topic',
+  (action) => {
+    const bench = benchWithUsers()
+    expect(ask(bench, 1, action, 'of b')).toBe('NOT_AUTHORIZED')
+    expect(ask(bench, 2, action, 'of a')).toBe('NOT_AUTHORIZED')
+    expect(ask(bench, 1, action, 'of a')).toEqual(['of a'])
+    expect(ask(bench, 1, action, 'of c')).toBe('NO_SUCH_SCHEDULE')
+  },
+)
 
-test('a schedule cannot be replaced by a user without the right to its topic', () => {
+test('a schedule cannot be replaced by a user without the permission to its topic', () => {
   const bench = benchWithUsers()
   bench.packet(1, putting('of b', 'a'))
   expect(bench.takeRefusal(1)).toBe('NOT_AUTHORIZED')

@@ -363,7 +363,7 @@ test('a run on demand does not change later runs, and a paused schedule can have
   expect(b.runMinutes()).toEqual([1, 60, 61])
 })
 
-test('only users with the right to publish to its topic can change a schedule', () => {
+test('only users with the permission to publish to its topic can change a schedule', () => {
   const b = new ScheduleBench()
   b.keep('s', { everyMs: HOUR_MS })
   const nowhere = (topic: string) => {

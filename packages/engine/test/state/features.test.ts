@@ -19,7 +19,7 @@ import { restoredFrom } from '../support/engine-bench.js'
 import { RECORDS } from '../support/sample-records.js'
 
 const AT_MS = 1_700_000_000_000
-const RIGHTS = { publish: ['a/#'], subscribe: ['b'], administer: [], deny: ['a/b'] }
+const PERMISSIONS = { publish: ['a/#'], subscribe: ['b'], administer: [], deny: ['a/b'] }
 const END = { atMs: AT_MS + 5, attempt: 2, detail: 7 }
 
 const control = (...records: ControlRecord[]) => encodeControlBatch(records, 1, crc32)
@@ -33,9 +33,9 @@ const sample = <Kind extends ControlRecord['kind']>(wanted: Kind) =>
 const LOG: readonly Uint8Array[] = [
   batchOf('lamp', ['on'], { id: 7, retain: true }),
   control(
-    { kind: 'user', user: { name: 'bob', secret: 'old', roles: ['guests'], ...RIGHTS } },
-    { kind: 'user', user: { name: 'bob', secret: 'new', roles: ['guests'], ...RIGHTS } },
-    { kind: 'role', role: { name: 'guests', ...RIGHTS } },
+    { kind: 'user', user: { name: 'bob', secret: 'old', roles: ['guests'], ...PERMISSIONS } },
+    { kind: 'user', user: { name: 'bob', secret: 'new', roles: ['guests'], ...PERMISSIONS } },
+    { kind: 'role', role: { name: 'guests', ...PERMISSIONS } },
   ),
   control(
     { kind: 'group', name: 'mail', settings: completeGroupSettings('mail', { filters: ['mail'] }), isPaused: false },

@@ -265,8 +265,8 @@ export class EngineBench {
     user?: string,
   ): void {
     this.sendConnect(connectionId, clientId, fields, isShared, user)
-    const fields = this.sent.get(connectionId)?.find((packet) => packet.type === PacketType.PINGREQ)
-    if (fields !== undefined) this.packet(connectionId, { ...fields, type: PacketType.PINGRESP })
+    const ping = this.sent.get(connectionId)?.find((packet) => packet.type === PacketType.PINGREQ)
+    if (ping !== undefined) this.packet(connectionId, { ...ping, type: PacketType.PINGRESP })
     let batches = 1
     while (!this.closed.has(connectionId) && !this.#hasConnack(connectionId) && batches <= this.log.length)
       this.commit(batches++)

@@ -19,8 +19,8 @@ export function teamBench(
 ): JobBench {
   const bench = new JobBench(init)
   const all: typeof users = { root: { publish: ['#'], subscribe: ['#'], administer: ['#'] }, ...users }
-  for (const [i, [name, rights]] of Object.entries(all).entries()) {
-    const user = { name, secret: name, roles: [], publish: [], subscribe: [], administer: [], ...rights }
+  for (const [i, [name, permissions]] of Object.entries(all).entries()) {
+    const user = { name, secret: name, roles: [], publish: [], subscribe: [], administer: [], ...permissions }
     bench.changeUsers({ kind: 'addUser', user })
     bench.connectAs(name, i || ROOT, name, { features: NATIVE })
     bench.take(i || ROOT)

@@ -8,7 +8,7 @@ import { GroupBench, type Handed } from '../support/group-bench.js'
 const EVERYTHING = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
 const NOTHING = { publish: [], subscribe: [], administer: [] }
 
-/** A sample of each packet type that needs a right to topics. */
+/** A sample of each packet type that needs a permission to topics. */
 const SAMPLES: { readonly [name: string]: Packet } = {
   INTERESTREQ: { type: PacketType.INTERESTREQ, requestId: 7, topic: 'a' },
   PUBLISH: { type: PacketType.PUBLISH, requestId: 7, batch: batchOf('a', ['m']) },
@@ -68,12 +68,12 @@ const needy = Object.entries(PACKET_PERMISSIONS).filter(
   // Packets that ask about a group are tested in groups/operating/inquiring.test.ts, those that ask about schedules
   // in schedules/schedule-requests.test.ts, and those that ask about jobs in jobs/job-requests.test.ts. QUEUEREQ is
   // tested in e2e/test/queues, and WRITES in jobs/output/output-writes.test.ts.
-  ([name, right]) =>
-    (right === 'publish' || right === 'subscribe') &&
+  ([name, permission]) =>
+    (permission === 'publish' || permission === 'subscribe') &&
     !['LISTREQ', 'SCHEDREQ', 'JOBREQ', 'TENANTREQ', 'QUEUEREQ', 'WRITES'].includes(name),
 )
 
-test.each(needy)('%s without the right to %s is refused and changes nothing, and succeeds with it', (name) => {
+test.each(needy)('%s without the permission to %s is refused and changes nothing, and succeeds with it', (name) => {
   const bench = new EngineBench()
   const user = { secret: 's', roles: [] }
   bench.changeUsers(
@@ -120,7 +120,7 @@ const OWN_SAMPLES: { readonly [name: string]: (offset: number, handed: Handed) =
   }),
 }
 const CHANGING = ['UNSUBSCRIBE', 'ACK', 'BEGIN', 'SETTLE']
-const owned = Object.entries(PACKET_PERMISSIONS).filter(([, right]) => right === 'own')
+const owned = Object.entries(PACKET_PERMISSIONS).filter(([, permission]) => permission === 'own')
 
 test.each(owned)("%s cannot change what another user's connection has, and works for the own connection", (name) => {
   const bench = new GroupBench()

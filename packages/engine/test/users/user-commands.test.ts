@@ -62,7 +62,7 @@ describe('users', () => {
     expect(bench.takeRefusal(1)).toBe('AUTH_FAILED')
     bench.connect(2, 'c')
     expect(bench.takeRefusal(2)).toBe('AUTH_FAILED')
-    // The broker's own connections stay open: they check the rights for each request.
+    // The broker's own connections stay open: they check the permissions for each request.
     bench.engine.handleOpen(3, { remote: 'http', isOwn: true }, bench.nowMs)
   })
 
@@ -139,7 +139,7 @@ describe('users', () => {
     expect(all(restored.users)).toEqual(all(bench.engine.users))
   })
 
-  test('can get the allowed part of a subscription, and more when their rights grow', () => {
+  test('can get the allowed part of a subscription, and more when their permissions grow', () => {
     const bench = benchWith(add('ann', { subscribe: ['a/#'] }))
     const subscribe = (id: number) => {
       bench.connectAs('ann', id, 'c')
@@ -297,7 +297,7 @@ describe('a change applies to connected clients', () => {
     expect(bench.takeRefusal(1)).toBe('AUTH_FAILED')
   })
 
-  test('a message can ask for replies only in topics where its sender has rights, or where clients expect replies', () => {
+  test('a message can ask for replies only in topics where its sender has permissions, or where clients expect replies', () => {
     const bench = benchWith(add('ann', { publish: ['q', 'mine'], subscribe: ['answers/#'] }))
     bench.connectAs('ann', 1, 'c', { features: [DEFLATE_FEATURE] })
     const ask = (replyTo: string, isCompressed = false) => {
@@ -325,7 +325,7 @@ describe('a change applies to connected clients', () => {
     expect(ask('bob@example.com')).toBe('NOT_AUTHORIZED')
   })
 
-  test.each(['the user', 'its role'])('a right that is withdrawn from %s can no longer be used', (from) => {
+  test.each(['the user', 'its role'])('a permission that is withdrawn from %s can no longer be used', (from) => {
     const role = (publish: string[], subscribe: string[]): UserChange => ({
       kind: 'putRole',
       role: { name: 'r', publish, subscribe, administer: [] },
@@ -460,7 +460,7 @@ describe('members of a group read only allowed topics', () => {
     }
   })
 
-  test('if the group gets other topics, members without the right to read them receive nothing of these', () => {
+  test('if the group gets other topics, members without the permission to read them receive nothing of these', () => {
     const bench = benchWithMember()
     putGroup(bench, 'jobs/a')
     expect(bench.closed.size).toBe(0)

@@ -27,7 +27,9 @@ export async function migrate(pool: Database, tables: Tables): Promise<void> {
   }
 }
 
-/** It checks first, because even `if not exists` needs the right to create. @returns false if the tables are in use */
+/**
+ * It checks first, because even `if not exists` needs the permission to create. @returns false if the tables are in use
+ */
 async function tryMigration(run: Run, tables: Tables): Promise<boolean> {
   await run(sql`select pg_advisory_xact_lock(${-tables.relayLock}::bigint)::text`)
   const found = await run<Record<'name' | 'may', string | null>>(sql`select relname::text as name,

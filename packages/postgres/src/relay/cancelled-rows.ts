@@ -73,8 +73,8 @@ export async function cancelRefused(run: Run, tables: Tables, seq: string): Prom
 }
 
 /**
- * Ends the refusal of a row. The broker gets a job as cancelled, at once or when the relay has the right. All other
- * rows are deleted.
+ * Ends the refusal of a row. The broker gets a job as cancelled, at once or when the relay has the permission. All
+ * other rows are deleted.
  */
 async function clear({ run, tables, isUpgraded }: Store, row: Row): Promise<void> {
   const job = jobOf(row)

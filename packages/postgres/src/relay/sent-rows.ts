@@ -22,7 +22,7 @@ export interface Sent {
   readonly endedJob?: string | undefined
 }
 
-/** Fails as {@link noteSent} would on a standby, or without the rights. */
+/** Fails as {@link noteSent} would on a standby, or without the permissions. */
 export async function checkWritable({ run, tables, isUpgraded }: Store): Promise<void> {
   const { outbox, sent } = tables
   const kept = sql`, kept as (insert into ${sent} select * from ${sent} where false)`

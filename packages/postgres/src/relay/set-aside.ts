@@ -15,7 +15,7 @@ export interface RefusedMessage {
   readonly error: Error & { readonly code: string }
 }
 
-/** The refusal of a topic. Its rows go on by themselves when the relay's user gets the right. */
+/** The refusal of a topic. Its rows go on by themselves when the relay's user gets the permission. */
 export class DeniedTopic extends GomqError {
   readonly topic: string
 
@@ -69,19 +69,19 @@ export async function setAside(
   )
 }
 
-/** The topics for whose right rows were set aside. */
+/** The topics for whose permission rows were set aside. */
 export async function deniedTopics({ run, tables, isUpgraded }: Store): Promise<string[]> {
   return isUpgraded ? distinct(run, tables.outbox, sql`denied_topic`, TOPICS_MAX) : []
 }
 
-/** For the children of these rows that wait for a right: the topic of that right. */
+/** For the children of these rows that wait for a permission: the topic of that permission. */
 export async function deniedChildren({ run, tables }: Store, rows: readonly Row[]): Promise<Map<string, string>> {
   const found = await run<Record<'id' | 'topic', string>>(sql`select job_id as id, denied_topic as topic
     from ${tables.outbox} where job_id = any(${textsOf(rows.flatMap(childrenOf))}) and denied_topic is not null`)
   return new Map(found.map(({ id, topic }) => [id, topic]))
 }
 
-/** Lets some of the rows that wait for the right to these topics go on. @returns whether there were any */
+/** Lets some of the rows that wait for the permission to these topics go on. @returns whether there were any */
 export async function returnAllowed({ run, tables }: Store, topics: readonly string[]): Promise<boolean> {
   if (topics.length === 0) return false
   const changed = await run(sql`update ${tables.outbox} set error = null, denied_topic = null where seq = any(array(

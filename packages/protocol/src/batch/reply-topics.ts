@@ -12,8 +12,8 @@ export function isReplyTopic(topic: string): boolean {
 
 /**
  * Returns the `reply-to` topics of a batch's messages, except those of the form `reply/<name>`. The service that
- * replies publishes to these topics with its own rights. A sender could misuse that, so the sender must have rights to
- * these topics, too. Records that cannot be decoded are ignored.
+ * replies publishes to these topics with its own permissions. A sender could misuse that, so the sender must have
+ * permissions to these topics, too. Records that cannot be decoded are ignored.
  * @param isAll  whether those of the form `reply/<name>` are returned too
  */
 export function replyTopicsIn(batch: Uint8Array, inflate: Inflate | undefined, isAll = false): ReadonlySet<string> {

@@ -167,7 +167,7 @@ export interface QueuereqPacket {
   /** For `list`: that of the page before. */
   readonly before?: number | null | undefined
   readonly update?: JobUpdate | null | undefined
-  /** For `counts`: asks for `startsSoon`, which needs the right to read the queue. */
+  /** For `counts`: asks for `startsSoon`, which needs the permission to read the queue. */
   readonly soonMs?: number | null | undefined
   readonly holder?: JobHolder | null | undefined
   /** For `remove` of one job, with the feature `queue-calls`: also its descendants that no other parent needs. */

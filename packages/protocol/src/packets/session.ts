@@ -60,8 +60,8 @@ export interface SessionPublishPacket extends PublishPacket {
   /** If true, a message beyond the limit of retained topics is stored without being retained. */
   readonly isRetainOptional?: boolean | undefined
   /**
-   * Set if the batch is the dead letter for a message that cannot be stored in this topic. The client needs the right
-   * to this topic, and none to that of the batch.
+   * Set if the batch is the dead letter for a message that cannot be stored in this topic. The client needs the
+   * permission to this topic, and none to that of the batch.
    */
   readonly refusedTopic?: string | undefined
   /** Set by a connection inside the broker: the user for whom it publishes. */

@@ -54,8 +54,8 @@ export function validateTopicFilter(filter: string): void {
 }
 
 /**
- * Whether a filter selects the stored data of a topic. A queue goes by its name, as it does for rights. Subscriptions
- * and retention policies use {@link topicMatches}, so they never reach jobs.
+ * Whether a filter selects the stored data of a topic. A queue goes by its name, as it does for permissions.
+ * Subscriptions and retention policies use {@link topicMatches}, so they never reach jobs.
  */
 export function selectsStored(filter: string, topic: string): boolean {
   return topicMatches(filter, queueOf(topic) ?? topic)

@@ -27,7 +27,7 @@ test.each(['EPERM', 'EACCES', 'EBUSY'])(
   },
 )
 
-test('a file that another program has opened exclusively is opened later, and missing rights are reported at once', async () => {
+test('a file that another program has opened exclusively is opened later, and missing permissions are reported at once', async () => {
   writeFileSync(join(directory, 'x'), '')
   const open = vi.spyOn(fs, 'open').mockRejectedValueOnce(systemError('EBUSY'))
   await (await nodeFileSystem().open(join(directory, 'x'), 'read')).close()

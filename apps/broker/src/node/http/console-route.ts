@@ -11,7 +11,7 @@ export function consoleRoute(): Route {
   return {
     method: 'GET',
     paths: CONSOLE_PATHS,
-    right: 'open',
+    permission: 'open',
     summary: 'The web console. It is the same for everybody; what it shows comes from the other resources.',
     answers: { 200: { description: 'A page.', contentType: 'text/html', schema: { type: 'string' } } },
     handle: async (request, reply) => {

@@ -152,16 +152,16 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   )
   if (sqs === undefined) server.addHook('onRequest', refuseSqs)
   server.addHook('onRequest', async (request) => {
-    // A URL without a route has no right of its own. The 404 answer lists routes, so only users get it.
-    const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredPermission }
+    // A URL without a route has no permission of its own. The 404 answer lists routes, so only users get it.
+    const { permission = 'user' } = request.routeOptions.config as { readonly permission?: RequiredPermission }
     const token = sqs?.has(request) ? await sqs.tokenOf(request) : undefined
     pace.pause(request.raw)
     try {
-      await admit(request, right, broker, options.authentication, clients, token)
+      await admit(request, permission, broker, options.authentication, clients, token)
     } finally {
       pace.resume(request.raw)
     }
-    if (right !== 'open' && broker.users?.admitsAnonymous === true) anonymous.handleRequest(request)
+    if (permission !== 'open' && broker.users?.admitsAnonymous === true) anonymous.handleRequest(request)
   })
   server.addHook('preParsing', inflateBodies(bodyBytesMax))
   server.addHook('onSend', (request, reply, payload, done) => {
@@ -196,14 +196,14 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const repeated = new RepeatedRequests(broker)
   for (const route of routes) {
     const exposeHeadRoute = hasHead(route)
-    const { right } = route
-    const config = { right }
+    const { permission } = route
+    const config = { permission }
     for (const path of route.paths) {
       const handler = (request: FastifyRequest, reply: FastifyReply) => {
         const isDry = isDryRun(route, request)
         const audit = !isDry && isAudited(route) ? beginAudit(broker, log, request) : undefined
         const checked = (answer: unknown) => {
-          if (right !== 'open') requesterOf(request).checkAsked(right)
+          if (permission !== 'open') requesterOf(request).checkAsked(permission)
           audit?.(answer)
           return answer
         }

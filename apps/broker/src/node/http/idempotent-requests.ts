@@ -43,9 +43,9 @@ export function withChangeKey(route: Route): Route {
   const { method, paths, headers, problems = [] } = route
   if (method === 'GET' || headers?.['Idempotency-Key'] !== undefined) return route
   // The requests of workers are safe to repeat, and their answers have messages, which must not be stored again.
-  if (route.right === 'subscribe') return route
+  if (route.permission === 'subscribe') return route
   // A key belongs to a user, and the answer to a sign-in has a token.
-  if (route.right === 'open') return route
+  if (route.permission === 'open') return route
   if (method !== 'DELETE' && paths.some((path) => SECRET_PATHS.includes(path))) return route
   const all = [...new Set([...problems, 409])]
   return { ...route, headers: { ...headers, 'Idempotency-Key': CHANGE_KEY }, problems: all }

@@ -166,7 +166,10 @@ function mayRepeat(request: FastifyRequest): boolean {
 
 /** Whether a request takes, extends or settles messages. */
 function isOfWorker({ method, routeOptions }: FastifyRequest): boolean {
-  return method === 'POST' && (routeOptions.config as { readonly right?: RequiredPermission }).right === 'subscribe'
+  return (
+    method === 'POST' &&
+    (routeOptions.config as { readonly permission?: RequiredPermission }).permission === 'subscribe'
+  )
 }
 
 /** A request that is being forwarded to the leader. */

@@ -15,7 +15,7 @@ export function openApiRoute(routes: readonly Route[]): Route {
   const route: Route = {
     method: 'GET',
     paths: ['/v1/openapi.json'],
-    right: 'user',
+    permission: 'user',
     summary: 'This document.',
     answers: { 200: { description: 'An OpenAPI 3.1 document.', schema: { type: 'object' } } },
     handle: (_request, reply) => {
@@ -92,19 +92,19 @@ function operationIdOf(method: string, path: string): string {
 }
 
 function operationOf(route: Route, path: string): JsonSchema {
-  const { summary, query, headers, body, answers, problems = [], right } = route
+  const { summary, query, headers, body, answers, problems = [], permission } = route
   const responses: Record<string, unknown> = {}
   for (const status of Object.keys(answers)) responses[status] = responseOf(answers[Number(status)]!)
   for (const status of [...PROBLEMS, ...problems].sort((a, b) => a - b))
     responses[status] = { $ref: '#/components/responses/Problem' }
-  if (right !== 'open') responses[401] = { $ref: '#/components/responses/Unauthorized' }
+  if (permission !== 'open') responses[401] = { $ref: '#/components/responses/Unauthorized' }
   const parameters = [...parametersOf(query, 'query'), ...parametersOf(headers, 'header')]
   return {
     operationId: operationIdOf(route.method, path),
     summary,
     description: descriptionOf(answers),
     tags: [TAGS.find(([, , pattern]) => pattern.test(path))![0]],
-    ...SECURITY[right],
+    ...SECURITY[permission],
     ...(parameters.length === 0 ? {} : { parameters }),
     ...(body === undefined
       ? {}

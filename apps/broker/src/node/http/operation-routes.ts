@@ -26,7 +26,7 @@ type Handler = (input: Readonly<Record<string, unknown>>, caller: Caller) => unk
 export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting: WaitingRequests): Route[] {
   return (Object.keys(OPERATIONS) as OperationName[]).map((name) => {
     const operation = OPERATIONS[name]
-    const { method, path, formerPath, right, summary, example = '{...}', answer, problems = [] } = operation
+    const { method, path, formerPath, permission, summary, example = '{...}', answer, problems = [] } = operation
     const fieldsIn = (isQuery: boolean): FieldTable =>
       Object.fromEntries(
         Object.entries(fieldsOf(operation)).filter(([field]) => isInQuery(operation, field) === isQuery),
@@ -37,7 +37,7 @@ export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting
     return {
       method,
       paths: formerPath === undefined ? [path] : [formerPath, path],
-      right,
+      permission,
       summary,
       query,
       ...(hasBody && { body }),

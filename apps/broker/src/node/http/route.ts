@@ -19,8 +19,8 @@ export interface Route {
   /** All paths of the resource. */
   readonly paths: readonly string[]
   readonly summary: string
-  /** The right that a request needs if there are users. */
-  readonly right: RequiredPermission
+  /** The permission that a request needs if there are users. */
+  readonly permission: RequiredPermission
   readonly query?: FieldTable
   readonly headers?: FieldTable
   readonly body?: FieldTable

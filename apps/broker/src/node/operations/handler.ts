@@ -33,8 +33,8 @@ export interface Caller {
 }
 
 /**
- * For each operation, the function that carries it out. A handler must check a right to particular topics itself; the
- * server checks all others.
+ * For each operation, the function that carries it out. A handler must check a permission to particular topics itself;
+ * the server checks all others.
  */
 export type Handlers = {
   readonly [Name in OperationName]: (

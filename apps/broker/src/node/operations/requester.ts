@@ -1,5 +1,5 @@
 import type { RequiredPermission } from '@gomq/api'
-import { allowAll, type Identity, Principal, type Right, type UserAuthorizer } from '@gomq/engine'
+import { allowAll, type Identity, type Permission, Principal, type UserAuthorizer } from '@gomq/engine'
 import { GomqError, invariant } from '@gomq/protocol'
 import { clearInterval, setInterval } from '@gomq/protocol/node'
 
@@ -17,8 +17,8 @@ const RECHECK_INTERVAL_MS = 500
 /** The identity of all requests while there are no users. */
 const ANYBODY: Identity = { user: null }
 
-/** A right to a topic or filter. */
-export type Grant = readonly [right: Right, filter: string]
+/** A permission to a topic or filter. */
+export type Grant = readonly [permission: Permission, filter: string]
 
 /** The user who makes an admin request. Remembers its checks, because permissions can change during a request. */
 export class Requester extends Principal {
@@ -88,13 +88,13 @@ export class Requester extends Principal {
   }
 
   /**
-   * Asserts that the route has checked its right. Called after every run of a route, so a route that forgets the check
-   * fails in any of its tests.
+   * Asserts that the route has checked its permission. Called after every run of a route, so a route that forgets the
+   * check fails in any of its tests.
    */
-  checkAsked(right: RequiredPermission): void {
+  checkAsked(permission: RequiredPermission): void {
     invariant(
-      this.#hasAsked || !ASKED_BY_ROUTE.has(right),
-      `a route that needs the right '${right}' has not asked for it`,
+      this.#hasAsked || !ASKED_BY_ROUTE.has(permission),
+      `a route that needs the permission '${permission}' has not asked for it`,
     )
   }
 
@@ -105,9 +105,9 @@ export class Requester extends Principal {
     return () => [...grants.values()]
   }
 
-  override refusalOf(right: Right, filter: string): GomqError | undefined {
-    const refusal = super.refusalOf(right, filter)
-    if (refusal === undefined) this.#onGranted?.([right, filter])
+  override refusalOf(permission: Permission, filter: string): GomqError | undefined {
+    const refusal = super.refusalOf(permission, filter)
+    if (refusal === undefined) this.#onGranted?.([permission, filter])
     return refusal
   }
 

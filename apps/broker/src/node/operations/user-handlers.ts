@@ -55,7 +55,7 @@ export function userHandlers(
       answerPage(limit, hold, placeOf, () => sortedAbove(entriesOf(requester), after, placeOf))
   return {
     getOwnRights: ({ topic }, { requester }) => ({
-      ...rightsOf(usersOf(broker), requester, topic),
+      ...permissionsOf(usersOf(broker), requester, topic),
       mayMonitor: requester.isMonitor,
     }),
     listUsers: list((requester) => usersFor(usersOf(broker), requester, broker.nowMs()), nameOf),
@@ -169,17 +169,17 @@ function usersOf(broker: Broker): Users {
   return users
 }
 
-function rightsOf(users: Users, requester: Requester, topic: string | undefined) {
+function permissionsOf(users: Users, requester: Requester, topic: string | undefined) {
   if (topic !== undefined)
     return { mayPublish: requester.mayPublish(topic), mayAdminister: requester.mayManage([topic]) }
   const user = users.get(requester.user ?? 'anonymous')
-  const may = (right: 'publish' | 'administer') => user === undefined || hasAny(users, user, right)
+  const may = (permission: 'publish' | 'administer') => user === undefined || hasAny(users, user, permission)
   return { mayPublish: may('publish'), mayAdminister: may('administer') }
 }
 
 /** Whether a user has the permission for some topic, directly or through a role. */
-function hasAny(users: Users, user: User, right: 'publish' | 'administer'): boolean {
-  return user[right].length > 0 || user.roles.some((role) => users.role(role)?.[right].length)
+function hasAny(users: Users, user: User, permission: 'publish' | 'administer'): boolean {
+  return user[permission].length > 0 || user.roles.some((role) => users.role(role)?.[permission].length)
 }
 
 function* usersFor(users: Users, requester: Requester, nowMs: number) {

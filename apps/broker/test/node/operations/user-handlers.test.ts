@@ -123,7 +123,7 @@ test('an old password is accepted for as long as its change allows', async () =>
   expect([await statusAs(old), await statusAs(basic('ann', 'battery staple'))]).toEqual([401, 401])
 })
 
-test('a request over HTTP can ask for replies only in topics where its user has rights', async () => {
+test('a request over HTTP can ask for replies only in topics where its user has permissions', async () => {
   const broker = await brokerWithUsers()
   const ann = await add(broker, { name: 'ann', publish: ['q'], subscribe: ['mine'] })
   const ask = async (replyTo: string) => {

@@ -219,7 +219,7 @@ export class AdminTransport {
       return body
     }
     const error = this.#failuresOf(address).ofAnswer(status, body)
-    // The first attempt may itself have ended the login or the right, so these refusals say nothing about it.
+    // The first attempt may itself have ended the login or the permission, so these refusals say nothing about it.
     const isAboutLogin = error.code === 'AUTH_FAILED' || error.code === 'NOT_AUTHORIZED'
     if (!isPassing(error) && !(wasInDoubt && isAboutLogin)) call.isInDoubt = false
     throw error

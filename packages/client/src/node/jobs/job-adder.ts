@@ -206,7 +206,9 @@ function isAlike(other: Gathering | undefined, group: string, timeoutMs: number)
   return other?.group === group && other.timeoutMs === timeoutMs
 }
 
-/** Whether the broker checks something that other jobs lack: `after`, the right to a reply topic, or a far time. */
+/**
+ * Whether the broker checks something that other jobs lack: `after`, the permission to a reply topic, or a far time.
+ */
 function mayBeRefusedAlone({ headers, delay }: PublishRequest, { after }: JobRequest): boolean {
   const isFar = delay !== undefined && delay - Date.now() > DELAY_MS_MAX / 2
   return after !== null || headers?.[REPLY_TO_HEADER] !== undefined || isFar

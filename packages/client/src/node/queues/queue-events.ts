@@ -9,7 +9,7 @@ import { silent } from '../subscribing/silent.js'
 import type { Subscription } from '../subscribing/subscription.js'
 import type { QueueTarget } from './queue-options.js'
 
-/** A reader needs neither the right to create its queue nor capacity for it. */
+/** A reader needs neither the permission to create its queue nor capacity for it. */
 const CANNOT_CREATE = ['NOT_AUTHORIZED', 'DISK_FULL', 'LIMIT_EXCEEDED']
 
 /** What has happened to a job, in any worker. For its value, result or error, ask `queue.job(id)`. */

@@ -32,7 +32,7 @@ export interface LogPosition {
   readonly offset: number
 }
 
-/** What a broker has said about its log and about the user's rights. */
+/** What a broker has said about its log and about the user's permissions. */
 export interface BrokerView {
   /** The position of the newest record. */
   readonly end: LogPosition

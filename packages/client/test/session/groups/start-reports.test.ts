@@ -305,8 +305,8 @@ describe('while a busy broker has not answered whether messages may start', () =
     story.live(START_PERMIT_MS)
     const first = story.next({ count: 3 })
     expect(story.begin(first)).toBe('later')
-    const [question] = story.flushed(PacketType.BEGIN)
-    const answer = () => story.receive({ type: PacketType.SETTLED, requestId: question!.requestId, late: null })
+    const [request] = story.flushed(PacketType.BEGIN)
+    const answer = () => story.receive({ type: PacketType.SETTLED, requestId: request!.requestId, late: null })
     return { story, first, answer }
   }
 

@@ -1,6 +1,6 @@
 /**
  * What a receipt names. Its text is `offset.delivery.check.group`. The check digits tell a receipt from one that is
- * damaged, made up, or of an earlier group. They are no secret: a receipt grants no right.
+ * damaged, made up, or of an earlier group. They are no secret: a receipt grants no permission.
  */
 export interface Receipt {
   readonly group: string

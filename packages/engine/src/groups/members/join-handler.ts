@@ -138,7 +138,7 @@ export class JoinHandler {
   #enter(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number, progress: JoinProgress): void {
     const { group: name, subscriptionId, requestId } = packet
     const { settings } = group
-    // An MQTT client then tries another name, so it must be able to tell other topics from a missing right.
+    // An MQTT client then tries another name, so it must be able to tell other topics from a missing permission.
     if (packet.isSubscriber && differingSetting(settings, { filters: packet.settings.filters ?? null }))
       throw new GomqError('INVALID_ARGUMENT', `the group ${JSON.stringify(name)} has other topics; choose another name`)
     // Checked first, because later errors name the topics of the group.

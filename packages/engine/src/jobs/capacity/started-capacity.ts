@@ -93,9 +93,9 @@ interface Shortage {
  *              "b" ends, it frees its memory, and the next agent that writes becomes the finisher.
  *     125%     Every write is refused, even that of the finisher.
  *
- * A job cannot finish before those for which it waits. So these share its rights: they start if it has started, and
- * they write if it is the finisher. There are three such waits: a parent for its children, a handler for the jobs that
- * it has added (its _follow-ups_), and a job for the earlier one with its ordering key.
+ * A job cannot finish before those for which it waits. So these share its permissions: they start if it has started,
+ * and they write if it is the finisher. There are three such waits: a parent for its children, a handler for the jobs
+ * that it has added (its _follow-ups_), and a job for the earlier one with its ordering key.
  */
 export class StartedCapacity implements Timed {
   readonly #context: EngineContext

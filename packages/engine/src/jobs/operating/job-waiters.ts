@@ -84,7 +84,7 @@ export class JobWaiters implements Timed {
   }
 
   /** Ends the waits of the callers that may no longer see their job. */
-  handleRightsChanged(): void {
+  handlePermissionsChanged(): void {
     for (const waiter of this.#unanswered) {
       const refusal = waiter.refusal()
       if (refusal === undefined) continue

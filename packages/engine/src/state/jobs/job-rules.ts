@@ -14,7 +14,7 @@ export interface JobRules {
   /** Whether each job keeps its failed attempts. Otherwise only the group's latest errors are known. */
   readonly keepsFailures: boolean
   /** The permissions that the job of another user needs, as text for people. */
-  readonly rights: { readonly toSee: string; readonly toChange: string }
+  readonly permissions: { readonly toSee: string; readonly toChange: string }
   /** Milliseconds for which an ended job is kept; a dead one once it is discarded. @param ownMs  the job's `keepMs` */
   keepMsOf(isDead: boolean, ownMs: number, keep: GroupSettings['keep']): number
 }
@@ -23,7 +23,7 @@ const OF_QUEUE: JobRules = {
   ownsMessages: true,
   keepsDead: true,
   keepsFailures: true,
-  rights: { toSee: 'subscribe to its queue', toChange: 'publish and subscribe to its queue' },
+  permissions: { toSee: 'subscribe to its queue', toChange: 'publish and subscribe to its queue' },
   keepMsOf: (isDead, ownMs, keep) => (isDead ? 0 : ownMs || (keep?.done?.ms ?? 0)),
 }
 
@@ -31,7 +31,7 @@ const OF_GROUP: JobRules = {
   ownsMessages: false,
   keepsDead: false,
   keepsFailures: false,
-  rights: { toSee: 'read its topic', toChange: 'administer its topic' },
+  permissions: { toSee: 'read its topic', toChange: 'administer its topic' },
   keepMsOf: (isDead, ownMs, keep) => (isDead ? (keep?.dead ? 0 : ownMs) : (keep?.done?.ms ?? ownMs)),
 }
 

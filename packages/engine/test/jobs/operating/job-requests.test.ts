@@ -217,7 +217,7 @@ test('a transaction with an unknown child, or a topic that the group does not re
   expect([bench.dataBatches(), bench.status(1)]).toEqual([[], 'NO_SUCH_JOB'])
 })
 
-test('the user who added a job may see and cancel it; others need the rights to read and to administer its topic', () => {
+test('the user who added a job may see and cancel it; others need the permissions to read and to administer its topic', () => {
   const only =
     (...users: string[]) =>
     ({ user }: { user: string | null }) =>
@@ -237,7 +237,7 @@ test('the user who added a job may see and cancel it; others need the rights to 
   expect(allowed((from) => bench.sendAdd([{ number: 10 + from, after: [1] }], from))).toEqual(['owner'])
 })
 
-test('a job is no duplicate of one on a topic for which its user has no right', () => {
+test('a job is no duplicate of one on a topic for which its user has no permission', () => {
   const refused = () => new GomqError('NOT_AUTHORIZED', 'no')
   const authorizer: Authorizer = {
     connect: ({ clientId, user }) => ({ clientId, user: user ?? null }),

@@ -86,7 +86,7 @@ function apartFromDue(blocks: readonly Block[]): Block[][] {
   return parts
 }
 
-/** @throws GomqError  the right was taken a moment ago, so the next round decides about all rows of the topic */
+/** @throws GomqError  the permission was taken a moment ago, so the next round decides about all rows of the topic */
 async function refuse({ fence, outcomes }: Sender, rows: readonly Row[], error: GomqError): Promise<void> {
   const topics = rows.flatMap((row) => topicOf(row) ?? [])
   if (error.code === 'NOT_AUTHORIZED' && (await fence.look(topics)).denied.size > 0) throw error

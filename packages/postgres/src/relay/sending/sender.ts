@@ -14,7 +14,7 @@ export interface Outcomes {
   readonly refused: Map<Row, GomqError>
   /** For sent jobs, the id at the broker. That of a duplicate is {@link Sent.duplicateOf}. */
   readonly earlierJobs: Map<string, string>
-  /** For each job that waits for a right, the topic. */
+  /** For each job that waits for a permission, the topic. */
   readonly deniedJobs: Map<string | undefined, string>
 }
 

@@ -28,13 +28,13 @@ const NOBODY: Identity = { user: null }
  */
 export async function admit(
   request: FastifyRequest,
-  right: RequiredPermission,
+  permission: RequiredPermission,
   broker: Broker,
   authentication: Authentication | undefined,
   clients: RequestClients,
   token?: string | null,
 ): Promise<void> {
-  if (right === 'open') {
+  if (permission === 'open') {
     // A health check with an outdated password is treated like one without a user. If it were refused, the broker could
     // be restarted for no reason.
     if (request.headers.authorization !== undefined || originOf(request.raw.socket)?.certificateName !== undefined)
@@ -69,23 +69,23 @@ export async function admit(
   const recheck = claim.token === undefined ? undefined : () => authentication?.identify(users, claim)
   const requester = new Requester(authorizer, identity, recheck)
   noteUser(request, requester)
-  if (identity === NOBODY && BEYOND_TOKENS.has(right))
+  if (identity === NOBODY && BEYOND_TOKENS.has(permission))
     throw new GomqError(
       'AUTH_FAILED',
       'only users may change users, roles and passwords; send a user name and its password',
     )
-  if (claim.token !== undefined && BEYOND_TOKENS.has(right))
+  if (claim.token !== undefined && BEYOND_TOKENS.has(permission))
     throw new GomqError(
       'NOT_AUTHORIZED',
       'a token is not enough to change users, roles and passwords, or to make tokens; send a user name and its password',
     )
-  if (right === 'login' && claim.credentials === null && !requester.isAdministrator)
+  if (permission === 'login' && claim.credentials === null && !requester.isAdministrator)
     throw new GomqError(
       'NOT_AUTHORIZED',
       'a certificate is not enough for a password or a token of your own; send your password, or ask an administrator',
     )
-  if (right === 'monitor') requester.monitors()
-  if (OF_ADMINISTRATORS.has(right)) requester.manages('#')
+  if (permission === 'monitor') requester.monitors()
+  if (OF_ADMINISTRATORS.has(permission)) requester.manages('#')
   letIn(request, requester)
 }
 

@@ -25,7 +25,9 @@ export function requesterOf({ raw }: FastifyRequest): Requester {
   return requester
 }
 
-/** Whether {@link requesterOf} may be called. On an `open` route, true only if the request has the right `monitor`. */
+/**
+ * Whether {@link requesterOf} may be called. On an `open` route, true only if the request has the permission `monitor`.
+ */
 export function isLetIn({ raw }: FastifyRequest): boolean {
   return REQUESTERS.has(raw)
 }

@@ -56,7 +56,7 @@ export function signInRoutes(signOn: SingleSignOn | undefined, hasUsers: () => b
     {
       method: SIGN_IN_ENDPOINT.method,
       paths: [SIGN_IN_ENDPOINT.path],
-      right: 'open',
+      permission: 'open',
       summary: 'Whether the console offers to sign in, and how.',
       answers: {
         200: {
@@ -69,7 +69,7 @@ export function signInRoutes(signOn: SingleSignOn | undefined, hasUsers: () => b
     {
       method: SIGN_IN_START_ENDPOINT.method,
       paths: [SIGN_IN_START_ENDPOINT.path],
-      right: 'open',
+      permission: 'open',
       summary: 'Starts a sign-in at the OpenID provider. The broker stores nothing.',
       body: START,
       answers: {
@@ -87,7 +87,7 @@ export function signInRoutes(signOn: SingleSignOn | undefined, hasUsers: () => b
     {
       method: SIGN_IN_FINISH_ENDPOINT.method,
       paths: [SIGN_IN_FINISH_ENDPOINT.path],
-      right: 'open',
+      permission: 'open',
       summary: "Exchanges the provider's code for a token, and adds the user or replaces its roles.",
       body: FINISH,
       answers: {

@@ -64,7 +64,7 @@ function readText(
   { bytesMax: userBytesMax, elementsMax, held }: BodyLimits,
   done: (error: GomqError | null, text: string) => void,
 ): void {
-  const isOpen = (request.routeOptions.config as { readonly right?: RequiredPermission }).right === 'open'
+  const isOpen = (request.routeOptions.config as { readonly permission?: RequiredPermission }).permission === 'open'
   const bytesMax = isOpen ? OPEN_BODY_BYTES_MAX : userBytesMax
   if (Number(request.headers['content-length'] ?? 0) > bytesMax) {
     done(tooLarge(bytesMax, isOpen), '')

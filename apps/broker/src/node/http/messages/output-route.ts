@@ -15,7 +15,7 @@ export function outputRoute(broker: Broker, held: RequestMemory, waiting: Waitin
   return {
     method: 'GET',
     paths: [OPERATIONS.writeJobOutput.path],
-    right: 'user',
+    permission: 'user',
     summary:
       'The output of a job, as server-sent events. After an event `reset`, forget all earlier chunks. Ends with an event `finished` that holds `state`, `error` and `code`, or with `end` and a problem document.',
     query: QUERY,

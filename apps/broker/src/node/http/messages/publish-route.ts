@@ -57,7 +57,7 @@ export function publishRoute(broker: Broker, messageBytesMax: number): Route {
   return {
     method: 'POST',
     paths: ['/pub', PUBLISH_ENDPOINT.path],
-    right: 'publish',
+    permission: 'publish',
     summary: 'Publishes a message.',
     headers: { 'Idempotency-Key': IDEMPOTENCY_KEY },
     body: PUBLISH_FIELDS,
@@ -87,7 +87,7 @@ export function publishBatchRoute(broker: Broker, messageBytesMax: number): Rout
   return {
     method: 'POST',
     paths: ['/v1/publish/batch'],
-    right: 'publish',
+    permission: 'publish',
     summary: 'Publishes many messages of one topic, all or none.',
     headers: { 'Idempotency-Key': IDEMPOTENCY_KEY },
     body: BATCH_FIELDS,
@@ -113,7 +113,7 @@ export function publishCopyRoute(broker: Broker, messageBytesMax: number): Route
   return {
     method: 'POST',
     paths: [PUBLISH_COPY_ENDPOINT.path],
-    right: 'publish',
+    permission: 'publish',
     summary:
       'Publishes the value, key and headers of a stored message again, byte for byte: with QoS 1, not retained, and without a time to live.',
     headers: { 'Idempotency-Key': IDEMPOTENCY_KEY },

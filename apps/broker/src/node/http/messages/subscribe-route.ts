@@ -60,7 +60,7 @@ export function subscribeRoute(broker: Broker, held: RequestMemory, waiting: Wai
   return {
     method: 'GET',
     paths: [SUBSCRIBE_ENDPOINT.path],
-    right: 'subscribe',
+    permission: 'subscribe',
     summary:
       'Messages as they come, as server-sent events. An event `missed` names offsets that retention removed before they came: `{"from": 12, "to": 40}`, half-open. Ends with an event `end` that holds a problem document.',
     query: QUERY,

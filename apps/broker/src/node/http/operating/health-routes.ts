@@ -22,7 +22,7 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
     {
       method: 'GET',
       paths: [HEALTH_ENDPOINT.path],
-      right: 'open',
+      permission: 'open',
       summary:
         'Whether the process is alive, with current counts. Once there are users, only those who may read the metrics get the counts.',
       answers: {
@@ -56,7 +56,7 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
     {
       method: 'GET',
       paths: ['/readyz'],
-      right: 'open',
+      permission: 'open',
       summary: 'Whether clients may be sent here, and the next broker may be restarted.',
       answers: {
         200: {

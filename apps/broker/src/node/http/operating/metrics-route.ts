@@ -21,7 +21,7 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
   return {
     method: 'GET',
     paths: ['/metrics'],
-    right: 'monitor',
+    permission: 'monitor',
     summary: 'The counts of /healthz, those of consumer groups and those of the process, for Prometheus.',
     answers: {
       200: { description: "Prometheus' text format.", contentType: 'text/plain', schema: { type: 'string' } },

@@ -16,7 +16,7 @@ import { type SqsMemory, SqsQueues } from './sqs-queues.js'
 const QUEUE_PATH = '/:account(^\\d+$)/:queue'
 
 /** A follower treats the requests as a worker's: they may wait for long, and their clients repeat them. */
-const CONFIG = { right: 'subscribe', isSqs: true }
+const CONFIG = { permission: 'subscribe', isSqs: true }
 
 /** What the routes share with those of the HTTP API. */
 interface SqsParts {

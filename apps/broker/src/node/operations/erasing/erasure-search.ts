@@ -419,7 +419,7 @@ export class ErasureSearch {
 
   /**
    * Finds the messages that have left the log, but for which a group still has errors. Their topics are unknown, so the
-   * right to manage the group decides.
+   * permission to manage the group decides.
    */
   async #findErrors(offsets: readonly Offset[]): Promise<void> {
     const stored = new StoredBatches(this.#broker)

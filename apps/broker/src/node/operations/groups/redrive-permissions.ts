@@ -5,7 +5,7 @@ import type { Requester } from '../requester.js'
 
 /**
  * Checks the permission to set the label with a redrive policy of SQS. The broker makes the copies, so a user could
- * otherwise read one queue, or write to another, without the right.
+ * otherwise read one queue, or write to another, without the permission.
  * @throws GomqError NOT_AUTHORIZED; INVALID_ARGUMENT  the target does not allow this source
  */
 export async function checkRedrivePermissions(

@@ -5,8 +5,8 @@ import type { Broker } from '../../../broker.js'
 import { LongWork } from '../long-work.js'
 import { NAMED_MAX } from './effect.js'
 
-/** The words for the rules of each right. */
-const RIGHTS = { publish: 'publish to', subscribe: 'subscribe to', administer: 'administer' } as const
+/** The words for the rules of each permission. */
+const PERMISSIONS = { publish: 'publish to', subscribe: 'subscribe to', administer: 'administer' } as const
 
 type Rules = ReturnType<Users['permissionsOf']>
 type AccessChange = readonly [fate: 'allowed' | 'denied', reason: string]
@@ -30,7 +30,7 @@ export async function countAccessChange(
       ['denied', after, before],
     ] as const)
       for (const role of has.roles)
-        if (!had.roles.includes(role) && hasOwnRights(broker, role)) changes.push([fate, `the role ${role}`])
+        if (!had.roles.includes(role) && hasOwnPermissions(broker, role)) changes.push([fate, `the role ${role}`])
     for (const each of changes)
       if (!byChange.get(String(each))?.names.push(before.name))
         byChange.set(String(each), { change: each, names: [before.name] })
@@ -58,7 +58,7 @@ export async function countAccessChange(
 }
 
 /** Whether a role gives more than its rules do: it is built in, or owns a group. */
-function hasOwnRights({ listing }: Broker, role: string): boolean {
+function hasOwnPermissions({ listing }: Broker, role: string): boolean {
   return role === 'monitor' || [...listing.groupNames()].some((name) => listing.settingsOf(name)!.owner === role)
 }
 
@@ -79,9 +79,9 @@ function accessChanges(before: Rules, after: Rules): AccessChange[] {
   }
   add('allowed', before.deny, after.deny, (filters) => `${NO_LONGER_DENIED} ${filters}`)
   add('denied', after.deny, before.deny, (filters) => `denied ${filters}`)
-  for (const [right, verb] of Object.entries(RIGHTS) as [keyof typeof RIGHTS, string][]) {
-    add('allowed', after[right], before[right], (filters) => `${verb} ${filters}`)
-    add('denied', before[right], after[right], (filters) => `${verb} ${filters}`)
+  for (const [permission, verb] of Object.entries(PERMISSIONS) as [keyof typeof PERMISSIONS, string][]) {
+    add('allowed', after[permission], before[permission], (filters) => `${verb} ${filters}`)
+    add('denied', before[permission], after[permission], (filters) => `${verb} ${filters}`)
   }
   return changes
 }

@@ -11,7 +11,9 @@ const ROUTES = httpRoutes({
   messageBytesMax: 1024,
   httpHosts: [],
   log: pino({ level: 'silent' }),
-}).flatMap(({ method, paths, right }) => paths.map((path) => ({ name: `${method} ${path}`, method, path, right })))
+}).flatMap(({ method, paths, permission }) =>
+  paths.map((path) => ({ name: `${method} ${path}`, method, path, permission })),
+)
 
 interface Sample {
   readonly query?: string
@@ -84,7 +86,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'PUT /v1/policies': { body: { filter: 'a', maxCount: 1 } },
   'DELETE /v1/policies': { query: '?filter=b', before: () => ['PUT', '/v1/policies', { filter: 'b', maxCount: 1 }] },
   'DELETE /v1/topics': { query: '?topic=a', before: published },
-  // There are no such sessions, but the broker checks the right to remove them first.
+  // There are no such sessions, but the broker checks the permission to remove them first.
   'DELETE /v1/sessions': { query: '?clientId=c&user=root' },
   'DELETE /v1/subscriptions': { query: '?clientId=c&name=s&user=root' },
   'GET /v1/schedules': {},
@@ -169,7 +171,7 @@ async function addUser(broker: HttpTarget, user: object, as?: Record<string, str
   return basic(String(json['name']), String(json['password']))
 }
 
-test('every route refuses unknown users and users without its right and changes nothing, and works with the right', async () => {
+test('every route refuses unknown users and users without its right and changes nothing, and works with the permission', async () => {
   const { broker, settled } = await startStillBroker()
   const root = await addUser(broker, { name: 'root', ...ALL })
   const weak = await addUser(
@@ -194,7 +196,7 @@ test('every route refuses unknown users and users without its right and changes 
   }
   // A sample may need what an earlier one has made.
   const placeOf = ({ name }: { name: string }) => Object.keys(SAMPLES).indexOf(name)
-  for (const { name, method, path, right } of ROUTES.toSorted((a, b) => placeOf(a) - placeOf(b))) {
+  for (const { name, method, path, permission } of ROUTES.toSorted((a, b) => placeOf(a) - placeOf(b))) {
     const sample = SAMPLES[name]
     expect(sample, `${name} needs a sample here`).toBeDefined()
     const { query = '', body, before } = sample!
@@ -207,14 +209,14 @@ test('every route refuses unknown users and users without its right and changes 
       continue
     }
     const end = await settled()
-    expect(await ask(method, path + query, body, {}), `${name} of a stranger`).toBe(right === 'open' ? 200 : 401)
-    const isRefused = !(right === 'open' || right === 'user') || OF_ANOTHER.test(name) || HIDDEN.test(name)
-    expect(await ask(method, path + query, body, weak), `${name} without ${right}`).toBe(
+    expect(await ask(method, path + query, body, {}), `${name} of a stranger`).toBe(permission === 'open' ? 200 : 401)
+    const isRefused = !(permission === 'open' || permission === 'user') || OF_ANOTHER.test(name) || HIDDEN.test(name)
+    expect(await ask(method, path + query, body, weak), `${name} without ${permission}`).toBe(
       name === BY_RECEIPT ? 400 : !isRefused || BY_ITEM.test(name) ? 200 : HIDDEN.test(name) ? 404 : 403,
     )
     expect(await settled(), `${name} changes nothing`).toBe(end)
     const expected = NOTHING_THERE.test(name) ? 404 : name === 'PUT /v1/jobs/retry' ? 409 : 200
-    expect(await ask(method, path + query, body, root), `${name} with ${right}`).toBe(
+    expect(await ask(method, path + query, body, root), `${name} with ${permission}`).toBe(
       name === BY_RECEIPT ? 400 : expected,
     )
   }

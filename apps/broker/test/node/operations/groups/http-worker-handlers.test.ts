@@ -181,7 +181,7 @@ test('a job has the progress and the result that its worker sends, and the worke
   expect(await take()).toEqual([])
 })
 
-test('a receipt grants no right, and a user who loses the right while it waits gets no message', async () => {
+test('a receipt grants no permission, and a user who loses the right while it waits gets no message', async () => {
   const { broker, post, take, extend, settle, view, untilWaiting } = await withGroup()
   const add = async (user: object, as?: Headers) => {
     const { json } = await call(broker, 'POST', '/v1/users', user, as)

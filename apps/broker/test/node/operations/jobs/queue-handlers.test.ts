@@ -77,7 +77,7 @@ test('a job is run, retried and removed, and a resent request gets its first ans
   expect(await read('/v1/jobs/counts?queue=q')).toEqual({ ...NONE, delayed: 1 })
 })
 
-test('only a user with rights to a queue makes it, by a take or by its settings', async () => {
+test('only a user with permissions to a queue makes it, by a take or by its settings', async () => {
   const { send } = await scene()
   const password = 'a long password'
   const all = ['#']

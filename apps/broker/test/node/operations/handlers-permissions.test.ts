@@ -49,7 +49,7 @@ const READERS: Outcomes = [NO, OK, NO]
 interface Row {
   readonly input?: object
   readonly outcomes: Outcomes
-  /** The outcome for the administrator, if the request passes the check of rights and then fails. */
+  /** The outcome for the administrator, if the request passes the check of permissions and then fails. */
   readonly allowed?: string
   /** The same request in the native protocol. */
   readonly packet?: object
@@ -281,10 +281,10 @@ async function scene() {
     const { method, url, body } = requestOf(OPERATIONS[name], input)
     return call(broker, method, url, body ?? (method === 'PUT' ? {} : undefined), { ...loginOf(user), ...headers })
   }
-  for (const [name, rights] of Object.entries(USERS)) {
+  for (const [name, permissions] of Object.entries(USERS)) {
     // The user `anonymous` keeps the worker connected.
     const anonymous = name === 'administrator' && { keepAnonymous: true }
-    const { json } = await http('administrator', 'addUser', { name, ...rights, ...anonymous })
+    const { json } = await http('administrator', 'addUser', { name, ...permissions, ...anonymous })
     passwords.set(name, json['password'] as string)
   }
   const connect = async (user: User | null) => {
@@ -450,7 +450,7 @@ test('every native request either has a twin in the table of operations, or is k
   const others = Object.keys(PACKET_PERMISSIONS).filter(
     (type) => !tested.has(PacketType[type as keyof typeof PacketType]),
   )
-  // A JOIN has other rights than `setGroup`, and a test of its own.
+  // A JOIN has other permissions than `setGroup`, and a test of its own.
   expect(others.sort()).toEqual([...WITHOUT_TWIN, 'JOIN'].sort())
   for (const type of WITHOUT_TWIN)
     expect(operationOf({ type: PacketType[type as keyof typeof PacketType] } as EngineRequest)).toBeUndefined()
@@ -625,7 +625,7 @@ test('the answer to a changed policy names only a group that the user may see', 
     expect([status, json['keptFor']]).toEqual([200, undefined])
 })
 
-test('an answer is repeated only while the user has the rights for it', async () => {
+test('an answer is repeated only while the user has the permissions for it', async () => {
   const { http, connect } = await scene()
   const native = await connect('outsider')
   const schedule = { name: 'mine', everyMs: 3_600_000, topic: 'own/1', body: 'x' }
@@ -650,12 +650,12 @@ test('an answer is repeated only while the user has the rights for it', async ()
 
 test('`reply-to` needs the same right both ways, also without a user name', async () => {
   const { broker, http, connect, loginOf } = await scene()
-  const rights = { publish: ['own/#'], subscribe: ['read/#'], administer: ['managed/#'] }
-  await http('administrator', 'changeUser', { name: 'outsider', ...rights })
+  const permissions = { publish: ['own/#'], subscribe: ['read/#'], administer: ['managed/#'] }
+  await http('administrator', 'changeUser', { name: 'outsider', ...permissions })
   await http('administrator', 'changeUser', {
     name: 'anonymous',
-    publish: rights.publish,
-    subscribe: rights.subscribe,
+    publish: permissions.publish,
+    subscribe: permissions.subscribe,
     administer: [],
   })
   for (const user of ['outsider', null] as const) {

@@ -15,28 +15,28 @@ const PACKET_WORDS: Readonly<Record<(typeof PACKET_PERMISSIONS)[keyof typeof PAC
 }
 
 /** Every HTTP route with the permission that it needs. */
-export function printRouteRights(): string {
+export function printRoutePermissions(): string {
   const routes = httpRoutes({ broker: {} as Broker, messageBytesMax: 1, httpHosts: [], log: silentLog })
   const placeOf = ({ paths, method }: (typeof routes)[number]) => `${paths[0]} ${method}`
   const rows = routes
     .toSorted((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1))
-    .map(({ method, paths, right }) => [
+    .map(({ method, paths, permission }) => [
       paths.map((path) => `\`${method} ${path}\``).join(', '),
-      permissionOf({ method, right }),
+      permissionOf({ method, permission }),
     ])
   return markdownTable(['route', 'permission'], rows)
 }
 
 /** Every packet that clients send, with the permission that it needs. */
-export function printPacketRights(): string {
+export function printPacketPermissions(): string {
   return markdownTable(
     ['packet', 'permission'],
-    Object.entries(PACKET_PERMISSIONS).map(([name, right]) => [name, PACKET_WORDS[right]]),
+    Object.entries(PACKET_PERMISSIONS).map(([name, permission]) => [name, PACKET_WORDS[permission]]),
   )
 }
 
 /** Every command of gomqctl that connects to a broker, with the permission that it needs. */
-export function printCommandRights(): string {
-  const rows = Object.entries(commandPermissions()).map(([path, right]) => [`\`gomqctl ${path}\``, right])
+export function printCommandPermissions(): string {
+  const rows = Object.entries(commandPermissions()).map(([path, permission]) => [`\`gomqctl ${path}\``, permission])
   return markdownTable(['command', 'permission'], rows)
 }

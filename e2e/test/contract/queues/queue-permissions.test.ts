@@ -4,19 +4,19 @@ import { expect, test } from 'vitest'
 import { valuesOf } from '../../support/clients/queue-world.js'
 import { embeddedBroker } from '../../support/processes/embedded-broker.js'
 
-test('one permission covers the queues of a team, and tidying needs the rights to add and to work', async () => {
+test('one permission covers the queues of a team, and tidying needs the permissions to add and to work', async () => {
   const broker = await embeddedBroker()
   const password = 'a-long-password'
   await admin(broker.url).users.add('root', { password, administer: ['#'] })
   const login = (user: string) => connect(broker.url.replace('//', `//${user}:${password}@`))
   await using root = await login('root')
-  const rights = {
+  const granted = {
     team: { publish: ['shop/#'], subscribe: ['shop/#'] },
     adder: { publish: ['shop/#'] },
     outsider: { publish: ['hr/#'] },
     reader: { subscribe: ['shop/#'] },
   }
-  for (const [user, permissions] of Object.entries(rights))
+  for (const [user, permissions] of Object.entries(granted))
     await admin(root).users.add(user, { password, ...permissions })
   await using team = await login('team')
   await using adder = await login('adder')

@@ -17,7 +17,7 @@ interface Sample {
   readonly line: string
   /** Commands that root runs first, to create what the command is about. */
   readonly before?: readonly string[]
-  /** What the command shows to users without the right. If missing, they are refused. */
+  /** What the command shows to users without the permission. If missing, they are refused. */
   readonly shown?: string
 }
 
@@ -41,7 +41,7 @@ const PASSWORDS = join(tmpdir(), `gomq-passwords-${process.pid}`)
 /** The weak user sees the refusals of its earlier commands, and no client of root. */
 const OWN_ROWS = expect.stringMatching(/^(.*\tweak\n)+$/)
 
-/** A command line for each command that needs a right. Everything that it names belongs to root. */
+/** A command line for each command that needs a permission. Everything that it names belongs to root. */
 const SAMPLES: { readonly [command: string]: Sample } = {
   pub: { line: '-t a -q 1 pub m' },
   sub: { line: '-t a sub --from earliest -n 1', before: published },
@@ -197,7 +197,7 @@ async function gomqctl(
   return { code, text: code === 0 ? printed : problem }
 }
 
-test('every command is refused and changes nothing without its right, and succeeds with it', async () => {
+test('every command is refused and changes nothing without its permission, and succeeds with it', async () => {
   writeFileSync(EXPORTED, '{"topic":"a","timestamp":1,"qos":1,"value":"m"}\n')
   writeFileSync(PASSWORDS, `moved:$7$101$c2FsdA==$${'A'.repeat(86)}==\n`)
   onTestFinished(() => {
@@ -235,7 +235,7 @@ test('every command is refused and changes nothing without its right, and succee
   }
 })
 
-test('bench sub needs only the right to subscribe, and says so', async () => {
+test('bench sub needs only the permission to subscribe, and says so', async () => {
   const broker = await startBroker()
   await call(broker, 'POST', '/pub', JSON.stringify({ topic: 'a', body: 'm' }))
   const reader = { name: 'reader', password: 'correct horse' }
