@@ -160,7 +160,7 @@ export function rangeOf({ runsOf }: Metric, figure: Figure): string {
 }
 
 /** How a figure stands to another one, as a ratio of at least 1 with its direction: `2.5 × better`. */
-export function verdictOf({ of, isMoreBetter }: Metric, figure: Figure, other: Figure): string {
+export function comparisonOf({ of, isMoreBetter }: Metric, figure: Figure, other: Figure): string {
   const ratio = isMoreBetter ? of(figure) / of(other) : of(other) / of(figure)
   const times = roughly(Math.max(ratio, 1 / ratio))
   return times === '1' ? 'the same' : `${times} × ${ratio > 1 ? 'better' : 'worse'}`

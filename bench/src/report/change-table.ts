@@ -16,7 +16,11 @@ export interface CaseRuns {
 }
 
 /** A change is beyond the noise if every run of one build is better than every run of the other. */
-export function verdictOf({ unit, before, now }: Omit<CaseRuns, 'peakMiB'>): 'faster' | 'slower' | 'within the noise' {
+export function comparisonOf({
+  unit,
+  before,
+  now,
+}: Omit<CaseRuns, 'peakMiB'>): 'faster' | 'slower' | 'within the noise' {
   const isHigher = Math.min(...now) > Math.max(...before)
   if (!isHigher && Math.max(...now) >= Math.min(...before)) return 'within the noise'
   return isHigher === (unit === 'a second') ? 'faster' : 'slower'
@@ -29,7 +33,7 @@ export function changeTable(commit: string, cases: readonly CaseRuns[]): string 
   const rows = cases.map((each) => {
     const ratio = (median(each.now) / median(each.before)).toFixed(2)
     const memory = each.peakMiB.now === 0 ? '-' : `${grouped(each.peakMiB.before)}, now ${grouped(each.peakMiB.now)}`
-    return [`${each.name} (${each.unit})`, cell(each.before), cell(each.now), ratio, verdictOf(each), memory]
+    return [`${each.name} (${each.unit})`, cell(each.before), cell(each.now), ratio, comparisonOf(each), memory]
   })
   const head = ['case', commit, 'this checkout', 'ratio', 'change', 'server MiB']
   return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |\n`).join('')

@@ -1,5 +1,5 @@
 import type { Figure } from '../figure.js'
-import { bestBy, labelOf, type MeasuredCase, measuredCases, rangeOf, roughly, syncs, verdictOf } from './cases.js'
+import { bestBy, comparisonOf, labelOf, type MeasuredCase, measuredCases, rangeOf, roughly, syncs } from './cases.js'
 import type { Results } from './results.js'
 import { markdownTable } from './table.js'
 
@@ -17,7 +17,7 @@ export function summaryTable(results: Results): string {
         ),
       )
       const named = (other: Figure) => `${labelOf(other.system)} ${roughly(metric.of(other))}`
-      const beside = (best?: Figure) => (best ? `${named(best)}: GoMQ is ${verdictOf(metric, own, best)}` : '-')
+      const beside = (best?: Figure) => (best ? `${named(best)}: GoMQ is ${comparisonOf(metric, own, best)}` : '-')
       const rest = others.filter((other) => other !== synced && other !== unsynced)
       return {
         case: title,
@@ -39,7 +39,7 @@ export function clusterTable(results: Results): string {
     return {
       case: each.title,
       'three brokers': withUnit(each, three),
-      'against one broker': verdictOf(each.metric, three, each.own),
+      'against one broker': comparisonOf(each.metric, three, each.own),
     }
   })
   return rows.length === 0 ? '' : markdownTable(rows)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parseOptions } from '../../src/options.js'
-import { changeTable, verdictOf } from '../../src/report/change-table.js'
+import { changeTable, comparisonOf } from '../../src/report/change-table.js'
 
 test.each([
   ['a second', [13, 14, 15], 'faster'],
@@ -9,8 +9,8 @@ test.each([
   ['us', [13, 14, 15], 'slower'],
   ['a second', [12, 20, 30], 'within the noise'],
   ['a second', [1, 2, 10], 'within the noise'],
-] as const)('beside 10 to 12 %s, %j is %s', (unit, now, verdict) => {
-  expect(verdictOf({ name: 'a', unit, before: [10, 11, 12], now: [...now] })).toBe(verdict)
+] as const)('beside 10 to 12 %s, %j is %s', (unit, now, result) => {
+  expect(comparisonOf({ name: 'a', unit, before: [10, 11, 12], now: [...now] })).toBe(result)
 })
 
 test('the table has the median and the range of each build', () => {

@@ -30,8 +30,8 @@ class TimedLedger extends Ledger {
   /** The ledger in which messages that were acknowledged after this time may be lost. */
   upTo(timeMs: number): Ledger {
     const ledger = new Ledger()
-    for (const [atMs, producer, sequence, fate] of this.#settled)
-      ledger.settle(producer, sequence, fate === 'acked' && atMs > timeMs ? 'unknown' : fate)
+    for (const [atMs, producer, sequence, outcome] of this.#settled)
+      ledger.settle(producer, sequence, outcome === 'acked' && atMs > timeMs ? 'unknown' : outcome)
     return ledger
   }
 }

@@ -9,7 +9,7 @@ import { Ledger, NOTHING_WRONG } from '../support/audits/ledger.js'
 import { isLong } from '../support/campaign.js'
 import { readAll } from '../support/clients/read-all.js'
 import { type Cut, FrameProxy } from '../support/faults/frame-proxy.js'
-import { fateOf } from '../support/loads/killed-load.js'
+import { outcomeOf } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const [seed] = seedsOf(52_009)
@@ -138,7 +138,7 @@ class Load {
       this.#mq
         .publish(`cut/${producer}`, `${producer}:${sequence}`, { qos: 2, timeoutMs: 120_000 })
         .then(() => this.ledger.settle(producer, sequence, 'acked'))
-        .catch((error: unknown) => this.ledger.settle(producer, sequence, fateOf(error)))
+        .catch((error: unknown) => this.ledger.settle(producer, sequence, outcomeOf(error)))
         .finally(() => this.waiting--)
     }
   }

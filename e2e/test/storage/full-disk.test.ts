@@ -7,7 +7,7 @@ import { Ledger, NOTHING_WRONG } from '../support/audits/ledger.js'
 import { isLong } from '../support/campaign.js'
 import { readAll } from '../support/clients/read-all.js'
 import { SmallDisk } from '../support/faults/small-disk.js'
-import { fateOf, RECONNECT } from '../support/loads/killed-load.js'
+import { outcomeOf, RECONNECT } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
@@ -144,7 +144,7 @@ async function fill(
       .catch((error: unknown) => {
         const code = error instanceof GomqError ? error.code : String(error)
         codes.set(code, (codes.get(code) ?? 0) + 1)
-        ledger.settle(name, number, fateOf(error))
+        ledger.settle(name, number, outcomeOf(error))
       })
       .finally(() => waiting.delete(settled))
     waiting.add(settled)

@@ -31,7 +31,7 @@ export interface StopWaitOptions {
 }
 
 /** Whether a broker may stop now, and why. */
-export interface StopVerdict {
+export interface StopResult {
   readonly mayStop: boolean
   readonly reason: string
 }
@@ -44,7 +44,7 @@ export interface StopVerdict {
  * `timeoutMs`, and after two leases in which the coordinator was away and the broker was not ready or not reachable.
  * The latter ends an uninstall, which removes the coordinator together with the brokers' host names.
  */
-export function waitToStop(options: StopWaitOptions): Promise<StopVerdict> {
+export function waitToStop(options: StopWaitOptions): Promise<StopResult> {
   return new StopWait(options).run()
 }
 
@@ -61,21 +61,21 @@ class StopWait {
     this.#heardMs = options.clock.monotonicMs()
   }
 
-  async run(): Promise<StopVerdict> {
+  async run(): Promise<StopResult> {
     const { clock, timeoutMs, leaseMs, onWaiting } = this.#options
     const untilMs = clock.monotonicMs() + timeoutMs
     let reported: string | undefined
     for (;;) {
-      const verdict = await this.#check()
+      const result = await this.#check()
       const nowMs = clock.monotonicMs()
-      if (verdict.mayStop || nowMs >= untilMs || nowMs - this.#heardMs >= 2 * leaseMs) return verdict
-      if (verdict.reason !== reported) onWaiting(verdict.reason)
-      reported = verdict.reason
+      if (result.mayStop || nowMs >= untilMs || nowMs - this.#heardMs >= 2 * leaseMs) return result
+      if (result.reason !== reported) onWaiting(result.reason)
+      reported = result.reason
       await new Promise<void>((resolve) => clock.schedule(STOP_POLL_MS, resolve))
     }
   }
 
-  async #check(): Promise<StopVerdict> {
+  async #check(): Promise<StopResult> {
     const { id, address, clock, isReady } = this.#options
     const own = await this.#probe(address)
     if (own === 'refused') return go(`${id} does not run`)
@@ -129,7 +129,7 @@ class StopWait {
   }
 
   /** A broker that hangs is listed as in sync for some seconds more, so each one must also answer. */
-  async #countOthers(view: ClusterView, replicas: number): Promise<StopVerdict> {
+  async #countOthers(view: ClusterView, replicas: number): Promise<StopResult> {
     const staying = stayingBrokers(view, this.#options.id)
     const answers = await Promise.all(staying.map(({ addresses }) => this.#probe(addresses.replication)))
     const ids = staying.filter((_, i) => answers[i] === 'open').map(({ id }) => id)
@@ -143,10 +143,10 @@ class StopWait {
   }
 }
 
-function go(reason: string): StopVerdict {
+function go(reason: string): StopResult {
   return { mayStop: true, reason }
 }
 
-function wait(reason: string): StopVerdict {
+function wait(reason: string): StopResult {
   return { mayStop: false, reason }
 }

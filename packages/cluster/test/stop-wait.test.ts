@@ -2,7 +2,7 @@ import { GomqError } from '@gomq/protocol'
 import { describe, expect, it } from 'vitest'
 import type { StoppingBroker } from '../src/cluster-view.js'
 import { STOP_ANNOUNCED_MS } from '../src/limits.js'
-import { type StopVerdict, type StopWaitOptions, waitToStop } from '../src/stop-wait.js'
+import { type StopResult, type StopWaitOptions, waitToStop } from '../src/stop-wait.js'
 import { cluster } from './support/small-cluster.js'
 
 /** A cluster of `a`, `b` and `c`, and the means to begin the wait for one of its brokers. */
@@ -32,10 +32,10 @@ async function stoppable() {
     },
   }
   const wait = (id: string, isReady = async () => false) => {
-    const seen: { verdict?: StopVerdict } = {}
+    const seen: { result?: StopResult } = {}
     const ports = { coordinator, clock, transport: network.transport(`hook of ${id}`), onWaiting: () => undefined }
-    void waitToStop({ id, address: id, timeoutMs: 60_000, leaseMs: 5000, isReady, ...ports }).then((verdict) => {
-      seen.verdict = verdict
+    void waitToStop({ id, address: id, timeoutMs: 60_000, leaseMs: 5000, isReady, ...ports }).then((result) => {
+      seen.result = result
     })
     return seen
   }
@@ -48,8 +48,8 @@ describe('the wait before a stop', () => {
     const { clock, wait, brokers, start, etcd } = await stoppable()
     const waits = [wait('a'), wait('b')]
     await clock.run(5000)
-    expect(waits.filter(({ verdict }) => verdict?.mayStop)).toHaveLength(1)
-    const gone = waits.findIndex(({ verdict }) => verdict !== undefined)
+    expect(waits.filter(({ result }) => result?.mayStop)).toHaveLength(1)
+    const gone = waits.findIndex(({ result }) => result !== undefined)
     const { id } = brokers[gone]!.node
     const disk = brokers[gone]!.crash()
     etcd.stopping = etcd.stopping.filter((broker) => broker.id !== id)
@@ -57,7 +57,7 @@ describe('the wait before a stop', () => {
     expect(waits[1 - gone]).toEqual({})
     start(id, disk)
     await clock.run(3000)
-    expect(waits[1 - gone]!.verdict).toMatchObject({ mayStop: true })
+    expect(waits[1 - gone]!.result).toMatchObject({ mayStop: true })
   })
 
   it('does not count the announcement of an earlier process', async () => {
@@ -65,7 +65,7 @@ describe('the wait before a stop', () => {
     etcd.stopping = [{ id: 'a', startedAtMs: 1 }]
     const seen = wait('b')
     await clock.run(1000)
-    expect(seen.verdict).toMatchObject({ mayStop: true })
+    expect(seen.result).toMatchObject({ mayStop: true })
   })
 
   it('does not count a broker that is listed as in sync and does not answer, and gives up in time', async () => {
@@ -75,7 +75,7 @@ describe('the wait before a stop', () => {
     await clock.run(55_000)
     expect([seen, inSync()]).toEqual([{}, ['a', 'b', 'c']])
     await clock.run(10_000)
-    expect(seen.verdict).toMatchObject({ mayStop: false })
+    expect(seen.result).toMatchObject({ mayStop: false })
   })
 
   it('does not count a broker that answers and still copies the log', async () => {
@@ -89,14 +89,14 @@ describe('the wait before a stop', () => {
     expect(seen).toEqual({})
     network.healAll()
     await clock.run(8000)
-    expect(seen.verdict).toMatchObject({ mayStop: true })
+    expect(seen.result).toMatchObject({ mayStop: true })
   })
 
   it('ends for all if all brokers stop', async () => {
     const { clock, wait } = await stoppable()
     const waits = ['a', 'b', 'c'].map((id) => wait(id))
     await clock.run(4000)
-    expect(waits.map(({ verdict }) => verdict?.mayStop)).toEqual([true, true, true])
+    expect(waits.map(({ result }) => result?.mayStop)).toEqual([true, true, true])
   })
 
   it('ends for the running brokers if they all stop while another is down', async () => {
@@ -108,7 +108,7 @@ describe('the wait before a stop', () => {
     expect(alone).toEqual({})
     const last = wait(leader.node.id)
     await clock.run(4000)
-    expect([alone.verdict?.mayStop, last.verdict?.mayStop]).toEqual([true, true])
+    expect([alone.result?.mayStop, last.result?.mayStop]).toEqual([true, true])
   })
 
   it('does not take it for an uninstall if the others register again a moment later', async () => {
@@ -147,7 +147,7 @@ describe('the wait before a stop', () => {
     expect(seen).toEqual({})
     void leader.node.replication.resize(3)
     await clock.run(2000)
-    expect(seen.verdict).toMatchObject({ mayStop: true })
+    expect(seen.result).toMatchObject({ mayStop: true })
   })
 
   it('ends at once in a cluster that cannot spare a broker', async () => {
@@ -157,7 +157,7 @@ describe('the wait before a stop', () => {
     await clock.run(1000)
     const seen = wait(second.node.id)
     await clock.run(200)
-    expect(seen.verdict).toMatchObject({ mayStop: true })
+    expect(seen.result).toMatchObject({ mayStop: true })
   })
 
   it('holds the only broker that reaches etcd while the others run', async () => {
@@ -168,7 +168,7 @@ describe('the wait before a stop', () => {
     expect(seen).toEqual({})
     for (const other of brokers.slice(1)) other.crash()
     await clock.run(2000)
-    expect(seen.verdict).toMatchObject({ mayStop: true })
+    expect(seen.result).toMatchObject({ mayStop: true })
   })
 
   it('holds a broker that works without etcd until etcd is back', async () => {
@@ -179,7 +179,7 @@ describe('the wait before a stop', () => {
     expect(seen).toEqual({})
     etcd.isAway = false
     await clock.run(1000)
-    expect(seen.verdict).toMatchObject({ mayStop: true })
+    expect(seen.result).toMatchObject({ mayStop: true })
   })
 
   it('does not hold a working broker whose address has gone together with etcd, as in an uninstall', async () => {
@@ -188,7 +188,7 @@ describe('the wait before a stop', () => {
     network.setDown('a', true)
     const seen = wait('a', async () => true)
     await clock.run(20_000)
-    expect(seen.verdict).toMatchObject({ mayStop: false })
+    expect(seen.result).toMatchObject({ mayStop: false })
   })
 
   it('outlasts a short absence of etcd, gives up in a long one, and needs no etcd for a broker that has ended', async () => {
@@ -199,13 +199,13 @@ describe('the wait before a stop', () => {
     expect(short).toEqual({})
     etcd.isAway = false
     await clock.run(1000)
-    expect(short.verdict).toMatchObject({ mayStop: true })
+    expect(short.result).toMatchObject({ mayStop: true })
     etcd.isAway = true
     second.crash()
     const [long, ended] = [wait(leader.node.id), wait(second.node.id)]
     await clock.run(200)
-    expect(ended.verdict).toMatchObject({ mayStop: true })
+    expect(ended.result).toMatchObject({ mayStop: true })
     await clock.run(11_000)
-    expect(long.verdict).toEqual({ mayStop: false, reason: 'etcd is away' })
+    expect(long.result).toEqual({ mayStop: false, reason: 'etcd is away' })
   })
 })

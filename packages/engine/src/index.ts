@@ -34,7 +34,7 @@ export type { ReceiptErrors, Settlement } from './groups/http-workers/http-worke
 export type { Taken } from './groups/http-workers/long-polls.js'
 export { parseReceipt } from './groups/http-workers/receipt.js'
 export type { GroupView } from './groups/operating/group-view.js'
-export type { MessageStanding } from './groups/operating/message-standing.js'
+export type { MessageStatus } from './groups/operating/message-status.js'
 export type { AddedBatch } from './job-table/job-port.js'
 export type { JobLine } from './job-table/job-results.js'
 export { resultsIn } from './job-table/job-results.js'

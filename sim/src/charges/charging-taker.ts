@@ -70,16 +70,16 @@ export class ChargingTaker extends Caller {
     )
   }
 
-  #settle(broker: Broker, { id, receipt, attempt, verdict }: TakenJob): void {
-    attempt.isPostponed = isPlainPostponement(verdict)
-    const item = { receipt, ...verdict, result: null, cost: attempt.total }
+  #settle(broker: Broker, { id, receipt, attempt, report }: TakenJob): void {
+    attempt.isPostponed = isPlainPostponement(report)
+    const item = { receipt, ...report, result: null, cost: attempt.total }
     this.#ask<ReceiptErrors>(
       broker,
       (then) => broker.command(({ taking }, nowMs) => taking.settle(WORKER, [item], nowMs, then)),
       (errors) => {
         if (errors === undefined) return
         attempt.isConfirmed ||= errors[0] === undefined
-        const what = `${verdict.outcome} after ${attempt.total}, pauses ${verdict.pauses}`
+        const what = `${report.outcome} after ${attempt.total}, pauses ${report.pauses}`
         this.world.trace.add('taker', `${id}: ${what}: ${errors[0]?.code ?? 'confirmed'}`)
         if (this.random.chance(0.8)) this.#job = undefined
       },

@@ -104,7 +104,7 @@ export class ChargingWorker {
     const { process } = this
     const id = this.#ids.get(held.offset)!
     const attempt = this.#employer.ledger.begin(id)
-    const { costs, verdict } = this.#employer.callProvider()
+    const { costs, report } = this.#employer.callProvider()
     this.#unanswered.add(attempt)
     held.deadlineMs = NEVER
     this.#running.set(held, attempt)
@@ -112,7 +112,7 @@ export class ChargingWorker {
     const goOn = () =>
       process.schedule(1 + this.#random.below(100), () => {
         const cost = costs.shift()
-        if (cost === undefined) this.#settle(held, attempt, verdict)
+        if (cost === undefined) this.#settle(held, attempt, report)
         else {
           attempt.total += cost
           held.dispatch.membership.charge(held, cost)
@@ -123,12 +123,12 @@ export class ChargingWorker {
     goOn()
   }
 
-  #settle(held: HeldMessage, attempt: Attempt, verdict: ProviderCall['verdict']): void {
-    const { outcome, ...details } = verdict
+  #settle(held: HeldMessage, attempt: Attempt, report: ProviderCall['report']): void {
+    const { outcome, ...details } = report
     const { process } = this
     const say = (text: string) => this.#world.trace.add(process.name, `${this.#ids.get(held.offset)}: ${text}`)
     this.#running.delete(held)
-    attempt.isPostponed = isPlainPostponement(verdict)
+    attempt.isPostponed = isPlainPostponement(report)
     say(`${outcome} after ${attempt.total}, pauses ${details.pauses}`)
     held.dispatch.membership.settle(held, outcome, details)?.onFinished((errorOf) => {
       this.#unanswered.delete(attempt)

@@ -8,7 +8,7 @@ import { isOfGroup, keyIn, letterValue, tenantIn } from './group-plan.js'
 const SILENCE_SLACK_MS = 400
 
 /** Everything known about one message of a group. */
-interface Fate {
+interface MessageLife {
   readonly message: Delivered
   readonly dispatches: Dispatch[]
   readonly words: Word[]
@@ -26,14 +26,14 @@ export function checkGroups(history: History, groups: readonly GroupHistory[], r
       checkHurried(group, report)
       continue
     }
-    const fates = fatesOf(group, history, stored)
+    const messageLives = livesOf(group, history, stored)
     for (const stray of group.strays) report('a client acknowledges its own messages', stray)
     for (const word of group.words) checkWord(group, word, stored, report)
-    for (const fate of fates.values()) checkFate(group, fate, report)
+    for (const life of messageLives.values()) checkLife(group, life, report)
     checkLosses(group, report)
-    checkLetters(group, fates, history, report)
-    if (group.plan.settings.orderBy === 'key') checkKeys(group, fates, history, report)
-    if (group.plan.settings.tenants) checkTenants(group, fates, report)
+    checkLetters(group, messageLives, history, report)
+    if (group.plan.settings.orderBy === 'key') checkKeys(group, messageLives, history, report)
+    if (group.plan.settings.tenants) checkTenants(group, messageLives, report)
   }
 }
 
@@ -54,30 +54,30 @@ function checkHurried({ plan, words, dispatches, dead }: GroupHistory, report: R
       report('done is final', `${member} was handed offset ${offset} in ${plan.name} after it was done`)
 }
 
-function fatesOf(
+function livesOf(
   group: GroupHistory,
   { readBack, erasures }: History,
   stored: ReadonlyMap<string, Delivered>,
-): Map<number, Fate> {
-  const fates = new Map<number, Fate>()
+): Map<number, MessageLife> {
+  const messageLives = new Map<number, MessageLife>()
   const { filters, ackTimeoutMs } = group.plan.settings
   for (const message of [...group.messages.values(), ...readBack])
     if (!erasures.has(message.offset) && filters.some((filter) => topicMatches(filter, message.topic)))
-      fates.set(message.offset, { message, dispatches: [], words: [], ends: [], ownEnds: [] })
-  for (const dispatch of group.dispatches) fates.get(dispatch.offset)?.dispatches.push(dispatch)
+      messageLives.set(message.offset, { message, dispatches: [], words: [], ends: [], ownEnds: [] })
+  for (const dispatch of group.dispatches) messageLives.get(dispatch.offset)?.dispatches.push(dispatch)
   for (const word of group.words) {
-    const fate = fates.get(word.offset)
-    fate?.words.push(word)
+    const life = messageLives.get(word.offset)
+    life?.words.push(word)
     const isKnown = word.result === null ? word.outcome === 'ok' : stored.has(word.result)
-    if (fate === undefined || word.said !== 'done' || !isKnown) continue
-    fate.ends.push(word)
+    if (life === undefined || word.said !== 'done' || !isKnown) continue
+    life.ends.push(word)
     // If the member was unreachable for about the ack timeout before the broker replied, the reply only proves that the
     // message is done. Another member may have completed it.
-    const reachedMs = Math.max(word.heardMs, dispatchOf(word, fate.dispatches)?.sentMs ?? 0)
+    const reachedMs = Math.max(word.heardMs, dispatchOf(word, life.dispatches)?.sentMs ?? 0)
     const isOwn = word.result !== null || word.settledMs - reachedMs < (ackTimeoutMs ?? 0) - SILENCE_SLACK_MS
-    if (isOwn) fate.ownEnds.push(word)
+    if (isOwn) life.ownEnds.push(word)
   }
-  return fates
+  return messageLives
 }
 
 /** Checks that the result of a transaction is stored only if the transaction has succeeded. */
@@ -93,9 +93,9 @@ function checkWord(
   if (outcome === 'fail' && stored.has(result)) report('transactions are whole', `${result} was refused and is stored`)
 }
 
-function checkFate(
+function checkLife(
   { plan, redrivenMs }: GroupHistory,
-  { message, dispatches, words, ends, ownEnds }: Fate,
+  { message, dispatches, words, ends, ownEnds }: MessageLife,
   report: Report,
 ): void {
   const what = `offset ${message.offset} (${message.value}) in ${plan.name}`
@@ -136,7 +136,12 @@ function checkLosses({ plan, losses }: GroupHistory, report: Report): void {
  * Checks that each dead message has exactly one dead letter. A message may be dead only if a member gave it up, or if
  * it reached `maxAttempts`.
  */
-function checkLetters(group: GroupHistory, fates: ReadonlyMap<number, Fate>, history: History, report: Report): void {
+function checkLetters(
+  group: GroupHistory,
+  messageLives: ReadonlyMap<number, MessageLife>,
+  history: History,
+  report: Report,
+): void {
   const { name, settings } = group.plan
   const dead = new Map(group.dead.map(({ offset, letterOffset }) => [offset, letterOffset]))
   for (const { topic, value, offset: letterOffset } of history.readBack) {
@@ -148,14 +153,14 @@ function checkLetters(group: GroupHistory, fates: ReadonlyMap<number, Fate>, his
       dead.delete(Number(offset))
       continue
     }
-    const fate = fates.get(Number(offset))
+    const life = messageLives.get(Number(offset))
     if (dead.get(Number(offset)) !== letterOffset)
       report('one dead letter for each dead message', `${value} is at ${letterOffset}, and the group does not know it`)
     dead.delete(Number(offset))
-    const wasDeadLettered = fate?.words.some(({ said, outcome }) => said === 'dead' && outcome !== 'fail')
+    const wasDeadLettered = life?.words.some(({ said, outcome }) => said === 'dead' && outcome !== 'fail')
     if (!wasDeadLettered && Number(attempts) < settings.maxAttempts)
       report('attempts are right', `${value} died too early`)
-    if (fate?.ends.some(({ settledMs }) => settledMs < group.redrivenMs))
+    if (life?.ends.some(({ settledMs }) => settledMs < group.redrivenMs))
       report('a message is done once', `${value}, and it was done before`)
   }
   for (const [offset, letterOffset] of dead)
@@ -163,34 +168,43 @@ function checkLetters(group: GroupHistory, fates: ReadonlyMap<number, Fate>, his
 }
 
 /** Checks that no member gets a message while an earlier one with the same key is neither done nor dead. */
-function checkKeys(group: GroupHistory, fates: ReadonlyMap<number, Fate>, history: History, report: Report): void {
+function checkKeys(
+  group: GroupHistory,
+  messageLives: ReadonlyMap<number, MessageLife>,
+  history: History,
+  report: Report,
+): void {
   const keys = new Map(
     history.publishes.map(({ publisher, sequence, key }) => [messageValue(publisher, sequence), key]),
   )
   const dead = new Set(group.dead.map(({ offset }) => offset))
-  const before = new Map<string, Fate>()
-  for (const fate of [...fates.values()].sort((a, b) => a.message.offset - b.message.offset)) {
-    const ownKey = keys.get(fate.message.value) ?? keyIn(fate.message.value)
-    if (ownKey === undefined || dead.has(fate.message.offset)) continue
+  const before = new Map<string, MessageLife>()
+  for (const life of [...messageLives.values()].sort((a, b) => a.message.offset - b.message.offset)) {
+    const ownKey = keys.get(life.message.value) ?? keyIn(life.message.value)
+    if (ownKey === undefined || dead.has(life.message.offset)) continue
     // Equal keys of two tenants do not wait for each other.
-    const key = `${tenantIn(group.plan, fate.message)} ${ownKey}`
+    const key = `${tenantIn(group.plan, life.message)} ${ownKey}`
     const earlier = before.get(key)
-    before.set(key, fate)
+    before.set(key, life)
     if (earlier === undefined) continue
     const doneMs = Math.min(
       ...earlier.words.filter(({ said, outcome }) => said === 'done' && outcome !== 'fail').map(({ saidMs }) => saidMs),
     )
-    for (const { member, sentMs } of fate.dispatches)
+    for (const { member, sentMs } of life.dispatches)
       if (sentMs < doneMs)
-        report('order by key', `${member} was handed ${fate.message.offset} before ${earlier.message.offset} was done`)
+        report('order by key', `${member} was handed ${life.message.offset} before ${earlier.message.offset} was done`)
   }
 }
 
 /** Checks that a paused tenant gets no message, and that no tenant has more in work than its limit. */
-function checkTenants({ plan, pauses }: GroupHistory, fates: ReadonlyMap<number, Fate>, report: Report): void {
+function checkTenants(
+  { plan, pauses }: GroupHistory,
+  messageLives: ReadonlyMap<number, MessageLife>,
+  report: Report,
+): void {
   const { tenants, ackTimeoutMs } = plan.settings
   if (!tenants || plan.isRearranged) return
-  const all = [...fates.values()].flatMap(({ message, dispatches, words }) =>
+  const all = [...messageLives.values()].flatMap(({ message, dispatches, words }) =>
     dispatches.map((dispatch) => {
       const word = words.find((each) => each.outcome === 'ok' && dispatchOf(each, dispatches) === dispatch)
       // A member that answers late may have lost the message at any time.

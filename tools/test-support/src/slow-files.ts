@@ -71,7 +71,7 @@ export const SLOW_FILES: readonly string[] = [
   'packages/engine/test/groups/members/member-choice.test.ts',
   'packages/engine/test/groups/tenants/tenant-queues-reads.test.ts',
   'packages/engine/test/groups/tenants/tenant-queues.test.ts',
-  'packages/engine/test/jobs/maintenance/job-fate.test.ts',
+  'packages/engine/test/jobs/maintenance/job-diagnosis.test.ts',
   'packages/engine/test/jobs/maintenance/job-sweeper.test.ts',
   'packages/engine/test/jobs/operating/jobs-by-end.test.ts',
   'packages/engine/test/jobs/waiting/queue-wait-reasons.test.ts',

@@ -1,6 +1,6 @@
 import { get as getPlain } from 'node:http'
 import { get as getTls } from 'node:https'
-import { type StopVerdict, waitToStop } from '@gomq/cluster'
+import { type StopResult, waitToStop } from '@gomq/cluster'
 import { errorMessage } from '@gomq/protocol'
 import type { BrokerLog } from '../broker-log.js'
 import { clusterPorts, replicationAddress } from './cluster-ports.js'
@@ -29,7 +29,7 @@ if (loaded !== undefined) {
   process.exit(code)
 }
 
-async function wait(configuration: Configuration, log: BrokerLog): Promise<StopVerdict> {
+async function wait(configuration: Configuration, log: BrokerLog): Promise<StopResult> {
   const { etcd, nodeId: id, leaseMs, preStopTimeoutMs: timeoutMs } = configuration
   if (etcd.length === 0) return { mayStop: true, reason: 'it is in no cluster' }
   const { newCoordinator, transport, clock } = await clusterPorts(

@@ -52,14 +52,14 @@ export class JobImporter {
     // The broker refuses to show the job of another user only if it has that job.
     const isKept = state !== undefined || refusal === 'NOT_AUTHORIZED'
     const isOpen = state !== undefined && !isJobEnd(state)
-    const fate = isOpen ? 'safe' : isKept || refusal === 'NO_SUCH_JOB' ? await this.#log.fateOf(job) : 'unknown'
-    if (fate === 'safe' || (fate === 'unknown' && isKept)) {
+    const known = isOpen ? 'safe' : isKept || refusal === 'NO_SUCH_JOB' ? await this.#log.statusOf(job) : 'unknown'
+    if (known === 'safe' || (known === 'unknown' && isKept)) {
       // A cancelled job may be added again, as after the deletion of its queue.
       if (isKept && state !== 'cancelled') this.#kept.add(job.id)
       return true
     }
-    this.#leftOut[fate]++
-    if (fate === 'unknown') this.isComplete = false
+    this.#leftOut[known]++
+    if (known === 'unknown') this.isComplete = false
     return false
   }
 

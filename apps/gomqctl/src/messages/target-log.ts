@@ -17,7 +17,7 @@ export interface TargetPort {
  * - `finished`: it has finished in this log, or was erased.
  * - `unknown`: it came from this log, and the broker does not tell how it ended.
  */
-export type JobFate = 'safe' | 'finished' | 'unknown'
+export type ImportStatus = 'safe' | 'finished' | 'unknown'
 
 type AskedJob = Pick<ImportedJob, 'queue' | 'id' | 'origin'>
 
@@ -43,13 +43,13 @@ export class TargetLog {
   }
 
   /** Whether importing the job would run it a second time. */
-  async fateOf(job: AskedJob): Promise<JobFate> {
+  async statusOf(job: AskedJob): Promise<ImportStatus> {
     if (!(await this.mayHaveHad(job))) return 'safe'
     const { offset, timestamp } = job.origin
     const namesThisLog = await this.#namesThisLog(job)
     const history = await this.#historyOf(job, offset)
     // An export of 0.6.0 names no log, and a restore gives a log new ids. Then only the job's message is proof.
-    return namesThisLog || history?.publishedAt === timestamp ? this.#fateIn(history, job) : 'safe'
+    return namesThisLog || history?.publishedAt === timestamp ? this.#statusIn(history, job) : 'safe'
   }
 
   async #namesThisLog({ origin }: AskedJob): Promise<boolean | undefined> {
@@ -57,18 +57,18 @@ export class TargetLog {
     return origin.notInto?.some((id) => storeIds.includes(id) || this.#view.runs.some((run) => run.id === id))
   }
 
-  async #fateIn(history: MessageHistory | undefined, job: AskedJob, mayCreate = true): Promise<JobFate> {
+  async #statusIn(history: MessageHistory | undefined, job: AskedJob, mayCreate = true): Promise<ImportStatus> {
     if (history === undefined) return 'unknown'
     const { offset, gone, deliveredOffset, delayOutcome, groups } = history
     if (history.job?.id === job.id) return history.job.state === 'done' ? 'finished' : 'safe'
     if (gone === 'erased' || delayOutcome === 'completed') return 'finished'
-    if (deliveredOffset !== null) return this.#fateIn(await this.#historyOf(job, deliveredOffset), job)
+    if (deliveredOffset !== null) return this.#statusIn(await this.#historyOf(job, deliveredOffset), job)
     if (gone === 'delivered') return delayOutcome === 'cancelled' ? 'safe' : 'unknown'
     const state = groups.find(({ group }) => group === groupOfQueue(job.queue))?.state
     if (state === undefined && mayCreate) {
       // The cancellations of a deleted queue show only in a new queue of its name.
       await this.#port.createQueue(job.queue)
-      return this.#fateIn(await this.#historyOf(job, offset), job, false)
+      return this.#statusIn(await this.#historyOf(job, offset), job, false)
     }
     if (state === 'cancelled' || state === 'missed') return 'safe'
     return state === 'done' || state === 'dead' || state === 'passedOver' ? 'finished' : 'unknown'

@@ -2,14 +2,14 @@ import { type GomqClient, GomqError } from '@gomq/client'
 import { expect, test, vi } from 'vitest'
 import type { ImportedJob } from '../../src/messages/exported-message.js'
 import { JobImporter } from '../../src/messages/job-importer.js'
-import type { JobFate, TargetLog } from '../../src/messages/target-log.js'
+import type { ImportStatus, TargetLog } from '../../src/messages/target-log.js'
 import type { Reporter } from '../../src/output/reporter.js'
 
 const jobOf = (id: string, after?: string[]) =>
   ({ queue: 'q', id, state: 'queued', origin: {}, reached: {}, after }) as unknown as ImportedJob
 
 /** An importer whose broker has jobs in these states, and stores a job when the test says so. */
-function importer(states: Record<string, string | GomqError> = {}, fate: JobFate = 'finished') {
+function importer(states: Record<string, string | GomqError> = {}, known: ImportStatus = 'finished') {
   const sent = new Map<string, PromiseWithResolvers<object>>()
   const queue = {
     add: (id: string) => sent.getOrInsert(id, Promise.withResolvers()).promise,
@@ -21,7 +21,7 @@ function importer(states: Record<string, string | GomqError> = {}, fate: JobFate
       },
     }),
   }
-  const log = { mayHaveHad: async () => true, fateOf: vi.fn(async () => fate) }
+  const log = { mayHaveHad: async () => true, statusOf: vi.fn(async () => known) }
   const mq = { queue: () => queue } as unknown as GomqClient
   const jobs = new JobImporter(mq, {} as Reporter, log as unknown as TargetLog, () => false)
   const add = (id: string, after?: string[]) => jobs.add(jobOf(id, after), { topic: 't', value: id })
@@ -35,7 +35,7 @@ function importer(states: Record<string, string | GomqError> = {}, fate: JobFate
 test('a job that is still open in the broker is neither sent nor looked up in the log', async () => {
   const { jobs, log, add, sentIds } = importer({ open: 'inWork', ended: 'done' })
   expect([await jobs.admits(jobOf('open')), await add('open'), await sentIds()]).toEqual([true, false, ''])
-  expect(log.fateOf).not.toHaveBeenCalled()
+  expect(log.statusOf).not.toHaveBeenCalled()
   expect([await jobs.admits(jobOf('ended')), await jobs.admits(jobOf('forgotten'))]).toEqual([false, false])
 })
 
@@ -43,10 +43,10 @@ test.for([
   ['safe', 'cancelled forgotten', ['unanswered']],
   ['unknown', 'cancelled', ['forgotten', 'unanswered']],
 ] as const)(
-  'a job that the broker may keep is sent only if it is cancelled: its fate is %s',
-  async ([fate, sent, leftOut]) => {
+  'a job that the broker may keep is sent only if it is cancelled: its status is %s',
+  async ([known, sent, leftOut]) => {
     const refused = { foreign: new GomqError('NOT_AUTHORIZED', 'no'), unanswered: new GomqError('TIMEOUT', 'late') }
-    const { jobs, add, sentIds } = importer({ done: 'done', dead: 'dead', cancelled: 'cancelled', ...refused }, fate)
+    const { jobs, add, sentIds } = importer({ done: 'done', dead: 'dead', cancelled: 'cancelled', ...refused }, known)
     const others: string[] = []
     for (const id of ['done', 'dead', 'cancelled', 'foreign', 'forgotten', 'unanswered'])
       if (await jobs.admits(jobOf(id))) add(id)

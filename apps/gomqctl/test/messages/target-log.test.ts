@@ -28,7 +28,7 @@ test.for<[string, string, Scene]>([
   ['whose end is forgotten', 'unknown', { history: inQueue('unknown') }],
   ['whose delay has an unknown end', 'unknown', { history: { gone: 'delivered', delayOutcome: 'unknown' } }],
   ['whose history is refused', 'unknown', { history: new GomqError('NOT_AUTHORIZED', 'no') }],
-])('a job %s is %s', async ([, fate, { skipped = [], history, ...origin }]) => {
+])('a job %s is %s', async ([, status, { skipped = [], history, ...origin }]) => {
   const log = new TargetLog(
     { end: { run: 'run', offset: 99 }, runs: [{ id: 'run', startOffset: 0 as Offset }], skipped },
     {
@@ -41,5 +41,5 @@ test.for<[string, string, Scene]>([
     },
   )
   const job = { queue: 'q', id: 'id', origin: { topic: 't', offset: 5, timestamp: 7, notInto: ['run'], ...origin } }
-  expect(await log.fateOf(job)).toBe(fate)
+  expect(await log.statusOf(job)).toBe(status)
 })

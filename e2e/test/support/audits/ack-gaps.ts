@@ -10,9 +10,9 @@ export class AckGaps extends Ledger {
   lastAckMs = 0
   #waiters: ((atMs: number) => void)[] = []
 
-  override settle(producer: string, sequence: number, fate: 'acked' | 'refused' | 'unknown'): void {
-    super.settle(producer, sequence, fate)
-    if (fate !== 'acked') return
+  override settle(producer: string, sequence: number, outcome: 'acked' | 'refused' | 'unknown'): void {
+    super.settle(producer, sequence, outcome)
+    if (outcome !== 'acked') return
     this.lastAckMs = performance.now()
     const waiters = this.#waiters
     this.#waiters = []

@@ -1,18 +1,18 @@
 /** Records what producers learned about each message that they published, to compare it with what the broker stored. */
 export class Ledger {
   /** By producer: the outcomes of its messages, in the order of publishing. */
-  readonly #fates = new Map<string, ('acked' | 'refused' | 'unknown')[]>()
+  readonly #outcomes = new Map<string, ('acked' | 'refused' | 'unknown')[]>()
 
   /** Records how a publish settled. The messages of a producer are numbered from 0 without gaps. */
-  settle(producer: string, sequence: number, fate: 'acked' | 'refused' | 'unknown'): void {
-    let fates = this.#fates.get(producer)
-    if (fates === undefined) this.#fates.set(producer, (fates = []))
-    fates[sequence] = fate
+  settle(producer: string, sequence: number, outcome: 'acked' | 'refused' | 'unknown'): void {
+    let outcomes = this.#outcomes.get(producer)
+    if (outcomes === undefined) this.#outcomes.set(producer, (outcomes = []))
+    outcomes[sequence] = outcome
   }
 
-  count(fate: 'acked' | 'refused' | 'unknown'): number {
+  count(outcome: 'acked' | 'refused' | 'unknown'): number {
     let count = 0
-    for (const fates of this.#fates.values()) for (const each of fates) if (each === fate) count++
+    for (const outcomes of this.#outcomes.values()) for (const each of outcomes) if (each === outcome) count++
     return count
   }
 
@@ -24,18 +24,18 @@ export class Ledger {
     for (const message of stored) {
       const [producer = '', number = ''] = message.split(':')
       const sequence = Number(number)
-      const fate = this.#fates.get(producer)?.[sequence]
-      if (fate === undefined) audit.unheardOf++
-      if (fate === 'refused') audit.refusedButStored++
+      const outcome = this.#outcomes.get(producer)?.[sequence]
+      if (outcome === undefined) audit.unheardOf++
+      if (outcome === 'refused') audit.refusedButStored++
       const times = (seen.get(message) ?? 0) + 1
       seen.set(message, times)
       if (times > 1) audit.duplicated++
       else if (sequence < (last.get(producer) ?? -1)) audit.outOfOrder++
       last.set(producer, Math.max(sequence, last.get(producer) ?? -1))
     }
-    for (const [producer, fates] of this.#fates) {
-      for (let sequence = 0; sequence < fates.length; sequence++) {
-        if (fates[sequence] !== 'acked' || seen.has(`${producer}:${sequence}`)) continue
+    for (const [producer, outcomes] of this.#outcomes) {
+      for (let sequence = 0; sequence < outcomes.length; sequence++) {
+        if (outcomes[sequence] !== 'acked' || seen.has(`${producer}:${sequence}`)) continue
         audit.lost++
         if (audit.firstLost === '') audit.firstLost = `${producer}:${sequence}`
       }

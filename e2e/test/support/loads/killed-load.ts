@@ -82,7 +82,7 @@ export async function produce(
       .publish(`load/${name}`, `${name}:${sequence}`, { qos, timeoutMs, ...(headers && { headers }) })
       .then(() => ledger.settle(name, sequence, 'acked'))
       .catch((error: unknown) => {
-        ledger.settle(name, sequence, fateOf(error))
+        ledger.settle(name, sequence, outcomeOf(error))
         onRejected?.(error)
       })
       .finally(() => waiting.delete(settled))
@@ -200,8 +200,8 @@ export async function killUnderLoad(
   return { ledger, deliveries, stored }
 }
 
-/** The fate of a message whose publish was rejected: either it is certainly not stored, or that is unknown. */
-export function fateOf(error: unknown): 'refused' | 'unknown' {
+/** The outcome of a message whose publish was rejected: either it is certainly not stored, or that is unknown. */
+export function outcomeOf(error: unknown): 'refused' | 'unknown' {
   return error instanceof GomqError && ['TIMEOUT', 'CONNECTION_LOST', 'OUTCOME_UNKNOWN', 'CLOSED'].includes(error.code)
     ? 'unknown'
     : 'refused'

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient, type Message } from '@gomq/client'
-import { fateOf } from './killed-load.js'
+import { outcomeOf } from './killed-load.js'
 
 const TICK_MS = 10
 /** How many publishes of a producer may wait for their ack. */
@@ -151,7 +151,7 @@ export class SteadyLoad {
         .publish(`load/p${index}`, `${index}:${sequence}`, { qos: 1, timeoutMs: PUBLISHED_WITHIN_MS })
         .then(
           () => void line.acked++,
-          (error: unknown) => void (fateOf(error) === 'refused' ? line.refused : line.unknown).add(sequence),
+          (error: unknown) => void (outcomeOf(error) === 'refused' ? line.refused : line.unknown).add(sequence),
         )
         .finally(() => void waiting--)
     }

@@ -10,7 +10,7 @@ export interface Player {
 
 /**
  * Judges real workers by the model of a queue, and adds what that lacks: several workers, and a rate. Tell it of a call
- * that lets jobs start before making it, and of one that stops them after it has resolved. Then no verdict depends on
+ * that lets jobs start before making it, and of one that stops them after it has resolved. Then no result depends on
  * the speed of the machine.
  */
 export class Referee {

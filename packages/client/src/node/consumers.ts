@@ -61,7 +61,7 @@ export class Consumers {
     }
     const subscription = new Subscription(owner, request.qos, options.ack === 'auto', hooks)
     let state!: SubscriptionState
-    const standing = new Promise<SubscriptionState>((resolve, reject) => {
+    const opened = new Promise<SubscriptionState>((resolve, reject) => {
       state = this.#driver.session.subscribe(
         request,
         subscription[internal.listener],
@@ -71,7 +71,7 @@ export class Consumers {
       subscription[internal.attach](state)
     })
     const leave = () => void this.#unsubscribe(state, false).catch(() => {})
-    return untilAborted(subscription, standing, signal, leave)
+    return untilAborted(subscription, opened, signal, leave)
   }
 
   async join<T>(
@@ -173,11 +173,11 @@ export class Consumers {
  */
 async function untilAborted<S extends Subscription | GroupSubscription>(
   subscription: S,
-  standing: Promise<unknown>,
+  opened: Promise<unknown>,
   signal: AbortSignal | null | undefined,
   leave: () => void,
 ): Promise<S> {
-  await withSignal(standing, signal, 'subscribe', leave)
+  await withSignal(opened, signal, 'subscribe', leave)
   if (signal) {
     // The signal may have fired after the broker's answer.
     if (signal.aborted) leave()

@@ -41,7 +41,7 @@ describe('a session', () => {
     expect(compressionsOf(sent.filter((packet) => packet.type === PacketType.PUBLISH))).toEqual([compression])
   })
 
-  function standing(request: object) {
+  function status(request: object) {
     const pair = connectedPair({ features: [...STANDARD_FEATURES, DEFLATE_FEATURE] }, { inflate })
     const state = pair.session.subscribe({ ...DURABLE, ...request }, DEAF, new Outcome<never>(), 1000)
     pair.suback(pair.takeOnly(PacketType.SUBSCRIBE))
@@ -49,7 +49,7 @@ describe('a session', () => {
   }
 
   test('takes only the given ranges of a compressed batch that arrives whole, and counts credit for them', () => {
-    const { pair, session, state } = standing({ prefetchMessages: 4 })
+    const { pair, session, state } = status({ prefetchMessages: 4 })
     const plain = batchAt(100, 't/x', ...['a', 'b', 'c', 'd', 'e'].map(WIDE))
     const payload = deflatedBatch(plain, deflate, crc32)
     expect([compressionOf(payload), recordCountOf(payload)]).toEqual([Compression.DEFLATE, 5])
@@ -69,7 +69,7 @@ describe('a session', () => {
   })
 
   test('delivers a batch that is larger than the prefetch as a whole, and returns credit as the messages are consumed', () => {
-    const { pair, session, state } = standing({ prefetchMessages: 2, prefetchBytes: 1e6 })
+    const { pair, session, state } = status({ prefetchMessages: 2, prefetchBytes: 1e6 })
     const payload = deflatedBatch(batchAt(100, 't/x', ...['a', 'b', 'c', 'd'].map(WIDE)), deflate, crc32)
     pair.deliver(payload)
     let given = 0

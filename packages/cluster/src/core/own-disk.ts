@@ -2,14 +2,14 @@ import { SLOW_AFTER_MS, TICK_MS } from '../limits.js'
 import { type DiskMeasures, type DiskReport, isFull, isMuchSlower, type MajorityDisks } from './disk-condition.js'
 
 /**
- * Compares this broker's disk with those of a majority (R28). Each broker judges its own disk, so the verdict outlasts
+ * Compares this broker's disk with those of a majority (R28). Each broker judges its own disk, so the result outlasts
  * a change of the leader.
  */
 export class OwnDisk {
   /** The leader's last word; undefined until it has answered a report. */
   majority: MajorityDisks | undefined
   #report: DiskReport | undefined
-  /** Rises while the disk is much slower, and falls half as fast otherwise. The verdict changes only at its bounds. */
+  /** Rises while the disk is much slower, and falls half as fast otherwise. The result changes only at its bounds. */
   #slowMs = 0
 
   get report(): DiskReport | undefined {

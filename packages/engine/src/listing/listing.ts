@@ -15,8 +15,8 @@ import type { Subscription } from '../delivery/subscription.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { GroupCoordinator } from '../groups/group-coordinator.js'
 import { type GroupView, groupView, placesOf } from '../groups/operating/group-view.js'
-import { type MessageStanding, messageStanding } from '../groups/operating/message-standing.js'
 import type { GroupNow } from '../groups/operating/message-state.js'
+import { type MessageStatus, messageStatus } from '../groups/operating/message-status.js'
 import {
   type MessageInWork,
   type MessageWaiting,
@@ -100,7 +100,7 @@ export interface DeadMessageView {
 }
 
 /** The state of a message in a durable subscription. */
-export interface SubscriptionStanding {
+export interface SubscriptionStatus {
   readonly name: string
   /**
    * `ahead`: the subscription has not reached the message. `inWork`: the client has got it and has not acknowledged it.
@@ -584,14 +584,9 @@ export class Listing {
   }
 
   /** The state of the message at `offset` in a group; undefined if the topic does not belong to the group. */
-  standingIn(
-    name: string,
-    topic: string,
-    offset: Offset,
-    key?: string | Uint8Array | null,
-  ): MessageStanding | undefined {
+  statusIn(name: string, topic: string, offset: Offset, key?: string | Uint8Array | null): MessageStatus | undefined {
     const now = this.#groupNow(name)
-    return now && messageStanding(this.#context.jobPort, now, topic, offset, key)
+    return now && messageStatus(this.#context.jobPort, now, topic, offset, key)
   }
 
   #groupNow(name: string): GroupNow | undefined {
@@ -612,18 +607,18 @@ export class Listing {
   }
 
   /** The state of the message at `offset` in each durable subscription of a client that matches the topic. */
-  standingsOf(clientId: string, topic: string, offset: Offset): SubscriptionStanding[] {
+  statusesOf(clientId: string, topic: string, offset: Offset): SubscriptionStatus[] {
     const { state, delivery } = this.#context
     const attached = this.#attachedOf(clientId)
-    const standings: SubscriptionStanding[] = []
+    const statuses: SubscriptionStatus[] = []
     for (const { name, filters, position, unacked } of state.durables.ofClient(clientId)) {
       if (!isFor(topic, filters)) continue
       const live = attached.get(name)
       const isUnacked = isWithin(live?.unacked.toArray() ?? unacked, offset)
       const isAhead = offset >= (live?.cursorPosition(delivery.highWatermark) ?? position)
-      standings.push({ name, state: isUnacked ? 'inWork' : isAhead ? 'ahead' : 'done', isAttached: live !== undefined })
+      statuses.push({ name, state: isUnacked ? 'inWork' : isAhead ? 'ahead' : 'done', isAttached: live !== undefined })
     }
-    return standings
+    return statuses
   }
 
   publisherOf(batch: Uint8Array): Publisher {

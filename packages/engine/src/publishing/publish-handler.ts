@@ -71,7 +71,7 @@ export interface BatchStoring {
    * @returns the appended batch that has the producer's last sequence number
    */
   append(topic: string): Uint8Array
-  /** Answers a batch that was stored before and has committed. `baseOffset` is as in `SequenceVerdict`. */
+  /** Answers a batch that was stored before and has committed. `baseOffset` is as in `SequenceCheck`. */
   answerAgain(baseOffset: Offset): void
 }
 
@@ -168,9 +168,9 @@ export class PublishHandler {
     const producerId = producerIdOf(batch)
     if (hasReservedEpoch(batch) && !(isOfKey(batch) && connection.isShared)) throw reservedEpoch(producerId)
     if (producerId !== connection.producerId && producerId !== 0 && !this.#claim(connection, producerId, nowMs)) return
-    const verdict = state.producers.judge(batch)
-    if (verdict.kind === 'duplicate') {
-      const { baseOffset, endOffset } = verdict
+    const sequence = state.producers.judge(batch)
+    if (sequence.kind === 'duplicate') {
+      const { baseOffset, endOffset } = sequence
       const answer = () =>
         storing === undefined ? this.acknowledge(connection.id, requestId, baseOffset) : storing.answerAgain(baseOffset)
       if (endOffset <= delivery.highWatermark) answer()

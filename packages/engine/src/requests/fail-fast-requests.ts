@@ -22,7 +22,7 @@ import {
 import { filterRanges } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../context/engine-context.js'
 import type { GroupCoordinator } from '../groups/group-coordinator.js'
-import { type MessageStanding, messageStanding } from '../groups/operating/message-standing.js'
+import { type MessageStatus, messageStatus } from '../groups/operating/message-status.js'
 import {
   FAIL_FAST_CHECK_MS,
   FAIL_FAST_NAME_LENGTH_MAX,
@@ -39,9 +39,9 @@ const NO_REPORT = 'its consumer was lost, or has failed without reporting the er
 /** The longest text that a client reports, as UTF-8. */
 const ERROR_BYTES_MAX = 3 * REASON_LENGTH_MAX
 
-type Standing = MessageStanding['state']
+type Status = MessageStatus['state']
 
-const UNFINISHED: ReadonlySet<Standing> = new Set(['ahead', 'inWork', 'waiting', 'returned'])
+const UNFINISHED: ReadonlySet<Status> = new Set(['ahead', 'inWork', 'waiting', 'returned'])
 
 /** A request that has no reply yet. */
 interface Unanswered {
@@ -161,7 +161,7 @@ export class FailFastRequests implements Timed {
     const id = headerOf(record, FAILED_REQUEST_HEADER)
     const request = id === null ? undefined : this.#unanswered.get(nameOf(inbox, id))
     if (request === undefined) return false
-    if (this.#standingsOf(request).length > 1) {
+    if (this.#statusesOf(request).length > 1) {
       request.error ??= new Uint8Array(record.value.subarray(0, ERROR_BYTES_MAX))
       return true
     }
@@ -171,13 +171,13 @@ export class FailFastRequests implements Timed {
 
   #check(name: string, request: Unanswered, nowMs: number): void {
     const { delivery, queue } = this.#context()
-    const standings = this.#standingsOf(request)
+    const statuses = this.#statusesOf(request)
     // A consumer's reply or report may follow its outcome, so the request waits for one more check.
     const hadEnded = request.hasEnded
-    request.hasEnded = !standings.some((state) => UNFINISHED.has(state))
+    request.hasEnded = !statuses.some((state) => UNFINISHED.has(state))
     if (!hadEnded || !request.hasEnded) return
     // A subscriber outside the groups may still reply, so beside it only a reported error counts.
-    const hasFailed = request.error !== undefined || (standings.includes('dead') && !delivery.isWanted(request.topic))
+    const hasFailed = request.error !== undefined || (statuses.includes('dead') && !delivery.isWanted(request.topic))
     if (!hasFailed) return void this.#unanswered.delete(name)
     // A reply may be stored, or wait for earlier messages of its publisher.
     queue.whenCommitted(() => {
@@ -186,14 +186,14 @@ export class FailFastRequests implements Timed {
   }
 
   /** The state of the request in each group that listens, has listened when it was stored, or has got it since. */
-  #standingsOf({ topic, offset, key, listeners }: Unanswered): Standing[] {
+  #statusesOf({ topic, offset, key, listeners }: Unanswered): Status[] {
     const { state, jobPort, delivery } = this.#context()
     return this.#groupsOf(topic).flatMap((coordinator) => {
       const group = state.groups.get(coordinator.name)
       const now = group && { state, group, coordinator, nowMs: delivery.nowMs }
-      const standing = now && messageStanding(jobPort, now, topic, offset, key)?.state
+      const status = now && messageStatus(jobPort, now, topic, offset, key)?.state
       const listens = coordinator.members.size > 0 || listeners.includes(coordinator.name)
-      return standing === undefined || (standing === 'ahead' && !listens) ? [] : [standing]
+      return status === undefined || (status === 'ahead' && !listens) ? [] : [status]
     })
   }
 

@@ -29,7 +29,7 @@ import { HANDED_OVER } from './calls.js'
 import { waitsForItself } from './cycles.js'
 import { Quotas } from './quotas.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
-import type { Verdict } from './rules.js'
+import type { RuleCheck } from './rules.js'
 import { checkPlace, countPass, noteOutcome, noteWait, takeProbe } from './turns.js'
 
 /** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
@@ -55,7 +55,7 @@ export class ModelQueue implements QueueCalls {
   readonly paused: Map<string | undefined, number> = new Map()
   /** What the broker has done wrong so far. The model has followed it. */
   /** Each time that a rule of places or turns has applied. */
-  readonly verdicts: Verdict[] = []
+  readonly ruleChecks: RuleCheck[] = []
   /** By `dedupeId`: its job, and the end of `dedupeMs` or `maxWaitMs`. */
   readonly #ids = new Map<string | undefined, { readonly row: Row; readonly untilMs: number }>()
   readonly #quotas = new Quotas()
@@ -163,16 +163,16 @@ export class ModelQueue implements QueueCalls {
     const isUrgent = started.backBy !== 'pause' && this.hasExpired({ ...started, ttlMs: (started.ttlMs ?? NEVER) / 2 })
     for (const row of line)
       if (!isPassed(row)) row.passes = undefined
-      else if (!isUrgent) this.verdicts.push(...countPass(row, started, line.length))
-    this.verdicts.push(...this.placesTakenBy(started, isPassed))
+      else if (!isUrgent) this.ruleChecks.push(...countPass(row, started, line.length))
+    this.ruleChecks.push(...this.placesTakenBy(started, isPassed))
     // It has kept its place only if a new job could have taken it.
-    if (line.some((row) => isPassed(row) && !row.hasRun)) this.verdicts.push(...checkPlace(started, started))
+    if (line.some((row) => isPassed(row) && !row.hasRun)) this.ruleChecks.push(...checkPlace(started, started))
     if (started.backBy === 'handOver' && this.hasExpired(started))
-      this.verdicts.push({ rule: 'a hand-over does not make a job expire' })
+      this.ruleChecks.push({ rule: 'a hand-over does not make a job expire' })
   }
 
   /** The breaches if this job starts before jobs that have kept their places. */
-  placesTakenBy(started: Row, couldStart: (row: Row) => boolean): Verdict[] {
+  placesTakenBy(started: Row, couldStart: (row: Row) => boolean): RuleCheck[] {
     const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
     const isBack = (row: Row) => row.backBy && row !== started && !this.#hasJustResumed(row) && !this.#awaitsKey(row)
     const passed = line.filter((row) => isBack(row) && couldStart(row) && this.#isBefore(row, started))
@@ -666,7 +666,7 @@ export class ModelQueue implements QueueCalls {
     const { state = 'cancelled' } = this.#choice(row.id) ?? {}
     if (!isInLine(row) && !isJobEnd(state)) return
     if (row.backBy === 'handOver')
-      this.verdicts.push({ rule: 'a hand-over does not make a job expire', breach: `job ${row.id} is ${state}` })
+      this.ruleChecks.push({ rule: 'a hand-over does not make a job expire', breach: `job ${row.id} is ${state}` })
     if (row.attempt > 0 || (row.hasRun && state === 'dead'))
       this.#end(row, 'dead', { error: CAUSES.expired, isUnheard: true })
     else this.#cancel(row, 'expired')

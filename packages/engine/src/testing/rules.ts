@@ -16,7 +16,7 @@ export const RULES = [
 export type Rule = (typeof RULES)[number]
 
 /** A situation in which a rule applies. */
-export interface Verdict {
+export interface RuleCheck {
   readonly rule: Rule
   /** What the broker has done against the rule; undefined: it has kept it. */
   readonly breach?: string | undefined

@@ -1,6 +1,6 @@
 import type { Outcome } from './calls.js'
 import type { Row } from './row.js'
-import type { Rule, Verdict } from './rules.js'
+import type { Rule, RuleCheck } from './rules.js'
 
 /** How many failures, postponements and releases leave a job its place. */
 const RETURNS_IN_PLACE = 2
@@ -47,7 +47,7 @@ export function takeProbe(line: readonly Row[]): boolean {
 }
 
 /** Judges a start by the place of a job that has come back, if a rule gives it one. Only that job may be `started`. */
-export function checkPlace(back: Row, started: Row): Verdict[] {
+export function checkPlace(back: Row, started: Row): RuleCheck[] {
   const rule = ruleOfPlace(back)
   const breach = started === back ? undefined : `job ${started.id} starts before job ${back.id}`
   return rule ? [{ rule, breach }] : []
@@ -77,20 +77,20 @@ function ruleOfPlace({
  * @param lineLength  the number of open jobs with their priority and tenant
  * @returns a breach if that job has now waited for too many starts
  */
-export function countPass(passed: Row, started: Row, lineLength: number): Verdict[] {
+export function countPass(passed: Row, started: Row, lineLength: number): RuleCheck[] {
   // Each other job of the line may cause a probe before this one gets it, and the judgment of a probe takes two pauses.
   const pausesLeft = (PAUSES_IN_PLACE + 3) * (lineLength - 1)
   const passes = (passed.passes ??= { left: STARTS_PER_TURN * lineLength, pausesLeft })
   const { id, backBy } = started
-  const verdict = (rule: Rule, left: number) => [
+  const ruleCheck = (rule: Rule, left: number) => [
     { rule, breach: left < 0 ? `job ${id} starts, and job ${passed.id} has waited for too long` : undefined },
   ]
   // The job only goes on with the turn that it had.
   if (backBy === 'handOver' || backBy === 'suspension') return []
-  if (backBy === 'pause') return verdict('a job that keeps pausing lets the others run', --passes.pausesLeft)
+  if (backBy === 'pause') return ruleCheck('a job that keeps pausing lets the others run', --passes.pausesLeft)
   // A job that has come back in another way has had one more attempt.
   if (started.hasRun) passes.pausesLeft += PAUSES_IN_PLACE + 3
-  return verdict(
+  return ruleCheck(
     started.polls ? 'a job that keeps polling lets the others run' : 'each job gets its turn',
     --passes.left,
   )

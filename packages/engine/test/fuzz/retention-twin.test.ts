@@ -112,8 +112,8 @@ class Program {
     const values = Array.from({ length: isRetained ? 1 : 1 + random.below(4) }, () => `m${this.#published++}`)
     const base = bench.logEnd
     bench.sendPublish(1, topic, values, { retain: isRetained })
-    const fate = { isGone: false, isCompacted: false, wasDead: false }
-    this.stored.push({ topic, base, next: bench.logEnd, isRetained, ...fate })
+    const diagnosis = { isGone: false, isCompacted: false, wasDead: false }
+    this.stored.push({ topic, base, next: bench.logEnd, isRetained, ...diagnosis })
   }
 
   attach(consumer: Consumer): void {

@@ -350,11 +350,11 @@ class Run {
     this.#pass(1)
     const bench = this.#bench
     for (const { offset, topic, key, state, wasHanded } of this.#messages.values()) {
-      const standing = bench.engine.listing.standingIn('g', topic, offset as Offset, key)?.state
+      const status = bench.engine.listing.statusIn('g', topic, offset as Offset, key)?.state
       const expected = { done: ['done'], held: ['inWork'], queued: ['returned', wasHanded ? 'waiting' : 'ahead'] }[
         state
       ]
-      assert(expected.includes(standing!), `${offset} is ${state}, and the broker says ${standing}`)
+      assert(expected.includes(status!), `${offset} is ${state}, and the broker says ${status}`)
     }
     if (!this.#tenants || bench.nowMs <= this.#unsureUntilMs) return
     const listed = new Map(bench.tenants().map((tenant) => [tenant.name, tenant]))

@@ -79,7 +79,7 @@ test('the history of a cancelled message says so after its error is forgotten', 
     bench.publishFrom('jobs/b', Array<string>(1_000).fill('x'))
     bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 60_000 })
   }
-  expect(bench.engine.listing.standingIn('g', 'jobs/a', offset)).toEqual({ state: 'cancelled', atMs: null })
+  expect(bench.engine.listing.statusIn('g', 'jobs/a', offset)).toEqual({ state: 'cancelled', atMs: null })
   expect(restoredFrom(bench.state.entries(0)).groups.get('g')!.cancelled.has(offset)).toBe(true)
 })
 
@@ -92,7 +92,7 @@ test('beyond the limit of cancellations the history is unknown, and those ahead 
   const ahead = Array.from({ length: GROUP_CANCELLED_RANGES_MAX + 1 }, (_, i) => 1_000 + 2 * i)
   bench.state.cancelled.add('g', ahead)
   bench.settle(1, [done!, cancelled!])
-  expect(bench.engine.listing.standingIn('g', 'jobs/a', done!.offset as Offset)).toEqual({ state: 'unknown' })
+  expect(bench.engine.listing.statusIn('g', 'jobs/a', done!.offset as Offset)).toEqual({ state: 'unknown' })
   expect(bench.state.cancelled.of('g')!.has(ahead[0]!)).toBe(true)
 })
 

@@ -33,7 +33,7 @@ test('a topic that leaves a group and returns continues where it was, also over 
   bench.join(4, 'g', { settings: { filters: ['a', 'b'] }, messages: 1 })
   expect(finish(bench, 4)).toEqual(['b1'])
   const stateOf = (topic: string) =>
-    bench.engine.listing.standingIn('g', topic, bench.stored(topic).at(-1)!.offset as Offset)?.state
+    bench.engine.listing.statusIn('g', topic, bench.stored(topic).at(-1)!.offset as Offset)?.state
   expect([stateOf('a'), stateOf('b')]).toEqual(['done', 'ahead'])
   bench.crash()
   bench.join(5, 'g', { settings: {} })

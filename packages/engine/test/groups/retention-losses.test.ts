@@ -17,7 +17,7 @@ function deserted(settings: object = { filters: ['jobs/#'] }): GroupBench {
 const removeAll = (bench: GroupBench) => bench.raise(['jobs/#', bench.logEnd])
 const missedOf = (bench: GroupBench) => bench.engine.listing.group('g')!.missed?.count
 const statesOf = (bench: GroupBench, topic: string) =>
-  bench.stored(topic).map(({ offset }) => bench.engine.listing.standingIn('g', topic, offset as Offset)?.state)
+  bench.stored(topic).map(({ offset }) => bench.engine.listing.statusIn('g', topic, offset as Offset)?.state)
 
 test('jobs that a limit removes are counted once, and the next consumer is notified, also after a restart', () => {
   const bench = deserted()

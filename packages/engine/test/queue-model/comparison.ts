@@ -114,7 +114,7 @@ export class Comparison {
 
   /** @throws  if the broker has broken a rule of places or turns since the last call */
   checkRules(): void {
-    for (const { rule, breach } of this.#model.verdicts.splice(0)) {
+    for (const { rule, breach } of this.#model.ruleChecks.splice(0)) {
       assert(breach === undefined, `${breach}, against the rule: ${rule}`)
       this.appliedRules.push(rule)
     }

@@ -92,7 +92,7 @@ export class TakingBench extends GroupBench {
     pauses: 'group' | null = null,
   ): Asked<string[]> {
     const asked: Asked<string[]> = {}
-    const verdict = {
+    const report = {
       outcome,
       delayMs,
       pauses,
@@ -102,7 +102,7 @@ export class TakingBench extends GroupBench {
       reason: 'no luck',
       result: null,
     }
-    const all = items.map(({ receipt }) => ({ receipt, ...verdict }))
+    const all = items.map(({ receipt }) => ({ receipt, ...report }))
     this.engine.commands.taking.settle(WORKER, all, this.nowMs, answerTo(asked))
     return asked
   }

@@ -194,20 +194,20 @@ export class PodWorker {
       this.#host.log(`${slot.spec.name} has failed a probe`)
       return this.#stopContainer(slot, this.pod.spec!.terminationGracePeriodSeconds!)
     }
-    for await (const isStarted of this.#verdicts(slot, startupProbe, signal)) {
+    for await (const isStarted of this.#results(slot, startupProbe, signal)) {
       if (!isStarted) return restart()
       break
     }
     slot.isStarted = !signal.aborted
     void (async () => {
-      for await (const isAlive of this.#verdicts(slot, livenessProbe, signal))
+      for await (const isAlive of this.#results(slot, livenessProbe, signal))
         if (!isAlive && !this.#isStopping) return restart()
     })()
-    for await (const isReady of this.#verdicts(slot, readinessProbe, signal)) slot.isReady = isReady
+    for await (const isReady of this.#results(slot, readinessProbe, signal)) slot.isReady = isReady
   }
 
   /** Yields the result of a probe whenever it has reached its threshold. Without a probe, yields true once. */
-  async *#verdicts(slot: Slot, probe: IProbe | undefined, signal: AbortSignal): AsyncGenerator<boolean> {
+  async *#results(slot: Slot, probe: IProbe | undefined, signal: AbortSignal): AsyncGenerator<boolean> {
     if (probe === undefined) return signal.aborted ? undefined : yield true
     const wait = (seconds = 0) => delay(seconds * 1000, undefined, { signal }).catch(() => {})
     let [last, inARow] = [false, 0]

@@ -42,7 +42,7 @@ export interface MembershipsPort extends SubscriptionsPort {
 interface Entry {
   readonly membership: Membership
   /** Whether the client has joined on this connection. */
-  isStanding: boolean
+  isOpen: boolean
   /** Set until the client has joined for the first time. */
   opening: { readonly waiter: Waiter<Membership>; readonly deadlineMs: number } | null
   leaving: { readonly waiters: Waiter<void>[]; readonly deadlineMs: number; isSent: boolean } | null
@@ -104,7 +104,7 @@ export class Memberships {
 
   /** Whether the membership lasts, and the client has not joined the group on this connection yet. */
   isJoining(membership: Membership): boolean {
-    return this.#entries.get(membership.id)?.isStanding === false
+    return this.#entries.get(membership.id)?.isOpen === false
   }
 
   /**
@@ -122,7 +122,7 @@ export class Memberships {
       this.#dirty.add(each),
     )
     const opening = { waiter, deadlineMs: nowMs + this.#port.requestTimeoutMs }
-    const entry: Entry = { membership, isStanding: false, opening, leaving: null, nextSignMs: 0, isListening: false }
+    const entry: Entry = { membership, isOpen: false, opening, leaving: null, nextSignMs: 0, isListening: false }
     this.#entries.set(membership.id, entry)
     membership.handleTick(nowMs)
     if (this.#port.isEstablished) this.#sendJoin(entry)
@@ -161,8 +161,7 @@ export class Memberships {
 
   /** Must be called before a transaction finishes jobs, because the broker then ignores their lines and charges. */
   flushProgress(): void {
-    for (const membership of this.#dirty)
-      if (this.#entries.get(membership.id)?.isStanding) this.#sendProgress(membership)
+    for (const membership of this.#dirty) if (this.#entries.get(membership.id)?.isOpen) this.#sendProgress(membership)
   }
 
   /** Sends progress, outcomes, starts and credit. */
@@ -173,7 +172,7 @@ export class Memberships {
     this.#dirty.clear()
     for (const membership of dirty) {
       const entry = this.#entries.get(membership.id)
-      if (entry === undefined || !entry.isStanding) continue
+      if (entry === undefined || !entry.isOpen) continue
       if (membership.isOver) this.#sendClosing(entry)
       else this.#sendChangedSlots(entry)
       // This comes early, or the messages that go back would be dispatched again for the old credit.
@@ -200,7 +199,7 @@ export class Memberships {
     this.#asked.clear()
     for (const { entry, sent } of entries) {
       const { membership, leaving } = entry
-      entry.isStanding = entry.isListening = false
+      entry.isOpen = entry.isListening = false
       entry.nextSignMs = 0
       membership.handleClosed(sent)
       if (leaving !== null && (leaving.isSent || !membership.outlivesConnection)) this.#end(entry, null)
@@ -216,7 +215,7 @@ export class Memberships {
       if (isNew) this.#sendFarewell(subscriptionId)
       return
     }
-    entry.isStanding = true
+    entry.isOpen = true
     entry.hasSaidClosing = false
     entry.nextSignMs = 0
     entry.membership.handleJoined(packet, isNew)
@@ -320,14 +319,14 @@ export class Memberships {
     for (const entry of [...this.#entries.values()]) {
       const { membership, opening, leaving } = entry
       membership.handleTick(nowMs)
-      if (entry.isStanding && !membership.isOver) {
+      if (entry.isOpen && !membership.isOver) {
         this.#sendChangedKinds(entry)
         this.#sendChangedSlots(entry)
       }
       if (leaving !== null && nowMs >= leaving.deadlineMs) this.#end(entry, null)
       else if (opening !== null && nowMs >= opening.deadlineMs)
         this.#end(entry, new GomqError('TIMEOUT', `the broker did not answer within ${this.#port.requestTimeoutMs} ms`))
-      else if (membership.isWorking && entry.isStanding && nowMs >= entry.nextSignMs) {
+      else if (membership.isWorking && entry.isOpen && nowMs >= entry.nextSignMs) {
         // Sends a ping, because the group requeues the messages of a silent member.
         const { ackTimeoutMs } = membership.settings!
         entry.nextSignMs = nowMs + Math.min(GROUP_SIGN_MS, ackTimeoutMs / 4)
@@ -401,9 +400,9 @@ export class Memberships {
   }
 
   #sendSettlements(entry: Entry): void {
-    if (entry.isStanding) this.#sendProgress(entry.membership)
+    if (entry.isOpen) this.#sendProgress(entry.membership)
     const { membership } = entry
-    if (!entry.isStanding) return
+    if (!entry.isOpen) return
     this.holds.flush()
     for (const settlement of membership.takeSettlements()) {
       const requestId = this.#port.nextRequestId()
@@ -444,7 +443,7 @@ export class Memberships {
   /** If the member is leaving, sends UNSUBSCRIBE once the broker has answered all outcomes that were sent. */
   #sendLeave(entry: Entry): void {
     const { leaving, membership } = entry
-    if (leaving === null || leaving.isSent || !entry.isStanding) return
+    if (leaving === null || leaving.isSent || !entry.isOpen) return
     if (this.#asked.values().some((each) => each.what === 'settle' && each.entry === entry)) return
     leaving.isSent = true
     // The broker gives a quota back what the member has not started.

@@ -44,7 +44,7 @@ interface Entry {
    * Whether the broker has confirmed the subscription on this connection. Before that it may not know the id in an ACK,
    * CREDIT or UNSUBSCRIBE.
    */
-  isStanding: boolean
+  isOpen: boolean
   /** Set until the first SUBACK. */
   opening: { readonly waiter: Waiter<SubscriptionState>; readonly deadlineMs: number } | null
   leaving: { readonly waiters: Waiter<void>[]; forget: boolean; readonly deadlineMs: number; isSent: boolean } | null
@@ -94,7 +94,7 @@ export class Subscriptions {
   ): SubscriptionState {
     const state = new SubscriptionState(++this.#lastId, request, listener, (each) => this.#dirty.add(each))
     const opening = { waiter, deadlineMs: nowMs + this.#port.requestTimeoutMs }
-    const entry: Entry = { state, isStanding: false, opening, leaving: null }
+    const entry: Entry = { state, isOpen: false, opening, leaving: null }
     this.#entries.set(state.id, entry)
     if (this.#port.isEstablished) this.#sendSubscribe(entry)
     return state
@@ -175,7 +175,7 @@ export class Subscriptions {
   handleClosed(): void {
     this.#asked.clear()
     for (const entry of [...this.#entries.values()]) {
-      entry.isStanding = false
+      entry.isOpen = false
       if (entry.leaving === null) continue
       entry.leaving.isSent = false
       this.#endUnattached(entry)
@@ -191,7 +191,7 @@ export class Subscriptions {
       return this.#sendFarewell(packet.subscriptionId)
     }
     entry.state.handleSuback(packet)
-    entry.isStanding = true
+    entry.isOpen = true
     this.#send(entry, entry.state.repeatAcks(this.#port.nextRequestId))
     this.#sendAcks(entry)
     this.#sendCredit(entry)
@@ -314,7 +314,7 @@ export class Subscriptions {
   /** Sends UNSUBSCRIBE when the broker has all acknowledgements. */
   #sendUnsubscribe(entry: Entry): void {
     const { state, leaving } = entry
-    if (!entry.isStanding || leaving === null || leaving.isSent || !state.isAckIdle) return
+    if (!entry.isOpen || leaving === null || leaving.isSent || !state.isAckIdle) return
     leaving.isSent = true
     const requestId = this.#port.nextRequestId()
     this.#asked.set(requestId, { entry, what: 'unsubscribe' })
@@ -327,13 +327,13 @@ export class Subscriptions {
   }
 
   #sendCredit(entry: Entry): void {
-    if (!entry.isStanding) return
+    if (!entry.isOpen) return
     const credit = entry.state.takeCredit()
     if (credit !== undefined) this.#port.send(credit)
   }
 
   #sendAcks(entry: Entry): void {
-    if (entry.isStanding) this.#send(entry, entry.state.takeAcks(this.#port.nextRequestId))
+    if (entry.isOpen) this.#send(entry, entry.state.takeAcks(this.#port.nextRequestId))
   }
 
   #send(entry: Entry, acks: readonly AckPacket[]): void {

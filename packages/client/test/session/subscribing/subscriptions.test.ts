@@ -8,8 +8,8 @@ import { connectedPair, DEAF, DURABLE, drain } from '../../harness/session-pair.
 function opened(isAnswered = true, init: Partial<typeof DURABLE> = {}) {
   const pair = connectedPair()
   const { session } = pair
-  const standing = new Outcome<SubscriptionState>()
-  const state = session.subscribe({ ...DURABLE, ...init }, DEAF, standing, 1000)
+  const status = new Outcome<SubscriptionState>()
+  const state = session.subscribe({ ...DURABLE, ...init }, DEAF, status, 1000)
   const asked = pair.takeOnly(PacketType.SUBSCRIBE)
   const suback = () => pair.suback(asked)
   const unsuback = () => {
@@ -27,7 +27,7 @@ function opened(isAnswered = true, init: Partial<typeof DURABLE> = {}) {
     return drain(state)
   }
   const types = () => pair.take().map((packet) => packet.type)
-  return { pair, session, standing, state, asked, suback, unsuback, leave, deliver, types }
+  return { pair, session, status, state, asked, suback, unsuback, leave, deliver, types }
 }
 
 describe('closing a subscription', () => {
@@ -53,12 +53,12 @@ describe('closing a subscription', () => {
   })
 
   test('before it was confirmed rejects its subscribe call', () => {
-    const { leave, pair, standing, suback, unsuback } = opened(false)
+    const { leave, pair, status, suback, unsuback } = opened(false)
     const left = leave()
     expect(pair.take(), 'the broker may not know it yet').toEqual([])
     suback()
     unsuback()
-    expect([standing.error?.code, left.value]).toEqual(['CLOSED', true])
+    expect([status.error?.code, left.value]).toEqual(['CLOSED', true])
   })
 
   test('succeeds if the broker does not know it', () => {
@@ -87,28 +87,28 @@ describe('closing a subscription', () => {
 
 describe('opening a subscription', () => {
   test('fails after its deadline, and removes the subscription if the broker has it', () => {
-    const { session, standing, suback, types } = opened(false)
+    const { session, status, suback, types } = opened(false)
     session.handleTick(10_999)
-    expect(standing.isSettled).toBe(false)
+    expect(status.isSettled).toBe(false)
     // The client sends a ping while it waits.
     expect(types()).toEqual([PacketType.PINGREQ])
     session.handleTick(11_000)
-    expect([standing.error?.code, types()]).toEqual(['TIMEOUT', [PacketType.UNSUBSCRIBE]])
+    expect([status.error?.code, types()]).toEqual(['TIMEOUT', [PacketType.UNSUBSCRIBE]])
     suback()
     expect(types()).toEqual([PacketType.UNSUBSCRIBE])
   })
 
   test('fails with the reason if it is refused', () => {
-    const { pair, standing, asked, state } = opened(false)
+    const { pair, status, asked, state } = opened(false)
     pair.refuse(asked, 'LIMIT_EXCEEDED')
-    expect([standing.error?.code, state.end?.code]).toEqual(['LIMIT_EXCEEDED', 'LIMIT_EXCEEDED'])
+    expect([status.error?.code, state.end?.code]).toEqual(['LIMIT_EXCEEDED', 'LIMIT_EXCEEDED'])
   })
 
   test('is repeated on the next connection if the broker was stopping', () => {
-    const { pair, standing, asked, types } = opened(false)
+    const { pair, status, asked, types } = opened(false)
     pair.refuse(asked, 'SHUTTING_DOWN')
     pair.reconnect()
-    expect([standing.isSettled, types()]).toEqual([false, [PacketType.SUBSCRIBE]])
+    expect([status.isSettled, types()]).toEqual([false, [PacketType.SUBSCRIBE]])
   })
 
   test('again after a reconnect ends the iteration with the reason if it is refused', () => {
@@ -216,9 +216,9 @@ describe('a subscription for which the broker would close the connection', () =>
   test('fails without being sent if it has too many filters', () => {
     const outcome = (filtersMax?: number) => {
       const pair = connectedPair({ filtersMax })
-      const standing = new Outcome<SubscriptionState>()
-      pair.session.subscribe({ ...DURABLE, ...many }, DEAF, standing, 1000)
-      return [pair.take().length, standing.error?.code]
+      const status = new Outcome<SubscriptionState>()
+      pair.session.subscribe({ ...DURABLE, ...many }, DEAF, status, 1000)
+      return [pair.take().length, status.error?.code]
     }
     expect(outcome()).toEqual([0, 'LIMIT_EXCEEDED'])
     expect(outcome(1000)).toEqual([1, undefined])

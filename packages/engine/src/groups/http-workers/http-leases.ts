@@ -43,7 +43,7 @@ export interface TakenMessage {
 }
 
 /** How a worker settles a message. */
-export type Verdict = Pick<
+export type OutcomeReport = Pick<
   SettlePacket,
   'outcome' | 'delayMs' | 'reason' | 'details' | 'lacksRoom' | 'results' | 'pauses'
 > & {
@@ -316,39 +316,34 @@ export class HttpLeases {
    */
   settle(
     receipt: Receipt,
-    verdict: Verdict,
+    report: OutcomeReport,
     holder: Holder,
     nowMs: number,
     onNoted: () => void,
   ): GomqError | undefined {
     const { offset, delivery } = receipt
-    this.charge(receipt, verdict.cost)
+    this.charge(receipt, report.cost)
     const revoked = this.#revoked.get(offset)
     if (revoked?.delivery.number === delivery) this.#endRevoked(revoked)
     // A suspension counts as `done`, and its message may be unfinished again.
     const wasSuspended = this.#port.messages().jobs.hasSuspended(offset) && this.wasDone(receipt)
-    if (
-      verdict.outcome === 'done' &&
-      !wasSuspended &&
-      this.#port.messages().jobs.lacksOutput(offset, verdict.written)
-    ) {
+    if (report.outcome === 'done' && !wasSuspended && this.#port.messages().jobs.lacksOutput(offset, report.written)) {
       onNoted()
       return outputLost()
     }
-    const isLate = verdict.mayBeLate && verdict.outcome === 'done' && this.#endOf(delivery, offset)?.outcome !== 'lost'
+    const isLate = report.mayBeLate && report.outcome === 'done' && this.#endOf(delivery, offset)?.outcome !== 'lost'
     const lease = this.#find(receipt, holder) ?? (isLate ? this.#findLate(receipt, holder, nowMs) : undefined)
     // A lease that had lapsed may have started again.
-    this.charge(receipt, verdict.cost)
+    this.charge(receipt, report.cost)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
       const { httpWorker, dispatchId } = lease
       // Its permissions decide whether a dead letter may have the reason.
       httpWorker.connection.identity = holder.identity
       // A spread would take longer than the settling.
-      const packet = Object.assign({ requestId: 0, messages: [dispatchId, offset, offset + 1] }, verdict)
-      if (verdict.outcome === 'returned' && verdict.delayMs === null)
-        Object.assign(packet, this.#returnOf(lease, verdict))
+      const packet = Object.assign({ requestId: 0, messages: [dispatchId, offset, offset + 1] }, report)
+      if (report.outcome === 'returned' && report.delayMs === null) Object.assign(packet, this.#returnOf(lease, report))
       this.#port.outcomeHandler.settle(httpWorker, packet, nowMs, onNoted)
-      this.#end(lease, verdict.outcome, nowMs)
+      this.#end(lease, report.outcome, nowMs)
       return undefined
     }
     if (lease !== undefined) this.#drop(lease)
@@ -356,11 +351,14 @@ export class HttpLeases {
     if (isLate && (this.#port.messages().jobs.isDone(offset) ?? this.#isFinished(offset))) return undefined
     const outcome =
       this.#endOf(delivery, offset)?.outcome ?? (wasSuspended || this.#isFinished(offset) ? 'done' : 'lost')
-    return outcome === verdict.outcome ? undefined : this.refusalOf(receipt)
+    return outcome === report.outcome ? undefined : this.refusalOf(receipt)
   }
 
   /** How a client reports a message that it releases: only a hand-over has a reason, and may be the message's end. */
-  #returnOf(lease: Lease, { handOver, reason }: Verdict): Pick<SettlePacket, 'outcome' | 'reason' | 'isUnstarted'> {
+  #returnOf(
+    lease: Lease,
+    { handOver, reason }: OutcomeReport,
+  ): Pick<SettlePacket, 'outcome' | 'reason' | 'isUnstarted'> {
     if (!handOver) return { outcome: 'returned', reason: null, isUnstarted: this.#unstarted.has(lease) }
     const { policy } = this.#port.messages()
     const outcome = bearsNoInterruption(policy.limitsOf(lease.offset)) ? 'dead' : 'returned'
@@ -415,14 +413,14 @@ export class HttpLeases {
     const { httpWorker, dispatchId, offset, untilMs: atMs } = lease
     const limitMs = this.#limitMsOf(offset)
     if (atMs >= lease.delivery.sinceMs + limitMs) {
-      const verdict: Verdict = {
+      const report: OutcomeReport = {
         outcome: 'retry',
         delayMs: null,
         reason: `the worker did not end within ${limitMs} ms`,
       }
       this.#port.outcomeHandler.settle(
         httpWorker,
-        { ...verdict, requestId: 0, messages: [dispatchId, offset, offset + 1] },
+        { ...report, requestId: 0, messages: [dispatchId, offset, offset + 1] },
         nowMs,
       )
       this.#port.messages().abandonDying(offset, offset + 1)

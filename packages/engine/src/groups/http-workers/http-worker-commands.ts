@@ -6,12 +6,12 @@ import type { HttpSuspension } from '../../job-table/job-port.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import { becomeOwner } from '../members/first-consumer.js'
-import type { Holder, Verdict } from './http-leases.js'
+import type { Holder, OutcomeReport } from './http-leases.js'
 import { refusalToWork, type Taken, type TakeRequest, type Worker } from './long-polls.js'
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
 
 /** The outcome of one message, as a worker reports it. */
-export interface Settlement extends Omit<Verdict, 'results'> {
+export interface Settlement extends Omit<OutcomeReport, 'results'> {
   readonly receipt: string
   /** The result of a job, as msgpack. Ignored for other messages, and for other outcomes than `done`. */
   readonly result: Uint8Array | null
@@ -175,7 +175,7 @@ export class HttpWorkerCommands {
         this.#reports.addLines(coordinator.name, receipt.offset, log)
       const result = item.result && { offset: receipt.offset, value: item.result, code: null, error: null }
       if (result && jobPort.changes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
-      const verdict = {
+      const report = {
         outcome,
         delayMs,
         reason,
@@ -188,7 +188,7 @@ export class HttpWorkerCommands {
         cost,
         results: result && [result],
       }
-      return coordinator.httpLeases.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
+      return coordinator.httpLeases.settle(receipt, report, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)
     const pauses = items.some((item) => item.pauses != null)
@@ -202,7 +202,7 @@ export class HttpWorkerCommands {
   suspend(
     worker: Worker,
     text: string,
-    { written, cost, ...terms }: HttpSuspension & Pick<Verdict, 'written' | 'cost'>,
+    { written, cost, ...terms }: HttpSuspension & Pick<OutcomeReport, 'written' | 'cost'>,
     nowMs: number,
     then: (refusal: GomqError | undefined) => void,
   ): void {
@@ -229,12 +229,12 @@ export class HttpWorkerCommands {
     worker: Worker,
     receipt: Receipt,
     terms: HttpSuspension,
-    verdict: Pick<Verdict, 'written' | 'cost'>,
+    report: Pick<OutcomeReport, 'written' | 'cost'>,
   ): GomqError | undefined {
     const [{ delivery, jobPort }, { records }] = [this.#context, this.#groups]
     const { name, httpLeases, messages } = coordinator
     const settle = () =>
-      httpLeases.settle(receipt, { ...SUSPENDED, ...verdict }, holderOf(worker), delivery.nowMs, () => {})
+      httpLeases.settle(receipt, { ...SUSPENDED, ...report }, holderOf(worker), delivery.nowMs, () => {})
     // The request is repeated, or the job has ended in another way.
     if (messages.jobs.isObsolete(receipt.offset, false) || httpLeases.wasDone(receipt)) {
       const isAcked = messages.jobs.isDone(receipt.offset) && messages.jobs.storedAt(receipt.offset)?.attempt !== 0

@@ -129,11 +129,11 @@ export class MessageLocks {
     if (positions.length === 0 || this.#admission.admitsAll(base + positions[0]!, base + positions.at(-1)!))
       return positions
     return filterRanges(positions, (position) => {
-      const [offset, verdict] = [base + position, this.#admission.admit(base + position)]
-      if (verdict === 'refused') onRefused(offset)
-      if (verdict === 'parked') this.#keepTurn(offset)
-      if (verdict === 'yielding') this.forget(offset, offset + 1)
-      return verdict === 'admitted'
+      const [offset, admission] = [base + position, this.#admission.admit(base + position)]
+      if (admission === 'refused') onRefused(offset)
+      if (admission === 'parked') this.#keepTurn(offset)
+      if (admission === 'yielding') this.forget(offset, offset + 1)
+      return admission === 'admitted'
     })
   }
 

@@ -27,8 +27,8 @@ import { HTTP_WORKER_CLIENT_ID } from '../http-workers/http-worker.js'
 import { parseReceipt } from '../http-workers/receipt.js'
 import type { GroupCommands } from './group-commands.js'
 import { groupView } from './group-view.js'
-import { messageStanding } from './message-standing.js'
 import { type GroupNow, messageState } from './message-state.js'
+import { messageStatus } from './message-status.js'
 import { MessageWaitReasons } from './message-wait-reasons.js'
 import { PlannedHolds } from './planned-holds.js'
 
@@ -133,7 +133,7 @@ export class JobMessages implements MessagesOfGroup {
 
   hasMissed(topic: string, offset: number): boolean {
     const now = this.#at(this.#nowMs)
-    return now !== undefined && this.#standingOf({ ...now, coordinator: undefined }, topic, offset) === 'missed'
+    return now !== undefined && this.#statusOf({ ...now, coordinator: undefined }, topic, offset) === 'missed'
   }
 
   errorIn(letter: DecodedRecord): LetterError | undefined {
@@ -162,9 +162,9 @@ export class JobMessages implements MessagesOfGroup {
     if (now === undefined) return undefined
     // Its dead letter waits for disk space.
     if (this.notesOf(offset).isDying && this.#context.reserve.letterBytes <= 0) return undefined
-    const standing = this.#standingOf(now, topic, offset)
-    if (standing === 'inWork' || standing === 'waiting') return undefined
-    if (standing !== 'ahead' && standing !== 'returned') return `its message is ${standing}`
+    const status = this.#statusOf(now, topic, offset)
+    if (status === 'inWork' || status === 'waiting') return undefined
+    if (status !== 'ahead' && status !== 'returned') return `its message is ${status}`
     return now.coordinator?.dispatchLoop.couldDispatch(topic, offset, nowMs)
       ? 'a free member does not get it'
       : undefined
@@ -302,7 +302,7 @@ export class JobMessages implements MessagesOfGroup {
     return group && { state, group, coordinator: this.#coordinator, nowMs }
   }
 
-  #standingOf(now: GroupNow, topic: string, offset: number) {
-    return messageStanding(this.#context.jobPort, now, topic, offset as Offset)?.state
+  #statusOf(now: GroupNow, topic: string, offset: number) {
+    return messageStatus(this.#context.jobPort, now, topic, offset as Offset)?.state
   }
 }

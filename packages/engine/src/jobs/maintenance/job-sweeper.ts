@@ -20,13 +20,13 @@ import type { JobCapacity } from '../capacity/job-capacity.js'
 import { oldPlaceOf, resumeInPlace } from '../flows/resume-in-place.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import { FinishedJobRetention } from './finished-job-retention.js'
-import { fateOf, isAhead, type JobFate, nextFateMs, retentionEndMs } from './job-fate.js'
+import { diagnosisOf, isAhead, type JobDiagnosis, nextDiagnosisMs, retentionEndMs } from './job-diagnosis.js'
 
 /** The name of a new leader's sweep of all jobs. */
 const FIRST_SWEEP = Symbol('first sweep')
 
 /** The reasons that end a job although a worker has it, or may have it from an earlier leader. */
-const OPERATORS_REASONS: readonly JobFate[] = ['erased', 'topicDeleted', 'groupDeleted', 'skipped', 'withParent']
+const OPERATORS_REASONS: readonly JobDiagnosis[] = ['erased', 'topicDeleted', 'groupDeleted', 'skipped', 'withParent']
 
 /** Up to this length, looking up each page of a range is faster than sorting the pages of the index. */
 const SHORT_RANGE = 4_096
@@ -268,7 +268,7 @@ export class JobSweeper implements Timed, TableWatcher {
           this.#sweeps.delete(FIRST_SWEEP)
           this.#sweeps.set(state.jobs, allRowIds(state.jobs))
         }
-        // Of the settings only the topics change a job's fate, and those of a queue are fixed.
+        // Of the settings only the topics change a job's diagnosis, and those of a queue are fixed.
         return record.kind === 'group' && jobRulesOf(record.name).ownsMessages
           ? undefined
           : this.#sweepGroup(record.name)
@@ -442,14 +442,14 @@ export class JobSweeper implements Timed, TableWatcher {
     this.#kept.delete(job, state.jobs.rows.rowOf(rowId))
     this.#capacity.spared.release(job)
     if (job.wait !== undefined) this.#parts.parents.review(job)
-    const fate = fateOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
+    const diagnosis = diagnosisOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
     const mustDie = job.stage === 'queued' && job.detail === DOOMED && !this.#handed.has(rowId)
-    if (mustDie && !OPERATORS_REASONS.includes(fate)) return this.#failByChild(job, nowMs)
-    if (fate === 'open' && job.stage !== 'blocked') return this.#keepOpen(job, nowMs)
-    const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate)
+    if (mustDie && !OPERATORS_REASONS.includes(diagnosis)) return this.#failByChild(job, nowMs)
+    if (diagnosis === 'open' && job.stage !== 'blocked') return this.#keepOpen(job, nowMs)
+    const isHandled = diagnosis === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, diagnosis)
     if (isHandled) return
     this.#checks.set(rowId, nowMs + JOB_CHECK_MS)
-    if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(rowId)
+    if (OPERATORS_REASONS.includes(diagnosis)) this.#overdue.add(rowId)
   }
 
   /** Whether the group is ready. If not, the jobs of ended flows are swept again as soon as it is. */
@@ -506,7 +506,8 @@ export class JobSweeper implements Timed, TableWatcher {
 
   #keepOpen(job: JobRow, nowMs: number): void {
     const { state, jobs } = this.#context
-    const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
+    const nextMs =
+      job.stage === 'queued' ? nextDiagnosisMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
     if (Number.isFinite(nextMs)) this.checkJob(job.rowId, nextMs)
     const mayChange = job.state !== 'queued' || (job.wait !== undefined && job.stage === 'queued')
     if (!mayChange) this.#onlyWaiting = job.rowId
@@ -578,15 +579,17 @@ export class JobSweeper implements Timed, TableWatcher {
       const child = jobs.get(childRowId)
       if (child?.attributes.group !== attributes.group) return false
       if (child.stage === 'cancelled') return cancelReasonOf(child) === 'skipped'
-      return child.stage === 'queued' && fateOf(state, this.#parts.groups, child, this.#ledSinceMs, nowMs) === 'skipped'
+      return (
+        child.stage === 'queued' && diagnosisOf(state, this.#parts.groups, child, this.#ledSinceMs, nowMs) === 'skipped'
+      )
     })
   }
 
   /** Ends a job that cannot run any more, or hands it to its group. @returns false if that must be tried again */
-  #settle(job: JobRow, fate: Exclude<JobFate, 'open'>): boolean {
+  #settle(job: JobRow, diagnosis: Exclude<JobDiagnosis, 'open'>): boolean {
     const { groups, cancelling } = this.#parts
     const { rowId, offset, attributes } = job
-    const reason = fate === 'overlooked' ? 'gone' : fate === 'outlived' ? 'expired' : fate
+    const reason = diagnosis === 'overlooked' ? 'gone' : diagnosis === 'outlived' ? 'expired' : diagnosis
     const { jobs, droppers } = this.#context.state
     const by = jobs.ending.of(rowId)?.by || droppers.of(attributes, reason)
     if (job.stage !== 'queued') {
@@ -597,9 +600,9 @@ export class JobSweeper implements Timed, TableWatcher {
     if (!messages.prepare()) return false
     const { isUnrecorded, isNoted } = messages.notesOf(offset)
     // The group has dispatched the message since its last record.
-    if (isUnrecorded && (fate === 'expired' || fate === 'overlooked')) return false
-    if (fate === 'expired' && this.#context.jobs.runs.hasPendingHandOver(rowId)) return false
-    if (fate === 'overlooked' && !this.#handed.has(rowId)) {
+    if (isUnrecorded && (diagnosis === 'expired' || diagnosis === 'overlooked')) return false
+    if (diagnosis === 'expired' && this.#context.jobs.runs.hasPendingHandOver(rowId)) return false
+    if (diagnosis === 'overlooked' && !this.#handed.has(rowId)) {
       this.#handed.add(rowId)
       messages.revive([offset])
       return true
@@ -607,7 +610,7 @@ export class JobSweeper implements Timed, TableWatcher {
     if (messages.holderOf(offset).mayBeInWork && !OPERATORS_REASONS.includes(reason)) return false
     // Otherwise the group has passed the message, or will. One that it has read would keep its key until its turn.
     const isInGroup =
-      fate === 'outlived' ||
+      diagnosis === 'outlived' ||
       (reason === 'expired' && isNoted) ||
       ['erased', 'topicDeleted', 'topicLeft', 'withParent'].includes(reason) ||
       (reason === 'skipped' && offset !== rowId)

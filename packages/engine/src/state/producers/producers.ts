@@ -81,7 +81,7 @@ const RECORDS: RecordFormats<ForgetProducers> = {
 }
 
 /** Whether a batch of an idempotent producer is new. */
-export type SequenceVerdict =
+export type SequenceCheck =
   | { readonly kind: 'new' }
   /**
    * The batch was already stored. It has committed when the high watermark has reached `endOffset`. NO_OFFSET: its
@@ -146,7 +146,7 @@ export class Producers implements Feature {
    * Decides whether a batch may be appended.
    * @throws GomqError PRODUCER_FENCED, OUT_OF_SEQUENCE, OUTCOME_UNKNOWN
    */
-  judge(batch: Uint8Array): SequenceVerdict {
+  judge(batch: Uint8Array): SequenceCheck {
     const id = producerOf(batch)
     if (id === 0) return { kind: 'new' }
     if (isOfWill(batch)) {

@@ -84,7 +84,7 @@ test('status, history, lists and counts say that a job is in work before its wor
   bench.crash()
   const { listing } = bench.engine
   expect(bench.status(1)).toBe('inWork')
-  expect(listing.standingIn('g', 'jobs/a', offset)).toMatchObject({ state: 'inWork', attempt: 1, clientId: '' })
+  expect(listing.statusIn('g', 'jobs/a', offset)).toMatchObject({ state: 'inWork', attempt: 1, clientId: '' })
   expect([listing.inWorkOf('g', 0, 10), listing.waitingOf('g', 0, 10)]).toMatchObject([[{ offset, attempt: 1 }], []])
   expect(listing.group('g')).toMatchObject({ inWork: 1, waiting: 0, returned: 0 })
 })

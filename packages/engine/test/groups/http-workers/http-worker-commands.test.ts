@@ -225,8 +225,8 @@ describe('a lease', () => {
       bench.command(({ groups }, nowMs) => expect(groups.retryNow('g', [offset], nowMs)).toBe(0))
       const members = [{ clientId: 'http', remote: 'worker', inWork: 1 }]
       expect(bench.view).toMatchObject({ inWork: 1, waiting: 0, returned: 0, inWorkSinceMs: sinceMs, members })
-      const standing = bench.engine.listing.standingIn('g', 'jobs/a', offset as Offset)
-      expect(standing).toMatchObject({ state: 'inWork', attempt: 1, sinceMs, clientId: 'http' })
+      const status = bench.engine.listing.statusIn('g', 'jobs/a', offset as Offset)
+      expect(status).toMatchObject({ state: 'inWork', attempt: 1, sinceMs, clientId: 'http' })
       bench.crash()
     }
   })

@@ -99,20 +99,20 @@ test('in an ordered group, the next message of a key follows a cancelled one', (
 test('a message that an operator has given up says so, also after a crash, until the group is moved back to it', () => {
   const { bench, handed, listing, groups, fail } = working('a', 'b')
   const [a, b] = handed.map(({ offset }) => offset as Offset)
-  const stateOf = (offset: Offset) => listing.standingIn('g', 'jobs/a', offset)?.state
+  const stateOf = (offset: Offset) => listing.statusIn('g', 'jobs/a', offset)?.state
   fail(handed[0]!, handed[1]!)
   groups.cancel('g', [a!], bench.nowMs)
   bench.commitAll()
   expect([stateOf(a!), stateOf(b!)]).toEqual(['cancelled', 'waiting'])
   expect(listing.failedOf('g', a!).map(({ error }) => error)).toEqual(['no a'])
   bench.crash()
-  expect(bench.engine.listing.standingIn('g', 'jobs/a', a!)?.state).toBe('cancelled')
+  expect(bench.engine.listing.statusIn('g', 'jobs/a', a!)?.state).toBe('cancelled')
   bench.command(({ groups }, nowMs) => groups.seek('g', a!, nowMs))
-  expect(bench.engine.listing.standingIn('g', 'jobs/a', a!)?.state).toBe('ahead')
+  expect(bench.engine.listing.statusIn('g', 'jobs/a', a!)?.state).toBe('ahead')
   bench.join(2, 'g', { member: 8 })
   bench.commitAll()
   bench.settle(2, bench.takeHanded(2))
-  expect(bench.engine.listing.standingIn('g', 'jobs/a', a!)?.state).toBe('done')
+  expect(bench.engine.listing.statusIn('g', 'jobs/a', a!)?.state).toBe('done')
 })
 
 test('a retry that is done is not listed as waiting while its end is being stored', () => {

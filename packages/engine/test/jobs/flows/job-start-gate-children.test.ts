@@ -20,7 +20,7 @@ test.each([false, true])('a redriven parent waits for its redriven child; with a
   bench.pass(1)
   const child = bench.takeHanded(1)
   expect(child.map(numberOf)).toEqual([1])
-  expect(bench.engine.listing.standingIn('g', 'jobs/a', dead[1]!)).toEqual({ state: 'returned', waitsForJob: 'child' })
+  expect(bench.engine.listing.statusIn('g', 'jobs/a', dead[1]!)).toEqual({ state: 'returned', waitsForJob: 'child' })
   bench.sendDone(1, child[0]!, 'a page')
   expect(bench.takeHanded(1)).toEqual([])
   bench.commitAll()

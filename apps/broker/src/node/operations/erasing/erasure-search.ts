@@ -445,7 +445,7 @@ export class ErasureSearch {
     if (this.#unknown === undefined) return
     const isSettled = (offset: number) =>
       offset >= this.#progress.end || this.#seen.has(offset) || this.#broker.isErased(offset as Offset)
-    const { offsets, unreached } = await this.#unknown.verdict(isSettled)
+    const { offsets, unreached } = await this.#unknown.conclude(isSettled)
     for (const offset of offsets) this.#add(undefined, offset as Offset, true)
     this.#unreached.push(...unreached)
   }

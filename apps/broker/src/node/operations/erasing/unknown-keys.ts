@@ -8,7 +8,7 @@ import { covers, coversSome, type Wanted } from './wanted.js'
 const NAMED_JOBS_MAX = 100
 
 /** What {@link UnknownKeys} has decided. */
-interface Verdict {
+interface Conclusion {
   /** The offsets to erase. */
   readonly offsets: readonly number[]
   /** A text for each kind of thing that is left. */
@@ -65,7 +65,7 @@ export class UnknownKeys {
    * Call it when log and archive are searched.
    * @param isSettled  whether the erasure has found an offset already, or does not cover it
    */
-  async verdict(isSettled: (offset: number) => boolean): Promise<Verdict> {
+  async conclude(isSettled: (offset: number) => boolean): Promise<Conclusion> {
     const { listing } = this.#broker
     const { filter, mayManage } = this.#query
     const isUnknown = (offset: number) => !this.#known.has(offset) && !isSettled(offset)

@@ -1,6 +1,6 @@
 import type { DeadLetterInfo, MessageHistory, MessageInGroup } from '@gomq/api'
 import {
-  type MessageStanding,
+  type MessageStatus,
   maySeeConsumers,
   maySeeGroup,
   maySeeMessage,
@@ -141,22 +141,22 @@ async function groupsOf(
   const work = new LongWork()
   for (const name of [...listing.groupNames()].sort()) {
     if (work.isPauseDue) await work.pause()
-    const standing = listing.standingIn(name, topic, offset, key)
-    const view = standing && listing.group(name)
+    const status = listing.statusIn(name, topic, offset, key)
+    const view = status && listing.group(name)
     if (view === undefined || !maySeeGroup(requester, view.settings.filters)) continue
     const { isPaused, members } = view
     const mayChange = requester.mayManage(view.settings.filters)
-    const common = { group: name, state: standing!.state, isPaused, members: members.length, mayChange }
+    const common = { group: name, state: status!.state, isPaused, members: members.length, mayChange }
     const isShown = maySeeConsumers(requester, view)
-    const [dead] = standing!.state === 'dead' && !('isDiscarded' in standing!) ? listing.deadOf(name, offset, 1) : []
+    const [dead] = status!.state === 'dead' && !('isDiscarded' in status!) ? listing.deadOf(name, offset, 1) : []
     const letter = dead && (await letters.describe(dead))
     const seesErrors = maySeeMessage(requester, isStored ? topic : (letter?.topic ?? undefined))
     const failures = (seesErrors ? await readFailures(broker, name, offset) : []).map((each) =>
       failureJson(each, isShown, true),
     )
-    const details = detailsOf(standing!, letter, isShown, seesErrors)
+    const details = detailsOf(status!, letter, isShown, seesErrors)
     const by = view.settings.tenants?.by
-    const isQueued = isStored && (standing!.state === 'ahead' || standing!.state === 'returned')
+    const isQueued = isStored && (status!.state === 'ahead' || status!.state === 'returned')
     const tenant =
       by && isQueued && (await tenantNamed(broker, name, tenantOf(by, listing.topicAt(offset, topic), key)))
     const waits = {
@@ -169,27 +169,27 @@ async function groupsOf(
 }
 
 function detailsOf(
-  standing: MessageStanding,
+  status: MessageStatus,
   letter: DeadLetterInfo | undefined,
   isShown: boolean,
   seesErrors: boolean,
 ): Partial<MessageInGroup> {
-  switch (standing.state) {
+  switch (status.state) {
     case 'inWork':
-      return { attempts: standing.attempt, since: standing.sinceMs, clientId: (isShown && standing.clientId) || null }
+      return { attempts: status.attempt, since: status.sinceMs, clientId: (isShown && status.clientId) || null }
     case 'waiting':
-      return { attempts: standing.attempts, dueAt: standing.dueMs, error: seesErrors ? standing.error : null }
+      return { attempts: status.attempts, dueAt: status.dueMs, error: seesErrors ? status.error : null }
     case 'dead': {
-      if ('isDiscarded' in standing) return { attempts: standing.attempts, since: standing.atMs, isDiscarded: true }
+      if ('isDiscarded' in status) return { attempts: status.attempts, since: status.atMs, isDiscarded: true }
       const { attempts = null, cause = null, diedAt = null } = letter ?? {}
       return { attempts, since: diedAt, error: cause }
     }
     case 'ahead':
     case 'returned':
-      if (standing.waitsForJob !== undefined) return { waitsForJob: standing.waitsForJob }
-      return standing.waitsFor === undefined ? {} : { waitsFor: standing.waitsFor }
+      if (status.waitsForJob !== undefined) return { waitsForJob: status.waitsForJob }
+      return status.waitsFor === undefined ? {} : { waitsFor: status.waitsFor }
     case 'cancelled':
-      return { since: standing.atMs }
+      return { since: status.atMs }
     default:
       return {}
   }
@@ -200,7 +200,7 @@ async function subscriptionsOf(broker: Broker, requester: Requester, topic: stri
   const keys = await smallestAbove(ownKeys(listing.subscribersTo(topic), requester), undefined, SUBSCRIBERS_MAX + 1)
   const subscriptions = keys.slice(0, SUBSCRIBERS_MAX).flatMap((key) => {
     const { user, clientId } = partsOfSessionKey(key)
-    return listing.standingsOf(key, topic, offset).map(({ name, state, isAttached }) => ({
+    return listing.statusesOf(key, topic, offset).map(({ name, state, isAttached }) => ({
       clientId,
       ...(user !== null && { user }),
       name,

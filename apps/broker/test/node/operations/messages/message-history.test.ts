@@ -18,10 +18,10 @@ test('the history of a message says what each group has done with it, and what h
 
   const history = async (at = offset, topic = 'jobs') =>
     (await get(broker, `/v1/messages/history?topic=${topic}&offset=${at}`)).json
-  const standings = async () => (await history())['groups'] as Record<string, unknown>[]
-  await expect.poll(async () => (await standings()).map(({ state }) => state)).toContain('dead')
+  const statuses = async () => (await history())['groups'] as Record<string, unknown>[]
+  await expect.poll(async () => (await statuses()).map(({ state }) => state)).toContain('dead')
   expect(await history()).toMatchObject({ topic: 'jobs', offset, gone: null, key: 'order-7', expiresAt: null })
-  expect(await standings()).toEqual([
+  expect(await statuses()).toEqual([
     { group: 'behind', state: 'ahead', isPaused: true, members: 0, mayChange: true },
     {
       ...{ group: 'busy', state: 'inWork', isPaused: false, members: 1, mayChange: true, attempts: 1 },

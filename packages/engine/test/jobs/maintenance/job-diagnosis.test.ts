@@ -275,8 +275,8 @@ test('a job whose dead letter is discarded is still dead in its history', () => 
   const [dead] = bench.takeHanded(1)
   bench.settle(1, [dead!], 'dead', { reason: 'down' })
   bench.command(({ groups }, nowMs) => groups.discard('g', [dead!.offset], nowMs))
-  const standing = bench.engine.listing.standingIn('g', 'jobs/a', dead!.offset as Offset)
-  expect([bench.status(1), standing]).toMatchObject(['dead: down', { state: 'dead', isDiscarded: true, attempts: 1 }])
+  const inGroup = bench.engine.listing.statusIn('g', 'jobs/a', dead!.offset as Offset)
+  expect([bench.status(1), inGroup]).toMatchObject(['dead: down', { state: 'dead', isDiscarded: true, attempts: 1 }])
 })
 
 /** Job 2 is dead. It is the parent of job 1, which is done. */

@@ -15,7 +15,7 @@ interface BehindKey {
 }
 
 /** The state of a message in a group. */
-export type MessageStanding =
+export type MessageStatus =
   /** The group began after the message, or was moved past it. */
   | { readonly state: 'passedOver' }
   /** The group has not reached the message yet. */
@@ -40,13 +40,13 @@ export type MessageStanding =
  * The state of the message at `offset` in a group; undefined if its topic is not for the group.
  * @param key  of the message. If it is not known, a message that is done may seem to be ahead
  */
-export function messageStanding(
+export function messageStatus(
   jobs: JobPort,
   now: GroupNow,
   topic: string,
   offset: Offset,
   key?: MessageKey,
-): MessageStanding | undefined {
+): MessageStatus | undefined {
   const { state, group, coordinator, nowMs } = now
   const { missed, policies } = state
   if (group.dead.has(offset)) return { state: 'dead' }

@@ -11,14 +11,20 @@ import type { CancelReason, Job } from '../../state/jobs/job.js'
  * stands behind it without a reason, for example because the group or its topic came later. `outlived`: it is older
  * than the retention period of its queue.
  */
-export type JobFate = 'open' | 'overlooked' | 'outlived' | CancelReason
+export type JobDiagnosis = 'open' | 'overlooked' | 'outlived' | CancelReason
 
 /**
- * Finds the fate of an open job from the committed state alone. So a feature that removes messages need not know of
- * jobs: whatever it does, the job ends or runs.
+ * Finds what has become of an open job from the committed state alone. So a feature that removes messages need not know
+ * of jobs: whatever it does, the job ends or runs.
  * @param ledSinceMs  when this broker began to lead
  */
-export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSinceMs: number, nowMs: number): JobFate {
+export function diagnosisOf(
+  state: CommittedState,
+  groups: GroupPort,
+  job: Job,
+  ledSinceMs: number,
+  nowMs: number,
+): JobDiagnosis {
   const { rowId, offset, stage, atMs } = job
   const { group: name, topic } = job.attributes
   const ttlMs = state.jobs.ttlMsOf(job)
@@ -55,7 +61,7 @@ export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSi
 }
 
 /** The first time after `nowMs` at which the fate of a queued job changes without a record; infinity: never. */
-export function nextFateMs(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): number {
+export function nextDiagnosisMs(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): number {
   const group = state.groups.get(job.attributes.group)
   const ttlMs = state.jobs.ttlMsOf(job)
   const endMs = ttlMs > 0 ? job.atMs + ttlMs : retentionEndMs(state, job)
