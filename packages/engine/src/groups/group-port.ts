@@ -107,7 +107,7 @@ export interface MessagesOfGroup {
   setPaused(isPaused: boolean, by: string | undefined, nowMs: number, reply: Reply<undefined>): void
 
   /** @internal The messages of each key that has several, and the one among them that has the key. */
-  keyLines(): Iterable<[holder: number, ranges: readonly number[]]>
+  keyQueues(): Iterable<[holder: number, ranges: readonly number[]]>
   /** @internal See `MessageLocks.firstBehindKey`. */
   firstBehindKey(isWanted: (holder: number) => boolean): number
   /** @internal Called when jobs may no longer be held back. @param offset  of one for which a started job waits now */

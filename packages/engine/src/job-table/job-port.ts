@@ -242,7 +242,7 @@ export interface KeyHolder {
 export interface Admission {
   /** Whether each message in [from, to) passes, so that {@link admit} is not needed. */
   admitsAll(from: number, to: number): boolean
-  /** `refused`: the message must not be dispatched. `yielding`: it is parked, and leaves the line of its key. */
+  /** `refused`: the message must not be dispatched. `yielding`: it is parked, and leaves the queue of its key. */
   admit(offset: number): 'admitted' | 'parked' | 'yielding' | 'refused'
   /** For which other job a free message waits: one that has its `unique` name, or a redriven child. */
   otherJobOf(offset: number): 'name' | 'child' | undefined

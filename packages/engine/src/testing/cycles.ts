@@ -14,7 +14,7 @@ export function waitsForItself(start: Row, all: readonly Row[], isBefore: (a: Ro
     const lenders = keepersOf(row, what).filter((keeper) => flowOf(keeper).has(row))
     return keepersOf(row, what).filter((keeper) => lenders.every((by) => by.exclusiveNumber! < keeper.exclusiveNumber!))
   }
-  const throughLine = (row: Row) => {
+  const throughKeyQueue = (row: Row) => {
     const queued = row.queued ?? row.oldPlace
     const isBorrowed = against(row, 'key').length < keepersOf(row, 'key').length
     return rows
@@ -26,7 +26,7 @@ export function waitsForItself(start: Row, all: readonly Row[], isBefore: (a: Ro
   }
   const awaitedBy = (row: Row) => [
     ...rows.filter(({ id }) => row.after?.includes(id)),
-    ...[...against(row, 'key'), ...against(row, 'unique'), ...throughLine(row)],
+    ...[...against(row, 'key'), ...against(row, 'unique'), ...throughKeyQueue(row)],
   ]
   return reachedFrom(awaitedBy(start), awaitedBy).has(start)
 }

@@ -28,7 +28,7 @@ import type {
 import { HANDED_OVER } from './calls.js'
 import { waitsForItself } from './cycles.js'
 import { Quotas } from './quotas.js'
-import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
+import { isEarly, isOpen, isPlainlyQueued, isWaiting, type Moment, type Row } from './row.js'
 import type { RuleCheck } from './rules.js'
 import { checkPlace, countPass, noteOutcome, noteWait, takeProbe } from './turns.js'
 
@@ -137,9 +137,10 @@ export class ModelQueue implements QueueCalls {
    */
   next(chosen: number | undefined, beside: readonly number[]): Row[] {
     // The broker chooses the order of a key's jobs that differ in priority or tenant. And while it stores a step of a
-    // job, the jobs in line may pass the others.
+    // job, the plainly queued jobs may pass the others.
     const isStoring = chosen !== undefined && this.#lastStep.turn === this.now.turn - 1
-    const mayWait = (row: Row) => (isStoring && !isInLine(row)) || this.mayIsolate(row, beside) || this.#hasRival(row)
+    const mayWait = (row: Row) =>
+      (isStoring && !isPlainlyQueued(row)) || this.mayIsolate(row, beside) || this.#hasRival(row)
     const ready = this.rows.filter((row) => this.mayStart(row) && (row.id === chosen || !mayWait(row)))
     const urgent = withLeast(ready, (row) => -(row.priority ?? 0))
     // Workers do not stand idle until all of a large add is sorted by tenant.
@@ -148,35 +149,35 @@ export class ModelQueue implements QueueCalls {
     const own = urgent.find(({ id }) => id === chosen)
     const known = urgent.filter((row) => own === undefined || this.#shareTenant(row, own) || !unsorted.includes(row))
     const fair = withLeast(known, (row) => this.#running(row).length)
-    const inLine = fair.filter(isInLine)
+    const plainlyQueued = fair.filter(isPlainlyQueued)
     const passes = (row: Row, other: Row) => this.#shareTenant(row, other) && this.#isBefore(other, row)
-    return fair.filter((row) => !inLine.includes(row) || !inLine.some((other) => passes(row, other)))
+    return fair.filter((row) => !plainlyQueued.includes(row) || !plainlyQueued.some((other) => passes(row, other)))
   }
 
   /** Judges a start by the other jobs of its priority and tenant that could have had the slot. */
   passOver(chosen: number, beside: readonly number[]): void {
     const started = this.#row(chosen)
-    const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
+    const subqueue = this.rows.filter((row) => isOpen(row) && this.#shareSubqueue(row, started))
     const isPassed = (row: Row) =>
       row !== started && this.mayStart(row) && !this.mayIsolate(row, beside) && !this.#hasRival(row)
     // After half of its time to live a job that does not pause keeps its place, so only that time bounds its starts.
     const isUrgent = started.backBy !== 'pause' && this.hasExpired({ ...started, ttlMs: (started.ttlMs ?? NEVER) / 2 })
-    for (const row of line)
+    for (const row of subqueue)
       if (!isPassed(row)) row.passes = undefined
-      else if (!isUrgent) this.ruleChecks.push(...countPass(row, started, line.length))
+      else if (!isUrgent) this.ruleChecks.push(...countPass(row, started, subqueue.length))
     this.ruleChecks.push(...this.placesTakenBy(started, isPassed))
     // It has kept its place only if a new job could have taken it.
-    if (line.some((row) => isPassed(row) && !row.hasRun)) this.ruleChecks.push(...checkPlace(started, started))
+    if (subqueue.some((row) => isPassed(row) && !row.hasRun)) this.ruleChecks.push(...checkPlace(started, started))
     if (started.backBy === 'handOver' && this.hasExpired(started))
       this.ruleChecks.push({ rule: 'a hand-over does not make a job expire' })
   }
 
   /** The breaches if this job starts before jobs that have kept their places. */
   placesTakenBy(started: Row, couldStart: (row: Row) => boolean): RuleCheck[] {
-    const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
+    const subqueue = this.rows.filter((row) => isOpen(row) && this.#shareSubqueue(row, started))
     const isBack = (row: Row) => row.backBy && row !== started && !this.#hasJustResumed(row) && !this.#awaitsKey(row)
-    const passed = line.filter((row) => isBack(row) && couldStart(row) && this.#isBefore(row, started))
-    const isProbe = passed.some(({ backBy }) => backBy === 'pause') && takeProbe(line)
+    const passed = subqueue.filter((row) => isBack(row) && couldStart(row) && this.#isBefore(row, started))
+    const isProbe = passed.some(({ backBy }) => backBy === 'pause') && takeProbe(subqueue)
     // Jobs that have paused keep their order among each other, and so do those that have suspended.
     const isPeer = ({ backBy }: Row) => backBy === started.backBy && (backBy === 'pause' || backBy === 'suspension')
     const isJudged = (row: Row) => (!started.hasRun || isPeer(row)) && !(isProbe && row.backBy === 'pause')
@@ -204,7 +205,7 @@ export class ModelQueue implements QueueCalls {
 
   /** Whether a job with the same key waits with another priority or tenant. */
   #hasRival(row: Row): boolean {
-    const isRival = (other: Row) => other.key === row.key && isWaiting(other) && !this.#shareLine(row, other)
+    const isRival = (other: Row) => other.key === row.key && isWaiting(other) && !this.#shareSubqueue(row, other)
     return row.key !== undefined && this.rows.some(isRival)
   }
 
@@ -220,8 +221,8 @@ export class ModelQueue implements QueueCalls {
 
   /** The jobs that one worker must start before this one. */
   aheadOf(row: Row): Row[] {
-    const isAhead = (other: Row) => isWaiting(other) && this.#shareLine(other, row) && this.#isBefore(other, row)
-    return isInLine(row) ? this.rows.filter(isInLine).filter(isAhead) : []
+    const isAhead = (other: Row) => isWaiting(other) && this.#shareSubqueue(other, row) && this.#isBefore(other, row)
+    return isPlainlyQueued(row) ? this.rows.filter(isPlainlyQueued).filter(isAhead) : []
   }
 
   /** Whether the job needs nothing but a worker. */
@@ -276,10 +277,10 @@ export class ModelQueue implements QueueCalls {
     // A parent that waits for a retried child gives up its turn, because that child may be behind it.
     if (!hasKey || this.#keeperOf(other, 'key') || (other.dueMs <= this.now.ms && this.#waitsForChild(other)))
       return false
-    return isWaiting(other) && this.#shareLine(other, row) && this.#isBefore(other, row)
+    return isWaiting(other) && this.#shareSubqueue(other, row) && this.#isBefore(other, row)
   }
 
-  #shareLine(a: Row, b: Row): boolean {
+  #shareSubqueue(a: Row, b: Row): boolean {
     const wereApart = a.key !== undefined && a.hadFairShare && b.hadFairShare && a.tenant !== b.tenant
     return a.priority === b.priority && this.#shareTenant(a, b) && !wereApart
   }
@@ -390,9 +391,9 @@ export class ModelQueue implements QueueCalls {
     return added
   }
 
-  /** The job has not paused, so those of its line that go on pausing may be bad. */
+  /** The job has not paused, so those of its subqueue that go on pausing may be bad. */
   #noteFinished(row: Row): void {
-    for (const other of this.rows) if (this.#shareLine(other, row)) other.mayBeBad = true
+    for (const other of this.rows) if (this.#shareSubqueue(other, row)) other.mayBeBad = true
   }
 
   /** The attempt does not count. */
@@ -552,7 +553,7 @@ export class ModelQueue implements QueueCalls {
   configure(settings: Settings): void {
     if (this.settings.tenants)
       for (const row of this.rows) row.hadFairShare = (row.queued ?? row.oldPlace) !== undefined
-    // The tenants' lines become one, so each job has others before it.
+    // The tenants' subqueues become one, so each job has others before it.
     if (this.settings.tenants && !settings.tenants) for (const row of this.rows) row.passes = undefined
     this.settings = settings
   }
@@ -661,10 +662,12 @@ export class ModelQueue implements QueueCalls {
     return queued !== undefined && !hasSuspended && this.now.ms >= queued.ms + ttlMs
   }
 
-  /** A job that is not in line may end only at its turn. One that has run may be dead, and is if it has failed. */
+  /**
+   * A job that is not plainly queued may end only at its turn. One that has run may be dead, and is if it has failed.
+   */
   #expire(row: Row): void {
     const { state = 'cancelled' } = this.#choice(row.id) ?? {}
-    if (!isInLine(row) && !isJobEnd(state)) return
+    if (!isPlainlyQueued(row) && !isJobEnd(state)) return
     if (row.backBy === 'handOver')
       this.ruleChecks.push({ rule: 'a hand-over does not make a job expire', breach: `job ${row.id} is ${state}` })
     if (row.attempt > 0 || (row.hasRun && state === 'dead'))
@@ -699,7 +702,8 @@ export class ModelQueue implements QueueCalls {
     const ofKey = this.rows.filter((other) => other !== row && row.key !== undefined && other.key === row.key)
     const holders = ofKey.filter(
       (other) =>
-        this.#holdsUp(other, row) || (isWaiting(other) && (!this.#shareLine(other, row) || this.#waitsForChild(other))),
+        this.#holdsUp(other, row) ||
+        (isWaiting(other) && (!this.#shareSubqueue(other, row) || this.#waitsForChild(other))),
     )
     const slot =
       tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)

@@ -43,9 +43,9 @@ export interface Row extends NewJob {
   postponements?: number
   handOvers?: number
   pausesInRow?: number
-  /** The `pausesInRow` of the job that had the last probe of its line, under this leader. */
+  /** The `pausesInRow` of the job that had the last probe of its subqueue, under this leader. */
   pausesAtTry?: number | undefined
-  /** Whether a job of its line has ended or suspended since it began to pause. */
+  /** Whether a job of its subqueue has ended or suspended since it began to pause. */
   mayBeBad?: boolean
   /** Whether another pause has started or was lifted since its own ended. */
   hasSeenLaterPause?: boolean
@@ -98,4 +98,4 @@ export const isEarly = (row: Row): boolean => isOpen(row) && row.queued === unde
 /** Whether a job has its place in the queue, and does not run. */
 export const isWaiting = (row: Row): boolean => isOpen(row) && row.queued !== undefined && !row.isRunning
 /** Whether a job has only ever waited for its turn. Such jobs start in their order; the others may pass them. */
-export const isInLine = (row: Row): boolean => !row.hasRun && (row.key ?? row.unique ?? row.after) === undefined
+export const isPlainlyQueued = (row: Row): boolean => !row.hasRun && (row.key ?? row.unique ?? row.after) === undefined

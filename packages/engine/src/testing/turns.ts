@@ -36,10 +36,10 @@ export function noteWait(row: Row, openChildren: readonly Row[]): boolean {
 
 /**
  * Whether a start may pass pausing jobs. It is a probe, which it uses up, or other jobs have got through.
- * @param line  the open jobs with its priority and tenant
+ * @param subqueue  the open jobs with its priority and tenant
  */
-export function takeProbe(line: readonly Row[]): boolean {
-  const pausers = line.filter(({ pausesInRow = 0 }) => pausesInRow > PAUSES_IN_PLACE)
+export function takeProbe(subqueue: readonly Row[]): boolean {
+  const pausers = subqueue.filter(({ pausesInRow = 0 }) => pausesInRow > PAUSES_IN_PLACE)
   const triesOf = (pauses = 0) => Math.floor((pauses - 1) / PAUSES_IN_PLACE)
   const owing = pausers.filter((row) => triesOf(row.pausesInRow) > Math.max(0, triesOf(row.pausesAtTry)))
   for (const row of owing) row.pausesAtTry = row.pausesInRow
@@ -73,14 +73,15 @@ function ruleOfPlace({
 }
 
 /**
- * Counts a start against another job of its line that could have had the slot.
- * @param lineLength  the number of open jobs with their priority and tenant
+ * Counts a start against another job of its subqueue that could have had the slot.
+ * @param subqueueLength  the number of open jobs with their priority and tenant
  * @returns a breach if that job has now waited for too many starts
  */
-export function countPass(passed: Row, started: Row, lineLength: number): RuleCheck[] {
-  // Each other job of the line may cause a probe before this one gets it, and the judgment of a probe takes two pauses.
-  const pausesLeft = (PAUSES_IN_PLACE + 3) * (lineLength - 1)
-  const passes = (passed.passes ??= { left: STARTS_PER_TURN * lineLength, pausesLeft })
+export function countPass(passed: Row, started: Row, subqueueLength: number): RuleCheck[] {
+  // Each other job of the subqueue may cause a probe before this one gets it, and the judgment of a probe takes two
+  // pauses.
+  const pausesLeft = (PAUSES_IN_PLACE + 3) * (subqueueLength - 1)
+  const passes = (passed.passes ??= { left: STARTS_PER_TURN * subqueueLength, pausesLeft })
   const { id, backBy } = started
   const ruleCheck = (rule: Rule, left: number) => [
     { rule, breach: left < 0 ? `job ${id} starts, and job ${passed.id} has waited for too long` : undefined },

@@ -55,7 +55,7 @@ import {
   Settlements,
   UNSTARTED,
 } from './settlements.js'
-import { StartLine } from './start-line.js'
+import { StartQueue } from './start-queue.js'
 import { limitsOf, type Startable, type StartReport, StartReports } from './start-reports.js'
 
 /** A message that the program is working on. */
@@ -131,10 +131,10 @@ export class Membership {
   /** Messages that are taken or started, and not settled. */
   readonly #held = new HeldMessages<HeldMessage>((message, change) => {
     this.#prefetch.countHeld(message, change)
-    if (change < 0 && message.start !== 'started') this.#wakeNextInLine()
+    if (change < 0 && message.start !== 'started') this.#wakeNextToStart()
   })
   /** The held messages that have not started, in the order in which they must begin. */
-  readonly #startLine = new StartLine<HeldMessage>()
+  readonly #startQueue = new StartQueue<HeldMessage>()
   /** Messages that a transaction without an answer acknowledges. */
   readonly #inTransactions = new Set<HeldMessage>()
   /** Revoked messages on which the program still works. Until it ends, they count against the group's limits. */
@@ -406,7 +406,7 @@ export class Membership {
       onAnswer: undefined,
     }
     this.#held.add(message)
-    this.#startLine.add(message)
+    this.#startQueue.add(message)
     if (this.#prefetch.wantsCredit) this.#markDirty()
     return message
   }
@@ -428,7 +428,7 @@ export class Membership {
   begin(message: HeldMessage, nowMs: number = this.#nowMs): StartAnswer {
     const answer = this.prepare(message, nowMs)
     if (answer !== 'now') return answer
-    if (this.#isWorker && !this.#startLine.hasTurn(message)) return 'later'
+    if (this.#isWorker && !this.#startQueue.hasTurn(message)) return 'later'
     if (!this.#markStarted(message, nowMs)) return 'now'
     // A message that may have ended a process is always reported first. So it counts if it does that again.
     if (message.dispatch.afterCrash !== undefined) return 'after a flush'
@@ -507,7 +507,7 @@ export class Membership {
     message.start = 'started'
     this.#startReports.handleStarted()
     message.onAnswer = undefined
-    this.#wakeNextInLine()
+    this.#wakeNextToStart()
     message.deadlineMs = nowMs + this.#settings!.ackTimeoutMs
     if (!isReported) return false
     if (this.#startReports.report(message) === 1) this.#markDirty()
@@ -515,8 +515,8 @@ export class Membership {
   }
 
   /** Wakes the loop whose message has the turn now. */
-  #wakeNextInLine(): void {
-    const { first } = this.#startLine
+  #wakeNextToStart(): void {
+    const { first } = this.#startQueue
     if (first !== undefined && first.start !== 'asked' && this.#isWorker) first.onAnswer?.()
   }
 
@@ -660,7 +660,7 @@ export class Membership {
 
   /** Releases a message that the program has taken and will not start on, and the later ones with it. */
   requeue(message: HeldMessage): void {
-    if (!message.isSettled) this.#releaseTaken([message, ...this.#startLine.takeBehind(message)])
+    if (!message.isSettled) this.#releaseTaken([message, ...this.#startQueue.takeBehind(message)])
   }
 
   /** The broker wants these messages back, unless the program has started them. */

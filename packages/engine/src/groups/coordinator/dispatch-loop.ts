@@ -102,7 +102,7 @@ export class DispatchLoop {
     if (this.#window.isFull || this.#limits.quotaAt(nowMs) < 1) return false
     // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
     if (messages.locks.isOrdered && (holders.inWork > 0 || this.#parts.group().waiting.size > 0)) return false
-    for (const [first] of [[offset], ...messages.locks.keyLines()])
+    for (const [first] of [[offset], ...messages.locks.keyQueues()])
       if (messages.locks.keyHolderOf(offset, first) !== undefined || messages.locks.otherJobOf(first)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false

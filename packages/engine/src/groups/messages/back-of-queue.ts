@@ -4,7 +4,7 @@ import type { JobsOfGroup } from '../../job-table/job-port.js'
 import type { Demand } from '../tenants/aside-lanes.js'
 import type { TenantQueues } from '../tenants/tenant-queues.js'
 
-/** Most lines that one dispatch looks at without finding a job. */
+/** Most subqueues that one dispatch looks at without finding a job. */
 const MISSES_MAX = 32
 
 /** The due time of a job that lets any other go first. */
@@ -50,23 +50,28 @@ export class BackOfQueue {
   }
 
   /** The same for all jobs that have one priority and, with fair shares, one tenant. */
-  lineIdOf(offset: number): string {
+  subqueueIdOf(offset: number): string {
     const { level, tenant } = this.#traitsAt(offset)
     return `${level} ${tenant}`
   }
 
   add(offset: number, dueMs: number): void {
     const { level: index, tenant, kind } = this.#traitsAt(offset)
-    const level: Level = this.#levels.get(index) ?? { lines: new Map(), awake: new Set() }
-    const line: Line = level.lines.get(tenant) ?? { level: index, tenant, byKind: new Map(), kinds: new Ranking() }
-    const offsets = line.byKind.get(kind) ?? new Ranking<number>()
+    const level: Level = this.#levels.get(index) ?? { subqueues: new Map(), awake: new Set() }
+    const subqueue: Subqueue = level.subqueues.get(tenant) ?? {
+      level: index,
+      tenant,
+      byKind: new Map(),
+      kinds: new Ranking(),
+    }
+    const offsets = subqueue.byKind.get(kind) ?? new Ranking<number>()
     offsets.set(offset, dueMs)
-    line.byKind.set(kind, offsets)
-    line.kinds.set(kind, offsets.lowest!)
-    level.lines.set(tenant, line)
-    level.awake.add(line)
+    subqueue.byKind.set(kind, offsets)
+    subqueue.kinds.set(kind, offsets.lowest!)
+    level.subqueues.set(tenant, subqueue)
+    level.awake.add(subqueue)
     this.#levels.set(index, level)
-    this.#places.set(offset, { line, kind, dueMs })
+    this.#places.set(offset, { subqueue, kind, dueMs })
     const urgentMs = this.#urgentMsOf(offset)
     if (urgentMs !== undefined) this.#urgent.set(offset, urgentMs)
   }
@@ -75,23 +80,23 @@ export class BackOfQueue {
   delete(offset: number): boolean {
     const place = this.#places.get(offset)
     if (place === undefined) return false
-    const { line, kind } = place
-    const [level, offsets] = [this.#levels.get(line.level)!, line.byKind.get(kind)!]
+    const { subqueue, kind } = place
+    const [level, offsets] = [this.#levels.get(subqueue.level)!, subqueue.byKind.get(kind)!]
     offsets.delete(offset)
-    if (offsets.count > 0) line.kinds.set(kind, offsets.lowest!)
+    if (offsets.count > 0) subqueue.kinds.set(kind, offsets.lowest!)
     else {
-      line.kinds.delete(kind)
-      line.byKind.delete(kind)
+      subqueue.kinds.delete(kind)
+      subqueue.byKind.delete(kind)
     }
-    if (line.byKind.size === 0) {
-      level.lines.delete(line.tenant)
-      level.awake.delete(line)
+    if (subqueue.byKind.size === 0) {
+      level.subqueues.delete(subqueue.tenant)
+      level.awake.delete(subqueue)
     }
     this.#urgent.delete(offset)
     return this.#places.delete(offset)
   }
 
-  /** Moves a job to the line of its present priority and tenant, if it is here. */
+  /** Moves a job to the subqueue of its present priority and tenant, if it is here. */
   refile(offset: number): void {
     const dueMs = this.#places.get(offset)?.dueMs
     if (this.delete(offset)) this.add(offset, dueMs!)
@@ -104,7 +109,8 @@ export class BackOfQueue {
 
   /** Must be called when the messages or limits of a tenant have changed. */
   handleTenant(tenant: string): void {
-    for (const { lines, awake } of this.#levels.values()) if (lines.has(tenant)) awake.add(lines.get(tenant)!)
+    for (const { subqueues, awake } of this.#levels.values())
+      if (subqueues.has(tenant)) awake.add(subqueues.get(tenant)!)
   }
 
   /** Takes out the jobs that can wait no longer. */
@@ -123,7 +129,7 @@ export class BackOfQueue {
    */
   take(demand: Demand, next: number | undefined): number[] {
     const rival = next === undefined ? undefined : this.#traitsAt(next)
-    const own = rival && this.#levels.get(rival.level)?.lines.get(rival.tenant)
+    const own = rival && this.#levels.get(rival.level)?.subqueues.get(rival.tenant)
     const queuedMs = next === undefined ? ANY_TIME : this.#jobs.storedAt(next)?.atMs
     // The message of a removed job is about to be dropped, and says nothing about the jobs behind it.
     if (queuedMs === undefined) return []
@@ -131,26 +137,26 @@ export class BackOfQueue {
     const taken = own ? this.#takeFrom(own, kinds, queuedMs) : []
     for (const [level, { awake }] of this.#levels) {
       if (rival !== undefined && level > rival.level) continue
-      const missed: Line[] = []
-      for (const line of awake) {
+      const missed: Subqueue[] = []
+      for (const subqueue of awake) {
         if (taken.length >= this.#countMax || (rival !== undefined && missed.length === MISSES_MAX)) break
-        const ahead = this.#tenants()?.aheadIn(line.tenant, level, demand)
-        const found = ahead === undefined && line !== own ? this.#takeFrom(line, kinds, ANY_TIME) : []
+        const ahead = this.#tenants()?.aheadIn(subqueue.tenant, level, demand)
+        const found = ahead === undefined && subqueue !== own ? this.#takeFrom(subqueue, kinds, ANY_TIME) : []
         for (const offset of found) taken.push(offset)
-        if (ahead === 'lasting') awake.delete(line)
-        else if (found.length === 0) missed.push(line)
+        if (ahead === 'lasting') awake.delete(subqueue)
+        else if (found.length === 0) missed.push(subqueue)
       }
-      // The next call begins with the other lines.
-      for (const line of missed) if (awake.delete(line)) awake.add(line)
+      // The next call begins with the other subqueues.
+      for (const subqueue of missed) if (awake.delete(subqueue)) awake.add(subqueue)
     }
     return taken
   }
 
   /** Takes out the first jobs that were due before a time. @param kinds  undefined: of any kind */
-  #takeFrom(line: Line, kinds: Iterable<string> | undefined, beforeMs: number): number[] {
+  #takeFrom(subqueue: Subqueue, kinds: Iterable<string> | undefined, beforeMs: number): number[] {
     const taken: number[] = []
     while (taken.length < this.#countMax) {
-      const offsets = earliestOf(line, kinds ?? [line.kinds.first ?? ''])
+      const offsets = earliestOf(subqueue, kinds ?? [subqueue.kinds.first ?? ''])
       if (offsets === undefined || offsets.lowest! >= beforeMs) break
       taken.push(offsets.first!)
       this.delete(offsets.first!)
@@ -165,14 +171,14 @@ export class BackOfQueue {
 }
 
 interface Level {
-  /** By tenant. Without fair shares there is one line. */
-  readonly lines: Map<string, Line>
-  /** The lines that may have no job ahead of them. The others cost a dispatch nothing. */
-  readonly awake: Set<Line>
+  /** By tenant. Without fair shares there is one subqueue. */
+  readonly subqueues: Map<string, Subqueue>
+  /** The subqueues that may have no job ahead of them. The others cost a dispatch nothing. */
+  readonly awake: Set<Subqueue>
 }
 
 /** The jobs of one priority and tenant. It is never empty. */
-interface Line {
+interface Subqueue {
   readonly level: number
   readonly tenant: string
   /** Offsets, ranked by their due times. */
@@ -182,13 +188,13 @@ interface Line {
 }
 
 interface Place {
-  readonly line: Line
+  readonly subqueue: Subqueue
   readonly kind: string
   readonly dueMs: number
 }
 
 /** The offsets of that kind whose first job was due first. */
-function earliestOf({ byKind }: Line, kinds: Iterable<string>): Ranking<number> | undefined {
+function earliestOf({ byKind }: Subqueue, kinds: Iterable<string>): Ranking<number> | undefined {
   let earliest: Ranking<number> | undefined
   for (const kind of kinds) {
     const offsets = byKind.get(kind)

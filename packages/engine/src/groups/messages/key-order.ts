@@ -17,7 +17,7 @@ export interface KeyOrderPort {
   /** Called for each message with a key that {@link KeyOrder.admit} lets through. */
   handleAdmitted(key: string, offset: number): void
   /** Gets a parked message whose turn has come. It must be passed to {@link KeyOrder.admit} again. */
-  handleUnparked(offset: number, line: OffsetRanges): void
+  handleUnparked(offset: number, keyQueue: OffsetRanges): void
   /** Called when the last unfinished message of a key is finished. */
   handleFree(key: string): void
 }
@@ -123,7 +123,7 @@ export class KeyOrder {
    * For each key with several messages: the one that has the turn, and all of them as half-open ranges.
    * @param of  only the keys of these messages
    */
-  *lines(of?: readonly number[]): Generator<[holder: number, ranges: readonly number[]]> {
+  *keyQueues(of?: readonly number[]): Generator<[holder: number, ranges: readonly number[]]> {
     const queues = of ? new Set(of.flatMap((offset) => this.#queueOf(offset) ?? [])) : this.#queues.values()
     let running: Map<KeyQueue | undefined, number> | undefined
     for (const queue of queues) {

@@ -36,7 +36,7 @@ export interface MessageLocksPort
 /**
  * Keeps apart the messages of a group that must not run together. A message that is in work, which means that a worker
  * has it, holds three locks: its key, a slot of its tenant's limit, and its job's `unique` name. It frees them when its
- * run ends, the key sometimes later ({@link holdKeysUntilStored}). But it stays in the _line_ of its key, the
+ * run ends, the key sometimes later ({@link holdKeysUntilStored}). But it stays in the _queue_ of its key, the
  * unfinished messages with that key, until it is done or dead, or waits for children. A message that finds its key or
  * name taken is _parked_ here, and goes back to the ready queue when its turn has come. One whose tenant has no slot
  * does not get this far: it waits in the ready queue's `tenantQueues`.
@@ -48,7 +48,7 @@ export interface MessageLocksPort
  * "pay" and "ship" came after the unrelated jobs 11 and 12. Messages are named by their offsets.
  *
  *     offset  job       key   name       what happens
- *     10      order     ann   checkout   is suspended, and so in no line
+ *     10      order     ann   checkout   is suspended, and so in no key queue
  *     11      stranger  ann              waits for "order", which keeps its key
  *     12      namesake  bob   checkout   is the first of the key "bob", but waits for the name
  *     13      pay       ann              passes 11, because it is of the flow
@@ -64,9 +64,9 @@ export interface MessageLocksPort
  * A new message passes three gates on its way to a worker:
  *
  *     divert        A group keeps only so many unfinished messages in memory: its _window_. When that is crowded, the
- *                   later messages of a stuck key go into the key's _backlog_. They are not parked, and in no line.
+ *                   later messages of a stuck key go into the key's _backlog_. They are not parked, and in no key queue.
  *                   They are read from the log again, one at a time, whenever the key is free.
- *     admitByKey    The message joins the line of its key, and is parked unless it is the first.
+ *     admitByKey    The message joins the queue of its key, and is parked unless it is the first.
  *     admitByJob    The job is parked if its name is taken, or if it waits for a child.
  *
  * Other terms of this file:
@@ -74,11 +74,11 @@ export interface MessageLocksPort
  *     position          The index of a message in its batch. Its offset is the batch's base offset plus its position.
  *     ranges            A flat list [from, to, from, to, ...] of positions or offsets. Each `to` is excluded.
  *     order name        The text that stands for a key. Messages with the same one keep their order. With tenants, it
- *                       also has the tenant, except in the lines of a queue, whose keys hold over all tenants.
+ *                       also has the tenant, except in the key queues of a queue, whose keys hold over all tenants.
  *     progress record   An entry in the log that says which messages of the group have finished. The group _takes_ one
  *                       when it collects its changes for a write, and it has _committed_ when that write is stored.
  *     unread            Keys are known only in memory. So a new leader reads the unfinished messages again, to rebuild
- *                       the lines. Until then they are unread, and nothing is dispatched.
+ *                       the key queues. Until then they are unread, and nothing is dispatched.
  */
 export class MessageLocks {
   readonly #port: MessageLocksPort
@@ -120,8 +120,8 @@ export class MessageLocks {
 
   /**
    * Like {@link admitByKey}, but parks the jobs that wait for their name or their children. A `parked` job stays the
-   * first of its key. A `yielding` one is parked too, but leaves the line, because it is a parent whose children may be
-   * behind it.
+   * first of its key. A `yielding` one is parked too, but leaves the key queue, because it is a parent whose children
+   * may be behind it.
    * @param base  the base offset of the batch
    * @param onRefused  gets a message that must not be dispatched
    */
@@ -155,7 +155,7 @@ export class MessageLocks {
     this.#keys?.order.stop(from, to)
   }
 
-  /** Like {@link leave}, and the messages leave the lines of their keys, too. */
+  /** Like {@link leave}, and the messages leave the queues of their keys, too. */
   forget(from: number, to: number): void {
     this.#leaveTenantAndName(from, to)
     if (this.#keys === undefined) return
@@ -173,7 +173,9 @@ export class MessageLocks {
     return this.#keys?.order.parkedOffsets() ?? []
   }
 
-  /** Lets {@link readKeys} put the messages in [from, to) into their lines, before a later message is dispatched. */
+  /**
+   * Lets {@link readKeys} put the messages in [from, to) into their key queues, before a later message is dispatched.
+   */
   lineUp(from: number, to: number): void {
     this.#keys?.unknown.unread.add(from, to)
   }
@@ -192,23 +194,24 @@ export class MessageLocks {
   /**
    * The id of the suspended job that keeps the key of the message at `offset`; undefined: there is none, or the message
    * is of its flow.
-   * @param inLine  serves only to look up the key, which is known only for messages in a line. Pass `offset` again, or
-   *                for a message that is in no line yet, another one with its key
+   * @param sameKeyOffset  serves only to look up the key, which is known only for messages in a key queue. Pass
+   *   `offset` again, or
+   *                for a message that is in no key queue yet, another one with its key
    */
-  keyHolderOf(offset: number, inLine: number): number | undefined {
-    const key = this.keyOf(inLine)
+  keyHolderOf(offset: number, sameKeyOffset: number): number | undefined {
+    const key = this.keyOf(sameKeyOffset)
     const holder = key === undefined ? undefined : this.#port.jobs.holderOfKey(key)
     return holder?.allows(offset) ? undefined : holder?.rowId
   }
 
   /**
-   * The first message in the line of a key _lends_ its turn while it waits for the name of a suspended job: the flow of
-   * that job may pass it, and all other messages wait behind it. Ask only if {@link keyHolderOf} gives no job.
-   * @param inLine  as in {@link keyHolderOf}
+   * The first message in the queue of a key _lends_ its turn while it waits for the name of a suspended job: the flow
+   * of that job may pass it, and all other messages wait behind it. Ask only if {@link keyHolderOf} gives no job.
+   * @param sameKeyOffset  as in {@link keyHolderOf}
    * @returns that first message, if the message at `offset` must wait behind it for this reason
    */
-  lenderOf(offset: number, inLine: number): number | undefined {
-    const key = this.keyOf(inLine)
+  lenderOf(offset: number, sameKeyOffset: number): number | undefined {
+    const key = this.keyOf(sameKeyOffset)
     if (key === undefined) return undefined
     const flow = this.#flowWithKey(key)
     const isShutOut = flow !== undefined && !flow.allows(offset)
@@ -235,7 +238,9 @@ export class MessageLocks {
     return this.#keyReleases.at(-1)!.length > 0
   }
 
-  /** The first message in the line of a message's key, if that is an earlier one; undefined also if it is not known. */
+  /**
+   * The first message in the queue of a message's key, if that is an earlier one; undefined also if it is not known.
+   */
   blockerOf(topic: string, key: MessageKey, offset: number): number | undefined {
     const orderName = this.#keys && orderNameOf(this.#port.settings(), topic, key)
     const first = orderName === undefined ? undefined : this.#keys!.order.firstOf(this.#withoutTenant(orderName))
@@ -251,28 +256,28 @@ export class MessageLocks {
   }
 
   /**
-   * For each line of several messages, its first one and the ranges of all. Then the same for each backlog.
-   * @param of  only the lines of these messages
+   * For each key queue of several messages, its first one and the ranges of all. Then the same for each backlog.
+   * @param of  only the key queues of these messages
    */
-  *keyLines(of?: readonly number[]): ReturnType<KeyOrder['lines']> {
+  *keyQueues(of?: readonly number[]): ReturnType<KeyOrder['keyQueues']> {
     if (this.#keys === undefined) return
-    yield* this.#keys.order.lines(of)
+    yield* this.#keys.order.keyQueues(of)
     for (const { kind, name, queue } of this.#port.ready.backlogs.table.values()) {
-      const firstInLine = kind === 'key' ? this.#keys.order.firstOf(this.#withoutTenant(name)) : undefined
-      if (firstInLine !== undefined) yield [firstInLine, queue.toArray()]
+      const firstOfKey = kind === 'key' ? this.#keys.order.firstOf(this.#withoutTenant(name)) : undefined
+      if (firstOfKey !== undefined) yield [firstOfKey, queue.toArray()]
     }
   }
 
   /**
    * The oldest known message that waits for another with its key; infinite if there is none.
-   * @param isWanted  tells by its first message whether a line counts; by default each does
+   * @param isWanted  tells by its first message whether a key queue counts; by default each does
    */
-  firstBehindKey(isWanted?: (firstInLine: number) => boolean): number {
+  firstBehindKey(isWanted?: (firstOfKey: number) => boolean): number {
     let oldest = Number.POSITIVE_INFINITY
-    for (const [firstInLine, ranges] of this.keyLines()) {
-      if (isWanted?.(firstInLine) === false) continue
+    for (const [firstOfKey, ranges] of this.keyQueues()) {
+      if (isWanted?.(firstOfKey) === false) continue
       const [first, second] = offsetsOf(ranges)
-      oldest = Math.min(oldest, (first === firstInLine ? second : first) ?? oldest)
+      oldest = Math.min(oldest, (first === firstOfKey ? second : first) ?? oldest)
     }
     return oldest
   }
@@ -294,8 +299,8 @@ export class MessageLocks {
   }
 
   /**
-   * Reads the next portion of the unread messages, and puts them into their lines. After the keys, it reads the tenants
-   * of the messages in work. Call it until it returns true, which means that all are known.
+   * Reads the next portion of the unread messages, and puts them into their key queues. After the keys, it reads the
+   * tenants of the messages in work. Call it until it returns true, which means that all are known.
    */
   readKeys(): boolean {
     if (this.#keys?.unknown.unread.min === undefined) return this.#port.ready.tenantQueues?.inWork.read() ?? true
@@ -361,9 +366,10 @@ export class MessageLocks {
   }
 
   /**
-   * Drops all lines, and begins new ones if the settings ask for an order. Called when this broker becomes the leader,
-   * and when its settings change. The new lines get the messages that the last committed progress record lists as
-   * unfinished. That record may be out of date, so `unlisted` and `finished` correct it. All parameters are ranges.
+   * Drops all key queues, and begins new ones if the settings ask for an order. Called when this broker becomes the
+   * leader, and when its settings change. The new key queues get the messages that the last committed progress record
+   * lists as unfinished. That record may be out of date, so `unlisted` and `finished` correct it. All parameters are
+   * ranges.
    * @param held      the messages that workers hold. An earlier order knows itself which messages are in work
    * @param unlisted  those of the `held` messages that the record does not list
    * @param finished  the messages that it still lists, although they have ended
@@ -384,7 +390,7 @@ export class MessageLocks {
       const topic = needsTopic ? jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)) : ''
       return orderNameOf(settings, topic, key)
     }
-    // Lines use this one. A queue's key holds over all tenants, so there it has no tenant.
+    // Key queues use this one. A queue's key holds over all tenants, so there it has no tenant.
     const lineNameAt: typeof nameAt = this.#isQueue
       ? (batch, index) => orderNameOf({}, '', keyAt(batch, index))
       : nameAt
@@ -394,9 +400,9 @@ export class MessageLocks {
       handleNewHolder: (key) => this.#lendKey(key, order.firstOf(key)!),
       nameAt: lineNameAt,
       handleAdmitted: (name, offset) => this.#repeated.handleDispatched(name, offset),
-      handleUnparked: (offset, line) => {
+      handleUnparked: (offset, keyQueue) => {
         this.#handleUnparked(offset)
-        this.#ahead.handleTurn(line, order.keyCount)
+        this.#ahead.handleTurn(keyQueue, order.keyCount)
       },
       handleFree: (name) => backlogs.handleFree(name),
     })
@@ -417,7 +423,7 @@ export class MessageLocks {
     for (const [from, to] of pairsOf(unlisted)) unknown.unread.add(from, to)
     for (const [from, to] of pairsOf(finished)) unknown.finish(from, to)
     this.#keys = { order, backlogs, unknown }
-    // A dying message has used up its attempts, and only waits for its dead letter to be stored. It joins no line.
+    // A dying message has used up its attempts, and only waits for its dead letter to be stored. It joins no key queue.
     return [...steps, unknown.load(group, (offset) => attempts.waitOf(offset)?.reason === 'dying')]
   }
 
@@ -467,7 +473,7 @@ export class MessageLocks {
     this.#admission.stop(from, to)
   }
 
-  /** Turns the order name of a backlog into that of its line, because a queue's key holds over all tenants. */
+  /** Turns the order name of a backlog into that of its key queue, because a queue's key holds over all tenants. */
   #withoutTenant(orderName: string): string {
     return this.#isQueue && this.#port.settings().tenants ? orderName.slice(orderName.indexOf('/') + 1) : orderName
   }

@@ -171,7 +171,7 @@ export class PausingJobs {
 
   /** @param offset  of the job that has paused too often */
   #askForProbe(offset: number): void {
-    const id = this.#port.back.lineIdOf(offset)
+    const id = this.#port.back.subqueueIdOf(offset)
     // The job belongs to another probing if its priority or the queue's fair shares have changed. It leaves that one.
     if (this.#byPauser.get(offset)?.id !== id) this.forget(offset, offset + 1)
     const probing = this.#probings.get(id) ?? newProbing(id)
@@ -203,7 +203,7 @@ export class PausingJobs {
 
   /** The probing for the priority and tenant of a job, if there is one. */
   #probingOf(offset: number): Probing | undefined {
-    return this.#probings.size === 0 ? undefined : this.#probings.get(this.#port.back.lineIdOf(offset))
+    return this.#probings.size === 0 ? undefined : this.#probings.get(this.#port.back.subqueueIdOf(offset))
   }
 
   /** Like {@link #probingOf}, but only if it wants a probe. */

@@ -197,8 +197,8 @@ export class JobMessages implements MessagesOfGroup {
     this.#commands.put(this.#name, { isPaused, by }, undefined, nowMs, reply)
   }
 
-  keyLines(): Iterable<[holder: number, ranges: readonly number[]]> {
-    return this.#coordinator?.messages.locks.keyLines() ?? []
+  keyQueues(): Iterable<[holder: number, ranges: readonly number[]]> {
+    return this.#coordinator?.messages.locks.keyQueues() ?? []
   }
 
   firstBehindKey(isWanted: (holder: number) => boolean): number {

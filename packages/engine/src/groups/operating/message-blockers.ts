@@ -19,13 +19,13 @@ export class MessageBlockers {
       const httpWorker = coordinator.httpLeases.httpWorkerOf(offset)
       if (httpWorker?.has(offset)) this.members.set(offset, httpWorker)
     }
-    for (const [holder, ranges] of coordinator.messages.locks.keyLines(offsets))
+    for (const [holder, ranges] of coordinator.messages.locks.keyQueues(offsets))
       this.#note(this.keyHolders, ranges, holder)
   }
 
   #note<Value>(found: Map<number, Value>, ranges: readonly number[], value: Value): void {
     const offsets = this.#offsets
-    // The line of a key may have a range for each message. Each step skips ahead in one of the two lists.
+    // The queue of a key may have a range for each message. Each step skips ahead in one of the two lists.
     for (let at = 0; at < offsets.length;) {
       const bound = firstFrom(ranges, offsets[at]! + 1)
       if (bound === ranges.length) return

@@ -254,8 +254,8 @@ export class StartedCapacity implements Timed {
   /** Notes which jobs are under way but behind an ordering key, so that the first job of that key may start. */
   *#findBehindKeys(group: string): Generator<void> {
     const { jobs } = this.#context.state
-    for (const [first, line] of this.#groups.of(group).keyLines())
-      for (const offset of offsetsOf(line)) {
+    for (const [first, keyQueue] of this.#groups.of(group).keyQueues())
+      for (const offset of offsetsOf(keyQueue)) {
         const id = jobs.rowIdAt(offset)
         if (offset !== first && this.isUnderWay(id)) this.#noteWaiter(jobs.rowIdAt(first), id)
         yield

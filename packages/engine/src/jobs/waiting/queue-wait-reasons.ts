@@ -192,7 +192,7 @@ export class QueueWaitReasons {
       heldBy !== undefined && (reason === 'key' || reason === 'name') ? stored.rowIdOf(heldBy) : undefined
     const holders = depth < HOLDERS_MAX ? [...new Set(waits.flatMap(([, wait]) => holderOf(wait) ?? []))] : []
     const ofHolders = new Map<number | undefined, JobWaitFacts>(this.#withPlans(name, holders, nowMs, depth + 1))
-    // A job far back in the line of a key does not know its holder, which is one of these.
+    // A job far back in the queue of a key does not know its holder, which is one of these.
     const areAllResting = holders.length > 0 && holders.every((rowId) => isResting(ofHolders.get(rowId)))
     const isPlanned = (rowId: number, wait: JobWaitFacts) => {
       const { reason, tenant, worker, heldBy } = wait

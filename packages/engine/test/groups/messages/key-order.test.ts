@@ -137,7 +137,7 @@ describe('parked messages', () => {
     const order = admitted(40_000, 20_000)
     const has = vi.spyOn(OffsetRanges.prototype, 'has')
     onTestFinished(() => has.mockRestore())
-    expect([...order.lines([39_998])]).toEqual([[19_998, [19_998, 19_999, 39_998, 39_999]]])
+    expect([...order.keyQueues([39_998])]).toEqual([[19_998, [19_998, 19_999, 39_998, 39_999]]])
     expect([order.unpark(39_999), order.unpark(39_999), order.unpark(40_000)]).toEqual([true, false, false])
     expect(has.mock.calls.length).toBeLessThan(1000)
   })

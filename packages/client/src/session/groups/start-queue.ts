@@ -7,7 +7,7 @@ const LEFT_MIN = 256
  * The messages that the program has taken and not started, in their order. They may wait for the broker, a thread or
  * the event loop, each for another time, and must still start in this order.
  */
-export class StartLine<M extends Startable> {
+export class StartQueue<M extends Startable> {
   readonly #messages: (M | undefined)[] = []
   #first = 0
 
