@@ -11,7 +11,7 @@ const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version rea
 
 /** Whether {@link needFeatureLevel} would succeed now. */
 export function allowsFeatureLevel({ queue, options }: GateContext, level: number): boolean {
-  return queue.featureLevel >= level || (options.readableLevel?.() ?? OWN).level >= level
+  return queue.featureLevel >= level || readableLevelOf(options).level >= level
 }
 
 /**
@@ -23,11 +23,14 @@ export function allowsFeatureLevel({ queue, options }: GateContext, level: numbe
  */
 export function needFeatureLevel({ queue, options }: GateContext, level: number, what: string, nowMs: number): void {
   if (queue.featureLevel >= level) return
-  const readable = options.readableLevel?.() ?? OWN
-  if (readable.level < level)
+  if (!allowsFeatureLevel({ queue, options }, level))
     throw new GomqError(
       'UNSUPPORTED_FEATURE',
-      `${what} needs feature level ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
+      `${what} needs feature level ${level}, and not every broker is known to allow it: ${readableLevelOf(options).reason}; 'gomqctl cluster' shows what each one allows`,
     )
   queue.appendControl([queue.raiseFeatureLevel(level)], nowMs)
+}
+
+function readableLevelOf(options: GateContext['options']): ReadableLevel {
+  return options.readableLevel?.() ?? OWN
 }

@@ -48,17 +48,22 @@ export class DispatchLimits {
   /** Whether workers may prefetch. A prefetched message would use a slot of a limit, or begin during a pause. */
   get mayFetchAhead(): boolean {
     const { context, name, pauses } = this.#parts
-    const { tenants, inWorkMax, rate, ratePerSec } = this.#parts.settings()
+    const { tenants } = this.#parts.settings()
     if (tenants === undefined || tenants.inWorkMax || tenants.rate) return false
-    if (inWorkMax || rate || ratePerSec || this.#parts.isPaused()) return false
+    if (this.#isGroupLimited || this.#parts.isPaused()) return false
     const { state, delivery } = context
     return pauses.lastEndMs <= delivery.nowMs && state.tenantLimits.ownOf(name).size === 0
   }
 
   /** Like {@link mayFetchAhead}, for workers that start their messages in order, and so cannot be fair to tenants. */
   get mayPrefetchOverHttp(): boolean {
-    const { tenants, inWorkMax, rate, ratePerSec } = this.#parts.settings()
-    return !(tenants || inWorkMax || rate || ratePerSec)
+    return !this.#parts.settings().tenants && !this.#isGroupLimited
+  }
+
+  /** Whether the group as a whole has a rate, or a limit on the messages in work. */
+  get #isGroupLimited(): boolean {
+    const { inWorkMax, rate, ratePerSec } = this.#parts.settings()
+    return Boolean(inWorkMax || rate || ratePerSec)
   }
 
   /** How many more messages `inWorkMax` allows. */
