@@ -25,7 +25,7 @@ async function ask(host: string, hosts: readonly string[]): Promise<{ name?: unk
   const coordinator = new EtcdCoordinator({ endpoints, cluster: 'c', tls: { ca: readFileSync(authority.ca) } })
   await expect(coordinator.read()).rejects.toThrow()
   await coordinator.close()
-  return { name, trouble: coordinator.trouble }
+  return { name, trouble: coordinator.error }
 }
 
 test('the broker sends etcd a server name only if the endpoint has one', async () => {

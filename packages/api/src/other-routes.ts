@@ -21,7 +21,7 @@ export interface Health {
   readonly reason?: string
   /** Seconds until the disk is nearly full, if the log grows; for those who may monitor. */
   readonly diskLastsSec?: number
-  /** Number of the troubles that this broker knows; for those who may monitor. */
+  /** Number of the alerts that this broker knows; for those who may monitor. */
   readonly troubles?: number
 }
 

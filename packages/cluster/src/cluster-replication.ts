@@ -131,7 +131,7 @@ export class ClusterReplication implements Replication {
       replicas,
       log,
       replica: this.#replica,
-      coordinatorTrouble: coordinator.trouble,
+      coordinatorError: coordinator.error,
       coordinatorFailedMs: failedSinceMs === undefined ? undefined : this.#nowMs() - failedSinceMs,
       ownOutage: ownOutage?.(),
       bootstrapId: this.#options.bootstrap?.id,

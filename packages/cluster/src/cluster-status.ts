@@ -28,7 +28,7 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
   const isWithoutEtcd = replica?.mayAcknowledge(nowMs) === true && !replica.lease.isValid(nowMs)
   const etcdError = coordinatorErrorOf(facts)
   const absence = [absenceOf(brokers, view), withoutEtcdOf(brokers)].filter(Boolean).join('; ') || undefined
-  const etcdTrouble = isWithoutEtcd
+  const etcdProblem = isWithoutEtcd
     ? `the cluster cannot fail over, and stops if a broker does; repair etcd before you restart one: ${etcdError ?? 'etcd does not renew the lease'}`
     : etcdError
   return {
@@ -41,7 +41,7 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
     brokers,
     outage,
     ...(isWithoutEtcd && { isWithoutEtcd }),
-    trouble: outage?.reason ?? etcdTrouble ?? warningOf(replica) ?? absence ?? weakDisksOf(replica),
+    problem: outage?.reason ?? etcdProblem ?? warningOf(replica) ?? absence ?? weakDisksOf(replica),
   }
 }
 
@@ -109,7 +109,7 @@ function absenceOf(brokers: readonly BrokerStatus[], view: ClusterView | undefin
 
 /** A warning for operators while publishes still commit. */
 function warningOf(replica: Replica | undefined): string | undefined {
-  if (replica?.leadership === undefined) return replica?.trouble
+  if (replica?.leadership === undefined) return replica?.problem
   const members = [...replica.leadership.members.values()]
   const running = members.filter(
     (member) => member.isLinked || includesReplica(replica.view?.brokers ?? [], member.replica),

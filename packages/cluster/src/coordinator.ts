@@ -38,7 +38,7 @@ export interface Coordinator {
    * Why calls fail at the moment, as text for the operator. Undefined if all kinds of calls work, or if the cause is
    * unknown.
    */
-  readonly trouble?: string | undefined
+  readonly error?: string | undefined
   /** Null while it is not known; undefined if it is not monitored. */
   readonly health?: CoordinatorHealth | null | undefined
   /** Reads all data of the cluster (linearizable). @throws GomqError COORDINATOR_UNAVAILABLE */

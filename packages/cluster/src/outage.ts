@@ -16,8 +16,8 @@ export interface OutageFacts {
   readonly replica: Replica | undefined
   /** For how long the coordinator has not answered, in ms; undefined if it answers. */
   readonly coordinatorFailedMs: number | undefined
-  /** What is wrong according to the coordinator, see {@link Coordinator.trouble}. */
-  readonly coordinatorTrouble: string | undefined
+  /** What is wrong according to the coordinator, see {@link Coordinator.error}. */
+  readonly coordinatorError: string | undefined
   /** A local problem, such as a full disk, that stops publishes if this broker leads. */
   readonly ownOutage: Outage | undefined
   /** The only broker that may begin the cluster, if one is chosen. */
@@ -34,26 +34,26 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
   const { replica } = facts
   const view = replica?.view
   // While the coordinator refuses writes, no cluster can be formed and no leader elected.
-  const trouble = coordinatorErrorOf(facts)
-  if (view === undefined && replica?.isFollowing && trouble !== undefined)
-    return waiting(`${facts.id} follows a leader, but takes no clients until it reaches etcd: ${trouble}`)
-  if (replica === undefined || view === undefined) return waiting(facts.bootstrapWait ?? trouble ?? NO_ANSWER)
+  const error = coordinatorErrorOf(facts)
+  if (view === undefined && replica?.isFollowing && error !== undefined)
+    return waiting(`${facts.id} follows a leader, but takes no clients until it reaches etcd: ${error}`)
+  if (replica === undefined || view === undefined) return waiting(facts.bootstrapWait ?? error ?? NO_ANSWER)
   if (view.cluster === undefined) {
     const { bootstrapId } = facts
     if (bootstrapId !== undefined && !view.brokers.some(({ id }) => id === bootstrapId))
-      return waiting(trouble ?? `only ${bootstrapId} may begin the cluster (--bootstrap-node): start it with --etcd`)
+      return waiting(error ?? `only ${bootstrapId} may begin the cluster (--bootstrap-node): start it with --etcd`)
     const empty = view.brokers.filter((broker) => broker.isEmpty).length
     return waiting(
-      trouble ??
+      error ??
         `the cluster forms when ${copiesMin(facts.replicas)} brokers with empty data directories are there; ${empty} are`,
     )
   }
   if (replica.leadership !== undefined) return outageOfLeader(facts, replica.leadership, view.cluster.replicas, nowMs)
   const leader = replica.otherLeader
-  if (leader === undefined) return waiting(trouble ?? withoutLeader(replica, view))
+  if (leader === undefined) return waiting(error ?? withoutLeader(replica, view))
   // This comes before the disk, because each attempt to set a mark saves the replica record.
-  if (!replica.isFollowing && !replica.isChangingLog && !replica.isCompacting && trouble !== undefined)
-    return waiting(`${facts.id} does not hear from ${leader.id}, and an election needs etcd: ${trouble}`)
+  if (!replica.isFollowing && !replica.isChangingLog && !replica.isCompacting && error !== undefined)
+    return waiting(`${facts.id} does not hear from ${leader.id}, and an election needs etcd: ${error}`)
   if (replica.isWaitingForSave || (replica.isChangingLog && !replica.isFollowing && !replica.isCompacting))
     return waiting(`${leader.id} leads, and ${facts.id} waits for its own disk before it follows`)
   if (replica.isCompacting) {
@@ -68,12 +68,12 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
 
 /** What is wrong between this broker and the coordinator; undefined if nothing is. */
 export function coordinatorErrorOf({
-  coordinatorTrouble,
+  coordinatorError,
   coordinatorFailedMs,
-}: Pick<OutageFacts, 'coordinatorTrouble' | 'coordinatorFailedMs'>): string | undefined {
+}: Pick<OutageFacts, 'coordinatorError' | 'coordinatorFailedMs'>): string | undefined {
   const forSec = coordinatorFailedMs === undefined ? undefined : Math.round(coordinatorFailedMs / 1000)
-  if (coordinatorTrouble !== undefined)
-    return forSec === undefined ? coordinatorTrouble : `${coordinatorTrouble} (for ${forSec} s)`
+  if (coordinatorError !== undefined)
+    return forSec === undefined ? coordinatorError : `${coordinatorError} (for ${forSec} s)`
   return forSec === undefined ? undefined : `the coordinator has not answered for ${forSec} s`
 }
 
@@ -120,7 +120,7 @@ function outageOfLeader(
 }
 
 function withoutLeader(replica: Replica, { brokers, inSync }: ClusterView): string {
-  if (replica.trouble !== undefined) return `nobody leads: ${replica.trouble}`
+  if (replica.problem !== undefined) return `nobody leads: ${replica.problem}`
   const able = inSync?.members ?? []
   if (able.some((copy) => isSameReplica(copy, replica.self) || includesReplica(brokers, copy))) return 'nobody leads'
   return `no broker leads: only a broker that is in sync can, and none of them runs. Start ${able.map(({ id }) => id).join(' or ')}`

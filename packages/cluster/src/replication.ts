@@ -43,7 +43,7 @@ export interface ClusterStatus {
   /** Why no publish is stored at the moment; undefined if publishes commit. */
   readonly outage?: Outage | undefined
   /** The most important problem, as text for the operator; undefined if all is well. An outage takes priority. */
-  readonly trouble: string | undefined
+  readonly problem: string | undefined
   /** True on a leader that has lost etcd, and works because its followers have promised not to replace it (R29). */
   readonly isWithoutEtcd?: boolean
   /** Undefined without etcd. Null just after the start, and while none of its members answers. */

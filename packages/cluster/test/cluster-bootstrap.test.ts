@@ -31,7 +31,7 @@ describe('[R27] the bootstrap node', () => {
     const [a] = ['a', 'b', 'c'].map((id) => start(id))
     await clock.run(10_000)
     expect(coordinator.store.view().cluster).toBeUndefined()
-    expect(a!.node.replication.status.trouble).toContain('only z may begin')
+    expect(a!.node.replication.status.problem).toContain('only z may begin')
     start('z')
     await clock.run(5000)
     expect(coordinator.store.view().leader).toBeDefined()
@@ -69,7 +69,7 @@ describe('[R27] the bootstrap node', () => {
     const two = [start('a', disk), start('b', empty('b'))]
     await clock.run(30_000)
     expect(coordinator.store.view().inSync).toEqual(before)
-    expect(two[0]!.node.replication.status.trouble).toContain('newer messages at c.')
+    expect(two[0]!.node.replication.status.problem).toContain('newer messages at c.')
     await expectStarted(made, [...two, start('c', empty('c'))], disk)
   })
 
@@ -100,7 +100,7 @@ describe('[R27] the bootstrap node', () => {
     const { node } = start('a', disk)
     start('b', empty('b'))
     await clock.run(30_000)
-    expect(node.replication.status.trouble).toContain('c has the log of a cluster of this name')
+    expect(node.replication.status.problem).toContain('c has the log of a cluster of this name')
     expect([node.records.saved, before.length]).toEqual([undefined, state === 'behind' ? 2 : 3])
     expect(coordinator.store.view().inSync!.members).not.toContainEqual({ id: 'a', storeId: 'restored' })
   })

@@ -19,7 +19,7 @@ describe('a cluster', () => {
     const a = start('a').node
     await clock.run(3000)
     expect(a.replication.role).toBe('joining')
-    expect(a.replication.status.trouble).toMatch(/forms when 2 brokers.*1 are/)
+    expect(a.replication.status.problem).toMatch(/forms when 2 brokers.*1 are/)
     const b = start('b').node
     await clock.run(3000)
     expect([a, b].map((node) => node.replication.role).sort()).toEqual(['leader', 'member'])
@@ -33,7 +33,7 @@ describe('a cluster', () => {
     const { brokers, end, inSync, leader } = await cluster()
     expect(inSync()).toEqual(['a', 'b', 'c'])
     expect(brokers.map(({ node }) => node.log.highWatermark)).toEqual([end, end, end])
-    expect(leader.node.replication.status.trouble).toBeUndefined()
+    expect(leader.node.replication.status.problem).toBeUndefined()
     expect(leader.node.replication.status.brokers.map(({ id, lag }) => [id, lag]).sort()).toEqual([
       ['a', 0],
       ['b', 0],
@@ -197,7 +197,7 @@ describe('members that are behind', () => {
     expect(leader.node.replication.role).toBe('leader')
     expect(inSync()).toHaveLength(2)
     expect(leader.node.log.highWatermark).toBeLessThan(end)
-    expect(leader.node.replication.status.trouble).toMatch(/nothing commits/)
+    expect(leader.node.replication.status.problem).toMatch(/nothing commits/)
   })
 
   it('elect a new leader after the lag limit if the old one cannot reach them, and then commit without it at once', async () => {

@@ -4,8 +4,8 @@ import { cluster } from './support/small-cluster.js'
 type Running = Awaited<ReturnType<typeof cluster>>['leader']
 
 function absence({ node }: Running) {
-  const { brokers, trouble } = node.replication.status
-  return { gone: brokers.filter(({ role }) => role === 'gone').map(({ id }) => id), trouble }
+  const { brokers, problem } = node.replication.status
+  return { gone: brokers.filter(({ role }) => role === 'gone').map(({ id }) => id), problem }
 }
 
 test('a dead leader stays in the status of the other brokers until it is back', async () => {
@@ -14,10 +14,10 @@ test('a dead leader stays in the status of the other brokers until it is back', 
   const disk = leader.crash()
   await clock.run(20_000)
   for (const other of others)
-    expect(absence(other)).toEqual({ gone: [id], trouble: `1 of 3 brokers is missing (${id}); restart or replace it` })
+    expect(absence(other)).toEqual({ gone: [id], problem: `1 of 3 brokers is missing (${id}); restart or replace it` })
   start(id, disk)
   await clock.run(10_000)
-  expect(absence(others[0]!)).toEqual({ gone: [], trouble: undefined })
+  expect(absence(others[0]!)).toEqual({ gone: [], problem: undefined })
 })
 
 test('a dead member leaves the status when it is replaced, and is not blamed for the next loss', async () => {
@@ -27,10 +27,10 @@ test('a dead member leaves the status when it is replaced, and is not blamed for
   expect(absence(leader).gone).toEqual([others[0]!.node.id])
   start('d')
   await clock.run(10_000)
-  expect(absence(leader)).toEqual({ gone: [], trouble: undefined })
+  expect(absence(leader)).toEqual({ gone: [], problem: undefined })
   others[1]!.crash()
   await clock.run(20_000)
-  expect(absence(leader)).toEqual({ gone: [], trouble: '1 of 3 brokers is missing; restart or replace it' })
+  expect(absence(leader)).toEqual({ gone: [], problem: '1 of 3 brokers is missing; restart or replace it' })
 })
 
 test('a dead member leaves the status when the cluster is made smaller', async () => {
@@ -40,5 +40,5 @@ test('a dead member leaves the status when the cluster is made smaller', async (
   const resized = leader.node.replication.resize(2)
   await clock.run(5000)
   await resized
-  expect(absence(leader)).toEqual({ gone: [], trouble: undefined })
+  expect(absence(leader)).toEqual({ gone: [], problem: undefined })
 })

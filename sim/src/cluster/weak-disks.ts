@@ -86,8 +86,8 @@ export class WeakDisks {
   async #checkSpeed({ id }: ClusterMachine): Promise<void> {
     const longestMs = await this.#topic.publishFor(3_000)
     if (longestMs >= PUBLISH_MS) this.#world.report('the sound brokers set the pace', `a publish takes ${longestMs} ms`)
-    const trouble = this.#cluster.serving?.cluster.trouble
-    if (!trouble?.includes(`on ${id}, the disk`)) this.#world.report('an alert names the disk', `${id}: ${trouble}`)
+    const problem = this.#cluster.serving?.cluster.problem
+    if (!problem?.includes(`on ${id}, the disk`)) this.#world.report('an alert names the disk', `${id}: ${problem}`)
   }
 
   get #inSync() {

@@ -4,7 +4,7 @@ import {
   decodeUtf8,
   GomqError,
   groupOfQueue,
-  isNoRoomForJobs,
+  isJobsFull,
   jobTopicOf,
   type Packet,
   PacketType,
@@ -101,7 +101,7 @@ export class ShortageWorker {
       if (!(error instanceof GomqError)) throw error
       const { code, message } = error
       this.#world.trace.add(this.#client.process.name, `a handler fails with ${code}`)
-      const lacksRoom = code === 'DISK_FULL' || isNoRoomForJobs(message) || undefined
+      const lacksRoom = code === 'DISK_FULL' || isJobsFull(message) || undefined
       const details = { code, causes: null, stack: null }
       held.dispatch.membership.settle(held, 'retry', { delayMs: null, reason: code, details, lacksRoom })
     }

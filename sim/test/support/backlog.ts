@@ -5,7 +5,7 @@ import {
   type GomqError,
   type GroupSettingsPart,
   groupOfQueue,
-  isNoRoomForJobs,
+  isJobsFull,
   jobTopicOf,
   PacketType,
   tenantLevelOf,
@@ -133,7 +133,7 @@ export class Backlog {
     } catch (error) {
       const { code, message } = error as GomqError
       this.refusals.add(code)
-      const facts = { details: { code, causes: null, stack: null }, lacksRoom: isNoRoomForJobs(message) || undefined }
+      const facts = { details: { code, causes: null, stack: null }, lacksRoom: isJobsFull(message) || undefined }
       membership.settle(held, 'retry', { delayMs: null, reason: 'refused', ...facts })
     }
   }

@@ -58,7 +58,7 @@ export async function clusterPorts(
         cluster,
         ...(etcdUser !== undefined && { auth: { username: etcdUser, password: etcdPassword } }),
         ...(etcdCertificates && { currentTls: () => etcdCertificates.current }),
-        onTrouble: (reason) =>
+        onError: (reason) =>
           reason === undefined
             ? log.info({}, 'etcd does again what the broker asks for')
             : log.warn({ reason }, 'etcd does not do what the broker asks for; it is asked again'),

@@ -68,7 +68,7 @@ export class SoloReplication implements Replication {
         },
       ],
       outage,
-      trouble: outage?.reason,
+      problem: outage?.reason,
     }
   }
 

@@ -50,7 +50,7 @@ export class MemoryReplication implements Replication {
   get status(): ClusterStatus {
     const { highWatermark } = this.log
     const common = { clusterUuid: 'c', replicas: 2, epoch: epoch(this.#epoch), leaderId: undefined }
-    return { ...common, role: this.role, highWatermark, brokers: [], outage: undefined, trouble: undefined }
+    return { ...common, role: this.role, highWatermark, brokers: [], outage: undefined, problem: undefined }
   }
 
   async start(): Promise<void> {

@@ -13,7 +13,7 @@ import { type AdminRun, addAdminCommand } from '../program/command.js'
 import { parseAgeMs, parseCount } from '../program/options.js'
 import { addScrub } from './topics/erase.js'
 
-/** Most troubles that are printed. */
+/** Most alerts that are printed. */
 const ALERTS_MAX = 20
 
 /** Pause between two attempts of `cluster set --wait`. */

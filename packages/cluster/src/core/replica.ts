@@ -136,10 +136,10 @@ export class Replica {
    * A problem of this copy, as text for the operator: it is an older copy of the data directory, or it refuses to
    * follow the current leader. Undefined if all is well.
    */
-  get trouble(): string | undefined {
+  get problem(): string | undefined {
     const leader = this.#view?.leader
     const refused = leader !== undefined && leader.epoch === this.#refused?.epoch ? this.#refused.warning : undefined
-    return refused ?? this.#copies.trouble
+    return refused ?? this.#copies.problem
   }
   /** Whether this broker follows a leader, and the two have agreed where this log continues or begins anew. */
   get isFollowing(): boolean {

@@ -51,7 +51,7 @@ export class CopyMarks {
   }
 
   /** Why this copy must not lead, as text for the operator; undefined if nothing is missing. */
-  get trouble(): string | undefined {
+  get problem(): string | undefined {
     if (this.#context.records.current.isBehind !== true) return undefined
     return `the data directory of ${this.#context.self.id} is an older copy (${this.#lack}): it does not lead, and a broker that has everything brings it up to date; if there is none, see docs/operating/backup.md, "in a cluster"`
   }
@@ -92,7 +92,7 @@ export class CopyMarks {
     if (records.current.isBehind === true) return
     this.#lack = reason
     records.update({ isBehind: true })
-    emit({ kind: 'warn', reason: this.trouble! })
+    emit({ kind: 'warn', reason: this.problem! })
   }
 
   /** Called when a leader has sent this copy all committed records. */

@@ -50,7 +50,7 @@ export interface EtcdOptions {
   /** Replaces `tls`, for certificates that are renewed. When it returns another object, the client connects again. */
   currentTls?(): TlsCredentials
   /** Called with the cause when calls begin to fail, and with undefined when all calls work again. */
-  onTrouble?(trouble: string | undefined): void
+  onError?(error: string | undefined): void
 }
 
 /** Kinds of calls that can fail separately. For example, a full database can still be read. */
@@ -107,7 +107,7 @@ export class EtcdCoordinator implements Coordinator {
     this.#endpoints = options.endpoints.map((url) => ({ url, client: this.#connect(url), heardMs: performance.now() }))
   }
 
-  get trouble(): string | undefined {
+  get error(): string | undefined {
     if (this.#foreignValue !== undefined) return this.#foreignValue.message
     const [failure] = this.#failures.values()
     return failure === undefined ? undefined : describeEtcdError(failure, this.#options.endpoints, this.#keys.prefix)
@@ -120,7 +120,7 @@ export class EtcdCoordinator implements Coordinator {
 
   /** Begins to ask all members, with clients of their own: a member that hangs delays no other call. */
   monitored(): this {
-    const { onTrouble: _, ...options } = this.#options
+    const { onError: _, ...options } = this.#options
     this.#monitor ??= new EtcdMonitor(options.endpoints, (url) => {
       const member = new EtcdCoordinator({ ...options, endpoints: [url] })
       return { report: () => member.#report(), close: () => member.close() }
@@ -477,11 +477,11 @@ export class EtcdCoordinator implements Coordinator {
   }
 
   #handleOutcome(kind: CallKind, failure: unknown): void {
-    const hadTrouble = this.#failures.size > 0
+    const hadError = this.#failures.size > 0
     const isNewCause = failure instanceof GomqError && this.#foreignValue === undefined
     if (failure === undefined) this.#failures.delete(kind)
     else if (kind !== 'revoke') this.#failures.set(kind, failure)
-    if (isNewCause || hadTrouble !== this.#failures.size > 0) this.#options.onTrouble?.(this.trouble)
+    if (isNewCause || hadError !== this.#failures.size > 0) this.#options.onError?.(this.error)
   }
 }
 

@@ -30,7 +30,7 @@ test('R28: the leader names the fault of a follower, which leads only if no othe
   const { clock, leader, others, leading } = await cluster()
   for (const { node } of others) node.health.condition = DAMAGED
   await clock.run(1000)
-  expect(leader.node.replication.status.trouble).toMatch(/^on ., the log is damaged/)
+  expect(leader.node.replication.status.problem).toMatch(/^on ., the log is damaged/)
   leader.crash()
   await clock.run(3000)
   expect(leading()).toBeUndefined()
@@ -60,7 +60,7 @@ test('R28: a follower that cannot save a new epoch blames its disk, not the netw
   start(leader.node.id, leader.crash())
   await clock.run(20_000)
   expect(node.saveProgress().asked).toBe(node.saveProgress().done + 1)
-  expect(node.replication.status.trouble).toContain('waits for its own disk')
+  expect(node.replication.status.problem).toContain('waits for its own disk')
 })
 
 test('R28: the new leader names the hung disk of the old one, until that broker is gone', async () => {
@@ -68,11 +68,11 @@ test('R28: the new leader names the hung disk of the old one, until that broker 
   leader.node.records.pause = () => new Promise(() => undefined)
   leader.node.health.condition = hung(5000)
   await clock.run(20_000)
-  expect(leading()!.node.replication.status.trouble).toBe(`on ${leader.node.id}, the disk hangs`)
+  expect(leading()!.node.replication.status.problem).toBe(`on ${leader.node.id}, the disk hangs`)
   expect(inSync()).not.toContain(leader.node.id)
   leader.crash()
   await clock.run(10_000)
-  expect(leading()!.node.replication.status.trouble).toContain('is missing')
+  expect(leading()!.node.replication.status.problem).toContain('is missing')
 })
 
 test('R28: a leader whose reads hang hands over to followers that lag because it sends them nothing', async () => {

@@ -51,7 +51,7 @@ it('[R29] without etcd a leader commits and warns, and is elected again if its l
   await clock.run(300)
   const { status } = leader.node.replication
   expect(status).toMatchObject({ highWatermark: end, outage: undefined, isWithoutEtcd: true })
-  expect(status.trouble).toContain('cannot fail over')
+  expect(status.problem).toContain('cannot fail over')
   setEtcd(brokers, 'back')
   await clock.run(3500)
   expect(leader.node.replication.status).toMatchObject({ role: 'leader', epoch: status.epoch + 1 })
@@ -69,7 +69,7 @@ it('[R29] the leader stops while a follower is away, and goes on when that has r
   const restarted = start(id, disk)
   setEtcd([restarted], 'away')
   await clock.run(2000)
-  expect(restarted.node.replication.status.trouble).toContain(`${id} follows a leader, but takes no clients`)
+  expect(restarted.node.replication.status.problem).toContain(`${id} follows a leader, but takes no clients`)
   expect(leader.node.replication.status).toMatchObject({ role: 'leader', highWatermark: end })
 })
 
@@ -128,7 +128,7 @@ it('[R29] followers that have lost both their leader and etcd blame etcd, not th
   const { clock, leader, others } = await withoutEtcd()
   leader.crash()
   await clock.run(1000)
-  for (const { node } of others) expect(node.replication.status.trouble).toMatch(/an election needs etcd: .*answer/)
+  for (const { node } of others) expect(node.replication.status.problem).toMatch(/an election needs etcd: .*answer/)
 })
 
 it('[R29] the leader reports an outage beside a follower that answers, but syncs nothing', async () => {

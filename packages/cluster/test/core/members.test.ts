@@ -24,7 +24,7 @@ test('the first broker that gets etcd back leads the others, which send their cl
     expect(node.leaderId).toBe(first.node.id)
     expect(node.replication.status).toMatchObject({ leaderId: first.node.id, outage: undefined })
   }
-  expect(first.node.replication.status.trouble).toMatch(/^etcd does not hear from \w, \w, so /)
+  expect(first.node.replication.status.problem).toMatch(/^etcd does not hear from \w, \w, so /)
 })
 
 test('a leader with a failing disk does not hand over to followers that cannot be elected', async () => {
@@ -40,14 +40,14 @@ test('the status tells a dead broker from one that only lacks etcd', async () =>
   second.crash()
   await clock.run(5000)
   const texts = `(${second.node.id}); restart or replace it; etcd does not hear from ${leader.node.id},`
-  expect(first.node.replication.status.trouble).toContain(texts)
+  expect(first.node.replication.status.problem).toContain(texts)
 })
 
 test('a deposed leader without etcd names its successor, and not itself', async () => {
   const { clock, leader, first } = await withOneBack()
   first.crash()
   await clock.run(5000)
-  expect(leader.node.replication.status.trouble).toContain(`${leader.node.id} does not hear from ${first.node.id},`)
+  expect(leader.node.replication.status.problem).toContain(`${leader.node.id} does not hear from ${first.node.id},`)
 })
 
 test('a new broker at the address of a retired one gets a single link', async () => {

@@ -61,7 +61,7 @@ test.each([0, 1])('R28: nearly full follower %i is named, and lets the other one
   const { clock, set, leader, others, leading } = await withDisks(SOUND, SOUND, SOUND)
   set(1 + i, LOW)
   await clock.run(2000)
-  expect(leader.node.replication.status.trouble).toContain(`on ${others[i]!.node.id}, the disk is nearly full`)
+  expect(leader.node.replication.status.problem).toContain(`on ${others[i]!.node.id}, the disk is nearly full`)
   leader.crash()
   await clock.run(3000)
   expect(leading()?.node.id).toBe(others[1 - i]!.node.id)
@@ -94,14 +94,14 @@ test('R28: followers that save an epoch slowly cause one election, and the leade
   const { clock, leader, others, elections } = await withDisks(SOUND, SOUND, SOUND)
   for (const { node } of others) node.records.pause = () => clock.sleep(4500)
   leader.crash()
-  let troubles = ''
+  let problems = ''
   for (let i = 0; i < 60; i++) {
     await clock.run(500)
-    troubles += others.map(({ node }) => node.replication.status).find(({ role }) => role === 'leader')?.trouble
+    problems += others.map(({ node }) => node.replication.status).find(({ role }) => role === 'leader')?.problem
   }
   expect(elections()).toBe(1)
-  expect(troubles).toContain('waits for its disk. Bring back the missing brokers too')
-  expect(troubles).not.toContain('network')
+  expect(problems).toContain('waits for its disk. Bring back the missing brokers too')
+  expect(problems).not.toContain('network')
 })
 
 test('R28: a full leader goes on serving while no successor can be elected', async () => {

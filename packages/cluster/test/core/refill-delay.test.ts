@@ -37,7 +37,7 @@ test('R28: a full follower gets no records, keeps its log, and continues when it
   expect(await fill()).toBe(leader.node.log.highWatermark)
   expect(small.node.log.logEndOffset).toBe(end)
   for (const { node } of [leader, small])
-    expect(node.replication.status.trouble).toBe(
+    expect(node.replication.status.problem).toBe(
       `on ${small.node.id}, the disk is full; free some space there, or shrink the log below 5 MiB`,
     )
   set(small, { measures: SOUND })

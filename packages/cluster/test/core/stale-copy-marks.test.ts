@@ -51,7 +51,7 @@ it('[R25] does not lead when it starts first, says why, and gets what it lacks f
   const old = start(id, copy)
   await clock.run(20_000)
   expect(old.node.isServing).toBe(false)
-  expect(old.node.replication.status.trouble).toMatch(/nobody leads: the data directory of . is an older copy/)
+  expect(old.node.replication.status.problem).toMatch(/nobody leads: the data directory of . is an older copy/)
   expect(old.node.warnings).toEqual([expect.stringMatching(/mark of this copy is .*backup\.md/)])
   const intact = [...disks].filter(([other]) => other !== id).map(([other, disk]) => start(other, disk))
   await clock.run(10_000)

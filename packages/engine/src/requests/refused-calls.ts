@@ -1,4 +1,4 @@
-import { type Call, GomqError, isNoRoomForJobs, PacketType, type TransactPacket } from '@gomq/protocol'
+import { type Call, GomqError, isJobsFull, PacketType, type TransactPacket } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../context/engine-context.js'
 import { REFUSALS_PER_CONNECTION_MAX } from '../limits.js'
@@ -54,5 +54,5 @@ export class RefusedCalls {
 
 /** A client sends a follow-up that found no capacity again as the same call, and holds later ones back itself. */
 function isFinal({ isFollowUp }: TransactPacket, { message }: GomqError): boolean {
-  return !(isFollowUp && isNoRoomForJobs(message))
+  return !(isFollowUp && isJobsFull(message))
 }

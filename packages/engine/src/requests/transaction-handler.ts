@@ -1,7 +1,7 @@
 import {
   GomqError,
   isBulk,
-  isNoRoomForJobs,
+  isJobsFull,
   jobTraitsOf,
   NO_OFFSET,
   nounsOf,
@@ -172,7 +172,7 @@ export class TransactionHandler {
       return this.#check(principal, undefined, { ...request, batches: all.map(({ batch }) => batch) }, nowMs)
     } catch (error) {
       const running = marks.addedBy && this.#context.jobs.ofMessage(marks.addedBy.group, marks.addedBy.offsets[0]!)
-      if (!running || !isNoRoomForJobs((error as Error).message) || !all.every(({ promoted }) => promoted)) throw error
+      if (!running || !isJobsFull((error as Error).message) || !all.every(({ promoted }) => promoted)) throw error
       const batches = all.map((each) => each.promoted!(jobTraitsOf(running.attributes.topic).priority ?? 0))
       return this.#check(principal, undefined, { ...request, batches, isUrgent: true }, nowMs)
     }

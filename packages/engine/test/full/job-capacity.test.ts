@@ -1,4 +1,4 @@
-import { groupOfQueue, jobTopicOf, NO_ROOM_FOR_JOBS, PacketType, type RunningMessages } from '@gomq/protocol'
+import { groupOfQueue, JOBS_FULL_TEXT, jobTopicOf, PacketType, type RunningMessages } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { CALLER, idOf, type JobBench } from '../support/job-bench.js'
@@ -46,7 +46,7 @@ class CapacityBench extends QueueBench {
   fill(queue: number, from = CALLER): number {
     let added = 0
     for (const count of [64, 8, 1]) while (added < 5_000 && this.takes(queue, count, from)) added += count
-    expect(this.refusal).toContain(NO_ROOM_FOR_JOBS)
+    expect(this.refusal).toContain(JOBS_FULL_TEXT)
     return added
   }
 
@@ -366,8 +366,8 @@ test.for([
     if (broker.includes('refused')) expect(bench.takes(1, 2)).toBe(false)
     bench.pass(broker === 'has refused earlier' ? 5_000 : 4_000)
     const [first, second] = bench.begin(1, 2)
-    const details = { code: null, causes: NO_ROOM_FOR_JOBS, stack: null }
-    bench.settle(1, [first!], 'retry', { reason: `GomqError: ${NO_ROOM_FOR_JOBS}`, lacksRoom })
+    const details = { code: null, causes: JOBS_FULL_TEXT, stack: null }
+    bench.settle(1, [first!], 'retry', { reason: `GomqError: ${JOBS_FULL_TEXT}`, lacksRoom })
     bench.settle(1, [second!], 'retry', { reason: 'no email', details, lacksRoom })
     expect([1, 2].map((number) => bench.status(number)?.split(':')[0])).toEqual([state, state])
   },

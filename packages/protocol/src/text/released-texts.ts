@@ -4,7 +4,7 @@
 // These texts are read by code that has its own copy:
 //
 //     text                                    written by                    read by
-//     NO_ROOM_FOR_JOBS                        the engine                    Python, to raise NoRoomError
+//     JOBS_FULL_TEXT                        the engine                    Python, to raise NoRoomError
 //     "output" in a LIMIT_EXCEEDED            the engine, for job output    Python, which does not repeat that write
 //     "jobs[3]: " before a refusal            the broker, for many jobs     gomqctl, to name the line of a file
 //     "no broker", "did not answer"           the client                    gomqctl, to tell that no broker is there
@@ -17,11 +17,11 @@
  * Begins the message of a LIMIT_EXCEEDED for jobs that fit later. Workers know the refusal by it, also if it has come
  * over HTTP or from a thread, so it never changes.
  */
-export const NO_ROOM_FOR_JOBS = 'there is no room for more jobs now'
+export const JOBS_FULL_TEXT = 'there is no room for more jobs now'
 
 /** Whether this is the message of a refusal of jobs that fit later. One that only quotes such a refusal is not. */
-export function isNoRoomForJobs(message: string): boolean {
-  return message.startsWith(NO_ROOM_FOR_JOBS)
+export function isJobsFull(message: string): boolean {
+  return message.startsWith(JOBS_FULL_TEXT)
 }
 
 /**

@@ -59,8 +59,8 @@ export class HttpEndpoints {
     const { certificates, hasPlain, loadBalancers, recordRefusal } = options
     const connectionsMax = Math.ceil((options.connectionsMax ?? HTTP_CONNECTIONS_MAX) / (hasPlain ? 2 : 1))
     const uncertified = new UncertifiedClients()
-    const troubles = new AlertMonitor(options.broker, certificates)
-    this.#recorder = new StatsRecorder(options.broker, troubles)
+    const alerts = new AlertMonitor(options.broker, certificates)
+    this.#recorder = new StatsRecorder(options.broker, alerts)
     const { history } = this.#recorder
     const nativePort = this.#nativePort
     this.#waiting = new WaitingRequests(connectionsMax)
@@ -70,7 +70,7 @@ export class HttpEndpoints {
       uncertified,
       nativePort,
       history,
-      troubles,
+      alerts,
       waiting: this.#waiting,
     })
     const http = this.#server.server

@@ -247,7 +247,7 @@ export function httpRoutes(
   waiting: WaitingRequests = new WaitingRequests(HTTP_CONNECTIONS_MAX),
   handlers: Handlers = adminHandlers(options),
 ): Route[] {
-  const { broker, messageBytesMax, certificates, troubles } = options
+  const { broker, messageBytesMax, certificates, alerts } = options
   const routes = [
     publishRoute(broker, messageBytesMax),
     publishBatchRoute(broker, messageBytesMax),
@@ -255,8 +255,8 @@ export function httpRoutes(
     subscribeRoute(broker, held, waiting),
     outputRoute(broker, held, waiting),
     ...operationRoutes(handlers, held, waiting),
-    ...healthRoutes(broker, uncertified, troubles),
-    metricsRoute(broker, certificates, troubles),
+    ...healthRoutes(broker, uncertified, alerts),
+    metricsRoute(broker, certificates, alerts),
     consoleRoute(),
     ...signInRoutes(options.signOn, () => options.broker.users?.count !== 0, options.log),
   ].map(withChangeKey)

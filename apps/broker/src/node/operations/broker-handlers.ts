@@ -27,7 +27,7 @@ export function brokerHandlers(
 
 /** The cluster as this broker knows it. Only the leader knows the log end offset of each broker. */
 function clusterJson({ id, cluster, featureLevel }: Broker): ClusterInfo {
-  const { clusterUuid, replicas, epoch, role, leaderId, highWatermark, outage, trouble, brokers } = cluster
+  const { clusterUuid, replicas, epoch, role, leaderId, highWatermark, outage, problem, brokers } = cluster
   return {
     id,
     clusterUuid,
@@ -37,7 +37,7 @@ function clusterJson({ id, cluster, featureLevel }: Broker): ClusterInfo {
     leaderId: leaderId ?? null,
     highWatermark,
     publishes: outage?.publishes ?? 'taken',
-    trouble: trouble ?? null,
+    trouble: problem ?? null,
     brokers: brokers.map(brokerJson),
     featureLevel: featureLevel ?? null,
   }

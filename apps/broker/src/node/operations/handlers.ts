@@ -51,7 +51,7 @@ export interface AdminParts {
   /** The samples of the last day. Without it the history is empty. */
   readonly history?: StatsHistory
   /** Finds the alerts. Without it, health and metrics count none. */
-  readonly troubles?: AlertMonitor
+  readonly alerts?: AlertMonitor
   /** Carries out erasures. Without it the handlers begin to do that. */
   readonly erasures?: ErasureRuns
 }
@@ -65,7 +65,7 @@ export function adminHandlers({
   environment,
   dryRun,
   history,
-  troubles,
+  alerts,
   erasures,
 }: AdminParts): Handlers {
   const censuses = new Censuses(broker)
@@ -78,7 +78,7 @@ export function adminHandlers({
     explainTopic: topicExplanation(broker),
     getNextDelayed: nextDelayed(broker),
     getArchive: archiveStatus(broker),
-    getTroubles: alertList(broker, troubles),
+    getTroubles: alertList(broker, alerts),
     getDiskUsage: diskUsage(broker, censuses),
     ...topicListHandlers(broker, censuses),
     ...policyHandlers(broker, dryRun),

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { performance } from 'node:perf_hooks'
-import { isNoRoomForJobs, NO_ROOM_FOR_JOBS, quotesFullDisk } from '@gomq/protocol'
+import { isJobsFull, JOBS_FULL_TEXT, quotesFullDisk } from '@gomq/protocol'
 import { setTimeout } from '@gomq/protocol/node'
 import { causesOf, fieldOf, messageOf, reasonOf } from '../thrown-value.js'
 import { handlerThread, type TrackedJob } from './tracked-job.js'
@@ -65,7 +65,7 @@ export function lacksRoom(thrown: unknown): boolean {
 export function quotesRefusal(thrown: unknown): boolean {
   return [thrown, ...causesOf(thrown)]
     .map(reasonOf)
-    .some((text) => text.includes(NO_ROOM_FOR_JOBS) || quotesFullDisk(text))
+    .some((text) => text.includes(JOBS_FULL_TEXT) || quotesFullDisk(text))
 }
 
 /** Goes by the fields that an error keeps when it comes from a thread. Other limits have the same code. */
@@ -73,5 +73,5 @@ function isRefusal(error: unknown): boolean {
   const code = fieldOf(error, 'name') === 'GomqError' && fieldOf(error, 'code')
   // The result of a child that a full disk has dropped does not come back with the space.
   if (code === 'DISK_FULL') return fieldOf(error, 'retriable') !== false
-  return code === 'LIMIT_EXCEEDED' && isNoRoomForJobs(messageOf(error))
+  return code === 'LIMIT_EXCEEDED' && isJobsFull(messageOf(error))
 }

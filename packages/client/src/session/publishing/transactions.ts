@@ -1,7 +1,7 @@
 import {
   ACK_RANGES_MAX,
   GomqError,
-  isNoRoomForJobs,
+  isJobsFull,
   laneOf,
   type Nouns,
   nounsOf,
@@ -273,7 +273,7 @@ export class Transactions {
 
   #waitsForCapacity(transaction: Pending, { message }: GomqError): boolean {
     const { capacityWait, form } = transaction
-    if (capacityWait === undefined || !isNoRoomForJobs(message)) return false
+    if (capacityWait === undefined || !isJobsFull(message)) return false
     const next = capacityWait.next(form, this.#port.nowMs())
     if (next !== 'promote') transaction.retryMs = next
     else {

@@ -1,4 +1,4 @@
-import { GomqError, NO_ROOM_FOR_JOBS } from '@gomq/protocol'
+import { GomqError, JOBS_FULL_TEXT } from '@gomq/protocol'
 import { afterEach, expect, test, vi } from 'vitest'
 import { waitsForCapacity } from '../../../src/node/groups/refused-saves.js'
 import { followUps } from '../../../src/node/jobs/follow-ups.js'
@@ -9,7 +9,7 @@ import { type AttemptFacts, attemptedJob } from '../../harness/attempted-job.js'
 
 afterEach(() => void vi.restoreAllMocks())
 
-const refusal = new GomqError('LIMIT_EXCEEDED', NO_ROOM_FOR_JOBS)
+const refusal = new GomqError('LIMIT_EXCEEDED', JOBS_FULL_TEXT)
 const quote = new Error(`cannot bill: ${refusal.message}`)
 const waits = (facts: AttemptFacts, thrown: unknown) =>
   waitsForCapacity(attemptedJob(0, facts)[internal.attempt].held as HeldMessage, thrown)

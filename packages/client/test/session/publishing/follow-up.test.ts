@@ -1,4 +1,4 @@
-import { BatchBuilder, GomqError, NO_PRODUCER, NO_ROOM_FOR_JOBS, type TransactPacket, topicOf } from '@gomq/protocol'
+import { BatchBuilder, GomqError, JOBS_FULL_TEXT, NO_PRODUCER, type TransactPacket, topicOf } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
@@ -45,7 +45,7 @@ class Handler {
     this.transactions.transact(batches, [], { resolve() {}, reject() {} }, this.nowMs, options)
   }
 
-  refuse(message = NO_ROOM_FOR_JOBS): void {
+  refuse(message = JOBS_FULL_TEXT): void {
     this.transactions.handleRefused(this.sent.length - 1, new GomqError('LIMIT_EXCEEDED', message))
   }
 

@@ -1,4 +1,4 @@
-import { GomqError, NO_ROOM_FOR_JOBS } from '@gomq/protocol'
+import { GomqError, JOBS_FULL_TEXT } from '@gomq/protocol'
 import { tableFull } from '../../connections/fenced-request.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
@@ -166,7 +166,7 @@ export class JobCapacity {
           : capacity.messageOf(user, total)
     this.counts.jobRefusals++
     this.#refusedMs = this.#context.delivery.nowMs
-    throw tableFull(`${NO_ROOM_FOR_JOBS}: ${why}`)
+    throw tableFull(`${JOBS_FULL_TEXT}: ${why}`)
   }
 
   /** Whether the largest backlog is refused if the table has these lasting jobs. */

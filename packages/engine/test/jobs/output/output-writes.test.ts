@@ -1,4 +1,4 @@
-import { GomqError, NO_ROOM_FOR_JOBS, PacketType } from '@gomq/protocol'
+import { GomqError, JOBS_FULL_TEXT, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { newReader, OutputBench } from '../../support/output-bench.js'
 import { queueJob } from '../../support/queue-bench.js'
@@ -67,7 +67,7 @@ test.for([true, false])('output may overfill the table, and then waits only for 
   while (bench.write(run, sequence, Array(100).fill('a')) === 'stored') sequence += 100
   expect(fill()).toBeCloseTo(1.26, 1)
   const answer = bench.answerTo(bench.sendWrite(run, sequence, ['a']), run.member)
-  expect(answer?.type === PacketType.ERROR && answer.message.startsWith(NO_ROOM_FOR_JOBS)).toBe(hasBacklog)
+  expect(answer?.type === PacketType.ERROR && answer.message.startsWith(JOBS_FULL_TEXT)).toBe(hasBacklog)
 })
 
 test('each write of a list is stored or refused by itself, and is confirmed only after its commit', () => {

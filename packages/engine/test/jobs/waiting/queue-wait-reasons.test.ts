@@ -1,4 +1,4 @@
-import { GomqError, isDueWait, isUnplannedWait, NO_ROOM_FOR_JOBS, type QueueWait, tenantLevelOf } from '@gomq/protocol'
+import { GomqError, isDueWait, isUnplannedWait, JOBS_FULL_TEXT, type QueueWait, tenantLevelOf } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Window } from '../../../src/groups/window.js'
 import { JobReasons } from '../../../src/jobs/waiting/job-reasons.js'
@@ -87,7 +87,7 @@ test.for(['a job is done', 'there is room'])(
     const [first, second] = bench.takeHanded(1)
     const isHeld = () => reasonOf(bench, 5) === 'memory'
     expect(isHeld()).toBe(false)
-    bench.settle(1, [first!], 'retry', { reason: NO_ROOM_FOR_JOBS })
+    bench.settle(1, [first!], 'retry', { reason: JOBS_FULL_TEXT })
     expect(isHeld()).toBe(true)
     if (end === 'a job is done') bench.settle(1, [second!])
     else for (const number of [8, 9, 10]) bench.cancel(number)
@@ -100,7 +100,7 @@ test('a refused job and those behind its key wait for memory, also under a new l
   bench.add(...['a', 'b', 'a', 'b'].map((key, i) => queueJob(i + 1, { keys: [key] })))
   bench.work(1, { settings: {}, messages: 4 }, QUEUE)
   const [first, second] = bench.takeHanded(1)
-  bench.settle(1, [first!], 'retry', { reason: NO_ROOM_FOR_JOBS })
+  bench.settle(1, [first!], 'retry', { reason: JOBS_FULL_TEXT })
   bench.settle(1, [second!], 'retry', { reason: 'down', delayMs: 60_000 })
   const reasons = () => [1, 2, 3, 4].map((number) => reasonOf(bench, number))
   expect(reasons()).toEqual(['memory', 'retry', 'memory', 'key'])
@@ -128,7 +128,7 @@ test('a refused job does not hide a rate limit', () => {
   const bench = new QueueBench({ jobsMax: 2 })
   bench.add(queueJob(1), queueJob(2))
   bench.work(1, { settings: { rate: { count: 1, perMs: 60_000 } }, messages: 2 }, QUEUE)
-  bench.settle(1, bench.takeHanded(1), 'retry', { reason: NO_ROOM_FOR_JOBS })
+  bench.settle(1, bench.takeHanded(1), 'retry', { reason: JOBS_FULL_TEXT })
   expect([reasonOf(bench, 1), reasonOf(bench, 2)]).toEqual(['memory', 'rate'])
 })
 

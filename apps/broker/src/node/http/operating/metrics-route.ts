@@ -57,7 +57,7 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
         subscriptions,
         jobs,
         schedules,
-        troubles: watch?.known(),
+        alerts: watch?.known(),
       }
       return reply.type(CONTENT_TYPE).send(await metrics.text(stats, measures))
     },

@@ -220,7 +220,7 @@ export interface Measures {
   /** By the name of their group. */
   readonly jobs?: ReadonlyMap<string, MeasuredJobs> | undefined
   readonly schedules?: ReadonlyMap<string, readonly RunOutcome[]> | undefined
-  readonly troubles?: readonly Trouble[] | undefined
+  readonly alerts?: readonly Trouble[] | undefined
 }
 
 /** The metrics with a label of their own or with buckets, and those that only `/metrics` computes. */
@@ -235,7 +235,7 @@ export const MEASURED_METRICS: readonly LabelledMetric<Measures>[] = [
     name: 'gomq_troubles',
     help: 'Active alerts by rule, including those of groups without their own metrics.',
     label: 'kind',
-    valuesOf: ({ troubles }) => troubles && countsByKind(troubles),
+    valuesOf: ({ alerts }) => alerts && countsByKind(alerts),
   },
   {
     name: 'gomq_topic_messages_total',
@@ -379,9 +379,9 @@ function topicCounts(clients: ClientMeasures | undefined, what: keyof TopicCount
   return new Map([...(clients?.topics.counts ?? [])].map(([filter, count]) => [filter, count[what]]))
 }
 
-function countsByKind(troubles: readonly Trouble[]): ReadonlyMap<string, number> {
+function countsByKind(alerts: readonly Trouble[]): ReadonlyMap<string, number> {
   const counts = new Map([...BROKER_RULES, ...GROUP_RULES, SUBSCRIPTION_BEHIND].map(({ kind }) => [kind, 0]))
-  for (const { kind } of troubles) counts.set(kind, counts.get(kind)! + 1)
+  for (const { kind } of alerts) counts.set(kind, counts.get(kind)! + 1)
   return counts
 }
 

@@ -34,8 +34,8 @@ export class StatsRecorder {
   /** The listing of the last sample of groups. Each term as leader has its own. */
   #listing: WeakRef<Listing> | undefined
 
-  constructor(broker: Broker, troubles?: AlertMonitor) {
-    this.#alerts = troubles
+  constructor(broker: Broker, alerts?: AlertMonitor) {
+    this.#alerts = alerts
     this.#broker = broker
     this.#delay.enable()
     this.#timer = setInterval(() => this.measure(), SAMPLE_INTERVAL_MS).unref()

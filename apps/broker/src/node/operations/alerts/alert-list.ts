@@ -18,9 +18,7 @@ export function alertList(broker: Broker, watch: AlertMonitor = new AlertMonitor
     // Only the leader knows the groups. Another broker refuses, unless it can say that no publish is stored.
     if (broker.state === 'serving' || !all.some(isCritical)) {
       const work = new LongWork()
-      for (const { trouble: alert, ...reader } of await (group === undefined
-        ? watch.ofReaders()
-        : watch.ofGroup(group))) {
+      for (const { alert, ...reader } of await (group === undefined ? watch.ofReaders() : watch.ofGroup(group))) {
         if (work.isPauseDue) await work.pause()
         if (maySeeReader(requester, reader)) all.push(isLimited ? withoutCount(alert) : alert)
       }

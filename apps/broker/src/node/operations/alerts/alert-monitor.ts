@@ -23,7 +23,7 @@ const SLOW_SEC = 0.5
 
 /** An alert of a group or subscription. */
 export interface ReaderAlert {
-  readonly trouble: Trouble
+  readonly alert: Trouble
   /** A user needs the permissions to these topics to see it. */
   readonly filters: readonly string[]
   /** Of a subscription. */
@@ -51,7 +51,7 @@ export class AlertMonitor {
   /** The alerts of the broker now, and those that the last look at all groups has found. It costs next to nothing. */
   known(): Trouble[] {
     const ofReaders = this.#broker.state === 'serving' ? this.#last : []
-    return [...this.ofBroker(), ...ofReaders.map(({ trouble }) => trouble)]
+    return [...this.ofBroker(), ...ofReaders.map(({ alert }) => alert)]
   }
 
   /** The alerts that are about no group, the worst first. */
@@ -99,7 +99,7 @@ export class AlertMonitor {
       if (work.isPauseDue) await work.pause()
       found.push(...(await this.ofGroup(name, lags)))
     }
-    const alerts = GROUP_RULES.flatMap(({ kind }) => found.filter(({ trouble }) => trouble.kind === kind))
+    const alerts = GROUP_RULES.flatMap(({ kind }) => found.filter(({ alert }) => alert.kind === kind))
     for (const wait of (await subscriptionWaits(this.#broker)).behind) {
       if (work.isPauseDue) await work.pause()
       alerts.push(...alertsOfSubscription(wait))
@@ -113,7 +113,7 @@ export class AlertMonitor {
     if (group === undefined) {
       const text = UNREAD.textOf({ jobs })
       if (text === false) return []
-      return [{ trouble: alertOf(UNREAD, 'missingGroup', name, `${start} ${text}`), filters: [jobs!.unreadTopic!] }]
+      return [{ alert: alertOf(UNREAD, 'missingGroup', name, `${start} ${text}`), filters: [jobs!.unreadTopic!] }]
     }
     const nowMs = this.#broker.nowMs()
     const { counts, settings } = group.view
@@ -128,8 +128,8 @@ export class AlertMonitor {
     return GROUP_RULES.flatMap((rule) => {
       const text = rule.textOf(facts)
       if (text === false) return []
-      const trouble = alertOf(rule, queue === undefined ? 'group' : 'queue', name, `${start} ${text}`)
-      return { trouble, filters: settings.filters }
+      const alert = alertOf(rule, queue === undefined ? 'group' : 'queue', name, `${start} ${text}`)
+      return { alert, filters: settings.filters }
     })
   }
 
@@ -160,7 +160,7 @@ function alertsOfSubscription(wait: SubscriptionWait): ReaderAlert[] {
   const text = SUBSCRIPTION_BEHIND.textOf(wait)
   if (text === false) return []
   const subscription = { clientId, ...(user !== null && { user }), name }
-  return [{ trouble: { ...alertOf(SUBSCRIPTION_BEHIND, 'broker', null, text), subscription }, filters, owner: wait }]
+  return [{ alert: { ...alertOf(SUBSCRIPTION_BEHIND, 'broker', null, text), subscription }, filters, owner: wait }]
 }
 
 function alertOf(

@@ -25,7 +25,7 @@ export interface BrokerFacts {
   /** `Broker.stats`. */
   readonly stats: Stats
   readonly outage: Outage | undefined
-  readonly cluster: Pick<ClusterStatus, 'trouble' | 'replicas' | 'brokers' | 'etcd'>
+  readonly cluster: Pick<ClusterStatus, 'problem' | 'replicas' | 'brokers' | 'etcd'>
   readonly logFault?: string | undefined
   readonly archiveError: string | undefined
   readonly certificateEndMs: number | undefined
@@ -96,13 +96,13 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     subject: 'cluster',
     isCritical: true,
     textOf: ({ outage, stats, cluster }) =>
-      stats.isWithoutEtcd === 1 && ((!outage && cluster.trouble) || 'the cluster cannot fail over without etcd'),
+      stats.isWithoutEtcd === 1 && ((!outage && cluster.problem) || 'the cluster cannot fail over without etcd'),
   },
   {
     kind: 'cluster',
     alert: 'GomqCopyMissing',
     subject: 'cluster',
-    textOf: ({ outage, stats, cluster: { trouble: alert, replicas, brokers } }) => {
+    textOf: ({ outage, stats, cluster: { problem: alert, replicas, brokers } }) => {
       if (outage === undefined && alert !== undefined && !stats.isWithoutEtcd) return alert
       const inSync = brokers.filter(({ role, isInSync }) => isInSync && role !== 'gone').length
       return (
