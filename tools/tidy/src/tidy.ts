@@ -12,6 +12,7 @@ import { names } from './rules/names.js'
 import { owners } from './rules/owners.js'
 import { rings } from './rules/rings.js'
 import { routes } from './rules/routes.js'
+import { vocabulary } from './rules/vocabulary.js'
 import type { Rule, Violation } from './violation.js'
 
 /** All rules by name. */
@@ -24,6 +25,7 @@ export const RULES: { readonly [name: string]: Rule } = {
   entryPoints,
   dependencies,
   names,
+  vocabulary,
   honesty,
   documented,
   mirror,

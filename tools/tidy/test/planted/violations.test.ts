@@ -42,6 +42,10 @@ const CASES: [rule: string, isFound: boolean, path: string, text: string][] = [
   ['cleanOutput', false, 'apps/gomqctl/src/x.ts', 'if (process.stdout.isTTY) say(process.stderr, text)'],
   ['owners', true, 'packages/engine/src/jobs/x.ts', "write({ kind: 'cancelled' })"],
   ['owners', false, 'packages/engine/src/groups/cancellations.ts', "write({ kind: 'cancelled' })"],
+  ...['handOutLater', 'NO_ROOM', 'isUnbegun', '#told', 'giveBack', 'JobQuestion', 'verdict'].map(
+    (name): [string, boolean, string, string] => ['vocabulary', true, 'packages/engine/src/x.ts', `${name}()`],
+  ),
+  ['vocabulary', false, 'packages/engine/src/x.ts', "outstanding(begunAt, takeBacklogs, 'no room') // is told"],
   ['routes', true, 'apps/console/src/x.ts', "fetch('/v1/groups')"],
   ['routes', false, 'apps/broker/src/x.ts', "paths: ['/v1/groups']"],
   ['rings', true, 'packages/storage/src/x.ts', "import { open } from 'node:fs'"],
