@@ -1,6 +1,8 @@
+import { needFeatureLevel } from './context/feature-gate.js'
 import type { DedupePublisher } from './dedupe/dedupe-publisher.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
 import type { LiveTopics } from './delivery/live-topics.js'
+import type { EngineParts } from './engine-parts.js'
 import type { HttpWorkerCommands } from './groups/http-workers/http-worker-commands.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
 import type { JobCommands } from './jobs/operating/job-commands.js'
@@ -15,10 +17,10 @@ import type { StartableKeys } from './jobs/waiting/startable-keys.js'
 import type { GroupQueries } from './listing/group-queries.js'
 import type { PublishHandler } from './publishing/publish-handler.js'
 import type { PublisherRecorder } from './publishing/publisher-recorder.js'
-import type { KeyedAnswers } from './requests/keyed-answers.js'
+import { KeyedAnswers } from './requests/keyed-answers.js'
 import type { SubscribeHandler } from './requests/subscribe-handler.js'
-import type { TransactionHandler } from './requests/transaction-handler.js'
-import type { ErasureCommands } from './retention/erasure-commands.js'
+import type { HttpTransactions } from './requests/transactions/http-transactions.js'
+import { ErasureCommands } from './retention/erasure-commands.js'
 import type { Retention } from './retention/retention.js'
 import type { ScheduleRunner } from './schedules/schedule-runner.js'
 import type { SessionLifecycle } from './sessions/session-lifecycle.js'
@@ -67,7 +69,7 @@ export interface Commands {
   readonly schedules: Pick<ScheduleRunner, 'afterPassedRuns' | 'put' | 'unpin' | 'pause' | 'resume' | 'run' | 'remove'>
   /** Jobs. Each method checks the permissions of its caller, but `add` not the permission to publish. */
   readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt' | 'running'> & {
-    readonly add: TransactionHandler['addJobs']
+    readonly add: HttpTransactions['addJobs']
   }
   /** Counts and lists of jobs. Each method checks the permissions of its caller. */
   readonly jobQueries: Pick<
@@ -109,4 +111,52 @@ export interface Commands {
    * @throws GomqError NO_SUCH_SUBSCRIPTION  the client is not connected
    */
   disconnectClient(sessionKey: string, nowMs: number): void
+}
+
+/** Each command leads to the part that carries it out. */
+export function commandsOf(parts: EngineParts): Commands {
+  const { context, jobs, consumerGroups, delayed } = parts
+  const { requests } = jobs
+  return {
+    policies: parts.retention,
+    erasing: new ErasureCommands(context, consumerGroups, delayed),
+    liveTopics: context.liveTopics,
+    users: parts.users,
+    groups: parts.groupCommands,
+    groupQueries: parts.groupQueries,
+    taking: parts.httpWorkers,
+    sessions: parts.sessions,
+    disconnectClient: (sessionKey, nowMs) => parts.ends.disconnectClient(sessionKey, nowMs),
+    subscriptions: parts.subscribeHandler,
+    publishing: parts.publishHandler,
+    naming: parts.publisherRecorder,
+    schedules: parts.scheduleRunner,
+    answers: new KeyedAnswers(context),
+    deduplicating: parts.dedupePublisher,
+    delayed,
+    checkSettlesDelayed: (...asked) => delayed.checkSettles(...asked),
+    listDelayed: (...given) => delayed.listWaiting(...given),
+    jobs: {
+      add: (...given) => parts.httpTransactions.addJobs(...given),
+      ask: (...given) => requests.ask(...given),
+      cancel: (...given) => requests.cancel(...given),
+      idAt: (offset) => requests.idAt(offset),
+      running: (...given) => requests.running(...given),
+    },
+    jobQueries: jobs.queries,
+    jobCommands: jobs.commands,
+    jobMoves: jobs.moves,
+    freeKeys: jobs.freeKeys,
+    lateFinishes: jobs.lateFinishes,
+    outputReads: jobs.outputReads,
+    outputWrites: jobs.outputWrites,
+    jobUpdating: jobs.updater,
+    whenJobsReviewed: (then) => jobs.whenSwept(then),
+    storeSamples: (samples, nowMs) => {
+      if (samples.length > 0 && context.reserve.diskFullError === undefined)
+        context.queue.appendControl([{ kind: 'queuesSampled', atMs: Math.floor(nowMs), samples }], nowMs)
+    },
+    verify: (nowMs) => (parts.reads.isReading ? undefined : jobs.verify(nowMs)),
+    needFeatureLevel: (level, what, nowMs) => needFeatureLevel(context, level, what, nowMs),
+  }
 }

@@ -48,11 +48,10 @@ export interface JobPort {
   /** @internal Must be called just before dead messages run again. The end of their copies joins the next record. */
   cancelCopies(group: string, offsets: readonly number[]): void
   /**
-   * @internal Checks that the job of a message can be suspended, and its children added. Its key must be read.
-   * @returns a function that stores both. Call it in the same turn, when the message is settled
-   * @throws GomqError
+   * Suspends the job of an HTTP worker and adds its children, in one transaction. The message's key must be read.
+   * @throws GomqError  nothing is stored
    */
-  prepareSuspension(principal: Principal, group: string, offset: number, terms: HttpSuspension): () => void
+  suspend(principal: Principal, message: LeasedMessage, terms: HttpSuspension): void
   /** What the reports have changed. Groups store it in one atomic unit with their progress. */
   readonly changes: {
     readonly hasChanges: boolean
@@ -78,6 +77,16 @@ export interface AddedBatch {
   readonly jobs: BatchJobs | null
   /** The batch with a priority above this one. A full broker may still have capacity for such a follow-up job. */
   promoted?(above: number): Uint8Array
+}
+
+/** The message of an HTTP worker's receipt. */
+export interface LeasedMessage {
+  readonly group: string
+  readonly offset: number
+  /** @throws GomqError  the worker can no longer finish the message */
+  readonly checkHeld: () => void
+  /** Ends the attempt. Only after {@link checkHeld}, in the same step of the engine. */
+  readonly settle: () => void
 }
 
 /** What an HTTP worker lets its job wait for. */

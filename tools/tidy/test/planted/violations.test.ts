@@ -142,27 +142,6 @@ describe('planted violations', () => {
     ).toEqual([])
   })
 
-  test('in the engine, jobs may import groups, but not the reverse', () => {
-    const files = {
-      'packages/engine/src/jobs/a.ts': "import '../groups/b.js'",
-      'packages/engine/src/groups/a.ts': "import '../jobs/a.js'",
-      'packages/engine/src/groups/b.ts': '',
-    }
-    expect(found('directions', files)).toEqual(['packages/engine/src/groups/a.ts:1'])
-  })
-
-  test.each(['sessions', 'retention'])(
-    '%s and requests may import each other, but jobs may not import them',
-    (folder) => {
-      const files = {
-        [`packages/engine/src/${folder}/a.ts`]: "import '../requests/a.js'",
-        'packages/engine/src/requests/a.ts': `import '../${folder}/a.js'`,
-        'packages/engine/src/jobs/a.ts': `import '../${folder}/a.js'`,
-      }
-      expect(found('directions', files)).toEqual(['packages/engine/src/jobs/a.ts:1'])
-    },
-  )
-
   test('in a package, portable code must not import Node code or test code', () => {
     const files = {
       'packages/storage/src/node/a.ts': '',

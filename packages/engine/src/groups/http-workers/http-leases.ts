@@ -301,6 +301,13 @@ export class HttpLeases {
     return this.#port.messages().isCancelled(offset) ? cancelled(this.#port.name) : undefined
   }
 
+  /** Whether {@link settle} would count `done` now. A lease that has lapsed may begin again. */
+  mayFinish(receipt: Receipt, holder: Holder, written: OutcomeReport['written']): boolean {
+    const messages = this.#port.messages()
+    if (messages.jobs.lacksOutput(receipt.offset, written) || messages.isCancelled(receipt.offset)) return false
+    return this.#find(receipt, holder) !== undefined
+  }
+
   /** Counts what the attempt of a receipt has cost so far, if it has a lease. */
   charge({ offset, delivery }: Receipt, total: number | undefined): void {
     if (total === undefined) return

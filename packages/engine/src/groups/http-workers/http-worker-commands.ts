@@ -231,7 +231,7 @@ export class HttpWorkerCommands {
     terms: HttpSuspension,
     report: Pick<OutcomeReport, 'written' | 'cost'>,
   ): GomqError | undefined {
-    const [{ delivery, jobPort }, { records }] = [this.#context, this.#groups]
+    const { delivery, jobPort } = this.#context
     const { name, httpLeases, messages } = coordinator
     const settle = () =>
       httpLeases.settle(receipt, { ...SUSPENDED, ...report }, holderOf(worker), delivery.nowMs, () => {})
@@ -240,11 +240,12 @@ export class HttpWorkerCommands {
       const isAcked = messages.jobs.isDone(receipt.offset) && messages.jobs.storedAt(receipt.offset)?.attempt !== 0
       return settle() ?? (isAcked ? httpLeases.refusalOf(receipt) : undefined)
     }
-    const store = jobPort.prepareSuspension(worker.principal, name, receipt.offset, terms)
-    records.flush(delivery.nowMs)
-    const refusal = settle()
-    if (refusal === undefined) store()
-    return refusal
+    const checkHeld = () => {
+      if (!httpLeases.mayFinish(receipt, holderOf(worker), report.written))
+        throw settle() ?? httpLeases.refusalOf(receipt)
+    }
+    jobPort.suspend(worker.principal, { group: name, offset: receipt.offset, checkHeld, settle }, terms)
+    return undefined
   }
 
   /** Called when this broker stops or no longer leads. @param error  for the callers that wait */

@@ -180,7 +180,7 @@ test('any message that the group has not started can be cancelled by its offset,
   bench.crash()
   bench.work(1)
   bench.pass(10_000)
-  expect(texts(bench.takeHanded(1)).toSorted()).toEqual(['started', 'kept'])
+  expect(texts(bench.takeHanded(1)).toSorted()).toEqual(['kept', 'started'])
   bench.work(2, {}, 'other')
   bench.pass(10_000)
   expect(bench.takeHanded(2)).toHaveLength(4)

@@ -1,7 +1,7 @@
 import { GomqError, JOBS_FULL_TEXT, PacketType } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { JobEnqueuer } from '../../src/jobs/adding/job-enqueuer.js'
-import { JobBench, type NewJob, textOf } from '../support/job-bench.js'
+import { JobEnqueuer } from '../../../src/jobs/adding/job-enqueuer.js'
+import { JobBench, type NewJob, textOf } from '../../support/job-bench.js'
 
 /** The first is refused until the second is stored. */
 const JOBS: NewJob[] = [{ number: 0, after: [1] }, { number: 1 }]

@@ -1,7 +1,7 @@
 import { checkBatch, GomqError, type TransactPacket } from '@gomq/protocol'
-import type { EngineOptions } from '../engine-options.js'
-import { checkForm } from '../jobs/adding/job-batch.js'
-import { BULK_CHECKS_PER_TURN } from '../limits.js'
+import type { EngineOptions } from '../../engine-options.js'
+import { checkForm } from '../../jobs/adding/job-batch.js'
+import { BULK_CHECKS_PER_TURN } from '../../limits.js'
 
 /** So many ids of jobs, or bytes of a batch, take about as long to check as one topic. */
 const [IDS_PER_CHECK, BYTES_PER_CHECK] = [32, 16_384]

@@ -1,7 +1,7 @@
 import { ATOMIC_UNIT_BYTES_MAX, BATCH_RECORDS_MAX, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { batchOf } from '../support/client-batch.js'
-import { GroupBench } from '../support/group-bench.js'
+import { batchOf } from '../../support/client-batch.js'
+import { GroupBench } from '../../support/group-bench.js'
 
 /**
  * Client `c`, connection 1, has the durable subscription `s` to `a` and has received two messages. Also returns their

@@ -1,7 +1,7 @@
 import { type Call, GomqError, isJobsFull, PacketType, type TransactPacket } from '@gomq/protocol'
-import type { Connection } from '../connections/connection.js'
-import type { EngineContext } from '../context/engine-context.js'
-import { REFUSALS_PER_CONNECTION_MAX } from '../limits.js'
+import type { Connection } from '../../connections/connection.js'
+import type { EngineContext } from '../../context/engine-context.js'
+import { REFUSALS_PER_CONNECTION_MAX } from '../../limits.js'
 
 /**
  * Keeps the order of pipelined transactions. A refusal may be lost with the connection, and the resent transaction
