@@ -1,24 +1,12 @@
-import {
-  decodePlainCredentials,
-  dedupeFrom,
-  GomqError,
-  type Headers,
-  NO_OFFSET,
-  randomIdentity,
-  topicOf,
-} from '@gomq/protocol'
-import { crc32, systemRandom } from '@gomq/protocol/node'
-import { BUFFER_SHARE, BULK_BUFFER_SHARE } from '../session/limits.js'
+import { decodePlainCredentials, GomqError } from '@gomq/protocol'
+import { crc32 } from '@gomq/protocol/node'
+import { BUFFER_SHARE } from '../session/limits.js'
 import type { BrokerAnswer, BrokerRequest } from '../session/pending-requests.js'
 import { diskRefusalOf } from '../session/publishing/producer.js'
 import type { PublishAck } from '../session/publishing/publish-batch.js'
-import type { PublishRequest } from '../session/publishing/publish-request.js'
-import type { TransactedMessage } from '../session/publishing/transacted-message.js'
-import type { Transacted } from '../session/publishing/transactions.js'
-import type { Waiter } from '../session/waiter.js'
-import { abortError, withSignal } from './abort.js'
 import { ClientDriver } from './client-driver.js'
 import type { ClientEvents } from './client-events.js'
+import { ClientHooks } from './client-hooks.js'
 import type { Address, BrokerAccess } from './connecting/address.js'
 import type { ResolvedConnectOptions } from './connecting/connect-options.js'
 import { Consumers } from './consumers.js'
@@ -26,81 +14,38 @@ import { Group, type GroupPort } from './groups/group.js'
 import type { GroupMessage } from './groups/group-message.js'
 import type { GroupOptions } from './groups/group-options.js'
 import type { GroupSubscription } from './groups/group-subscription.js'
-import { type Delivery, HookedDeliveries, HookedPublish, hookedRequest, type ServerAddress } from './hooks.js'
-import { followUps, lacksRoom } from './jobs/follow-ups.js'
-import type { Job } from './jobs/job.js'
-import { JobAdder } from './jobs/job-adder.js'
-import { childrenIn, type JobOptions, type JobRequest, jobRequest } from './jobs/job-options.js'
 import { PendingAdds } from './jobs/pending-adds.js'
-import type { ChildJob } from './jobs/suspend-options.js'
-import type { TrackedJob } from './jobs/tracked-job.js'
 import * as internal from './member-keys.js'
 import { CLOSE_RULES, type CloseOptions } from './options/close-options.js'
 import { checkExtraOptions } from './options/extra-options.js'
-import { checkOptions, flag, optionRules, refuse, refuseNames, warnOnce } from './options/option-rules.js'
-import {
-  MESSAGE_RULES,
-  type OutgoingMessage,
-  PUBLISH_RULES,
-  type PublishOptions,
-  type SubscribeOptions,
-} from './options/options.js'
-import { BatchPromises } from './publishing/batch-promises.js'
+import { checkOptions, refuse } from './options/option-rules.js'
+import type { OutgoingMessage, PublishOptions, SubscribeOptions } from './options/options.js'
 import { Delayed } from './publishing/delayed.js'
-import {
-  type PublishAllOptions,
-  type PublishAllResult,
-  type PublishSource,
-  publishAll,
-} from './publishing/publish-all.js'
-import type { EncodedJob } from './publishing/publish-encoder.js'
+import type { PublishAllOptions, PublishAllResult, PublishSource } from './publishing/publish-all.js'
+import { NO_OPTIONS, Publisher } from './publishing/publisher.js'
 import { Requester, type RequestOptions } from './publishing/requester.js'
 import { type Schedule, type ScheduledMessageOptions, type ScheduleOptions, Schedules } from './publishing/schedules.js'
-import type { TransactionContent } from './publishing/transaction-batches.js'
 import { kindsToName } from './queues/job-handler.js'
 import type { JobKinds } from './queues/job-kinds.js'
 import type { KindQueue } from './queues/kind-queue.js'
 import { Queue } from './queues/queue.js'
-import {
-  checkJob,
-  type QueueJobOptions,
-  type QueueOptions,
-  type QueueTarget,
-  queueJobRequest,
-  queueTarget,
-} from './queues/queue-options.js'
+import { type QueueOptions, queueTarget } from './queues/queue-options.js'
 import { QueueSchemas } from './queues/queue-schemas.js'
 import { QueueSet } from './queues/queue-set.js'
 import { SettingWarnings } from './queues/setting-warnings.js'
-import { RunClock } from './run-clock.js'
-import { Message } from './subscribing/message.js'
-import { silent } from './subscribing/silent.js'
+import type { Message } from './subscribing/message.js'
 import { subscribeRequest } from './subscribing/subscribe-request.js'
 import type { Subscription } from './subscribing/subscription.js'
 import type { HandlerFile } from './threads/handler-file.js'
-import { after } from './timer.js'
 import type { FencePort } from './transactions/fence.js'
-import { logViewOf, otherLogText, refusalOfOtherLog, withViewer } from './transactions/log-view.js'
-import { Transaction } from './transactions/transaction.js'
+import { logViewOf, withViewer } from './transactions/log-view.js'
+import type { Transaction } from './transactions/transaction.js'
+import { Transactor } from './transactions/transactor.js'
 import { PublishOrder } from './typed/publish-order.js'
 import type { SchemaInput, SchemaOutput, StandardSchema } from './typed/standard-schema.js'
-import { TypedMessage } from './typed/typed-message.js'
-import { checkTyped, TypedTopic, type TypedTopicOptions, type TypedTopicPort } from './typed/typed-topic.js'
+import { TypedTopic, type TypedTopicOptions, type TypedTopicPort } from './typed/typed-topic.js'
 import type { BatchOptions } from './workers/batches/worker-batch.js'
 import { type BatchHandler, Worker, type WorkerOptions, type WorkHandler } from './workers/worker.js'
-
-const NO_OPTIONS: PublishOptions = Object.freeze({})
-
-const PER_MESSAGE_NAMES = Object.keys(PUBLISH_RULES).filter((name) => name !== 'signal')
-
-const PUBLISH_ALL_RULES = optionRules<PublishAllOptions & { hasDelays?: boolean }>(
-  // `hasDelays` has no effect. Programs of 0.12.0 pass it.
-  { signal: PUBLISH_RULES.signal, hasDelays: flag },
-  'publishAll(messages, options)',
-  PER_MESSAGE_NAMES,
-)
-
-const newBatchPromises = () => new BatchPromises()
 
 /**
  * A client of a broker, created by {@link connect} or {@link sharedClient}. It reconnects automatically. A call that
@@ -119,13 +64,15 @@ export class GomqClient {
   readonly #driver: ClientDriver
   readonly #consumers: Consumers
   readonly #requester: Requester
-  readonly #keepsOrder: boolean
+  readonly #hooks: ClientHooks
+  readonly #publisher: Publisher
+  readonly #transactor: Transactor
   readonly #typedOrder: PublishOrder
   readonly #groupPort: GroupPort = {
     messageBytesMax: () => this.#driver.encoder.messageBytesMax,
     nowMs: () => this.#driver.clock.nowMs(),
     ask: (request, timeoutMs) => this.#ask(request, timeoutMs),
-    add: (group, topic, value, options) => this.#addJob(group, topic, value, options),
+    add: (group, topic, value, options) => this.#transactor.addJob(group, topic, value, options),
     checkValue: (job, value) => this.#schemas.check(job, value),
     whenAdded: (group) => this.#pendingAdds.whenAdded(group),
   }
@@ -133,7 +80,6 @@ export class GomqClient {
   readonly #pendingAdds = new PendingAdds()
   readonly #schemas = new QueueSchemas()
   readonly #settingWarnings = new SettingWarnings()
-  readonly #adder: JobAdder
   /** Lists and controls the broker's schedules. {@link schedule} creates a schedule. */
   readonly schedules: Schedules
 
@@ -150,27 +96,28 @@ export class GomqClient {
       // Answers are for this process, so their subscription is never durable.
       subscribe: (filter, how) => this.#consumers.subscribe(subscribeRequest(filter, how, false), how),
     })
-    this.#keepsOrder = options.keepsOrder
     this.#typedOrder = new PublishOrder(options.keepsOrder)
-    this.#adder = new JobAdder({
-      ...this.#groupPort,
-      crc32,
-      random: systemRandom,
+    this.#hooks = new ClientHooks(options.hooks, this.#driver)
+    this.#publisher = new Publisher(this.#driver, this.#hooks, (topic) => this.#transactor.adder.sendBefore(topic))
+    this.#transactor = new Transactor(this.#driver, this.#publisher, {
       keepsOrder: options.keepsOrder,
-      canPipeline: () => this.#driver.session.canPipeline,
-      after,
-      commit: (content, running, timeoutMs) => this.#transact(content, [], running, timeoutMs),
+      jobs: this.#groupPort,
+      typedOrder: this.#typedOrder,
+      pendingAdds: this.#pendingAdds,
+      settingWarnings: this.#settingWarnings,
+      logViewer: this.#logViewer,
+      queue: (name) => this.queue(name),
     })
     this.schedules = new Schedules({
       crc32,
-      encode: (topic, value, how, job) => this.#encode(topic, value, how, false, undefined, null, job),
+      encode: (topic, value, how, job) => this.#publisher.encode(topic, value, how, false, undefined, null, job),
       ask: (request) => this.#ask(request),
     })
     this.#consumers = new Consumers(this.#driver, {
       groups: this.#groupPort,
-      commit: (message, children) => this.#suspend(message, children),
+      commit: (message, children) => this.#transactor.suspend(message, children),
       settingWarnings: this.#settingWarnings,
-      publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
+      publish: (topic, value, how, answered) => this.#publisher.publish(topic, value, how, answered),
     })
   }
 
@@ -243,45 +190,10 @@ export class GomqClient {
    * @throws GomqError CLOSED, ABORTED    the client was closed, or the signal fired, before the answer arrived
    */
   publish(topic: string, value: unknown, options: PublishOptions = NO_OPTIONS): Promise<PublishAck> {
-    return this.#publishHooked(topic, value, options)
+    return this.#publisher.publish(topic, value, options)
   }
 
   /** @param request  the message that this one answers */
-  #publishHooked(topic: string, value: unknown, options: PublishOptions, request?: Message): Promise<PublishAck> {
-    if (this.#options.hooks.length === 0) return this.#publishOne(topic, value, options, null)
-    try {
-      const call = this.#hookedPublish(topic, options, request)
-      const publishing = this.#publishOne(topic, value, options, call.headers)
-      return call.settle(publishing, ({ offset }) => ({ count: 1, lastOffset: offset }))
-    } catch (error) {
-      return Promise.reject(error)
-    }
-  }
-
-  #publishOne(topic: string, value: unknown, options: PublishOptions, added: Headers | null): Promise<PublishAck> {
-    const { producer } = this.#driver.session
-    try {
-      const signal = options?.signal
-      if (signal?.aborted === true) throw abortError(signal, 'publish')
-      const nowMs = this.#driver.clock.nowMs()
-      const request = this.#encode(topic, value, options, options === NO_OPTIONS, nowMs, added)
-      this.#adder.sendBefore(request.topic)
-      if (signal === undefined || signal === null) {
-        const tail = this.#driver.session.publishToTail(request, newBatchPromises, nowMs)
-        if (tail !== undefined) {
-          if (producer.isFlushDue(request)) this.#driver.flushSoon()
-          return tail.next()
-        }
-      }
-      let waiter!: Waiter<PublishAck>
-      const promise = new Promise<PublishAck>((resolve, reject) => (waiter = { resolve, reject }))
-      this.#send(request, waiter, nowMs)
-      return withSignal(promise, signal, 'publish', () => producer.cancel(waiter))
-    } catch (error) {
-      return Promise.reject(error)
-    }
-  }
-
   /**
    * Publishes many messages with one promise for all of them. This is the fastest way to publish. It waits while the
    * buffer is full, so the source may be endless.
@@ -304,45 +216,12 @@ export class GomqClient {
    * @throws GomqError  the first failure, see {@link publish}. An error thrown by the source is passed on
    */
   publishAll(messages: PublishSource<OutgoingMessage>, options?: PublishAllOptions): Promise<PublishAllResult>
-  async publishAll(
+  publishAll(
     first: string | PublishSource<OutgoingMessage>,
     second?: PublishSource<unknown> | PublishAllOptions,
     third?: PublishOptions,
   ): Promise<PublishAllResult> {
-    if (this.#options.hooks.length === 0) return this.#publishMany(first, second, third, null)
-    const call =
-      typeof first === 'string' ? this.#hookedPublish(first, third) : this.#hookedPublish(undefined, undefined)
-    return call.settle(this.#publishMany(first, second, third, call.headers), (result) => result)
-  }
-
-  async #publishMany(
-    first: string | PublishSource<OutgoingMessage>,
-    second: PublishSource<unknown> | PublishAllOptions | undefined,
-    third: PublishOptions | undefined,
-    added: Headers | null,
-  ): Promise<PublishAllResult> {
-    const clock = new RunClock(() => this.#driver.clock.nowMs())
-    const pace = {
-      bufferSpace: () => this.#bufferSpace(BULK_BUFFER_SHARE),
-      handleWait: () => clock.handleWait(),
-    }
-    if (typeof first === 'string') {
-      // A copy: the program may change its object while messages are published.
-      const options = { ...checkOptions(third ?? NO_OPTIONS, PUBLISH_RULES) }
-      if (options.dedupeId != null) refuse('dedupeId', options.dedupeId, 'none here: each message has its own')
-      // Throws for options that need a `dedupeId`, such as `replace`, even if there are no values.
-      dedupeFrom(options)
-      const publish = (value: unknown, waiter: Waiter<PublishAck>) =>
-        this.#publish(first, value, options, waiter, clock.next(), added)
-      return publishAll(second as PublishSource<unknown>, { publish, ...pace }, options.signal)
-    }
-    const options = checkOptions((second ?? NO_OPTIONS) as PublishAllOptions, PUBLISH_ALL_RULES)
-    refuseNames('publishAll(messages, options)', options, PER_MESSAGE_NAMES, 'put it into each message')
-    const publish = (given: OutgoingMessage, waiter: Waiter<PublishAck>) => {
-      const message = checkOptions(given, MESSAGE_RULES)
-      this.#publish(message.topic, message.value, message, waiter, clock.next(), added)
-    }
-    return publishAll(first, { publish, ...pace }, options.signal)
+    return this.#publisher.publishAll(first, second, third)
   }
 
   /**
@@ -356,7 +235,7 @@ export class GomqClient {
    *     }
    */
   writable(): Promise<void> | void {
-    return this.#bufferSpace(BUFFER_SHARE)
+    return this.#publisher.bufferSpace(BUFFER_SHARE)
   }
 
   /**
@@ -394,12 +273,12 @@ export class GomqClient {
       return this.#consumers.join(
         filters,
         options as GroupOptions,
-        this.#hookedDeliveries(filters, { group, isWorker: false }),
+        this.#hooks.ofDeliveries(filters, { group, isWorker: false }),
       )
     }
     const request = subscribeRequest(filters, options, this.#options.isAlwaysDurable)
     const source = { group: undefined, subscription: request.name ?? undefined, isWorker: false }
-    return this.#consumers.subscribe(request, options, this.#hookedDeliveries(request.filters, source))
+    return this.#consumers.subscribe(request, options, this.#hooks.ofDeliveries(request.filters, source))
   }
 
   /**
@@ -456,7 +335,7 @@ export class GomqClient {
     kinds?: () => string[] | undefined,
   ): Worker<T> {
     this.#driver.assertOpen()
-    const hooks = this.#hookedDeliveries(filters, { group: options?.group, isWorker: true })
+    const hooks = this.#hooks.ofDeliveries(filters, { group: options?.group, isWorker: true })
     const consumer = (options as { batch?: unknown })?.batch == null ? 'worker' : 'batchWorker'
     const join = (how: GroupOptions, slots?: () => number) =>
       this.#consumers.join<T>(filters, how, undefined, consumer, kinds, slots)
@@ -491,7 +370,7 @@ export class GomqClient {
         schedules: this.schedules,
         subscribe: (topic, how) => this.subscribe(topic, how),
         onConnected: (listener) => this.on('connected', listener),
-        addTo: (...given) => this.#addToQueue(...given),
+        addTo: (...given) => this.#transactor.addToQueue(...given),
         transaction: () => this.transaction(),
         ask: async (...given) => this.#settingWarnings.handleAnswer(await this.#groupPort.ask(...given)),
         worker: (how, handler) => {
@@ -571,55 +450,12 @@ export class GomqClient {
    *     await mq.transaction().publish('invoices', invoice).ack(order).commit()
    */
   transaction(): Transaction {
-    return this.#transaction((content, done) => this.#commit(content, done))
+    return this.#transactor.transaction()
   }
 
   /** @internal */
   get [internal.fencePort](): FencePort {
-    return {
-      connack: () => this.#driver.session.connack,
-      newToken: () => randomIdentity(systemRandom),
-      ask: (request) => this.#ask(request),
-      transaction: (fence, onStored) =>
-        this.#transaction(async (content, done) => {
-          const packet = await this.#commit({ ...content, fence }, done)
-          onStored(packet)
-          return packet
-        }),
-    }
-  }
-
-  #transaction(
-    send: (content: TransactionContent, done: readonly TransactedMessage[]) => Promise<Transacted>,
-  ): Transaction {
-    const calls: HookedPublish[] = []
-    return new Transaction({
-      crc32,
-      random: systemRandom,
-      keepsOrder: this.#keepsOrder,
-      jobs: this.#groupPort,
-      encode: (topic, value, options, job) => {
-        const { request, call } = this.#encodeHooked(topic, value, options, job)
-        if (call !== undefined) calls.push(call)
-        return request
-      },
-      transactedOf: (message, result) => {
-        const source = message instanceof TypedMessage ? message.source : message
-        const transacted = source instanceof Message ? source[internal.transacted](result) : undefined
-        return (
-          transacted ?? refuse('the message', message, 'one of a group, or of a durable subscription of QoS 1 or 2')
-        )
-      },
-      commit: (content, done, checking, named = []) => {
-        const refusal = () => refusalOfOtherLog(named, this.#logViewer)
-        const commit = () => send({ ...content, refusal }, done)
-        const committing = checking?.then(commit) ?? commit()
-        for (const group of groupsOf(content.jobs)) void silent(this.#pendingAdds.track(group, committing))
-        // The broker reports one offset per batch, and messages may share a batch, so the hooks get no offset.
-        for (const call of calls) void silent(call.settle(committing, () => ({ count: 1, lastOffset: NO_OFFSET })))
-        return committing
-      },
-    })
+    return this.#transactor.fencePort()
   }
 
   /**
@@ -637,8 +473,7 @@ export class GomqClient {
    */
   request<T = unknown>(topic: string, value: unknown, options: RequestOptions = {}): Promise<Message<T>> {
     const request = () => this.#requester.request(topic, value, options) as Promise<Message<T>>
-    const { hooks } = this.#options
-    return hooks.length === 0 ? request() : hookedRequest(hooks, { ...this.#caller(), topic }, request)
+    return this.#hooks.aroundRequest(topic, request)
   }
 
   /**
@@ -671,7 +506,7 @@ export class GomqClient {
   close(options: CloseOptions = {}): Promise<void> {
     try {
       const { timeoutMs } = checkOptions(options, CLOSE_RULES)
-      if (!this.#driver.isClosed) this.#adder.sendAll()
+      if (!this.#driver.isClosed) this.#transactor.adder.sendAll()
       return this.#driver.close(
         Math.max(0, timeoutMs ?? this.#options.publishTimeoutMs),
         (timeoutMs ?? undefined) === undefined,
@@ -686,178 +521,7 @@ export class GomqClient {
     return this.close()
   }
 
-  #addJob(group: string, topic: string | TypedTopic<StandardSchema>, value: unknown, given: JobOptions): Promise<Job> {
-    try {
-      const request = jobRequest(group, given)
-      const { name, checking } = checkTyped(topic, value)
-      const other = otherLogText(topic, this.#logViewer)
-      if (other !== undefined) warnOnce(other, `${other}; group.add stores the job in the cluster of the group`)
-      const add = () => this.#storeJob(name, value, request)
-      return this.#pendingAdds.track(group, name === topic ? add() : this.#typedOrder.run(name, checking, add))
-    } catch (error) {
-      return Promise.reject(error)
-    }
-  }
-
-  #addToQueue(queue: QueueTarget, value: unknown, given: QueueJobOptions): Promise<Job> {
-    try {
-      const request = queueJobRequest(queue, given)
-      const checking = checkJob(queue, value, given)
-      const add = () => this.#storeJob(request.topic, value, request)
-      return this.#pendingAdds.track(queue.group, this.#typedOrder.run(queue.group, checking, add))
-    } catch (error) {
-      return Promise.reject(error)
-    }
-  }
-
-  #storeJob(topic: string, value: unknown, { job, options }: ReturnType<typeof jobRequest>): Promise<Job> {
-    const { signal } = options
-    if (signal?.aborted) throw abortError(signal, 'add')
-    const { request, call } = this.#encodeHooked(topic, value, options, job)
-    const adding = withSignal(this.#adder.add(request, job), signal, 'add', () => {})
-    return (
-      call?.settle(adding, ({ id, isDuplicate }) => ({
-        count: 1,
-        lastOffset: NO_OFFSET,
-        ...(isDuplicate && { jobId: id }),
-      })) ?? adding
-    )
-  }
-
-  /** See `GroupMessageOwner.commit`. */
-  #suspend(message: TransactedMessage, children: readonly ChildJob[]): Promise<unknown> {
-    if (children.length === 0)
-      return this.#transact({ batches: [], ids: undefined, jobs: undefined }, [message], undefined)
-    const suspension = { ...message.suspension!, after: [...message.suspension!.after] }
-    const tx = this.#transaction((content) => this.#commit(content, [{ ...message, suspension }]))
-    for (const { queue, value, ...options } of children)
-      suspension.after.push(tx.add(this.queue(queue), value, options).id)
-    // Refuses too many children.
-    childrenIn(suspension.after, undefined)
-    return tx.commit()
-  }
-
-  /** Commits a transaction of the program, after the jobs that it added before. */
-  async #commit(content: TransactionContent, done: readonly TransactedMessage[]): Promise<Transacted> {
-    for (const batch of content.batches) this.#adder.sendBefore(topicOf(batch))
-    return this.#transact(content, done, followUps.running)
-  }
-
-  #transact(
-    { batches, ids, jobs, fence, promoted, orderNames, keyLanes, refusal }: TransactionContent,
-    done: readonly TransactedMessage[],
-    running: TrackedJob | undefined,
-    timeoutMs?: number,
-  ): Promise<Transacted> {
-    return new Promise((answer, fail) => {
-      this.#driver.assertOpen()
-      const reject = (cause: unknown) => {
-        if (lacksRoom(cause)) followUps.handleRefused(cause)
-        // A refusal for another cluster depends on this process's connections, so the next attempt may succeed.
-        if (refusal?.() === undefined) for (const message of done) message.handleRefused?.(cause)
-        // A refused login is the reason why nothing was sent.
-        fail(this.#driver.loginRefusal ?? cause)
-      }
-      const handleBrokerFull = () => {
-        for (const group of groupsOf(jobs)) this.#pendingAdds.handleBrokerFull(group)
-      }
-      const resolve = (packet: Transacted) => answer(this.#settingWarnings.handleAnswer(packet))
-      const nowMs = this.#driver.clock.nowMs()
-      const followUp = running && {
-        ...running,
-        promoted: promoted && (() => promoted(running.priority)),
-        orderNames,
-        handleBrokerFull,
-      }
-      const options = { ids, jobs, timeoutMs, fence, followUp, keyLanes, refusal }
-      this.#driver.session.transact(batches, done, { resolve, reject }, nowMs, options)
-    })
-  }
-
-  /** Encodes a message of a transaction, or a job, whose options are then checked. The caller settles `call`. */
-  #encodeHooked(
-    topic: string,
-    value: unknown,
-    options: PublishOptions,
-    job: JobRequest | undefined,
-  ): { readonly request: PublishRequest; readonly call: HookedPublish | undefined } {
-    const call = this.#options.hooks.length === 0 ? undefined : this.#hookedPublish(topic, options, undefined, job?.id)
-    try {
-      return { request: this.#encode(topic, value, options, job !== undefined, undefined, call?.headers, job), call }
-    } catch (error) {
-      call?.fail(error)
-      throw error
-    }
-  }
-
-  /** What every hook is notified of the client. */
-  #caller(): { readonly clientId: string; readonly server: ServerAddress } {
-    const { host, port } = this.#driver.link.address
-    return { clientId: this.clientId, server: { host, port } }
-  }
-
-  #hookedPublish(
-    topic: string | undefined,
-    options: PublishOptions | undefined,
-    request?: Message,
-    jobId?: string,
-  ): HookedPublish {
-    const source = { ...this.#caller(), topic, ...(request && { request }), ...(jobId && { jobId }) }
-    return new HookedPublish(this.#options.hooks, source, options?.headers)
-  }
-
-  /** The hooks for messages of a subscription or worker; undefined without hooks. */
-  #hookedDeliveries(
-    given: string | readonly string[],
-    source: Pick<Delivery, 'group' | 'subscription' | 'isWorker'>,
-  ): HookedDeliveries | undefined {
-    const { hooks } = this.#options
-    if (!hooks.some(({ handle }) => handle !== undefined)) return undefined
-    const filters = [given].flat()
-    return new HookedDeliveries(hooks, () => ({ ...this.#caller(), filters, ...source }))
-  }
-
-  #encode(
-    topic: string,
-    value: unknown,
-    options: PublishOptions,
-    isChecked: boolean = false,
-    nowMs: number = this.#driver.clock.nowMs(),
-    added: Headers | null = null,
-    job?: EncodedJob,
-  ): PublishRequest {
-    this.#driver.assertOpen()
-    return this.#driver.encoder.encode(topic, value, options, this.#driver.clock.wallMs(nowMs), isChecked, added, job)
-  }
-
   #ask(request: BrokerRequest, timeoutMs = this.#options.requestTimeoutMs): Promise<BrokerAnswer> {
     return this.#driver.request(request, timeoutMs, this.#pendingAdds.before(request))
   }
-
-  #bufferSpace(share: number): Promise<void> | undefined {
-    const { producer } = this.#driver.session
-    if (producer.hasBufferSpace(share)) return undefined
-    return new Promise((resolve, reject) => producer.waitForBufferSpace(share, { resolve, reject }))
-  }
-
-  #publish(
-    topic: string,
-    value: unknown,
-    options: PublishOptions,
-    waiter: Waiter<PublishAck>,
-    nowMs: number,
-    added: Headers | null,
-  ): void {
-    const request = this.#encode(topic, value, options, true, nowMs, added)
-    this.#adder.sendBefore(request.topic)
-    this.#send(request, waiter, nowMs)
-  }
-
-  #send(request: PublishRequest, waiter: Waiter<PublishAck>, nowMs: number): void {
-    if (this.#driver.session.publish(request, waiter, nowMs)) this.#driver.flushSoon()
-  }
-}
-
-function groupsOf(jobs: TransactionContent['jobs']): Set<string> {
-  return new Set(jobs?.flatMap((each) => each?.group ?? []))
 }
