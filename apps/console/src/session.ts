@@ -93,5 +93,5 @@ export function ownPasswordHeader(): Record<string, string> | undefined {
 /** The Basic authorization header, for requests that need the password and not a token. */
 export function passwordHeader(user: string, password: string): Record<string, string> {
   const bytes = new TextEncoder().encode(`${user}:${password}`)
-  return { authorization: `Basic ${btoa(String.fromCharCode(...bytes))}` }
+  return { authorization: `Basic ${bytes.toBase64()}` }
 }

@@ -147,7 +147,7 @@ export {
   topicNotes,
   valueStartText,
 } from './parts/topic-text.js'
-export { base64Of, bytesIn, parseExactJson, parseTypedJson, typedJsonOf } from './parts/typed-json.js'
+export { bytesIn, parseExactJson, parseTypedJson, typedJsonOf } from './parts/typed-json.js'
 export type { LostWork, Unfinished } from './parts/unfinished.js'
 export { fieldsOf } from './request-fields.js'
 export type { RequiredPermission } from './required-permission.js'

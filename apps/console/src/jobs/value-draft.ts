@@ -1,4 +1,4 @@
-import { base64Of, bytesIn, type JobInfo, parseExactJson, parseTypedJson, typedJsonOf } from '@gomq/api'
+import { bytesIn, type JobInfo, parseExactJson, parseTypedJson, typedJsonOf } from '@gomq/api'
 import { CONTENT_TYPE_HEADER, MSGPACK_CONTENT_TYPE, packValue, unpackValue } from '@gomq/protocol'
 
 /** A value while it is edited. */
@@ -37,8 +37,8 @@ export function draftOf({ body, encoding, headers }: Body): Draft {
 export function bodyOf({ type, text }: Draft): Body | Error {
   try {
     if (type === 'text') return { body: text }
-    if (type === 'bytes') return { body: base64Of(bytesIn(text)), encoding: 'base64' }
-    return { body: base64Of(packValue(parseTypedJson(text))), encoding: 'base64', headers: PACKED }
+    if (type === 'bytes') return { body: bytesIn(text).toBase64(), encoding: 'base64' }
+    return { body: packValue(parseTypedJson(text)).toBase64(), encoding: 'base64', headers: PACKED }
   } catch (error) {
     return error as Error
   }

@@ -1,4 +1,4 @@
-import { base64Of, bytesIn } from '@gomq/api'
+import { bytesIn } from '@gomq/api'
 import { packValue, unpackValue } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type Body, bodyOf, draftOf, resultIn } from '../../src/jobs/value-draft.js'
@@ -9,7 +9,7 @@ test('an edit of one field leaves the types of all others as they are', () => {
     alike: ['1970-01-01T00:00:00.001Z', { $date: 'text' }, { $$bytes: new Date(2) }, { $date: 1, more: 2 }],
   }
   const headers = { 'content-type': 'application/msgpack' }
-  const draft = draftOf({ body: base64Of(packValue({ to: 'ann', ...rest })), encoding: 'base64', headers })
+  const draft = draftOf({ body: packValue({ to: 'ann', ...rest }).toBase64(), encoding: 'base64', headers })
   const edited = bodyOf({ ...draft, text: draft.text.replace('ann', 'bob') }) as Body
   expect([unpackValue(bytesIn(edited.body)), edited.headers]).toEqual([{ to: 'bob', ...rest }, headers])
 })

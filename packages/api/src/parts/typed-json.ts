@@ -1,7 +1,3 @@
-// Browsers and Node.js both have these.
-declare function atob(base64: string): string
-declare function btoa(binary: string): string
-
 /** The name of a tag, or a field that looks like one and so gets one more `$`. */
 const TAG = /^\$+(date|bytes|bigint|number)$/
 
@@ -36,15 +32,10 @@ export function parseExactJson(text: string): unknown {
   })
 }
 
-/** Bytes in base64. */
-export function base64Of(bytes: Uint8Array): string {
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
-}
-
 /** @throws Error  the text is not base64 */
 export function bytesIn(base64: string): Uint8Array<ArrayBuffer> {
   try {
-    return Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0))
+    return Uint8Array.fromBase64(base64)
   } catch {
     throw new Error('bytes must be written in base64')
   }
@@ -55,7 +46,7 @@ function tagged(value: unknown): unknown {
   if (typeof value === 'number' && !isExact(value)) return { $number: String(value) }
   if (typeof value !== 'object' || value === null) return value
   if (value instanceof Date) return { $date: value.toJSON() }
-  if (value instanceof Uint8Array) return { $bytes: base64Of(value) }
+  if (value instanceof Uint8Array) return { $bytes: value.toBase64() }
   if (Array.isArray(value)) return value.map(tagged)
   const fields = Object.entries(value)
   return Object.fromEntries(fields.map(([name, each]) => [isTag(fields) ? `$${name}` : name, tagged(each)]))

@@ -1,10 +1,3 @@
-/** Bytes that are converted at a time; a multiple of 3, so that each chunk ends with a complete group of base64. */
-const BASE64_CHUNK_BYTES = 3 * 8192
-
-// Every JavaScript runtime has this function. It is declared here, because pure code is compiled without the types of
-// the DOM and of Node.
-declare function btoa(binary: string): string
-
 /**
  * Converts the result of `unpackValue` to JSON types, with the same rules as Protocol Buffers. Dates become ISO 8601
  * text in UTC, and bytes become base64. Integers beyond 2^53 become text with all their digits, and so do `NaN`,
@@ -17,16 +10,9 @@ export function jsonOf(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value)
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(jsonOf)
-  if (value instanceof Uint8Array) return base64(value)
+  if (value instanceof Uint8Array) return value.toBase64()
   if (value instanceof Date) return value.toJSON()
   const json: Record<string, unknown> = Object.create(null) as Record<string, unknown>
   for (const [name, each] of value instanceof Map ? value : Object.entries(value)) json[String(name)] = jsonOf(each)
   return json
-}
-
-function base64(bytes: Uint8Array): string {
-  let text = ''
-  for (let at = 0; at < bytes.byteLength; at += BASE64_CHUNK_BYTES)
-    text += btoa(String.fromCharCode(...bytes.subarray(at, at + BASE64_CHUNK_BYTES)))
-  return text
 }
