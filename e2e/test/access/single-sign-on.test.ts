@@ -18,8 +18,8 @@ import {
   start,
 } from '../support/clients/sign-on.js'
 import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
+import { startHttpProxy } from '../support/processes/http-proxy.js'
 import { CLIENT_SECRET, TestProvider } from '../support/processes/test-provider.js'
-import { startTunnelProxy } from '../support/processes/tunnel-proxy.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const DISCOVERY = '/.well-known/openid-configuration'
@@ -234,13 +234,13 @@ test('every call to the provider goes through --oidc-proxy, whose password stays
   provider.faults[DISCOVERY] = ({ socket }) => socket.destroy()
   expect((await start(broker))['detail']).toContain('set --oidc-proxy')
 
-  using proxy = await startTunnelProxy()
+  using proxy = await startHttpProxy()
   await using own = await BrokerProcess.start({ env: { ...provider.env, GOMQ_OIDC_PROXY: proxy.url } })
   provider.register([own.httpUrl])
   await addRootAndRole(own)
   expect((await signIn(person('ann'), own)).status).toBe(200)
   // Discovery twice, the token, the keys and userinfo.
-  expect(proxy.tunnels).toBe(5)
+  expect(proxy.requests).toBe(5)
 
   proxy.login = 'gomq:changed'
   const { detail } = await start(own)
@@ -251,7 +251,7 @@ test('every call to the provider goes through --oidc-proxy, whose password stays
 
 test.each(['directly', 'through a proxy'])('the advice on an unknown CA works %s', async (way) => {
   using authority = new CertificateAuthority()
-  using proxy = await startTunnelProxy()
+  using proxy = await startHttpProxy()
   const certificateOf = (host: string) => {
     const { cert, key } = authority.issue('provider', { hosts: [host] })
     return { cert: pem(cert), key: pem(key) }
@@ -274,6 +274,11 @@ test.each(['directly', 'through a proxy'])('the advice on an unknown CA works %s
   expect((await start(own)).url).toContain(`${issuer}/auth`)
   server.setSecureContext(certificateOf('other.example'))
   expect((await start(own))['detail']).toMatch(/does not match.*check the certificate/)
+  if (way === 'directly') return
+  proxy.login = 'gomq:changed'
+  const { detail } = await start(own)
+  expect(detail).toMatch(/status 407.*check --oidc-proxy/)
+  expect(detail).not.toContain('sesame')
 })
 
 test('--check warns of roles that the users file lacks, and of a port that is given twice', () => {

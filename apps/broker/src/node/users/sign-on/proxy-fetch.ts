@@ -1,10 +1,8 @@
 import { once } from 'node:events'
 import * as http from 'node:http'
 import * as https from 'node:https'
-import { isIP, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
-import { connect } from 'node:tls'
-import { urlToHttpOptions } from 'node:url'
+import { OIDC_TIMEOUT_SEC } from '../../../limits.js'
 
 /** A request to the provider. Its body is a form or text. */
 interface ProviderRequest {
@@ -15,8 +13,8 @@ interface ProviderRequest {
 }
 
 /**
- * Fetches through a tunnel of an HTTP proxy (RFC 9110, 9.3.6). `fetch` has a proxy only for the whole process. It
- * follows no redirects.
+ * Fetches through an HTTP proxy. `fetch` has a proxy only for the whole process, but an agent of `node:http` has its
+ * own. It follows no redirects.
  * @throws TypeError  as `fetch` does, with the cause
  */
 export async function fetchThrough(
@@ -24,45 +22,24 @@ export async function fetchThrough(
   url: URL,
   { method, headers, body, signal }: ProviderRequest,
 ): Promise<Response> {
-  let socket: Socket | undefined
+  const { Agent, request } = url.protocol === 'https:' ? https : http
+  const proxyEnv = { HTTP_PROXY: proxy.href, HTTPS_PROXY: proxy.href }
+  // The signal does not close a connection that waits for its tunnel, so the agent has a timeout too.
+  const agent = new Agent({ proxyEnv, timeout: OIDC_TIMEOUT_SEC * 1000 })
   try {
-    socket = await tunnel(proxy, url, signal)
-    const host = urlToHttpOptions(url).hostname!
-    if (url.protocol === 'https:') {
-      socket = connect({ socket, host, ...(isIP(host) === 0 && { servername: host }) })
-      // The request would report a refused certificate as a hang-up.
-      await once(socket, 'secureConnect', signal && { signal })
-    }
-    const options = { method, path: url.pathname + url.search, headers: { ...headers, host: url.host }, signal }
-    const request = http.request({ ...options, createConnection: () => socket! })
+    const sent = request(url, { method, headers, signal, agent })
     // An error after the head of the answer also ends its body.
-    request.on('error', () => undefined).end(body?.toString())
-    const [answer] = (await once(request, 'response')) as [http.IncomingMessage]
+    sent.on('error', () => undefined).end(body?.toString())
+    const [answer] = (await once(sent, 'response', signal && { signal })) as [http.IncomingMessage]
     const bytes = await buffer(answer)
     const fields = Object.entries(answer.headers).map(([name, value]): [string, string] => [name, String(value)])
     return new Response(bytes.length > 0 ? bytes : null, { status: answer.statusCode!, headers: fields })
-  } catch (cause) {
+  } catch (error) {
+    // The error of a refused tunnel quotes the proxy's URL, which may hold a password.
+    const { statusCode } = error as { statusCode?: number }
+    const cause = statusCode === undefined ? error : new Error(`the proxy answers with status ${statusCode}`)
     throw new TypeError('fetch failed', { cause: signal?.reason ?? cause })
   } finally {
-    socket?.destroy()
+    agent.destroy()
   }
-}
-
-async function tunnel(proxy: URL, url: URL, signal: AbortSignal | undefined): Promise<Socket> {
-  const { hostname, port, auth } = urlToHttpOptions(proxy)
-  const path = `${url.hostname}:${url.port || (url.protocol === 'https:' ? 443 : 80)}`
-  const headers = {
-    host: path,
-    ...(auth && { 'proxy-authorization': `Basic ${Buffer.from(auth).toString('base64')}` }),
-  }
-  // By default the proxy's certificate would have to name the provider, which is in the Host header.
-  const servername = isIP(hostname!) === 0 ? hostname! : ''
-  const options = { method: 'CONNECT', hostname, port, servername, path, headers, signal, agent: false }
-  const request = (proxy.protocol === 'https:' ? https : http).request(options).end()
-  const [{ statusCode = 0 }, socket] = (await once(request, 'connect')) as [http.IncomingMessage, Socket]
-  // The request through the tunnel reports these errors.
-  socket.on('error', () => undefined)
-  if (statusCode >= 200 && statusCode < 300) return socket
-  socket.destroy()
-  throw new Error(`the proxy answers with status ${statusCode}`)
 }
