@@ -34,7 +34,11 @@ export function parseJson(
   return new JsonReader(text, allowsOverflow).read(0)
 }
 
-/** Parses text that is known to be valid JSON. */
+/**
+ * Parses text that is known to be valid JSON. It reads the bodies of HTTP requests, whose memory the broker must bound.
+ * `JSON.parse` with a reviver needs twice the memory and time for many small objects, and `lossless-json` needs twice
+ * the time for a long text.
+ */
 class JsonReader {
   readonly #text: string
   readonly #allowsOverflow: boolean
