@@ -12,7 +12,7 @@ export default defineConfig([
     output: { dir: 'dist/msgpackr', format: 'esm', cleanDir: true },
   },
   // Node.js takes longer to find and load 70 modules than to run them, so each entry point is one file. `tsc` only
-  // generates the types.
+  // generates the types. These files also hold what we use of the small libraries.
   {
     input: {
       index: 'src/index.ts',
@@ -23,7 +23,11 @@ export default defineConfig([
     // An inlined constant leaves an empty import of its chunk behind, of which the esbuild of users warns.
     optimization: { inlineConst: false },
     platform: 'node',
-    plugins: [lazyBuiltins()],
+    // The `main` of jsonc-parser loads its parts in a way that no bundler can follow.
+    resolve: { mainFields: ['module', 'main'] },
+    // No library is imported for a side effect, so their unused modules are left out.
+    treeshake: { moduleSideEffects: [{ test: /node_modules/, sideEffects: false }] },
+    plugins: [licences(), lazyBuiltins()],
     output: { dir: 'dist', format: 'esm', chunkFileNames: 'shared/[name].js' },
   },
 ])

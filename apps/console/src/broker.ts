@@ -3,13 +3,11 @@ import {
   HEALTH_ENDPOINT,
   type Health,
   type InputOf,
-  type MessageJson,
   OPERATIONS,
   type OperationName,
   type OperationRequest,
   type Page,
   requestOf,
-  SUBSCRIBE_ENDPOINT,
 } from '@gomq/api'
 import { handleBrokerDate } from './clock.js'
 import { RequestError } from './request-error.js'
@@ -38,10 +36,9 @@ export const HEALTH: Call<Health> = requestOf(HEALTH_ENDPOINT, {})
 
 /** A request fails after this time. The longest search of the broker takes 20 s. */
 const TIMEOUT_MS = 30_000
-/** A stream fails after this time without a byte. The broker sends a heartbeat every 15 s. */
-const SILENCE_MS_MAX = 40_000
 const WRONG_PASSWORD = 'The name or the password is wrong.'
-const UNREACHABLE = 'The broker cannot be reached.'
+/** The text of a {@link RequestError} after a lost connection. */
+export const UNREACHABLE = 'The broker cannot be reached.'
 const NO_ANSWER = 'The broker did not answer. The change may still have been made.'
 
 /** Options of {@link ask}. */
@@ -96,65 +93,8 @@ export function onceHeader(): Record<string, string> {
   return { 'idempotency-key': crypto.getRandomValues(new Uint32Array(4)).join('-') }
 }
 
-/** Receives what happens on a stream of messages. */
-export interface StreamListener {
-  onOpen(): void
-  onMessage(message: MessageJson & { readonly topic: string }): void
-  /** Retention has removed messages before they were sent. */
-  onMissed(): void
-  /** Gets the cursor after which a later stream can continue. */
-  onCursor(lastEventId: string): void
-}
-
-/**
- * Streams the new messages of a topic filter until `signal` is aborted.
- * @param lastEventId  where to continue; undefined: with the next new message
- * @throws RequestError  the broker refuses the request, or the connection was lost
- */
-export async function follow(
-  topic: string,
-  lastEventId: string | undefined,
-  listener: StreamListener,
-  signal: AbortSignal,
-): Promise<never> {
-  const silence = new AbortController()
-  const watch = () => setTimeout(() => silence.abort(), SILENCE_MS_MAX)
-  let timer = watch()
-  try {
-    const response = await send(requestOf(SUBSCRIBE_ENDPOINT, { topic, retained: 0 }).url, {
-      signal: AbortSignal.any([signal, silence.signal]),
-      headers: { accept: 'text/event-stream', ...(lastEventId && { 'last-event-id': lastEventId }) },
-    })
-    listener.onOpen()
-    const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
-    let rest = ''
-    for (let read = await reader.read(); !read.done; read = await reader.read()) {
-      clearTimeout(timer)
-      timer = watch()
-      const events = (rest + read.value).split('\n\n')
-      rest = events.pop()!
-      for (const text of events) handleEvent(text, listener)
-    }
-  } catch (error) {
-    if (error instanceof RequestError) throw error
-  } finally {
-    clearTimeout(timer)
-  }
-  throw new RequestError(UNREACHABLE)
-}
-
-function handleEvent(text: string, listener: StreamListener): void {
-  const lines = text.split('\n')
-  const [id, event, data] = ['id: ', 'event: ', 'data: '].map((name) =>
-    lines.find((line) => line.startsWith(name))?.slice(name.length),
-  )
-  if (event === 'message') listener.onMessage(JSON.parse(data!))
-  if (event === 'missed') listener.onMissed()
-  if (id !== undefined) listener.onCursor(id)
-}
-
-/** @throws RequestError  the broker refuses */
-async function send(url: string, request: RequestInit & { headers: Record<string, string> }): Promise<Response> {
+/** Sends a request with the session's headers. @throws RequestError  the broker refuses */
+export async function send(url: string, request: RequestInit & { headers: Record<string, string> }): Promise<Response> {
   const [token, sentMs] = [tokenName(), Date.now()]
   // The address is relative, so that a proxy can serve the console under any path.
   const response = await fetch(`.${url}`, { ...request, headers: { ...sessionHeaders(), ...request.headers } })

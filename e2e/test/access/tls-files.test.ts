@@ -38,7 +38,11 @@ test('one file may hold the whole chain in any order and the key, with a byte or
   const all = join(root.directory, 'all.pem')
   const parts = [`friendlyName: f\u00fcr alle`, pem(root.ca), pem(key), pem(issuing.ca), pem(cert)]
   const text = parts.join('\n').replaceAll('\n', '\r\n')
-  for (const bytes of [Buffer.from(`\ufeff${text}`), Buffer.from(text, 'latin1')]) {
+  for (const bytes of [
+    Buffer.from(`\ufeff${text}`),
+    Buffer.from(`\ufeff${text}`, 'utf16le'),
+    Buffer.from(text, 'latin1'),
+  ]) {
     writeFileSync(all, bytes)
     await speak((await embeddedBroker({ 'tls-cert': all })).url, root.ca)
   }

@@ -454,7 +454,7 @@ export {
 } from './settings/tenants.js'
 export { editDistance } from './text/edit-distance.js'
 export { errorMessage } from './text/error-message.js'
-export { decodeFileText, decodePasswordFile } from './text/file-text.js'
+export { decodeFileText, decodeMessageText, decodePasswordFile, encodingOfText } from './text/file-text.js'
 export { parseJsonFile, parseJsonText } from './text/json-file.js'
 export { markedVariable, unmarkVariables } from './text/marked-variable.js'
 export { meansOff, meansOn, optionText, withoutLineEnd } from './text/option-text.js'

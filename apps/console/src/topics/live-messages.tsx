@@ -1,7 +1,7 @@
 import type { MessageJson } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { follow, HEALTH, type StreamListener } from '../broker.js'
+import { HEALTH } from '../broker.js'
 import { MessageLink } from '../messages/message-link.js'
 import { Failure } from '../parts/loaded.js'
 import { Moment } from '../parts/moment.js'
@@ -9,6 +9,7 @@ import { Table } from '../parts/table.js'
 import { usePolled } from '../poll.js'
 import type { RequestError } from '../request-error.js'
 import { momentText, valueText } from '../words.js'
+import { follow, type StreamListener } from './message-stream.js'
 
 /** Largest number of characters of a value that the list shows. */
 const SHOWN_MAX = 200

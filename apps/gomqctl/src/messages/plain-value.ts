@@ -1,4 +1,4 @@
-import { decodeFileText, type GomqError, parseJson, parseJsonText } from '@gomq/protocol'
+import { decodeMessageText, type GomqError, parseJson, parseJsonText } from '@gomq/protocol'
 import { usageError } from '../output/exit.js'
 import { PlainValue } from './publisher.js'
 
@@ -13,7 +13,7 @@ export function plainValueOf(message: string | Uint8Array, which: number | strin
   }
   let text: string
   try {
-    text = typeof message === 'string' ? message.replace(/^\ufeff/, '') : decodeFileText(message)
+    text = typeof message === 'string' ? message.replace(/^\ufeff/, '') : decodeMessageText(message)
   } catch (cause) {
     return refuse((cause as GomqError).message, cause)
   }

@@ -46,10 +46,10 @@ test('with --json-value the value that the JSON stands for is published, from wo
   expect(await values({ words: ['{"id":7}', '[1,"ü"]', ' null '] })).toEqual([{ id: 7 }, [1, 'ü'], null])
   expect(await values({ words: ['{"n":{{n}}}'], count: 2, template: true })).toEqual([{ n: 1 }, { n: 2 }])
   await expect(values({ words: ['{"a":"x,}", "b":[7,],}'] })).rejects.toThrow(
-    'message 1 is not valid JSON in line 1, column 19: nothing follows this comma but "]"; remove the comma',
+    'message 1 is not valid JSON in line 1, column 20: a value is expected here; put no comma before a closing bracket',
   )
   await expect(values({ words: ['1', '{id:7}'] })).rejects.toThrow(
-    'message 2 is not valid JSON in line 1, column 2: this is not a value; text needs " around it',
+    'message 2 is not valid JSON in line 1, column 2: this is not a value; text needs straight double quotes (") around it',
   )
 })
 

@@ -30,10 +30,13 @@ test.each([
   ['nothing', []],
   ['Latin-1', [0x47, 0xfc, 0x0a]],
   ['a byte that a mark begins with', [0xff]],
-  ['binary data', [0, 1, 0, 2, 0, 0]],
-  ['lines that hold a 0', [...Buffer.from('a\0b\nc\0de\n')]],
+  ['U+FFFD, which an exported message may hold', [...Buffer.from('\ufffd\n')]],
 ])('%s stays as it is', async (_name, bytes) => {
   expect([...(await read([Buffer.from(bytes)]))]).toEqual(bytes)
+})
+
+test('only the first chunk can have a byte order mark', async () => {
+  expect(String(await read([Buffer.from('abc\n'), Buffer.from('\ufeffd')]))).toBe('abc\n\ufeffd')
 })
 
 test('a byte order mark alone gives an empty text', async () => {
@@ -41,19 +44,20 @@ test('a byte order mark alone gives an empty text', async () => {
   expect(await read([Buffer.of(0xff, 0xfe)])).toHaveLength(0)
 })
 
-test('typed text is passed on at once', async () => {
+test('a typed line is passed on at once', async () => {
   const typing = async function* () {
-    yield Buffer.from('a')
+    yield Buffer.from('a\n')
     await new Promise(() => {})
   }
   const first = await utf8Of(typing()).next()
-  expect(Buffer.from(first.value as Uint8Array).toString()).toBe('a')
+  expect(Buffer.from(first.value as Uint8Array).toString()).toBe('a\n')
 })
 
 test.each([
-  ['UTF-16 without a mark', LITTLE.subarray(2, 10), /without a byte order mark; convert it to UTF-8/],
+  ['UTF-16 without a mark', LITTLE.subarray(2, 10), /without a byte order mark does; save it as UTF-8/],
   ['such text that begins with an umlaut', Buffer.from('Übung\n', 'utf16le'), /without a byte order mark/],
   ['such text in Chinese', Buffer.from('上海\r\n', 'utf16le').swap16(), /without a byte order mark/],
+  ['UTF-32', Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0), /holds NUL bytes/],
   ['UTF-16 that ends within a character', LITTLE.subarray(0, 5), /contains half a character; save it as UTF-8/],
 ])('%s is refused, and the error tells what to do', async (_name, bytes, message) => {
   await expect(read([bytes])).rejects.toMatchObject({

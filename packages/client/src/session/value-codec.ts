@@ -1,7 +1,7 @@
 import {
   bytesOf,
   CONTENT_TYPE_HEADER,
-  decodeFileText,
+  decodeMessageText,
   decodeUtf8,
   GomqError,
   type Headers,
@@ -101,7 +101,7 @@ export function isJson(headers: Headers | null): boolean {
  */
 export function decodeJson(bytes: Uint8Array, expectedBy = 'the value has a content type of JSON'): unknown {
   try {
-    return unpackValue(packValue(parseJson(decodeFileText(bytes), parseJsonText)))
+    return unpackValue(packValue(parseJson(decodeMessageText(bytes), parseJsonText)))
   } catch (cause) {
     const why = GomqError.from(cause).message
     throw new GomqError('BAD_RECORD', `${expectedBy}, but ${why}; ${WAY_OUT}`, { cause })

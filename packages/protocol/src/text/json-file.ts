@@ -1,12 +1,30 @@
+import { type JSONVisitor, printParseErrorCode, visit } from 'jsonc-parser'
 import { GomqError } from '../errors.js'
 
-/** A punctuation mark, a string, or a number or keyword, after white space. */
-const TOKEN =
-  /[ \t\r\n]*(?:([{}[\],:])|"(?:[ !#-[\]-\uffff]|\\(?:["\\/bfnrt]|u[\dA-Fa-f]{4}))*"|(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-]))/y
+const NO_NUMBER = 'this is not a number; text needs " around it'
+const NO_ESCAPE = 'a "\\" in this text has no meaning; write "\\\\" for a backslash, and "/" in the name of a file'
+const NO_COMMENTS = 'JSON has no comments; remove this one'
 
-const SPACE = /[ \t\r\n]*/y
-
-const CLOSED_BY: Readonly<Record<string, string>> = { '{': '}', '[': ']' }
+/** What each error of jsonc-parser means to the person who wrote the text. */
+const REASONS: Readonly<Record<ReturnType<typeof printParseErrorCode>, string>> = {
+  InvalidSymbol: 'this is not a value; text needs straight double quotes (") around it',
+  InvalidNumberFormat: NO_NUMBER,
+  UnexpectedEndOfNumber: NO_NUMBER,
+  PropertyNameExpected: 'a name in " is expected here; put no comma before a closing bracket',
+  ValueExpected: 'a value is expected here; put no comma before a closing bracket',
+  ColonExpected: 'a ":" is missing before this',
+  CommaExpected: 'a comma or a closing bracket is missing before this',
+  CloseBraceExpected: 'it ends before the last "}"',
+  CloseBracketExpected: 'it ends before the last "]"',
+  EndOfFileExpected: 'nothing may follow the end',
+  InvalidCommentToken: NO_COMMENTS,
+  UnexpectedEndOfComment: NO_COMMENTS,
+  UnexpectedEndOfString: 'this text has no " at its end',
+  InvalidUnicode: NO_ESCAPE,
+  InvalidEscapeCharacter: NO_ESCAPE,
+  InvalidCharacter: 'this text holds a control character; write a tab as "\\t"',
+  '<unknown ParseErrorCode>': 'this does not belong here',
+}
 
 /**
  * Parses a JSON file that a person wrote.
@@ -16,9 +34,17 @@ const CLOSED_BY: Readonly<Record<string, string>> = { '{': '}', '[': ']' }
  */
 export function parseJsonFile(text: string): unknown {
   const value = parseJsonText(text)
-  const at = repeatedNameIn(text)
-  if (at === undefined) return value
-  throw new GomqError('INVALID_ARGUMENT', `has a field twice, in ${placeOf(text, at)}; merge the two`)
+  /** The names in each object that is still open. */
+  const open: Set<string>[] = []
+  walk(text, {
+    onObjectBegin: () => void open.push(new Set()),
+    onObjectEnd: () => void open.pop(),
+    onObjectProperty(name, _offset, _length, line, column) {
+      if (open.at(-1)!.has(name)) refuse(`has a field twice, in ${placeOf(line, column)}; merge the two`)
+      open.at(-1)!.add(name)
+    },
+  })
+  return value
 }
 
 /**
@@ -31,92 +57,33 @@ export function parseJsonFile(text: string): unknown {
 export function parseJsonText(text: string): unknown {
   try {
     return JSON.parse(text)
-  } catch (cause) {
-    const { at, reason } = faultIn(text)
-    throw new GomqError('INVALID_ARGUMENT', `is not valid JSON in ${placeOf(text, at)}: ${reason}`, { cause })
+  } catch {
+    // The error of JSON.parse quotes the text, so it is not even kept as the cause.
+    walk(text, {
+      onError(code, _offset, _length, line, column) {
+        const reason = text.trim() === '' ? 'it is empty' : REASONS[printParseErrorCode(code)]
+        refuse(`is not valid JSON in ${placeOf(line, column)}: ${reason}`)
+      },
+    })
+    return refuse('is not valid JSON')
   }
 }
 
-function placeOf(text: string, at: number): string {
-  const lines = text.slice(0, at).split('\n')
-  return `line ${lines.length}, column ${lines.at(-1)!.length + 1}`
-}
-
-/** Position of the first field whose name already occurred in the same object, for valid JSON. */
-function repeatedNameIn(text: string): number | undefined {
-  /** The names in each object that is still open; undefined for a list. */
-  const open: (Set<string> | undefined)[] = []
-  for (const { 0: token, 1: colon, index } of text.matchAll(/[{}[\]]|"(?:[^"\\]|\\.)*"(?=(\s*:)?)/g)) {
-    if (token === '{') open.push(new Set())
-    else if (token === '[') open.push(undefined)
-    else if (token === '}' || token === ']') open.pop()
-    else if (colon !== undefined) {
-      const name = JSON.parse(token) as string
-      if (open.at(-1)!.has(name)) return index
-      open.at(-1)!.add(name)
-    }
-  }
-  return undefined
-}
-
-interface Fault {
-  readonly at: number
-  readonly reason: string
-}
-
-/** Finds the first error in text that is not valid JSON. */
-function faultIn(text: string): Fault {
-  /** Objects and lists that are still open. */
-  const open: string[] = []
-  /** The previous token: a punctuation mark, a complete `value`, or the `name` of a field. */
-  let last = ''
-  let lastAt = 0
-  for (let end = 0; ;) {
-    SPACE.lastIndex = end
-    const at = end + SPACE.exec(text)![0].length
-    TOKEN.lastIndex = at
-    const token = TOKEN.exec(text)
-    const inside = open.at(-1)
-    const isName = inside === '{' && (last === '{' || last === ',')
-    const isValue = !isName && (last === '' || '[:,'.includes(last))
-    if (token === null) return { at, reason: reasonFor(text.slice(at), open, last) }
-    const sign = token[1]
-    if (sign === '}' || sign === ']') {
-      if (last === ',') return { at: lastAt, reason: `nothing follows this comma but "${sign}"; remove the comma` }
-      if (inside === undefined || CLOSED_BY[inside] !== sign || last === ':' || last === 'name')
-        return { at, reason: `"${sign}" does not belong here` }
-      open.pop()
-      last = 'value'
-    } else if (sign === ',' || sign === ':') {
-      if (inside === undefined || last !== (sign === ',' ? 'value' : 'name'))
-        return { at, reason: `"${sign}" does not belong here` }
-      last = sign
-    } else if (isName && sign === undefined && text[at] === '"') last = 'name'
-    else if (!isValue) return { at, reason: missingBefore(last, isName, inside) }
-    else if (sign === undefined) last = 'value'
-    else {
-      open.push(sign)
-      last = sign
-    }
-    lastAt = at
-    end = TOKEN.lastIndex
+function walk(text: string, visitor: JSONVisitor): void {
+  try {
+    visit(text, visitor, { disallowComments: true })
+  } catch (error) {
+    // The library calls itself for each level.
+    if (error instanceof RangeError) refuse('is nested too deeply')
+    throw error
   }
 }
 
-function missingBefore(last: string, isName: boolean, inside: string | undefined): string {
-  if (isName) return 'the name of a field needs " around it'
-  if (last === 'name') return 'a ":" is missing before this'
-  return inside === undefined ? 'nothing may follow the end' : 'a comma is missing before this'
+/** The library counts from 0. */
+function placeOf(line: number, column: number): string {
+  return `line ${line + 1}, column ${column + 1}`
 }
 
-/** Returns the error message for a position at which no JSON token begins. */
-function reasonFor(rest: string, open: readonly string[], last: string): string {
-  if (rest === '') return last === '' ? 'it is empty' : `it ends before the last "${CLOSED_BY[open.at(-1) ?? '{']}"`
-  if (/^(\/[/*]|#)/.test(rest)) return 'JSON has no comments; remove this one'
-  if (/^['‘’‚“”„«»`]/.test(rest)) return 'text needs straight double quotes ("), not other quotation marks'
-  if (rest.startsWith('"'))
-    return /^"(?:[^"\\\n]|\\.)*"/.test(rest)
-      ? 'a "\\" in this text has no meaning; write "\\\\" for a backslash, and "/" in the name of a file'
-      : 'this text has no " at its end'
-  return 'this is not a value; text needs " around it'
+function refuse(reason: string): never {
+  throw new GomqError('INVALID_ARGUMENT', reason)
 }

@@ -1,4 +1,4 @@
-import { decodeFileText, decodePasswordFile } from '@gomq/protocol'
+import { decodeFileText, decodeMessageText, decodePasswordFile } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 
 const TEXT = 'data-dir = "/srv/Zürich 😀"\nlog-level = "info"\n'
@@ -10,6 +10,7 @@ test.each([
   ['UTF-16 of the other order', Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16()],
 ])('%s is read', (_, bytes) => {
   expect(decodeFileText(bytes)).toBe(TEXT)
+  expect(decodeMessageText(bytes)).toBe(TEXT)
 })
 
 test('long and empty files in UTF-16 can be read', () => {
@@ -21,12 +22,20 @@ test('long and empty files in UTF-16 can be read', () => {
 test.each([
   ['Latin-1', Buffer.from('a = 1\ndata-dir = "/srv/Zürich"\n', 'latin1'), 'is not UTF-8 in line 2'],
   ['UTF-16 without a mark', Buffer.from(TEXT, 'utf16le'), 'UTF-16 without a byte order mark'],
+  ['ASCII in UTF-16 without a mark', Buffer.from('{}', 'utf16le'), 'UTF-16 without a byte order mark'],
   ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'holds NUL bytes'],
-  ['half a unit', Buffer.from([0xff, 0xfe, 0x61]), 'ends within a character'],
-  ['half a pair', Buffer.from([0xff, 0xfe, 0x3d, 0xd8]), 'holds half a character'],
+  ['half a unit', Buffer.from([0xff, 0xfe, 0x61]), 'is not UTF-8 in line 1'],
+  ['half a pair', Buffer.from([0xff, 0xfe, 0x3d, 0xd8]), 'is not UTF-8 in line 1'],
 ])('%s is refused with the reason', (_, bytes, reason) => {
   expect(() => decodeFileText(bytes)).toThrow(reason)
   expect(() => decodeFileText(bytes)).toThrow('save it as UTF-8')
+  expect(() => decodeMessageText(bytes)).toThrow(reason)
+})
+
+test('U+FFFD shows that an editor has damaged a file, but a message may hold it', () => {
+  const bytes = Buffer.from('"a"\r\n"Z\ufffdrich"')
+  expect(() => decodeFileText(bytes)).toThrow('in line 2')
+  expect(decodeMessageText(bytes)).toBe(bytes.toString())
 })
 
 test.each(['pass word', 'pass word\r\n', '\ufeffpass word\r', '\n pass word \n\n  \n'])(

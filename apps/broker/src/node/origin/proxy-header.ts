@@ -1,6 +1,6 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import { GomqError } from '@gomq/protocol'
-import { bytesOfAddress, plainAddress } from './address-bytes.js'
+import { bytesOfAddress, textOfAddress } from './address-bytes.js'
 import type { ClientOrigin } from './client-origin.js'
 
 /** Largest header of version 1, and of version 2 with the fields that load balancers add. */
@@ -101,7 +101,7 @@ function parseLine(bytes: Buffer): ProxyHeader | undefined {
   const isAddress = family === 'TCP4' ? isIPv4(address) : family === 'TCP6' && isIPv6(address)
   if (!isAddress || !/^\d{1,5}$/.test(port) || Number(port) > 65_535 || rest.length > 0)
     throw refused('has a line that names no client')
-  return { origin: { address: plainAddress(address), port: Number(port) }, byteLength }
+  return { origin: { address: textOfAddress(bytesOfAddress(address)), port: Number(port) }, byteLength }
 }
 
 function parseBinary(bytes: Buffer): ProxyHeader | undefined {
@@ -148,13 +148,6 @@ function field(type: number, value: Buffer): Buffer {
   const head = Buffer.of(type, 0, 0)
   head.writeUInt16BE(value.byteLength, 1)
   return Buffer.concat([head, value])
-}
-
-function textOfAddress(bytes: Buffer): string {
-  if (bytes.byteLength === 4) return bytes.join('.')
-  const groups = Array.from({ length: 8 }, (_, i) => bytes.readUInt16BE(2 * i).toString(16))
-  const isMapped = bytes.subarray(0, 12).equals(Buffer.from('00000000000000000000ffff', 'hex'))
-  return isMapped ? bytes.subarray(12).join('.') : new URL(`http://[${groups.join(':')}]`).hostname.slice(1, -1)
 }
 
 function refused(what: string): GomqError {

@@ -23,7 +23,7 @@ test("a header contains the client's address, whatever follows it, and is read w
     }),
   )
   assert(property(ipV6(), (address) => written(written(address)) === written(address)))
-  expect(['::1', 'fe80::1%eth0', '2001:DB8:0:0:1::', '::ffff:192.0.2.7'].map(written)).toEqual([
+  expect(['::1', 'fe80::1%br-lan.7', '2001:DB8:0:0:1::', '::ffff:192.0.2.7'].map(written)).toEqual([
     ...['::1', 'fe80::1', '2001:db8:0:0:1::', '192.0.2.7'],
   ])
 })
@@ -34,6 +34,7 @@ test('version 1 is one line of text, and version 2 has the binary form of load b
     byteLength: 46,
   })
   expect(parseProxyHeader(line('PROXY TCP6 2001:db8::7 ::1 7 8\r\n'))?.origin?.address).toBe('2001:db8::7')
+  expect(parseProxyHeader(line('PROXY TCP6 ::ffff:192.0.2.7 ::1 7 8\r\n'))?.origin?.address).toBe('192.0.2.7')
   expect(parseProxyHeader(line('PROXY UNKNOWN ff::1 ff::2 1 2\r\n'))).toEqual({ origin: undefined, byteLength: 31 })
   const signature = '0d0a0d0a000d0a515549540a'
   const addresses = 'c0000207c6336401dc04075b'

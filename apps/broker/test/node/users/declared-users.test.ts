@@ -86,7 +86,7 @@ describe('the start is refused, and the error names the mistake', () => {
       JSON.stringify({ users: [{ ...ANN, passwordFile: 'users.json' }] }, undefined, 2),
       'lines; a password is a single one',
     ],
-    ['{ "users": [], }', 'users.json is not valid JSON in line 1, column 14: nothing follows this comma'],
+    ['{ "users": [], }', 'users.json is not valid JSON in line 1, column 16: a name in " is expected here'],
     [[ANN], 'holds no object; write { "roles": [], "users": [] }'],
     [{ Users: [] }, 'holds "Users"; it may hold "roles" and "users"'],
     [{ users: { ann: {} } }, 'has no list in "users"'],

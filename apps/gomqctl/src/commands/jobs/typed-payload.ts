@@ -1,7 +1,7 @@
 import { bytesIn, type JobInfo, type JobOwner, parseTypedJson } from '@gomq/api'
 import {
   CONTENT_TYPE_HEADER,
-  decodeFileText,
+  decodeMessageText,
   errorMessage,
   GomqError,
   MSGPACK_CONTENT_TYPE,
@@ -26,7 +26,7 @@ export async function storedPayloadOf(globals: GlobalOptions, job: string, owner
 /** Parses the payload of `--typed-json`. @throws GomqError INVALID_ARGUMENT */
 export function typedValueOf(text: string | Uint8Array): PlainValue {
   try {
-    return new PlainValue(parseTypedJson(typeof text === 'string' ? text : decodeFileText(text)), text.length)
+    return new PlainValue(parseTypedJson(typeof text === 'string' ? text : decodeMessageText(text)), text.length)
   } catch (cause) {
     throw usageError(`the payload is not valid typed JSON: ${errorMessage(cause)}`, cause)
   }

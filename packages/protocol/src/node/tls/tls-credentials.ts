@@ -1,6 +1,6 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { GomqError } from '../../errors.js'
-import { decodeFileText } from '../../text/file-text.js'
+import { decodeDamagedText } from '../../text/file-text.js'
 import type { TlsCredentials } from '../../wire/tls-credentials.js'
 
 /** A file with certificates or a key. */
@@ -101,12 +101,15 @@ function pemIn({ name, content }: PemSource): PemBlock[] {
   // Binary DER begins with a SEQUENCE (0x30). Its second byte is 0x80 or more, because its length is above 127 bytes
   // or, in the PKCS #12 files of some programs, indefinite.
   if (bytes?.[0] === 0x30 && bytes[1]! >= 0x80) return refuse(`${name} is binary: ${adviceOnBinary(bytes)}`)
-  const blocks = blocksOf(textIn(name, content))
+  // PEM is ASCII, so the text around it may be in any code page.
+  const blocks = blocksOf(typeof content === 'string' ? content : decodeDamagedText(content))
   if (blocks.length > 0) return blocks
   // The caller may have passed a file name, because other libraries accept one.
   if (typeof content === 'string' && /^[^\r\n]+\.\w+$/.test(content))
     return refuse(`${name} is the name of a file; read the file, and give what it holds`)
-  return refuse(`${name} holds nothing in PEM; it should have a line such as "-----BEGIN CERTIFICATE-----"`)
+  return refuse(
+    `${name} holds nothing in PEM; it should have a line such as "-----BEGIN CERTIFICATE-----", in UTF-8 or in UTF-16 with a byte order mark`,
+  )
 }
 
 /** Says what a binary file contains, and which command converts it to PEM. */
@@ -126,17 +129,6 @@ function adviceOnBinary(bytes: Uint8Array): string {
   )
   if (isKey) return `a key in DER; ${write('pkey -inform der')}`
   return `it may be PKCS #12 (.p12, .pfx), which holds certificate and key; ${write('pkcs12 -nodes')}, and keep the new file private`
-}
-
-function textIn(name: string, content: string | Uint8Array): string {
-  if (typeof content === 'string') return content
-  try {
-    return decodeFileText(content)
-  } catch (cause) {
-    // PEM is ASCII. The text around it may be in any encoding.
-    if (!content.includes(0)) return Buffer.from(content).toString('latin1')
-    return refuse(`${name} ${(cause as Error).message}`, cause)
-  }
 }
 
 /**
