@@ -7,9 +7,10 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 import { nodeProgram } from '../support/processes/node-program.js'
 import { startProgram } from '../support/workers/worker-process.js'
 
-// The code with which the page of release 0.11.0 begins. Each block also runs without its cure.
+// The code of the page on upgrading. Each block also runs without its cure.
 
-const [EXCLUSIVE = '', REPEAT = '', SKIP = ''] = blocksOf(readPage('docs/releases/0.11.0.md')).map(({ text }) => text)
+const blocks = blocksOf(readPage('docs/operating/upgrading.md'))
+const [EXCLUSIVE = '', REPEAT = '', SKIP = ''] = blocks.map(({ text }) => text)
 
 /** Runs a block with the variables that it takes from its program. */
 function run(code: string, variables: object): Promise<unknown> {
