@@ -4,7 +4,7 @@ import { httpRoutes } from '../../../apps/broker/src/node/http/http-server.js'
 import { commandPermissions } from '../../../apps/gomqctl/src/program/reference.js'
 import { PACKET_PERMISSIONS } from '../../../packages/engine/src/users/packet-permissions.js'
 import { permissionOf } from './operations.js'
-import { markdownTable } from './printed-block.js'
+import { groupedTable } from './printed-block.js'
 
 const PACKET_WORDS: Readonly<Record<(typeof PACKET_PERMISSIONS)[keyof typeof PACKET_PERMISSIONS], string>> = {
   user: 'a user account; for a will, publish to its topic',
@@ -20,23 +20,22 @@ export function printRoutePermissions(): string {
   const placeOf = ({ paths, method }: (typeof routes)[number]) => `${paths[0]} ${method}`
   const rows = routes
     .toSorted((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1))
-    .map(({ method, paths, permission }) => [
-      paths.map((path) => `\`${method} ${path}\``).join(', '),
-      permissionOf({ method, permission }),
-    ])
-  return markdownTable(['route', 'permission'], rows)
+    .flatMap(({ method, paths, permission }) =>
+      paths.map((path) => [permissionOf({ method, permission }), `\`${method} ${path}\``] as const),
+    )
+  return groupedTable(['permission', 'routes'], rows)
 }
 
 /** Every packet that clients send, with the permission that it needs. */
 export function printPacketPermissions(): string {
-  return markdownTable(
-    ['packet', 'permission'],
-    Object.entries(PACKET_PERMISSIONS).map(([name, permission]) => [name, PACKET_WORDS[permission]]),
+  return groupedTable(
+    ['permission', 'packets'],
+    Object.entries(PACKET_PERMISSIONS).map(([name, permission]) => [PACKET_WORDS[permission], name]),
   )
 }
 
 /** Every command of gomqctl that connects to a broker, with the permission that it needs. */
 export function printCommandPermissions(): string {
-  const rows = Object.entries(commandPermissions()).map(([path, permission]) => [`\`gomqctl ${path}\``, permission])
-  return markdownTable(['command', 'permission'], rows)
+  const rows = Object.entries(commandPermissions()).map(([path, permission]) => [permission, `\`${path}\``] as const)
+  return groupedTable(['permission', 'commands'], rows)
 }

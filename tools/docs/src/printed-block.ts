@@ -16,3 +16,12 @@ export function markdownTable(head: readonly string[], rows: readonly (readonly 
     `| ${cells.map((cell) => String(cell).replaceAll('|', '\\|')).join(' | ')} |`
   return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].join('\n')
 }
+
+/** A table with a row for each distinct key, which lists the values of that key. */
+export function groupedTable(head: readonly string[], pairs: readonly (readonly [key: string, value: string])[]): string {
+  const rows = [...Map.groupBy(pairs, ([key]) => key)].map(([key, group]) => [
+    key,
+    group.map(([, value]) => value).join(', '),
+  ])
+  return markdownTable(head, rows)
+}

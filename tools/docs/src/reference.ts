@@ -16,12 +16,22 @@ export function printPackets(): string {
       const rows = Object.entries(fields).map(([field, { description }], i) => [
         i + 1,
         `\`${field}\``,
-        description,
+        inNotation(description),
         doc?.fields.get(field) ?? '',
       ])
-      return `### ${type} ${name}\n\n${doc?.summary ?? ''}\n\n${markdownTable(['#', 'field', 'on the wire', 'meaning'], [[0, 'type', type, ''], ...rows])}`
+      return `### ${type} ${name}\n\n${doc?.summary ?? ''}\n\n${markdownTable(['#', 'field', 'on the wire', 'meaning'], rows)}`
     })
     .join('\n\n')
+}
+
+/** A field's description with the short names that the page defines for the usual types. */
+function inNotation(description: string): string {
+  return description
+    .replaceAll(`integer from 0 to ${2 ** 32 - 1}`, 'u32')
+    .replaceAll(`integer from 0 to ${Number.MAX_SAFE_INTEGER}`, 'u53')
+    .replaceAll(`integer from -1 to ${Number.MAX_SAFE_INTEGER}`, 'offset')
+    .replace(/text of at most (\d+) characters/g, 'text($1)')
+    .replace(', or nil; may be missing', ', optional')
 }
 
 /** Every error code, with its value in each interface. */

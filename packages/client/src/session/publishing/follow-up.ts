@@ -30,7 +30,7 @@ export interface FollowUp {
 }
 
 /**
- * Decides what follow-up jobs do when a full broker refuses them (docs/decisions/0062). They wait while other workers
+ * Decides what follow-up jobs do when a full broker refuses them (docs/decisions/0114). They wait while other workers
  * free capacity. In the handler's own queue only they can free capacity, so there they must run before the backlog.
  */
 export class CapacityWait {

@@ -32,7 +32,7 @@ export interface JobsToBook extends JobSender {
 }
 
 /**
- * Divides the table of jobs among backlogs, and between open and ended jobs (docs/decisions/0062). A full table still
+ * Divides the table of jobs among backlogs, and between open and ended jobs (docs/decisions/0114). A full table still
  * takes the jobs of a smaller user or backlog, a few of every queue, and the follow-up jobs of running ones.
  */
 export class JobCapacity {

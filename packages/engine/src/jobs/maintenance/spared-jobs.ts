@@ -34,7 +34,7 @@ class SizedJobs {
 
 /**
  * The ended jobs that a full table would drop, although their callers may still name them in `after` or read their
- * results (docs/decisions/0062). A job is _held_ while the handler that added it runs. If its caller is unknown, it
+ * results (docs/decisions/0114). A job is _held_ while the handler that added it runs. If its caller is unknown, it
  * _lingers_ beside the table as far as a reserve goes: for a second, and while an attempt from before its end runs.
  * At the edge of memory the largest sets end. A refusal would stop a handler that adds more jobs than fit, for ever.
  */
