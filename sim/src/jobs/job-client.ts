@@ -42,7 +42,7 @@ export class JobClient {
   /**
    * Adds jobs in one transaction.
    * @param batches     the jobs of each differ only in their keys
-   * @param hasColumns  whether batches in a row are joined if they can be; otherwise they go as from a client of 0.5.0
+   * @param hasColumns  whether batches in a row are joined if they can be; otherwise each has its long topic
    */
   add(batches: readonly (readonly Job[])[], hasColumns: boolean): Promise<Outcome> {
     const long = this.#formOf(batches, false)

@@ -18,7 +18,10 @@ export function markdownTable(head: readonly string[], rows: readonly (readonly 
 }
 
 /** A table with a row for each distinct key, which lists the values of that key. */
-export function groupedTable(head: readonly string[], pairs: readonly (readonly [key: string, value: string])[]): string {
+export function groupedTable(
+  head: readonly string[],
+  pairs: readonly (readonly [key: string, value: string])[],
+): string {
   const rows = [...Map.groupBy(pairs, ([key]) => key)].map(([key, group]) => [
     key,
     group.map(([, value]) => value).join(', '),

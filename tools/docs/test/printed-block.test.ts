@@ -14,6 +14,13 @@ test('a `|` in a cell does not end the cell', () => {
 })
 
 test('a key stands once, with all its values in their order', () => {
-  const table = groupedTable(['key', 'values'], [['x', '1'], ['y', '2'], ['x', '3']])
+  const table = groupedTable(
+    ['key', 'values'],
+    [
+      ['x', '1'],
+      ['y', '2'],
+      ['x', '3'],
+    ],
+  )
   expect(table).toBe('| key | values |\n|---|---|\n| x | 1, 3 |\n| y | 2 |')
 })

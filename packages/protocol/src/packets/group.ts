@@ -164,8 +164,8 @@ export interface JoinedPacket {
   /** All settings of the group. `maxAttempts` is the `maxReceiveCount` of a redrive policy if that is lower. */
   readonly settings: GroupSettingsPart
   /**
-   * Whether the member keeps its messages when the connection ends, and may postpone them. Missing or null: the broker
-   * is an earlier version, and the member may do neither.
+   * Whether the member keeps its messages when the connection ends, and may postpone them. Missing or null: it may do
+   * neither.
    */
   readonly isKept?: boolean | null | undefined
   /**
@@ -178,7 +178,7 @@ export interface JoinedPacket {
    * none, or the client said where a new group begins.
    */
   readonly passedOver?: Offset | null | undefined
-  /** Whether the broker expects BEGIN from this member. Missing or null: it does not, and may not know the packet. */
+  /** Whether the broker expects BEGIN from this member. Missing or null: it does not. */
   readonly expectsBegin?: boolean | null | undefined
   /**
    * Half-open ranges of offsets that the member holds, and that are cancelled. It stops the work on them, and then

@@ -3,7 +3,7 @@ import { encodeUtf8 } from './utf8.js'
 /**
  * The first bytes of a connection to the native port that carries HTTP. The broker confirms with the same bytes, or
  * refuses with a DISCONNECT frame. A browser cannot send them, and as a frame they announce far too many bytes, so a
- * broker before 0.4.0 refuses them at once.
+ * reader of frames refuses them at once.
  */
 export const ADMIN_PREAMBLE: Uint8Array = encodeUtf8('\0GOMQ HTTP\n')
 

@@ -14,7 +14,7 @@ export function typeOf({ kind, encoding, headers }: TakenItem): Record<string, s
   }
 }
 
-/** The kind that a message names. A value that no kind can have stays a mere attribute, because 0.7.0 accepted it. */
+/** The kind that a message names. A value that no kind can have stays a mere attribute, because SQS accepts it. */
 export function kindIn(attributes: readonly { readonly name: string; readonly value: string }[]): string | undefined {
   const kind = attributes.find(({ name }) => name === KIND_ATTRIBUTE)?.value
   try {

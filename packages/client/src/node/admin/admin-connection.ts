@@ -19,7 +19,7 @@ import { onAbort } from '../abort.js'
 import type { AdminAddress } from './admin-address.js'
 import type { AdminFailures } from './admin-failures.js'
 
-/** What a broker before 0.4.0 answers to the preamble. One that does not lead refuses before it reads anything. */
+/** The answers of a broker that does not know the preamble. If it does not lead, it refuses before it reads. */
 const CODES_OF_OLD_BROKERS: readonly ErrorCode[] = ['FRAME_TOO_LARGE', 'NOT_LEADER', 'NO_LEADER']
 
 /** An HTTP request. */

@@ -126,8 +126,7 @@ export class Delays implements Feature {
   }
 
   /**
-   * Offsets and times of the waiting messages, many in each row. A deleted topic has a row with an empty list. Release
-   * 0.3.0 ignores the rest of that row, since each row is a block of its own.
+   * Offsets and times of the waiting messages, many in each row. A deleted topic has a row with an empty list.
    */
   *#rows(): Generator<readonly unknown[]> {
     for (const [topic, before] of this.#deleted) yield [[], topic, before]

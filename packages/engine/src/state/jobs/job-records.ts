@@ -29,11 +29,11 @@ export interface JobsAddedRecord {
   /** A name or null for each job; null: none has a name. */
   readonly names: readonly (string | null)[] | null
   readonly wait: JobWait | undefined
-  /** Only outside queues: none of the messages has a key. Release 0.4.0 ignores this, and never sets it. */
+  /** Only outside queues: none of the messages has a key. Records of release 0.4.0 lack it. */
   readonly isKeyless?: true | undefined
   /** In place of the topic and the `keepMs` of `jobKind`. */
   readonly columns?: Pick<JobColumns, 'topics' | 'keepMs'> | undefined
-  /** The id of a parent that is not stored yet. Releases before 0.6.0 ignore this. */
+  /** The id of a parent that is not stored yet. */
   readonly laterParent?: string | undefined
 }
 
@@ -102,7 +102,7 @@ export type JobRecord =
       readonly group: string
       readonly before: number
       readonly isDeleted: boolean
-      /** Whether the move is a purge, which also drops delayed and blocked jobs. Release 0.4.0 ignores this. */
+      /** Whether the move is a purge, which also drops delayed and blocked jobs. */
       readonly isPurged?: true
     }
 

@@ -11,8 +11,8 @@ const GROWTH_STEP = PRODUCER_WINDOW_BATCHES / 4
  * Where a producer's records are in the log, as ranges of offsets, oldest first.
  *
  * Each pending batch and each of the last {@link PRODUCER_WINDOW_BATCHES} committed ones is a range of its own, because
- * a broker before 0.10.0 finds no batch inside a range of a snapshot. A batch that directly follows another in the log
- * may have shared its place in a PUBLIST. For each such batch the window keeps one older range, and joins these:
+ * snapshots store a window in that form. A batch that directly follows another in the log may have shared its place
+ * in a PUBLIST. For each such batch the window keeps one older range, and joins these:
  *
  *     older              recent            pending
  *     [0..31] [40..69]   [70] [71] [80]    [81] [90]

@@ -28,7 +28,7 @@ export type DurableRecord =
       readonly position: number
       readonly unacked: readonly number[]
     }
-  /** What has changed since the last record of a cursor. Releases before 0.10.0 skip it (docs/decisions/0099). */
+  /** What has changed since the last record of a cursor (docs/decisions/0099). */
   | {
       readonly kind: 'cursorChange'
       readonly clientId: string
