@@ -48,6 +48,8 @@ export function manifestForFile({ folder, dependencies = {}, peerDependencies, .
  * peers are dependencies meanwhile.
  */
 export function applyChangesets(checkout) {
+  // `changeset version` fails if it has nothing to do.
+  if (!readdirSync(join(checkout, '.changeset')).some((name) => name.endsWith('.md'))) return
   const movePinnedPeers = (from, to) => {
     for (const { folder, peerDependencies } of packages)
       for (const { name } of packages.filter((ours) => peerDependencies?.[ours.name] === ours.version)) {

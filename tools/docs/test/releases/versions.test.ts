@@ -98,12 +98,24 @@ test.each(['nestjs', 'postgres'])('@gomq/%s has the client as a peer, and brings
   ])
 })
 
-test('minor changes of peers are no major ones of other packages, and a pin follows its peer', () => {
+/** A copy of the files that changesets read, and the paths of its manifests. */
+function copyOfManifests() {
   const copy = mkdtempSync(join(tmpdir(), 'gomq-versions-'))
   onTestFinished(() => rmSync(copy, { recursive: true }))
   const manifests = packages.map(({ folder }) => join(relative(fileURLToPath(root), folder), 'package.json'))
   for (const path of [...manifests, 'pnpm-workspace.yaml', '.changeset/config.json'])
     cpSync(new URL(path, root), join(copy, path))
+  return { copy, manifests }
+}
+
+test('without a changeset, every version stays', () => {
+  const { copy, manifests } = copyOfManifests()
+  applyChangesets(copy)
+  expect(manifests.map((path) => readFileSync(join(copy, path), 'utf8'))).toEqual(manifests.map(read))
+})
+
+test('minor changes of peers are no major ones of other packages, and a pin follows its peer', () => {
+  const { copy, manifests } = copyOfManifests()
   writeFileSync(join(copy, '.changeset/new.md'), '---\n"@gomq/client": minor\n"@gomq/broker": minor\n---\n\nNew.\n')
   applyChangesets(copy)
   const after = (path: string) => JSON.parse(readFileSync(join(copy, path), 'utf8'))
