@@ -118,6 +118,21 @@ export {
   diesOfInterruption,
   lastAttemptOf,
 } from './jobs/attempt-limits.js'
+export {
+  type AttemptError,
+  type AttemptOutcome,
+  decodeOutcome,
+  encodeOutcome,
+  type FailedOutcome,
+  isFailure,
+  isPostponed,
+  isRelease,
+  OUTCOMES,
+  type OutcomeFields,
+  type PostponedOutcome,
+  type ReportedOutcome,
+  settleOutcomeOf,
+} from './jobs/attempt-outcome.js'
 export { CANCEL_REASONS, jobErrorText } from './jobs/cancel-reasons.js'
 export { COPY_HEADERS } from './jobs/copy-headers.js'
 export { CHILD_FAILURE_RULES, type StoppingRule, stoppingRuleOf } from './jobs/flows.js'

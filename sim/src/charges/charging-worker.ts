@@ -1,5 +1,5 @@
 import type { HeldMessage, Membership } from '@gomq/client/testing'
-import { DeliveredRecords, decodeUtf8, type Packet, PacketType } from '@gomq/protocol'
+import { DeliveredRecords, decodeOutcome, decodeUtf8, type Packet, PacketType } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { ClientProcess } from '../clients/client-process.js'
 import { NEVER } from '../jobs/job-history.js'
@@ -124,13 +124,12 @@ export class ChargingWorker {
   }
 
   #settle(held: HeldMessage, attempt: Attempt, report: ProviderCall['report']): void {
-    const { outcome, ...details } = report
     const { process } = this
     const say = (text: string) => this.#world.trace.add(process.name, `${this.#ids.get(held.offset)}: ${text}`)
     this.#running.delete(held)
     attempt.isPostponed = isPlainPostponement(report)
-    say(`${outcome} after ${attempt.total}, pauses ${details.pauses}`)
-    held.dispatch.membership.settle(held, outcome, details)?.onFinished((errorOf) => {
+    say(`${report.outcome} after ${attempt.total}, pauses ${report.pauses}`)
+    held.dispatch.membership.settle(held, decodeOutcome(report))?.onFinished((errorOf) => {
       this.#unanswered.delete(attempt)
       attempt.isConfirmed = errorOf(held.offset) === null
       say(attempt.isConfirmed ? 'confirmed' : 'refused')

@@ -1,5 +1,12 @@
 import type { HeldMessage, Membership, TransactedMessage } from '@gomq/client/testing'
-import { DeliveredRecords, type GomqError, PacketType, type SettleOutcome } from '@gomq/protocol'
+import {
+  DeliveredRecords,
+  type GomqError,
+  OUTCOMES,
+  PacketType,
+  type ReportedOutcome,
+  type SettleOutcome,
+} from '@gomq/protocol'
 import { ClientProcess } from '../clients/client-process.js'
 import { messageBatch } from '../clients/message-batch.js'
 import type { World } from '../world.js'
@@ -195,16 +202,18 @@ export class GroupMember {
     if (said === undefined) return this.#forget(process, held)
     if (said === 'done' && random.chance(plan.transactShare)) return this.#transact(process, held)
     const word = this.#word(process, held, said, null)
-    const settlement = held.dispatch.membership.settle(held, said, this.#detailsOf(said))
+    const settlement = held.dispatch.membership.settle(held, this.#reportOf(said))
     if (settlement === undefined) return this.#settle(process, word, 'info')
     settlement.onFinished((answer) => this.#settle(process, word, answer(held.offset) === null ? 'ok' : 'info'))
   }
 
-  #detailsOf(said: SettleOutcome): Parameters<Membership['settle']>[2] {
+  #reportOf(said: SettleOutcome): ReportedOutcome {
     const { random } = this.#world
-    if (said === 'retry') return { delayMs: random.pick([null, 0, 300]), reason: 'the simulator' }
-    if (said !== 'returned' || !this.#history.plan.settings.tenants || random.chance(0.5)) return undefined
-    return { delayMs: 1 + random.below(500), reason: null, pauses: random.chance(0.8) ? 'tenant' : 'group' }
+    if (said === 'done') return OUTCOMES.done
+    if (said === 'dead') return { kind: said, delayMs: null, reason: null }
+    if (said === 'retry') return { kind: said, delayMs: random.pick([null, 0, 300]), reason: 'the simulator' }
+    if (!this.#history.plan.settings.tenants || random.chance(0.5)) return OUTCOMES.released
+    return { kind: 'paused', delayMs: 1 + random.below(500), whole: random.chance(0.8) ? 'tenant' : 'group' }
   }
 
   /** Gives no answer, so that the message's ack timeout expires. */

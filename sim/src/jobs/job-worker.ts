@@ -1,5 +1,12 @@
 import type { HeldMessage, Membership } from '@gomq/client/testing'
-import { DeliveredRecords, decodeUtf8, type Packet, PacketType, type SettleOutcome } from '@gomq/protocol'
+import {
+  DeliveredRecords,
+  decodeOutcome,
+  decodeUtf8,
+  type Packet,
+  PacketType,
+  type SettleOutcome,
+} from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { ClientProcess } from '../clients/client-process.js'
 import type { World } from '../world.js'
@@ -179,9 +186,10 @@ export class JobWorker implements WorkerLife {
     run.end = { atMs, outcome, result: `${this.name} at ${atMs}` }
     this.#world.trace.add(this.name, `says ${outcome} of ${this.#handed.get(held.offset)!.id} at ${held.offset}`)
     const delayMs = outcome === 'returned' ? this.#random.below(1_000) : null
-    if (outcome !== 'done') return void membership.settle(held, outcome, { delayMs, reason: 'the simulator' })
+    if (outcome !== 'done')
+      return void membership.settle(held, decodeOutcome({ outcome, delayMs, reason: 'the simulator' }))
     const packed = { value: new TextEncoder().encode(run.end.result), code: null, error: null }
-    membership.settle(held, outcome, undefined, packed)?.onFinished((errorOf) => {
+    membership.settle(held, { kind: outcome }, packed)?.onFinished((errorOf) => {
       if ((held.cancelledBy ?? errorOf(held.offset)) === null) run.confirmedMs = this.process.nowMs()
     })
   }

@@ -6,6 +6,7 @@ import {
   groupOfQueue,
   isJobsFull,
   jobTopicOf,
+  OUTCOMES,
   type Packet,
   PacketType,
 } from '@gomq/protocol'
@@ -103,7 +104,7 @@ export class ShortageWorker {
       this.#world.trace.add(this.#client.process.name, `a handler fails with ${code}`)
       const lacksRoom = code === 'DISK_FULL' || isJobsFull(message) || undefined
       const details = { code, causes: null, stack: null }
-      held.dispatch.membership.settle(held, 'retry', { delayMs: null, reason: code, details, lacksRoom })
+      held.dispatch.membership.settle(held, { kind: 'retry', delayMs: null, reason: code, details, lacksRoom })
     }
     this.#running--
     this.#work()
@@ -115,7 +116,7 @@ export class ShortageWorker {
     if (role === 'stream') await this.#write(id, held, [LARGE])
     if (role === 'book') await this.#readPages(id)
     const value = role === 'report' || role === 'page' ? LARGE : SMALL
-    held.dispatch.membership.settle(held, 'done', undefined, { value, code: null, error: null })
+    held.dispatch.membership.settle(held, OUTCOMES.done, { value, code: null, error: null })
     this.#orders.handleFinished(id)
   }
 

@@ -7,6 +7,7 @@ import {
   groupOfQueue,
   isJobsFull,
   jobTopicOf,
+  OUTCOMES,
   PacketType,
   tenantLevelOf,
 } from '@gomq/protocol'
@@ -134,7 +135,7 @@ export class Backlog {
       const { code, message } = error as GomqError
       this.refusals.add(code)
       const facts = { details: { code, causes: null, stack: null }, lacksRoom: isJobsFull(message) || undefined }
-      membership.settle(held, 'retry', { delayMs: null, reason: 'refused', ...facts })
+      membership.settle(held, { kind: 'retry', delayMs: null, reason: 'refused', ...facts })
     }
   }
 
@@ -156,7 +157,7 @@ export class Backlog {
     for (let sequence = 0; job.group === TURNS && sequence < plan.chunks; sequence += CHUNKS_PER_WRITE)
       await ask({ action: 'write', output: { sequence, chunks: Array(CHUNKS_PER_WRITE).fill(VALUE) } })
     if (job.stepsLeft === 0) {
-      membership.settle(held, 'done')?.onFinished(() => this.open.delete(job.id))
+      membership.settle(held, OUTCOMES.done)?.onFinished(() => this.open.delete(job.id))
       return
     }
     const child = this.#newJob(plan.child === 'own' ? TURNS : TOOLS, 0)

@@ -1,4 +1,5 @@
 import type { Membership } from '@gomq/client/testing'
+import { OUTCOMES } from '@gomq/protocol'
 import { expect, it } from 'vitest'
 import { DistantBroker, QUEUE } from '../support/distant-broker.js'
 
@@ -14,7 +15,7 @@ async function busyQueue(roundTripMs: number, syncMs: number) {
     for (let held = membership.take(nowMs); held !== undefined; held = membership.take(nowMs)) {
       heard.push('job')
       membership.begin(held, nowMs)
-      membership.settle(held, 'done')
+      membership.settle(held, OUTCOMES.done)
     }
     membership.handleReaders(10)
     worker.flush()

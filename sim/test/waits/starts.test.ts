@@ -1,5 +1,5 @@
 import type { HeldMessage, Membership } from '@gomq/client/testing'
-import { type GroupSettingsPart, PacketType, START_PERMIT_MS } from '@gomq/protocol'
+import { type GroupSettingsPart, OUTCOMES, PacketType, START_PERMIT_MS } from '@gomq/protocol'
 import { expect, it } from 'vitest'
 import { DistantBroker, QUEUE } from '../support/distant-broker.js'
 
@@ -61,7 +61,7 @@ it.each([false, true])('an outcome (awaited: %s) shares its sync with the next s
   let held = await site.until(started)
   const waits: number[] = []
   for (let i = 0; i < 60; i++) {
-    const settlement = membership.settle(held, 'done')!
+    const settlement = membership.settle(held, OUTCOMES.done)!
     if (isAwaited) settlement.onFinished(() => undefined)
     waits.push(await site.time(start().then((next) => (held = next))))
   }
@@ -74,7 +74,7 @@ it('a result reaches its caller one round trip and one sync after the handler ha
   await site.until(producer.add(idOf(1)))
   const job = { group: QUEUE, id: idOf(1), name: null, seen: null, from: 0 }
   const result = ask({ type: PacketType.JOBREQ, action: 'result', waitMs: 10_000, ...job })
-  membership.settle(await site.until(started), 'done')
+  membership.settle(await site.until(started), OUTCOMES.done)
   worker.flush()
   expect(await site.time(result)).toBe(TRIP + SYNC)
 })

@@ -4,6 +4,7 @@ import {
   Compression,
   type CreditPacket,
   compressionOf,
+  decodeOutcome,
   GomqError,
   isOfQueue,
   PacketType,
@@ -320,7 +321,7 @@ export class ConsumerGroups {
     if (packet.type === PacketType.BEGIN) coordinator.outcomeHandler.begin(member, packet, nowMs)
     else {
       if (this.#context.jobPort.changes.isFullWith(packet.results)) this.records.flush(nowMs)
-      coordinator.outcomeHandler.settle(member, packet, nowMs)
+      coordinator.outcomeHandler.settle(member, decodeOutcome(packet), packet, nowMs)
     }
     if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(coordinator)
     const isAwaited = coordinator.messages.locks.holdsKeys || this.#context.jobPort.changes.areAwaited

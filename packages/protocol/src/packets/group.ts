@@ -56,7 +56,7 @@ import { type Suspension, suspensionsField } from './suspension.js'
 
 /**
  * What a member reports about a message: it is done; it failed and should be tried again; it failed permanently; or the
- * member returns it without having worked on it.
+ * attempt does not count. `decodeOutcome` reads it together with the other fields of a SETTLE.
  */
 export type SettleOutcome = 'done' | 'retry' | 'dead' | 'returned'
 

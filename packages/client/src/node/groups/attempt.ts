@@ -1,17 +1,20 @@
 import { performance } from 'node:perf_hooks'
 import {
+  type AttemptError,
   type ErrorCode,
   GomqError,
+  isFailure,
   isOfQueue,
   type JobUpdate,
   jobTraitsOf,
   type ListedJob,
+  OUTCOMES,
   queueOf,
-  type SettleOutcome,
+  type ReportedOutcome,
   type SuspensionTerms,
 } from '@gomq/protocol'
 import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
-import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
+import type { PackedResult } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { lacksRoom } from '../jobs/follow-ups.js'
 import { packResult, refusalOf } from '../jobs/job-results.js'
@@ -32,7 +35,7 @@ import { exceedsOutputLimit, isPermanent, markRefused, waitsForCapacity } from '
 import { WatchedCall } from './watched-call.js'
 
 /** How a last attempt that has found no capacity is postponed. The broker chooses the delay. */
-const CAPACITY_WAIT = { delayMs: 2_000, reason: null, lacksRoom: true } as const
+const CAPACITY_WAIT = { kind: 'waitsForCapacity', delayMs: 2_000 } as const
 
 /** What an attempt reads of the object that the program has got. */
 interface AttemptedMessage extends Message {
@@ -73,7 +76,7 @@ export class Attempt {
   /** The program's last call of {@link extend}. */
   #extension: { readonly atMs: number; readonly ms: number | undefined } | undefined
 
-  #outcome: SettleOutcome | undefined
+  #outcome: ReportedOutcome | undefined
   #failure: unknown
   /** The broker's answer to the outcome. */
   #stored: Promise<void> | undefined
@@ -230,8 +233,14 @@ export class Attempt {
   // The outcome
 
   /** The first outcome that the program reported; undefined if none yet. */
-  get outcome(): SettleOutcome | undefined {
-    return this.#outcome
+  get outcome(): ReportedOutcome['kind'] | undefined {
+    return this.#outcome?.kind
+  }
+
+  /** Whether a closing worker has told the handler to stop, and the message is neither done nor has it failed. */
+  get endsInHandOver(): boolean {
+    const outcome = this.#outcome
+    return this.isHandedOver && (outcome === undefined || (outcome.kind !== 'done' && !isFailure(outcome)))
   }
 
   /** Whether the message needs no outcome any more. Its outcome may still wait for the job's output. */
@@ -283,8 +292,8 @@ export class Attempt {
     if (call !== undefined) return void call.catch((error) => this.abandon('retry', error))
     const packed = this.packResult(result)
     if (packed?.value === null) return void this.ack(packed)
-    if (this.#isOutputOpen) return void this.#report('done', undefined, undefined, packed)
-    this.#outcome = 'done'
+    if (this.#isOutputOpen) return void this.#report(OUTCOMES.done, undefined, packed)
+    this.#outcome = OUTCOMES.done
     this.#owner.acknowledge(this.held, packed)
   }
 
@@ -292,22 +301,24 @@ export class Attempt {
   ack(result: PackedResult | undefined): Promise<void> {
     const refusal = this.isSettled ? undefined : refusalOf(result)
     if (refusal !== undefined) return silent(this.fail('dead', null, refusal).then(() => Promise.reject(refusal)))
-    const stored = this.settle('done', undefined, undefined, result)
+    const stored = this.settle(OUTCOMES.done, undefined, result)
     return this.#isOutputOpen ? silent(stored.then(() => this.#output!.stored())) : stored
   }
 
-  fail(outcome: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
-    if (reason === undefined || reason === null) return this.settle(outcome, { delayMs, reason: null })
-    if (outcome === 'retry' && delayMs === null && this.#waitsForCapacity(reason))
-      return this.settle('returned', CAPACITY_WAIT)
-    return this.settle(outcome, { delayMs, reason: messageOf(reason), ...factsOf(reason) }, reason)
+  fail(kind: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
+    if (reason === undefined || reason === null) return this.settle({ kind, delayMs, reason: null })
+    if (kind === 'retry' && delayMs === null && this.#waitsForCapacity(reason)) return this.settle(CAPACITY_WAIT)
+    return this.settle({ kind, delayMs, reason: messageOf(reason), ...factsOf(reason) }, reason)
   }
 
-  /** Settles for the program. A job that goes back is held for a while, because its handler may still save. */
-  settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
+  /**
+   * Settles for the program. A job that goes back is held for a while, because its handler may still save.
+   * @param failure  see {@link failure}
+   */
+  settle(outcome: ReportedOutcome, failure?: unknown, result?: PackedResult): Promise<void> {
     if (this.#abandonedBy !== undefined) return silent(Promise.reject(this.#abandonedBy))
-    if (outcome === 'done' || outcome === 'dead' || this.#usesCheckpoints || !this.#maySave)
-      return this.#report(outcome, details, reason, result)
+    if (outcome.kind === 'done' || outcome.kind === 'dead' || this.#usesCheckpoints || !this.#maySave)
+      return this.#report(outcome, failure, result)
     const { ackTimeoutMs = 0, retry } = this.traits
     this.#hold = new JobHold({
       worker: this.#owner,
@@ -316,41 +327,44 @@ export class Attempt {
       hold: (ms) => this.#owner.hold?.(this.held, this.#message.jobId!, ms),
       pendingSaves: () => this.#saves?.pending,
     })
-    return this.#hold.around(details, () => this.#report(outcome, details, reason))
+    return this.#hold.around(outcome, () => this.#report(outcome, failure))
   }
 
-  /**
-   * Settles the message in place of the program. The program's own later calls to settle it are rejected.
-   * `returned` is then a hand-over, which the broker tells from a release by its reason.
-   */
-  abandon(outcome: SettleOutcome, thrown: unknown): void {
+  /** Settles the message in place of the program. The program's own later calls to settle it are rejected. */
+  abandon(kind: 'retry' | 'dead' | 'handedOver', thrown: unknown): void {
     const reason = reasonOf(thrown)
-    if (outcome === 'retry' && this.#waitsForCapacity(thrown)) void silent(this.#report('returned', CAPACITY_WAIT))
-    else void silent(this.#report(outcome, { delayMs: null, reason, ...factsOf(thrown) }))
+    void silent(this.#report(this.#outcomeOf(kind, reason, thrown)))
     this.#abandonedBy = this.#reassigned(reason)
+  }
+
+  /** The outcome of an attempt that an error has ended. */
+  #outcomeOf(kind: 'retry' | 'dead' | 'handedOver', reason: string, thrown: unknown): ReportedOutcome {
+    if (kind === 'handedOver') return { kind, reason, ...factsOf(thrown) }
+    if (kind === 'retry' && this.#waitsForCapacity(thrown)) return CAPACITY_WAIT
+    return { kind, delayMs: null, reason, ...factsOf(thrown) }
   }
 
   /** Frees the places of a cancelled message, whose handler has ended. */
   endCancelled(): Promise<void> {
-    return this.#report('done')
+    return this.#report(OUTCOMES.done)
   }
 
-  #report(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
+  #report(outcome: ReportedOutcome, failure?: unknown, result?: PackedResult): Promise<void> {
     if (this.#stored === undefined) {
       // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
       if (this.#outcome !== undefined) return Promise.resolve()
       // For a handler in a thread, the main thread reports.
-      const hasFailed = (outcome === 'retry' || outcome === 'dead') && this.group !== undefined
-      const isFinal = hasFailed && this.#loss === undefined && reportFailure(this.#message, details?.reason)
-      this.#outcome = isFinal ? 'dead' : outcome
-      this.#failure = reason
-      if (outcome !== 'done' && this.#handlerState === 'running' && !this.held.isSettled)
+      const hasFailed = isFailure(outcome) && this.group !== undefined
+      const isFinal = hasFailed && this.#loss === undefined && reportFailure(this.#message, outcome.reason)
+      this.#outcome = isFinal ? { ...outcome, kind: 'dead' } : outcome
+      this.#failure = failure
+      if (outcome.kind !== 'done' && this.#handlerState === 'running' && !this.held.isSettled)
         lateSaves.handleReleased(this.#message)
       // A closing worker is about to leave, and the next attempt discards what is still on its way.
-      const waits = this.#isOutputOpen && !(this.isHandedOver && outcome === 'returned')
-      this.#stored = waits
-        ? silent(this.#reportAfterOutput(details, result))
-        : this.#owner.settle(this.held, this.#outcome, details, result)
+      this.#stored =
+        this.#isOutputOpen && !this.endsInHandOver
+          ? silent(this.#reportAfterOutput(this.#outcome, result))
+          : this.#owner.settle(this.held, this.#outcome, result)
     }
     return this.#stored
   }
@@ -361,19 +375,18 @@ export class Attempt {
   }
 
   /** A job whose output lacks a chunk is not done. If the output is too large, no other attempt follows. */
-  async #reportAfterOutput(details: SettleDetails | undefined, result: PackedResult | undefined): Promise<void> {
+  async #reportAfterOutput(outcome: ReportedOutcome, result: PackedResult | undefined): Promise<void> {
     if (this.writing !== undefined) await this.writing
     const failure = this.writeFailure
     const isFinal = exceedsOutputLimit(failure)
     // The refusal is why the attempt fails, whatever the handler has made of it.
-    const isCause = this.#outcome === 'retry' && (isFinal || (details?.delayMs == null && lacksRoom(failure)))
-    const isOverruled = this.#outcome === 'done' || isCause
+    const isCause = outcome.kind === 'retry' && (isFinal || (outcome.delayMs === null && lacksRoom(failure)))
+    const isOverruled = outcome.kind === 'done' || isCause
     if (failure === undefined || !isOverruled || this.#loss !== undefined)
-      return this.#owner.settle(this.held, this.#outcome!, details, result)
+      return this.#owner.settle(this.held, outcome, result)
     this.#failure = failure
-    this.#outcome = isFinal ? 'dead' : this.#waitsForCapacity(failure) ? 'returned' : 'retry'
-    const facts = { delayMs: null, reason: reasonOf(failure), ...factsOf(failure) }
-    return this.#owner.settle(this.held, this.#outcome, this.#outcome === 'returned' ? CAPACITY_WAIT : facts)
+    this.#outcome = this.#outcomeOf(isFinal ? 'dead' : 'retry', reasonOf(failure), failure)
+    return this.#owner.settle(this.held, this.#outcome)
   }
 
   /** Wraps the message so that a transaction can acknowledge it. */
@@ -607,7 +620,7 @@ export class Attempt {
 }
 
 /** What the broker learns of an error besides its text. */
-function factsOf(thrown: unknown): Pick<SettleDetails, 'details' | 'lacksRoom'> {
+function factsOf(thrown: unknown): Omit<AttemptError, 'reason'> {
   // `false` would stop the broker from looking for a refusal that the handler has wrapped in its own text.
   return { details: detailsOf(thrown), lacksRoom: lacksRoom(thrown) || undefined }
 }

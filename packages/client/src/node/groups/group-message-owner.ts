@@ -2,13 +2,13 @@ import type {
   JobUpdate,
   ListedJob,
   OutputWrite,
+  ReportedOutcome,
   RetryDelays,
-  SettleOutcome,
   SuspensionTerms,
   TenantSettings,
 } from '@gomq/protocol'
 import type { HeldMessage } from '../../session/groups/membership.js'
-import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
+import type { PackedResult } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { ChildJob } from '../jobs/suspend-options.js'
 
@@ -39,7 +39,7 @@ export interface GroupMessageOwner<Held extends HeldState = HeldMessage> {
   /** Acknowledges the message without waiting for the broker's answer. */
   acknowledge(held: Held, result?: PackedResult): void
   /** Reports the outcome of the message. Resolves when the broker has stored it. An unhandled rejection is ignored. */
-  settle(held: Held, outcome: SettleOutcome, details?: SettleDetails, result?: PackedResult): Promise<void>
+  settle(held: Held, outcome: ReportedOutcome, result?: PackedResult): Promise<void>
   /** Largest result of a job, in bytes. */
   resultBytesMax(): number
   /** Reports the encoded progress of a job. */

@@ -3,7 +3,8 @@ import {
   JOB_HEADER,
   JOB_ID_PATTERN,
   nounsOf,
-  type SettleOutcome,
+  OUTCOMES,
+  type ReportedOutcome,
   tenantOf,
   validateRetryDelay,
 } from '@gomq/protocol'
@@ -218,7 +219,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
    */
   release(): Promise<void> {
-    return this.#attempt.settle('returned')
+    return this.#attempt.settle(OUTCOMES.released)
   }
 
   /** @ignore  As a callback it gets an argument that is no options. There the compiler takes `any` for `None`. */
@@ -238,14 +239,14 @@ export class GroupMessage<T = unknown> extends Message<T> {
       const delayMs = wholeDelay(ms)
       const { wholeTenant, wholeGroup } = checkOptions(options, POSTPONE_RULES)
       const { tenantsBy } = this.#attempt.traits
-      if (!wholeTenant && !wholeGroup) return this.#attempt.settle('returned', { delayMs, reason: null })
+      if (!wholeTenant && !wholeGroup) return this.#attempt.settle({ kind: 'postponed', delayMs })
       const noun = nounsOf(this.topic).group
       if (!wholeGroup && tenantsBy === undefined)
         throw new GomqError(
           'INVALID_ARGUMENT',
           `wholeTenant needs a ${noun} with tenants; give the ${noun} that option, or use wholeGroup`,
         )
-      return this.#attempt.settle('returned', { delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
+      return this.#attempt.settle({ kind: 'paused', delayMs, whole: wholeGroup ? 'group' : 'tenant' })
     })
   }
 
@@ -285,13 +286,13 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** For the hooks of `@gomq/client/otel`. @internal */
-  get [internal.outcome](): SettleOutcome | undefined {
+  get [internal.outcome](): ReportedOutcome['kind'] | undefined {
     return this.#attempt.outcome
   }
 
   /** @internal Whether a closing worker releases the message, so that its handler's error is not a failure. */
   get [internal.isHandedOver](): boolean {
-    return this.#attempt.isHandedOver && (this.#attempt.outcome ?? 'returned') === 'returned'
+    return this.#attempt.endsInHandOver
   }
 
   /** For the hooks of `@gomq/client/otel`. @internal */

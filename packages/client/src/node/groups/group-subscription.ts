@@ -6,6 +6,7 @@ import {
   type GroupSettings,
   JOB_STATES,
   nounsOf,
+  OUTCOMES,
   uncountedChargeWarning,
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
@@ -110,11 +111,11 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     this.#groupOwner = {
       group: () => this.#membership.request.group,
       acknowledge: (held, result) => {
-        held.dispatch.membership.settle(held, 'done', undefined, result)
+        held.dispatch.membership.settle(held, OUTCOMES.done, result)
         owner.flushSoon()
       },
-      settle: (held, outcome, details, result) => {
-        const settlement = held.dispatch.membership.settle(held, outcome, details, result)
+      settle: (held, outcome, result) => {
+        const settlement = held.dispatch.membership.settle(held, outcome, result)
         owner.flushSoon()
         if (settlement === undefined)
           return silent(

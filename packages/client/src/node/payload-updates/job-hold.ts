@@ -1,6 +1,5 @@
-import { GROUP_ACK_TIMEOUT_MS_MAX, type RetryDelays, shown } from '@gomq/protocol'
+import { GROUP_ACK_TIMEOUT_MS_MAX, type ReportedOutcome, type RetryDelays, shown } from '@gomq/protocol'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node'
-import type { SettleDetails } from '../../session/groups/settlements.js'
 import { warnOnce } from '../options/option-rules.js'
 
 /** The least milliseconds after which the broker ends a hold by itself. They include the sync of the outcome. */
@@ -32,9 +31,10 @@ export class JobHold {
   }
 
   /** Calls `report`, under a hold if the outcome needs one. */
-  around(details: SettleDetails | undefined, report: () => Promise<void>): Promise<void> {
-    // A hold could cost a released or pausing job its place before the later ones. Only `release` has no details.
-    const isShort = details !== undefined && !details.pauses && (details.delayMs ?? this.#leastRetryMs) < this.#ms
+  around(outcome: ReportedOutcome, report: () => Promise<void>): Promise<void> {
+    // A hold could cost a released or pausing job its place before the later ones.
+    const isDelayed = outcome.kind === 'retry' || outcome.kind === 'postponed' || outcome.kind === 'waitsForCapacity'
+    const isShort = isDelayed && (outcome.delayMs ?? this.#leastRetryMs) < this.#ms
     if (!isShort && !neededMs.has(this.#attempt.worker)) return report()
     const unhold = this.#attempt.hold(this.#ms)
     const ended = new Promise<void>((resolve) => {

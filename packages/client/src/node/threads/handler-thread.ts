@@ -1,10 +1,9 @@
 import { pathToFileURL } from 'node:url'
 import { Worker, type WorkerOptions } from 'node:worker_threads'
-import { GomqError } from '@gomq/protocol'
+import { GomqError, type PostponedOutcome } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { THREAD_PROGRAM } from '#thread-program'
 import { reassigned } from '../../session/groups/membership.js'
-import type { SettleDetails } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import { afterOwnTime } from '../groups/job-saves.js'
 import { warnOfLateCharge } from '../groups/late-charge.js'
@@ -236,8 +235,9 @@ function callMethod(message: GroupMessage, method: MessageMethod, argument: unkn
     return method === 'nack' ? message.nack({ delayMs, reason }) : message.fail(reason)
   }
   if (method === 'postpone') {
-    const { delayMs, pauses } = argument as { delayMs: number; pauses: SettleDetails['pauses'] }
-    return message.postpone(delayMs, { wholeTenant: pauses === 'tenant', wholeGroup: pauses === 'group' })
+    const outcome = argument as PostponedOutcome
+    const whole = outcome.kind === 'paused' && outcome.whole
+    return message.postpone(outcome.delayMs, { wholeTenant: whole === 'tenant', wholeGroup: whole === 'group' })
   }
   if (method === 'release') return message.release()
   if (method === 'ackWith') return message[internal.attempt].ack(argument as never)

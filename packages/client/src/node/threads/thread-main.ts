@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import { DeliveredRecords, GomqError, packValue, unpackValue } from '@gomq/protocol'
+import { DeliveredRecords, GomqError, isRelease, OUTCOMES, packValue, unpackValue } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
@@ -81,16 +81,15 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
     settled: () => Promise.resolve(),
   }
   const groupOwner: GroupMessageOwner<HeldState> = {
-    acknowledge: (place) => void groupOwner.settle(place, 'done'),
-    settle: (place, outcome, details, result) => {
+    acknowledge: (place) => void groupOwner.settle(place, OUTCOMES.done),
+    settle: (place, outcome, result) => {
       place.isSettled = true
-      const { delayMs, pauses } = details ?? {}
       const error =
         message[internal.attempt].failure === undefined ? undefined : plainError(message[internal.attempt].failure)
-      if (outcome === 'done') return silent(call(id, 'ackWith', withOwnBuffer(result)))
-      if (outcome === 'retry') return silent(call(id, 'nack', { delayMs, error }))
-      if (outcome === 'dead') return silent(call(id, 'fail', { error }))
-      return silent(delayMs == null ? call(id, 'release') : call(id, 'postpone', { delayMs, pauses }))
+      if (outcome.kind === 'done') return silent(call(id, 'ackWith', withOwnBuffer(result)))
+      if (outcome.kind === 'retry') return silent(call(id, 'nack', { delayMs: outcome.delayMs, error }))
+      if (outcome.kind === 'dead') return silent(call(id, 'fail', { error }))
+      return silent(isRelease(outcome) ? call(id, 'release') : call(id, 'postpone', outcome))
     },
     // The worker keeps the message while the handler runs.
     extend: () => undefined,

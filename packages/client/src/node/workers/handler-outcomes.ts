@@ -52,7 +52,7 @@ export class HandlerOutcomes<T> {
     const { closing, listeners } = this.#parts
     const attempt = message[internal.attempt]
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
-    if (attempt.isStoppedAtCheckpoint) return attempt.abandon('returned', STOPPED_AT_CHECKPOINT)
+    if (attempt.isStoppedAtCheckpoint) return attempt.abandon('handedOver', STOPPED_AT_CHECKPOINT)
     // A handler may return early because of its signal.
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
     if (attempt.isAbandoned || attempt.suspension === 'stored') return
@@ -80,7 +80,7 @@ export class HandlerOutcomes<T> {
     const attempt = message[internal.attempt]
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (attempt.lostBy !== undefined) return
-    if (attempt.isStoppedAtCheckpoint) return attempt.abandon('returned', STOPPED_AT_CHECKPOINT)
+    if (attempt.isStoppedAtCheckpoint) return attempt.abandon('handedOver', STOPPED_AT_CHECKPOINT)
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
     // If the handler was told to stop, the message has not failed.
     if (closing.isAborted) return message.isSettled ? undefined : this.abandon(message, error, error)
@@ -96,7 +96,7 @@ export class HandlerOutcomes<T> {
    * @param error  for the listeners
    */
   abandon(message: GroupMessage<T>, cause: unknown, error: unknown): void {
-    if (message.isSettled || !runsOnce(message)) return message[internal.attempt].abandon('returned', cause)
+    if (message.isSettled || !runsOnce(message)) return message[internal.attempt].abandon('handedOver', cause)
     message[internal.attempt].abandon('dead', cause)
     this.#emitFailure(message, { error })
   }

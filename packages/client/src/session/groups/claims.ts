@@ -30,7 +30,7 @@ export function claimsOf<M extends Claimable>(
   const written = unconfirmed.flatMap((settlement) => settlement.written)
   for (const { outcome, messages, attempts } of unconfirmed)
     for (const [i, attempt] of attempts.entries())
-      (outcome === 'done' ? done : abandoned).push(
+      (outcome.kind === 'done' ? done : abandoned).push(
         ...[messages[3 * i]!, attempt, messages[3 * i + 1]!, messages[3 * i + 2]!],
       )
   // A seek has reset the attempts of these messages.

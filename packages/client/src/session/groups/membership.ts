@@ -26,6 +26,7 @@ import {
   GomqError,
   GROUP_NOUNS,
   type GroupSettings,
+  isFailure,
   isOfQueue,
   type JoinedPacket,
   type JoinPacket,
@@ -34,8 +35,9 @@ import {
   nounsOf,
   type Offset,
   OffsetRanges,
+  OUTCOMES,
   PacketType,
-  type SettleOutcome,
+  type ReportedOutcome,
 } from '@gomq/protocol'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { type Charged, ChargeReports } from './charge-reports.js'
@@ -50,10 +52,8 @@ import {
   cancelledError,
   type NumberedDispatch,
   type PackedResult,
-  type SettleDetails,
   type Settlement,
   Settlements,
-  UNSTARTED,
 } from './settlements.js'
 import { StartQueue } from './start-queue.js'
 import { limitsOf, type Startable, type StartReport, StartReports } from './start-reports.js'
@@ -577,12 +577,7 @@ export class Membership {
    *
    * @returns the settlement that will report it; undefined if the message is already settled or lost
    */
-  settle(
-    message: HeldMessage,
-    outcome: SettleOutcome,
-    details?: SettleDetails,
-    result?: PackedResult,
-  ): Settlement | undefined {
+  settle(message: HeldMessage, outcome: ReportedOutcome, result?: PackedResult): Settlement | undefined {
     if (message.lostBy !== undefined) this.#releaseRevoked(message)
     if (message.isSettled) return undefined
     if (!this.#isStillOurs(message)) {
@@ -592,15 +587,16 @@ export class Membership {
     this.#held.settle(message)
     this.#prefetch.handleFinished()
     this.#markDirty()
-    const settlement = this.#settlements.add(message.dispatch, message.offset, outcome, details, result)
+    const settlement = this.#settlements.add(message.dispatch, message.offset, outcome, result)
     if (message.cost !== undefined) settlement.charged.push(message)
-    if (outcome === 'done' && message.written !== undefined) settlement.written.push(message.offset, message.written)
-    if (outcome === 'retry' || outcome === 'dead')
+    if (outcome.kind === 'done' && message.written !== undefined)
+      settlement.written.push(message.offset, message.written)
+    if (isFailure(outcome))
       settlement.onFinished(() => (message.isDying = rangesOf(settlement.dying).has(message.offset)))
     // The pause is for the messages in the inbox, too.
-    if (details?.pauses !== undefined)
+    if (outcome.kind === 'paused')
       this.#releaseUnstarted(
-        ({ tenant }) => details.pauses === 'group' || (tenant !== undefined && tenant === message.tenant),
+        ({ tenant }) => outcome.whole === 'group' || (tenant !== undefined && tenant === message.tenant),
       )
     return settlement
   }
@@ -626,7 +622,7 @@ export class Membership {
         this.#inTransactions.delete(message)
         if (this.#isStillOurs(message)) this.#held.restore(message)
         // The program has finished its work, and has no reason to settle a cancelled message again.
-        if (message.cancelledBy !== undefined) this.settle(message, 'done')
+        if (message.cancelledBy !== undefined) this.settle(message, OUTCOMES.done)
       },
       // If the transaction is stored, the broker ignores what the client says later about the message.
       lose: () => {
@@ -686,7 +682,7 @@ export class Membership {
     this.#prefetch.release(undefined, taken.length > 0)
     for (const message of taken) {
       this.#held.settle(message)
-      const settlement = this.#settlements.add(message.dispatch, message.offset, 'returned', UNSTARTED)
+      const settlement = this.#settlements.add(message.dispatch, message.offset, OUTCOMES.unstarted)
       settlement.withdrawsStart ||= diesOfInterruption(message.dispatch, limitsOf(message.dispatch, this.#settings!))
     }
     // A loop would start the next message at once.
@@ -711,7 +707,7 @@ export class Membership {
         message.cancelledBy = cancelledError(this.#nouns)
         message.onLost?.(message.cancelledBy)
       } else {
-        this.settle(message, 'done')
+        this.settle(message, OUTCOMES.done)
         message.onAnswer?.()
       }
     }
@@ -737,7 +733,7 @@ export class Membership {
   /** Tells the broker that the work on a revoked message has ended. Does nothing for another message. */
   #releaseRevoked(message: HeldMessage): void {
     if (!this.#revoked.delete(message)) return
-    this.#settlements.add(message.dispatch, message.offset, 'returned')
+    this.#settlements.add(message.dispatch, message.offset, OUTCOMES.released)
     this.#markDirty()
   }
 
@@ -791,7 +787,7 @@ export class Membership {
       if (nowMs < message.deadlineMs) continue
       const lapse = `did not acknowledge it within ${ackTimeoutMs} ms`
       // Programs compare the stored reason, which is the same for a queue.
-      this.settle(message, 'retry', { delayMs: null, reason: `the consumer ${lapse}` })
+      this.settle(message, { kind: 'retry', delayMs: null, reason: `the consumer ${lapse}` })
       lose(message, reassigned(`the ${this.#nouns.consumer} ${lapse}`, this.#nouns))
     }
     for (const message of this.#revoked) if (nowMs >= message.deadlineMs) this.#releaseRevoked(message)

@@ -1,8 +1,14 @@
-import type { DeliveredRecords, DispatchPacket, GroupSettings, OffsetRanges } from '@gomq/protocol'
+import {
+  type DeliveredRecords,
+  type DispatchPacket,
+  type GroupSettings,
+  type OffsetRanges,
+  OUTCOMES,
+} from '@gomq/protocol'
 import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX, PROMOTED_EXACT_MS } from '../limits.js'
 import { type Arrived, type Inbox, PlainInbox } from './inbox.js'
 import type { MembershipRequest } from './membership-request.js'
-import { type NumberedDispatch, type Settlements, UNSTARTED } from './settlements.js'
+import type { NumberedDispatch, Settlements } from './settlements.js'
 import { TenantShares } from './tenant-shares.js'
 import { WorkSpeed } from './work-speed.js'
 
@@ -226,8 +232,8 @@ export class Prefetch<H extends NumberedDispatch & { readonly arrivedMs: number 
     this.#waitingSinceMs = undefined
     this.#inbox.drain((dispatch, offset) =>
       cancelled?.has(offset)
-        ? this.#settlements.add(dispatch, offset, 'done')
-        : this.#settlements.add(dispatch, offset, 'returned', UNSTARTED),
+        ? this.#settlements.add(dispatch, offset, OUTCOMES.done)
+        : this.#settlements.add(dispatch, offset, OUTCOMES.unstarted),
     )
     this.#markDirty()
   }

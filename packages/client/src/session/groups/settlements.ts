@@ -1,38 +1,20 @@
 import {
   ACK_RANGES_MAX,
-  type FailureDetails,
+  encodeOutcome,
   GomqError,
   GROUP_NOUNS,
+  isRelease,
   type JobResult,
   type Nouns,
   type Offset,
   type OffsetRanges,
   PacketType,
+  type ReportedOutcome,
   SETTLE_RESULTS_MAX,
-  type SettleOutcome,
   type SettlePacket,
 } from '@gomq/protocol'
 import { SETTLE_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Charged } from './charge-reports.js'
-
-/** Details of an outcome. */
-export interface SettleDetails {
-  /** Milliseconds until the next attempt; null: as the group's settings say. */
-  readonly delayMs: number | null
-  readonly reason: string | null
-  readonly details?: FailureDetails | undefined
-  /** See `SettlePacket.lacksRoom`. */
-  readonly lacksRoom?: boolean | undefined
-  /** See `SettlePacket.isUnstarted`. */
-  readonly isUnstarted?: true
-  /** Who else gets no message during the delay. */
-  readonly pauses?: 'tenant' | 'group' | undefined
-}
-
-const NO_DETAILS: SettleDetails = { delayMs: null, reason: null }
-
-/** The details of messages that go back before the program has got them. */
-export const UNSTARTED: SettleDetails = { ...NO_DETAILS, isUnstarted: true }
 
 /** The encoded result of a job, or why it could not be encoded. */
 export type PackedResult = Omit<JobResult, 'offset'>
@@ -61,8 +43,7 @@ export type SettleAnswer = (offset: Offset) => GomqError | null
 
 /** Messages with the same outcome that are reported to the broker together. */
 export class Settlement {
-  readonly outcome: SettleOutcome
-  readonly details: SettleDetails
+  readonly outcome: ReportedOutcome
   /** Three numbers for each range: dispatch, first offset, end offset (exclusive). */
   readonly messages: number[] = []
   /** For each range, how often its messages were dispatched. */
@@ -83,9 +64,8 @@ export class Settlement {
   #nouns = GROUP_NOUNS
   readonly #listeners: ((answer: SettleAnswer) => void)[] = []
 
-  constructor(outcome: SettleOutcome, details: SettleDetails) {
+  constructor(outcome: ReportedOutcome) {
     this.outcome = outcome
-    this.details = details
   }
 
   /** Whether the packet has no space for another range. */
@@ -98,7 +78,7 @@ export class Settlement {
    * little later.
    */
   get mustArrive(): boolean {
-    return this.outcome !== 'returned' || this.details.delayMs !== null || this.withdrawsStart
+    return !isRelease(this.outcome) || this.withdrawsStart
   }
 
   /** Whether the program waits for the broker's answer. */
@@ -106,12 +86,9 @@ export class Settlement {
     return this.#listeners.length > 0
   }
 
-  says(outcome: SettleOutcome, other: SettleDetails): boolean {
-    if (this.outcome !== outcome || this.details.lacksRoom !== other.lacksRoom) return false
-    if (this.details.isUnstarted !== other.isUnstarted) return false
-    const { delayMs, reason, details, pauses } = this.details
-    if (delayMs !== other.delayMs || reason !== other.reason || pauses !== other.pauses) return false
-    return details === other.details || JSON.stringify(details) === JSON.stringify(other.details)
+  says(other: ReportedOutcome): boolean {
+    const { outcome } = this
+    return outcome === other || (outcome.kind === other.kind && JSON.stringify(outcome) === JSON.stringify(other))
   }
 
   has({ dispatch, offset }: Charged): boolean {
@@ -170,16 +147,10 @@ export class Settlements {
   }
 
   /** Adds the outcome of a message. Returns the settlement that will report it, perhaps with other messages. */
-  add(
-    dispatch: NumberedDispatch,
-    offset: Offset,
-    outcome: SettleOutcome,
-    details: SettleDetails = NO_DETAILS,
-    result?: PackedResult,
-  ): Settlement {
+  add(dispatch: NumberedDispatch, offset: Offset, outcome: ReportedOutcome, result?: PackedResult): Settlement {
     let last = this.#waiting.at(-1)
-    if (last === undefined || last.isFull || !last.says(outcome, details) || (result && !last.hasCapacityFor(result))) {
-      last = new Settlement(outcome, details)
+    if (last === undefined || last.isFull || !last.says(outcome) || (result && !last.hasCapacityFor(result))) {
+      last = new Settlement(outcome)
       this.#waiting.push(last)
     }
     last.add(dispatch, offset, result)
@@ -211,17 +182,12 @@ export class Settlements {
  * @param bytesMax  largest result that the broker accepts. It may have restarted with a lower limit since the job ended
  */
 export function settlePacket(
-  {
-    outcome,
-    details: { delayMs, reason, details, lacksRoom, pauses, isUnstarted },
-    messages,
-    results,
-    isAwaited,
-  }: Settlement,
+  { outcome: reported, messages, results, isAwaited }: Settlement,
   subscriptionId: number,
   requestId: number,
   bytesMax: number,
 ): SettlePacket {
+  const { outcome, delayMs, reason, details, pauses, lacksRoom, isUnstarted } = encodeOutcome(reported)
   const fitted = (result: JobResult) =>
     (result.value?.byteLength ?? 0) > bytesMax
       ? {

@@ -24,7 +24,7 @@ test('a message is postponed, and stays with the program if the delay is wrong',
   expect(message.isSettled).toBe(false)
   const postponed = message.postpone(1000)
   const [settlement] = membership.takeSettlements()
-  expect(settlement).toMatchObject({ outcome: 'returned', details: { delayMs: 1000 } })
+  expect(settlement).toMatchObject({ outcome: { kind: 'postponed', delayMs: 1000 } })
   settlement!.finish(() => null)
   await postponed
 })

@@ -78,7 +78,7 @@ test.each([false, true])('a worker goes on beside a cancelled handler that hangs
   membership.handleCancelled([0, 1], [])
   dispatch(membership, 2, ['next', 'third'])
   await vi.waitUntil(() => vi.advanceTimersByTimeAsync(31_000).then(() => started.length > 1), 60_000)
-  expect(membership.takeSettlements()).toMatchObject([{ outcome: 'done', messages: [1, 0, 1] }])
+  expect(membership.takeSettlements()).toMatchObject([{ outcome: { kind: 'done' }, messages: [1, 0, 1] }])
   if (ends) finish[0]!()
   await vi.advanceTimersByTimeAsync(1)
   expect([started, worker.isWorking]).toEqual([['hangs', 'next'], true])

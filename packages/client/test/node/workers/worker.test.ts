@@ -36,9 +36,9 @@ test("a worker that is closed while a handler computes releases the messages tha
   )
   await worker.done
   expect(started).toEqual(['a'])
-  const said = membership.takeSettlements().map(({ outcome, messages }) => [outcome, ...messages])
+  const said = membership.takeSettlements().map(({ outcome, messages }) => [outcome.kind, ...messages])
   expect(said).toEqual([
-    ['returned', 1, 1, 2],
+    ['unstarted', 1, 1, 2],
     ['done', 1, 0, 1],
   ])
 })
@@ -72,7 +72,7 @@ test('a cancelled message that was fetched ahead is done without a call of the h
   )
   await worker.done
   expect(started).toEqual(['a'])
-  expect(membership.takeSettlements()).toMatchObject([{ outcome: 'done', messages: [1, 1, 2, 1, 0, 1] }])
+  expect(membership.takeSettlements()).toMatchObject([{ outcome: { kind: 'done' }, messages: [1, 1, 2, 1, 0, 1] }])
 })
 
 test.each([

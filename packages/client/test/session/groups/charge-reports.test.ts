@@ -1,4 +1,4 @@
-import { COST_MAX, PacketType, type TransactedPacket } from '@gomq/protocol'
+import { COST_MAX, OUTCOMES, PacketType, type TransactedPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { Membership } from '../../../src/session/groups/membership.js'
 import { dispatchOf, SETTINGS } from '../../harness/group-member.js'
@@ -43,9 +43,9 @@ test('the charges of one turn are sent as one total, which has a limit', () => {
 
 test('a charge counts until the outcome is sent, and goes before it', () => {
   const { member, a, b, sent, rejoin } = working()
-  member.settle(b, 'done')
+  member.settle(b, OUTCOMES.done)
   sent()
-  member.settle(a, 'retry')
+  member.settle(a, { kind: 'retry', delayMs: null, reason: null })
   expect([member.charge(a, 5), member.charge(b, 5), sent()]).toEqual([true, false, ['0 costs 5', 'outcome']])
   expect([member.charge(a, 5), sent()]).toEqual([false, []])
   rejoin()
@@ -55,7 +55,7 @@ test('a charge counts until the outcome is sent, and goes before it', () => {
 test('a new connection gets each total before the outcomes and transactions that have no answer', () => {
   const { pair, member, a, b, c, sent, rejoin } = working()
   for (const message of [a, b, c]) member.charge(message, 7)
-  member.settle(a, 'done')
+  member.settle(a, OUTCOMES.done)
   pair.session.transact([], [member.transacted(b)], new Outcome<TransactedPacket>(), 1000)
   expect(sent().slice(0, 3)).toEqual(['0 costs 7', '1 costs 7', '2 costs 7'])
   rejoin()

@@ -1,4 +1,4 @@
-import { type GomqError, GROUP_DEFAULTS, PacketType, type TransactedPacket } from '@gomq/protocol'
+import { type GomqError, GROUP_DEFAULTS, OUTCOMES, PacketType, type TransactedPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { dispatchOf, SETTINGS } from '../../harness/group-member.js'
@@ -50,10 +50,10 @@ test('a member that reconnects claims the messages that the application works on
   const story = new Story()
   const [a, b, c] = story.work(1, 1, 10, 3)
   const [d] = story.work(2, 4, 20, 1)
-  story.membership.settle(a!, 'done')
+  story.membership.settle(a!, OUTCOMES.done)
   expect(story.said()).toHaveLength(1)
   story.session.handleClosed()
-  story.membership.settle(d!, 'retry', { delayMs: 5, reason: 'no' })
+  story.membership.settle(d!, { kind: 'retry', delayMs: 5, reason: 'no' })
   const { member, ...claims } = story.join()
   expect(member).toBeGreaterThan(0)
   expect(claims).toEqual({ claims: [1, 1, 11, 13], abandoned: [2, 4, 20, 21], done: [1, 1, 10, 11] })
@@ -61,8 +61,8 @@ test('a member that reconnects claims the messages that the application works on
     { outcome: 'done', messages: [1, 10, 11] },
     { outcome: 'retry', messages: [2, 20, 21], delayMs: 5, reason: 'no' },
   ])
-  story.membership.settle(b!, 'done')
-  story.membership.settle(c!, 'done')
+  story.membership.settle(b!, OUTCOMES.done)
+  story.membership.settle(c!, OUTCOMES.done)
   expect(story.said()).toMatchObject([{ outcome: 'done', messages: [1, 11, 13] }])
   story.session.handleClosed()
   expect(story.join().member, 'the key stays').toBe(member)
@@ -86,8 +86,8 @@ test('a message that the group has given to another member is lost, and the appl
   expect(lost).toEqual([])
   story.join({ lost: [10, 11] })
   expect(lost).toMatchObject([{ code: 'MESSAGE_REASSIGNED' }])
-  expect(story.membership.settle(a!, 'done')).toBeUndefined()
-  expect(story.membership.settle(b!, 'done')).toBeDefined()
+  expect(story.membership.settle(a!, OUTCOMES.done)).toBeUndefined()
+  expect(story.membership.settle(b!, OUTCOMES.done)).toBeDefined()
 })
 
 test('the group can take back a message, and change its settings, at any time', () => {
@@ -105,7 +105,7 @@ test('the group can take back a message, and change its settings, at any time', 
 function leaveWhileAway(story: Story): Outcome<void> {
   const [a] = story.work(1, 1, 10, 1)
   story.session.handleClosed()
-  story.membership.settle(a!, 'done')
+  story.membership.settle(a!, OUTCOMES.done)
   const left = new Outcome<void>()
   story.session.leave(story.membership, left, story.nowMs)
   return left
@@ -127,7 +127,7 @@ test('a member that leaves without a connection first reports on the next one wh
 test('a member that leaves reports its finished messages for as long as the broker keeps them', () => {
   const story = new Story()
   const [a] = story.work(1, 1, 10, 1)
-  story.membership.settle(a!, 'done')
+  story.membership.settle(a!, OUTCOMES.done)
   const [settle] = story.said()
   // The leader of a cluster steps down, and then ends the connection.
   story.refuse(settle!, 'NOT_LEADER')
@@ -158,7 +158,7 @@ test('a member that leaves does not create its group again if an operator has re
 test('a member leaves at once if the broker refuses the outcome of its last message', () => {
   const story = new Story()
   const [a] = story.work(1, 1, 10, 1)
-  story.membership.settle(a!, 'done')
+  story.membership.settle(a!, OUTCOMES.done)
   const [settle] = story.said()
   const left = new Outcome<void>()
   story.session.leave(story.membership, left, story.nowMs)
@@ -175,7 +175,7 @@ test('a message that arrives after the member has stopped is released at once, w
   story.membership.leave()
   expect(story.work(2, 1, 20, 2)).toEqual([undefined, undefined])
   expect(story.said()).toMatchObject([{ outcome: 'returned', messages: [2, 20, 22] }])
-  story.membership.settle(a!, 'done')
+  story.membership.settle(a!, OUTCOMES.done)
   expect(story.said()).toMatchObject([{ outcome: 'done', messages: [1, 10, 11] }])
 })
 
@@ -206,7 +206,7 @@ test('a member asks for no message while a long job runs, so that no message wai
     story.membership.handleReaders(0)
     story.nowMs += 2_000
     expect(credits()).toEqual([])
-    story.membership.settle(job!, 'done')
+    story.membership.settle(job!, OUTCOMES.done)
     story.membership.handleReaders(1)
     expect(credits()).toEqual([1])
   }

@@ -1,3 +1,4 @@
+import { OUTCOMES } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Membership } from '../../../src/session/groups/membership.js'
 import { dispatch, joinedMembership } from '../../harness/group-member.js'
@@ -19,7 +20,7 @@ test("messages larger than a member's byte limit are delivered one after the oth
     credit.bytes -= records.bytes
 
     const message = membership.advance(0)
-    membership.settle(message!, 'done')
+    membership.settle(message!, OUTCOMES.done)
   }
 })
 

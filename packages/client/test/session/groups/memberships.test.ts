@@ -2,6 +2,7 @@ import {
   decodePacket,
   encodeFrame,
   GomqError,
+  OUTCOMES,
   PacketType,
   TRANSACTION_BATCHES_MAX,
   type TransactedPacket,
@@ -83,7 +84,7 @@ test('an outcome without an answer fails when the client is closed', () => {
   const { pair, held } = working(1)
   const codes: unknown[] = []
   const [{ dispatch, offset }] = held as [HeldMessage]
-  dispatch.membership.settle(held[0]!, 'done')!.onFinished((answer) => codes.push(answer(offset)?.code))
+  dispatch.membership.settle(held[0]!, OUTCOMES.done)!.onFinished((answer) => codes.push(answer(offset)?.code))
   pair.session.flush(1000, true)
   pair.takeOnly(PacketType.SETTLE)
   pair.session.end(new GomqError('CLOSED', 'closed'), null)

@@ -1,4 +1,4 @@
-import { type CrashHint, type GroupSettings, PacketType, START_PERMIT_MS } from '@gomq/protocol'
+import { type CrashHint, type GroupSettings, OUTCOMES, PacketType, START_PERMIT_MS } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { PromptReports } from '../../../src/session/groups/prompt-reports.js'
@@ -62,7 +62,7 @@ test('a start is reported without waiting, unless the message is settled before 
   const story = new Story()
   const [slow, quick] = [story.next(), story.next()]
   expect([story.begin(slow), story.begin(quick)]).toEqual(['after a flush', 'after a flush'])
-  story.membership.settle(quick, 'done')
+  story.membership.settle(quick, OUTCOMES.done)
   expect(story.flushed(PacketType.BEGIN)).toMatchObject([{ requestId: 0, messages: [10, 10, 11], isStored: false }])
 })
 
@@ -88,7 +88,7 @@ test('the last attempt of a suspect waits until the program has no other message
   story.flushed(PacketType.BEGIN)
   story.begin(story.next({ attempt: 2, afterCrash: 'started' }))
   expect(story.flushed(PacketType.BEGIN)).toEqual([])
-  story.membership.settle(other, 'done')
+  story.membership.settle(other, OUTCOMES.done)
   expect(story.answer().messages).toEqual([11, 11, 12])
 })
 

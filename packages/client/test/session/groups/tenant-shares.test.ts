@@ -1,4 +1,4 @@
-import { DeliveredRecords, PacketType } from '@gomq/protocol'
+import { DeliveredRecords, OUTCOMES, PacketType } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
@@ -27,7 +27,7 @@ function workerWith(mayFetchAhead: boolean, ...tenants: string[]): Membership {
 }
 
 const returned = (membership: Membership) =>
-  membership.takeSettlements().flatMap(({ outcome, messages }) => (outcome === 'returned' ? messages : []))
+  membership.takeSettlements().flatMap(({ outcome, messages }) => (outcome.kind === 'unstarted' ? messages : []))
 
 test('messages that were fetched ahead start in their order while that is fair', () => {
   const membership = workerWith(true, 'acme', 'globex', 'acme', 'acme')
@@ -39,7 +39,7 @@ test('messages that were fetched ahead start in their order while that is fair',
 function overtake(membership: Membership): HeldMessage {
   const [slow, quick] = [membership.advance(0)!, membership.advance(0)!]
   expect([slow.tenant, quick.tenant]).toEqual(['slow', 'quick'])
-  membership.settle(quick, 'done')
+  membership.settle(quick, OUTCOMES.done)
   return slow
 }
 
@@ -62,7 +62,7 @@ test('a slow tenant does not get the place of a quick one that has no more messa
 test('a slow tenant does not get the last place with a message that came behind all quick ones', () => {
   const membership = workerWith(true, 'slow', 'quick', 'quick', 'slow')
   overtake(membership)
-  membership.settle(membership.advance(0)!, 'done')
+  membership.settle(membership.advance(0)!, OUTCOMES.done)
   expect([membership.advance(0)?.offset, returned(membership)]).toEqual([undefined, [4, 3, 4]])
 })
 
@@ -72,14 +72,14 @@ test('tenants of the same speed go on fetching ahead', () => {
   const running: HeldMessage[] = []
   for (const [offset, tenant] of tenants.entries()) {
     dispatch(membership, offset, tenant)
-    if (running.push(membership.advance(0)!) === 2) membership.settle(running.shift()!, 'done')
+    if (running.push(membership.advance(0)!) === 2) membership.settle(running.shift()!, OUTCOMES.done)
   }
   expect(returned(membership)).toEqual([])
 })
 
 test('a tenant that was passed goes on when one of its messages has ended', () => {
   const membership = workerWith(true, 'slow', 'slow', 'slow', 'quick')
-  membership.settle(overtake(membership), 'done')
+  membership.settle(overtake(membership), OUTCOMES.done)
   expect([0, 1].map(() => membership.advance(0)?.offset)).toEqual([1, 2])
 })
 
@@ -114,7 +114,7 @@ test.each([
   membership.advance(0)
   membership.handleRecalled()
   membership.handleTick(nowMs - 7)
-  membership.settle(first, 'done')
+  membership.settle(first, OUTCOMES.done)
   membership.handleTick(nowMs)
   expect(membership.takeCredit()?.messages).toBe(count)
 })
@@ -130,7 +130,7 @@ test('a tenant whose messages were released no longer holds up another', () => {
 
 test('a message that has ended no longer counts against its tenant', () => {
   const membership = workerWith(true, 'acme', 'acme', 'globex')
-  membership.settle(membership.advance(0)!, 'done')
+  membership.settle(membership.advance(0)!, OUTCOMES.done)
   expect(membership.advance(0)?.tenant).toBe('acme')
 })
 
@@ -173,19 +173,19 @@ test('a quick worker fetches ahead even if the broker takes long to answer', () 
   const membership = workerWith(true)
   membership.handleTick(100)
   for (const offset of [0, 1, 2, 3]) dispatch(membership, offset, 'acme', 150)
-  for (let left = 4; left > 0; left--) membership.settle(membership.advance(150)!, 'done')
+  for (let left = 4; left > 0; left--) membership.settle(membership.advance(150)!, OUTCOMES.done)
   expect(membership.takeCredit()?.messages).toBe(membership.request.heldMax)
 })
 
 test('after a promotion a worker sends back what it has fetched ahead, and asks only for what it can start', () => {
   const membership = workerWith(true, 'acme', 'acme', 'acme', 'acme')
-  for (let left = 3; left > 0; left--) membership.settle(membership.advance(0)!, 'done')
+  for (let left = 3; left > 0; left--) membership.settle(membership.advance(0)!, OUTCOMES.done)
   membership.handlePromoted(0)
   expect([returned(membership), membership.takeRecall()]).toEqual([[4, 3, 4], true])
   membership.handleRecalled()
   membership.takeCredit()
   for (const offset of [3, 4]) dispatch(membership, offset, 'acme', 150)
-  for (let left = 2; left > 0; left--) membership.settle(membership.advance(150)!, 'done')
+  for (let left = 2; left > 0; left--) membership.settle(membership.advance(150)!, OUTCOMES.done)
   expect(membership.takeCredit()?.messages).toBe(2)
 })
 
@@ -200,7 +200,7 @@ test.for([
   membership.takeCredit()
   for (let offset = 0; offset < count; offset++) {
     dispatch(membership, offset, 'acme')
-    membership.settle(membership.advance(0)!, 'done')
+    membership.settle(membership.advance(0)!, OUTCOMES.done)
   }
   membership.handleTick(5)
   expect(membership.takeCredit()?.messages).toBe(1 + ahead)

@@ -1,12 +1,15 @@
 import {
+  type AttemptOutcome,
   bearsNoInterruption,
   FEATURE_LEVEL_HTTP_PREFETCH,
   GomqError,
+  type JobResult,
   lastAttemptOf,
   nounsOf,
+  OUTCOMES,
   randomIdentity,
-  type SettlePacket,
   START_PERMIT_MS,
+  settleOutcomeOf,
 } from '@gomq/protocol'
 import type { Identity } from '../../access/authorizer.js'
 import { Deadlines } from '../../collections/deadlines.js'
@@ -43,20 +46,16 @@ export interface TakenMessage {
 }
 
 /** How a worker settles a message. */
-export type OutcomeReport = Pick<
-  SettlePacket,
-  'outcome' | 'delayMs' | 'reason' | 'details' | 'lacksRoom' | 'results' | 'pauses'
-> & {
+export interface OutcomeReport {
+  readonly outcome: AttemptOutcome
+  /** For `done`: the result of the job. */
+  readonly results?: JobResult[] | null
   /** For `done`: whether it counts although later attempts have started. */
   readonly mayBeLate?: boolean | undefined
-  /** For `returned` without a delay: the worker is closing, and has stopped the handler. */
-  readonly handOver?: boolean | undefined
   /** For `done`: the sequence of the worker's next write of output. */
   readonly written?: number | undefined
   /** What the attempt has cost in all. */
   readonly cost?: number | undefined
-  /** @internal For `done`: the job goes on later. */
-  readonly isSuspension?: boolean | undefined
 }
 
 /** The worker that sends a receipt. */
@@ -329,16 +328,17 @@ export class HttpLeases {
     onNoted: () => void,
   ): GomqError | undefined {
     const { offset, delivery } = receipt
+    const said = settleOutcomeOf(report.outcome)
     this.charge(receipt, report.cost)
     const revoked = this.#revoked.get(offset)
     if (revoked?.delivery.number === delivery) this.#endRevoked(revoked)
     // A suspension counts as `done`, and its message may be unfinished again.
     const wasSuspended = this.#port.messages().jobs.hasSuspended(offset) && this.wasDone(receipt)
-    if (report.outcome === 'done' && !wasSuspended && this.#port.messages().jobs.lacksOutput(offset, report.written)) {
+    if (said === 'done' && !wasSuspended && this.#port.messages().jobs.lacksOutput(offset, report.written)) {
       onNoted()
       return outputLost()
     }
-    const isLate = report.mayBeLate && report.outcome === 'done' && this.#endOf(delivery, offset)?.outcome !== 'lost'
+    const isLate = report.mayBeLate && said === 'done' && this.#endOf(delivery, offset)?.outcome !== 'lost'
     const lease = this.#find(receipt, holder) ?? (isLate ? this.#findLate(receipt, holder, nowMs) : undefined)
     // A lease that had lapsed may have started again.
     this.charge(receipt, report.cost)
@@ -346,11 +346,9 @@ export class HttpLeases {
       const { httpWorker, dispatchId } = lease
       // Its permissions decide whether a dead letter may have the reason.
       httpWorker.connection.identity = holder.identity
-      // A spread would take longer than the settling.
-      const packet = Object.assign({ requestId: 0, messages: [dispatchId, offset, offset + 1] }, report)
-      if (report.outcome === 'returned' && report.delayMs === null) Object.assign(packet, this.#returnOf(lease, report))
-      this.#port.outcomeHandler.settle(httpWorker, packet, nowMs, onNoted)
-      this.#end(lease, report.outcome, nowMs)
+      const settled = { requestId: 0, messages: [dispatchId, offset, offset + 1], results: report.results }
+      this.#port.outcomeHandler.settle(httpWorker, this.#outcomeOf(lease, report.outcome), settled, nowMs, onNoted)
+      this.#end(lease, said, nowMs)
       return undefined
     }
     if (lease !== undefined) this.#drop(lease)
@@ -358,18 +356,16 @@ export class HttpLeases {
     if (isLate && (this.#port.messages().jobs.isDone(offset) ?? this.#isFinished(offset))) return undefined
     const outcome =
       this.#endOf(delivery, offset)?.outcome ?? (wasSuspended || this.#isFinished(offset) ? 'done' : 'lost')
-    return outcome === report.outcome ? undefined : this.refusalOf(receipt)
+    return outcome === said ? undefined : this.refusalOf(receipt)
   }
 
-  /** How a client reports a message that it releases: only a hand-over has a reason, and may be the message's end. */
-  #returnOf(
-    lease: Lease,
-    { handOver, reason }: OutcomeReport,
-  ): Pick<SettlePacket, 'outcome' | 'reason' | 'isUnstarted'> {
-    if (!handOver) return { outcome: 'returned', reason: null, isUnstarted: this.#unstarted.has(lease) }
-    const { policy } = this.#port.messages()
-    const outcome = bearsNoInterruption(policy.limitsOf(lease.offset)) ? 'dead' : 'returned'
-    return { outcome, reason: reason ?? policy.worded(CAUSES.closed) }
+  /** Makes the two decisions that a client with a connection makes itself. */
+  #outcomeOf(lease: Lease, reported: AttemptOutcome): AttemptOutcome {
+    if (reported.kind === 'released' && this.#unstarted.has(lease)) return OUTCOMES.unstarted
+    // A job that must not run twice cannot be handed over.
+    if (reported.kind === 'handedOver' && bearsNoInterruption(this.#port.messages().policy.limitsOf(lease.offset)))
+      return { ...reported, kind: 'dead', delayMs: null }
+    return reported
   }
 
   /** Why a receipt has no lease. */
@@ -420,16 +416,9 @@ export class HttpLeases {
     const { httpWorker, dispatchId, offset, untilMs: atMs } = lease
     const limitMs = this.#limitMsOf(offset)
     if (atMs >= lease.delivery.sinceMs + limitMs) {
-      const report: OutcomeReport = {
-        outcome: 'retry',
-        delayMs: null,
-        reason: `the worker did not end within ${limitMs} ms`,
-      }
-      this.#port.outcomeHandler.settle(
-        httpWorker,
-        { ...report, requestId: 0, messages: [dispatchId, offset, offset + 1] },
-        nowMs,
-      )
+      const outcome = { kind: 'retry', delayMs: null, reason: `the worker did not end within ${limitMs} ms` } as const
+      const settled = { requestId: 0, messages: [dispatchId, offset, offset + 1] }
+      this.#port.outcomeHandler.settle(httpWorker, outcome, settled, nowMs)
       this.#port.messages().abandonDying(offset, offset + 1)
     } else {
       const { clientId } = partsOfSessionKey(httpWorker.connection.clientId)

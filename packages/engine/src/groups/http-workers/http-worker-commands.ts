@@ -1,8 +1,18 @@
-import { GomqError, isOfQueue, nounsOf, uncountedChargeWarning } from '@gomq/protocol'
+import {
+  decodeOutcome,
+  GomqError,
+  isOfQueue,
+  nounsOf,
+  OUTCOMES,
+  type OutcomeFields,
+  type ReportedOutcome,
+  uncountedChargeWarning,
+} from '@gomq/protocol'
 import { checkWorksIn, maySeeGroup, mayWorkIn, noSuchGroup, notOwnerOf } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { HttpSuspension } from '../../job-table/job-port.js'
+import { CAUSES } from '../../records/causes.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import { becomeOwner } from '../members/first-consumer.js'
@@ -11,8 +21,10 @@ import { refusalToWork, type Taken, type TakeRequest, type Worker } from './long
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
 
 /** The outcome of one message, as a worker reports it. */
-export interface Settlement extends Omit<OutcomeReport, 'results'> {
+export interface Settlement extends Omit<OutcomeFields, 'isUnstarted'>, Omit<OutcomeReport, 'outcome' | 'results'> {
   readonly receipt: string
+  /** For `returned` without a delay: the worker is closing, and has stopped the handler. */
+  readonly handOver?: boolean | undefined
   /** The result of a job, as msgpack. Ignored for other messages, and for other outcomes than `done`. */
   readonly result: Uint8Array | null
   /** Lines for the log of a job. */
@@ -35,9 +47,6 @@ type ReceiptStep = (
   index: number,
   onNoted: () => void,
 ) => GomqError | undefined
-
-const SUSPENDED = { outcome: 'done', delayMs: null, reason: null, isSuspension: true } as const
-const RETURNED = { outcome: 'returned', delayMs: null, reason: null } as const
 
 /**
  * The commands of workers that have no connection: they take messages for a time, and extend or settle them by receipt.
@@ -81,7 +90,13 @@ export class HttpWorkerCommands {
       const receipts = [...(taken?.messages.values() ?? [])].map(({ receipt }) => receipt)
       taken = undefined
       const step: ReceiptStep = (coordinator, receipt, _, onNoted) =>
-        coordinator.httpLeases.settle(receipt, RETURNED, holderOf(request), delivery.nowMs, onNoted)
+        coordinator.httpLeases.settle(
+          receipt,
+          { outcome: OUTCOMES.released },
+          holderOf(request),
+          delivery.nowMs,
+          onNoted,
+        )
       if (receipts.length > 0) this.#forEach(undefined, receipts, step, () => undefined)
     }
     const end = (answer: Taken | GomqError) => {
@@ -162,9 +177,10 @@ export class HttpWorkerCommands {
     const holder = holderOf(worker)
     const step: ReceiptStep = (coordinator, receipt, index, onNoted) => {
       const item = items[index]!
-      const { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, handOver, written, log, cost } = item
+      const { mayBeLate, written, log, cost } = item
+      const outcome = outcomeOf(item, coordinator)
       warnOfCost(worker, coordinator, cost)
-      if (pauses === 'tenant' && coordinator.settings.tenants === undefined) {
+      if (outcome.kind === 'paused' && outcome.whole === 'tenant' && coordinator.settings.tenants === undefined) {
         onNoted()
         return new GomqError(
           'INVALID_ARGUMENT',
@@ -175,19 +191,7 @@ export class HttpWorkerCommands {
         this.#reports.addLines(coordinator.name, receipt.offset, log)
       const result = item.result && { offset: receipt.offset, value: item.result, code: null, error: null }
       if (result && jobPort.changes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
-      const report = {
-        outcome,
-        delayMs,
-        reason,
-        details,
-        lacksRoom,
-        pauses,
-        mayBeLate,
-        handOver,
-        written,
-        cost,
-        results: result && [result],
-      }
+      const report = { outcome, mayBeLate, written, cost, results: result && [result] }
       return coordinator.httpLeases.settle(receipt, report, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)
@@ -234,7 +238,7 @@ export class HttpWorkerCommands {
     const { delivery, jobPort } = this.#context
     const { name, httpLeases, messages } = coordinator
     const settle = () =>
-      httpLeases.settle(receipt, { ...SUSPENDED, ...report }, holderOf(worker), delivery.nowMs, () => {})
+      httpLeases.settle(receipt, { outcome: OUTCOMES.suspended, ...report }, holderOf(worker), delivery.nowMs, () => {})
     // The request is repeated, or the job has ended in another way.
     if (messages.jobs.isObsolete(receipt.offset, false) || httpLeases.wasDone(receipt)) {
       const isAcked = messages.jobs.isDone(receipt.offset) && messages.jobs.storedAt(receipt.offset)?.attempt !== 0
@@ -301,6 +305,13 @@ export class HttpWorkerCommands {
     for (const name of names) handleGroup(name)
     handleGroupEnded()
   }
+}
+
+/** In a SETTLE any reason marks a hand-over. Over HTTP only `handOver` does, and its reason is optional. */
+function outcomeOf(item: Settlement, { messages }: GroupCoordinator): ReportedOutcome {
+  if (item.handOver) return decodeOutcome({ ...item, reason: item.reason ?? messages.policy.worded(CAUSES.closed) })
+  const outcome = decodeOutcome(item)
+  return outcome.kind === 'handedOver' ? OUTCOMES.released : outcome
 }
 
 /** Returns a function that calls `run` when it has been called `count` times. */

@@ -1,4 +1,4 @@
-import { GomqError, nounsOf, type Suspension, type TransactionAck, type TransactPacket } from '@gomq/protocol'
+import { GomqError, nounsOf, OUTCOMES, type Suspension, type TransactionAck, type TransactPacket } from '@gomq/protocol'
 import { countOf } from '../../collections/flat-ranges.js'
 import type { Connection } from '../../connections/connection.js'
 import type { Subscription } from '../../delivery/subscription.js'
@@ -118,19 +118,11 @@ export class PacketAcks implements Acks {
         `the ${message} at offset ${cancelled} is cancelled; nothing of the transaction is stored`,
       )
     const { results } = this.#packet
-    const settled = {
-      outcome: 'done',
-      messages,
-      delayMs: null,
-      reason: null,
-      requestId: 0,
-      results,
-      isSuspension,
-    } as const
+    const outcome = isSuspension ? OUTCOMES.suspended : OUTCOMES.done
     return {
       coordinator,
       ranges: messages.filter((_, i) => i % 3 > 0),
-      settle: (nowMs) => coordinator.outcomeHandler.settle(member, settled, nowMs),
+      settle: (nowMs) => coordinator.outcomeHandler.settle(member, outcome, { requestId: 0, messages, results }, nowMs),
     }
   }
 
