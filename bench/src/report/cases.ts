@@ -74,6 +74,7 @@ export const REPORTED_TABLES: Readonly<Record<string, readonly number[]>> = {
   network: [0],
   recovery: [0],
   'flows-and-queues': [0],
+  'python-workers': [2_000],
   features: [100_000],
   'cold-backlog': [20_000],
   // The fastest system needs more than a second for these.
@@ -159,8 +160,13 @@ export function rangeOf({ runsOf }: Metric, figure: Figure): string {
   return `${roughly(Math.min(...runsOf(figure)))} to ${roughly(Math.max(...runsOf(figure)))}`
 }
 
-/** How a figure stands to another one, as a ratio of at least 1 with its direction: `2.5 × better`. */
-export function comparisonOf({ of, isMoreBetter }: Metric, figure: Figure, other: Figure): string {
+/**
+ * How a figure stands to another one, as a ratio of at least 1 with its direction: `2.5 × better`. It has no ratio if
+ * their runs overlap.
+ */
+export function comparisonOf({ of, runsOf, isMoreBetter }: Metric, figure: Figure, other: Figure): string {
+  const [own, theirs] = [runsOf(figure), runsOf(other)]
+  if (Math.min(...own) < Math.max(...theirs) && Math.min(...theirs) < Math.max(...own)) return 'within the noise'
   const ratio = isMoreBetter ? of(figure) / of(other) : of(other) / of(figure)
   const times = roughly(Math.max(ratio, 1 / ratio))
   return times === '1' ? 'the same' : `${times} × ${ratio > 1 ? 'better' : 'worse'}`

@@ -22,7 +22,7 @@ export const gomqCluster: System = {
   durability: 'fdatasync of 3 before ack',
   setup: 'as gomq, three brokers over one etcd; all four and the clients share the machine',
   missing: (mayInstall) => missingProgram('etcd', 'etcd-server', mayInstall),
-  version: () => 'GoMQ of this commit',
+  version: () => 'that of the run',
   start: (workDirectory) => startCluster(workDirectory, false),
   prepare: prepareGomq,
   connect: connectGomq,

@@ -55,7 +55,7 @@ export const gomq: System = {
   durability: 'fdatasync before ack',
   setup: 'defaults; `publishAll`; read and acknowledged in groups',
   missing: () => undefined,
-  version: () => 'GoMQ of this commit',
+  version: () => 'that of the run',
   start: (workDirectory, isProfiled) => startGomq(workDirectory, isProfiled),
   prepare: prepareGomq,
   connect: connectGomq,

@@ -20,6 +20,14 @@ test('a rate stands beside the best peer that syncs and the best that does not, 
   ])
 })
 
+test('no system is called better if the runs of both overlap', () => {
+  const own = figureOf('gomq', 2000, { ratesPerSec: [500, 2000, 2500] })
+  const figures = [own, figureOf('slow', 600, { ratesPerSec: [550, 600, 700] })]
+  expect(rowsOf(summaryTable(resultsOf([comparisonOf('rate', figures)])))[0]![3]).toBe(
+    'slow 600: GoMQ is within the noise',
+  )
+})
+
 test('a peer that is not the best has its figure too', () => {
   const results = resultsOf([comparisonOf('rate', [figureOf('gomq', 3), figureOf('slow', 1), figureOf('fast', 2)])])
   const systems = results.systems.map((system) => ({ ...system, durability: 'none' }))
