@@ -1,4 +1,4 @@
-import { topicOf } from '@gomq/protocol'
+import { PacketType, topicOf } from '@gomq/protocol'
 import { UserAuthorizer } from './access/user-authorizer.js'
 import { IdempotentCalls } from './calls/idempotent-calls.js'
 import { Connections } from './connections/connections.js'
@@ -154,8 +154,12 @@ export function createParts(options: EngineOptions, role: LeaderRole): EnginePar
       answers: state.answers,
       nowMs: () => context.delivery.nowMs,
       send: (connectionId, packet) => context.send(connectionId, packet),
-      whenInForce: (request, then) =>
-        'type' in request && mayRecall(request) ? consumerGroups.afterAllRecalls(request.group, then) : then(),
+      whenInForce: (request, then) => {
+        if (!('type' in request)) then()
+        else if (request.type === PacketType.QUEUEREQ && request.action === 'delete') jobs.whenSwept(then)
+        else if (mayRecall(request)) consumerGroups.afterAllRecalls(request.group, then)
+        else then()
+      },
       handleDone: (connection, request, answer) => context.notifyEnded(connection, request, undefined, answer),
     }),
     send: (connectionId, packet, record) => held.send(connectionId, packet, record),

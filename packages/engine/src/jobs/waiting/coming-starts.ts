@@ -5,7 +5,10 @@ import type { JobAttributes } from '../../state/jobs/job.js'
 import type { JobScans } from '../operating/job-scans.js'
 import type { QueueWaitReasons } from './queue-wait-reasons.js'
 
-/** Reports whether an idle worker can expect another job of its queue. It checks no permissions. */
+/**
+ * Serves a worker's event `drained`: reports whether an idle worker can expect another job of its queue, so that the
+ * event must not fire yet. It checks no permissions.
+ */
 export class ComingStarts {
   readonly #context: EngineContext
   readonly #waits: QueueWaitReasons
@@ -18,8 +21,8 @@ export class ComingStarts {
   }
 
   /**
-   * Searches for a due job that starts within this time, without an operator. Any wait for a rate limit counts, and
-   * under a rate limit a retry counts before it is due.
+   * Searches for a due job that starts within this time, without an operator. As the description of `drained`
+   * says, any wait for a rate limit counts, and under a rate limit a retry counts before it is due.
    */
   find(group: string, withinMs: number, then: (isFound: boolean) => void): void {
     const { state, delivery } = this.#context
