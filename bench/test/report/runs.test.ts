@@ -44,7 +44,9 @@ test('the README shows the long replay, and names the machine of its own rows', 
   const newer = { ...resultsOf([publish]), tables, tableRuns: { 'cold-backlog': LATER, 'long-replay': LATER } }
   const files = reportFiles(withReplaced(stored, newer))
   expect(files.get('README.md')).toMatch(/\*\*70\*\*.*\n\nEach figure .*\(other, .* has 250,000 messages/)
-  expect(files.get('docs/benchmarks/index.md')).toMatch(/replay of a topic +\| +40 [\s\S]*replay of a topic +\| +70 /)
+  expect(files.get('docs/benchmarks/index.md')).toMatch(
+    /replay of 250,000 messages +\| +70 .*\n.*replay of a topic +\| +40 /,
+  )
 })
 
 test('a workload that could not run replaces nothing', () => {
