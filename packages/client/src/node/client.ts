@@ -270,11 +270,12 @@ export class GomqClient {
   ): Promise<Subscription | GroupSubscription> {
     if (options !== null && 'group' in Object(options)) {
       const { group } = options as GroupOptions
-      return this.#consumers.join(
+      const consumer = await this.#consumers.join(
         filters,
         options as GroupOptions,
         this.#hooks.ofDeliveries(filters, { group, isWorker: false }),
       )
+      return consumer.subscription
     }
     const request = subscribeRequest(filters, options, this.#options.isAlwaysDurable)
     const source = { group: undefined, subscription: request.name ?? undefined, isWorker: false }

@@ -6,8 +6,8 @@ import type { SubscriptionRequest, SubscriptionState } from '../session/subscrib
 import { abortError, onAbort, withSignal } from './abort.js'
 import type { ClientDriver } from './client-driver.js'
 import type { GroupPort } from './groups/group.js'
+import { GroupConsumer, type GroupConsumerOwner } from './groups/group-consumer.js'
 import { type GroupOptions, groupRequest } from './groups/group-options.js'
-import { GroupSubscription, type GroupSubscriptionOwner } from './groups/group-subscription.js'
 import { thisProcess } from './groups/this-process.js'
 import type { HookedDeliveries } from './hooks.js'
 import * as internal from './member-keys.js'
@@ -22,7 +22,7 @@ const endedMembers = new FinalizationRegistry<number>((memberId) => localMembers
 export interface ConsumersPort extends Pick<SubscriptionOwner, 'publish'> {
   readonly groups: GroupPort
   /** @internal */
-  readonly commit: GroupSubscriptionOwner['commit']
+  readonly commit: GroupConsumerOwner['commit']
   readonly settingWarnings: SettingWarnings
 }
 
@@ -71,7 +71,8 @@ export class Consumers {
       subscription[internal.attach](state)
     })
     const leave = () => void this.#unsubscribe(state, false).catch(() => {})
-    return untilAborted(subscription, opened, signal, leave)
+    await untilAborted((listener) => subscription[internal.onEnd](listener), opened, signal, leave)
+    return subscription
   }
 
   async join<T>(
@@ -81,7 +82,7 @@ export class Consumers {
     consumer: 'loop' | 'worker' | 'batchWorker' = 'loop',
     kinds?: () => string[] | undefined,
     slots?: () => number,
-  ): Promise<GroupSubscription<T>> {
+  ): Promise<GroupConsumer<T>> {
     const request = {
       ...groupRequest(filters, options),
       consumer,
@@ -98,7 +99,7 @@ export class Consumers {
       new Promise<void>((resolve, reject) =>
         this.#driver.session.leave(membership, { resolve, reject }, this.#driver.clock.nowMs()),
       )
-    const subscription = new GroupSubscription<T>(
+    const joined = new GroupConsumer<T>(
       {
         ...this.#port.groups,
         parsesJson: options.parseJson ?? false,
@@ -137,24 +138,24 @@ export class Consumers {
     )
     let membership!: Membership
     const joining = new Promise<Membership>((resolve, reject) => {
-      membership = this.#driver.session.join(
-        request,
-        subscription[internal.listener],
-        { resolve, reject },
-        this.#driver.clock.nowMs(),
-      )
-      subscription[internal.attach](membership)
+      membership = this.#driver.session.join(request, joined.listener, { resolve, reject }, this.#driver.clock.nowMs())
+      joined.attach(membership)
       localMembers().add(membership.memberId)
       endedMembers.register(membership, membership.memberId)
     })
-    await untilAborted(subscription, joining, signal, () => void leave(membership))
-    const { filters: topics = [], deadLetterTopic = '' } = subscription.settings ?? {}
+    await untilAborted(
+      (listener) => joined.onEnd(listener),
+      joining,
+      signal,
+      () => void leave(membership),
+    )
+    const { filters: topics = [], deadLetterTopic = '' } = joined.settings ?? {}
     if (topics.includes(deadLetterTopic))
       warnOnce(
         `dead letters of ${options.group}`,
         `the group ${JSON.stringify(options.group)} gets no message of ${JSON.stringify(deadLetterTopic)}, because that is its deadLetterTopic; read that topic with another group`,
       )
-    return subscription
+    return joined
   }
 
   #unsubscribe(state: SubscriptionState, forget: boolean): Promise<void> {
@@ -165,25 +166,24 @@ export class Consumers {
 }
 
 /**
- * Resolves with the subscription when the broker has confirmed it. If `signal` fires, before that or later, the
+ * Resolves when the broker has confirmed a subscription. If `signal` fires, before that or later, the
  * subscription ends.
  *
  * @param leave  ends the subscription
  * @throws GomqError ABORTED, or why the broker refused it
  */
-async function untilAborted<S extends Subscription | GroupSubscription>(
-  subscription: S,
+async function untilAborted(
+  onEnd: (listener: () => void) => void,
   opened: Promise<unknown>,
   signal: AbortSignal | null | undefined,
   leave: () => void,
-): Promise<S> {
+): Promise<void> {
   await withSignal(opened, signal, 'subscribe', leave)
   if (signal) {
     // The signal may have fired after the broker's answer.
     if (signal.aborted) leave()
-    subscription[internal.onEnd](onAbort(signal, leave))
+    onEnd(onAbort(signal, leave))
   }
-  return subscription
 }
 
 function missedQos0Text(group: string): string {

@@ -14,7 +14,6 @@ export {
   group as groupKey,
   isClosed as isClosedKey,
   recordOrigin as recordOriginKey,
-  takesDeaths,
   target as targetKey,
 } from './member-keys.js'
 export { checkIfOptions, refuseUnknown } from './options/extra-options.js'
@@ -26,3 +25,4 @@ export { skipWildcardWarnings } from './subscribing/wildcard-warning.js'
 export { type BrokerView, type Fence, type FencedAck, fenceOf, type LogPosition } from './transactions/fence.js'
 export { areOtherLogs, isSameLog, logViewOf, otherLogText, viewerOf } from './transactions/log-view.js'
 export { runsOnce } from './workers/last-attempt.js'
+export { leaveDeathsToOthers } from './workers/worker.js'

@@ -5,18 +5,12 @@
 export const access: unique symbol = Symbol.for('gomq.member.access')
 /** A member of `GroupMessage` and `Message`. */
 export const acknowledge: unique symbol = Symbol.for('gomq.member.acknowledge')
-/** A member of `GroupSubscription`. */
-export const answerFor: unique symbol = Symbol.for('gomq.member.answerFor')
-/** A member of `GroupSubscription` and `Subscription`. */
+/** A member of `Subscription`. */
 export const attach: unique symbol = Symbol.for('gomq.member.attach')
 /** A member of `GroupMessage`. Read it only on messages that this copy of the package has made. */
 export const attempt: unique symbol = Symbol.for('gomq.member.attempt')
 /** A member of `Job`. */
 export const awaitsOtherThan: unique symbol = Symbol.for('gomq.member.awaitsOtherThan')
-/** A member of `GroupSubscription`. */
-export const begin: unique symbol = Symbol.for('gomq.member.begin')
-/** A member of `GroupSubscription`. */
-export const beginAll: unique symbol = Symbol.for('gomq.member.beginAll')
 /** A member of `GroupMessage`. */
 export const cancel: unique symbol = Symbol.for('gomq.member.cancel')
 /** A member of `TypedTopic`. */
@@ -24,9 +18,7 @@ export const checkValue: unique symbol = Symbol.for('gomq.member.checkValue')
 /** A member of `QueueJob`. */
 export const checkWith: unique symbol = Symbol.for('gomq.member.checkWith')
 /** A member of `Worker`. */
-export const checksFirst: unique symbol = Symbol.for('gomq.member.checksFirst')
-/** A member of `GroupSubscription`. */
-export const expectsJobWithin: unique symbol = Symbol.for('gomq.member.expectsJobWithin')
+export const eventRules: unique symbol = Symbol.for('gomq.member.eventRules')
 /** A member of `GroupMessage`. */
 export const failure: unique symbol = Symbol.for('gomq.member.failure')
 /** A member of `GomqClient`. */
@@ -35,27 +27,19 @@ export const fencePort: unique symbol = Symbol.for('gomq.member.fencePort')
 export const group: unique symbol = Symbol.for('gomq.member.group')
 /** A member of `GroupMessage`. */
 export const handleCommit: unique symbol = Symbol.for('gomq.member.handleCommit')
-/** A member of `GroupSubscription`. */
-export const handlePromoted: unique symbol = Symbol.for('gomq.member.handlePromoted')
 /** A member of `Message`. */
 export const handleUpdated: unique symbol = Symbol.for('gomq.member.handleUpdated')
-/** A member of `GroupSubscription`. */
-export const hasKinds: unique symbol = Symbol.for('gomq.member.hasKinds')
 /** A member of `GomqClient`. */
 export const isClosed: unique symbol = Symbol.for('gomq.member.isClosed')
 /** A member of `GroupMessage`. */
 export const isHandedOver: unique symbol = Symbol.for('gomq.member.isHandedOver')
-/** A member of `GroupSubscription`. */
-export const isFlushDue: unique symbol = Symbol.for('gomq.member.isFlushDue')
-/** A member of `GroupSubscription` and `Subscription`. */
+/** A member of `Subscription`. */
 export const listener: unique symbol = Symbol.for('gomq.member.listener')
 /** A member of `Group`, `Queue` and `TypedTopic`. */
 export const logViewer: unique symbol = Symbol.for('gomq.member.logViewer')
 /** A member of `Schedules`. */
 export const ofQueue: unique symbol = Symbol.for('gomq.member.ofQueue')
-/** A member of `GroupSubscription`. */
-export const onDeath: unique symbol = Symbol.for('gomq.member.onDeath')
-/** A member of `GroupSubscription` and `Subscription`. */
+/** A member of `Subscription`. */
 export const onEnd: unique symbol = Symbol.for('gomq.member.onEnd')
 /** A member of `GomqClient`. */
 export const open: unique symbol = Symbol.for('gomq.member.open')
@@ -65,16 +49,10 @@ export const origin: unique symbol = Symbol.for('gomq.member.origin')
 export const outcome: unique symbol = Symbol.for('gomq.member.outcome')
 /** A member of `Job`. */
 export const openOutput: unique symbol = Symbol.for('gomq.member.openOutput')
-/** A member of `Worker`. */
-export const parseDead: unique symbol = Symbol.for('gomq.member.parseDead')
 /** A member of `Message`. */
 export const parsesJson: unique symbol = Symbol.for('gomq.member.parsesJson')
 /** A member of `Schedules`. */
 export const put: unique symbol = Symbol.for('gomq.member.put')
-/** A member of `GroupSubscription`. */
-export const requeue: unique symbol = Symbol.for('gomq.member.requeue')
-/** A member of `GroupSubscription`. */
-export const resetCredit: unique symbol = Symbol.for('gomq.member.recallCredit')
 /** A member of `Message`. */
 export const record: unique symbol = Symbol.for('gomq.member.record')
 /** A member of `Message`. */
@@ -83,14 +61,8 @@ export const recordOrigin: unique symbol = Symbol.for('gomq.member.recordOrigin'
 export const renewed: unique symbol = Symbol.for('gomq.member.renewed')
 /** A member of `QueueJob`. */
 export const saveWith: unique symbol = Symbol.for('gomq.member.saveWith')
-/** A member of `GroupSubscription`. */
-export const takeNext: unique symbol = Symbol.for('gomq.member.takeNext')
-/** A member of `Worker`. */
-export const takesDeaths: unique symbol = Symbol.for('gomq.member.takesDeaths')
 /** A member of `Queue`. */
 export const target: unique symbol = Symbol.for('gomq.member.target')
-/** A member of `Worker`. */
-export const emitActive: unique symbol = Symbol.for('gomq.member.emitActive')
 /** A member of `Message`. */
 export const toBatch: unique symbol = Symbol.for('gomq.member.toBatch')
 /** A member of `GroupMessage` and `Message`. */

@@ -1,7 +1,6 @@
 import { DeliveredRecords, type DispatchPacket, GROUP_DEFAULTS, PacketType } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { GroupSubscription } from '../../src/node/groups/group-subscription.js'
-import * as internal from '../../src/node/member-keys.js'
+import { GroupConsumer } from '../../src/node/groups/group-consumer.js'
 import { Membership } from '../../src/session/groups/membership.js'
 import type { MembershipListener } from '../../src/session/groups/membership-request.js'
 import { batchAt } from './scripted-broker.js'
@@ -28,7 +27,7 @@ export function memberWith(
   values: readonly string[],
   consumer: 'loop' | 'worker' = 'loop',
   handleSent: () => void = () => {},
-): { subscription: GroupSubscription; membership: Membership } {
+): { subscription: GroupConsumer; membership: Membership } {
   let isFlushDue = false
   const owner = {
     nowMs: () => 0,
@@ -54,9 +53,9 @@ export function memberWith(
     handleMissed: () => {},
     handlePassedOver: () => undefined,
   }
-  const subscription = new GroupSubscription(owner, false)
-  const membership = joinedMembership(subscription[internal.listener], consumer)
-  subscription[internal.attach](membership)
+  const subscription = new GroupConsumer(owner, false)
+  const membership = joinedMembership(subscription.listener, consumer)
+  subscription.attach(membership)
   dispatch(membership, 1, values)
   return { subscription, membership }
 }

@@ -1,5 +1,5 @@
 import type { GroupMessage, SubscribeFrom, Worker } from '@gomq/client'
-import { takesDeaths } from '@gomq/client/internal'
+import { leaveDeathsToOthers } from '@gomq/client/internal'
 import { type Command, Option } from 'commander'
 import { withBroker } from '../../connecting/connection.js'
 import { globalsOf } from '../../connecting/globals.js'
@@ -97,8 +97,8 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
     worker.on('failed', ({ message, error }) =>
       report(message, `has failed in attempt ${message.attempt}: ${error.name}`),
     )
-    // The application may have to clean up after a job that has died without a worker. The field is internal.
-    Object.assign(worker, { [takesDeaths]: false })
+    // The application may have to clean up after a job that has died without a worker.
+    leaveDeathsToOthers(worker)
     worker.on('dead', ({ message, error }) =>
       report(message, `${queue === undefined ? 'becomes a dead letter' : 'is dead'}: ${error.name}`),
     )

@@ -185,11 +185,12 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
       parseJson: true,
     } as WorkerOptions
     const checked = jobHandler(this[internal.target], handler, 'batch' in all && all.batch != null, (job) =>
-      worker[internal.emitActive](job),
+      rules.emitActive(job),
     )
     const worker: Worker = this.#port.worker(all, checked)
-    worker[internal.checksFirst] = checked !== handler
-    worker[internal.parseDead] = async (job) => parseJob(this[internal.target], job)
+    const rules = worker[internal.eventRules]
+    rules.checksFirst = checked !== handler
+    rules.parseDead = async (job) => parseJob(this[internal.target], job)
     return worker as QueueWorker<Value, Result>
   }
 

@@ -1,5 +1,4 @@
-import type { GroupSubscription } from '../groups/group-subscription.js'
-import * as internal from '../member-keys.js'
+import type { GroupConsumer } from '../groups/group-consumer.js'
 import { after } from '../timer.js'
 import type { RunningMessages } from './running-messages.js'
 import type { WorkerClosing } from './worker-closing.js'
@@ -18,7 +17,7 @@ interface DrainedParts<T> {
   readonly running: RunningMessages<T>
   readonly closing: WorkerClosing<T>
   /** Undefined until the worker has joined. */
-  subscription(): GroupSubscription<T> | undefined
+  consumer(): GroupConsumer<T> | undefined
 }
 
 /** Emits `drained` when a worker has been idle for a while, its outcomes are stored, and no job is due soon. */
@@ -38,15 +37,15 @@ export class DrainedEvent<T> {
    * @param isFirst  whether the worker has had no job yet
    */
   schedule(isFirst = false): void {
-    const { isQueue, listeners, running, subscription } = this.#parts
+    const { isQueue, listeners, running, consumer } = this.#parts
     if (running.busyLoops + this.#storingCount > 0 || !listeners.has('drained')) return
     this.cancel()
     let isIdle = true
     const stop = after(DRAINED_MS, async () => {
       const expectsJob =
         isQueue &&
-        (await subscription()!
-          [internal.expectsJobWithin](SOON_MS, isFirst)
+        (await consumer()!
+          .expectsJobWithin(SOON_MS, isFirst)
           .catch((error) => isFirst || error.code !== 'NOT_AUTHORIZED'))
       if (!isIdle) return
       if (expectsJob) this.schedule(isFirst)
@@ -60,8 +59,8 @@ export class DrainedEvent<T> {
 
   /** A worker with kinds may never get a job, because all that wait are of other kinds. */
   scheduleFirst(): void {
-    const { closing, subscription } = this.#parts
-    if (this.#stopTimer === undefined && !closing.hasStarted && subscription()?.[internal.hasKinds]) this.schedule(true)
+    const { closing, consumer } = this.#parts
+    if (this.#stopTimer === undefined && !closing.hasStarted && consumer()?.hasKinds) this.schedule(true)
   }
 
   /** Holds the event back until the broker has answered an outcome. */

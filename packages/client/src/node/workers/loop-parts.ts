@@ -1,7 +1,6 @@
+import type { GroupConsumer } from '../groups/group-consumer.js'
 import type { GroupMessage } from '../groups/group-message.js'
-import type { GroupSubscription } from '../groups/group-subscription.js'
 import type { HookedDeliveries } from '../hooks.js'
-import * as internal from '../member-keys.js'
 import type { HandlerThreads } from '../threads/handler-threads.js'
 import type { DrainedEvent } from './drained-event.js'
 import type { EventLoopTurns } from './event-loop-turns.js'
@@ -14,7 +13,7 @@ import type { WorkerLoops } from './worker-loops.js'
 /** What the loops of a worker share. */
 export interface LoopParts<T> {
   readonly group: string
-  readonly subscription: GroupSubscription<T>
+  readonly consumer: GroupConsumer<T>
   readonly loops: WorkerLoops
   readonly running: RunningMessages<T>
   readonly closing: WorkerClosing<T>
@@ -32,7 +31,7 @@ export interface LoopParts<T> {
 /** Releases the messages that a loop has waited for, if the concurrency was lowered meanwhile. Then the loop ends. */
 export function releasesIfSurplus<T>(parts: LoopParts<T>, messages: readonly GroupMessage<T>[], loop: number): boolean {
   if (!parts.loops.retires(loop)) return false
-  for (const message of messages) parts.subscription[internal.requeue](message)
+  for (const message of messages) parts.consumer.requeue(message)
   parts.drained.schedule()
   return true
 }

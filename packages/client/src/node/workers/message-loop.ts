@@ -15,7 +15,7 @@ const THREAD_PAUSE_MS = 5_000
 export class MessageLoop<T> {
   readonly #parts: LoopParts<T>
   /** Resolves when the worker gets no more messages. */
-  #subscriptionEnd: Promise<void> | undefined
+  #consumerEnd: Promise<void> | undefined
 
   constructor(parts: LoopParts<T>) {
     this.#parts = parts
@@ -30,10 +30,10 @@ export class MessageLoop<T> {
 
   /** The steps are in one function, because each further async function would cost every message a promise. */
   async #workOnMessages(loop: number, call: Call<T>): Promise<void> {
-    const { subscription, loops, running, closing, turns, runner, threads, hooks, outcomes, drained } = this.#parts
+    const { consumer, loops, running, closing, turns, runner, threads, hooks, outcomes, drained } = this.#parts
     while (!loops.retires(loop)) {
       // 1. Take a message.
-      const waiting = subscription[internal.takeNext]()
+      const waiting = consumer.takeNext()
       const message = waiting ?? (await this.#waitForNext())
       if (message === undefined || (message !== waiting && releasesIfSurplus(this.#parts, [message], loop))) return
       drained.cancel()
@@ -41,18 +41,18 @@ export class MessageLoop<T> {
 
       // 2. Wait until it may start: for a thread, the event loop and the broker.
       const isReady = turns.pending === undefined && threads === undefined
-      let answer = isReady ? subscription[internal.begin](message, message === waiting) : undefined
+      let answer = isReady ? consumer.begin(message, message === waiting) : undefined
       let threadError: unknown
       // The start of a thread is no part of the attempt.
       const releaseThread = threads && (await threads.reserve().catch((error) => void (threadError = error)))
       if (threadError !== undefined) answer = 'never'
       while (answer === undefined || answer === 'later') {
-        if (answer === 'later') await subscription[internal.answerFor](message)
+        if (answer === 'later') await consumer.answerFor(message)
         // Checks again after each wait: another loop's handler may have blocked the event loop meanwhile. So the
         // handler must start directly after the last check.
         while (turns.pending !== undefined) await turns.pending
-        if (closing.hasStarted) subscription[internal.requeue](message)
-        answer = subscription[internal.begin](message, false)
+        if (closing.hasStarted) consumer.requeue(message)
+        answer = consumer.begin(message, false)
       }
       releaseThread?.()
 
@@ -89,7 +89,7 @@ export class MessageLoop<T> {
       // 4. Get ready for the next message.
       running.busyLoops--
       if (threadError !== undefined) await this.#handleUnusable(message, threadError)
-      if (subscription[internal.isFlushDue]) {
+      if (consumer.isFlushDue) {
         // Sends the acknowledgement before the next handler, which may end the process. The first microtask builds the
         // packet, and the second one writes it.
         await undefined
@@ -100,8 +100,8 @@ export class MessageLoop<T> {
   }
 
   async #waitForNext(): Promise<GroupMessage<T> | undefined> {
-    const { subscription, turns } = this.#parts
-    const { value } = await subscription.next()
+    const { consumer, turns } = this.#parts
+    const { value } = await consumer.next()
     turns.handleTurned()
     return value
   }
@@ -124,11 +124,11 @@ export class MessageLoop<T> {
    * @throws UnusableHandler  there is no other thread
    */
   async #handleUnusable(message: GroupMessage<T>, error: unknown): Promise<void> {
-    const { group, subscription, threads } = this.#parts
-    subscription[internal.requeue](message)
+    const { group, consumer, threads } = this.#parts
+    consumer.requeue(message)
     if (threads!.isEmpty) throw error
     warnOnce(`thread of ${group}`, `${asError(error).message}; the worker goes on with its other threads`)
-    this.#subscriptionEnd ??= new Promise((resolve) => subscription[internal.onEnd](resolve))
-    await atMost(THREAD_PAUSE_MS, this.#subscriptionEnd)
+    this.#consumerEnd ??= new Promise((resolve) => consumer.onEnd(resolve))
+    await atMost(THREAD_PAUSE_MS, this.#consumerEnd)
   }
 }

@@ -12,9 +12,9 @@
 
 import { GomqError, isOfQueue, queueOf } from '@gomq/protocol'
 import { onAbort } from '../abort.js'
+import type { GroupConsumer } from '../groups/group-consumer.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import { GROUP_RULES, type GroupOptions } from '../groups/group-options.js'
-import type { GroupSubscription } from '../groups/group-subscription.js'
 import type { HookedDeliveries } from '../hooks.js'
 import * as internal from '../member-keys.js'
 import { CLOSE_RULES, type CloseOptions } from '../options/close-options.js'
@@ -66,6 +66,18 @@ export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
   readonly signal?: AbortSignal
 }
 
+/** What a queue or gomqctl changes about the events of its worker. */
+interface EventRules<T> {
+  /** Whether a listener for `dead` also gets jobs that die without a worker. Only one worker gets each. */
+  takesDeaths: boolean
+  /** Gives such a job the value that a handler would get. */
+  parseDead?: (job: GroupMessage) => Promise<unknown>
+  /** Whether the handler checks each job first, and calls {@link emitActive} itself. */
+  checksFirst: boolean
+  /** Emits `active`, once for each attempt. */
+  readonly emitActive: (message: GroupMessage<T>) => void
+}
+
 /**
  * Does the work for one message, and may be async. When it returns, the message is done, and a job has the returned
  * value as its result. When it throws, the message is tried again.
@@ -97,13 +109,16 @@ export class Worker<T = unknown> {
    * for another reason. If the program neither handles this promise nor listens to `error`, the rejection ends the
    * process, so that no worker stops unnoticed.
    */
-  readonly done: Promise<void>;
-  /** Gives a job that has died without a worker the value that a handler would get. @internal */
-  [internal.parseDead]: ((job: GroupMessage) => Promise<unknown>) | undefined;
-  /** Whether a listener for `dead` also gets jobs that die without a worker. Only one worker gets each. @internal */
-  [internal.takesDeaths] = true;
-  /** Whether a schema checks each job before the handler, and then calls {@link emitActive}. @internal */
-  [internal.checksFirst] = false
+  readonly done: Promise<void>
+  /** @internal */
+  readonly [internal.eventRules]: EventRules<T> = {
+    takesDeaths: true,
+    checksFirst: false,
+    emitActive: (message) => {
+      if (this.#listeners.has('active') && message[internal.attempt].announce())
+        this.#listeners.emit('active', { message })
+    },
+  }
   readonly #group: string
   /** The queue or group, as an error names it. */
   readonly #name: string
@@ -121,15 +136,15 @@ export class Worker<T = unknown> {
   readonly #drained: DrainedEvent<T>
   readonly #closing: WorkerClosing<T>
   /** Resolves with undefined if the worker is closed before it has joined. */
-  readonly #subscribing: Promise<GroupSubscription<T> | undefined>
+  readonly #subscribing: Promise<GroupConsumer<T> | undefined>
   /** Set when the worker has joined. */
-  #subscription: GroupSubscription<T> | undefined
+  #consumer: GroupConsumer<T> | undefined
   /** Removes the listener from the option `signal`. */
   #forgetSignal: (() => void) | undefined
 
   /** @ignore */
   constructor(
-    subscribe: (options: GroupOptions, slots?: () => number) => Promise<GroupSubscription<T>>,
+    subscribe: (options: GroupOptions, slots?: () => number) => Promise<GroupConsumer<T>>,
     given: WorkerOptions & { readonly batch?: BatchOptions },
     handler: WorkHandler<T> | HandlerFile | CheckedFile,
     hooks?: HookedDeliveries,
@@ -149,14 +164,14 @@ export class Worker<T = unknown> {
 
     const listeners = this.#listeners
     const running = this.#running
-    const ackTimeoutMs = () => this.#subscription!.settings!.ackTimeoutMs
+    const ackTimeoutMs = () => this.#consumer!.settings!.ackTimeoutMs
     const closing = new WorkerClosing(running, signal?.aborted === true, {
-      stopTaking: () => void this.#subscribing.then((subscription) => subscription?.stop()).catch(() => {}),
+      stopTaking: () => void this.#subscribing.then((consumer) => consumer?.stop()).catch(() => {}),
       abandon: (message) => this.#outcomes.abandonInterrupted(message),
       ackTimeoutMs,
       onDone: (listener) => void this.done.then(listener, listener),
     })
-    const drained = new DrainedEvent({ isQueue, listeners, running, closing, subscription: () => this.#subscription })
+    const drained = new DrainedEvent({ isQueue, listeners, running, closing, consumer: () => this.#consumer })
     this.#closing = closing
     this.#drained = drained
     this.#outcomes = new HandlerOutcomes({ name: this.#name, hooks, listeners, closing, drained })
@@ -167,7 +182,7 @@ export class Worker<T = unknown> {
       hasThreads: threads !== undefined,
       turns: this.#eventLoopTurns,
       ackTimeoutMs,
-      handlePromoted: () => this.#subscription![internal.handlePromoted](),
+      handlePromoted: () => this.#consumer!.handlePromoted(),
     })
 
     // The broker is told how many messages the handlers can have at a time.
@@ -257,21 +272,15 @@ export class Worker<T = unknown> {
     return this.close()
   }
 
-  /** Emits `active`, once for each attempt. @internal */
-  [internal.emitActive](message: GroupMessage<T>): void {
-    if (this.#listeners.has('active') && message[internal.attempt].announce())
-      this.#listeners.emit('active', { message })
-  }
-
   /** Joins the group. Retries after a timeout, so that a worker survives a broker outage. */
-  async #join(subscribe: () => Promise<GroupSubscription<T>>): Promise<GroupSubscription<T> | undefined> {
+  async #join(subscribe: () => Promise<GroupConsumer<T>>): Promise<GroupConsumer<T> | undefined> {
     await this.#threads?.start()
     while (!this.#closing.hasStarted)
       try {
-        this.#subscription = await subscribe()
+        this.#consumer = await subscribe()
         this.#listenForDeaths()
         this.#drained.scheduleFirst()
-        return this.#subscription
+        return this.#consumer
       } catch (error) {
         const { code } = GomqError.from(error)
         // The program has closed the client.
@@ -284,7 +293,7 @@ export class Worker<T = unknown> {
   /** Works until the loops have ended or their handlers are abandoned. Then leaves the group. */
   async #run(): Promise<void> {
     try {
-      const working = this.#subscribing.then((subscription) => subscription && this.#runLoops(subscription))
+      const working = this.#subscribing.then((consumer) => consumer && this.#runLoops(consumer))
       await Promise.race([working, this.#closing.abandoned])
     } catch (cause) {
       const { code, message } = GomqError.from(cause)
@@ -295,17 +304,17 @@ export class Worker<T = unknown> {
       this.#forgetSignal?.()
       this.#runner.calls.close()
       this.#drained.cancel()
-      const leaving = this.#subscribing.then((subscription) => subscription?.close()).catch(() => {})
+      const leaving = this.#subscribing.then((consumer) => consumer?.close()).catch(() => {})
       await Promise.race([leaving, this.#closing.abandoned.then(() => atMost(LAST_WORD_MS, leaving))])
       await this.#threads?.close()
     }
   }
 
   /** Settles when all loops have ended, or one has thrown. */
-  #runLoops(subscription: GroupSubscription<T>): Promise<void> {
+  #runLoops(consumer: GroupConsumer<T>): Promise<void> {
     const parts: LoopParts<T> = {
       group: this.#group,
-      subscription,
+      consumer,
       loops: this.#loops,
       running: this.#running,
       closing: this.#closing,
@@ -316,7 +325,8 @@ export class Worker<T = unknown> {
       outcomes: this.#outcomes,
       drained: this.#drained,
       announce: (message) => {
-        if (!this[internal.checksFirst]) this[internal.emitActive](message)
+        const rules = this[internal.eventRules]
+        if (!rules.checksFirst) rules.emitActive(message)
       },
     }
     if (this.#batchOptions === undefined) {
@@ -330,12 +340,13 @@ export class Worker<T = unknown> {
   /** While `dead` has a listener, asks the broker for the jobs that die without a worker, as after a crash. */
   #listenForDeaths(): void {
     const listeners = this.#listeners
+    const rules = this[internal.eventRules]
     const emit: WorkerEvents<T>['dead'] = async (info) => {
       // A value that does not match the schema stays as it is.
-      if (this[internal.parseDead] !== undefined) await this[internal.parseDead](info.message).catch(() => {})
+      if (rules.parseDead !== undefined) await rules.parseDead(info.message).catch(() => {})
       listeners.emit('dead', info)
     }
-    this.#subscription?.[internal.onDeath](this[internal.takesDeaths] && listeners.has('dead') ? emit : undefined)
+    this.#consumer?.onDeath(rules.takesDeaths && listeners.has('dead') ? emit : undefined)
   }
 }
 
@@ -358,4 +369,9 @@ function openHandler<T>(
   }
   if (!callback.accepts(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
   return { handle: handler as (work: Work<T>) => unknown }
+}
+
+/** Leaves the jobs that die without a worker to the `dead` listeners of other workers. Call it before `on('dead')`. */
+export function leaveDeathsToOthers<T>(worker: Worker<T>): void {
+  worker[internal.eventRules].takesDeaths = false
 }

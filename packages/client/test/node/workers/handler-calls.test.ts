@@ -19,7 +19,7 @@ afterEach(() => {
 /** A call with the messages at the offsets 0 and 1, whose handler takes this long and ignores its signal. */
 function callOf(handlerMs: number, timeoutMs = Number.POSITIVE_INFINITY, hasThreads = false) {
   const { subscription, membership } = memberWith(['a', 'b'])
-  const messages = [subscription[internal.takeNext]()!, subscription[internal.takeNext]()!]
+  const messages = [subscription.takeNext()!, subscription.takeNext()!]
   const calls = new HandlerCalls(
     () => new Promise((resolve) => setTimeout(resolve, handlerMs, 'returned')),
     () => 30_000,

@@ -26,10 +26,10 @@ export class BatchLoop<T> {
 
   /** Works until the subscription ends or the loop retires. @param loop  number of this loop, from 0 */
   async run(loop: number): Promise<void> {
-    const { subscription, loops, running, runner, drained } = this.#parts
+    const { consumer, loops, running, runner, drained } = this.#parts
     const batch = this.#options
     while (!loops.retires(loop)) {
-      const gathered = await gather(subscription, batch, () => drained.cancel())
+      const gathered = await gather(consumer, batch, () => drained.cancel())
       if (gathered.length === 0 || releasesIfSurplus(this.#parts, gathered, loop)) return
       drained.cancel()
       running.busyLoops++
@@ -48,7 +48,7 @@ export class BatchLoop<T> {
 
   /** Makes one attempt for each of the messages. @param first  the first slot of this loop in `running.slots` */
   async #workOnBatch(taken: GroupMessage<T>[], first: number): Promise<void> {
-    const { subscription, running, closing, turns, outcomes, announce } = this.#parts
+    const { consumer, running, closing, turns, outcomes, announce } = this.#parts
     const slotOf = new Map<HeldState, number>()
     const putInSlot = (message: GroupMessage<T>) => {
       const { held } = message[internal.attempt]
@@ -61,10 +61,10 @@ export class BatchLoop<T> {
     // Wait until all may start.
     for (;;) {
       while (turns.pending !== undefined) await turns.pending
-      if (closing.hasStarted) for (const message of taken) subscription[internal.requeue](message)
-      const waiting = subscription[internal.beginAll](taken)
+      if (closing.hasStarted) for (const message of taken) consumer.requeue(message)
+      const waiting = consumer.beginAll(taken)
       if (waiting === undefined) break
-      await subscription[internal.answerFor](waiting)
+      await consumer.answerFor(waiting)
     }
 
     // Start those that this worker still has.

@@ -1,8 +1,8 @@
 import type { HeldMessage } from '../../../session/groups/membership.js'
 import { GROUP_HELD_MAX_DEFAULT } from '../../../session/limits.js'
+import type { GroupConsumer } from '../../groups/group-consumer.js'
 import type { GroupMessage } from '../../groups/group-message.js'
 import type { GroupOptions } from '../../groups/group-options.js'
-import type { GroupSubscription } from '../../groups/group-subscription.js'
 import * as internal from '../../member-keys.js'
 import { checkOptions, integer, optionRules, refuse } from '../../options/option-rules.js'
 import { after } from '../../timer.js'
@@ -59,15 +59,15 @@ export function checkGathered(size: number, concurrency: number): void {
  * @throws GomqError  the error that ended the subscription
  */
 export async function gather<T>(
-  subscription: GroupSubscription<T>,
+  consumer: GroupConsumer<T>,
   { size, waitMs }: BatchOptions,
   onFirst: () => void,
 ): Promise<GroupMessage<T>[]> {
-  const loops = Array.from({ length: size }, () => subscription[Symbol.asyncIterator]())
+  const loops = Array.from({ length: size }, () => consumer.loop())
   const messages: GroupMessage<T>[] = []
   let stopTimer: (() => void) | undefined
   const end = () =>
-    subscription[internal.resetCredit](() => {
+    consumer.resetCredit(() => {
       for (const loop of loops) void loop.return?.()
     })
   const read = async (loop: (typeof loops)[number]) => {
