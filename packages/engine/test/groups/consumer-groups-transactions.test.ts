@@ -1,4 +1,4 @@
-import { PacketType } from '@gomq/protocol'
+import { GomqError, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
@@ -102,7 +102,7 @@ describe('a transaction', () => {
 
 describe('a transaction whose connection was lost before its answer', () => {
   /** A member with a key joins again on connection 3. `isStored`: its transaction for its only message was stored. */
-  function doubted({ isStored, hasCrashed = false }: { isStored: boolean; hasCrashed?: boolean }) {
+  function doubted({ isStored = false, hasCrashed = false, isDiskFull = false }) {
     const bench = new GroupBench()
     bench.join(1, 'g', { member: 4711 })
     bench.publishFrom('jobs/a', ['a'])
@@ -113,13 +113,14 @@ describe('a transaction whose connection was lost before its answer', () => {
     if (hasCrashed) bench.crash()
     bench.join(3, 'g', { member: 4711, claims: [], done: handed })
     bench.take(3)
+    if (isDiskFull) bench.engine.handleDiskSpace(new GomqError('DISK_FULL', 'the disk is full'))
     transact(bench, handed, ['x'], 3, true)
     bench.commitAll()
     return bench
   }
 
-  test('is confirmed if it is stored, and not stored again', () => {
-    const bench = doubted({ isStored: true })
+  test.each([false, true])('is confirmed if it is stored, and not stored again (full disk: %s)', (isDiskFull) => {
+    const bench = doubted({ isStored: true, isDiskFull })
     expect(bench.take(3)).toMatchObject([{ type: PacketType.TRANSACTED, requestId: 77, baseOffsets: [-1] }])
     expect(bench.stored('x')).toHaveLength(1)
   })
