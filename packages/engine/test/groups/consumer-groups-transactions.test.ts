@@ -43,6 +43,14 @@ describe('a transaction', () => {
     expect(bench.takeHanded(2).map(({ text }) => text)).toEqual(['b'])
   })
 
+  test('that only acknowledges is answered when that is stored', () => {
+    const { bench, handed } = working()
+    transact(bench, [handed[0]!], [])
+    expect(bench.take(1)).toEqual([])
+    bench.commitAll()
+    expect(bench.take(1)).toMatchObject([{ type: PacketType.TRANSACTED }])
+  })
+
   test('that had not committed before a crash stores nothing, and its messages are delivered again', () => {
     const { bench, handed } = working()
     transact(bench, handed, ['x', 'y'])

@@ -54,6 +54,7 @@ test('a suspension of a cancelled job is refused, and stores no child', () => {
   const { bench, suspend } = working()
   bench.cancel(1)
   expect([suspend(), bench.state.jobs.rowIdOf(idOf(2))]).toEqual(['JOB_CANCELLED', undefined])
+  expect(bench.engine.listing.group(QUEUE)).toMatchObject({ inWork: 0 })
 })
 
 test('a suspension whose output has not arrived is refused, and stores no child', () => {
