@@ -6,6 +6,7 @@ import socket
 import threading
 import unittest
 import uuid
+from unittest import mock
 from urllib.parse import urlsplit
 
 from test_producers import URL, call, needs_broker
@@ -120,11 +121,28 @@ class GatheringTest(unittest.IsolatedAsyncioTestCase):
 
 class OutageTest(unittest.IsolatedAsyncioTestCase):
     async def test_calls_whose_time_is_over_do_not_each_wait_for_a_silent_broker(self):
-        with socket.create_server(('127.0.0.1', 0), backlog=1000) as server, self.assertLogs('gomq'):
+        are_overdue, create_connection = threading.Event(), socket.create_connection
+
+        def connect_late(*args):
+            are_overdue.wait()
+            return create_connection(*args)
+
+        # A busy machine takes seconds to begin all calls, and a call that still has time may ask the broker.
+        self.addCleanup(are_overdue.set)
+        with (
+            socket.create_server(('127.0.0.1', 0), backlog=1000) as server,
+            mock.patch('socket.create_connection', connect_late),
+            self.assertLogs('gomq'),
+        ):
             queue = gomq.connect_async(f'127.0.0.1:{server.getsockname()[1]}', timeout=0.1).queue('mails')
             job = queue.job('a')
             calls = [each for _ in range(300) for each in (queue.add(1), job.status(), job.result(timeout=0.1))]
-            errors = await asyncio.gather(*calls, return_exceptions=True)
+            gathered = asyncio.gather(*calls, return_exceptions=True)
+            # All calls begin during the first sleep. The second is longer than their timeout and the second of grace.
+            await asyncio.sleep(0)
+            await asyncio.sleep(1.2)
+            are_overdue.set()
+            errors = await gathered
         self.assertEqual({type(error) for error in errors}, {gomq.UnavailableError})
         self.assertEqual(len(set(map(id, errors))), 900)
         self.assertLess(sum(error.__cause__ is not None for error in errors[1::3] + errors[2::3]), 100)
