@@ -126,7 +126,10 @@ describe('numbers, groups and schedules in the console of the demo', () => {
   }
   const change = async (name: string) => {
     await page.getByRole('button', { name, exact: true }).click()
-    await page.getByRole('button', { name: 'Yes' }).click()
+    const yes = page.getByRole('button', { name: 'Yes' })
+    await yes.click()
+    // A poll may show the result before the answer to the change has closed its confirmation.
+    await yes.waitFor({ state: 'detached' })
   }
 
   test('a branch of the topics shows its sums', async () => {
