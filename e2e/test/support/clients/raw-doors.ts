@@ -41,7 +41,8 @@ export async function nativeDoor({ url }: BrokerProcess): Promise<RawDoor> {
 /** An MQTT 5 connection behind its CONNACK. */
 export async function mqttDoor({ mqttUrl }: BrokerProcess): Promise<RawDoor> {
   const door = new RawDoor(mqttUrl)
-  await door.ask(MQTT_CONNECT)
+  const connack = await door.ask(MQTT_CONNECT)
+  if (connack[3] !== '\0') throw new Error(`the broker has not accepted the CONNECT: ${connack}`)
   return door
 }
 
