@@ -1,7 +1,8 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { ErrorCode } from '@gomq/protocol'
-import { problemJson } from '@gomq/protocol/node'
+import { problemJson, setImmediate } from '@gomq/protocol/node'
 import { PROBLEM_TYPE } from '../problem.js'
 
 /** The error with which the HTTP parser ended a connection. `rawPacket` is the data that it was parsing. */
@@ -32,8 +33,21 @@ export function clientErrorHandler(headerBytesMax: number): (error: Error, socke
       earlier.once('close', () => refuse(error, socket))
     } else refuseOn(socket, refusalOf(error, headerBytesMax))
   }
-  return (error, socket) => {
-    if (!waiting.has(socket)) refuse(error, socket)
+  /**
+   * After a long turn of the event loop, Node.js checks the time before it reads what has arrived meanwhile. That
+   * delay is the broker's, so the connection is read once more.
+   */
+  const refuseIfStillLate = (error: ParserError, socket: HttpSocket): void => {
+    const { bytesWritten } = socket as Socket
+    setImmediate(() => {
+      const hasArrived = Boolean(socket._httpMessage) || (socket as Socket).bytesWritten > bytesWritten
+      if (!hasArrived) refuse(error, socket)
+    })
+  }
+  return (error: ParserError, socket: HttpSocket) => {
+    if (waiting.has(socket)) return
+    if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT' && !socket._httpMessage) refuseIfStillLate(error, socket)
+    else refuse(error, socket)
   }
 }
 

@@ -1,6 +1,8 @@
 import { once } from 'node:events'
-import { connect } from 'node:net'
-import { expect, test } from 'vitest'
+import { createServer } from 'node:http'
+import { type AddressInfo, connect } from 'node:net'
+import { expect, onTestFinished, test } from 'vitest'
+import { clientErrorHandler } from '../../../../src/node/http/access/malformed-requests.js'
 import { startBroker } from '../../../harness/broker-process.js'
 import { publish } from '../../../harness/http-client.js'
 
@@ -61,4 +63,22 @@ test.each([
   socket.write(`DELETE /v1/topics?topic=mails HTTP/1.1\r\nHost: localhost\r\nConnection: ${how}\r\n\r\n{}`)
   await once(socket, 'close')
   expect([...answers.matchAll(/HTTP\/1.1 (\d+)/g)].map(([, status]) => status)).toEqual(statuses)
+})
+
+test.each([
+  ['a request that is answered at once', 'GET /now HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n', 200],
+  ['a request that is answered later', 'GET /later HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n', 200],
+  ['half a request', 'GET /now HTTP/1.1\r\n', 408],
+])('%s, sent while the broker is blocked beyond the time for headers', async (_, text, status) => {
+  const server = createServer({ headersTimeout: 1000, connectionsCheckingInterval: 5 }, ({ url }, response) =>
+    url === '/now' ? response.end() : setTimeout(() => response.end(), 20),
+  )
+  server.on('clientError', clientErrorHandler(1000))
+  onTestFinished(() => void server.close())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const socket = connect((server.address() as AddressInfo).port, '127.0.0.1')
+  await Promise.all([once(server, 'connection'), once(socket, 'connect')])
+  socket.write(text)
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100)
+  expect(String(Buffer.concat(await socket.toArray()))).toMatch(`HTTP/1.1 ${status}`)
 })
