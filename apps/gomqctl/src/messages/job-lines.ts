@@ -1,12 +1,12 @@
 import type { AddedJob, MessageContent, NewJobs } from '@gomq/api'
-import { decodeUtf8, GomqError, MSGPACK_HEADERS, packValue, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
+import { GomqError, MSGPACK_HEADERS, packValue, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
 import { usageError } from '../output/exit.js'
 import type { Reporter } from '../output/reporter.js'
 import { linesOfFile, returnCheck } from './lines.js'
 import { standardInput } from './payloads.js'
 import { plainValueOf } from './plain-value.js'
 import { type Payload, PlainValue } from './publisher.js'
-import { utf8Of } from './text-stream.js'
+import { textOfLine, utf8Of } from './text-stream.js'
 
 /** All lines are in memory, so that a bad one adds no job. Line ends do not count. */
 const INPUT_BYTES_MAX: number = 64 * 1024 * 1024
@@ -64,7 +64,7 @@ function* jobsIn(
     if (bytes > INPUT_BYTES_MAX) throw usageError(TOO_LONG)
     check?.(line)
     try {
-      const text = decodeUtf8(line)
+      const text = textOfLine(line)
       if (text.trim() !== '') yield { number, content: bodyOf(jsonValue ? plainValueOf(text, 'it') : text, header) }
     } catch (cause) {
       // The parser has seen only this line.

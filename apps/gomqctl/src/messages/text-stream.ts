@@ -1,5 +1,5 @@
 import { TextDecoder } from 'node:util'
-import { encodingOfText } from '@gomq/protocol'
+import { decodeUtf8, encodingOfText } from '@gomq/protocol'
 import { usageError } from '../output/exit.js'
 
 const UTF8_MARK = Buffer.from('\ufeff')
@@ -28,6 +28,16 @@ export async function* utf8Of(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
     yield bytes
   }
   if (decoder !== undefined) decoded(decoder)
+}
+
+/** @throws GomqError INVALID_ARGUMENT  the line is not UTF-8 */
+export function textOfLine(line: Uint8Array): string {
+  try {
+    return decodeUtf8(line)
+  } catch (cause) {
+    const reason = 'it is not UTF-8; the file may have been saved in Latin-1 or another code page of Windows'
+    throw usageError(reason, cause)
+  }
 }
 
 /** Joins the first chunks until they are as long as any byte order mark. A short typed line is not held back. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { utf8Of } from '../../src/messages/text-stream.js'
+import { textOfLine, utf8Of } from '../../src/messages/text-stream.js'
 
 const TEXT = 'Grüße\r\n😀 {"a":1}\n'
 const LITTLE = Buffer.from(`\ufeff${TEXT}`, 'utf16le')
@@ -64,4 +64,9 @@ test.each([
     code: 'INVALID_ARGUMENT',
     message: expect.stringMatching(message),
   })
+})
+
+test('a line that must be text is refused in Latin-1, with the cause', () => {
+  expect(textOfLine(Buffer.from('Zürich'))).toBe('Zürich')
+  expect(() => textOfLine(Buffer.from('Zürich', 'latin1'))).toThrow(/is not UTF-8; .* Latin-1/)
 })

@@ -1,7 +1,7 @@
 import { open } from 'node:fs/promises'
 import { GomqError } from '@gomq/client'
 import { fenceOf } from '@gomq/client/internal'
-import { decodeUtf8, selectsStored } from '@gomq/protocol'
+import { selectsStored } from '@gomq/protocol'
 import { ask } from '../../connecting/admin.js'
 import { withBroker } from '../../connecting/connection.js'
 import { storeIdsAt } from '../../connecting/same-broker.js'
@@ -10,8 +10,8 @@ import { type ExportedSchedule, importSchedule, scheduleIn } from '../../message
 import { JobImporter } from '../../messages/job-importer.js'
 import { splitLines } from '../../messages/lines.js'
 import { TargetLog } from '../../messages/target-log.js'
-import { utf8Of } from '../../messages/text-stream.js'
-import { Exit, ExitCode, usageError } from '../../output/exit.js'
+import { textOfLine, utf8Of } from '../../messages/text-stream.js'
+import { Exit, ExitCode } from '../../output/exit.js'
 import { Reporter } from '../../output/reporter.js'
 import { messagesText } from '../../output/units.js'
 import type { GlobalOptions } from '../../program/options.js'
@@ -140,7 +140,7 @@ function entriesOf(lines: readonly Uint8Array[], linesRead: number): Entry[] {
   for (const [i, each] of lines.entries()) {
     const place = { line: linesRead + i + 1, bytes: each.byteLength }
     try {
-      const text = textOf(each)
+      const text = textOfLine(each)
       if (text.trim() === '') continue
       const schedule = scheduleIn(text)
       entries.push(schedule ? { ...place, schedule } : { ...place, message: importedMessage(text, Date.now()) })
@@ -149,16 +149,6 @@ function entriesOf(lines: readonly Uint8Array[], linesRead: number): Entry[] {
     }
   }
   return entries
-}
-
-/** @throws GomqError INVALID_ARGUMENT  the line is not UTF-8 */
-function textOf(line: Uint8Array): string {
-  try {
-    return decodeUtf8(line)
-  } catch (cause) {
-    const reason = 'it is not UTF-8; the file may have been saved in Latin-1 or another code page of Windows'
-    throw usageError(reason, cause)
-  }
 }
 
 function atLine(line: number, failure: unknown): GomqError {
