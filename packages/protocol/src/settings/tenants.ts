@@ -74,7 +74,7 @@ export function tenantOf(by: TenantSettings['by'], topic: string, key: string | 
   if (by !== 'key') return shortTenant(topic.split('/', by.topicLevel)[by.topicLevel - 1] ?? '')
   if (key === null || typeof key === 'string') return shortTenant(key ?? '')
   if (isUtf8(key, 0, key.byteLength)) return shortTenant(decodeUtf8(key))
-  return shortTenant(`0x${Array.from(key, (byte) => byte.toString(16).padStart(2, '0')).join('')}`)
+  return shortTenant(`0x${key.toHex()}`)
 }
 
 /** A name within {@link TENANT_BYTES_MAX}. The end of a longer one is replaced by a hash, so that names stay apart. */

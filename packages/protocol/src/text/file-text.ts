@@ -8,6 +8,9 @@ declare class TextDecoder {
   decode(bytes: Uint8Array): string
 }
 
+/** Shared, because a consumer decodes each message of JSON. */
+const utf8 = new TextDecoder('utf-8')
+
 /** NUL, which UTF-16 without a byte order mark is full of, or U+FFFD, which stands for bytes that cannot be decoded. */
 const DAMAGE = /[\0\ufffd]/
 
@@ -36,7 +39,8 @@ export function decodeMessageText(bytes: Uint8Array): string {
 
 /** Like {@link decodeFileText}, but refuses nothing: bytes that cannot be decoded become U+FFFD. */
 export function decodeDamagedText(bytes: Uint8Array): string {
-  return new TextDecoder(encodingOfText(bytes)).decode(bytes)
+  const encoding = encodingOfText(bytes)
+  return (encoding === 'utf-8' ? utf8 : new TextDecoder(encoding)).decode(bytes)
 }
 
 /**
