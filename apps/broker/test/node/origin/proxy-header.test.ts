@@ -43,6 +43,8 @@ test('version 1 is one line of text, and version 2 has the binary form of load b
     origin: { address: '192.0.2.7', port: 56_324 },
     byteLength: 32,
   })
+  const mapped = `${'00'.repeat(10)}ffffc0000207${'00'.repeat(16)}dc04075b`
+  expect(parseProxyHeader(Buffer.from(`${signature}21210024${mapped}`, 'hex'))?.origin?.address).toBe('192.0.2.7')
   // A health check of the load balancer, and a client that did not connect over TCP.
   for (const head of ['20000000', '21000000'])
     expect(parseProxyHeader(Buffer.from(`${signature}${head}`, 'hex'))).toEqual({ origin: undefined, byteLength: 16 })

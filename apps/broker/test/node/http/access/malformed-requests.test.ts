@@ -66,10 +66,10 @@ test.each([
 })
 
 test.each([
-  ['a request that is answered at once', 'GET /now HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n', 200],
-  ['a request that is answered later', 'GET /later HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n', 200],
-  ['half a request', 'GET /now HTTP/1.1\r\n', 408],
-])('%s, sent while the broker is blocked beyond the time for headers', async (_, text, status) => {
+  ['a request that is answered at once', 'GET /now HTTP/1.1\r\nhost: a\r\n\r\n', ['200', '200']],
+  ['a request that is answered later', 'GET /later HTTP/1.1\r\nhost: a\r\n\r\n', ['200', '200']],
+  ['half a request', 'GET /now HTTP/1.1\r\n', ['408']],
+])('%s, sent while the broker is blocked beyond the time for headers', async (_, text, statuses) => {
   const server = createServer({ headersTimeout: 1000, connectionsCheckingInterval: 5 }, ({ url }, response) =>
     url === '/now' ? response.end() : setTimeout(() => response.end(), 20),
   )
@@ -80,5 +80,10 @@ test.each([
   await Promise.all([once(server, 'connection'), once(socket, 'connect')])
   socket.write(text)
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100)
-  expect(String(Buffer.concat(await socket.toArray()))).toMatch(`HTTP/1.1 ${status}`)
+  let answers = ''
+  socket.on('error', () => undefined).on('data', (chunk) => (answers += chunk))
+  // A second request shows whether the connection has stayed open.
+  socket.once('data', () => socket.write('GET /now HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n'))
+  await new Promise((resolve) => socket.once('close', resolve))
+  expect(answers.match(/(?<=HTTP\/1.1 )\d+/g)).toEqual(statuses)
 })
