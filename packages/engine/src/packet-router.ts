@@ -1,4 +1,11 @@
-import { type CreditPacket, type EngineRequest, GomqError, PacketType, SessionPacketType } from '@gomq/protocol'
+import {
+  type CreditPacket,
+  type EngineRequest,
+  errorPacketOf,
+  GomqError,
+  PacketType,
+  SessionPacketType,
+} from '@gomq/protocol'
 import type { Connection } from './connections/connection.js'
 import type { LeaderRole } from './context/leader-role.js'
 import { isDelayedTopic } from './delays/delayed-messages.js'
@@ -144,6 +151,6 @@ export class PacketRouter {
     this.#parts.context.notifyEnded(connection, packet, error)
     if (requestId === 0 || connection.state !== 'established' || code === 'PROTOCOL_ERROR')
       this.#parts.ends.disconnect(connection, code, message, 'lost', nowMs)
-    else this.#parts.context.send(connection.id, { type: PacketType.ERROR, requestId, code, message })
+    else this.#parts.context.send(connection.id, errorPacketOf(requestId, error))
   }
 }

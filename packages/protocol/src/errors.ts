@@ -229,17 +229,56 @@ export function errorCodeFromWire(wire: number): ErrorCode {
 }
 
 /**
+ * Tells errors with the same code apart. A broker sends the first three, with `LIMIT_EXCEEDED`.
+ *
+ * - `JOBS_FULL`: the broker has no memory for more jobs now. They fit when other jobs have ended.
+ * - `OUTPUT_LIMIT`: the output of a job is too large, as it would be in each attempt.
+ * - `BUSY`: the broker has too many requests or producers now, and has not run the request. Send it again later.
+ * - `NO_ANSWER`: the address has been silent, or has closed the connection without a word.
+ * - `NATIVE_ADDRESS`, `HTTP_ADDRESS`: the message advises giving another address of that kind.
+ */
+export type ErrorSubcode = 'JOBS_FULL' | 'OUTPUT_LIMIT' | 'BUSY' | 'NO_ANSWER' | 'NATIVE_ADDRESS' | 'HTTP_ADDRESS'
+
+/** The subcodes that a broker sends. */
+export const BROKER_SUBCODES: readonly ErrorSubcode[] = ['JOBS_FULL', 'OUTPUT_LIMIT', 'BUSY']
+
+/** The subcode that a broker has sent; undefined: it has sent none, or one that this version does not know. */
+export function knownSubcode(sent: unknown): ErrorSubcode | undefined {
+  return BROKER_SUBCODES.find((subcode) => subcode === sent)
+}
+
+/** Whether the error is a refusal of jobs that fit later. */
+export function isJobsFull(error: unknown): boolean {
+  return error instanceof GomqError && error.subcode === 'JOBS_FULL'
+}
+
+/**
  * Thrown if a request failed or a peer broke the protocol. `message` says what happened, why, and what to do. Programs
- * should compare `code`, never the message.
+ * should compare `code` and `subcode`, never the message.
  */
 export class GomqError extends Error {
   override readonly name = 'GomqError'
   /** What went wrong, such as `TIMEOUT`. */
   readonly code: ErrorCode
+  /** The case, for a code that has several, such as `JOBS_FULL` for `LIMIT_EXCEEDED`. Most errors have none. */
+  declare readonly subcode?: ErrorSubcode
+  /** If one job of an HTTP request's list is refused: its position in the list, from 0. */
+  declare readonly jobIndex?: number
 
-  constructor(code: ErrorCode, message: string, options?: { cause?: unknown; retriable?: boolean }) {
+  constructor(
+    code: ErrorCode,
+    message: string,
+    options?: {
+      cause?: unknown
+      retriable?: boolean
+      subcode?: ErrorSubcode | undefined
+      jobIndex?: number | undefined
+    },
+  ) {
     super(message, options)
     this.code = code
+    if (options?.subcode !== undefined) this.subcode = options.subcode
+    if (options?.jobIndex !== undefined) this.jobIndex = options.jobIndex
     // A private field would make the types of two copies of this class incompatible.
     if (code === 'OUTCOME_UNKNOWN' && options?.retriable) Object.defineProperty(this, 'retriable', { value: true })
     if (code === 'DISK_FULL' && options?.retriable === false) Object.defineProperty(this, 'retriable', { value: false })

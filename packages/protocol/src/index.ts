@@ -94,12 +94,16 @@ export { isReplyTopic, replyTopicsIn } from './batch/reply-topics.js'
 export { TextCache } from './batch/text-cache.js'
 export { BoundedMap } from './bounded-map.js'
 export {
+  BROKER_SUBCODES,
   ERROR_TABLE,
   type ErrorCode,
   type ErrorEntry,
+  type ErrorSubcode,
   GomqError,
   InvariantError,
   invariant,
+  isJobsFull,
+  knownSubcode,
   PASSING_REFUSALS,
 } from './errors.js'
 export {
@@ -236,7 +240,13 @@ export {
   SESSION_NEVER_EXPIRES,
   SESSION_UNTIL_EVICTED,
 } from './packets/connect.js'
-export { type DisconnectPacket, type ErrorPacket, REASON_LENGTH_MAX } from './packets/connection.js'
+export {
+  type DisconnectPacket,
+  type ErrorPacket,
+  errorOfPacket,
+  errorPacketOf,
+  REASON_LENGTH_MAX,
+} from './packets/connection.js'
 export { NO_CALL_ID, type PubidackPacket, type PubidPacket, type PubidsPacket } from './packets/dedupe.js'
 export type {
   AckedPacket,
@@ -473,7 +483,7 @@ export { decodeFileText, decodeMessageText, decodePasswordFile, encodingOfText }
 export { parseJsonFile, parseJsonText } from './text/json-file.js'
 export { markedVariable, unmarkVariables } from './text/marked-variable.js'
 export { meansOff, meansOn, optionText, withoutLineEnd } from './text/option-text.js'
-export { isJobsFull, JOBS_FULL_TEXT, quotesFullDisk, STORED_ERRORS } from './text/released-texts.js'
+export { JOBS_FULL_TEXT, quotesFullDisk, STORED_ERRORS } from './text/released-texts.js'
 export { queueInOption, queueOption, shellOption, shellWord } from './text/shell-words.js'
 export { shown } from './text/shown-value.js'
 export { joinedPieces, slicesOf } from './text/text-pieces.js'

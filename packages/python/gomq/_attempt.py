@@ -413,7 +413,7 @@ class Attempt:
 
         def is_passing(error: GomqError) -> bool:
             # The limits of a job's output have the same code as those of requests.
-            is_busy = is_crowded(error) and 'output' not in error.message
+            is_busy = is_crowded(error) and error.subcode != 'OUTPUT_LIMIT'
             return is_busy or may_pass(error)
 
         try:

@@ -4,12 +4,16 @@ from __future__ import annotations
 
 
 class GomqError(Exception):
-    """The broker has refused a call, or a job has no result. `code` is one of GoMQ's error codes."""
+    """The broker has refused a call, or a job has no result. `code` is one of GoMQ's error codes.
 
-    def __init__(self, message: str, code: str) -> None:
+    `subcode` tells the cases of `LIMIT_EXCEEDED` apart: `JOBS_FULL`, `OUTPUT_LIMIT` or `BUSY`. Most errors have none.
+    """
+
+    def __init__(self, message: str, code: str, subcode: str | None = None) -> None:
         super().__init__(message, code)
         self.message = message
         self.code = code
+        self.subcode = subcode
 
     def __str__(self) -> str:
         return self.message
@@ -46,10 +50,10 @@ class JobStopped(BaseException):
     """
 
 
-def refusal(message: str, code: str) -> GomqError:
+def refusal(message: str, code: str, subcode: str | None) -> GomqError:
     """The exception for a problem document of the broker."""
-    if code == 'DISK_FULL' or (code == 'LIMIT_EXCEEDED' and message.startswith('there is no room for more jobs now')):
-        return NoRoomError(message, code)
+    if code == 'DISK_FULL' or subcode == 'JOBS_FULL':
+        return NoRoomError(message, code, subcode)
     if code in ('INVALID_ARGUMENT', 'MESSAGE_TOO_LARGE'):
         return InvalidValueError(message, code)
-    return GomqError(message, code)
+    return GomqError(message, code, subcode)

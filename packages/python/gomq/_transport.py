@@ -221,7 +221,7 @@ def is_crowded(error: GomqError) -> bool:
 
 def is_busy(error: GomqError) -> bool:
     """Whether the broker has refused a request before it has looked for its idempotency key."""
-    return is_crowded(error) and 'try again later' in error.message
+    return error.subcode == 'BUSY'
 
 
 def _address_of(url: str) -> SplitResult:
@@ -258,17 +258,18 @@ def _answer_in(status: int, text: bytes, address: SplitResult) -> Any:
     if status == 200 and isinstance(answer, dict):
         return answer
     if isinstance(answer, dict) and 'code' in answer:
-        code, detail = answer['code'], str(answer.get('detail'))
+        code, detail, subcode = answer['code'], str(answer.get('detail')), answer.get('subcode')
     else:
-        code = 'MESSAGE_TOO_LARGE' if status == 413 else 'PROTOCOL_ERROR'
+        code, subcode = 'MESSAGE_TOO_LARGE' if status == 413 else 'PROTOCOL_ERROR', None
         detail = f'{address.netloc} answers with status {status}, and not as a broker does: {text[:100]!r}'
     is_proxy_busy = status == 429 and code == 'PROTOCOL_ERROR'
     if status == 408 or is_proxy_busy or code == 'OUTCOME_UNKNOWN' or (status >= 500 and code != 'DISK_FULL'):
         raise ConnectionError(detail)
+    # A broker that is too old shows that only in this text.
     if '"exactIntegers" is unknown' in detail:
         message = 'the broker is too old, and this package needs 0.12.0 or newer; upgrade the brokers first'
         raise GomqError(message, 'UNSUPPORTED_VERSION')
-    raise refusal(with_python_names(detail) if code == 'INVALID_ARGUMENT' else detail, code)
+    raise refusal(with_python_names(detail) if code == 'INVALID_ARGUMENT' else detail, code, subcode)
 
 
 def _close_all(idle: dict[tuple[int, int], list[http.client.HTTPConnection]]) -> None:

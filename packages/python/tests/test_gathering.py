@@ -33,7 +33,7 @@ class Proxy:
                 key = header_of(request, b'idempotency-key')
                 if self.faults == [key]:
                     self.faults.clear()
-                    body = b'{"code": "LIMIT_EXCEEDED", "detail": "try again later"}'
+                    body = b'{"code": "LIMIT_EXCEEDED", "subcode": "BUSY", "detail": "later"}'
                     writer.write(b'HTTP/1.1 429 Busy\r\nContent-Length: %d\r\n\r\n%s' % (len(body), body))
                     continue
                 to_broker.write(request)

@@ -100,9 +100,9 @@ export class ShortageWorker {
       await this.#handle(this.#idsByOffset.get(held.offset)!, held)
     } catch (error) {
       if (!(error instanceof GomqError)) throw error
-      const { code, message } = error
+      const { code } = error
       this.#world.trace.add(this.#client.process.name, `a handler fails with ${code}`)
-      const lacksRoom = code === 'DISK_FULL' || isJobsFull(message) || undefined
+      const lacksRoom = code === 'DISK_FULL' || isJobsFull(error) || undefined
       const details = { code, causes: null, stack: null }
       held.dispatch.membership.settle(held, { kind: 'retry', delayMs: null, reason: code, details, lacksRoom })
     }

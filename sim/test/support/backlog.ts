@@ -132,9 +132,9 @@ export class Backlog {
     try {
       await this.#handle(job, held)
     } catch (error) {
-      const { code, message } = error as GomqError
+      const { code } = error as GomqError
       this.refusals.add(code)
-      const facts = { details: { code, causes: null, stack: null }, lacksRoom: isJobsFull(message) || undefined }
+      const facts = { details: { code, causes: null, stack: null }, lacksRoom: isJobsFull(error) || undefined }
       membership.settle(held, { kind: 'retry', delayMs: null, reason: 'refused', ...facts })
     }
   }

@@ -1,5 +1,6 @@
 import {
   type ErrorCode,
+  errorOfPacket,
   GomqError,
   type Packet,
   PacketType,
@@ -74,8 +75,7 @@ export class LocalPublisher extends LocalClient {
   send(packet: Packet): void {
     if (packet.type === PacketType.CONNACK) this.#inflightMax = packet.inflightBatchesMax
     else if (packet.type === PacketType.PUBACK) this.#take(packet.requestId)?.resolve(packet)
-    else if (packet.type === PacketType.ERROR)
-      this.#take(packet.requestId)?.reject(new GomqError(packet.code, packet.message))
+    else if (packet.type === PacketType.ERROR) this.#take(packet.requestId)?.reject(errorOfPacket(packet))
     else if (packet.type === PacketType.DISCONNECT) this.#end(packet.code ?? 'SHUTTING_DOWN', packet.message)
   }
 

@@ -4,7 +4,6 @@ import { GomqError } from '@gomq/client'
 import { AdminTransport, parseAdminAddress } from '@gomq/client/internal'
 import { queueOf } from '@gomq/protocol'
 import { tlsCredentials } from '@gomq/protocol/node'
-import { usageError } from '../output/exit.js'
 import { printable } from '../output/format.js'
 import { type GlobalOptions, NO_HTTP } from '../program/options.js'
 import { closestTo } from '../program/spelling.js'
@@ -61,14 +60,16 @@ export function isObjectList(list: unknown): boolean {
 export function noBroker({ http }: GlobalOptions, why: string): GomqError {
   const where = http.replace(/^https?:\/\//, '')
   const message = `the server at ${where} is not a broker's HTTP (${why}); give the broker's HTTP address with --http host:port`
-  return new GomqError('PROTOCOL_ERROR', message)
+  return new GomqError('PROTOCOL_ERROR', message, { subcode: 'HTTP_ADDRESS' })
 }
 
 function transportOf(globals: GlobalOptions, timeoutMs: number | undefined): AdminTransport {
   const { namedBy, connect, http, username } = globals
   if (namedBy !== 'connect' && http === NO_HTTP)
-    throw usageError(
+    throw new GomqError(
+      'INVALID_ARGUMENT',
       "this command needs the broker's HTTP address, but GOMQ_HTTP or --http says that there is none; name one with --http host:port",
+      { subcode: 'HTTP_ADDRESS' },
     )
   const addresses = (namedBy === 'connect' ? connect : [http]).map(parseAdminAddress)
   return new AdminTransport({

@@ -42,7 +42,7 @@ export function explainConnectFailure(failure: unknown, urls: readonly string[])
   const error = GomqError.from(failure)
   const where = urls.map(withoutScheme).join(', ')
   const advice = adviceFor(error, where)
-  return advice === undefined ? error : new GomqError(error.code, advice, { cause: error })
+  return advice === undefined ? error : new GomqError(error.code, advice, { cause: error, subcode: 'NATIVE_ADDRESS' })
 }
 
 function adviceFor(error: GomqError, where: string): string | undefined {
@@ -54,7 +54,7 @@ function adviceFor(error: GomqError, where: string): string | undefined {
       if (systemCode === 'ENOTFOUND' || systemCode === 'EAI_AGAIN')
         return `the host of ${where} cannot be found; give the broker's address with --connect host:port`
       // Without a system error code, a server has answered, and the message is about its answer or its certificate.
-      return /^E[A-Z]+$/.test(systemCode ?? '') || /^no broker|did not answer/.test(error.message)
+      return /^E[A-Z]+$/.test(systemCode ?? '') || error.subcode === 'NO_ANSWER'
         ? `no broker answers at ${where} (${error.message}); is it running, and is --connect right?`
         : undefined
     case 'FRAME_TOO_LARGE':

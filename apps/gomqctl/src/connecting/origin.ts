@@ -7,7 +7,8 @@ import type { Command, Option } from 'commander'
  */
 export function withOrigin(error: unknown, program: Command): unknown {
   if (!(error instanceof GomqError)) return error
-  const [flag] = /--(?:connect|http)\b/.exec(error.message) ?? []
+  const flag = advisedFlagOf(error)
+  if (flag === undefined) return error
   const option = program.options.find(({ long }) => long === flag)
   // With `--connect` as a flag, admin commands use that address, even if the error advises `--http`.
   const isOverridden = flag === '--http' && program.getOptionValueSource('connect') === 'cli'
@@ -16,6 +17,13 @@ export function withOrigin(error: unknown, program: Command): unknown {
   return origin === undefined
     ? error
     : new GomqError(error.code, `${error.message}; the address comes from ${origin}`, { cause: error })
+}
+
+/** A command may have wrapped the error, to say how far it has come. */
+function advisedFlagOf({ subcode, cause }: GomqError): string | undefined {
+  if (subcode === 'NATIVE_ADDRESS') return '--connect'
+  if (subcode === 'HTTP_ADDRESS') return '--http'
+  return cause instanceof GomqError ? advisedFlagOf(cause) : undefined
 }
 
 function originOf(program: Command, option: Option): string | undefined {

@@ -1,5 +1,4 @@
 import { GomqError } from '@gomq/client'
-import { usageError } from '../output/exit.js'
 import type { Reporter } from '../output/reporter.js'
 import { type GlobalOptions, withoutScheme } from '../program/options.js'
 import { ask, isObjectList } from './admin.js'
@@ -23,8 +22,10 @@ export async function checkSameBroker(globals: GlobalOptions, reporter: Reporter
   const advice = 'give its address with --connect host:port'
   if (other === undefined && sharesHost(globals.http, globals.connect))
     return reporter.hint(`this command uses ${connect}; if the broker with HTTP at ${http} is another, ${advice}`)
-  throw usageError(
+  throw new GomqError(
+    'INVALID_ARGUMENT',
     `this command does not use HTTP, and ${connect} ${other ? 'is not' : 'may not be'} the broker with HTTP at ${http}; ${advice}`,
+    { subcode: 'NATIVE_ADDRESS' },
   )
 }
 

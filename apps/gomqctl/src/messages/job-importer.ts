@@ -158,6 +158,7 @@ export class JobImporter {
     const cancelled = status instanceof GomqError || status.state !== 'cancelled' ? undefined : status
     if (isGone) this.#idTakenCount++
     if (cancelled) this.#cancelledCount++
-    if (isGone || cancelled?.error?.includes(CANCEL_REASONS.groupDeleted)) this.isComplete = false
+    // The errors of cancelled jobs are a closed set of values, which the log stores by number.
+    if (isGone || cancelled?.error === CANCEL_REASONS.groupDeleted) this.isComplete = false
   }
 }

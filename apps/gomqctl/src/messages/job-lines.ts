@@ -84,11 +84,12 @@ export async function* addLines(
   for (const call of callsOf(lines, shared)) {
     const jobs = call.map(({ content }) => content)
     const added = await add(jobs).catch((cause) => {
-      const { code, message } = GomqError.from(cause)
+      const { code, message, jobIndex } = GomqError.from(cause)
       const numberOf = (index: number) => call[index]!.number
-      const [, index = jobs.length === 1 ? '0' : undefined, why] = /^(?:jobs\[(\d+)\]: )?(.*)/s.exec(message)!
+      const index = jobIndex ?? (jobs.length === 1 ? 0 : undefined)
+      const why = message.replace(`jobs[${jobIndex}]: `, '')
       const place =
-        index === undefined ? `lines ${numberOf(0)} to ${numberOf(jobs.length - 1)}` : `line ${numberOf(+index)}`
+        index === undefined ? `lines ${numberOf(0)} to ${numberOf(jobs.length - 1)}` : `line ${numberOf(index)}`
       const before = isFirst ? '' : `; the jobs before line ${numberOf(0)} are added`
       throw new GomqError(code, `${place}: ${why}${before}`, { cause })
     })

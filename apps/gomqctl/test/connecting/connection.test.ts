@@ -19,7 +19,7 @@ test.each([
     /: it speaks HTTP; --connect names the broker's TCP address$/,
   ],
   [new GomqError('PROTOCOL_ERROR', 'this address uses TLS; use gomqs://'), /^this address uses TLS; use gomqs:/],
-  [new GomqError('UNAVAILABLE', 'a:1 did not answer within 5 ms'), /is it running/],
+  [new GomqError('UNAVAILABLE', 'a:1 did not answer within 5 ms', { subcode: 'NO_ANSWER' }), /is it running/],
   [
     new GomqError('UNAVAILABLE', 'no connection to gomqs://a:1: the broker shows a certificate of "b"'),
     /^no connection to gomqs:\/\/a:1: the broker shows a certificate of "b"$/,

@@ -10,7 +10,8 @@ export function mapJobs<Given, Checked>(
     try {
       return check(job)
     } catch (error) {
-      throw error instanceof GomqError ? new GomqError(error.code, `${field}[${i}]: ${error.message}`) : error
+      if (!(error instanceof GomqError)) throw error
+      throw new GomqError(error.code, `${field}[${i}]: ${error.message}`, { jobIndex: i })
     }
   })
 }

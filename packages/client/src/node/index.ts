@@ -3,6 +3,7 @@ export {
   ERROR_TABLE,
   type ErrorCode,
   type ErrorEntry,
+  type ErrorSubcode,
   GomqError,
   type GroupSettings,
   type Headers,

@@ -3,6 +3,7 @@ import {
   DEFLATE_FEATURE,
   type Deflate,
   type ErrorCode,
+  errorOfPacket,
   FILTERS_PER_SUBSCRIBE_DEFAULT,
   frameBytesMaxFor,
   GomqError,
@@ -517,10 +518,10 @@ export class ClientSession {
       case PacketType.PINGREQ:
         return this.#send({ type: PacketType.PINGRESP, requestId: packet.requestId })
       case PacketType.ERROR:
-        if (packet.requestId === 0) return this.#outbox.refused?.(new GomqError(packet.code, packet.message))
+        if (packet.requestId === 0) return this.#outbox.refused?.(errorOfPacket(packet))
         if (this.producer.handleRefused(packet, this.#nowMs) || this.#memberships.handleRefused(packet)) return
-        if (this.#transactions.handleRefused(packet.requestId, new GomqError(packet.code, packet.message))) return
-        if (this.#requests.handleRefused(packet.requestId, new GomqError(packet.code, packet.message))) return
+        if (this.#transactions.handleRefused(packet.requestId, errorOfPacket(packet))) return
+        if (this.#requests.handleRefused(packet.requestId, errorOfPacket(packet))) return
         this.#subscriptions.handleRefused(packet)
         return
       case PacketType.DISCONNECT:

@@ -1,12 +1,12 @@
-import { GomqError } from '@gomq/protocol'
+import { type ErrorSubcode, GomqError } from '@gomq/protocol'
 import type { Connection } from './connection.js'
 
 /** The refusals that {@link tableFull} has made. */
 const ofFullTables = new WeakSet<object>()
 
 /** The refusal of a request that can succeed later, when one of the broker's tables has capacity. */
-export function tableFull(message: string): GomqError {
-  const error = new GomqError('LIMIT_EXCEEDED', message)
+export function tableFull(message: string, subcode?: ErrorSubcode): GomqError {
+  const error = new GomqError('LIMIT_EXCEEDED', message, { subcode })
   ofFullTables.add(error)
   return error
 }

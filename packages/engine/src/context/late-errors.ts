@@ -1,4 +1,4 @@
-import { GomqError, PacketType } from '@gomq/protocol'
+import { errorPacketOf, GomqError } from '@gomq/protocol'
 import type { EngineContext } from './engine-context.js'
 
 /**
@@ -16,7 +16,6 @@ export function answerErrors(
     run()
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
-    const { code, message } = error
-    send(connectionId, { type: PacketType.ERROR, requestId, code, message })
+    send(connectionId, errorPacketOf(requestId, error))
   }
 }

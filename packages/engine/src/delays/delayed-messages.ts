@@ -5,6 +5,7 @@ import {
   clearRetain,
   DELAYED_PREFIX,
   delayedTopicOf,
+  errorPacketOf,
   GomqError,
   inflatedBatchBytesOf,
   isOfQueue,
@@ -256,7 +257,7 @@ export class DelayedMessages implements Timed {
       send(
         connection.id,
         found instanceof GomqError
-          ? { type: PacketType.ERROR, requestId, code: found.code, message: found.message }
+          ? errorPacketOf(requestId, found)
           : { type: PacketType.LISTRESP, requestId, messages: found },
       ),
     )
@@ -311,7 +312,7 @@ export class DelayedMessages implements Timed {
     const { requestId, group, isCancelled, offsets } = packet
     const answerOf = (result: number | GomqError) =>
       result instanceof GomqError
-        ? { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
+        ? errorPacketOf(requestId, result)
         : { type: PacketType.RETRYRESP, requestId, count: result }
     const topic = topicOfDelayed(group)
     this.#context.calls.once(connection, packet, answerOf, (reply) => {

@@ -1,6 +1,6 @@
-import type { TenantreqPacket } from '@gomq/protocol'
 import {
   baseOffsetOf,
+  errorPacketOf,
   GomqError,
   type ListedMessage,
   type ListreqPacket,
@@ -8,6 +8,7 @@ import {
   PacketType,
   type RetryreqPacket,
   type TenantInfo,
+  type TenantreqPacket,
 } from '@gomq/protocol'
 import {
   checkManagesGroup,
@@ -129,7 +130,7 @@ export class GroupQueries {
     const { requestId, group: name, isCancelled, offsets } = packet
     const answerOf = (result: number | GomqError) =>
       result instanceof GomqError
-        ? { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
+        ? errorPacketOf(requestId, result)
         : { type: PacketType.RETRYRESP, requestId, count: result }
     this.#context.calls.once(connection, packet, answerOf, (reply) => {
       const principal = new Principal(this.#context.authorizer, connection.identity)
@@ -167,7 +168,7 @@ export class GroupQueries {
     const { requestId, group: name, tenant } = packet
     const answerOf = (result: number | GomqError) =>
       result instanceof GomqError
-        ? { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
+        ? errorPacketOf(requestId, result)
         : { type: PacketType.TENANTRESP, requestId, tenants: [], cleared: result }
     this.#context.calls.once(connection, packet, answerOf, (reply) => {
       checkManagesGroup(principal, this.#groupOf(principal, name))

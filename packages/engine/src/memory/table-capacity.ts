@@ -91,7 +91,7 @@ export class TableCapacity {
     const depth = this.depthOf(total)
     if (this.admits(user, added, depth)) return signedUserOf(user) && this.#refusalOfSigned(user!, added)
     const message = this.messageOf(user, total)
-    return this.fillOf(added) > 1 ? new GomqError('LIMIT_EXCEEDED', message) : tableFull(message)
+    return this.fillOf(added) > 1 ? new GomqError('LIMIT_EXCEEDED', message) : tableFull(message, this.table.subcode)
   }
 
   #refusalOfSigned(user: string, added: TableUsage): GomqError | undefined {
@@ -100,6 +100,7 @@ export class TableCapacity {
     if (!own || own.count <= SIGNED_USER_ENTRIES_MIN || this.fillOf(own) <= SIGNED_USER_SHARE_MAX) return undefined
     return tableFull(
       `the user ${JSON.stringify(user)} would have ${own.count} ${this.table.what}, which is more than its share; ${this.table.advice}`,
+      this.table.subcode,
     )
   }
 

@@ -9,6 +9,7 @@ import {
   DEFLATE_FEATURE,
   DELAY_MS_MAX,
   dueMsOf,
+  errorPacketOf,
   GomqError,
   invariant,
   isDelayed,
@@ -479,11 +480,11 @@ export class PublishHandler {
     return true
   }
 
-  #drop(connection: Connection, batch: Uint8Array, { code, message }: GomqError, nowMs: number): void {
+  #drop(connection: Connection, batch: Uint8Array, error: GomqError, nowMs: number): void {
     this.#dropped += recordCountOf(batch)
     if (nowMs < connection.nextRefusalMs) return
     connection.nextRefusalMs = nowMs + REFUSAL_INTERVAL_MS
-    this.#context.send(connection.id, { type: PacketType.ERROR, requestId: 0, code, message })
+    this.#context.send(connection.id, errorPacketOf(0, error))
   }
 
   /**

@@ -1,4 +1,4 @@
-import { FENCE_RANGES_MAX, type FencereqPacket, GomqError, PacketType } from '@gomq/protocol'
+import { errorPacketOf, FENCE_RANGES_MAX, type FencereqPacket, GomqError, PacketType } from '@gomq/protocol'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../context/engine-context.js'
 import { FENCES_PER_CONNECTION_MAX } from '../limits.js'
@@ -24,8 +24,7 @@ export class Fences {
     if (token !== null) this.#take(connection, name, token)
     const denied = topics.filter((topic) => authorizer.mayPublish(connection.identity, topic) !== undefined)
     const answer = (end: number | GomqError) => {
-      if (end instanceof GomqError)
-        return send(connection.id, { type: PacketType.ERROR, requestId, code: end.code, message: end.message })
+      if (end instanceof GomqError) return send(connection.id, errorPacketOf(requestId, end))
       const skipped = (options.skippedOffsets ?? []).slice(-FENCE_RANGES_MAX).flatMap(({ from, to }) => [from, to])
       send(connection.id, { type: PacketType.FENCERESP, requestId, logEndOffset: end, skipped, denied })
     }

@@ -1,4 +1,5 @@
 import {
+  errorPacketOf,
   GomqError,
   isOfQueue,
   LISTED_SCHEDULES_MAX,
@@ -68,12 +69,7 @@ export class ScheduleRequests {
       } catch (error) {
         if (!(error instanceof GomqError)) throw error
         this.#context.notifyEnded(connection, packet, error)
-        this.#context.send(connection.id, {
-          type: PacketType.ERROR,
-          requestId: packet.requestId,
-          code: error.code,
-          message: error.message,
-        })
+        this.#context.send(connection.id, errorPacketOf(packet.requestId, error))
       }
     })
   }

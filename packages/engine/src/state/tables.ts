@@ -32,6 +32,8 @@ export interface Table {
   readonly option: string
   /** What a client can do when the table is full. */
   readonly advice: string
+  /** Of the refusal, if entries leave the table by themselves. */
+  readonly subcode?: 'BUSY'
 }
 
 /** The name of a table. */
@@ -102,6 +104,7 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
     countMax: PRODUCERS_LIMIT,
     option: '--producers-max',
     advice: 'try again later, or use fewer clients for longer',
+    subcode: 'BUSY',
   },
   keys: {
     what: 'idempotency keys of the last hour',
@@ -110,6 +113,7 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
     countMax: PRODUCERS_LIMIT,
     option: '--idempotency-keys-max',
     advice: 'try again later, or publish without a key',
+    subcode: 'BUSY',
   },
   groups: {
     what: 'groups and queues',

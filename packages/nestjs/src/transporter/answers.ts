@@ -20,7 +20,7 @@ const BACKLOG_VALUES_MAX = 100_000
 
 const TOO_FAST = `the stream makes values faster than the broker stores them, and ${BACKLOG_VALUES_MAX} are waiting; send several values in one with bufferCount or bufferTime`
 
-const CALLER_LEFT = 'the caller has left'
+const CALLER_LEFT = new Error('the caller has left')
 
 /** An answer on its way. The promises never reject. */
 export interface Answer {
@@ -43,7 +43,7 @@ export class Answers {
   readonly #streamTimeoutMs: number
   readonly #logger = new Logger('GomqServer')
   /** The answers that are not complete. `stop` ends one with a reason. */
-  readonly #open = new Set<{ readonly id: unknown; readonly stop: Subject<string>; readonly sent: Promise<void> }>()
+  readonly #open = new Set<{ readonly id: unknown; readonly stop: Subject<Error>; readonly sent: Promise<void> }>()
   /** The topic where callers say that they have left; undefined if the broker does not let the server read it. */
   #stopTopic: Promise<string | undefined> | undefined
   #closeStops: (() => Promise<void>) | undefined
@@ -59,7 +59,7 @@ export class Answers {
     const id = request.headers?.[STREAM_HEADER]
     const placed = deferred()
     const sent = deferred()
-    const open = { id, stop: new Subject<string>(), sent: sent.promise }
+    const open = { id, stop: new Subject<Error>(), sent: sent.promise }
     this.#open.add(open)
     const timers = new Subscription()
     timers.add(timer(SILENT_MS_MAX).subscribe(() => placed.resolve()))
@@ -89,14 +89,14 @@ export class Answers {
       hasFailed = true
       failure = error
       this.#logger.error(`the answer to a request to '${request.topic}' was not sent: ${error}`)
-      open.stop.next('the answer was not sent')
+      open.stop.next(new Error('the answer was not sent'))
       // If this fails too, the broker cannot be reached, and the caller's timeout tells it.
       await publish({ err: new Error('Internal server error') }).catch(() => {})
     }
     const write = async (packet: WritePacket) => {
       if (isOver) return
       isOver = 'err' in packet || packet.isDisposed === true
-      if ('err' in packet && packet.err?.message !== CALLER_LEFT) failure ??= packet.err ?? 'the stream failed'
+      if ('err' in packet && packet.err !== CALLER_LEFT) failure ??= packet.err ?? 'the stream failed'
       const beginsStream = parts === 0 && !isOver
       const stopTopic = beginsStream ? await this.#listenForStops() : undefined
       if (beginsStream) timers.add(timer(HEARTBEAT_MS, HEARTBEAT_MS).subscribe(() => void respond({})))
@@ -116,9 +116,9 @@ export class Answers {
     const respond = (packet: WritePacket) => (writing = writing.then(() => write(packet)))
 
     const tooLong = `the stream did not end within ${this.#streamTimeoutMs} ms (streamTimeoutMs)`
-    const ended = merge(open.stop, timer(this.#streamTimeoutMs).pipe(map(() => tooLong)))
+    const ended = merge(open.stop, timer(this.#streamTimeoutMs).pipe(map(() => new Error(tooLong))))
     const values = result.pipe(map(captured), takeUntil(ended.pipe(map(fail))))
-    const bounded = () => values.pipe(tap(() => ++backlog > BACKLOG_VALUES_MAX && fail(TOO_FAST)))
+    const bounded = () => values.pipe(tap(() => ++backlog > BACKLOG_VALUES_MAX && fail(new Error(TOO_FAST))))
     // A caller that cannot read a stream gets its last value.
     const lastOnly = () =>
       values.pipe(
@@ -132,7 +132,7 @@ export class Answers {
   /** Ends the open streams with an error for their callers. */
   async close(timeoutMs: number): Promise<void> {
     const open = [...this.#open]
-    for (const { stop } of open) stop.next('the server has closed')
+    for (const { stop } of open) stop.next(new Error('the server has closed'))
     const ending = Promise.allSettled([...open.map(({ sent }) => sent), this.#closeStops?.()])
     this.#stopTopic = this.#closeStops = undefined
     await firstValueFrom(merge(ending, timer(Math.min(timeoutMs, LAST_WORD_MS))))
@@ -171,8 +171,8 @@ function captured(value: unknown): GomqRecord {
   return new GomqRecord(snapshot(data), { headers: snapshot(options.headers) as Headers | undefined })
 }
 
-function fail(reason: string): never {
-  throw new Error(reason)
+function fail(reason: Error): never {
+  throw reason
 }
 
 /** An error in the form that Nest gives to callers. */

@@ -1,7 +1,7 @@
-import type { ErrorCode } from '../errors.js'
+import { type ErrorCode, GomqError, knownSubcode } from '../errors.js'
 import { addedLater, errorCode, message, nullable, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
-import type { PacketType } from './packet-type.js'
+import { PacketType } from './packet-type.js'
 
 /** A keep-alive request. The answer is PINGRESP. */
 export interface PingreqPacket {
@@ -43,6 +43,18 @@ export interface ErrorPacket {
   readonly requestId: number
   readonly code: ErrorCode
   readonly message: string
+  /** See `ErrorSubcode`. A reader ignores one that it does not know. Missing or null: the error has none. */
+  readonly subcode?: string | null | undefined
+}
+
+/** The answer that refuses a request with this error. */
+export function errorPacketOf(requestId: number, { code, message, subcode }: GomqError): ErrorPacket {
+  return { type: PacketType.ERROR, requestId, code, message, ...(subcode !== undefined && { subcode }) }
+}
+
+/** The inverse of {@link errorPacketOf}. */
+export function errorOfPacket({ code, message, subcode }: ErrorPacket, options?: { retriable: boolean }): GomqError {
+  return new GomqError(code, message, { ...options, subcode: knownSubcode(subcode) })
 }
 
 /** Longest message in ERROR and DISCONNECT, in UTF-16 units. Longer ones are cut. */
@@ -68,5 +80,5 @@ export const DISCONNECT: PacketTable<DisconnectPacket> = {
 /** Fields of ERROR, in their order on the wire. */
 export const ERROR: PacketTable<ErrorPacket> = {
   name: 'ERROR',
-  fields: { requestId: u32, code: errorCode, message: message(REASON_LENGTH_MAX) },
+  fields: { requestId: u32, code: errorCode, message: message(REASON_LENGTH_MAX), subcode: addedLater(text(64)) },
 }

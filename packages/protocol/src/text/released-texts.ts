@@ -1,28 +1,11 @@
-// Every released text by which GoMQ decides something. Released programs write or read these texts, so they never
-// change. Add none: give a new case an error code or a field. `released-texts.test.ts` pins each text.
-//
-// These texts are read by code that has its own copy:
-//
-//     text                                    written by                    read by
-//     JOBS_FULL_TEXT                        the engine                    Python, to raise NoRoomError
-//     "output" in a LIMIT_EXCEEDED            the engine, for job output    Python, which does not repeat that write
-//     "jobs[3]: " before a refusal            the broker, for many jobs     gomqctl, to name the line of a file
-//     "no broker", "did not answer"           the client                    gomqctl, to tell that no broker is there
-//     "--connect", "--http"                   the client and gomqctl        gomqctl, to say where an address is from
-//     CANCEL_REASONS.groupDeleted             the engine                    gomqctl, when it imports jobs
-//     "the caller has left"                   the NestJS transporter        the same, which counts it as no failure
-//     "CODE: message" in a refused row        the relay of an outbox        the outbox, for the state of a job
+// Texts that must not change, because stored data has them or clients of 0.12.0 read them. Add none: give a new case a
+// code or a subcode. `released-texts.test.ts` pins each text, also those that other files write.
 
 /**
- * Begins the message of a LIMIT_EXCEEDED for jobs that fit later. Workers know the refusal by it, also if it has come
- * over HTTP or from a thread, so it never changes.
+ * Begins the message of a refusal with the subcode `JOBS_FULL`. A handler may report only the text, such as what a
+ * program has printed, so the broker and the worker also look for quotes of it.
  */
 export const JOBS_FULL_TEXT = 'there is no room for more jobs now'
-
-/** Whether this is the message of a refusal of jobs that fit later. One that only quotes such a refusal is not. */
-export function isJobsFull(message: string): boolean {
-  return message.startsWith(JOBS_FULL_TEXT)
-}
 
 /**
  * Whether a text has the code or the message of a refusal for lack of disk space. It is for errors that have lost their
@@ -32,7 +15,7 @@ export function quotesFullDisk(text: string): boolean {
   return /\bDISK_FULL\b|the disk of (the broker|broker \S+) is (nearly )?full/.test(text)
 }
 
-/** Errors in the log from which the engine reads a fact that no field has. */
+/** Errors in stored logs from which the engine reads a fact. Their records have no field for it. */
 export const STORED_ERRORS: {
   /** In the dead letter of a parent: the id and the state of the child that has failed it. */
   readonly failedChild: RegExp

@@ -14,6 +14,8 @@ import {
   readU32,
 } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
+import { ERROR_TABLE } from '../../src/errors.js'
+import { type ErrorPacket, errorOfPacket, errorPacketOf } from '../../src/packets/connection.js'
 import { encodeAroundPayload } from '../../src/packets/packet.js'
 import { plainBatch } from '../arbitraries.js'
 import { samplePackets } from '../sample-packets.js'
@@ -155,7 +157,15 @@ describe('packets', () => {
       requestId: 7,
       code: 'UNSPECIFIED',
       message: 'of the future',
+      subcode: null,
     })
+  })
+
+  test('an error keeps its subcode in an ERROR, and a reader ignores one that it does not know', () => {
+    const error = errorOfPacket(arrived(20, 7, ERROR_TABLE.LIMIT_EXCEEDED.wire, 'full', 'JOBS_FULL') as ErrorPacket)
+    expect(error).toMatchObject({ code: 'LIMIT_EXCEEDED', message: 'full', subcode: 'JOBS_FULL' })
+    expect(sent(errorPacketOf(7, error))).toMatchObject({ requestId: 7, message: 'full', subcode: 'JOBS_FULL' })
+    expect(errorOfPacket(arrived(20, 7, 1, '', 'OF_THE_FUTURE') as ErrorPacket)).not.toHaveProperty('subcode')
   })
 
   test('a reason that is too long or not valid Unicode is corrected when it is sent', () => {

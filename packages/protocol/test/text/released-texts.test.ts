@@ -5,20 +5,23 @@ const LIST = 'packages/protocol/src/text/released-texts.ts'
 
 /** A released text, and the files that write or read it. If this test fails, restore the text. */
 const PINNED: [text: string, ...files: string[]][] = [
-  ["'there is no room for more jobs now'", LIST, 'packages/python/gomq/_errors.py'],
+  ["'there is no room for more jobs now'", LIST],
   ['/\\bDISK_FULL\\b|the disk of (the broker|broker \\S+) is (nearly )?full/', LIST],
   ['/^its child ([0-9a-f]{24}) is (dead|cancelled)$/', LIST],
   ['`its child ', 'packages/engine/src/jobs/flows/child-failure.ts'],
   ["['the connection to the consumer was lost', 'the consumer gave no sign of life for']", LIST],
   ["'its lease ended before the consumer settled or extended it'", LIST],
-  ["'output' not in error.message", 'packages/python/gomq/_attempt.py'],
   ['`the output of the job would have', 'packages/engine/src/jobs/output/output-writes.ts'],
   ['so the output is not stored', 'packages/engine/src/jobs/output/output-writes.ts'],
-  ['jobs\\[(\\d+)\\]: ', 'apps/gomqctl/src/messages/job-lines.ts'],
-  ['/^no broker|did not answer/', 'apps/gomqctl/src/connecting/connection.ts'],
-  ['/--(?:connect|http)\\b/', 'apps/gomqctl/src/connecting/origin.ts'],
+  ['}]: ', 'packages/api/src/parts/job-list.ts'],
+  [
+    'try again later',
+    'apps/broker/src/node/http/fields/request-memory.ts',
+    'apps/broker/src/node/http/leader-proxy.ts',
+    'apps/broker/src/node/http/waiting-requests.ts',
+    'packages/engine/src/state/tables.ts',
+  ],
   ["groupDeleted: 'its group was deleted'", 'packages/protocol/src/jobs/cancel-reasons.ts'],
-  ["'the caller has left'", 'packages/nestjs/src/transporter/answers.ts'],
   ['/^(\\w+): (.*)$/s', 'packages/postgres/src/tracked-job.ts'],
 ]
 

@@ -95,7 +95,7 @@ export function leaderProxy(
     if (requests.size + wait.size >= forwardedMax) {
       reply.header('connection', 'close')
       const why = `${forwardedMax} requests at this broker wait for the leader, and that is the limit; try again later, or start the broker with a higher --http-connections-max`
-      return void next(answersAlone ? undefined : new GomqError('LIMIT_EXCEEDED', why))
+      return void next(answersAlone ? undefined : new GomqError('LIMIT_EXCEEDED', why, { subcode: 'BUSY' }))
     }
     const arrivedMs = sinceMs ?? performance.now()
     const retry = () => {

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { type JsonSchema, objectSchema, SIGN_IN_FINISH_ENDPOINT } from '@gomq/api'
-import { ERROR_TABLE, type ErrorCode, GomqError, InvariantError } from '@gomq/protocol'
+import { BROKER_SUBCODES, ERROR_TABLE, type ErrorCode, GomqError, InvariantError } from '@gomq/protocol'
 import { problemJson } from '@gomq/protocol/node'
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
 import type { BrokerLog } from '../../broker-log.js'
@@ -21,14 +21,19 @@ const STOPPING = 'the broker is stopping; try again later'
 const SIGN_IN_REASON_BYTES_MAX = 8192
 
 /** Schema of a problem document. */
-export const PROBLEM_SCHEMA: JsonSchema = objectSchema({
-  type: { const: 'about:blank' },
-  title: { type: 'string', description: 'What the status means.' },
-  status: { type: 'integer', minimum: 400, maximum: 599 },
-  detail: { type: 'string', description: 'What happened, why, and what to do.' },
-  code: { enum: Object.keys(ERROR_TABLE) },
-  retriable: { type: 'boolean', description: 'Whether the same request may succeed later.' },
-})
+export const PROBLEM_SCHEMA: JsonSchema = objectSchema(
+  {
+    type: { const: 'about:blank' },
+    title: { type: 'string', description: 'What the status means.' },
+    status: { type: 'integer', minimum: 400, maximum: 599 },
+    detail: { type: 'string', description: 'What happened, why, and what to do.' },
+    code: { enum: Object.keys(ERROR_TABLE) },
+    retriable: { type: 'boolean', description: 'Whether the same request may succeed later.' },
+    subcode: { enum: BROKER_SUBCODES, description: 'The case, for a code that has several.' },
+    jobIndex: { type: 'integer', minimum: 0, description: 'If one job of a list is refused: its position, from 0.' },
+  },
+  ['subcode', 'jobIndex'],
+)
 
 const OTHER_FORMS = new WeakMap<FastifyRequest, (error: GomqError) => FastifyReply>()
 
@@ -37,21 +42,26 @@ export function answerProblemsWith(request: FastifyRequest, send: (error: GomqEr
   OTHER_FORMS.set(request, send)
 }
 
+/** Answers with a problem document that contains one of our error codes. */
+export function sendProblem(reply: FastifyReply, code: ErrorCode, detail: string, status?: number): FastifyReply {
+  return sendError(reply, new GomqError(code, detail), status)
+}
+
 /**
- * Answers with a problem document that contains one of our error codes.
+ * Answers with the problem document for an error.
  *
  * The `EventSource` of browsers does not reconnect after a status other than 200. So where other requests get a 503, as
  * during an election, a request for an event stream gets status 200 and a stream that contains the document and ends at
  * once. The browser then reconnects by itself.
  */
-export function sendProblem(
+function sendError(
   reply: FastifyReply,
-  code: ErrorCode,
-  detail: string,
-  status: number = ERROR_TABLE[code].httpStatus,
+  error: GomqError,
+  status: number = ERROR_TABLE[error.code].httpStatus,
 ): FastifyReply {
+  const { code } = error
   const send = OTHER_FORMS.get(reply.request)
-  if (send !== undefined) return send(new GomqError(code, detail))
+  if (send !== undefined) return send(error)
   if (code === 'NO_LEADER' || code === 'NOT_LEADER' || code === 'UNAVAILABLE')
     reply.header('retry-after', RETRY_AFTER_SEC)
   if (status === 503 && reply.request.headers.accept === 'text/event-stream')
@@ -59,14 +69,11 @@ export function sendProblem(
       .code(200)
       .header('cache-control', 'no-store')
       .type('text/event-stream; charset=utf-8')
-      .send(`retry: ${1000 * RETRY_AFTER_SEC}\nevent: end\ndata: ${problemJson(code, detail, status)}\n\n`)
+      .send(`retry: ${1000 * RETRY_AFTER_SEC}\nevent: end\ndata: ${problemJson(error, status)}\n\n`)
   // The console has its own login form. With `Basic` the browser would also open its password dialog.
   const scheme = reply.request.headers['x-requested-with'] === 'gomq-console' ? 'Bearer' : 'Basic'
   if (status === 401) reply.header('www-authenticate', `${scheme} realm="GoMQ", charset="UTF-8"`)
-  return reply
-    .code(status)
-    .type(PROBLEM_TYPE)
-    .send(problemJson(code, detail, status))
+  return reply.code(status).type(PROBLEM_TYPE).send(problemJson(error, status))
 }
 
 /**
@@ -88,7 +95,7 @@ export function errorHandler(log: BrokerLog, onRefused: (code: ErrorCode) => voi
     if (error instanceof GomqError) {
       onRefused(error.code)
       const status = error instanceof StatusError ? error.status : undefined
-      return OTHER_FORMS.get(request)?.(error) ?? sendProblem(reply, error.code, error.message, status)
+      return sendError(reply, error, status)
     }
     if (!(error instanceof InvariantError) && error.statusCode !== undefined && error.statusCode < 500) {
       const code = error.statusCode === 413 ? 'MESSAGE_TOO_LARGE' : 'INVALID_ARGUMENT'

@@ -72,6 +72,7 @@ class CountedWaits {
     throw new GomqError(
       'LIMIT_EXCEEDED',
       `the broker would keep ${count} ${this.#what}, and ${this.#countMax} is the limit${own}; ask without waitMs, try again later, or start the broker with a higher --http-connections-max`,
+      { subcode: 'BUSY' },
     )
   }
 }

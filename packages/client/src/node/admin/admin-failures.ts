@@ -1,4 +1,4 @@
-import { ERROR_TABLE, type ErrorCode, GomqError } from '@gomq/protocol'
+import { ERROR_TABLE, type ErrorCode, GomqError, knownSubcode } from '@gomq/protocol'
 import { CertificateError } from '@gomq/protocol/node'
 import { oldBrokerError } from '../../session/broker-version.js'
 import type { AdminAddress } from './admin-address.js'
@@ -45,15 +45,18 @@ export class AdminFailures {
     const [what, how] = httpPath === undefined ? ['', this.#advice.native] : [' HTTP', this.#advice.http]
     const { code = '', message, reason } = cause as NodeJS.ErrnoException & { readonly reason?: string }
     const unavailable = (why: string) => new GomqError('UNAVAILABLE', why, { cause })
+    const subcode = httpPath === undefined ? 'NATIVE_ADDRESS' : 'HTTP_ADDRESS'
+    const wrongAddress = (why: string) => new GomqError('UNAVAILABLE', why, { cause, subcode })
     if (cause instanceof CertificateError) return unavailable(`the broker at ${text} ${message}`)
     if (code.startsWith('HPE_')) return this.notHttp('it does not speak HTTP', cause)
     if (code === 'ECONNREFUSED')
-      return unavailable(`no broker answers${what} at ${text}; start one there (npx gomq) or name another ${how}`)
+      return wrongAddress(`no broker answers${what} at ${text}; start one there (npx gomq) or name another ${how}`)
     if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
-      return unavailable(`the host of ${text} cannot be found; give the broker's address ${how}`)
+      return wrongAddress(`the host of ${text} cannot be found; give the broker's address ${how}`)
+    // Node.js has no code for the last case, and OpenSSL's codes differ between versions.
     if (isTls && /wrong version number|packet length too long|before secure TLS connection/i.test(message))
       return unavailable(`the server at ${text} does not speak TLS; if that is intended, give its address without TLS`)
-    return unavailable(
+    return wrongAddress(
       `no broker answers${what} at ${text} (${reason ?? (message || code)}); check that it runs, or name another ${how}`,
     )
   }
@@ -77,20 +80,24 @@ export class AdminFailures {
     return new GomqError(
       'PROTOCOL_ERROR',
       `the server at ${this.#address.text} is not a broker's native port: ${advice}`,
+      { subcode: spoken === 'HTTP' ? 'HTTP_ADDRESS' : 'NATIVE_ADDRESS' },
     )
   }
 
   /** The error for a server that is not a broker's HTTP API. */
   notHttp(why: string, cause?: unknown): GomqError {
     const message = `the server at ${this.#address.text} is not a broker's HTTP (${why}); give the broker's HTTP address ${this.#advice.http}`
-    return new GomqError('PROTOCOL_ERROR', message, { cause })
+    return new GomqError('PROTOCOL_ERROR', message, { cause, subcode: 'HTTP_ADDRESS' })
   }
 
   /** The error for an answer that is no success. @param body  its JSON; undefined if it has none */
   ofAnswer(status: number, body: unknown): GomqError {
-    const { code, detail } = (body ?? {}) as { readonly code?: unknown; readonly detail?: unknown }
+    const { code, detail, subcode, jobIndex } = (body ?? {}) as Readonly<Record<string, unknown>>
     if (typeof code === 'string' && typeof detail === 'string')
-      return new GomqError(Object.hasOwn(ERROR_TABLE, code) ? (code as ErrorCode) : 'UNSPECIFIED', detail)
+      return new GomqError(Object.hasOwn(ERROR_TABLE, code) ? (code as ErrorCode) : 'UNSPECIFIED', detail, {
+        subcode: knownSubcode(subcode),
+        jobIndex: typeof jobIndex === 'number' ? jobIndex : undefined,
+      })
     if (GATEWAY_STATUSES.includes(status))
       return new GomqError(
         'UNAVAILABLE',
@@ -100,6 +107,7 @@ export class AdminFailures {
   }
 }
 
+/** Node.js reports some errors of OpenSSL as `EPROTO`, with the reason only in the text. */
 function isTlsFailure(cause: unknown): boolean {
   const { code, message = '' } = (cause ?? {}) as NodeJS.ErrnoException
   return code?.startsWith('ERR_SSL_') === true || message.includes('SSL routines')

@@ -178,6 +178,7 @@ export class Connection {
   }
 
   #fail(cause: Error): void {
+    // Node.js has no code for the second case, and OpenSSL's codes differ between versions.
     const isPlain = this.#address.isTls && /wrong version number|before secure TLS connection/i.test(cause.message)
     if (isPlain) {
       const message = `no connection to ${this.#address.text}: the server does not speak TLS; if that is intended, use gomq:// instead of gomqs://`

@@ -246,7 +246,7 @@ export class Link {
       this.#timer = setTimeout(() => {
         this.#servers.handleSilent(address)
         const message = `${address.text} did not answer within ${timeoutMs} ms`
-        connection.destroy(new GomqError('UNAVAILABLE', message))
+        connection.destroy(new GomqError('UNAVAILABLE', message, { subcode: 'NO_ANSWER' }))
       }, timeoutMs)
       if (!this.#keepsProcessAlive) this.keepProcessAlive(false)
     })
@@ -274,7 +274,7 @@ export class Link {
     this.#handler.handleClosed()
     const unavailable =
       error.code === 'CONNECTION_LOST'
-        ? new GomqError('UNAVAILABLE', `no broker at ${address.text}: ${error.message}`)
+        ? new GomqError('UNAVAILABLE', `no broker at ${address.text}: ${error.message}`, { subcode: 'NO_ANSWER' })
         : error
     if (!wasEstablished && unavailable.code === 'UNAVAILABLE') this.#servers.handleUnreachable(address)
     // An error with a cause is not the answer of a broker.

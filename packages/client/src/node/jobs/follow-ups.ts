@@ -1,8 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { performance } from 'node:perf_hooks'
-import { isJobsFull, JOBS_FULL_TEXT, quotesFullDisk } from '@gomq/protocol'
+import { JOBS_FULL_TEXT, quotesFullDisk } from '@gomq/protocol'
 import { setTimeout } from '@gomq/protocol/node'
-import { causesOf, fieldOf, messageOf, reasonOf } from '../thrown-value.js'
+import { causesOf, fieldOf, reasonOf } from '../thrown-value.js'
 import { handlerThread, type TrackedJob } from './tracked-job.js'
 
 /** Milliseconds after the last sign of a full broker for which handlers are tracked. A long one adds its jobs late. */
@@ -61,7 +61,10 @@ export function lacksRoom(thrown: unknown): boolean {
   return [thrown, ...causesOf(thrown)].some(isRefusal)
 }
 
-/** Whether the text of the error, or of one of its causes, contains such a refusal. It may be an old one. */
+/**
+ * Whether the text of the error, or of one of its causes, contains such a refusal. It may be an old one. This is for
+ * the errors of handlers and of the programs that they run, which keep no code.
+ */
 export function quotesRefusal(thrown: unknown): boolean {
   return [thrown, ...causesOf(thrown)]
     .map(reasonOf)
@@ -73,5 +76,5 @@ function isRefusal(error: unknown): boolean {
   const code = fieldOf(error, 'name') === 'GomqError' && fieldOf(error, 'code')
   // The result of a child that a full disk has dropped does not come back with the space.
   if (code === 'DISK_FULL') return fieldOf(error, 'retriable') !== false
-  return code === 'LIMIT_EXCEEDED' && isJobsFull(messageOf(error))
+  return code === 'LIMIT_EXCEEDED' && fieldOf(error, 'subcode') === 'JOBS_FULL'
 }

@@ -1,3 +1,4 @@
+import { type ErrorSubcode, knownSubcode } from '@gomq/protocol'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import type { GroupTraits } from '../groups/group-message-owner.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
@@ -94,6 +95,7 @@ export type PlainError =
       readonly code: string | number | undefined
       /** See `GomqError.retriable`. */
       readonly retriable?: boolean
+      readonly subcode?: ErrorSubcode
       /** The chain of causes, the nearest first. */
       readonly causes: readonly PlainError[]
     }
@@ -102,12 +104,14 @@ export type PlainError =
 export function plainError(error: unknown, causes: readonly unknown[] = causesOf(error)): PlainError {
   if (Object(error) !== error) return { value: messageOf(error) }
   const [name, stack, code, retriable] = ['name', 'stack', 'code', 'retriable'].map((field) => fieldOf(error, field))
+  const subcode = knownSubcode(fieldOf(error, 'subcode'))
   return {
     name: typeof name === 'string' ? name : undefined,
     message: messageOf(error),
     stack: typeof stack === 'string' ? stack : undefined,
     code: typeof code === 'string' || typeof code === 'number' ? code : undefined,
     ...(name === 'GomqError' && retriable === false && { retriable }),
+    ...(subcode !== undefined && { subcode }),
     causes: causes.map((cause) => plainError(cause, [])),
   }
 }
@@ -118,7 +122,7 @@ export function plainError(error: unknown, causes: readonly unknown[] = causesOf
  */
 export function errorFrom(plain: PlainError): unknown {
   if ('value' in plain) return plain.value
-  const { name, message, stack, code, retriable, causes } = plain
+  const { name, message, stack, code, retriable, subcode, causes } = plain
   const [next, ...causesOfNext] = causes
   const options = next && { cause: errorFrom({ ...next, causes: causesOfNext }) }
   const coded = code === undefined ? {} : { code }
@@ -127,5 +131,5 @@ export function errorFrom(plain: PlainError): unknown {
   Object.defineProperty(error, 'name', { value: name, configurable: true, writable: true })
   error.stack = stack ?? ''
   if (retriable === false) Object.defineProperty(error, 'retriable', { value: false })
-  return Object.assign(error, coded)
+  return Object.assign(error, coded, subcode && { subcode })
 }

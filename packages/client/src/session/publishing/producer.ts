@@ -5,6 +5,7 @@ import {
   type Deflate,
   type Epoch,
   type ErrorPacket,
+  errorOfPacket,
   GomqError,
   type Inflate,
   NO_OFFSET,
@@ -371,7 +372,7 @@ export class Producer {
       packet.code === 'OUT_OF_SEQUENCE' ||
       (packet.code === 'OUTCOME_UNKNOWN' && (batch.sends === 1 || isBehindSurvivor))
     if (packet.code === 'DISK_FULL') {
-      this.#diskFullWait.handleRefused(new GomqError(packet.code, packet.message), nowMs)
+      this.#diskFullWait.handleRefused(errorOfPacket(packet), nowMs)
       batch.isSurvivor = true
     } else if (packet.code === 'LIMIT_EXCEEDED' && batch.ids !== undefined && batch.recordCount > 1) {
       batch.isSplit = true
@@ -381,7 +382,7 @@ export class Producer {
       if (packet.code === 'PRODUCER_FENCED') this.#needsNewIdentity = true
       this.#takeInflight(packet.requestId)
       this.#release(batch)
-      batch.reject(new GomqError(packet.code, packet.message, { retriable: batch.ids !== undefined }))
+      batch.reject(errorOfPacket(packet, { retriable: batch.ids !== undefined }))
     }
     this.#recoverIfAnswered()
     return true

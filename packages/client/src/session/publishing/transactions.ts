@@ -271,9 +271,9 @@ export class Transactions {
     return done.length === 0 ? this.#port.requestTimeoutMs : Math.min(...done.map(({ keptMs }) => keptMs))
   }
 
-  #waitsForCapacity(transaction: Pending, { message }: GomqError): boolean {
+  #waitsForCapacity(transaction: Pending, error: GomqError): boolean {
     const { capacityWait, form } = transaction
-    if (capacityWait === undefined || !isJobsFull(message)) return false
+    if (capacityWait === undefined || !isJobsFull(error)) return false
     const next = capacityWait.next(form, this.#port.nowMs())
     if (next !== 'promote') transaction.retryMs = next
     else {

@@ -4,6 +4,7 @@ import {
   DeliveredRecords,
   type DeliverPacket,
   type ErrorPacket,
+  errorOfPacket,
   GomqError,
   type Inflate,
   type LagrespPacket,
@@ -256,7 +257,7 @@ export class Subscriptions {
     const asked = this.#take(packet.requestId)
     if (asked === undefined || PASSING_REFUSALS.has(packet.code)) return
     const { entry, what } = asked
-    const error = new GomqError(packet.code, packet.message)
+    const error = errorOfPacket(packet)
     if (what === 'subscribe') this.#end(entry, error)
     else if (what === 'unsubscribe') this.#end(entry, null, packet.code === 'NO_SUCH_SUBSCRIPTION' ? null : error)
     else if (what === 'ack') {

@@ -9,7 +9,7 @@ import { type AttemptFacts, attemptedJob } from '../../harness/attempted-job.js'
 
 afterEach(() => void vi.restoreAllMocks())
 
-const refusal = new GomqError('LIMIT_EXCEEDED', JOBS_FULL_TEXT)
+const refusal = new GomqError('LIMIT_EXCEEDED', JOBS_FULL_TEXT, { subcode: 'JOBS_FULL' })
 const quote = new Error(`cannot bill: ${refusal.message}`)
 const waits = (facts: AttemptFacts, thrown: unknown) =>
   waitsForCapacity(attemptedJob(0, facts)[internal.attempt].held as HeldMessage, thrown)

@@ -45,8 +45,8 @@ class Handler {
     this.transactions.transact(batches, [], { resolve() {}, reject() {} }, this.nowMs, options)
   }
 
-  refuse(message = JOBS_FULL_TEXT): void {
-    this.transactions.handleRefused(this.sent.length - 1, new GomqError('LIMIT_EXCEEDED', message))
+  refuse(error = new GomqError('LIMIT_EXCEEDED', 'full', { subcode: 'JOBS_FULL' })): void {
+    this.transactions.handleRefused(this.sent.length - 1, error)
   }
 
   addInVain(group: string): void {
@@ -81,7 +81,7 @@ test('for a while after a deadlock, refused jobs are promoted at once', () => {
 test('only a lack of capacity makes follow-up jobs wait', () => {
   const handler = new Handler()
   handler.add(OTHER)
-  handler.refuse('too many queues')
+  handler.refuse(new GomqError('LIMIT_EXCEEDED', JOBS_FULL_TEXT))
   expect(handler.transactions.isIdle).toBe(true)
 })
 

@@ -166,7 +166,7 @@ export class JobCapacity {
           : capacity.messageOf(user, total)
     this.counts.jobRefusals++
     this.#refusedMs = this.#context.delivery.nowMs
-    throw tableFull(`${JOBS_FULL_TEXT}: ${why}`)
+    throw tableFull(`${JOBS_FULL_TEXT}: ${why}`, 'JOBS_FULL')
   }
 
   /** Whether the largest backlog is refused if the table has these lasting jobs. */

@@ -1,4 +1,5 @@
 import {
+  errorPacketOf,
   GomqError,
   JOB_PROGRESS_BYTES_MAX,
   JOB_STATES,
@@ -66,8 +67,7 @@ export class JobRequests {
     const { requestId, action } = packet
     const principal = new Principal(authorizer, connection.identity)
     const answerOf = (result: Answer | boolean, output?: OutputPage) => {
-      if (result instanceof GomqError)
-        return { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
+      if (result instanceof GomqError) return errorPacketOf(requestId, result)
       const jobs = Array.isArray(result) ? result : []
       const childCounts =
         action === 'status' && jobs[0]?.children ? this.#countChildren(principal, jobs[0].id) : undefined

@@ -1,4 +1,5 @@
 import {
+  errorPacketOf,
   GomqError,
   isOfQueue,
   type JobUpdate,
@@ -67,8 +68,7 @@ export class QueueRequests {
     for (const name of group === '' ? (packet.selection?.queues ?? []) : [group]) validateGroupName(name)
     const principal = new Principal(authorizer, connection.identity)
     const answerOf = (outcome: Outcome | GomqError) => {
-      if (outcome instanceof GomqError)
-        return { type: PacketType.ERROR, requestId, code: outcome.code, message: outcome.message }
+      if (outcome instanceof GomqError) return errorPacketOf(requestId, outcome)
       const { count, counts = count === undefined ? [] : [count], jobs = [], next = null, ...rest } = outcome
       // The answer is made before the commit, when the old pins are still in force.
       const unapplied = packet.pin || packet.unpin ? undefined : unappliedIn(this.#context.state.groups, [packet])
@@ -128,7 +128,7 @@ export class QueueRequests {
       throw new GomqError('INVALID_ARGUMENT', 'a write needs an id, a holder and output')
     const principal = new Principal(authorizer, connection.identity)
     this.#parts.outputWrites.write(principal, { group, id, name: null }, holder, output, (error) => {
-      if (error) send(connection.id, { type: PacketType.ERROR, requestId, code: error.code, message: error.message })
+      if (error) send(connection.id, errorPacketOf(requestId, error))
       else if (isListed) send(connection.id, { type: PacketType.WRITTEN, requestIds: [requestId] })
       else send(connection.id, { type: PacketType.QUEUERESP, requestId, counts: [], jobs: [], next: null })
     })

@@ -78,7 +78,7 @@ export class HttpTransactions {
       return plan({ ...rest, batches, ids, jobs })
     } catch (error) {
       const running = rest.addedBy && this.#context.jobs.ofMessage(rest.addedBy.group, rest.addedBy.offsets[0]!)
-      if (!running || !isJobsFull((error as Error).message) || !added.every(({ promoted }) => promoted)) throw error
+      if (!running || !isJobsFull(error) || !added.every(({ promoted }) => promoted)) throw error
       const { priority = 0 } = jobTraitsOf(running.attributes.topic)
       return plan({ ...rest, batches: added.map((each) => each.promoted!(priority)), ids, jobs, isUrgent: true })
     }

@@ -1,4 +1,4 @@
-import { type Call, GomqError, isJobsFull, PacketType, type TransactPacket } from '@gomq/protocol'
+import { type Call, errorPacketOf, GomqError, isJobsFull, type TransactPacket } from '@gomq/protocol'
 import type { Connection } from '../../connections/connection.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import { REFUSALS_PER_CONNECTION_MAX } from '../../limits.js'
@@ -44,7 +44,7 @@ export class RefusedCalls {
     const { calls, queue } = this.#context
     for (const { call, error } of refused) {
       if (call.number < (later?.floor ?? 0)) continue
-      const answer = { type: PacketType.ERROR, requestId: 0, code: error.code, message: error.message } as const
+      const answer = errorPacketOf(0, error)
       calls.remember(connection, call, answer, (record, onCommitted) =>
         queue.appendControl([record], nowMs, onCommitted),
       )
@@ -53,6 +53,6 @@ export class RefusedCalls {
 }
 
 /** A client sends a follow-up that found no capacity again as the same call, and holds later ones back itself. */
-function isFinal({ isFollowUp }: TransactPacket, { message }: GomqError): boolean {
-  return !(isFollowUp && isJobsFull(message))
+function isFinal({ isFollowUp }: TransactPacket, error: GomqError): boolean {
+  return !(isFollowUp && isJobsFull(error))
 }

@@ -68,6 +68,7 @@ test.for([true, false])('output may overfill the table, and then waits only for 
   expect(fill()).toBeCloseTo(1.26, 1)
   const answer = bench.answerTo(bench.sendWrite(run, sequence, ['a']), run.member)
   expect(answer?.type === PacketType.ERROR && answer.message.startsWith(JOBS_FULL_TEXT)).toBe(hasBacklog)
+  expect(answer).toMatchObject({ subcode: hasBacklog ? 'JOBS_FULL' : 'OUTPUT_LIMIT' })
 })
 
 test('each write of a list is stored or refused by itself, and is confirmed only after its commit', () => {

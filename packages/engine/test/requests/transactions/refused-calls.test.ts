@@ -1,4 +1,4 @@
-import { GomqError, JOBS_FULL_TEXT, PacketType } from '@gomq/protocol'
+import { GomqError, PacketType } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { JobEnqueuer } from '../../../src/jobs/adding/job-enqueuer.js'
 import { JobBench, type NewJob, textOf } from '../../support/job-bench.js'
@@ -73,7 +73,7 @@ test.for([true, false])(
   (isFollowUp) => {
     const { bench, send } = pipeline()
     const check = vi.spyOn(JobEnqueuer.prototype, 'check').mockImplementationOnce(() => {
-      throw new GomqError('LIMIT_EXCEEDED', JOBS_FULL_TEXT)
+      throw new GomqError('LIMIT_EXCEEDED', 'full', { subcode: 'JOBS_FULL' })
     })
     onTestFinished(() => check.mockRestore())
     const call = { caller: 9, number: 0, floor: 0, heldMs: 0 }

@@ -60,7 +60,11 @@ export async function* outputEvents(source: OutputSource, left: AbortSignal): Re
 /** The event for a read that has failed. Its `retriable` tells the reader whether to resume. */
 export function outputEndEvent({ code, message }: GomqError, showsErrors: boolean): string {
   const { httpStatus, retriable } = ERROR_TABLE[code]
-  const problem = problemJson(code, showsErrors ? message : HIDDEN_DETAIL, httpStatus, retriable || RESUMABLE.has(code))
+  const problem = problemJson(
+    { code, message: showsErrors ? message : HIDDEN_DETAIL },
+    httpStatus,
+    retriable || RESUMABLE.has(code),
+  )
   return `event: end\ndata: ${problem}\n\n`
 }
 

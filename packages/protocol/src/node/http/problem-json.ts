@@ -1,12 +1,12 @@
 import { STATUS_CODES } from 'node:http'
-import { ERROR_TABLE, type ErrorCode } from '../../errors.js'
+import { ERROR_TABLE, type GomqError } from '../../errors.js'
 
-/** A problem document (RFC 9457) for one of our error codes. */
+/** A problem document (RFC 9457) for one of our errors. */
 export function problemJson(
-  code: ErrorCode,
-  detail: string,
+  { code, message: detail, subcode, jobIndex }: Pick<GomqError, 'code' | 'message' | 'subcode' | 'jobIndex'>,
   status: number = ERROR_TABLE[code].httpStatus,
   retriable: boolean = ERROR_TABLE[code].retriable,
 ): string {
-  return JSON.stringify({ type: 'about:blank', title: STATUS_CODES[status], status, detail, code, retriable })
+  const title = STATUS_CODES[status]
+  return JSON.stringify({ type: 'about:blank', title, status, detail, code, retriable, subcode, jobIndex })
 }

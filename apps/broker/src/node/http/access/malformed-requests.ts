@@ -59,7 +59,7 @@ export function answerTunnels(server: Server): void {
   })
   server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
     const detail = 'the header Expect asks for something other than 100-continue; leave it out'
-    const body = problemJson('INVALID_ARGUMENT', detail, 417)
+    const body = problemJson({ code: 'INVALID_ARGUMENT', message: detail }, 417)
     const length = Buffer.byteLength(body)
     response.writeHead(417, { 'content-type': PROBLEM_TYPE, 'content-length': length, connection: 'close' })
     response.end(body)
@@ -68,7 +68,7 @@ export function answerTunnels(server: Server): void {
 
 /** Sends a problem document on a connection without a parsed request, and ends the connection. */
 export function refuseOn(socket: Duplex, { status, reason, detail, code = 'INVALID_ARGUMENT' }: Refusal): void {
-  const body = problemJson(code, detail, status)
+  const body = problemJson({ code, message: detail }, status)
   const head = [
     `HTTP/1.1 ${status} ${reason}`,
     `content-type: ${PROBLEM_TYPE}`,

@@ -29,6 +29,7 @@ export class RequestMemory {
       throw new GomqError(
         'LIMIT_EXCEEDED',
         `bodies and answers of all HTTP requests take ${this.#bytes} bytes; the limit is ${this.#bytesMax}; try again later, or start the broker with more memory (--memory-bytes)`,
+        { subcode: 'BUSY' },
       )
     }
     this.#bytes += bytes

@@ -117,7 +117,7 @@ export class EventStream implements SubscriptionReader {
       this.#isStarted = true
       this.#options.onStarted(error)
     } else if (!this.#isOver) {
-      this.#endEvent = `event: end\ndata: ${problemJson(error.code, error.message)}\n\n`
+      this.#endEvent = `event: end\ndata: ${problemJson(error)}\n\n`
       this.#flush()
     }
     this.#finish()
