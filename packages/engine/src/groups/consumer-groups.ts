@@ -488,7 +488,7 @@ export class ConsumerGroups {
 
   /** Called when the disk has space for all that handlers store. */
   retryRefused(): void {
-    for (const { messages } of this.#coordinators.values()) messages.retryRefused()
+    for (const { messages } of this.#coordinators.values()) messages.commands.retryRefused()
   }
 
   /** Called when the disk has space for dead letters again. */
@@ -639,8 +639,8 @@ export class ConsumerGroups {
       const left = offsets.filter((offset) => messages?.has(offset) && !coordinator?.holders.of(offset).isInherited)
       const atMs = Math.max(nowMs, this.#context.delivery.nowMs)
       if (coordinator === undefined) return onCommitted?.(0)
-      if (change === 'revive') coordinator.messages.revive(left)
-      else coordinator.messages[change](left, atMs, onCommitted?.by)
+      if (change === 'revive') coordinator.messages.commands.revive(left)
+      else coordinator.messages.commands[change](left, atMs, onCommitted?.by)
       if (change !== 'discard') this.dispatchLater(coordinator)
       const remembered = left.length === 0 ? [] : recordsOf(onCommitted, left.length)
       if (remembered.length > 0) this.records.write([], atMs, undefined, remembered)

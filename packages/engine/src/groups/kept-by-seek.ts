@@ -62,7 +62,7 @@ function unfinishedBelow({ state, queue }: EngineContext, group: Group, position
     }
     for (const [offset] of pairsOf(dead)) remove(offset, offset + 1)
   }
-  // The group keeps a cancelled job only while it runs: see `MessageStates.adopt`.
+  // The group keeps a cancelled job only while it runs: see `MessageTakeover.adopt`.
   for (const [from, to] of pairsOf(cancelled)) remove(from, to)
   return { open, waits }
 }

@@ -36,7 +36,7 @@ export class DispatchLoop {
       kinds: (countMax) => memberChoice.readyKinds(countMax),
     }
     const takes = (need: Need) => memberChoice.nextFor(need, nowMs) !== undefined
-    messages.resumeAside(wants)
+    messages.aside.resume(wants)
     // Number of members that have not received their share of the available messages yet.
     let turns = 0
     for (;;) {
@@ -49,7 +49,7 @@ export class DispatchLoop {
       const source = messages.ready.next(demand)
       if (source === undefined) {
         // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
-        if (messages.resumeAside(wants)) continue
+        if (messages.aside.resume(wants)) continue
         // This loop may have freed keys, or freed capacity for more tenants.
         if (!messages.readAhead() && !messages.advanceBack(demand)) return
         continue
@@ -61,10 +61,10 @@ export class DispatchLoop {
       const need = needOf(topic, firstOffset, messages.jobs, messages.suspects)
       const member = memberChoice.nextFor(need, nowMs)
       if (member === undefined) {
-        messages.setAside(source, need)
+        messages.aside.add(source, need)
         continue
       }
-      if (messages.resumeBefore(firstOffset, wants) || messages.advanceBack(demand, firstOffset)) continue
+      if (messages.aside.resumeBefore(firstOffset, wants) || messages.advanceBack(demand, firstOffset)) continue
       const { awaitsProbe } = messages.pausing
       if (awaitsProbe && messages.pausing.yieldsTurn(firstOffset)) continue
       if (turns === 0 || turns > readyCount) turns = readyCount

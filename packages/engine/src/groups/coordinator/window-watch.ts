@@ -66,11 +66,11 @@ export class WindowWatch {
    */
   get #openRanges(): number {
     const messages = this.#parts.messages()
-    return Math.max(0, this.#parts.group().open.count + messages.progress.openRanges - messages.jobsAside)
+    return Math.max(0, this.#parts.group().open.count + messages.progress.openRanges - messages.aside.jobCount)
   }
 
   /** Number of waiting messages that count for the window. Again, jobs that are set aside do not. */
   get #waiting(): number {
-    return Math.max(0, this.#parts.group().waiting.size - this.#parts.messages().retriesAside)
+    return Math.max(0, this.#parts.group().waiting.size - this.#parts.messages().aside.retryCount)
   }
 }

@@ -238,7 +238,7 @@ export class Claims {
     leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     // If a record lists the message, then the earlier ones of its key are recorded as finished.
     if (!attempts.has(offset) && locks.mustRepeat(offset)) return 'lost'
-    if (!isStale && messages.claim(offset, attempt)) return 'held'
+    if (!isStale && messages.takeover.claim(offset, attempt)) return 'held'
     const { open, dead, cancelled } = this.#port.group()
     // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.
     if (leases.has(offset) || progress.isUnrecorded(offset)) return 'lost'

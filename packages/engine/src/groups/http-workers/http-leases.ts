@@ -489,7 +489,7 @@ export class HttpLeases {
     const { memberSet } = this.#port
     const messages = this.#port.messages()
     if (messages.jobs.isSuperseded(offset, httpDelivery(known.number))) return undefined
-    if (!messages.claim(offset, messages.attempts.failuresOf(offset) + Number(isUnstarted))) return undefined
+    if (!messages.takeover.claim(offset, messages.attempts.failuresOf(offset) + Number(isUnstarted))) return undefined
     const { number, user, remote, sinceMs } = known
     const origin = { user, remote, process: messages.jobs.processAt(offset) }
     const { httpWorker, delivery } = this.#workers.get(number) ?? {

@@ -114,7 +114,7 @@ export class JobMessages implements MessagesOfGroup {
   notesOf(offset: number): MessageNotes {
     const messages = this.#coordinator?.messages
     // A message that is set aside keeps its key before any record says so, and no member has it.
-    const isAside = messages?.isAside(offset) === true && !messages.attempts.has(offset)
+    const isAside = messages?.aside.has(offset) === true && !messages.attempts.has(offset)
     return {
       isLoading: messages?.isLoading ?? false,
       isNoted: isAside || (messages?.progress.isNoted(offset) ?? false),
@@ -208,7 +208,8 @@ export class JobMessages implements MessagesOfGroup {
   reviewHeldBack(offset?: number): void {
     const coordinator = this.#coordinator
     if (coordinator === undefined) return
-    if (offset !== undefined && coordinator.messages.isAside(offset)) coordinator.messages.handlePriority(offset)
+    if (offset !== undefined && coordinator.messages.aside.has(offset))
+      coordinator.messages.commands.handlePriority(offset)
     this.#groups.dispatchLater(coordinator)
   }
 
@@ -249,22 +250,22 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   retryNow(offsets: readonly number[]): void {
-    this.#coordinator!.messages.retryNow(offsets, this.#nowMs)
+    this.#coordinator!.messages.commands.retryNow(offsets, this.#nowMs)
     this.#groups.dispatchLater(this.#coordinator!)
   }
 
   retryAt(offset: number, dueMs: number): boolean {
-    return this.#coordinator!.messages.retryAt(offset, dueMs)
+    return this.#coordinator!.messages.commands.retryAt(offset, dueMs)
   }
 
   revive(offsets: readonly number[], isAlone?: boolean): void {
-    this.#coordinator!.messages.revive(offsets, isAlone)
+    this.#coordinator!.messages.commands.revive(offsets, isAlone)
     this.#groups.dispatchLater(this.#coordinator!)
   }
 
   resume(offset: number): () => void {
     const coordinator = this.#coordinator!
-    const makeReady = coordinator.messages.resume(offset)
+    const makeReady = coordinator.messages.commands.resume(offset)
     return () => {
       makeReady()
       if (coordinator === this.#coordinator) this.#groups.dispatchLater(coordinator)
@@ -272,17 +273,17 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   failByChild(offset: number): void {
-    this.#coordinator?.messages.failByChild(offset)
+    this.#coordinator?.messages.commands.failByChild(offset)
   }
 
   discard(offsets: readonly number[]): void {
-    this.#coordinator!.messages.discard(offsets, this.#nowMs)
+    this.#coordinator!.messages.commands.discard(offsets, this.#nowMs)
   }
 
   handleUpdated(offset: number, changed: { readonly priority: boolean; readonly value: boolean }): void {
     const coordinator = this.#coordinator
     if (coordinator === undefined) return
-    if (changed.priority) coordinator.messages.handlePriority(offset)
+    if (changed.priority) coordinator.messages.commands.handlePriority(offset)
     // A message in work is read anew in any case. Frequent saves must not keep its group from reading the others.
     if (changed.value && !coordinator.holders.of(offset).isInWork) coordinator.messages.ready.readAnew()
     this.#groups.dispatchLater(coordinator)
