@@ -13,7 +13,8 @@ import {
   type ReportedOutcome,
   type SuspensionTerms,
 } from '@gomq/protocol'
-import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
+import type { HeldMessage } from '../../session/groups/membership.js'
+import { reassigned } from '../../session/groups/message-losses.js'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { lacksRoom } from '../jobs/follow-ups.js'

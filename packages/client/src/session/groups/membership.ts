@@ -23,8 +23,7 @@ import {
   type DeliveredRecords,
   type DispatchPacket,
   diesOfInterruption,
-  GomqError,
-  GROUP_NOUNS,
+  type GomqError,
   type GroupSettings,
   isFailure,
   isOfQueue,
@@ -34,7 +33,7 @@ import {
   type Nouns,
   nounsOf,
   type Offset,
-  OffsetRanges,
+  type OffsetRanges,
   OUTCOMES,
   PacketType,
   type ReportedOutcome,
@@ -45,53 +44,27 @@ import { claimsOf } from './claims.js'
 import { DispatchTimes } from './dispatch-times.js'
 import { HeldMessages } from './held-messages.js'
 import type { DeathListener, MembershipListener, MembershipRequest } from './membership-request.js'
+import { type Losable, MessageLosses, rangesOf } from './message-losses.js'
+import { MessageStarts, type StartAnswer } from './message-starts.js'
 import { Prefetch } from './prefetch.js'
 import { ProgressReports } from './progress-reports.js'
 import type { PromptReports } from './prompt-reports.js'
-import {
-  cancelledError,
-  type NumberedDispatch,
-  type PackedResult,
-  type Settlement,
-  Settlements,
-} from './settlements.js'
-import { StartQueue } from './start-queue.js'
-import { limitsOf, type Startable, type StartReport, StartReports } from './start-reports.js'
+import { type NumberedDispatch, type PackedResult, type Settlement, Settlements } from './settlements.js'
+import { limitsOf, type StartReport, StartReports } from './start-reports.js'
 
 /** A message that the program is working on. */
-export interface HeldMessage extends Startable, Charged {
+export interface HeldMessage extends Losable, Charged {
   readonly dispatch: Dispatch
   readonly offset: Offset
   /** Set for a worker of a group with tenants. */
   readonly tenant?: string | undefined
-  /** When the group requeues the message. The program may ask for more time. */
-  deadlineMs: number
-  isSettled: boolean
   /** Whether a transaction with an unknown outcome acknowledged the message on an earlier connection. */
   isInDoubt: boolean
-  /** Why another consumer may have the message, although the program has not settled it. */
-  lostBy: GomqError | undefined
-  /** Set if the message was cancelled after the program had started on it. It must still be settled. */
-  cancelledBy: GomqError | undefined
   /** Whether the broker has stored its failure, and has no capacity yet to store its death. */
   isDying?: boolean
   /** The sequence behind the last write of output that the broker has confirmed. */
   written?: number
-  /** Called when `lostBy` or `cancelledBy` is set. */
-  onLost: ((error: GomqError) => void) | undefined
-  /** Called when the wait for the broker's permission to start has ended, in whatever way. */
-  onAnswer: (() => void) | undefined
 }
-
-/**
- * Whether the program may start on a message.
- *
- * - `now`: yes.
- * - `after a flush`: yes, but the report should be written to the socket first.
- * - `later`: not yet. Ask again when `onAnswer` is called.
- * - `never`: the message is no longer with this consumer.
- */
-export type StartAnswer = 'now' | 'after a flush' | 'later' | 'never'
 
 /** Messages that were dispatched together. */
 export interface Dispatch extends NumberedDispatch {
@@ -131,18 +104,17 @@ export class Membership {
   /** Messages that are taken or started, and not settled. */
   readonly #held = new HeldMessages<HeldMessage>((message, change) => {
     this.#prefetch.countHeld(message, change)
-    if (change < 0 && message.start !== 'started') this.#wakeNextToStart()
+    if (change < 0 && message.start !== 'started') this.#starts.wakeNext()
   })
-  /** The held messages that have not started, in the order in which they must begin. */
-  readonly #startQueue = new StartQueue<HeldMessage>()
   /** Messages that a transaction without an answer acknowledges. */
   readonly #inTransactions = new Set<HeldMessage>()
-  /** Revoked messages on which the program still works. Until it ends, they count against the group's limits. */
-  readonly #revoked = new Set<HeldMessage>()
+  /** Decides when a taken message may start. */
+  readonly #starts: MessageStarts<HeldMessage>
+  /** The messages that are cancelled, revoked or lost. */
+  readonly #losses: MessageLosses<HeldMessage>
 
   // What waits to be sent
   readonly #settlements = new Settlements()
-  /** Also decides whether a start needs the broker's permission. */
   readonly #startReports: StartReports<HeldMessage>
   readonly #progressReports = new ProgressReports()
   readonly #chargeReports = new ChargeReports()
@@ -175,6 +147,21 @@ export class Membership {
     this.#startReports = new StartReports(starts)
     this.#onDirty = onDirty
     this.#prefetch = new Prefetch(this, this.#held, this.#settlements, () => this.#markDirty())
+    const isLoop = (request.consumer ?? 'loop') === 'loop'
+    const common = { isLoop, settings: () => this.#settings!, markDirty: () => this.#markDirty() }
+    this.#starts = new MessageStarts(this.#startReports, {
+      ...common,
+      isStillOurs: (message) => this.#isStillOurs(message),
+    })
+    this.#losses = new MessageLosses({
+      ...common,
+      nouns: this.#nouns,
+      held: this.#held,
+      inTransactions: this.#inTransactions,
+      settlements: this.#settlements,
+      releaseInbox: (offsets) => this.#prefetch.release(offsets),
+      settle: (message, outcome) => void this.settle(message, outcome),
+    })
   }
 
   /** The settings of the group; undefined until the client has joined. */
@@ -194,7 +181,7 @@ export class Membership {
 
   /** Whether the program is working on messages, so that the broker must hear from this client regularly. */
   get isWorking(): boolean {
-    return this.#held.count > 0 || this.#revoked.size > 0
+    return this.#held.count > 0 || this.#losses.revoked.size > 0
   }
 
   /** How long the broker may keep this member's messages after a lost connection, in ms; 0 before it has joined. */
@@ -256,11 +243,9 @@ export class Membership {
   }
 
   #claims(): ReturnType<typeof claimsOf> {
-    return claimsOf(this.#settlements.waiting, this.#revoked, this.#held.toArray(), (message) => {
-      const why = `the ${this.#nouns.consumer} had too many of them when its connection was lost`
-      this.#held.settle(message)
-      lose(message, reassigned(why, this.#nouns))
-    })
+    return claimsOf(this.#settlements.waiting, this.#losses.revoked, this.#held.toArray(), (message) =>
+      this.#losses.lose(message, `the ${this.#nouns.consumer} had too many of them when its connection was lost`),
+    )
   }
 
   /**
@@ -280,10 +265,10 @@ export class Membership {
       this.#lastDispatchId = 0
       this.#progressReports.handleJoined()
       const settled = this.#settlements.waiting.flatMap(({ charged }) => charged)
-      this.#chargeReports.sendAgain([...this.#held.toArray(), ...this.#revoked, ...settled])
+      this.#chargeReports.sendAgain([...this.#held.toArray(), ...this.#losses.revoked, ...settled])
     }
-    if (lost != null) this.#handleLost(lost, isNew)
-    if (revoked != null) this.#revoke(rangesOf(revoked))
+    if (lost != null) this.#losses.handleLost(lost, isNew)
+    if (revoked != null) this.#losses.handleRevoked(revoked, this.#nowMs)
     if (packet.recalled != null) this.#obeyRecall(rangesOf(packet.recalled))
     this.#markDirty()
   }
@@ -406,7 +391,7 @@ export class Membership {
       onAnswer: undefined,
     }
     this.#held.add(message)
-    this.#startQueue.add(message)
+    this.#starts.add(message)
     if (this.#prefetch.wantsCredit) this.#markDirty()
     return message
   }
@@ -422,28 +407,18 @@ export class Membership {
   }
 
   /**
-   * Called when the program is about to start on a message that it has taken. See {@link StartReports}.
+   * Called when the program is about to start on a message that it has taken. See {@link MessageStarts}.
    * @param nowMs  may be left out directly after {@link take}
    */
   begin(message: HeldMessage, nowMs: number = this.#nowMs): StartAnswer {
-    const answer = this.prepare(message, nowMs)
-    if (answer !== 'now') return answer
-    if (this.#isWorker && !this.#startQueue.hasTurn(message)) return 'later'
-    if (!this.#markStarted(message, nowMs)) return 'now'
-    // A message that may have ended a process is always reported first. So it counts if it does that again.
-    if (message.dispatch.afterCrash !== undefined) return 'after a flush'
-    return this.#startReports.takePromptReport(nowMs) ? 'after a flush' : 'now'
+    this.#nowMs = nowMs
+    return this.#starts.begin(message, nowMs)
   }
 
   /** Like {@link begin}, but only gets the broker's permission. For messages that start together. */
   prepare(message: HeldMessage, nowMs: number): Exclude<StartAnswer, 'after a flush'> {
     this.#nowMs = nowMs
-    if (message.isSettled || !this.#isStillOurs(message)) return 'never'
-    if (message.start === 'asked') return 'later'
-    if (!this.#startReports.mustAsk(message.dispatch, message.isStartStored, this.#settings!, nowMs)) return 'now'
-    this.#startReports.ask(message)
-    this.#markDirty()
-    return 'later'
+    return this.#starts.prepare(message, nowMs)
   }
 
   /** Whether {@link begin} would have to ask the broker about the next message. */
@@ -461,7 +436,7 @@ export class Membership {
    */
   advance(nowMs: number): HeldMessage | undefined {
     const message = this.take(nowMs)
-    if (message !== undefined) this.#markStarted(message, nowMs)
+    if (message !== undefined) this.#starts.markStarted(message, nowMs)
     return message
   }
 
@@ -480,14 +455,8 @@ export class Membership {
     nowMs: number = this.#nowMs,
   ): void {
     this.#startReports.handleAllowed(nowMs, asked)
-    if (late !== null)
-      this.#loseAmong(asked, late, reassigned(`the ${this.#nouns.group} has taken it back`, this.#nouns))
-    const allowed = asked.filter(({ isSettled }) => !isSettled)
-    for (const message of allowed) {
-      message.start = 'allowed'
-      message.isStartStored ||= isStored
-    }
-    for (const message of allowed) message.onAnswer?.()
+    if (late !== null) this.#losses.handleTakenBack(asked, late)
+    this.#starts.allow(asked, isStored)
   }
 
   /** Called when the broker has answered a request of this member that was sent at `sentMs` or later. */
@@ -499,30 +468,6 @@ export class Membership {
   handleSlept(): void {
     this.#dispatchTimes.handleSlept()
     this.#startReports.doubt()
-  }
-
-  /** Marks a message as started. @returns whether the broker is still to be notified */
-  #markStarted(message: HeldMessage, nowMs: number): boolean {
-    const isReported = !message.isStartStored
-    message.start = 'started'
-    this.#startReports.handleStarted()
-    message.onAnswer = undefined
-    this.#wakeNextToStart()
-    message.deadlineMs = nowMs + this.#settings!.ackTimeoutMs
-    if (!isReported) return false
-    if (this.#startReports.report(message) === 1) this.#markDirty()
-    return true
-  }
-
-  /** Wakes the loop whose message has the turn now. */
-  #wakeNextToStart(): void {
-    const { first } = this.#startQueue
-    if (first !== undefined && first.start !== 'asked' && this.#isWorker) first.onAnswer?.()
-  }
-
-  /** Whether several loops begin messages side by side. Any other consumer keeps their order itself. */
-  get #isWorker(): boolean {
-    return (this.request.consumer ?? 'loop') !== 'loop'
   }
 
   // 4. Working on a message, and settling it
@@ -552,7 +497,7 @@ export class Membership {
    * @returns false if it is too late
    */
   charge(message: HeldMessage, cost: number): boolean {
-    if (message.isSettled && !this.#revoked.has(message)) {
+    if (message.isSettled && !this.#losses.revoked.has(message)) {
       const settlement = this.#settlements.waiting.findLast((each) => each.has(message))
       if (settlement === undefined) return false
       if (message.cost === undefined) settlement.charged.push(message)
@@ -578,7 +523,7 @@ export class Membership {
    * @returns the settlement that will report it; undefined if the message is already settled or lost
    */
   settle(message: HeldMessage, outcome: ReportedOutcome, result?: PackedResult): Settlement | undefined {
-    if (message.lostBy !== undefined) this.#releaseRevoked(message)
+    if (message.lostBy !== undefined) this.#losses.releaseRevoked(message)
     if (message.isSettled) return undefined
     if (!this.#isStillOurs(message)) {
       message.isSettled = true
@@ -652,11 +597,11 @@ export class Membership {
     return lostBy === undefined && this.#end === undefined
   }
 
-  // 5. Releasing messages that have not started
+  // 5. Messages that go back unstarted, or are cancelled
 
   /** Releases a message that the program has taken and will not start on, and the later ones with it. */
   requeue(message: HeldMessage): void {
-    if (!message.isSettled) this.#releaseTaken([message, ...this.#startQueue.takeBehind(message)])
+    if (!message.isSettled) this.#releaseTaken([message, ...this.#starts.takeBehind(message)])
   }
 
   /** The broker wants these messages back, unless the program has started them. */
@@ -689,108 +634,28 @@ export class Membership {
     for (const message of taken) message.onAnswer?.()
   }
 
-  // 6. Messages that are cancelled, revoked or lost
-
   /**
-   * Called when messages that this member holds are cancelled. The program never gets those that it has not started.
+   * Called when messages that this member holds are cancelled.
    *
    * @param cancelled  half-open ranges of offsets
    * @param asked      outcomes that were sent and not answered
    */
   handleCancelled(cancelled: readonly number[], asked: readonly Settlement[]): void {
-    const offsets = rangesOf(cancelled)
-    for (const settlement of [...asked, ...this.#settlements.waiting]) settlement.handleCancelled(offsets, this.#nouns)
-    this.#prefetch.release(offsets)
-    for (const message of [...this.#held.toArray(), ...this.#inTransactions]) {
-      if (message.cancelledBy !== undefined || !offsets.has(message.offset)) continue
-      if (message.start === 'started') {
-        message.cancelledBy = cancelledError(this.#nouns)
-        message.onLost?.(message.cancelledBy)
-      } else {
-        this.settle(message, OUTCOMES.done)
-        message.onAnswer?.()
-      }
-    }
+    this.#losses.handleCancelled(cancelled, asked)
   }
 
-  /** A seek or a purge has taken these messages. Started ones go back only when the program has finished with them. */
-  #revoke(offsets: OffsetRanges): void {
-    this.#prefetch.release()
-    const error = reassigned(`the ${this.#nouns.group} has taken it back`, this.#nouns)
-    const { consumer = 'loop' } = this.request
-    for (const message of this.#held.toArray()) {
-      if (!offsets.has(message.offset)) continue
-      this.#held.settle(message)
-      this.#revoked.add(message)
-      if (message.start !== 'started') this.#releaseRevoked(message)
-      // A loop need not settle a message that it has lost.
-      else if (consumer === 'loop' && message.deadlineMs === Number.POSITIVE_INFINITY)
-        message.deadlineMs = this.#nowMs + this.#settings!.ackTimeoutMs
-      lose(message, error)
-    }
-  }
-
-  /** Tells the broker that the work on a revoked message has ended. Does nothing for another message. */
-  #releaseRevoked(message: HeldMessage): void {
-    if (!this.#revoked.delete(message)) return
-    this.#settlements.add(message.dispatch, message.offset, OUTCOMES.released)
-    this.#markDirty()
-  }
-
-  /** @param lost  half-open ranges of the messages that the group may have given to others */
-  #handleLost(lost: readonly number[], isNew: boolean): void {
-    // The messages in the inbox arrived before this packet, so they are lost too.
-    this.#prefetch.release()
-    const why = isNew
-      ? 'the connection to the broker was lost for too long'
-      : `the ${this.#nouns.group} has taken it back`
-    this.#loseAmong(this.#held.toArray(), lost, reassigned(why, this.#nouns))
-    const offsets = rangesOf(lost)
-    for (const message of this.#revoked) if (offsets.has(message.offset)) this.#revoked.delete(message)
-  }
-
-  /** Marks those of the messages as lost whose offsets are in the half-open ranges. */
-  #loseAmong(messages: readonly HeldMessage[], lost: readonly number[], error: GomqError): void {
-    const ranges = rangesOf(lost)
-    for (const message of messages) {
-      if (message.isSettled || !ranges.has(message.offset)) continue
-      this.#held.settle(message)
-      lose(message, error)
-    }
-  }
-
-  /** Marks all held messages as lost, and fails all unsent outcomes. */
-  #loseAll(error: GomqError): void {
-    for (const settlement of this.#settlements.take()) settlement.finish(() => error)
-    this.#revoked.clear()
-    for (const message of this.#held.clear()) lose(message, error)
-  }
-
-  // 7. Time, a lost connection, and leaving
+  // 6. Time, a lost connection, and leaving
 
   /** Called about every 100 ms. */
   handleTick(nowMs: number): void {
     this.#nowMs = nowMs
     const wasFrozen = this.#prefetch.handleTick(nowMs)
     this.#startReports.handleTick(nowMs)
-    this.#enforceDeadlines(nowMs)
+    this.#losses.enforceDeadlines(nowMs)
     if (this.#startReports.awaitsPermit) this.#prefetch.handleHeldUp(nowMs)
     if (wasFrozen || this.#prefetch.hasWaitedTooLong(nowMs)) this.#prefetch.release()
     const hasReports = !this.#startReports.isEmpty || !this.#progressReports.isEmpty
     if (this.#prefetch.wantsCredit || this.#isClockReadingDue || hasReports) this.#markDirty()
-  }
-
-  /** Takes the messages from the program that it has not settled in time. */
-  #enforceDeadlines(nowMs: number): void {
-    const ackTimeoutMs = this.#settings?.ackTimeoutMs ?? Number.POSITIVE_INFINITY
-    for (const message of this.#held.toArray()) {
-      if (nowMs < message.deadlineMs) continue
-      const lapse = `did not acknowledge it within ${ackTimeoutMs} ms`
-      // Programs compare the stored reason, which is the same for a queue.
-      this.settle(message, { kind: 'retry', delayMs: null, reason: `the consumer ${lapse}` })
-      lose(message, reassigned(`the ${this.#nouns.consumer} ${lapse}`, this.#nouns))
-    }
-    for (const message of this.#revoked) if (nowMs >= message.deadlineMs) this.#releaseRevoked(message)
   }
 
   /**
@@ -824,7 +689,7 @@ export class Membership {
   finish(error: GomqError | null): void {
     if (this.#end !== undefined) return
     this.handleClosed([])
-    this.#loseAll(reassigned(`the ${this.#nouns.consumer} has left the ${this.#nouns.group}`, this.#nouns))
+    this.#losses.loseAll(`the ${this.#nouns.consumer} has left the ${this.#nouns.group}`)
     this.#end = error
     this.#listener.handleReadable()
   }
@@ -833,28 +698,6 @@ export class Membership {
   #markDirty(): void {
     this.#onDirty(this)
   }
-}
-
-/** @param flat  two numbers for each half-open range */
-function rangesOf(flat: readonly number[]): OffsetRanges {
-  const ranges = new OffsetRanges()
-  for (let i = 0; i < flat.length; i += 2) ranges.add(flat[i]!, flat[i + 1]!)
-  return ranges
-}
-
-/** Tells the program that it no longer has the message. */
-function lose(message: HeldMessage, error: GomqError): void {
-  message.lostBy = error
-  message.onLost?.(message.lostBy)
-  message.onAnswer?.()
-}
-
-/** The error for a message that another consumer has or will get. */
-export function reassigned(why: string, { message, consumer }: Nouns = GROUP_NOUNS): GomqError {
-  return new GomqError(
-    'MESSAGE_REASSIGNED',
-    `the ${message} is not with this ${consumer} any more: ${why}; it may be delivered to another one`,
-  )
 }
 
 /** The dispatch for one of its messages: a copy, if that job has its own `maxAttempts`. */

@@ -11,7 +11,7 @@ import {
   type TransactionAck,
   topicOf,
 } from '@gomq/protocol'
-import { reassigned } from '../groups/membership.js'
+import { reassigned } from '../groups/message-losses.js'
 import type { OpenCall } from '../open-calls.js'
 import { asRepeatable, repeatAdvice } from '../repeatable.js'
 import type { Waiter } from '../waiter.js'

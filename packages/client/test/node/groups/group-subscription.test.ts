@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { GroupMessage } from '../../../src/node/groups/group-message.js'
-import { reassigned } from '../../../src/session/groups/membership.js'
+import { reassigned } from '../../../src/session/groups/message-losses.js'
 import { memberWith } from '../../harness/group-member.js'
 
 test('each of several messages that were acknowledged together has its own result, and a rejection that the program ignores does not end the process', async () => {
