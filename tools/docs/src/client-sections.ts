@@ -45,7 +45,7 @@ export const CLIENT_PAGES: Readonly<Record<string, Readonly<Record<string, Secti
       'Delays and schedules': ['Delayed.*', 'ScheduleOptions', 'Schedules', 'Schedule.*'],
       'Typed topics and schemas': ['TypedTopic', 'Typed.*', 'OnInvalid', 'Invalid.*', 'StandardSchema', 'Schema.*'],
       Hooks: ['ClientHook', 'PublishCall', 'PublishOutcome', 'RequestCall', 'Delivery', 'ServerAddress'],
-      Errors: ['GomqError', 'ErrorCode', 'ERROR_TABLE', 'ErrorEntry'],
+      Errors: ['GomqError', 'ErrorCode', 'ErrorSubcode', 'ERROR_TABLE', 'ErrorEntry'],
     },
     'packages/client/src/node/otel.ts': {
       'Tracing: `gomq/otel`': ['openTelemetry', 'OpenTelemetryOptions', 'contextOf'],

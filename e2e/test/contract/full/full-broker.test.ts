@@ -112,7 +112,7 @@ test.for(['add', 'addAll'])('a handler can %s jobs to a full queue that its own 
   await expect.poll(() => goOn).toBeDefined()
   await expect(flood()).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' })
   goOn!()
-  await expect(pages.add(1)).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' })
+  await expect(pages.add(1)).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED', subcode: 'JOBS_FULL' })
   expect(await first!.result()).toBe('added')
 })
 
@@ -318,6 +318,6 @@ test('only a running job has follow-up jobs, and a promotion keeps keys and high
   for (const fields of [...Array(16).fill({}), { key: 'k' }, { priority: 5 }]) added.push((await add(fields)).id)
   const priorities = await Promise.all(added.map(async (each) => (await tree.job(each).get()).priority))
   expect(priorities).toEqual([...Array(15).fill(0), 1, 0, 5])
-  expect(await add({ followUpOf: added[0] })).toMatchObject({ code: 'LIMIT_EXCEEDED' })
+  expect(await add({ followUpOf: added[0] })).toMatchObject({ code: 'LIMIT_EXCEEDED', subcode: 'JOBS_FULL' })
   expect(await add({ followUpOf: 'receipt' })).toMatchObject({ code: 'INVALID_ARGUMENT' })
 })

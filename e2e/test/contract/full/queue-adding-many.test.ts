@@ -6,7 +6,10 @@ import { queueWorld, valuesOf } from '../../support/clients/queue-world.js'
 test('one HTTP call adds all its jobs or none, and names a bad one', async () => {
   const { mq } = await queueWorld()
   const add = (...jobs: object[]) => admin(mq).jobs.addAll({ queue: 'q', jobs: jobs as never })
-  await expect(add({ body: 0 }, { body: 0, priority: 10 })).rejects.toThrow('jobs[1]: priority')
+  await expect(add({ body: 0 }, { body: 0, priority: 10 })).rejects.toMatchObject({
+    message: expect.stringContaining('jobs[1]: priority'),
+    jobIndex: 1,
+  })
   await expect(add({ body: 0 }, { body: 0, delayMs: 1, deliverAt: 1 })).rejects.toThrow('jobs[1]: a job has')
   await expect(add({ body: 0 }, { body: 0, after: ['0'.repeat(24)] })).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
   await expect(add(...Array(1001).fill({ body: 0 }))).rejects.toThrow('1 to 1000 jobs')

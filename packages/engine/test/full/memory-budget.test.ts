@@ -284,7 +284,9 @@ describe('with a budget of memory,', () => {
       const [requestId, batch] = [bench.requestId(), batchOf('a', ['x'], { id: ++id, epoch: KEY_PRODUCER_EPOCH })]
       const packet: SessionPublishPacket = { type: PacketType.PUBLISH, requestId, batch, user }
       bench.packet(http, packet)
-      return refusalIn(bench.answerTo(requestId, http))
+      const answer = bench.answerTo(requestId, http)
+      if (answer?.type === PacketType.ERROR) expect(answer.subcode).toBe('BUSY')
+      return refusalIn(answer)
     }
     openHttp()
     while (refusalOf('shop') === undefined);

@@ -43,7 +43,7 @@ export interface ErrorPacket {
   readonly requestId: number
   readonly code: ErrorCode
   readonly message: string
-  /** See `ErrorSubcode`. A reader ignores one that it does not know. Missing or null: the error has none. */
+  /** `JOBS_FULL`, `OUTPUT_LIMIT` or `BUSY`; a reader ignores others. Missing or null: the error has none. */
   readonly subcode?: string | null | undefined
 }
 

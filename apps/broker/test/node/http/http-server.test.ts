@@ -191,7 +191,10 @@ describe('HTTP', () => {
     )
     half.write(' '.repeat(5000))
     await expect.poll(async () => (await publish(target, large)).status).toBe(429)
-    expect(await get(target, '/messages?topic=A')).toMatchObject({ status: 429, json: { code: 'LIMIT_EXCEEDED' } })
+    expect(await get(target, '/messages?topic=A')).toMatchObject({
+      status: 429,
+      json: { code: 'LIMIT_EXCEEDED', subcode: 'BUSY' },
+    })
     expect(await publish(target, { topic: 'A', body: 'small' })).toMatchObject({ status: 200 })
     half.destroy()
     await expect.poll(async () => (await publish(target, large)).status).toBe(200)

@@ -56,7 +56,10 @@ describe('HTTP at a broker that does not lead', () => {
     await expect.poll(() => held.length).toBe(62)
     const refused = await wait()
     expect([refused.status, refused.headers.get('connection')]).toEqual([429, 'close'])
-    expect(await refused.json()).toMatchObject({ detail: expect.stringMatching(/^62 .*--http-connections-max/) })
+    expect(await refused.json()).toMatchObject({
+      subcode: 'BUSY',
+      detail: expect.stringMatching(/^62 .*--http-connections-max/),
+    })
     expect((await fetch(`${member}/readyz`)).status).toBe(200)
     for (const response of held) response.end()
     expect(new Set((await Promise.all(waits)).map(({ status }) => status))).toEqual(new Set([200]))

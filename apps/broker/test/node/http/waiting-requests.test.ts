@@ -66,7 +66,10 @@ test.each(['the leader', 'a member'])("at %s, one user's waits stop no other use
   const waitToTake = (user: string) => ask(user, 'takeMessages', { queue: `${user}/idle`, waitMs: 20_000 })
   const refusal = (limit: number) => ({
     status: 429,
-    json: { detail: expect.stringMatching(`${limit} is the limit; ${limit} are of this user.*--http-connections-max`) },
+    json: {
+      subcode: 'BUSY',
+      detail: expect.stringMatching(`${limit} is the limit; ${limit} are of this user.*--http-connections-max`),
+    },
   })
 
   for (let i = 0; i < 32; i++) expect(await stream('shop')).toBe(200)
