@@ -455,7 +455,7 @@ export class Membership {
     nowMs: number = this.#nowMs,
   ): void {
     this.#startReports.handleAllowed(nowMs, asked)
-    if (late !== null) this.#losses.handleTakenBack(asked, late)
+    if (late !== null) this.#losses.handleRequeued(asked, late)
     this.#starts.allow(asked, isStored)
   }
 

@@ -80,7 +80,7 @@ export class MessageLosses<M extends Losable> {
     const { held, isLoop } = this.#port
     const offsets = rangesOf(revoked)
     this.#port.releaseInbox()
-    const error = this.#takenBack()
+    const error = this.#requeuedError()
     for (const message of held.toArray()) {
       if (!offsets.has(message.offset)) continue
       held.settle(message)
@@ -105,15 +105,17 @@ export class MessageLosses<M extends Losable> {
     const { held, nouns } = this.#port
     // The messages in the inbox arrived before this packet, so they are lost too.
     this.#port.releaseInbox()
-    const error = isNew ? reassigned('the connection to the broker was lost for too long', nouns) : this.#takenBack()
+    const error = isNew
+      ? reassigned('the connection to the broker was lost for too long', nouns)
+      : this.#requeuedError()
     const offsets = rangesOf(lost)
     this.#loseAmong(held.toArray(), offsets, error)
     for (const message of this.#revoked) if (offsets.has(message.offset)) this.#revoked.delete(message)
   }
 
-  /** Of the messages that have asked to start, the group has taken back those in `late`. */
-  handleTakenBack(asked: readonly M[], late: readonly number[]): void {
-    this.#loseAmong(asked, rangesOf(late), this.#takenBack())
+  /** Of the messages that have asked to start, the group has requeued those in `late`. */
+  handleRequeued(asked: readonly M[], late: readonly number[]): void {
+    this.#loseAmong(asked, rangesOf(late), this.#requeuedError())
   }
 
   /** Takes the messages from the program that it has not settled in time. */
@@ -152,7 +154,7 @@ export class MessageLosses<M extends Losable> {
     }
   }
 
-  #takenBack(): GomqError {
+  #requeuedError(): GomqError {
     const { nouns } = this.#port
     return reassigned(`the ${nouns.group} has taken it back`, nouns)
   }
