@@ -328,3 +328,17 @@ test('the processing time of a message counts from its start, not from its dispa
   bench.settle(1, [quick!])
   expect(bench.engine.listing.countsOfGroup(QUEUE)).toMatchObject({ done: 3, workMs: 200 })
 })
+
+test.for([
+  [null, false],
+  [0, false],
+  [5, true],
+] as const)('a member that returns a lost message with a delay of %s is told so: %s', ([delayMs, isLate]) => {
+  const { bench, held } = usage()
+  const [first] = held
+  bench.settle(1, [first!])
+  bench.takeSettled(1)
+  bench.sendSettle(1, [first!], 'returned', { delayMs })
+  bench.commitAll()
+  expect(bench.takeSettled(1)).toMatchObject([{ late: isLate ? [first!.offset, first!.offset + 1] : null }])
+})

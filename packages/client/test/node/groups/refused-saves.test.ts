@@ -36,3 +36,9 @@ test('a quoted refusal counts only while the broker is full', () => {
   expect(waits({ attempt: 3 }, quote)).toBe(true)
   expect(waits({ attempt: 3 }, new Error('down'))).toBe(false)
 })
+
+test('a refusal of jobs is known by its subcode, also from a thread', () => {
+  const unmarked = new GomqError('LIMIT_EXCEEDED', JOBS_FULL_TEXT)
+  const errors = [errorFrom(plainError(refusal)), unmarked]
+  expect(errors.map((error) => waits({ attempt: 3 }, error))).toEqual([true, false])
+})

@@ -11,3 +11,13 @@ test.each<[ReportedOutcome, boolean, true | undefined]>([
   if (isAwaited) settlement.onFinished(() => {})
   expect(settlePacket(settlement, 1, 1, 1000).canWait).toBe(canWait)
 })
+
+test('neighbours share a settlement only if their outcomes are equal in every field', () => {
+  const settlements = new Settlements()
+  for (const [offset, delayMs] of [5, 5, 7].entries())
+    settlements.add({ number: 1, attempt: 1 }, offset as Offset, { kind: 'postponed', delayMs })
+  expect(settlements.take()).toMatchObject([
+    { outcome: { delayMs: 5 }, messages: [1, 0, 2] },
+    { outcome: { delayMs: 7 }, messages: [1, 2, 3] },
+  ])
+})
