@@ -136,6 +136,7 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
   ): Promise<{ status?: OutboxJobStatus<Progress>; answer?: T; isLost?: boolean }> {
     const row = await this.#find(run, address)
     const waiting = (state: OutboxJobStatus['state']) => {
+      // A refused row stores its code and its message in one column.
       const [, code = null, error = null] = /^(\w+): (.*)$/s.exec(state === 'refused' ? row!.error! : '') ?? []
       return { status: { id: row!.id, state, attempt: 0, progress: undefined, error, code, at: null } }
     }

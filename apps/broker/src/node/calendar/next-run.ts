@@ -64,6 +64,7 @@ function parse(cron: string, timezone: string | undefined, given: string): Cron 
   } catch (error) {
     const { message, field, value } = error as Error & { field?: string; value?: string }
     const name = field === 'day' ? 'day of month' : field === 'dayOfWeek' ? 'day of week' : field
+    // The errors of the cron library have no code.
     const advice = /steps cannot be greater/.test(message)
       ? `a step starts again with each round of its field; for a longer interval, give everyMs in place of cron`
       : `correct the ${name ?? 'fields'}`

@@ -102,6 +102,7 @@ function readConfigurationFile(file: string, sources: ConfigurationSources): [st
 /** @param reason  the first line of the parser's message, which does not quote the file */
 function adviceOnToml(text: string, { line, column }: TomlError, reason: string): string {
   const written = text.split('\n')[line - 1] ?? ''
+  // The errors of the TOML parser have no code.
   if (reason.includes('escape')) return "; a path with \\ needs single quotes, as in data-dir = 'C:\\data'"
   if (/^[“”„‟‘’‚‛«»]/.test(written.slice(column - 1)))
     return '; text needs straight double quotes ("), not other quotation marks'

@@ -14,7 +14,7 @@ export function childFailureText(child: FailedChild | undefined): string {
   return child ? `its child ${child.id} is ${child.stage}` : 'one of its children had failed'
 }
 
-/** The inverse of {@link childFailureText}; undefined for any other error. */
+/** The inverse of {@link childFailureText}; undefined for any other error. Stored dead letters have only the text. */
 export function failedChildIn(error: string): FailedChild | undefined {
   const [, id, stage] = STORED_ERRORS.failedChild.exec(error) ?? []
   return id && stage ? { id, stage } : undefined

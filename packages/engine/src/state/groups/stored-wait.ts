@@ -32,6 +32,7 @@ function guessedReason(
 ): WaitReason {
   for (const reason of ['dying', 'redriven', 'returned'] as const) if (dueMs === FIXED_DUE_MS[reason]) return reason
   if (failures === 0) return dueMs <= sinceMs + GROUP_AWAY_MS ? 'reserved' : 'postponed'
+  // These records have only the text of the error.
   const last = failed.lastOf(offset, failures)
   if (last?.error === STORED_ERRORS.lapsedLease) return 'lapsed'
   if (last !== undefined)
