@@ -1,11 +1,8 @@
 import { TURN_MS } from '../limits.js'
 import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 
-/** Chunks that {@link TimeSlicer.mayRunUntimed} allows before the next turn must begin. */
+/** Number of times that {@link TimeSlicer.mayRunUntimed} returns true before the next turn must begin. */
 const UNTIMED_MAX = 64
-
-/** A longer chunk counts as one for each so many bytes, because it may hold thousands of requests. */
-const UNTIMED_CHUNK_BYTES = 4096
 
 /**
  * Spreads work of one kind over several turns of the event loop, so that other clients are served in between. Two kinds
@@ -36,13 +33,11 @@ export class TimeSlicer {
   }
 
   /**
-   * Whether the caller may handle a chunk of so many bytes at once, instead of passing it to {@link run}. Such work is
-   * not timed, so a broker with few clients seldom has to read the clock or start a timer.
+   * Whether the caller may do a small piece of work at once, instead of passing it to {@link run}. Such work is not
+   * timed, so a broker with few clients seldom has to read the clock or start a timer.
    */
-  mayRunUntimed(bytes: number): boolean {
-    if (this.#isBusy) return false
-    this.#untimedCount += Math.ceil(bytes / UNTIMED_CHUNK_BYTES)
-    return this.#untimedCount <= UNTIMED_MAX
+  mayRunUntimed(): boolean {
+    return !this.#isBusy && ++this.#untimedCount <= UNTIMED_MAX
   }
 
   /** Adds time to this turn, for work that Node.js will do after the caller has returned, such as closing a socket. */

@@ -26,6 +26,23 @@ describe('a connection', () => {
     expect(silent.isEnded && slow.isEnded).toBe(true)
   })
 
+  test('whose CONNECT is read only after the timers of a long turn is not closed as late', async () => {
+    const scheduler = Object.assign(new ManualScheduler(), { mayStall: true })
+    const broker = await openBroker({ scheduler })
+    const [client, silent] = [new MemoryClient(broker), new MemoryClient(broker)]
+    scheduler.advance(9_900)
+    // Like the event loop, this reads the socket between the timers and the next turn.
+    const nextTurn: (() => void)[] = []
+    const schedule = scheduler.schedule.bind(scheduler)
+    scheduler.schedule = (delayMs, run) => schedule(delayMs, delayMs === 0 ? () => void nextTurn.push(run) : run)
+    scheduler.advance(200)
+    scheduler.schedule = schedule
+    client.send(nativeConnectPacket())
+    for (const run of nextTurn) run()
+    expect([client.isEnded, silent.isEnded]).toEqual([false, true])
+    await client.queue.take(PacketType.CONNACK)
+  })
+
   test.for(['stays', 'closes'])('that sends many commands for jobs and %s gets a share of each turn', async (how) => {
     const scheduler = new ManualScheduler()
     const broker = await openBroker({ scheduler })

@@ -66,18 +66,13 @@ test('nothing is delivered after the end', () => {
 
 test('untimed work is limited in each turn, and never overtakes work that waits', () => {
   const { turns, deliver, nextTurn } = bench(5)
-  const untimed = () => Array.from({ length: 100 }, () => turns.mayRunUntimed(100)).filter(Boolean).length
+  const untimed = () => Array.from({ length: 100 }, () => turns.mayRunUntimed()).filter(Boolean).length
   expect(untimed()).toBe(64)
   for (const id of [1, 2]) deliver(id)
   nextTurn()
   expect(untimed()).toBe(0)
   nextTurn()
   expect(untimed()).toBe(64)
-})
-
-test('only a few large chunks are handled untimed, since each may hold thousands of requests', () => {
-  const { turns } = bench(5)
-  expect(Array.from({ length: 64 }, () => turns.mayRunUntimed(64 * 1024)).filter(Boolean)).toHaveLength(4)
 })
 
 test('charged time counts like measured time', () => {

@@ -85,7 +85,7 @@ export class TcpWire implements Wire {
   start(handler: WireHandler, turns: SocketTurns = AT_ONCE): void {
     this.#handler = handler
     this.#socket.on('data', (chunk: Uint8Array) => {
-      if (this.#unhandled === undefined && turns.mayRunUntimed(chunk.byteLength)) handler.handleBytes(chunk)
+      if (this.#unhandled === undefined && turns.mayRunUntimed()) handler.handleBytes(chunk)
       else this.#handleInTurn(chunk, turns)
     })
     // 'close' follows every error. Resets by the client are normal.
