@@ -27,7 +27,7 @@ export interface HistoryEntry {
 }
 
 /**
- * Recent disconnects and refusals. Repetitions share one entry, and a full history frees space at the cost of the
+ * Recent disconnects and refusals. Repetitions share one entry, and a full history evicts entries at the cost of the
  * user or host that has filled it.
  */
 export class ClientHistory {

@@ -54,7 +54,7 @@ export function addCommand(parent: Command, name: string, about: About): Command
   return command.allowExcessArguments(false).addHelpText('after', GLOBAL_OPTIONS_HELP + help + permission)
 }
 
-/** What {@link addCommand} was notified; undefined for the program itself. */
+/** What {@link addCommand} was given; undefined for the program itself. */
 export function aboutOf(command: Command): About | undefined {
   return ABOUT.get(command)
 }

@@ -63,7 +63,7 @@ export interface TakeInput {
   readonly graceMs?: number | undefined
   /** The worker's machine or container, for operators; its address by default. */
   readonly host?: string | undefined
-  /** The id of its process. It notifies the workers of one host apart. */
+  /** The id of its process. It tells the workers of one host apart. */
   readonly pid?: number | undefined
 }
 

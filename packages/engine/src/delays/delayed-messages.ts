@@ -239,7 +239,7 @@ export class DelayedMessages implements Timed {
 
   /**
    * Called when publishes are refused because the disk is nearly full, and after each check of the disk from then on.
-   * @param spareBytes  how many bytes of messages may be released until the next call; infinity: there is capacity
+   * @param spareBytes  how many bytes of messages may be released until the next call; infinity: there is space
    *   again
    */
   handleDiskSpace(spareBytes: number): void {

@@ -98,7 +98,7 @@ export class RetentionLosses {
     this.notify(name)
   }
 
-  /** Notifies the consumers of a group what no consumer was notified yet. MQTT has no packet for it. */
+  /** Reports to the consumers of a group the losses of which none has heard yet. MQTT has no packet for it. */
   notify(name: string): void {
     const { state, queue, delivery, send } = this.#context
     const missed = state.missed.get(name)

@@ -26,7 +26,7 @@ export class PendingJobRuns {
   readonly #outbox: Pick<Outbox, 'jobsMeasured'>
   readonly #progress = new Map<number, Progress>()
   #progressCount = 0
-  /** Whether the last record had no capacity for all changes. */
+  /** Whether the last record had no space for all changes. */
   #hasRest = false
   /** The runs that have not committed, by row id. */
   readonly #latest = new Map<number, JobRun>()

@@ -24,7 +24,7 @@ import { fitsField, type Properties, type UserProperty, writeProperties } from '
 /** The user property that holds the key of the message. */
 export const KEY_PROPERTY = 'gomq-key'
 
-/** The user property that notifies a client of a shared subscription the number of the attempt, from 1. */
+/** The user property that gives a client of a shared subscription the number of the attempt, from 1. */
 const ATTEMPT_PROPERTY = 'gomq-attempt'
 
 /**

@@ -182,7 +182,7 @@ export interface JoinedPacket {
   readonly expectsBegin?: boolean | null | undefined
   /**
    * Half-open ranges of offsets that the member holds, and that are cancelled. It stops the work on them, and then
-   * settles them in any way: they are not tried again. It is notified again after each JOIN. Missing or null: none.
+   * settles them in any way: they are not tried again. They are listed again after each JOIN. Missing or null: none.
    */
   readonly cancelled?: number[] | null | undefined
   /**

@@ -445,7 +445,7 @@ class ValueWriter {
     if (this.#at + bytes > this.#size) this.#grow(bytes)
   }
 
-  /** Frees space for `bytes` more. The part of the value that was already written is copied. */
+  /** Grows the buffer for `bytes` more. The part of the value that was already written is copied. */
   #grow(bytes: number): void {
     const written = this.#at - this.#start
     if (written > this.#bytesMax) this.#refuseSize()

@@ -96,7 +96,7 @@ export class HttpEndpoints {
     this.#closeAnswered = idleCloserOf(http)
     const handleDrop = (from?: DropArgument) => {
       recordRefusal(`${from?.remoteAddress}:${from?.remotePort}`, { code: 'LIMIT_EXCEEDED', message })
-      // Frees space for the client's next attempt.
+      // Frees a place for the client's next attempt.
       this.#closeAnswered()
     }
     http.on('drop', handleDrop)

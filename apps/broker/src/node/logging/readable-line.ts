@@ -16,7 +16,7 @@ const LEVELS: Readonly<Record<number, string>> = {
 /**
  * A line of the log for people:
  *
- *     07:42:45 WARN  the disk is nearly full: publishes are refused until there is space  freeBytes=1048576
+ *     07:42:45 WARN  the disk is nearly full: publishes are refused until there is room  freeBytes=1048576
  *
  * @param json  a line as pino writes it
  * @param isTerminal  whether a line about a queue gets the words of queues; programs that read a pipe know the others

@@ -150,7 +150,7 @@ export class TypedGroupMessage<T> extends TypedMessage<T, GroupMessage> {
  * `error.source.ack()` skips the message.
  */
 export class InvalidMessageError<M extends Message = Message> extends GomqError {
-  /** What the schema found wrong. Empty if the message cannot be decoded; then `cause` reports why. */
+  /** What the schema found wrong. Empty if the message cannot be decoded; then `cause` says why. */
   readonly issues: readonly SchemaIssue[]
   /** The message, to read its bytes or to acknowledge it. */
   readonly source: M

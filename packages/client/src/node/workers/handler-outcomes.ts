@@ -36,7 +36,7 @@ interface OutcomeParts<T> {
  *     its result cannot be stored               dead letter      dead
  *     it returned, and its output is stored     done             completed
  *     a save or a write was refused for good    dead letter      dead
- *     it needs capacity                             postponed        failed
+ *     it needs capacity                         postponed        failed
  *     any other error                           retry            failed; dead after the last attempt
  */
 export class HandlerOutcomes<T> {

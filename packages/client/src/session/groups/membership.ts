@@ -60,7 +60,7 @@ export interface HeldMessage extends Losable, Charged {
   readonly tenant?: string | undefined
   /** Whether a transaction with an unknown outcome acknowledged the message on an earlier connection. */
   isInDoubt: boolean
-  /** Whether the broker has stored its failure, and has no capacity yet to store its death. */
+  /** Whether the broker has stored its failure, and has no disk space yet to store its death. */
   isDying?: boolean
   /** The sequence behind the last write of output that the broker has confirmed. */
   written?: number
@@ -199,7 +199,7 @@ export class Membership {
     this.#markDirty()
   }
 
-  /** The latest time that this membership was notified. The present may be later. */
+  /** The latest time that this membership was given. The present may be later. */
   get knownMs(): number {
     return this.#nowMs
   }

@@ -4,7 +4,7 @@ import type { TransactionForm } from './transaction-form.js'
 /** Pause between two attempts to store follow-up jobs in a full broker. */
 const RETRY_MS = 50
 
-/** After this time without capacity, the handlers that wait may be the ones that would have to make it. */
+/** After this time without capacity, the handlers that wait may be the ones that would have to free it. */
 const DEADLOCK_MS = 2_000
 
 /** For so long after a deadlock, the handlers of that group do not wait for the next. A cycle of queues has many. */

@@ -9,7 +9,7 @@ type FailFastOffsets = Pick<ReadonlySet<number>, 'has'>
 
 const ONE_ATTEMPT: AttemptLimits = { maxAttempts: 1, maxInterruptions: undefined }
 
-/** How often a message is tried, and what is notified of its failures. */
+/** How often a message is tried, and what is reported of its failures. */
 export class RetryPolicy {
   readonly #settings: () => GroupSettings
   readonly #jobs: JobsOfGroup

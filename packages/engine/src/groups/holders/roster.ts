@@ -80,7 +80,7 @@ export class Roster {
     if (this.#isWhole !== undefined) this.#port.needRecord()
   }
 
-  /** Frees capacity for so many messages between two records. */
+  /** Allows so many messages between two records. */
   expect(count: number): void {
     if (this.#connected.size === 0) return
     const next = this.#next

@@ -34,7 +34,7 @@ export interface Settlement extends Omit<OutcomeFields, 'isUnstarted'>, Omit<Out
 /** For each receipt of a request, why it has changed nothing; undefined: it counts. */
 export type ReceiptErrors = readonly (GomqError | undefined)[]
 
-/** Keeps what a worker reports the job at an offset, if the message is a job of the group. */
+/** Keeps what a worker reports about the job at an offset, if the message is a job of the group. */
 interface JobReporter {
   setProgress(group: string, offset: number, value: Uint8Array): void
   addLines(group: string, offset: number, lines: readonly string[]): void

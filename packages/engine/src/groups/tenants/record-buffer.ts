@@ -15,7 +15,7 @@ interface Excerpt extends TopicBatch {
   left: number
 }
 
-/** The memory that the buffers of all groups share. The oldest excerpts free capacity, whichever buffer has them. */
+/** The memory that the buffers of all groups share. The oldest excerpts are evicted, whichever buffer has them. */
 export class RecordBuffers {
   readonly bytesMax: number
   bytes = 0

@@ -81,7 +81,7 @@ interface Shortage {
  * A job is named by its `id`, which is its `rowId` in the table of jobs.
  *
  * Example: each job of the queue "agents" writes output, and then suspends for a child of the same kind and tenant. The
- * percentages report how much of the memory for jobs is in use. In this example nothing else takes any.
+ * percentages show how much of the memory for jobs is in use. In this example nothing else takes any.
  *
  *     80%      The started jobs take four times what is free, so the queue has a _shortage_. From now on, what a kind
  *              and tenant takes is its _debt_.
@@ -208,7 +208,7 @@ export class StartedCapacity implements Timed {
   }
 
   /**
-   * Called when a started job has started to wait for this one. Releases it and its descendants, if they are held back.
+   * Called when a started job begins to wait for this one. Releases it and its descendants, if they are held back.
    */
   handleAwaited(id: number): void {
     if (this.#shortages.size === 0) return

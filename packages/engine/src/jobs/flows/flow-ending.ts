@@ -69,7 +69,7 @@ export function isLeaving(jobs: JobTable, rowId: number): boolean {
   return job === undefined || !needsChildren(job)
 }
 
-/** Reports whether all parents of a child go. There may be thousands, so it continues at the one that last stayed. */
+/** Finds out whether all parents of a child go. There may be thousands, so it continues at the one that last stayed. */
 function freeingBy(jobs: JobTable, goes: (parent: number) => boolean): (child: number) => boolean {
   const stops = new Map<number, { readonly parent: number; readonly rest: Iterator<number, undefined> }>()
   return (child) => {

@@ -202,7 +202,7 @@ export class JobCommands {
     const found = this.#rowsOf(step)
     if (step.action === 'remove' && !step.effect?.isDry) return this.#removeWhenBack(step, found, reply)
     const { jobs } = this.#context.state
-    // Only its message reports whether the `ttlMs` of a dead job has passed.
+    // Only its message shows whether the `ttlMs` of a dead job has passed.
     const offsets = found.flatMap((job) => (step.action === 'retry' && jobs.ttlMsOf(job) > 0 ? job.offset : []))
     const hasExpired = (batch: Uint8Array) => isExpired(batch, this.#context.delivery.nowMs)
     this.#parts.reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) => {

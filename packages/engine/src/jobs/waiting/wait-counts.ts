@@ -35,7 +35,7 @@ export function causeOf(wait: JobWaitFacts): number {
 }
 
 function sumOf(waits: readonly CountedWait[]): CountedWait {
-  // Each postponement begins a new wait, so their number reports which job has waited longest.
+  // Each postponement begins a new wait, so their number shows which job has waited longest.
   const oldest = waits.reduce((a, b) =>
     ((b.postponements ?? 0) - (a.postponements ?? 0) || a.since - b.since) > 0 ? b : a,
   )

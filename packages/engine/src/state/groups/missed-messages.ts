@@ -15,7 +15,7 @@ export interface Missed {
   readonly atMs: number
   /** The newest ones, the oldest first. */
   readonly spans: readonly MissedSpan[]
-  /** The half-open range of offsets about which no consumer was notified yet; null: there is none. */
+  /** The half-open range of offsets of which no consumer was notified yet; null: there is none. */
   readonly unreported: readonly [from: number, to: number] | null
 }
 
