@@ -12,7 +12,7 @@ export interface Failure extends Cause {
    */
   readonly letterCause?: string | undefined
   /** Why the message waits afterwards. The attempt counts unless it is `postponed` or `diskFullError`. */
-  readonly reason: Extract<WaitReason, 'retry' | 'postponed' | 'diskFullError' | 'lost' | 'lapsed'>
+  readonly reason: Extract<WaitReason, 'retry' | 'postponed' | 'waitsForCapacity' | 'lost' | 'lapsed'>
   /** Set if a member that reports its starts was lost. */
   readonly crash?: Crash | undefined
   /** Whether a full broker has refused a job of the handler. */

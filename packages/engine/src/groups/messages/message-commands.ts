@@ -53,7 +53,7 @@ export class MessageCommands {
     const { delivery, reserve } = this.#port.context
     for (const [offset] of this.#parts.group.waiting) {
       if (reserve.diskFullError !== undefined) return
-      if (this.#states.attempts.waitOf(offset)?.reason === 'diskFullError') this.retryNow([offset], delivery.nowMs)
+      if (this.#states.attempts.waitOf(offset)?.reason === 'waitsForCapacity') this.retryNow([offset], delivery.nowMs)
       yield
     }
   }

@@ -32,7 +32,7 @@ export function* recover(
     else if (isFree && dueMs <= clock.nowMs) retries.handleDue(offset)
     else retries.schedule(offset, wait)
     if (reason === 'returned' || reason === 'redriven') retries.released.set(offset, 0)
-    if (reason === 'diskFullError') hasRefused = true
+    if (reason === 'waitsForCapacity') hasRefused = true
     if (hasCrashed(wait)) suspects.add([offset, offset + 1], 'started')
     if (isLease(reason)) {
       inherited.leased.add(offset, reason === 'running')

@@ -27,7 +27,7 @@ const REASONS = [
   /** It has no attempt left, and its dead letter is not written yet. */
   'dying',
   /** Like `postponed`, because the broker had no capacity for a job that the handler enqueued. */
-  'diskFullError',
+  'waitsForCapacity',
 ] as const
 
 /** One of {@link REASONS}. */
@@ -69,7 +69,7 @@ export function isLease(reason: WaitReason): boolean {
 
 /** Whether the last attempt has ended without counting, and the next is due later. */
 export function isPostponement(reason: WaitReason): boolean {
-  return reason === 'postponed' || reason === 'diskFullError'
+  return reason === 'postponed' || reason === 'waitsForCapacity'
 }
 
 /** Whether the last member that began the message was lost with it. */
