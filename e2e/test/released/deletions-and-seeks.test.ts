@@ -1,4 +1,3 @@
-import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { allOf } from '../support/clients/all-of.js'
@@ -8,8 +7,8 @@ import { Release } from '../support/released/release.js'
 test('the policies that 0.12.0 has made for deletions go, and 0.12.0 folds the new deletions and seeks', async () => {
   using release = new Release('0.12.0')
   await using broker = await BrokerProcess.start({ main: release.broker, args: ['--clean-interval-ms', '100'] })
-  await using mq = await connect(broker.url)
-  const { groups, messages, policies, topics } = admin(mq)
+  await using mq = await (await release.client()).connect(broker.url)
+  const { groups, messages, policies, topics } = admin(broker.httpUrl)
   const filters = async () => (await allOf(policies.list())).map(({ filter }) => filter)
   const values = async (topic: string) => (await allOf(messages.read(topic))).map(({ value }) => value)
 

@@ -1,6 +1,6 @@
 /**
- * The features that every client asks for in CONNECT, and that every broker grants. Each side refuses a peer that lacks
- * one of them. docs/internals/protocol.md says what they stand for.
+ * The features that every client asks for in CONNECT. A broker refuses a client that lacks one of them.
+ * docs/internals/protocol.md says what they stand for.
  */
 export const STANDARD_FEATURES: readonly string[] = [
   'groups',
@@ -35,3 +35,6 @@ export const STANDARD_FEATURES: readonly string[] = [
   'resets',
   'long-deliveries',
 ]
+
+/** The features that this release's broker grants. Its client asks for all, and leaves a broker that lacks one. */
+export const CURRENT_FEATURES: readonly string[] = [...STANDARD_FEATURES, 'subcodes']

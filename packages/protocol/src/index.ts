@@ -114,7 +114,7 @@ export {
   type ReadableLevel,
   releaseOfLevel,
 } from './feature-level.js'
-export { STANDARD_FEATURES } from './features.js'
+export { CURRENT_FEATURES, STANDARD_FEATURES } from './features.js'
 export {
   type AttemptLimits,
   bearsNoInterruption,

@@ -64,7 +64,7 @@ class Source:
     def take(self, count: int, prefetch: int, waits: bool, gives_up: Callable[[], bool]) -> list[dict[str, Any]]:
         """Returns the jobs that start at once. Call it only while none is prefetched."""
         fields = {**self._poll, 'max': count, 'waitMs': POLL_SECONDS * 1000 if waits else 0, 'graceMs': _GRACE_MS}
-        body = request_body({**fields, 'prefetch': prefetch if self._may_prefetch else None})
+        body = request_body({**fields, 'prefetch': prefetch if self._may_prefetch else 0})
         sent_at = time.monotonic()
         answer = self._request('POST', 'groups/take', body, gives_up)
         if items := [self._with_limits(item) for item in answer['items']]:

@@ -74,7 +74,7 @@ class SourceTest(unittest.TestCase):
         for items in [], [{'receipt': 'c'}], []:
             self.answer = {'items': items}
             self.take()
-        self.assertEqual([each.get('prefetch') for each in self.asked], [None, 5, 5, None])
+        self.assertEqual([each.get('prefetch') for each in self.asked], [0, 5, 5, 0])
 
 
 class UnsentTest(unittest.TestCase):

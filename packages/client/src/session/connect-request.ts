@@ -2,13 +2,13 @@ import {
   BatchBuilder,
   type ConnectPacket,
   type Crc32,
+  CURRENT_FEATURES,
   connectPacketWith,
   DEFLATE_FEATURE,
   type Inflate,
   type ProducerId,
   type Random,
   randomIdentity,
-  STANDARD_FEATURES,
 } from '@gomq/protocol'
 import type { PublishRequest } from './publishing/publish-request.js'
 
@@ -72,7 +72,7 @@ export class ConnectRequest {
     return connectPacketWith({
       requestId,
       // The client offers DEFLATE even if it does not compress, so the broker need not decompress batches for it.
-      features: [...(this.#options.inflate === undefined ? [] : [DEFLATE_FEATURE]), ...STANDARD_FEATURES],
+      features: [...(this.#options.inflate === undefined ? [] : [DEFLATE_FEATURE]), ...CURRENT_FEATURES],
       clientId,
       authMethod,
       authData,

@@ -1,5 +1,6 @@
 import {
   type ConnackPacket,
+  CURRENT_FEATURES,
   DEFLATE_FEATURE,
   type Deflate,
   type ErrorCode,
@@ -14,7 +15,6 @@ import {
   PUBLISH_HEAD_BYTES_MAX,
   partingOffset,
   randomIdentity,
-  STANDARD_FEATURES,
 } from '@gomq/protocol'
 import { oldBrokerError } from './broker-version.js'
 import { ConnectRequest, type ConnectRequestOptions } from './connect-request.js'
@@ -430,7 +430,7 @@ export class ClientSession {
 
   #handleHandshake(packet: Packet): void {
     if (packet.type === PacketType.CONNACK) {
-      if (!STANDARD_FEATURES.every((feature) => packet.features.includes(feature))) return this.#leaveOldBroker(packet)
+      if (!CURRENT_FEATURES.every((feature) => packet.features.includes(feature))) return this.#leaveOldBroker(packet)
       this.#connack = packet
       this.#state = 'established'
       this.#connectRequest.handleEstablished()

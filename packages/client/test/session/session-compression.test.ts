@@ -1,13 +1,13 @@
 import {
   Compression,
   type ConnectPacket,
+  CURRENT_FEATURES,
   compressionOf,
   DEFLATE_FEATURE,
   deflatedBatch,
   PacketType,
   type PublishPacket,
   recordCountOf,
-  STANDARD_FEATURES,
 } from '@gomq/protocol'
 import { crc32, deflate, inflate } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
@@ -35,14 +35,14 @@ describe('a session', () => {
     [[DEFLATE_FEATURE], Compression.DEFLATE],
     [[], Compression.NONE],
   ])('compresses only if CONNACK allows it: %j', (features, compression) => {
-    const { session, sent } = connectedPair({ features: [...STANDARD_FEATURES, ...features] }, { inflate, deflate })
+    const { session, sent } = connectedPair({ features: [...CURRENT_FEATURES, ...features] }, { inflate, deflate })
     session.publish(message('t', WIDE('a')), new Outcome<PublishAck>(), 1000)
     session.flush(1000)
     expect(compressionsOf(sent.filter((packet) => packet.type === PacketType.PUBLISH))).toEqual([compression])
   })
 
   function status(request: object) {
-    const pair = connectedPair({ features: [...STANDARD_FEATURES, DEFLATE_FEATURE] }, { inflate })
+    const pair = connectedPair({ features: [...CURRENT_FEATURES, DEFLATE_FEATURE] }, { inflate })
     const state = pair.session.subscribe({ ...DURABLE, ...request }, DEAF, new Outcome<never>(), 1000)
     pair.suback(pair.takeOnly(PacketType.SUBSCRIBE))
     return { pair, session: pair.session, state }

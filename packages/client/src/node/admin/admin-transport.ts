@@ -12,7 +12,7 @@ import {
   requestOf,
 } from '@gomq/api'
 import { GomqError, type PlainCredentials, type TlsCredentials } from '@gomq/protocol'
-import { DRY_RUN_MINOR_MIN, isOldVersion } from '../../session/broker-version.js'
+import { ADMIN_MINOR_MIN, isOldVersion, MINOR_MIN } from '../../session/broker-version.js'
 import { asRepeatable, repeatAdvice } from '../../session/repeatable.js'
 import { abortError, onAbort } from '../abort.js'
 import { after } from '../timer.js'
@@ -236,11 +236,11 @@ export class AdminTransport {
     if (status === 401 || status > 501) throw this.#failuresOf(address).ofAnswer(status, body)
     const version: unknown = Object(body).gomq
     if (typeof version !== 'string') return
-    if (isOldVersion(version)) throw this.#failuresOf(address).tooOld(version)
-    if (isDry && isOldVersion(version, DRY_RUN_MINOR_MIN))
+    if (isOldVersion(version, ADMIN_MINOR_MIN)) throw this.#failuresOf(address).tooOld(version)
+    if (isDry && isOldVersion(version, MINOR_MIN))
       throw new GomqError(
         'UNSUPPORTED_VERSION',
-        `the broker at ${address.text} has version ${version}, and a dry run needs 0.${DRY_RUN_MINOR_MIN}.0 or newer; upgrade the brokers first`,
+        `the broker at ${address.text} has version ${version}, and a dry run needs 0.${MINOR_MIN}.0 or newer; upgrade the brokers first`,
       )
     checkedAddresses.add(address.text)
   }
