@@ -63,7 +63,7 @@ export type OutcomeFields = Pick<
   'outcome' | 'delayMs' | 'reason' | 'details' | 'pauses' | 'lacksRoom' | 'isUnstarted'
 >
 
-/** Whether the outcome uses up an attempt. */
+/** Whether the outcome reports a failure. It uses up an attempt, unless the broker finds that it lacked capacity. */
 export function isFailure(outcome: AttemptOutcome): outcome is FailedOutcome {
   return outcome.kind === 'retry' || outcome.kind === 'dead'
 }

@@ -48,7 +48,7 @@ interface AttemptedMessage extends Message {
  * Three things change independently:
  *
  *     the handler   none -> running -> ended     a loop and a thread stay at "none"
- *     who settles   the program -> the worker    see `isAbandoned`
+ *     who settles   the program -> the worker    see `isTakenOver`
  *     the outcome   none -> reported -> stored   only the first one counts
  *
  * At any time the broker may cancel the message or requeue it. The session records that in {@link held}.
@@ -73,7 +73,7 @@ export class Attempt {
   #controller: AbortController | undefined
   #isAwaited = false
   /** Why the worker settles the message in place of the program. */
-  #abandonedBy: GomqError | undefined
+  #takenOverBy: GomqError | undefined
   /** The program's last call of {@link extend}. */
   #extension: { readonly atMs: number; readonly ms: number | undefined } | undefined
 
@@ -164,7 +164,7 @@ export class Attempt {
   renew<M extends { readonly [internal.attempt]: Attempt }>(
     create: (owner: GroupMessageOwner<HeldState>, held: HeldState) => M,
   ): M {
-    this.#abandonedBy = this.#reassigned('its batch has failed')
+    this.#takenOverBy = this.#reassigned('its batch has failed')
     this.#handlerState = 'ended'
     const message = create(this.#owner, this.held)
     const next = message[internal.attempt]
@@ -197,7 +197,7 @@ export class Attempt {
    * @param hasFailed  whether the attempt has failed, so that the program can no longer settle the message
    */
   abort(reason: unknown, hasFailed = false): void {
-    if (hasFailed && !this.isSettled) this.#abandonedBy = this.#reassigned(reasonOf(reason))
+    if (hasFailed && !this.isSettled) this.#takenOverBy = this.#reassigned(reasonOf(reason))
     void this.signal
     this.#controller!.abort(reason)
   }
@@ -215,7 +215,7 @@ export class Attempt {
 
   /** See `GroupMessage.extend`. */
   extend(ms?: number): Promise<void> {
-    const refusal = this.lostBy ?? this.#abandonedBy
+    const refusal = this.lostBy ?? this.#takenOverBy
     return refusal === undefined ? silent(this.#extend(ms)) : silent(Promise.reject(refusal))
   }
 
@@ -233,7 +233,7 @@ export class Attempt {
 
   // The outcome
 
-  /** The first outcome that the program reported; undefined if none yet. */
+  /** The outcome that the program or its worker has reported; undefined if none yet. */
   get outcome(): ReportedOutcome['kind'] | undefined {
     return this.#outcome?.kind
   }
@@ -249,7 +249,7 @@ export class Attempt {
     return this.held.isSettled || this.#outcome !== undefined
   }
 
-  /** The reason that the program gave to `nack` or `fail`. */
+  /** The reason that was given to `nack` or `fail`, or the refusal of the result or of a chunk. */
   get failure(): unknown {
     return this.#failure
   }
@@ -260,8 +260,8 @@ export class Attempt {
   }
 
   /** Whether the worker settles the message in place of the program. */
-  get isAbandoned(): boolean {
-    return this.#abandonedBy !== undefined
+  get isTakenOver(): boolean {
+    return this.#takenOverBy !== undefined
   }
 
   /**
@@ -290,7 +290,7 @@ export class Attempt {
   acknowledge(result?: unknown): void {
     if (this.#outcome !== undefined) return
     const call = this.unheededCall
-    if (call !== undefined) return void call.catch((error) => this.abandon('retry', error))
+    if (call !== undefined) return void call.catch((error) => this.settleForProgram('retry', error))
     const packed = this.packResult(result)
     if (packed?.value === null) return void this.ack(packed)
     if (this.#isOutputOpen) return void this.#report(OUTCOMES.done, undefined, packed)
@@ -317,7 +317,7 @@ export class Attempt {
    * @param failure  see {@link failure}
    */
   settle(outcome: ReportedOutcome, failure?: unknown, result?: PackedResult): Promise<void> {
-    if (this.#abandonedBy !== undefined) return silent(Promise.reject(this.#abandonedBy))
+    if (this.#takenOverBy !== undefined) return silent(Promise.reject(this.#takenOverBy))
     if (outcome.kind === 'done' || outcome.kind === 'dead' || this.#usesCheckpoints || !this.#maySave)
       return this.#report(outcome, failure, result)
     const { ackTimeoutMs = 0, retry } = this.traits
@@ -331,11 +331,14 @@ export class Attempt {
     return this.#hold.around(outcome, () => this.#report(outcome, failure))
   }
 
-  /** Settles the message in place of the program. The program's own later calls to settle it are rejected. */
-  abandon(kind: 'retry' | 'dead' | 'handedOver', thrown: unknown): void {
+  /**
+   * Settles the message in place of the program, as after a handler has thrown. `HandlerOutcomes` chooses the kind. The
+   * program's own later calls to settle it are rejected.
+   */
+  settleForProgram(kind: 'retry' | 'dead' | 'handedOver', thrown: unknown): void {
     const reason = reasonOf(thrown)
     void silent(this.#report(this.#outcomeOf(kind, reason, thrown)))
-    this.#abandonedBy = this.#reassigned(reason)
+    this.#takenOverBy = this.#reassigned(reason)
   }
 
   /** The outcome of an attempt that an error has ended. */
@@ -356,6 +359,7 @@ export class Attempt {
       if (this.#outcome !== undefined) return Promise.resolve()
       // For a handler in a thread, the main thread reports.
       const hasFailed = isFailure(outcome) && this.group !== undefined
+      // The failure of a request goes to its requester. With `failFast` no further attempt follows.
       const isFinal = hasFailed && this.#loss === undefined && reportFailure(this.#message, outcome.reason)
       this.#outcome = isFinal ? { ...outcome, kind: 'dead' } : outcome
       this.#failure = failure
@@ -400,7 +404,7 @@ export class Attempt {
     }
     const transacted = this.#owner.transacted(this.held, packed)
     const { reserve } = transacted
-    return Object.assign(transacted, { reserve: () => !this.isAbandoned && !this.isSettled && reserve() })
+    return Object.assign(transacted, { reserve: () => !this.isTakenOver && !this.isSettled && reserve() })
   }
 
   /** How far a suspension of the job has come; undefined: the program has asked for none. */
@@ -460,7 +464,7 @@ export class Attempt {
     return saves ? saves.then(() => this.outputStored()) : this.outputStored()
   }
 
-  /** Called when a transaction that acknowledges the message is committed. */
+  /** Called when the program calls `commit` on a transaction with this message. The commit may still fail. */
   handleCommit(commit: WatchedCall<unknown>): void {
     this.#settlingCall = commit
   }
@@ -567,12 +571,12 @@ export class Attempt {
     if (this.group === undefined) return send()
     this.#hold?.handleSave()
     // Past its time limit a handler may save where it has stopped. One that goes on saving ignores its signal.
-    const overrun = this.#hasSavedPastLimit ? this.#abandonedBy : undefined
-    this.#hasSavedPastLimit = this.isAbandoned
+    const overrun = this.#hasSavedPastLimit ? this.#takenOverBy : undefined
+    this.#hasSavedPastLimit = this.isTakenOver
     await this.#openSaves()
       .save(send)
       .catch((error) => {
-        const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handlerState === 'running' && !this.isAbandoned
+        const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handlerState === 'running' && !this.isTakenOver
         if (isLate && this.#loss === undefined) this.#hold?.handleOvertaken(queueOf(this.#message.topic)!)
         throw error
       })
@@ -605,13 +609,13 @@ export class Attempt {
   /** Why a handler can no longer save, although its job is neither lost nor cancelled. */
   #whyOver(): GomqError | undefined {
     if (this.#handlerState === 'ended')
-      return this.#abandonedBy ?? this.#reassigned('its handler has ended; await update')
+      return this.#takenOverBy ?? this.#reassigned('its handler has ended; await update')
     if (!this.held.isSettled || lateSaves.allows(this.#message)) return undefined
     return this.#reassigned('it is settled, and is done or has another attempt; call update first')
   }
 
   #tooLateFor(call: string): GomqError {
-    return this.#loss ?? this.#abandonedBy ?? this.#reassigned(`it has an outcome; call ${call} first`)
+    return this.#loss ?? this.#takenOverBy ?? this.#reassigned(`it has an outcome; call ${call} first`)
   }
 
   #reassigned(why: string): GomqError {

@@ -24,7 +24,7 @@ export function exceedsOutputLimit(error: unknown): boolean {
 export function waitsForCapacity({ dispatch }: HeldMessage, thrown: unknown): boolean {
   const limits = limitsOf(dispatch, dispatch.membership.settings!)
   if (!diesOfFailure(dispatch, limits) || limits.maxAttempts === 1) return false
-  // As in the broker, a quoted refusal counts only while the broker is full.
+  // Any error may quote a refusal, so that counts only while the broker is nearly full, or has just refused jobs.
   return lacksRoom(thrown) || ((dispatch.isNearlyFull || followUps.isRefused) && quotesRefusal(thrown))
 }
 

@@ -52,10 +52,10 @@ export class HandlerOutcomes<T> {
     const { closing, listeners } = this.#parts
     const attempt = message[internal.attempt]
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
-    if (attempt.isStoppedAtCheckpoint) return attempt.abandon('handedOver', STOPPED_AT_CHECKPOINT)
+    if (attempt.isStoppedAtCheckpoint) return attempt.settleForProgram('handedOver', STOPPED_AT_CHECKPOINT)
     // A handler may return early because of its signal.
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
-    if (attempt.isAbandoned || attempt.suspension === 'stored') return
+    if (attempt.isTakenOver || attempt.suspension === 'stored') return
     if (attempt.lacksCommit) return this.handleFailure(message, new GomqError('INVALID_ARGUMENT', NOT_COMMITTED))
     if (attempt.writeFailure !== undefined && !message.isSettled)
       return this.handleFailure(message, attempt.writeFailure)
@@ -80,13 +80,13 @@ export class HandlerOutcomes<T> {
     const attempt = message[internal.attempt]
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (attempt.lostBy !== undefined) return
-    if (attempt.isStoppedAtCheckpoint) return attempt.abandon('handedOver', STOPPED_AT_CHECKPOINT)
+    if (attempt.isStoppedAtCheckpoint) return attempt.settleForProgram('handedOver', STOPPED_AT_CHECKPOINT)
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
     // If the handler was told to stop, the message has not failed.
     if (closing.isAborted) return message.isSettled ? undefined : this.abandon(message, error, error)
     if (!message.isSettled) this.#settleFailed(message, error)
     // A transaction has the message. If that fails too, the message is with this worker again.
-    else attempt.unheededCall?.catch(() => attempt.abandon('retry', error))
+    else attempt.unheededCall?.catch(() => attempt.settleForProgram('retry', error))
     this.#emitFailure(message, { error })
   }
 
@@ -96,8 +96,8 @@ export class HandlerOutcomes<T> {
    * @param error  for the listeners
    */
   abandon(message: GroupMessage<T>, cause: unknown, error: unknown): void {
-    if (message.isSettled || !runsOnce(message)) return message[internal.attempt].abandon('handedOver', cause)
-    message[internal.attempt].abandon('dead', cause)
+    if (message.isSettled || !runsOnce(message)) return message[internal.attempt].settleForProgram('handedOver', cause)
+    message[internal.attempt].settleForProgram('dead', cause)
     this.#emitFailure(message, { error })
   }
 
@@ -123,8 +123,8 @@ export class HandlerOutcomes<T> {
   }
 
   #settleFailed(message: GroupMessage<T>, error: unknown): void {
-    if (diesOfRefusal(message, error)) message[internal.attempt].abandon('dead', error)
-    else message[internal.attempt].abandon('retry', error)
+    if (diesOfRefusal(message, error)) message[internal.attempt].settleForProgram('dead', error)
+    else message[internal.attempt].settleForProgram('retry', error)
   }
 
   /** Called when the handler of a cancelled message has ended, in whatever way. Until now the message kept its key. */

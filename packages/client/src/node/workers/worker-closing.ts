@@ -116,7 +116,7 @@ export class WorkerClosing<T> {
     if (!this.#hasStarted || job.isSettled || runsOnce(job)) return
     const attempt = job[internal.attempt]
     // An attempt that has passed its time limit must fail.
-    if (attempt.isAbandoned && this.#interruption === undefined && !attempt.isStoppedAtCheckpoint) return
+    if (attempt.isTakenOver && this.#interruption === undefined && !attempt.isStoppedAtCheckpoint) return
     const error = new GomqError('ABORTED', STOPPED_AT_CHECKPOINT)
     attempt.isStoppedAtCheckpoint = true
     attempt.isHandedOver = true

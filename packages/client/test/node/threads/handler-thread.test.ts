@@ -15,7 +15,7 @@ test('a refused acknowledgement that the handler does not await does not end the
   onTestFinished(() => thread.end())
   const { subscription } = memberWith(['a', 'b'])
   const late = (await subscription.next()).value!
-  late[internal.attempt].abandon('retry', 'its time limit passed')
+  late[internal.attempt].settleForProgram('retry', 'its time limit passed')
   expect(await thread.run(late)).toBe('a')
   expect(await thread.run((await subscription.next()).value!)).toBe('b')
 })

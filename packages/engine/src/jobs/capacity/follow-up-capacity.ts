@@ -9,7 +9,10 @@ import { backlogOf } from '../../state/jobs/job-usage.js'
 import { NOTHING, restOf, sumOf, type TableUsage, times } from '../../state/usage-by-user.js'
 import { StoredSizes } from '../stored-sizes.js'
 
-/** How deep into the reserve these may go. Each new leader measures the growth anew, so that is no limit. */
+/**
+ * Depths in the table's reserve, whose end is 1. A mark is renewed only below `newMarks`. The other two stop those
+ * senders, because the growth since a mark cannot: each new leader sets new marks.
+ */
 const DEPTH_MAX = { newMarks: 1 / 4, handlers: 5 / 8, urgent: 2 }
 
 /** Follow-up jobs that a worker's connection may add to a full backlog, for each job that it holds. */
@@ -21,13 +24,13 @@ const URGENT_PER_JOB = 100
 /** A producer may have taken the capacity for follow-up jobs. After so many milliseconds a backlog gets it anew. */
 const MARK_MS = 5_000
 
-/** How much a full backlog may grow, in reserves, by what is known of the sender. Each leaves capacity for the next. */
+/** The allowed growth since a backlog's mark, by what is known of the sender. Each leaves capacity for the next. */
 const GROWTH_MAX = { anyone: 1 / 8, worker: 1 / 4, handler: 3 / 8, urgent: 3 / 4 }
 
-/** How much an overfull backlog may grow under all leaders together, in reserves. */
+/** The allowed growth of an overfull backlog, under all leaders together. */
 const OVERFULL_GROWTH_MAX = 1
 
-/** How far a stored size may be off, in reserves. Otherwise a backlog at its limit would need a record for each job. */
+/** By how much growth a stored size may be off. Otherwise a backlog at its limit would need a record for each job. */
 const FULL_SIZE_SLACK = 1 / 16
 
 /** Where new jobs come from. */
@@ -43,7 +46,7 @@ export interface JobSender {
 
 type UserSender = JobSender & { readonly user: string | null }
 
-/** A backlog that needs capacity for follow-up jobs. */
+/** The size from which the growth of a full backlog is measured. */
 interface Mark {
   /** Its least size since `atMs`. */
   readonly size: TableUsage
@@ -52,27 +55,37 @@ interface Mark {
   runningMax: number
 }
 
-/** Lends a full backlog the capacity for follow-up jobs, which a handler adds before its own job frees capacity. */
+/**
+ * Lets a full backlog take follow-up jobs. A handler adds them before its own job ends, so without them no job could
+ * end, and the backlog would never shrink.
+ *
+ * The backlog may grow a little beyond its size when it became full. _Growth_ counts in sixteenths of that size, so 1
+ * means 6.25% more. Three sizes are kept, for three purposes:
+ *
+ *     mark      in this leader's memory   limits each sender. It is renewed, in case a producer has used up the growth
+ *     full      in the log                stays over all marks and leaders, so that renewals cannot add up
+ *     overfull  in the log                lets a backlog drain, slowly, after a restart with too little memory
+ */
 export class FollowUpCapacity {
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #capacity: TableCapacity
   readonly #pending: TableUsage
-  readonly #held: TableUsage
+  readonly #spared: TableUsage
   readonly #marks = new Map<string, Mark>()
   readonly #full: StoredSizes
   readonly #overfull: StoredSizes
 
   /**
    * @param pending  always the new jobs that have not committed
-   * @param held  always the ended jobs that are kept for the handlers that added them
+   * @param spared  always the ended jobs that are kept for the handlers that added them
    */
-  constructor(context: EngineContext, groups: GroupPort, pending: TableUsage, held: TableUsage) {
+  constructor(context: EngineContext, groups: GroupPort, pending: TableUsage, spared: TableUsage) {
     this.#context = context
     this.#groups = groups
     this.#capacity = context.budget.capacities.jobs
     this.#pending = pending
-    this.#held = held
+    this.#spared = spared
     this.#full = new StoredSizes(context, 'full')
     this.#overfull = new StoredSizes(context, 'overfull')
   }
@@ -116,7 +129,7 @@ export class FollowUpCapacity {
   }
 
   /**
-   * Not every client says that a handler sends a job, so any connection gets some capacity, and a worker's gets more.
+   * The more is known of the sender, the more it may add: see {@link GROWTH_MAX}.
    */
   #fits(group: string, from: UserSender, size: TableUsage, added: TableUsage, depth: number): boolean {
     const backlog = backlogOf({ group, user: from.user })
@@ -124,13 +137,16 @@ export class FollowUpCapacity {
     const grown = sumOf(size, added)
     const growth = this.#growthOf(mark.size, grown)
     const running = this.#groups.of(group).inWork
+    // The jobs that the sender's workers hold.
     const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
+    // Urgent jobs run before the backlog, so a tree needs memory only for its current branches.
     if (from.isUrgent && running > 0 && this.#hasMemoryForUrgent(added)) {
       mark.runningMax = Math.max(mark.runningMax, this.#context.jobs.states.listOf(group, 'inWork')?.count ?? 0)
       const rest = { ...mark.size, count: grown.count - URGENT_PER_JOB * Math.max(running, mark.runningMax) }
       return growth <= GROWTH_MAX.urgent || this.#growthOf(mark.size, rest) <= GROWTH_MAX.handler
     }
     if (from.isFollowUp && held + running > 0 && depth <= DEPTH_MAX.handlers) return growth <= GROWTH_MAX.handler
+    // The sender does not say that it is a handler, so the number of running jobs bounds what it may add.
     const isFew =
       held === 0
         ? growth <= GROWTH_MAX.anyone && grown.count <= mark.size.count + running
@@ -148,8 +164,8 @@ export class FollowUpCapacity {
   #hasMemoryForUrgent(added: TableUsage): boolean {
     const { keptJobs } = this.#context.budget
     const total = keptJobs.totalWith(sumOf(this.#pending, added))
-    // A limit of entries drops no held job, so these would take the capacity, and the more the faster workers are.
-    const counted = Number.isFinite(keptJobs.bytesMax) ? total : restOf(total, this.#held)
+    // A limit of entries drops no spared job, so these would take the capacity, and the more the faster workers are.
+    const counted = Number.isFinite(keptJobs.bytesMax) ? total : restOf(total, this.#spared)
     return keptJobs.memoryDepthOf(counted) <= DEPTH_MAX.urgent
   }
 

@@ -32,8 +32,19 @@ export interface JobsToBook extends JobSender {
 }
 
 /**
- * Divides the table of jobs among backlogs, and between open and ended jobs (docs/decisions/0114). A full table still
- * takes the jobs of a smaller user or backlog, a few of every queue, and the follow-up jobs of running ones.
+ * Decides whether new jobs fit into the table of jobs (docs/decisions/0114).
+ *
+ * A _backlog_ is what one user has added to one queue. _Lasting_ jobs are unfinished or dead, and stay. Other ended
+ * jobs can be evicted. Beyond the table's limit lies a _reserve_ of a sixteenth, and _depth_ says how far the table
+ * reaches into it: 0 at the limit, 1 at its end.
+ *
+ * New jobs are admitted by the first of these rules that applies, and otherwise refused with `JOBS_FULL`:
+ *
+ * 1. They fit below the limit, or their user holds less than the largest one.
+ * 2. Their backlog is smaller than the largest one, and they fit into half of the reserve.
+ * 3. Their queue has only a few jobs.
+ * 4. A running handler adds them: see {@link FollowUpCapacity}.
+ * 5. That handler's job must finish to end a shortage: see {@link StartedCapacity}.
  */
 export class JobCapacity {
   /** What this leader has had no capacity for. */
@@ -97,10 +108,11 @@ export class JobCapacity {
     this.forgetCommitted()
     this.#followUps.reviewOverfull()
     const added = [...jobs.byGroup.values()].reduce(sumOf, NOTHING)
-    // The ended children of open parents cannot free capacity, so the table has some slack.
+    // The ended children of open parents cannot be evicted. They count as far as they outnumber the lasting jobs.
     const children = Math.max(0, this.#parents.heldCount - state.jobs.lastingCount)
     const total = capacity.totalWith({ count: added.count + children, extraBytes: added.extraBytes })
     if (capacity.fillOf(added) > 1) throw new GomqError('LIMIT_EXCEEDED', capacity.messageOf(jobs.user, total))
+    // Ended jobs are protected up to the size of the lasting ones. So nothing is refused while twice the total fits.
     if (capacity.depthOf(sumOf(total, total)) > 0)
       for (const group of jobs.byGroup.keys()) this.#check(jobs, group, added, total)
     else this.#followUps.handleCapacityForAll()

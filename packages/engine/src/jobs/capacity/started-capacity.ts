@@ -89,8 +89,8 @@ interface Shortage {
  *              back_: no worker gets them. The child of the suspended agent "a" is such a job, but it starts anyway,
  *              because it is _under way_: a started job waits for it.
  *     112.5%   The started agents have written on. The next one that writes, "b", becomes the _finisher_. Only "b" and
- *              its children may write and enqueue. The other handlers are refused, and their jobs run again later. When
- *              "b" ends, it frees its memory, and the next agent that writes becomes the finisher.
+ *              its children may write, and enqueue beyond the reserves. The other handlers are refused, and their jobs
+ *              run again later. When "b" ends, it frees its memory, and the next agent that writes is the finisher.
  *     125%     Every write is refused, even that of the finisher.
  *
  * A job cannot finish before those for which it waits. So these share its permissions: they start if it has started,

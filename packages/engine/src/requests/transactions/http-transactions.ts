@@ -9,7 +9,12 @@ import type { TransactionPlan, TransactionSteps } from './transaction-steps.js'
 
 const NOTHING_HELD: ResolvedAcks = { held: [], suspended: [], ofSubscriptions: [] }
 
-const NO_ACKS: Acks = { isEmpty: true, has: () => false, isOfJoined: () => false, resolve: () => NOTHING_HELD }
+const NO_ACKS: Acks = {
+  acknowledgesNothing: true,
+  acknowledges: () => false,
+  settlesIn: () => false,
+  resolve: () => NOTHING_HELD,
+}
 
 /** Runs the {@link TransactionSteps} for callers without a connection. They have checked the permission to publish. */
 export class HttpTransactions {

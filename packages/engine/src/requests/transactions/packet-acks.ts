@@ -24,11 +24,11 @@ export class PacketAcks implements Acks {
     this.#packet = packet
   }
 
-  get isEmpty(): boolean {
+  get acknowledgesNothing(): boolean {
     return this.#packet.acks.length === 0
   }
 
-  has(group: string, offset: number): boolean {
+  acknowledges(group: string, offset: number): boolean {
     return this.#packet.acks.some(
       ({ subscriptionId, messages }) =>
         this.#membershipOf(subscriptionId)?.coordinator.name === group &&
@@ -36,7 +36,7 @@ export class PacketAcks implements Acks {
     )
   }
 
-  isOfJoined(group: string): boolean {
+  settlesIn(group: string): boolean {
     return settledBy(this.#packet).some(
       ({ subscriptionId }) => this.#membershipOf(subscriptionId)?.coordinator.name === group,
     )
@@ -46,7 +46,7 @@ export class PacketAcks implements Acks {
     const suspended = (this.#packet.suspensions ?? []).map((suspension) => {
       const held = this.#held(ackOf(suspension), true)
       const group = held.coordinator.name
-      if (this.has(group, suspension.offset))
+      if (this.acknowledges(group, suspension.offset))
         throw new GomqError('INVALID_ARGUMENT', 'the transaction both acknowledges and suspends a job')
       return { ...suspension, group, held }
     })

@@ -36,7 +36,10 @@ export class RefusedCalls {
     }
   }
 
-  /** Appends the refusals that the transaction is about to pass. */
+  /**
+   * Appends the refusals of earlier calls, before this transaction overtakes them. The client resends no call below its
+   * `floor`, so those are left out.
+   */
   storeBefore(connection: Connection, { call: later }: TransactPacket, nowMs: number): void {
     const refused = this.#refused.get(connection)
     if (refused === undefined) return
@@ -52,7 +55,10 @@ export class RefusedCalls {
   }
 }
 
-/** A client sends a follow-up that found no capacity again as the same call, and holds later ones back itself. */
+/**
+ * Whether a resend must get the same refusal. Not for follow-up jobs that found no capacity: the client retries them as
+ * the same call, and holds later ones back itself.
+ */
 function isFinal({ isFollowUp }: TransactPacket, error: GomqError): boolean {
   return !(isFollowUp && isJobsFull(error))
 }

@@ -29,7 +29,8 @@ export interface TransactionPlan {
   readonly transaction: Transaction
   readonly batches: readonly JobBatch[]
   /**
-   * The new jobs, each with the job that it repeats. Undefined: there are none, or this is known only after `settle`.
+   * The new jobs, each with the job that it repeats. Undefined: there are none, or `#dropDuplicates` must search again,
+   * because an acknowledgement may free a `unique` name.
    */
   readonly jobs: CheckedJobs | undefined
   readonly acks: ResolvedAcks
@@ -51,13 +52,13 @@ export class TransactionSteps {
   }
 
   /**
-   * The steps that may refuse. They store no message, and end no attempt. They do create the queues of new jobs, so a
-   * refused transaction can leave an empty queue.
+   * The steps that may refuse. They store no message, and end no attempt. But `admitJobs` creates the queues of new
+   * jobs, and may record the size of a full backlog. So a refused transaction can leave an empty queue.
    * @throws GomqError
    */
   plan(transaction: Transaction, nowMs: number): TransactionPlan {
     const batches = this.#validateBatches(transaction, nowMs)
-    const jobs = this.#validateJobs(transaction, batches, nowMs)
+    const jobs = this.#admitJobs(transaction, batches, nowMs)
     const acks = transaction.acks.resolve()
     const suspend = this.#planSuspensions(transaction, acks, jobs)
     return { transaction, batches, jobs, acks, suspend }
@@ -112,16 +113,16 @@ export class TransactionSteps {
     return batches
   }
 
-  /** Checks the new jobs with their children and `unique` names, and the capacity for them. */
-  #validateJobs({ principal, connection, content, acks }: Transaction, batches: JobBatch[], nowMs: number) {
+  /** Checks the new jobs with their children and `unique` names, books capacity for them, and creates their queues. */
+  #admitJobs({ principal, connection, content, acks }: Transaction, batches: JobBatch[], nowMs: number) {
     const { call, isFollowUp, isUrgent, addedBy, suspensions } = content
     // An acknowledged job frees its `unique` name. Usually `dropDuplicates` sees that later, but a suspension's search
     // for a cycle must know each duplicate now.
     const isAcked = suspensions?.length
-      ? ({ attributes, offset }: Job) => acks.has(attributes.group, offset)
+      ? ({ attributes, offset }: Job) => acks.acknowledges(attributes.group, offset)
       : undefined
-    const settlesIn = (group: string) => acks.isOfJoined(group)
-    const [heldMs, hasAcks] = [call?.heldMs ?? 0, !acks.isEmpty]
+    const settlesIn = (group: string) => acks.settlesIn(group)
+    const [heldMs, hasAcks] = [call?.heldMs ?? 0, !acks.acknowledgesNothing]
     const request = { heldMs, hasAcks, isAcked, settlesIn, connection, isFollowUp, isUrgent, addedBy }
     return this.#parts.enqueuer.check(principal, batches, request, nowMs)
   }

@@ -22,11 +22,11 @@ export interface TransactionContent extends Omit<TransactPacket, 'type' | 'reque
 /** The messages that a transaction acknowledges, and those whose jobs it suspends. Each protocol names them its way. */
 export interface Acks {
   /** Whether it acknowledges nothing. It may still suspend jobs. */
-  readonly isEmpty: boolean
+  readonly acknowledgesNothing: boolean
   /** Whether it acknowledges this message. */
-  has(group: string, offset: number): boolean
+  acknowledges(group: string, offset: number): boolean
   /** Whether it acknowledges or suspends a message of this group, as a member that has joined the group. */
-  isOfJoined(group: string): boolean
+  settlesIn(group: string): boolean
   /**
    * Checks that the sender still holds all these messages.
    * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED, NO_SUCH_SUBSCRIPTION, INVALID_ARGUMENT, LIMIT_EXCEEDED

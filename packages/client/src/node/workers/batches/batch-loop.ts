@@ -89,7 +89,7 @@ export class BatchLoop<T> {
       for (const message of messages)
         if (message.isSettled || message[internal.attempt].cancelledBy !== undefined) fail(message, error)
         // It is not known to be bad, so it keeps its attempt.
-        else if (closing.hasStarted) message[internal.attempt].abandon('handedOver', 'its worker ends')
+        else if (closing.hasStarted) message[internal.attempt].settleForProgram('handedOver', 'its worker ends')
         else open.push(message)
       return this.#callHandler(open, steps)
     }
