@@ -12,7 +12,7 @@ const PROGRAM = `
 import { type GomqClient, jobKind, type Queue, type QueueJob, type Worker } from '@gomq/client'
 import type { Outbox } from '@gomq/postgres'
 declare const mq: GomqClient, job: QueueJob, outbox: Outbox, anything: any
-job.abort // refused
+job.settleForProgram // refused
 const typed = mq.queue<string, number>('q')
 typed satisfies Queue
 let worker = typed.work(() => 1)

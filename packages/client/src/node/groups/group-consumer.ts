@@ -206,8 +206,7 @@ export class GroupConsumer<T = unknown> {
       },
       withdraw: (reader) => {
         this.#readers.withdraw(reader)
-        for (const { [internal.attempt]: attempt } of this.#starting.splice(this.#readers.count))
-          this.#membership.requeue(attempt.held as HeldMessage)
+        for (const message of this.#starting.splice(this.#readers.count)) this.#membership.requeue(heldOf(message))
         this.#reportReaders()
       },
     }
@@ -291,8 +290,8 @@ export class GroupConsumer<T = unknown> {
    *
    * @param isJustTaken  whether nothing was awaited since the message was taken. Saves a reading of the clock
    */
-  begin({ [internal.attempt]: attempt }: GroupMessage<T>, isJustTaken: boolean): StartAnswer {
-    const answer = this.#membership.begin(attempt.held as HeldMessage, isJustTaken ? undefined : this.#owner.nowMs())
+  begin(message: GroupMessage<T>, isJustTaken: boolean): StartAnswer {
+    const answer = this.#membership.begin(heldOf(message), isJustTaken ? undefined : this.#owner.nowMs())
     if (answer === 'after a flush') this.#owner.flushNow()
     else this.#owner.flushAfterTurn()
     return answer
@@ -304,23 +303,21 @@ export class GroupConsumer<T = unknown> {
    */
   beginAll(messages: readonly GroupMessage<T>[]): GroupMessage<T> | undefined {
     const nowMs = this.#owner.nowMs()
-    const [waiting] = messages.filter(
-      ({ [internal.attempt]: attempt }) => this.#membership.prepare(attempt.held as HeldMessage, nowMs) === 'later',
-    )
+    const [waiting] = messages.filter((message) => this.#membership.prepare(heldOf(message), nowMs) === 'later')
     this.#owner.flushAfterTurn()
     // They follow each other, so only the first can wait for its turn.
     return waiting ?? messages.find((message) => this.begin(message, true) === 'later')
   }
 
   /** See `Membership.requeue`. */
-  requeue({ [internal.attempt]: attempt }: GroupMessage<T>): void {
-    this.#membership.requeue(attempt.held as HeldMessage)
+  requeue(message: GroupMessage<T>): void {
+    this.#membership.requeue(heldOf(message))
     this.#owner.flushSoon()
   }
 
   /** Resolves when {@link begin} is to be called again, after it has answered `later`. */
-  answerFor({ [internal.attempt]: attempt }: GroupMessage<T>): Promise<void> {
-    return new Promise((resolve) => ((attempt.held as HeldMessage).onAnswer = resolve))
+  answerFor(message: GroupMessage<T>): Promise<void> {
+    return new Promise((resolve) => (heldOf(message).onAnswer = resolve))
   }
 
   /** Sets who hears of the jobs that die without a worker. */
@@ -423,7 +420,7 @@ export class GroupConsumer<T = unknown> {
       if (starting.length >= startingMax && (starting.length > 0 || membership.mustAskForNext(nowMs))) return undefined
       const message = this.#takeMessage(nowMs)
       if (message === undefined || (starting.length === 0 && this.begin(message, true) !== 'later')) return message
-      const held = message[internal.attempt].held as HeldMessage
+      const held = heldOf(message)
       membership.prepare(held, nowMs)
       this.#owner.flushAfterTurn()
       held.onAnswer = this.listener.handleReadable
@@ -445,4 +442,9 @@ export class GroupConsumer<T = unknown> {
       )
     )
   }
+}
+
+/** What the session knows of a message. */
+function heldOf<T>(message: GroupMessage<T>): HeldMessage {
+  return message[internal.attempt].held as HeldMessage
 }
