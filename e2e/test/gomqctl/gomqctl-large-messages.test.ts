@@ -54,7 +54,7 @@ describe('a broker with a limit of 16 MiB for messages', () => {
 
 test('gomqctl stops reading input without line ends before it fills the memory', async () => {
   using pub = new GomqctlProcess(broker, ['-t', 'endless', '-q', '1', 'pub'])
-  pub.end(Buffer.alloc(80 * MIB))
+  pub.end(Buffer.alloc(80 * MIB, 'x'))
   expect(await pub.finished).toMatchObject({
     code: 65,
     stderr: expect.stringContaining('a line has more than 67108864 bytes'),
