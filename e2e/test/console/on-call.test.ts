@@ -218,7 +218,7 @@ describe('numbers, groups and schedules in the console of the demo', () => {
     expect(await stored.json()).toMatchObject({ items: [{ message: { value: { a: 1 }, encoding: 'json' } }] })
     await page.getByRole('cell', { name: /Pinned.*: its times/ }).waitFor()
     await change('Unpin: tidy')
-    await page.getByRole('cell', { name: /^every 2/ }).waitFor()
+    await page.getByRole('cell', { name: 'every 2h', exact: true }).waitFor()
 
     await change('Delete: tidy')
     await page.getByText('tidy is deleted.').waitFor()
