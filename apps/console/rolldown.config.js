@@ -44,7 +44,7 @@ function files() {
 
 /**
  * Leaves only the operations that the page names, and of each only what a request needs, whether it has a dry run, and
- * a right that needs a password. So the page does not load descriptions and checks.
+ * a permission that needs a password. So the page does not load descriptions and checks.
  */
 function endpointsOnly() {
   const modules = new URL('dist/modules/', import.meta.url)
@@ -53,22 +53,22 @@ function endpointsOnly() {
   const isNamed = (name) => new RegExp(`['"]${name}['"]`).test(source)
   const rows = Object.entries(OPERATIONS)
     .filter(([name]) => isNamed(name))
-    .map(([name, { method, path, isBodiless, input, right }]) =>
+    .map(([name, { method, path, isBodiless, input, permission }]) =>
       [
         name,
         method,
         path.replace(/^\/v1\//, ''),
         isBodiless && 1,
         input.dryRun && 1,
-        /^(login|users)$/.exec(right)?.[0],
+        /^(login|users)$/.exec(permission)?.[0],
       ]
         .join(' ')
         .trimEnd(),
     )
   const code = `export const OPERATIONS = Object.fromEntries(${JSON.stringify(rows.join())}.split(',').map((row) => {
-    const [name, method, path, isBodiless, hasDryRun, right] = row.split(' ')
+    const [name, method, path, isBodiless, hasDryRun, permission] = row.split(' ')
     const input = hasDryRun ? { dryRun: true } : {}
-    return [name, { method, path: path[0] === '/' ? path : '/v1/' + path, isBodiless: isBodiless ? true : undefined, input, right }]
+    return [name, { method, path: path[0] === '/' ? path : '/v1/' + path, isBodiless: isBodiless ? true : undefined, input, permission }]
   }))`
   return {
     name: 'endpoints-only',
