@@ -213,12 +213,15 @@ describe('numbers, groups and schedules in the console of the demo', () => {
     await page.getByLabel('When').fill('0 2 * * *')
     await page.getByLabel('Time zone').fill('Europe/Berlin')
     await change('Save')
-    await page.getByRole('cell', { name: '0 2 * * * Europe/Berlin' }).waitFor()
+    await page.getByRole('cell', { name: '0 2 * * * Europe/Berlin' }).first().waitFor()
     const stored = await fetch(`${demo.httpUrl}/v1/schedules?name=tidy&message=true`)
     expect(await stored.json()).toMatchObject({ items: [{ message: { value: { a: 1 }, encoding: 'json' } }] })
-    await page.getByRole('cell', { name: /Pinned.*: its times/ }).waitFor()
+    await page
+      .getByRole('cell', { name: /Pinned.*: its times/ })
+      .first()
+      .waitFor()
     await change('Unpin: tidy')
-    await page.getByRole('cell', { name: 'every 2h', exact: true }).waitFor()
+    await page.getByRole('cell', { name: 'every 2h', exact: true }).first().waitFor()
 
     await change('Delete: tidy')
     await page.getByText('tidy is deleted.').waitFor()
