@@ -2,7 +2,6 @@ import { existsSync, readFileSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineConfig, type Plugin } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { partOf, runningPart } from './tools/test-support/src/parts.js'
 import { PROGRAMS_PATH } from './tools/test-support/src/programs.js'
 import { summaryReporter } from './tools/test-support/src/summary-reporter.js'
 import { packagesOf, pathsIn, testFilesOf } from './tools/test-support/src/test-files.js'
@@ -46,7 +45,7 @@ const withoutExtraCertificates = {
 }
 
 /** The folders with the longest test files, which would run alone at the end. */
-const LONG = /\/(e2e\/test\/(cluster|released|smoke)|sim\/test|engine\/test\/nightly)\//
+const LONG = /\/(e2e\/test\/(full\/cluster|full\/released|smoke)|sim\/test|engine\/test\/nightly)\//
 
 /** Sorts as Vitest does, but the {@link LONG} files come first. */
 class LongFirst extends BaseSequencer {
@@ -106,7 +105,8 @@ const UNBUNDLED_BROKER = {
 }
 
 const isLinux = process.platform === 'linux'
-const isContract = (path: string) => path.startsWith('e2e/test/contract/')
+const CONTRACT_FOLDERS = ['e2e/test/contract', 'e2e/test/full/contract']
+const isContract = (path: string) => CONTRACT_FOLDERS.some((folder) => path.startsWith(`${folder}/`))
 const runsHere = (path: string) => isLinux || EVERYWHERE.some((name) => path.split('/').at(-1)!.startsWith(name))
 
 /** Whether the system has a file system in memory with plenty of space. That of a container is often tiny. */
@@ -127,9 +127,7 @@ const quickOptions = {
 export default defineConfig(({ mode }) => {
   const tier = TIERS.find((each) => each === mode)
   const isQuick = tier === 'quick'
-  const part = runningPart()
-  const testsOf = (...homes: string[]) =>
-    testFilesOf(ROOT, homes).filter((path) => runsInMode(path, mode) && (part === undefined || partOf(path) === part))
+  const testsOf = (...homes: string[]) => testFilesOf(ROOT, homes).filter((path) => runsInMode(path, mode))
   /** Patterns in place of a list let watch mode find new files. */
   const filesOf = (include: string[], folders: string[]) => {
     if (tier !== undefined) return { include }
@@ -147,8 +145,6 @@ export default defineConfig(({ mode }) => {
       // Many tests wait for other processes most of the time. `freePort` has a range of ports for each worker.
       // Turbo already tests several packages at once.
       maxWorkers: tier === undefined && process.env['TURBO_HASH'] !== undefined ? 1 : isQuick ? 5 : 4,
-      // Some parts have only tests that need Linux.
-      passWithNoTests: part !== undefined && !isLinux,
       sequence: { sequencer: LongFirst },
       reporters: ['default', summaryReporter(isLinux && tier !== undefined && tier !== 'quick')],
       projects: [
@@ -175,7 +171,7 @@ export default defineConfig(({ mode }) => {
             ...shared,
             ...(isQuick && quickOptions),
             name: 'contract',
-            ...filesOf(testsOf('e2e').filter(isContract), ['e2e/test/contract']),
+            ...filesOf(testsOf('e2e').filter(isContract), CONTRACT_FOLDERS),
             setupFiles: ['e2e/test/support/clients/fresh-warnings.ts'],
             unstubEnvs: true,
             // The broker is in the test's process. It is slower than the test only while Vitest transforms its source.

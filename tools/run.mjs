@@ -144,24 +144,7 @@ const commands = {
     const files = args.length > 0 ? args : ['--mode=package', '--changed']
     become([fileOf('vitest'), 'watch', '--project=unit', '--project=contract', ...files], env)
   },
-  'test:full': async () => {
-    build([])
-    const { PartRunner } = await import(new URL('test-support/dist/part-runner.js', import.meta.url))
-    try {
-      const { lines, hasPassed } = new PartRunner(root, { ...env, NPM_SETTINGS: npmSettings().join() }, args).run()
-      for (const line of lines) process.stdout.write(`gomq: ${line}\n`)
-      if (!hasPassed) process.exitCode = 1
-    } catch (error) {
-      fail(error.message)
-    }
-  },
-  'test:part': () => {
-    if (env.TEST_PART === undefined) fail("only turbo runs 'test:part'; use 'npm run test:full -- --part NAME'")
-    // Turbo starts this script with pnpm, which adds its settings. The npm that tests start would warn about them.
-    for (const name of npmSettings()) if (!env.NPM_SETTINGS?.split(',').includes(name)) delete env[name]
-    process.stdout.write(`gomq: part ${env.TEST_PART}\n`)
-    return runTier('full', env.TEST_PART === 'types' ? Object.keys(CHECKS) : [])
-  },
+  'test:full': () => runTier('full', args.length > 0 ? [] : Object.keys(CHECKS)),
   'test:nightly': () => runTier('nightly', []),
   bench: () => {
     build([])
@@ -316,7 +299,6 @@ function prepareNamedTests() {
 }
 
 async function runTier(tier, checks) {
-  // Each part builds too: turbo has just hashed the sources, which may have changed while an earlier part ran.
   build([])
   await Promise.all([check(checks), installPrograms(tier)])
   await runTests([`--mode=${tier}`], [])
@@ -383,11 +365,6 @@ function runQuietly(tool, toolArgs, hint) {
   })
   if (result.status !== 0) process.stderr.write(`${result.stdout}${result.stderr}`)
   finish(tool, hint, result)
-}
-
-/** The names of the variables that configure npm. */
-function npmSettings() {
-  return Object.keys(env).filter((name) => name.startsWith('npm_config_'))
 }
 
 function envOf(tool) {

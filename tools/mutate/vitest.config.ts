@@ -3,7 +3,6 @@ import { relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import all, { FROM_SOURCE } from '../../vitest.config.js'
-import { SLOW_FILES } from '../test-support/src/slow-files.js'
 
 /** The longest time that each file has taken. For most mutants only some of its tests run. */
 const longestMs = new Map<string, number>()
@@ -19,11 +18,15 @@ class QuickestFirst extends BaseSequencer {
   }
 }
 
-// The unit tests of `npm test` and the slow ones, on the source that Stryker has changed instead of the built code.
-const [unit] = all({ mode: 'quick', command: 'serve' }).test!.projects as [{ test: { include: string[] } }]
+const unitOf = (mode: string) => all({ mode, command: 'serve' }).test!.projects![0] as { test: { include: string[] } }
+
+// The unit tests of the first two tiers, on the source that Stryker has changed instead of the built code. The random
+// programs in `fuzz/` take too long for each mutant.
+const unit = unitOf('quick')
 const { tests } = JSON.parse(readFileSync('tools/mutate/dist/stryker.json', 'utf8')) as { tests: string[] }
-const slow = SLOW_FILES.filter((path) => !path.startsWith('e2e/'))
-const include = [...unit.test.include, ...slow].filter((path) => tests.some((part) => path.includes(part)))
+const include = [...unit.test.include, ...unitOf('full').test.include].filter(
+  (path) => !path.includes('/fuzz/') && tests.some((part) => path.includes(part)),
+)
 
 export default defineConfig({
   ...unit,

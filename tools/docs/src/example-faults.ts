@@ -1,6 +1,6 @@
 /**
  * Says why the examples of a Markdown page are not programs that a user would keep. They need no trick to end:
- * `e2e/test/installing/doc-examples.test.ts` ends a service when it has printed what its comments say.
+ * `e2e/test/full/installing/doc-examples.test.ts` ends a service when it has printed what its comments say.
  *
  * @param ownPackage  the package whose README this is; the page may import it by that name
  */

@@ -1,18 +1,14 @@
-// Installs the missing programs of the running part, or of the tier that the argument names: from Debian as root, else
-// from conda-forge. Prints the Debian packages that it installed. Except for the tier `quick`, a missing program is a
-// failure.
+// Installs the missing programs of the tier that the argument names: from Debian as root, else from conda-forge. Prints
+// the Debian packages that it installed. Except for the tier `quick`, a missing program is a failure.
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { runningPart } from './parts.js'
 import { PROGRAMS, type ProgramName } from './program-table.js'
 import { CONDA_FOLDER, missing } from './programs.js'
 import { TIERS, type Tier } from './tiers.js'
 
 const tiers = TIERS.slice(0, TIERS.indexOf(process.argv[2] as Tier) + 1)
-const wanted =
-  runningPart()?.programs ??
-  (Object.keys(PROGRAMS) as ProgramName[]).filter((name) => tiers.includes(PROGRAMS[name].tier ?? 'full'))
+const wanted = (Object.keys(PROGRAMS) as ProgramName[]).filter((name) => tiers.includes(PROGRAMS[name].tier ?? 'full'))
 
 if (process.platform === 'linux') {
   if (process.getuid?.() === 0) installFromDebian(missingPackages('debian', wanted))

@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { runningPart } from './parts.js'
 import { PROGRAMS, type ProgramName } from './program-table.js'
 
 /** The folder in the checkout for packages of conda-forge. */
@@ -18,7 +17,6 @@ export const PROGRAMS_PATH: string = [process.env['PATH'], '/usr/sbin', join(CON
 
 /** The file of a program; undefined if it is not installed. */
 export function pathOf(name: ProgramName): string | undefined {
-  if (!isListed(name)) return undefined
   const { files = [name], probe, environment } = PROGRAMS[name]
   const folders = environment
     ? [join(CONDA_FOLDER, environment, 'bin')]
@@ -31,16 +29,10 @@ export function pathOf(name: ProgramName): string | undefined {
 /** Why a program cannot be started, as the reason to skip a test; undefined if it is installed. */
 export function missing(name: ProgramName): string | undefined {
   if (pathOf(name) !== undefined) return undefined
-  if (!isListed(name)) return `this part does not install ${name}; add it in tools/test-support/src/parts.ts`
   const { debian, conda } = PROGRAMS[name]
   const sources = [
     debian && `'apt-get install ${debian}' as root`,
     conda && `'${conda}' of conda-forge, with micromamba`,
   ]
   return `${name} is not installed (${sources.filter(Boolean).join(', or ')})`
-}
-
-/** A part must pass by itself on a new machine, so it finds no program that only another part has installed. */
-function isListed(name: ProgramName): boolean {
-  return runningPart()?.programs.includes(name) ?? true
 }

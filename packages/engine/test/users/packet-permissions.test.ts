@@ -67,7 +67,7 @@ const SAMPLES: { readonly [name: string]: Packet } = {
 const needy = Object.entries(PACKET_PERMISSIONS).filter(
   // Packets that ask about a group are tested in groups/operating/inquiring.test.ts, those that ask about schedules
   // in schedules/schedule-requests.test.ts, and those that ask about jobs in jobs/job-requests.test.ts. QUEUEREQ is
-  // tested in e2e/test/queues, and WRITES in jobs/output/output-writes.test.ts.
+  // tested in e2e/test/full/queues, and WRITES in jobs/output/output-writes.test.ts.
   ([name, permission]) =>
     (permission === 'publish' || permission === 'subscribe') &&
     !['LISTREQ', 'SCHEDREQ', 'JOBREQ', 'TENANTREQ', 'QUEUEREQ', 'WRITES'].includes(name),

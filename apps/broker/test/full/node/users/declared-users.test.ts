@@ -1,0 +1,115 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { silentLog } from '../../../../src/broker-log.js'
+import type { Authentication } from '../../../../src/clients/authentication.js'
+import type { BrokerProcess } from '../../../../src/node/broker-process.js'
+import { DeclaredUsers } from '../../../../src/node/users/declared-users.js'
+import { secretOfGenerated } from '../../../../src/node/users/secrets.js'
+import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
+import { openBroker } from '../../../harness/memory-broker.js'
+
+const ANN = { name: 'ann', administer: ['#'], passwordFile: 'ann.txt' }
+
+/**
+ * Starts a broker with a file of users. `content` is the file's text or bytes, or an object that is written as JSON.
+ */
+async function startWith(content: unknown): Promise<BrokerProcess> {
+  const directory = await temporaryDirectory()
+  const file = join(directory, 'users.json')
+  await writeFile(join(directory, 'ann.txt'), 'correct horse\r\n')
+  await writeFile(file, typeof content === 'string' || Buffer.isBuffer(content) ? content : JSON.stringify(content))
+  return startBroker(['--users-file', file])
+}
+
+async function statusOf(broker: BrokerProcess): Promise<number> {
+  return (await fetch(`http://127.0.0.1:${broker.http!.port}/v1/topics`)).status
+}
+
+test('with users in the file, clients need a user', async () => {
+  expect(await statusOf(await startWith({ users: [ANN] }))).toBe(401)
+})
+
+test('without users in the file, the broker serves only its own machine, as without a file', async () => {
+  expect(await statusOf(await startWith({}))).toBe(200)
+  expect(await statusOf(await startWith({ roles: [{ name: 'device', publish: ['a'] }], users: [] }))).toBe(200)
+})
+
+test('the file can be read as any editor saves it', async () => {
+  const text = JSON.stringify({ users: [ANN] }, undefined, 2).replaceAll('\n', '\r\n')
+  for (const bytes of [Buffer.from(`\ufeff${text}`), Buffer.from(`\ufeff${text}`, 'utf16le')])
+    expect(await statusOf(await startWith(bytes))).toBe(401)
+})
+
+test('a file that is read again while the one before is being applied is applied, too', async () => {
+  const directory = await temporaryDirectory()
+  const file = join(directory, 'users.json')
+  await writeFile(join(directory, 'ann.txt'), 'correct horse')
+  await writeFile(file, '{}')
+  const broker = await openBroker()
+  // The broker hashes a password in the middle of applying a file. The second SIGHUP comes at that moment.
+  const secretOf = vi.fn(async (password: string) => {
+    await writeFile(file, JSON.stringify({ users: [ANN], roles: [{ name: 'late' }] }))
+    await declared.renew()
+    return secretOfGenerated(password)
+  })
+  const authentication = { secretOf } as unknown as Authentication
+  const declared: DeclaredUsers = await DeclaredUsers.start({ file, broker, authentication, log: silentLog })
+  onTestFinished(() => declared.close())
+  await writeFile(file, JSON.stringify({ users: [ANN] }))
+  await declared.renew()
+  expect(secretOf).toHaveBeenCalled()
+  await expect.poll(() => broker.users!.role('late')).toBeDefined()
+})
+
+test('the log names a user who was deleted from the file, until the file has that user again', async () => {
+  const directory = await temporaryDirectory()
+  const [file, warn, bob] = [join(directory, 'users.json'), vi.fn(), { name: 'bob', login: 'certificate' }]
+  await writeFile(join(directory, 'ann.txt'), 'correct horse')
+  const broker = await openBroker()
+  const authentication = { secretOf: secretOfGenerated } as unknown as Authentication
+  for (const users of [[bob, ANN], [ANN], [bob, ANN]]) {
+    await writeFile(file, JSON.stringify({ users }))
+    const declared = await DeclaredUsers.start({ file, broker, authentication, log: { ...silentLog, warn } })
+    declared.close()
+  }
+  expect(warn.mock.calls).toEqual([[{}, expect.stringContaining('gomqctl users remove bob')]])
+})
+
+describe('the start is refused, and the error names the mistake', () => {
+  test.each([
+    ['', 'it is empty'],
+    [Buffer.from('{ "users": [{ "name": "J\u00fcrgen" }] }', 'latin1'), 'is not UTF-8 in line 1'],
+    [{ users: [{ ...ANN, passwordFile: 'none.txt' }] }, 'none.txt cannot be read (ENOENT'],
+    [{ users: [{ ...ANN, passwordFile: '.' }] }, 'cannot be read (EISDIR'],
+    [
+      JSON.stringify({ users: [{ ...ANN, passwordFile: 'users.json' }] }, undefined, 2),
+      'lines; a password is a single one',
+    ],
+    ['{ "users": [], }', 'users.json is not valid JSON in line 1, column 16: a name in " is expected here'],
+    [[ANN], 'holds no object; write { "roles": [], "users": [] }'],
+    [{ Users: [] }, 'holds "Users"; it may hold "roles" and "users"'],
+    [{ users: { ann: {} } }, 'has no list in "users"'],
+    [{ users: [ANN, { name: 'd7', role: 'device' }] }, 'the user "d7": the field "role" is unknown'],
+    [{ users: [ANN, { roles: [] }] }, 'user 2: the field name is missing'],
+    [{ users: [ANN, { ...ANN, administer: [] }] }, 'the user "ann": it is declared twice'],
+    [{ roles: [{ name: 'a', publish: ['#/a'] }] }, 'the role "a": topic filter'],
+    [{ users: [ANN, { name: 'd7', login: 'certificate', roles: ['Device'] }] }, '"d7": there is no role "Device"'],
+    [{ users: [ANN, { name: 'd7' }] }, 'the user "d7" is new, and needs a "passwordFile"'],
+    [
+      { users: [{ ...ANN, administer: [] }] },
+      'the user "ann": the first user must be an administrator with a password',
+    ],
+  ])('%j', async (content, message) => {
+    await expect(startWith(content)).rejects.toMatchObject({
+      code: 'CONFIG_INVALID',
+      message: expect.stringContaining(message),
+    })
+  })
+
+  test('the error never repeats a password in a wrong field', async () => {
+    const user = { name: 'ann', administer: ['#'], password: 'correct horse' }
+    const refusals = [{ users: [user] }, { users: 'correct horse' }, '{ "users": [{ "password": "correct horse }] }']
+    for (const content of refusals) await expect(startWith(content)).rejects.not.toThrow('correct horse')
+  })
+})

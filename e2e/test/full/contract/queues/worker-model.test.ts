@@ -1,0 +1,3 @@
+import { testSeeds } from '../../../support/worker-model/seeds.js'
+
+testSeeds(8, 8)

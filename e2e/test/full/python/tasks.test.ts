@@ -1,0 +1,98 @@
+import { connect, jobKind } from '@gomq/client'
+import { expect, test } from 'vitest'
+import { sharedBroker } from '../../support/processes/shared-broker.js'
+import { skipWithoutPython, startPythonFile } from '../../support/workers/worker-process.js'
+
+const broker = sharedBroker()
+
+skipWithoutPython()
+
+const WORKER = `from __future__ import annotations
+import os, gomq
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+shop = gomq.connect(os.environ['URL']).queue('shop')
+
+@shop.task
+def extend(loan: Loan, days: int = 1) -> Loan:
+    return Loan(loan.due + timedelta(days))
+
+@shop.task(takes_job=True)
+async def thumbnail(job: gomq.AsyncJob, width: int) -> object:
+    await job.write(width)
+    resize = await gomq.connect_async(os.environ['URL']).queue('shop').add({'width': width}, kind='resize')
+    return await resize.result()
+
+@dataclass
+class Loan:
+    due: datetime
+
+if __name__ == '__main__':
+    shop.work()
+`
+
+test('Node.js enqueues Python tasks, and Python enqueues a kind of Node.js in the same queue', async () => {
+  startPythonFile(WORKER, { URL: broker.httpUrl })
+  await using mq = await connect(broker.url)
+  const shop = mq.queue('shop')
+  const kinds = { resize: jobKind<{ width: number }, { pixels: number }>() }
+  mq.queue('shop', { kinds }).work({ resize: (job) => ({ pixels: job.value.width ** 2 }) })
+
+  const extended = await shop.add({ loan: { due: new Date('2027-03-01T09:00:00Z') } }, { kind: 'extend' })
+  expect(await extended.result()).toEqual({ due: '2027-03-02T09:00:00+00:00' })
+  expect(await (await shop.add({ width: 3 }, { kind: 'thumbnail' })).result()).toEqual({ pixels: 9 })
+
+  const wrong = await shop.add({ loan: { due: 5 } }, { kind: 'extend' })
+  await expect(wrong.result()).rejects.toThrow('the argument loan.due is 5; expected datetime')
+  expect(await wrong.status()).toMatchObject({ state: 'dead', attempt: 1 })
+})
+
+const LIMITED_WORKER = `import os, time, gomq
+
+bills = gomq.connect(os.environ['URL']).queue('bills', retry={'delays_ms': [1]})
+
+@bills.task(takes_job=True, max_attempts=2)
+def decline(job, nacks=False):
+    if nacks:
+        return job.nack(delay_ms=1, reason=f'{job.attempt} of {job.max_attempts}')
+    raise ValueError(f'{job.attempt} of {job.max_attempts}')
+
+@bills.task(max_attempts=1, attempt_timeout_ms=50)
+def hang():
+    time.sleep(600)
+
+@bills.task(max_attempts=1)
+def pay():
+    print('paying', flush=True)
+    time.sleep(600)
+
+def notify(job, error):
+    print(job.id, 'is dead', flush=True)
+
+if __name__ == '__main__':
+    bills.work(on_dead=notify, close_timeout=0)
+`
+
+test("a task's attempts and time limit hold for the jobs of Node.js", async () => {
+  const worker = startPythonFile(LIMITED_WORKER, { URL: broker.httpUrl })
+  await using mq = await connect(broker.url)
+  const bills = mq.queue('bills')
+  for (const [value, options, attempt, error] of [
+    [{}, { kind: 'decline' }, 2, 'ValueError: 2 of 2'],
+    [{ nacks: true }, { kind: 'decline' }, 2, '2 of 2'],
+    [{}, { kind: 'decline', maxAttempts: 1 }, 1, 'ValueError: 1 of 1'],
+    [{}, { kind: 'hang' }, 1, 'within 50 ms'],
+    [{}, { kind: 'hang', attemptTimeoutMs: 60 }, 1, 'within 60 ms'],
+  ] as const) {
+    const job = await bills.add(value, options)
+    await expect(job.result()).rejects.toThrow(error)
+    expect(await job.status()).toMatchObject({ state: 'dead', attempt })
+    await expect.poll(() => worker.stdout).toContain(`${job.id} is dead`)
+  }
+
+  const payment = await bills.add({}, { kind: 'pay' })
+  await expect.poll(() => worker.stdout).toContain('paying')
+  worker.kill('SIGTERM')
+  await expect(payment.result()).rejects.toThrow('the job runs once')
+})

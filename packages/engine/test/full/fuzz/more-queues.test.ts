@@ -1,0 +1,3 @@
+import { testSeeds } from '../../queue-model/seeds.js'
+
+testSeeds(4, 13)

@@ -1,3 +1,0 @@
-import { testSeeds } from '../queue-model/seeds.js'
-
-testSeeds(4, 13)
